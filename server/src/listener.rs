@@ -6,10 +6,12 @@ mod certificate_end;
 mod connections;
 mod idle;
 mod self_signed;
+mod unread_body;
 
 use crate::problem::code_name;
 use anyhow::{Context as _, Result};
 use axum::http::{HeaderValue, header};
+use axum::middleware::from_fn;
 use axum::{Extension, Router};
 use axum_server::Handle;
 use axum_server::accept::DefaultAcceptor;
@@ -70,6 +72,7 @@ impl Server {
         let mut http = server.http_builder().http1();
         http.timer(TokioTimer::new())
             .header_read_timeout(KEEP_ALIVE);
+        let router = router.layer(from_fn(unread_body::watch));
         let patience = limits.patience;
         let connections = Connections::new(limits);
         let task = match tls {
@@ -146,9 +149,43 @@ pub fn problem(code: ProblemCode, detail: &str, retry_after_seconds: u64) -> Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use axum::routing::get;
+    use axum::http::StatusCode;
+    use axum::routing::{get, post};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpStream;
+
+    #[tokio::test]
+    async fn a_client_that_sends_all_before_it_reads_gets_the_refusal() {
+        let listener = bind(([127, 0, 0, 1], 0).into()).unwrap();
+        let address = listener.local_addr().unwrap();
+        let limits = ConnectionLimits {
+            total: 2,
+            of_address: 2,
+            proxies: Vec::new(),
+            patience: IdleLimits::DEFAULT,
+        };
+        let router = Router::new()
+            .route("/read", post(async |body: String| body))
+            .route("/refused", post(async || (StatusCode::FORBIDDEN, "why")));
+        let server = Server::start(listener, None, limits, router).unwrap();
+        let mut stream = TcpStream::connect(address).await.unwrap();
+        // The second is more than the buffers of a socket take.
+        for (path, body) in [("read", vec![b'x'; 3]), ("refused", vec![b'x'; 32 << 20])] {
+            let length = body.len();
+            let head = format!("POST /{path} HTTP/1.1\r\nHost: x\r\nContent-Length: {length}");
+            stream.write_all(head.as_bytes()).await.unwrap();
+            stream.write_all(b"\r\n\r\n").await.unwrap();
+            stream.write_all(&body).await.unwrap();
+        }
+        let mut answers = String::new();
+        stream.read_to_string(&mut answers).await.unwrap();
+        let (read, refused) = answers.split_once("xxxHTTP/1.1 403").unwrap();
+        assert!(!read.contains("connection: close"), "{read}");
+        assert!(refused.contains("connection: close"), "{refused}");
+        assert!(refused.ends_with("why"), "{refused}");
+        drop(stream);
+        server.stop().await;
+    }
 
     #[tokio::test]
     async fn silent_connections_end_and_make_room_for_others() {

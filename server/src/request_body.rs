@@ -4,7 +4,6 @@
 use crate::problem::ApiError;
 use axum::body::{Body, BodyDataStream, Bytes};
 use axum::http::HeaderMap;
-use axum::http::header::EXPECT;
 use futures_util::StreamExt as _;
 use shared::api::problem::ProblemCode;
 use shared::crypto::http_auth::{DIGEST_HEADER, parse_digest_header};
@@ -17,8 +16,6 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 const PIECE_TIME: Duration = Duration::from_secs(30);
 /// Maximum time for a whole body.
 const WHOLE_TIME: Duration = Duration::from_mins(1);
-/// Maximum time to read on after a refusal.
-const DISCARD_TIME: Duration = Duration::from_secs(30);
 /// The first bytes of each body need no share of the memory: the number of connections limits them.
 const FREE_BYTES: usize = 64 * 1024;
 
@@ -154,26 +151,6 @@ pub async fn next_piece(pieces: &mut BodyDataStream) -> Result<Option<Bytes>, Ap
         Ok(Some(Err(error))) => Err(broken(format!("the body broke off: {error}"))),
         Err(_) => Err(broken("the body stalled for 30 seconds".into())),
     }
-}
-
-/// Reads up to `most` bytes of a refused body and drops them. Many clients send all of it before
-/// they read, and closing the connection earlier can destroy the answer (RFC 9112, section 9.6).
-pub async fn discard(headers: &HeaderMap, body: Body, most: u64) {
-    // Such a client waits for the answer before it sends.
-    if headers.contains_key(EXPECT) {
-        return;
-    }
-    let reading = async {
-        let mut pieces = body.into_data_stream();
-        let mut received = 0_u64;
-        while received < most
-            && let Ok(Some(piece)) = next_piece(&mut pieces).await
-        {
-            received = received.saturating_add(piece.len() as u64);
-        }
-    };
-    // The answer is sent in any case.
-    let _ = tokio::time::timeout(DISCARD_TIME, reading).await;
 }
 
 /// The error for a body of more than `limit` bytes.

@@ -46,6 +46,7 @@ const CRATES: &[(&str, &[&str])] = &[
             "coordinator",
             "storage-node",
             "guest-runner",
+            "server",
             "platform",
             "browser-worker",
             "shared",

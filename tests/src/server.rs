@@ -12,23 +12,30 @@ use coordinator::sealer::StorageMembership;
 use coordinator::store::{Lease, Store, StoreTarget};
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
+use server::listener::{self, ConnectionLimits, IdleLimits, Server};
 use shared::api::status::{ServerLimits, Submitters};
 use shared::api::tokens::{CreateToken, Scope};
 use shared::crypto::SecretKey;
 use shared::crypto::http_auth::token_key;
 use shared::ids::{ChainId, Digest};
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::reads::LedgerReads;
 use storage_node::{Approvals, Links, NodeSettings, RemoteAccess, StorageNode};
-use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 /// The code with which the first browser is approved.
 pub const APPROVAL_CODE: &str = "mha_of_a_test";
+
+/// More connections than any test opens.
+const CONNECTIONS: ConnectionLimits = ConnectionLimits {
+    total: 10_000,
+    of_address: 10_000,
+    proxies: Vec::new(),
+    patience: IdleLimits::DEFAULT,
+};
 
 /// A server with the whole API. Dropping it stops the server.
 #[derive(Debug)]
@@ -45,7 +52,7 @@ pub struct TestServer {
     pub lease: Lease,
     own_token: String,
     pub(crate) http: reqwest::Client,
-    serving: JoinHandle<()>,
+    serving: Server,
     storing: JoinHandle<()>,
     ordering: JoinHandle<()>,
     stop: CancellationToken,
@@ -289,17 +296,12 @@ impl TestServerBuilder {
             config,
         );
         let ordering = tokio::spawn(http::run_orders(api.clone()));
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+        let listener = listener::bind(([127, 0, 0, 1], 0).into()).expect("a free port");
         let address = listener
             .local_addr()
             .expect("a bound socket has an address");
-        let service = http::router(api, sockets);
-        let service = service.into_make_service_with_connect_info::<SocketAddr>();
-        let serving = tokio::spawn(async move {
-            axum::serve(listener, service)
-                .await
-                .expect("serving goes on");
-        });
+        let serving = Server::start(listener, None, CONNECTIONS, http::router(api, sockets));
+        let serving = serving.expect("the socket listens");
         TestServer {
             url: format!("http://{address}"),
             chain,
@@ -363,7 +365,7 @@ async fn admin_token(store: &Store, clock: &Clock) -> String {
 impl Drop for TestServer {
     fn drop(&mut self) {
         self.stop.cancel();
-        self.serving.abort();
+        self.serving.stop_taking_requests();
         self.ordering.abort();
     }
 }

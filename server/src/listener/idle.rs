@@ -3,6 +3,7 @@
 //! hyper's own timer starts with the first byte of a request (hyper-util 0.1.21, `ReadVersion`,
 //! waits for that byte without one), so this one watches the bytes of the connection.
 
+use super::unread_body::UnreadBody;
 use axum::http::Request;
 use std::io;
 use std::pin::Pin;
@@ -13,6 +14,9 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep};
 use tower::Service;
+
+/// How long a connection that closes reads the rest of a body, as `lingering_time` of nginx.
+const LINGER: Duration = Duration::from_secs(30);
 
 /// How long a connection may stay silent.
 #[derive(Debug, Clone, Copy)]
@@ -39,6 +43,9 @@ pub(super) struct IdleTimeout<S, P> {
     patience: IdleLimits,
     /// Whether the head of the first request is complete.
     has_request: Arc<AtomicBool>,
+    unread_body: UnreadBody,
+    /// When the sending side was closed while a body was unread.
+    closed: Option<Instant>,
     first_byte: Option<Instant>,
     last_byte: Instant,
     timer: Pin<Box<Sleep>>,
@@ -51,6 +58,8 @@ impl<S, P> IdleTimeout<S, P> {
             stream,
             patience,
             has_request: Arc::default(),
+            unread_body: UnreadBody::default(),
+            closed: None,
             first_byte: None,
             last_byte: Instant::now(),
             timer: Box::pin(tokio::time::sleep(patience.head)),
@@ -63,10 +72,14 @@ impl<S, P> IdleTimeout<S, P> {
         Watched {
             service,
             has_request: self.has_request.clone(),
+            unread_body: self.unread_body.clone(),
         }
     }
 
     fn deadline(&self) -> Instant {
+        if let Some(closed) = self.closed {
+            return closed + LINGER;
+        }
         if self.has_request.load(Ordering::Relaxed) {
             return self.last_byte + self.patience.idle;
         }
@@ -116,7 +129,7 @@ impl<S: AsyncRead + Unpin, P: Unpin> AsyncRead for IdleTimeout<S, P> {
     }
 }
 
-impl<S: AsyncWrite + Unpin, P: Unpin> AsyncWrite for IdleTimeout<S, P> {
+impl<S: AsyncRead + AsyncWrite + Unpin, P: Unpin> AsyncWrite for IdleTimeout<S, P> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -143,8 +156,27 @@ impl<S: AsyncWrite + Unpin, P: Unpin> AsyncWrite for IdleTimeout<S, P> {
         Pin::new(&mut self.stream).poll_flush(cx)
     }
 
+    /// Closes the sending side. While a body is unread, it then drops what arrives until the client
+    /// closes too.
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_shutdown(cx)
+        if self.closed.is_none() {
+            ready!(Pin::new(&mut self.stream).poll_shutdown(cx))?;
+            if !self.unread_body.get() {
+                return Poll::Ready(Ok(()));
+            }
+            self.closed = Some(Instant::now());
+            let deadline = self.deadline();
+            self.timer.as_mut().reset(deadline);
+        }
+        let mut dropped = [0; 16 * 1024];
+        while Instant::now() < self.deadline() {
+            let mut dropped = ReadBuf::new(&mut dropped);
+            let read = ready!(self.as_mut().poll_read(cx, &mut dropped));
+            if read.is_err() || dropped.filled().is_empty() {
+                break;
+            }
+        }
+        Poll::Ready(Ok(()))
     }
 }
 
@@ -153,6 +185,7 @@ impl<S: AsyncWrite + Unpin, P: Unpin> AsyncWrite for IdleTimeout<S, P> {
 pub(super) struct Watched<T> {
     service: T,
     has_request: Arc<AtomicBool>,
+    unread_body: UnreadBody,
 }
 
 impl<T: Service<Request<B>>, B> Service<Request<B>> for Watched<T> {
@@ -164,8 +197,9 @@ impl<T: Service<Request<B>>, B> Service<Request<B>> for Watched<T> {
         self.service.poll_ready(cx)
     }
 
-    fn call(&mut self, request: Request<B>) -> Self::Future {
+    fn call(&mut self, mut request: Request<B>) -> Self::Future {
         self.has_request.store(true, Ordering::Relaxed);
+        request.extensions_mut().insert(self.unread_body.clone());
         self.service.call(request)
     }
 }
@@ -209,6 +243,19 @@ mod tests {
             }
         };
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
+        drop(ours);
+        sending.await.unwrap();
+    }
+
+    #[tokio::test]
+    async fn a_closing_connection_reads_an_endless_body_only_for_a_while() {
+        let (client, ours) = duplex(64);
+        let mut ours = IdleTimeout::new(ours, SHORT, ());
+        let began = Instant::now();
+        ours.closed = Some(began + SHORT.head - LINGER);
+        let sending = tokio::spawn(trickle(client));
+        ours.shutdown().await.unwrap();
+        assert!(began.elapsed() >= SHORT.head);
         drop(ours);
         sending.await.unwrap();
     }

@@ -15,7 +15,7 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use serde::Deserialize;
-use server::request_body::{discard, next_piece, too_large};
+use server::request_body::{next_piece, too_large};
 use shared::api::blobs::BlobStored;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
@@ -47,13 +47,7 @@ pub(in super::super) async fn put(
     request: Request,
 ) -> Result<Json<BlobStored>, ApiError> {
     let (parts, body) = request.into_parts();
-    let (owner, max) = match check(&api, &parts, sha256, &for_whom).await {
-        Ok(checked) => checked,
-        Err(refusal) => {
-            discard(&parts.headers, body, max_bytes(&api)).await;
-            return Err(refusal);
-        }
-    };
+    let (owner, max) = check(&api, &parts, sha256, &for_whom).await?;
     let info = receive(&api, sha256, body, max).await?;
     own(&api, owner, &info).await?;
     let len = info.len;
@@ -133,32 +127,23 @@ fn max_bytes(api: &Api) -> u64 {
     limits.chunk_bytes.max(limits.module_bytes)
 }
 
-/// Reads the whole body, which may have `max` bytes. A body that is too large is read up to twice
-/// the limit of this route, because a client that is still sending may not read the answer.
+/// Reads the whole body, which may have `max` bytes.
 async fn receive(api: &Api, sha256: Digest, body: Body, max: u64) -> Result<BlobInfo, ApiError> {
-    let mut writer = Some(api.store.blob_writer(max, api.clock.now()));
+    let mut writer = api.store.blob_writer(max, api.clock.now());
     let mut pieces = body.into_data_stream();
     let mut received = 0_u64;
     while let Some(piece) = next_piece(&mut pieces).await? {
         received = received.saturating_add(piece.len() as u64);
-        if received > max_bytes(api).saturating_mul(2) {
-            break;
+        if received > max && max < max_bytes(api) {
+            let detail = format!("the list of chunks says that this one has {max} bytes");
+            return Err(ApiError::new(ProblemCode::BodyTooLarge, detail));
         }
         if received > max {
-            writer = None;
+            return Err(too_large(usize::try_from(max).unwrap_or(usize::MAX)));
         }
-        if let Some(writer) = &mut writer {
-            writer.push(&piece).await?;
-        }
+        writer.push(&piece).await?;
     }
-    match writer {
-        Some(writer) => Ok(writer.finish(sha256).await?),
-        None if max < max_bytes(api) => {
-            let detail = format!("the list of chunks says that this one has {max} bytes");
-            Err(ApiError::new(ProblemCode::BodyTooLarge, detail))
-        }
-        None => Err(too_large(usize::try_from(max).unwrap_or(usize::MAX))),
-    }
+    Ok(writer.finish(sha256).await?)
 }
 
 impl From<BlobError> for ApiError {
