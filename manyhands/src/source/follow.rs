@@ -37,6 +37,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 const PATIENCE: Duration = Duration::from_mins(10);
 /// Look for new versions this often even without events.
 const LONGEST_PAUSE: Duration = Duration::from_hours(1);
+/// Look this often while the source is taken down: it has no events then.
+const GONE_PAUSE: Duration = Duration::from_mins(1);
 
 #[derive(Debug, Args)]
 pub(crate) struct FollowArgs {
@@ -98,7 +100,7 @@ impl FollowArgs {
                 }
                 // The source was taken down. Its owner may publish it again.
                 Ok(Err(error)) if error.code() == Some(ProblemCode::VersionGone) => {
-                    sleep(LONGEST_PAUSE).await;
+                    sleep(GONE_PAUSE).await;
                 }
                 Ok(Err(error)) => follower.go_on_after(error.into())?,
                 Err(_) => {}
