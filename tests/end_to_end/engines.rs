@@ -78,13 +78,22 @@ fn browsers_of_every_kind_and_native_volunteers_give_the_same_bytes() {
 }
 
 #[test]
+fn a_function_in_javascript_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
+    let script = "function map(line) {
+        const words = [...new Set(line.split(' '))].sort();
+        return JSON.stringify([Math.random(), new Date(), Math.sin(line.length), words]);
+    }";
+    let here = ["--function", "own.js"];
+    assert_function_gives_the_same_bytes(Cluster::start(&[]), ("own.js", script), &here);
+}
+
+#[test]
 fn a_function_in_python_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
     let Some(program) = python_program().and_then(Path::to_str) else {
         return;
     };
-    let mut cluster = Cluster::start(&[]);
+    let cluster = Cluster::start(&[]);
     let _ = cluster.run(&["program", "add", program]).ended(0);
-    cluster.text_file(16_000);
     let script = "
 import json, random
 
@@ -92,18 +101,33 @@ def map(line):
     words = set(line.split())
     return json.dumps([random.random(), *words, hash(line) / 7])
 ";
-    cluster.user.file("own.py", script);
+    let here = [program, "--common", "own.py"];
+    assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here);
+}
+
+/// Compares a job of browsers and native volunteers with `program run` and the arguments `here`.
+fn assert_function_gives_the_same_bytes(
+    mut cluster: Cluster,
+    (file, script): (&str, &str),
+    here: &[&str],
+) {
+    cluster.text_file(16_000);
+    cluster.user.file(file, script);
     let browsers: Vec<Browser> = Engine::wanted()
         .into_iter()
         .map(|engine| volunteer(engine, &cluster))
         .collect();
-    // CPython is compiled once, by the local run: that takes a minute without optimisation.
+    // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
     cluster.volunteer("ann", &["--engine", "wasmi"]);
     cluster.volunteer("bob", &["--engine", "wasmi"]);
-    let own = ["--function", "own.py", "--input", "input.txt"];
+    let own = ["--function", file, "--input", "input.txt"];
     let job = cluster.submit(&[&own[..], &["--split", "lines:4KiB"]].concat());
-    let here = ["program", "run", program, "--common", "own.py"];
-    let here = [&here[..], &["--input", "input.txt", "--whole"]].concat();
+    let here = [
+        &["program", "run"],
+        here,
+        &["--input", "input.txt", "--whole"],
+    ]
+    .concat();
     assert_eq!(
         cluster.result(&job),
         cluster.user.run(&here).ended(0).stdout
