@@ -2,6 +2,8 @@
 //! in Rust, natively and in a browser, and the scripts also in node and python3.
 
 mod browser;
+mod case;
+pub(crate) mod fuel;
 mod job;
 mod native;
 mod shown;
@@ -14,7 +16,7 @@ use job::Job;
 use native::{Native, Reference, Sample, version};
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Input of the scripts for a task that has nothing to do.
 const NOTHING: &str = "nothing\n";
@@ -114,12 +116,20 @@ fn programs() -> PathBuf {
     workspace().join("target/programs/wasm32-wasip1/release")
 }
 
+/// The module of the program `javascript`.
+fn javascript() -> PathBuf {
+    workspace().join("programs/javascript/program.wasm")
+}
+
+/// The module of the program `python`.
+fn python() -> Result<&'static Path> {
+    python_program().context("there is no program python: `cargo xtask bench` makes it")
+}
+
 /// Measures one way after the other.
 pub(crate) fn run() -> Result<Figures> {
-    let missing = "there is no program python: `cargo xtask bench functions` makes it";
-    let python = python_program().context(missing)?;
-    let data = python.parent().context(missing)?;
-    let javascript = workspace().join("programs/javascript/program.wasm");
+    let (javascript, python) = (javascript(), python()?);
+    let data = python.parent().context("a module lies in a folder")?;
     let native = Native::new();
     let references = Job::ALL.map(|job| native.reference(job));
     let few = references.each_ref().map(|reference| &reference.few);

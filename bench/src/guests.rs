@@ -185,18 +185,24 @@ fn kernel(folder: &Path, name: &'static str) -> Kernel {
 
 fn measure(runner: &mut impl Runner, kernels: &[Kernel]) -> EngineFigures {
     let mut figures = BTreeMap::new();
-    let mut sum = 0.0;
     for kernel in kernels {
-        let measured = measure_kernel(runner, kernel);
-        let [original, rewritten] = measured.run_ms;
-        sum += (rewritten / original).ln();
-        figures.insert(kernel.name.to_owned(), measured);
+        figures.insert(kernel.name.to_owned(), measure_kernel(runner, kernel));
     }
-    let count = u32::try_from(kernels.len()).map_or(1.0, f64::from);
     EngineFigures {
+        overhead_percent: overhead_percent(figures.values()),
         kernels: figures,
-        overhead_percent: ((sum / count).exp() - 1.0) * 100.0,
     }
+}
+
+/// Additional time of the rewritten forms, percent: the geometric mean.
+fn overhead_percent<'a>(kernels: impl Iterator<Item = &'a KernelFigures>) -> f64 {
+    let (mut sum, mut count) = (0.0, 0.0);
+    for kernel in kernels {
+        let [original, rewritten] = kernel.run_ms;
+        sum += (rewritten / original).ln();
+        count += 1.0;
+    }
+    ((sum / count).exp() - 1.0) * 100.0
 }
 
 fn measure_kernel(runner: &mut impl Runner, kernel: &Kernel) -> KernelFigures {

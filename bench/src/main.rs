@@ -46,6 +46,8 @@ enum Measurement {
     /// Three small jobs as functions in JavaScript and Python, and as programs in Rust: natively,
     /// in a browser, and in node and python3
     Functions(Measured<()>),
+    /// Fuel for a second of wasmi: nine kernels, and scripts in JavaScript and Python
+    Fuel(Measured<()>),
     /// Simulated volunteers, some of them hostile: wrong answers, runs, bans and the ends of jobs,
     /// beside the theory
     Trust(Measured<trust::Options>),
@@ -100,6 +102,7 @@ fn main() -> Result<()> {
         Measurement::Browser(measured) => measured.show(|()| browser::run()),
         Measurement::Guests(measured) => measured.show(|options| Ok(guests::run(options))),
         Measurement::Functions(measured) => measured.show(|()| functions::run()),
+        Measurement::Fuel(measured) => measured.show(|()| functions::fuel::run()),
         Measurement::Trust(measured) => measured.show(trust::run),
         Measurement::Watching(measured) => {
             measured.show(|options| runtime.block_on(watching::run(options)))

@@ -1,7 +1,7 @@
 //! Benchmark of watching: what open pages of a job cost the coordinator while it is computed.
 //!
-//! Each simulated page does what the worker of a real one does. It asks for the progress, and if
-//! that has changed, it fetches the new results and their proof.
+//! Each simulated page does what the worker of a real one does. It asks for the progress, and
+//! when a 64th of the tasks is new, it fetches their results and their proof.
 
 use crate::job;
 use crate::node::Volunteers;
@@ -34,6 +34,8 @@ const PAUSE: Duration = Duration::from_millis(500);
 const PATIENCE: Duration = Duration::from_secs(10);
 /// Tasks of the job. They are more than volunteers compute meanwhile.
 const TASKS: u32 = 100_000;
+/// New results for which a page waits, as in `browser-worker/src/submitter/follow.rs`.
+const ENOUGH: u32 = TASKS / 64 + 1;
 const TRUST: u8 = 3;
 const MAX_PROOF_BYTES: u64 = 64 << 20;
 
@@ -217,14 +219,14 @@ async fn watch(
     policy: Digest,
     stop: &CancellationToken,
 ) -> Result<u32> {
-    let mut ended = 0;
+    let mut ended = 0_u32;
     let mut after: Option<u32> = None;
     let mut results: usize = 0;
     loop {
         let progress = client.progress(job).await?;
         let tasks = progress.job.tasks;
         let now = tasks.stored.saturating_add(tasks.failed);
-        if now != ended {
+        if now.saturating_sub(ended) >= ENOUGH {
             ended = now;
             let first = after.map_or(0, |after| after.saturating_add(1));
             loop {

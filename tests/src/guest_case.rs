@@ -8,7 +8,7 @@ use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::{Outcome, Status};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Timeout for a run.
 const WALL: Duration = Duration::from_mins(2);
@@ -89,7 +89,7 @@ impl Case {
 
     /// Runs it on a native engine.
     pub fn natively(&self, engine: EngineChoice) -> Answer {
-        match self.run(engine) {
+        match self.run(engine).0 {
             RunEnd::Finished {
                 outcome,
                 stderr_tail,
@@ -101,7 +101,7 @@ impl Case {
 
     /// Its output in wasmi.
     pub fn output(&self) -> Vec<u8> {
-        match self.run(EngineChoice::Interpreter) {
+        match self.run(EngineChoice::Interpreter).0 {
             RunEnd::Finished {
                 outcome, output, ..
             } if outcome.status == Status::Ok => output,
@@ -109,12 +109,24 @@ impl Case {
         }
     }
 
-    fn run(&self, engine: EngineChoice) -> RunEnd {
+    /// Its fuel, and the time of its run in wasmi.
+    pub fn fuel_and_time(&self) -> (u64, Duration) {
+        match self.run(EngineChoice::Interpreter) {
+            (RunEnd::Finished { outcome, .. }, time) if outcome.status == Status::Ok => {
+                (outcome.fuel, time)
+            }
+            other => panic!("{}: {other:?}", self.name),
+        }
+    }
+
+    /// Returns the end of the run, and its time without compiling.
+    fn run(&self, engine: EngineChoice) -> (RunEnd, Duration) {
         let engine = Engine::with(engine).expect("this machine has both engines");
         let program = engine
             .compile(&self.module)
             .unwrap_or_else(|error| panic!("{}: {error}", self.name));
-        engine.run(
+        let began = Instant::now();
+        let end = engine.run(
             &program,
             RunSpec {
                 argv: self.argv.clone(),
@@ -128,7 +140,8 @@ impl Case {
                 wall: Some(WALL),
                 stop: Arc::new(AtomicBool::new(false)),
             },
-        )
+        );
+        (end, began.elapsed())
     }
 
     /// The order for a browser's sandbox.

@@ -28,6 +28,9 @@ pub(crate) enum Bench {
     /// How much slower functions in JavaScript and Python are than programs in Rust.
     #[command(disable_help_flag = true)]
     Functions(Flags),
+    /// How much fuel compiled programs and scripts use in a second.
+    #[command(disable_help_flag = true)]
+    Fuel(Flags),
     /// What hostile volunteers achieve, in a simulation, beside the theory.
     #[command(disable_help_flag = true)]
     Trust(Flags),
@@ -61,6 +64,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         Bench::Browser(flags) => ("browser", flags),
         Bench::Guests(flags) => ("guests", flags),
         Bench::Functions(flags) => ("functions", flags),
+        Bench::Fuel(flags) => ("fuel", flags),
         Bench::Trust(flags) => ("trust", flags),
         Bench::Watching(flags) => ("watching", flags),
         Bench::Sources(flags) => ("sources", flags),
@@ -76,11 +80,12 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
             | Bench::Watching(_)
             | Bench::Sources(_)
             | Bench::Functions(_)
+            | Bench::Fuel(_)
     );
     let needs_browser = starts_processes
         && !matches!(
             bench,
-            Bench::Dispatch(_) | Bench::Watching(_) | Bench::Sources(_)
+            Bench::Dispatch(_) | Bench::Watching(_) | Bench::Sources(_) | Bench::Fuel(_)
         );
     if starts_processes {
         build::embed(&build::embedded())?;
@@ -105,7 +110,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         let geckodriver = engines.install(&target)?;
         engines.tell(&mut measure, geckodriver.as_deref())?;
     }
-    if matches!(bench, Bench::Functions(_)) {
+    if matches!(bench, Bench::Functions(_) | Bench::Fuel(_)) {
         // npm brings node.
         step("npm", tools::install_npm)?;
         step("Python", tools::python)?;

@@ -21,23 +21,24 @@ const PATIENCE: Duration = Duration::from_mins(20);
 /// The page is looked at in steps of this length, because a wait in a browser has a shorter limit.
 const STEP: Duration = Duration::from_mins(1);
 
-/// Finds the longest time, ms, in which the page's thread does not answer itself: in each of nine
-/// windows of 2.5 s, in which the page is redrawn at least once. Returns the median of them, so
-/// that one pause of the machine does not count.
+/// Finds the longest time, ms, in which the page's thread does not answer itself, in each of nine
+/// windows. A window lasts until the number of verified tasks has been redrawn, and at least 2.5 s.
+/// Returns the median of them, so that one pause of the machine does not count. When all is
+/// verified earlier, there are fewer windows.
 const LONGEST_BUSY: &str = "const done = arguments[0], windows = [];
     const {port1, port2} = new MessageChannel();
-    let last = performance.now(), end = last + 2500, longest = 0;
+    const verified = () => document.getElementById('verified')?.textContent;
+    let last = performance.now(), end = last + 2500, longest = 0, shown = verified();
     port1.onmessage = () => {
-        const now = performance.now();
+        const now = performance.now(), isReady = document.getElementById('result-ready');
         longest = Math.max(longest, now - last);
         last = now;
-        if (now > end) {
+        if ((now > end || isReady) && verified() !== shown) {
             windows.push(longest);
-            longest = 0;
-            end = now + 2500;
+            [longest, end, shown] = [0, now + 2500, verified()];
         }
-        if (windows.length < 9) port2.postMessage(0);
-        else done(windows.sort((a, b) => a - b)[4]);
+        if (windows.length < 9 && !isReady) port2.postMessage(0);
+        else done(windows.sort((a, b) => a - b)[windows.length >> 1]);
     };
     port2.postMessage(0)";
 
@@ -74,7 +75,7 @@ impl LargeJob {
         }
         Ok(Self {
             large_job_mb: memory::of_pages(&browser)?,
-            redraw_ms: busy.as_f64().context("the page returns a number")?,
+            redraw_ms: busy.as_f64().context("the page was never redrawn")?,
         })
     }
 

@@ -1,15 +1,14 @@
 //! Runs the jobs in a browser, in the sandbox of volunteers.
 
+use super::case::{program, script, with_args};
 use super::native::{Reference, Sample};
 use super::{Language, NOTHING, Way, programs};
 use ::tests::browser::Browser;
 use ::tests::cluster::Cluster;
 use ::tests::guest_case::{Answer, Case};
 use shared::ids::Digest;
-use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES};
 use shared::vote::outcome::Status;
 use std::path::Path;
-use std::{fs, iter};
 
 /// A run, and the output that it must give.
 type Run<'a> = (Case, &'a [u8]);
@@ -50,8 +49,7 @@ impl InBrowser {
 
     /// Runs a script. `module` is the program that runs its language.
     pub(super) fn script(&self, language: &Language, module: &Path, samples: &[&Sample]) -> Way {
-        let mut program = with_args(&program(module), &["map", "code="]);
-        program.common = Some(language.script.into());
+        let program = script(language, module);
         let no_output: &[u8] = &[];
         let mut runs: Vec<Run<'_>> = vec![(program.clone().reads(NOTHING), no_output)];
         for sample in samples {
@@ -78,23 +76,5 @@ impl InBrowser {
             time.as_secs_f64() * 1_000.0
         });
         times.collect()
-    }
-}
-
-/// A program without arguments and input, with the highest limits.
-fn program(path: &Path) -> Case {
-    let name = path.display().to_string();
-    let module = fs::read(path).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let mut program = Case::new(name, &module);
-    program.fuel = MAX_FUEL;
-    program.memory_pages = MAX_MEMORY_PAGES;
-    program
-}
-
-fn with_args(program: &Case, args: &[&str]) -> Case {
-    let words = iter::once("program").chain(args.iter().copied());
-    Case {
-        argv: words.map(|arg| arg.as_bytes().to_vec()).collect(),
-        ..program.clone()
     }
 }

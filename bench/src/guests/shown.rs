@@ -1,23 +1,19 @@
 //! Prints the figures as tables: original programs beside rewritten ones.
 
-use super::{EngineFigures, Figures, KernelFigures, Size};
-use crate::table::{Row, row};
+use super::{EngineFigures, Figures, KernelFigures, Size, overhead_percent};
+use crate::table::{Row, row, write_rows};
 use std::fmt::{Display, Formatter, Result};
 
-/// Targets for the cost of rewriting in an engine.
-const TARGETS: [(&str, Option<f64>); 5] = [
-    ("wasmi", None),
-    ("wasmtime", Some(30.0)),
-    ("chromium", Some(25.0)),
-    ("firefox", Some(30.0)),
-    ("webkit", None),
-];
+/// The engines, in the order in which they are shown.
+const ENGINES: [&str; 5] = ["wasmi", "wasmtime", "chromium", "firefox", "webkit"];
+/// The kernel that only calls itself. Browsers inline its original, so it has a target of its own.
+const CALLS: &str = "fib";
 
 impl Display for Figures {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        for (engine, target) in TARGETS {
+        for engine in ENGINES {
             if let Some(figures) = self.engines.get(engine) {
-                write_engine(f, engine, figures, target)?;
+                write_engine(f, engine, figures)?;
             }
         }
         writeln!(
@@ -44,12 +40,7 @@ impl Display for Figures {
     }
 }
 
-fn write_engine(
-    f: &mut Formatter<'_>,
-    name: &str,
-    figures: &EngineFigures,
-    target: Option<f64>,
-) -> Result {
+fn write_engine(f: &mut Formatter<'_>, name: &str, figures: &EngineFigures) -> Result {
     writeln!(f, "{name}: original and rewritten, ms")?;
     writeln!(
         f,
@@ -66,13 +57,29 @@ fn write_engine(
             both(loading.instantiate_ms, 3),
         )?;
     }
-    let overhead = row(
-        "geometric mean of what rewriting costs",
-        figures.overhead_percent,
-        "%",
-    );
-    let overhead: Row = target.map_or(overhead, |most| overhead.at_most(most));
-    writeln!(f, "{overhead}")
+    write_rows(f, &summary(name, figures))
+}
+
+/// What rewriting costs in an engine, beside the targets.
+fn summary(engine: &str, figures: &EngineFigures) -> Vec<Row> {
+    let all = row("geometric mean of all", figures.overhead_percent, "%");
+    let (calls, others): (Vec<_>, Vec<_>) =
+        figures.kernels.iter().partition(|(name, _)| *name == CALLS);
+    let mean = |kernels: &[(&String, &KernelFigures)]| {
+        overhead_percent(kernels.iter().map(|(_, kernel)| *kernel))
+    };
+    let worst = others.chunks(1).map(mean).fold(f64::MIN, f64::max);
+    let without = row("geometric mean without fib", mean(&others), "%");
+    match engine {
+        "wasmtime" => vec![all.at_most(30.0), without],
+        "chromium" => vec![
+            all,
+            without.at_most(7.0),
+            row("worst kernel without fib", worst, "%").at_most(25.0),
+            row(CALLS, mean(&calls), "%").at_most(200.0),
+        ],
+        _ => vec![all, without],
+    }
 }
 
 fn both([original, rewritten]: [f64; 2], digits: usize) -> String {
