@@ -197,6 +197,29 @@ on_both_databases! {
         assert_eq!(known(&db, &first, NOW).await[0].job, id_of(&strict), "its trust level is higher");
     }
 
+    async fn a_result_gives_way_to_the_same_one_within_a_lower_limit(db) {
+        let mut first = sharing(1, 1, Reuse::Full);
+        first.trust = 5;
+        with_results(&db, &first, &[b"x"]).await;
+        let with_limits = |number: u8, fuel: u64, output_bytes| {
+            let mut job = sharing(number, 1, Reuse::Full);
+            job.limits.fuel = fuel;
+            job.limits.output_bytes = output_bytes;
+            job
+        };
+        let (fuel, output_bytes) = (first.limits.fuel, first.limits.output_bytes);
+        let less_fuel = with_limits(2, fuel - 1, output_bytes);
+        assert_eq!(less_fuel.difference(&first), Some(NotReused::Fuel));
+        let id = with_results(&db, &less_fuel, &[b"x"]).await;
+        assert_eq!(known(&db, &first, NOW).await[0].job, id, "less fuel");
+        let id = with_results(&db, &with_limits(3, fuel - 1, 2), &[b"x"]).await;
+        assert_eq!(known(&db, &first, NOW).await[0].job, id, "less output");
+        with_results(&db, &with_limits(4, fuel, output_bytes), &[b"x"]).await;
+        assert_eq!(known(&db, &first, NOW).await[0].job, id, "higher limits can take it");
+        let taker = begin(&db, &with_limits(5, fuel - 1, 2)).await;
+        assert_eq!(db.take(taker, id, 0..1).await, 1);
+    }
+
     async fn tasks_whose_taken_results_are_refused_are_open_again(db) {
         let lease = db.lease().await;
         let first = sharing(1, 3, Reuse::Fresh);

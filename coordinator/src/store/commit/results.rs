@@ -36,6 +36,7 @@ struct Known {
     job: JobId,
     task: u32,
     trust: u8,
+    limits: Limits,
     /// `None` if no job can take the result.
     good: Option<Outcome>,
 }
@@ -51,7 +52,7 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (input_sha256, computation) AS (",
         2,
-        ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, \
+        ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, j.signed, \
          CASE WHEN r.problem IS NULL AND d.task IS NOT NULL THEN 1 ELSE 0 END AS is_good, \
          d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
          FROM wanted w CROSS JOIN results r JOIN jobs j ON j.num = r.job \
@@ -97,10 +98,14 @@ impl SharingJob {
 }
 
 impl Known {
-    /// A good result stays unless one with a higher trust level comes: so jobs can take long rows
-    /// of results from few other jobs.
+    /// A good result stays, so that jobs can take long rows of results from few other jobs. It
+    /// gives way to one whose job could not take it, as the next such job could not either: one
+    /// with a higher trust level, or the same outcome within a lower limit.
     fn gives_way_to(&self, next: &Self) -> bool {
-        next.good.is_some() && (self.good.is_none() || next.trust > self.trust)
+        let has_lower_limit = next.limits.fuel < self.limits.fuel
+            || next.limits.output_bytes < self.limits.output_bytes;
+        let serves_more = next.trust > self.trust || (has_lower_limit && next.good == self.good);
+        next.good.is_some() && (self.good.is_none() || serves_more)
     }
 }
 
@@ -118,6 +123,7 @@ impl Found<'_> {
             job: self.row.new.job_id,
             task: self.row.new.task,
             trust: self.job.trust,
+            limits: self.job.limits,
             good: self.outcome().filter(|one| one.status == Status::Ok),
         }
     }
@@ -198,11 +204,14 @@ async fn load(tx: &mut Tx, keys: BTreeSet<Key>) -> Result<BTreeMap<Key, Known>> 
         }
         for row in query.fetch_all(tx.conn()).await? {
             let good = row.flag("is_good")?.then(|| outcome(&row));
+            let job =
+                read_job(&row.bytes("signed")?).map_err(|_| StoreError::Corrupt("jobs.signed"))?;
             let one = Known {
                 num: row.signed("num")?,
                 job: row.job_id("job")?,
                 task: row.number("task")?,
                 trust: row.number("trust")?,
+                limits: job.limits,
                 good: good.transpose()?,
             };
             known.insert(
