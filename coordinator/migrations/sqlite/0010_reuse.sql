@@ -22,6 +22,7 @@ CREATE INDEX decisions_of ON decisions (of_job, of_task) WHERE of_job IS NOT NUL
 CREATE TABLE results (
     input_sha256 BLOB NOT NULL,
     computation BIGINT NOT NULL,
+    submitter_key BLOB NOT NULL,
     job BIGINT NOT NULL,
     task BIGINT NOT NULL,
     trust BIGINT NOT NULL,
@@ -35,6 +36,8 @@ CREATE TABLE results (
 ) WITHOUT ROWID;
 CREATE INDEX results_cert ON results (job, task);
 CREATE INDEX results_holder ON results (holder, problem);
+-- Finds the newest job of a submitter that had an input, to say why its result is not taken.
+CREATE INDEX results_input ON results (submitter_key, input_sha256, job);
 
 -- New certificates with another outcome than an earlier one for the same computation and input, until the referee has compared
 -- the two. Both jobs are jobs.num.

@@ -34,10 +34,11 @@ const RESULTS: &str = with_digests!(
      FROM results r JOIN jobs j ON j.num = r.job JOIN jobs h ON h.num = r.holder \
      WHERE r.computation = $3 AND r.input_sha256 IN (SELECT d.sha256 FROM digests d)"
 );
-/// `CROSS JOIN` keeps SQLite from looking through all jobs of the key.
+/// Reads one row of the index `results_input` for each input, however many jobs had that input.
 const WITH_INPUTS: &str = with_digests!(
-    "SELECT r.input_sha256, j.id AS job FROM results r CROSS JOIN jobs j WHERE j.num = r.job \
-     AND r.input_sha256 IN (SELECT d.sha256 FROM digests d) AND j.submitter_key = $3 ORDER BY j.num"
+    "SELECT d.sha256 AS input_sha256, (SELECT j.id FROM jobs j WHERE j.num = \
+     (SELECT r.job FROM results r WHERE r.submitter_key = $3 AND r.input_sha256 = d.sha256 \
+     ORDER BY r.job DESC LIMIT 1)) AS job FROM digests d"
 );
 const SET_REUSE: &str = "UPDATE jobs SET reuse = $2 WHERE id = $1";
 const LOST: &str = "SELECT l.task FROM lost l WHERE l.job = (SELECT num FROM jobs WHERE id = $1) \
@@ -82,11 +83,13 @@ impl Store {
             .bind(big(inputs.len() as u64))
             .bind(key.0.to_vec());
         let rows = query.fetch_all(&self.reader).await?;
-        // Of several jobs, the last one stays.
-        let jobs = rows
-            .iter()
-            .map(|row| Ok((row.digest("input_sha256")?, row.job_id("job")?)));
-        jobs.collect()
+        let mut jobs = BTreeMap::new();
+        for row in &rows {
+            if let Some(job) = row.array_or_null("job")? {
+                jobs.insert(row.digest("input_sha256")?, JobId(job));
+            }
+        }
+        Ok(jobs)
     }
 
     /// Records what [`Store::results_of`] led to, so that it is not looked up again.

@@ -172,6 +172,20 @@ on_both_databases! {
         assert!(db.store.has_reuse().await.unwrap());
     }
 
+    async fn each_input_has_its_newest_job_among_many_computations(db) {
+        let mut ids = Vec::new();
+        for number in 1..=20_u8 {
+            let mut job = sharing(number, 3, Reuse::Full);
+            job.args = vec![format!("width={number}").into_bytes()];
+            let outputs: &[&[u8]] = if number <= 7 { &[b"x", b"y"] } else { &[b"x"] };
+            ids.push(with_results(&db, &job, outputs).await);
+        }
+        let next = sharing(21, 3, Reuse::Full);
+        let inputs = [0, 1, 2].map(|task| input(&next, task));
+        let found = db.store.jobs_with_inputs(next.submitter_key, &inputs).await.unwrap();
+        assert_eq!(found, BTreeMap::from([(inputs[0], ids[19]), (inputs[1], ids[6])]));
+    }
+
     async fn a_certificate_with_another_outcome_names_the_one_that_it_contradicts(db) {
         let first = sharing(1, 2, Reuse::Fresh);
         let id = with_results(&db, &first, &[b"lie", b"x"]).await;

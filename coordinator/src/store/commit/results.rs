@@ -9,7 +9,7 @@ use crate::store::column::Columns as _;
 use crate::store::decision::outcome;
 use crate::store::{Result, StoreError, Tx, contradiction};
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{Digest, JobId};
+use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::{Limits, read_job};
 use shared::vote::cert::Cert;
 use shared::vote::fail::Fail;
@@ -21,6 +21,7 @@ use std::sync::LazyLock;
 /// What must be known of a job whose results others can take.
 pub(super) struct SharingJob {
     computation: i64,
+    submitter_key: SubmitterKey,
     trust: u8,
     limits: Limits,
 }
@@ -62,11 +63,12 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
 });
 static SET: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
-        "INSERT INTO results (input_sha256, computation, job, task, trust, holder, holder_task, problem)",
-        8,
+        "INSERT INTO results (input_sha256, computation, job, task, trust, holder, holder_task, problem, \
+         submitter_key)",
+        9,
         "ON CONFLICT (input_sha256, computation) DO UPDATE SET job = excluded.job, task = excluded.task, \
          trust = excluded.trust, holder = excluded.holder, holder_task = excluded.holder_task, \
-         problem = excluded.problem",
+         problem = excluded.problem, submitter_key = excluded.submitter_key",
     )
 });
 const SET_OTHER: &str = "UPDATE results SET other_job = $3, other_task = $4, other_trust = $5 \
@@ -84,6 +86,7 @@ impl SharingJob {
             read_job(&row.bytes("signed")?).map_err(|_| StoreError::Corrupt("jobs.signed"))?;
         Ok(Some(Self {
             computation,
+            submitter_key: job.submitter_key,
             trust: job.trust,
             limits: job.limits,
         }))
@@ -237,7 +240,8 @@ async fn set(tx: &mut Tx, changed: &[&Found<'_>]) -> Result<()> {
                 .bind(i64::from(found.job.trust))
                 .bind(job)
                 .bind(task)
-                .bind((!is_good).then_some(FAILED));
+                .bind((!is_good).then_some(FAILED))
+                .bind(found.job.submitter_key.0.to_vec());
         }
         query.execute(tx.conn()).await?;
     }
