@@ -4,8 +4,13 @@ use crate::print::{plain, time};
 use crate::standing::state_words;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView, MAX_CHAIN_SOURCES};
 use shared::api::orders::OrderView;
+use shared::ids::JobId;
 
-/// One line for each source and standing job. What comes from it follows two columns further in.
+/// Digits that are shown of the id of a run. Commands accept the beginning of an id.
+const RUN_DIGITS: usize = 8;
+
+/// One line for each source and standing job, and one for the newest run of a standing job. What
+/// comes from them follows two columns further in.
 pub(super) fn chain_text(chain: &ChainView) -> String {
     let rows = chain.rows();
     let mut lines: Vec<String> = rows.iter().map(line).collect();
@@ -22,7 +27,14 @@ fn line(row: &ChainRow<'_>) -> String {
         ChainItem::Order(order) => order_words(order),
     };
     let again = if row.is_repeated { "  (see above)" } else { "" };
-    format!("{}{}{again}", "  ".repeat(row.depth), plain(&words))
+    let indent = "  ".repeat(row.depth);
+    let first = format!("{indent}{}{again}", plain(&words));
+    if let ChainItem::Order(order) = row.item
+        && let Some(run) = run_words(order)
+    {
+        return format!("{first}\n{indent}   {}", plain(&run));
+    }
+    first
 }
 
 fn source_words(source: &ChainSource) -> String {
@@ -31,7 +43,45 @@ fn source_words(source: &ChainSource) -> String {
         chunks => format!("{chunks} chunks, {} new", source.new_chunks),
     };
     let (name, version) = (&source.name, source.version);
-    format!("{name}@{version}  {}  {what}", time(source.published_at_ms))
+    let at = time(source.published_at_ms);
+    let cause = cause_words(source).unwrap_or_default();
+    format!("{name}@{version}  {at}  {what}{cause}")
+}
+
+/// The version and the run that made the newest version of a source.
+fn cause_words(source: &ChainSource) -> Option<String> {
+    let (run, input) = (short_id(source.made_by?), source.made_from.as_ref()?);
+    let (name, version) = (&input.name, input.version);
+    let behind = if input.is_outdated() {
+        format!(", behind {name}@{}", input.newest_version)
+    } else {
+        String::new()
+    };
+    Some(format!("  from {name}@{version} by run {run}{behind}"))
+}
+
+/// The number of runs, and the newest one. `None` before the first run.
+fn run_words(order: &OrderView) -> Option<String> {
+    let run = order.newest_runs.first()?;
+    let failed = match run.failed {
+        0 => String::new(),
+        tasks => format!(", {tasks} failed"),
+    };
+    Some(format!(
+        "run {} of {}: {} over {}@{}  {}  {} of {} results were there already{failed}",
+        order.runs,
+        order.most_runs,
+        short_id(run.job_id),
+        order.reads,
+        run.version,
+        run.state.as_str(),
+        run.taken,
+        run.task_count,
+    ))
+}
+
+fn short_id(run: JobId) -> String {
+    run.to_string().chars().take(RUN_DIGITS).collect()
 }
 
 fn order_words(order: &OrderView) -> String {
@@ -54,6 +104,7 @@ mod tests {
             new_chunks: 1,
             published_at_ms: UnixMs(0),
             made_by: None,
+            made_from: None,
         }
     }
 

@@ -42,6 +42,28 @@ pub struct ChainSource {
     /// The job whose outputs the chunks are.
     #[serde(default)]
     pub made_by: Option<JobId>,
+    /// What that job has read, if it is a run of a standing job.
+    #[serde(default)]
+    pub made_from: Option<ChainInput>,
+}
+
+/// The version that a run has read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ChainInput {
+    /// Name of the source.
+    pub name: String,
+    /// Number of the version that was read.
+    pub version: u64,
+    /// Number of the newest version of that source.
+    pub newest_version: u64,
+}
+
+impl ChainInput {
+    /// Whether the source has a newer version than the one that was read.
+    pub const fn is_outdated(&self) -> bool {
+        self.version < self.newest_version
+    }
 }
 
 /// One line of the picture. What belongs to a line stands below it, one step further in.
@@ -133,6 +155,7 @@ mod tests {
             new_chunks: 1,
             published_at_ms: UnixMs(1),
             made_by: None,
+            made_from: None,
         }
     }
 

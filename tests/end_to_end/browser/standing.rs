@@ -60,6 +60,11 @@ fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes()
     browser.until_text("#chain > ul > li > .chain-source", "book");
     browser.until_text("#chain ul ul > li > .chain-job", "wordcount@");
     browser.until_text("#chain ul ul ul .chain-source", "words");
+    browser.until_text("#chain .chain-job", "Newest run: version 2");
+    browser.until_text("#chain .chain-job", "results were there already");
+    let made = "#chain ul ul ul .chain-source";
+    browser.until_text(made, "Made from version 2 of book by run");
+    assert!(!browser.has(&format!("{made} .state")), "it is not behind");
     browser.click("#combine");
     browser.until_text("#combined-ready", "words@2");
     browser.click("#download-combined");
@@ -86,7 +91,7 @@ fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes()
     browser.upload("#bundle-file", &proof);
     browser.until_text("#bundle-steps .check-good", "All checks passed");
 
-    renews_and_ends(&browser, &url);
+    renews_and_ends(&browser, &cluster);
     browser.open(&format!("{url}/jobs/new?source=book"));
     browser.choose("#program", "wordcount");
     browser.opens_until_text("#submit-line", "--source book");
@@ -94,8 +99,10 @@ fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes()
     browser.until_text("#submit-line", "--fresh");
 }
 
-/// Signs the standing job again, so that the data is too large for it, and ends it.
-fn renews_and_ends(browser: &Browser, url: &str) {
+/// Signs the standing job again, so that the data is too large for it, and ends it. In between,
+/// the chain shows the failure, and that `words` falls behind.
+fn renews_and_ends(browser: &Browser, cluster: &Cluster) {
+    let url = cluster.url();
     browser.open(&format!("{url}/jobs?whose=standing"));
     browser.click("#standing-jobs .renew");
     browser.fill("#standing-runs", "5");
@@ -106,6 +113,15 @@ fn renews_and_ends(browser: &Browser, url: &str) {
     browser.until_text("#standing-jobs > ul", "at most 1 are allowed");
     browser.opens_until_text("#standing-jobs details", "ended by its owner");
     browser.assert_is_in_order_in_both_languages("standing-jobs");
+    let input = cluster.user.home().join("input.txt");
+    let text = std::fs::read_to_string(input).expect("it was written");
+    cluster.user.file("input.txt", text + "one more line\n");
+    publish(cluster);
+    until_published(cluster, "book@3");
+    browser.open(&format!("{url}/data/words"));
+    browser.until_text("#chain .is-failed", "can’t run");
+    browser.until_text("#chain", "Behind: book has version 3 now");
+    browser.open(&format!("{url}/jobs?whose=standing"));
     browser.click("#standing-jobs > ul .end");
     browser.until("no standing job is open", |browser| {
         (!browser.has("#standing-jobs > ul")).then_some(())

@@ -4,10 +4,10 @@ use crate::cli::fake::{Fake, status, status_with};
 use crate::cli::shown_sources::{order_view, source_view};
 use crate::cli::signed::SignedWork;
 use serde_json::{Value, json};
-use shared::api::chain::{ChainSource, ChainView};
-use shared::api::jobs::CancelJob;
-use shared::api::orders::{OrderProblem, OrderState, OrderView, PostOrder};
-use shared::ids::{OrderId, SubmitterKey, UnixMs};
+use shared::api::chain::{ChainInput, ChainSource, ChainView};
+use shared::api::jobs::{CancelJob, JobState};
+use shared::api::orders::{OrderProblem, OrderState, OrderView, PostOrder, RunView};
+use shared::ids::{JobId, OrderId, SubmitterKey, UnixMs};
 use shared::job::Reuse;
 use shared::ledger::feature;
 use shared::ledger::fixture::{self, ORIGIN, chain, chunks, source_entry};
@@ -166,6 +166,59 @@ fn chain_source(name: &str) -> ChainSource {
         new_chunks: 2,
         published_at_ms: UnixMs(0),
         made_by: None,
+        made_from: None,
+    }
+}
+
+/// A source that the run `0x33…` has made of a version of `input`, whose newest version is 3.
+fn made_source(name: &str, input: &str, version: u64) -> ChainSource {
+    ChainSource {
+        made_by: Some(JobId([0x33; 32])),
+        made_from: Some(ChainInput {
+            name: input.to_owned(),
+            version,
+            newest_version: 3,
+        }),
+        ..chain_source(name)
+    }
+}
+
+#[test]
+fn a_tree_has_the_newest_run_and_what_each_version_was_made_from() {
+    let (user, fake) = (CommandLine::default(), coordinator());
+    let failed = RunView {
+        job_id: JobId([0x44; 32]),
+        version: 3,
+        state: JobState::Complete,
+        task_count: 9,
+        taken: 7,
+        failed: 1,
+        created_at_ms: UnixMs(0),
+        ended_at_ms: Some(UnixMs(1)),
+        published: None,
+    };
+    let order = OrderView {
+        runs: 3,
+        most_runs: 50,
+        newest_runs: vec![failed],
+        ..order_view(&fixture::signed_order(&fixture::order()))
+    };
+    for (version, behind) in [(2, ", behind logs@3"), (3, "")] {
+        let view = ChainView {
+            sources: vec![made_source("counts", "logs", version), chain_source("logs")],
+            orders: vec![order.clone()],
+            cut: false,
+        };
+        fake.answers("/api/v1/sources/logs/chain", 200, json!(view));
+        let shown = run(&user, &fake, &["source", "show", "logs", "--tree"]).ended(0);
+        let lines: Vec<&str> = shown.text().lines().skip(2).collect();
+        let newest = "     run 3 of 50: 44444444 over logs@3  complete  \
+                      7 of 9 results were there already, 1 failed";
+        let made = format!(
+            "    counts@3  1970-01-01 00:00  9 chunks, 2 new  \
+             from logs@{version} by run 33333333{behind}"
+        );
+        assert_eq!(lines, [newest, made.as_str()]);
     }
 }
 

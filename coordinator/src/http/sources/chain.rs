@@ -10,8 +10,9 @@ use super::reading::by_name;
 use crate::store::{OrderRecord, OrderStage, SourceRecord, WhichOrders, WhichSource};
 use axum::Json;
 use axum::extract::State;
-use shared::api::chain::{ChainSource, ChainView, MAX_CHAIN_SOURCES};
+use shared::api::chain::{ChainInput, ChainSource, ChainView, MAX_CHAIN_SOURCES};
 use shared::api::problem::Problem;
+use shared::ids::JobId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -42,8 +43,13 @@ pub(in super::super) async fn chain(
     for order in chain.orders.into_values() {
         orders.push(view(&api, order).await?);
     }
+    let mut sources = Vec::with_capacity(chain.sources.len());
+    for source in chain.sources.into_values() {
+        let made_from = input_of(&api, source.source.made_by).await?;
+        sources.push(chain_source(source, made_from));
+    }
     Ok(Json(ChainView {
-        sources: chain.sources.into_values().map(chain_source).collect(),
+        sources,
         orders,
         cut: chain.cut,
     }))
@@ -144,7 +150,29 @@ async fn is_shown(api: &Api, order: &OrderRecord) -> Result<bool, ApiError> {
     Ok(newest.is_some_and(|newest| newest.source.made_by == Some(published.job)))
 }
 
-fn chain_source(record: SourceRecord) -> ChainSource {
+/// The version that a run has read. `None` for other jobs: only the runs of standing jobs are
+/// shown to everybody.
+async fn input_of(api: &Api, job: Option<JobId>) -> Result<Option<ChainInput>, ApiError> {
+    let Some(job) = job else {
+        return Ok(None);
+    };
+    let run = api.store.job_get(job).await?;
+    let Some(id) = run.and_then(|run| run.order.and(run.job.source)) else {
+        return Ok(None);
+    };
+    let Some(read) = api.store.source_find(WhichSource::Id(id)).await? else {
+        return Ok(None);
+    };
+    let (name, version) = (read.source.name, read.source.version);
+    let newest = api.store.source_find(WhichSource::Newest(&name)).await?;
+    Ok(Some(ChainInput {
+        name,
+        version,
+        newest_version: newest.map_or(version, |newest| newest.source.version),
+    }))
+}
+
+fn chain_source(record: SourceRecord, made_from: Option<ChainInput>) -> ChainSource {
     ChainSource {
         name: record.source.name,
         owner_key: record.owner_key,
@@ -153,5 +181,6 @@ fn chain_source(record: SourceRecord) -> ChainSource {
         new_chunks: record.added.0,
         published_at_ms: record.published_at_ms,
         made_by: record.source.made_by,
+        made_from,
     }
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::api::chain::{ChainSource, ChainView};
+use crate::api::chain::{ChainInput, ChainSource, ChainView};
 use crate::api::disputes::{Dispute, KeptOutput};
 use crate::api::jobs::{
     Computed, JobState, JobView, JobWarnings, ReuseView, SeatView, TaskCounts, TaskState, TaskView,
@@ -412,6 +412,11 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
         new_chunks: 1,
         published_at_ms: UnixMs(3),
         made_by: None,
+        made_from: Some(ChainInput {
+            name: "raw".into(),
+            version: 2,
+            newest_version: 3,
+        }),
     };
     let chain = ChainView {
         sources: vec![source],

@@ -3,6 +3,7 @@
 
 use crate::browser;
 use crate::components::icon::{IconName, state_mark};
+use crate::components::job::state::state_word;
 use crate::components::order::words::{order_problem, order_runs, order_state};
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -10,13 +11,15 @@ use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView};
-use shared::api::orders::OrderView;
+use shared::api::orders::{OrderView, RunView};
 use shared::page::submit::{FromSubmitter, SourceNews, SourceRequest, ToSubmitter};
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
 const REFRESH_MS: u32 = 10_000;
+/// Digits that are shown of the id of a run, as on the command line.
+const RUN_DIGITS: usize = 8;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ChainProps {
@@ -89,8 +92,55 @@ fn source_box(texts: &Texts, source: &ChainSource, is_repeated: bool, shown: &st
                 <p>{ state_mark(IconName::Failed, &texts.say("data-chain-down")) }</p>
             } else {
                 <p class="note">{ newest }</p>
+                { cause(texts, source) }
             }
         </div>
+    }
+}
+
+/// The version and the run that made the newest version of a source.
+fn cause(texts: &Texts, source: &ChainSource) -> Html {
+    let (Some(run), Some(input)) = (source.made_by, &source.made_from) else {
+        return Html::default();
+    };
+    let run: String = run.to_string().chars().take(RUN_DIGITS).collect();
+    let made = texts.say_with(
+        "data-chain-made",
+        [
+            ("name", input.name.as_str().into()),
+            ("version", input.version.into()),
+            ("run", run.into()),
+        ],
+    );
+    let behind = texts.say_with(
+        "data-chain-behind",
+        [
+            ("name", input.name.as_str().into()),
+            ("version", input.newest_version.into()),
+        ],
+    );
+    html! {
+        <>
+            <p class="note">{ made }</p>
+            if input.is_outdated() {
+                <p>{ state_mark(IconName::Waiting, &behind) }</p>
+            }
+        </>
+    }
+}
+
+/// The newest run of a standing job. It has no link, as most readers are not its submitter.
+fn newest_run(texts: &Texts, run: &RunView) -> Html {
+    let version = texts.say_with("standing-run", [("version", run.version.into())]);
+    let taken = texts.say_with(
+        "job-reuse",
+        [
+            ("taken", run.taken.into()),
+            ("count", run.task_count.into()),
+        ],
+    );
+    html! {
+        <p class="note">{ version }{ " · " }{ state_word(texts, run.state) }{ " · " }{ taken }</p>
     }
 }
 
@@ -99,6 +149,9 @@ fn order_box(texts: &Texts, order: &OrderView) -> Html {
         <div class="chain-job">
             <p><strong>{ &order.program }</strong></p>
             <p class="note">{ order_state(texts, order) }{ " · " }{ order_runs(texts, order) }</p>
+            if let Some(run) = order.newest_runs.first() {
+                { newest_run(texts, run) }
+            }
             if let Some(problem) = &order.problem {
                 { order_problem(texts, problem) }
             }
