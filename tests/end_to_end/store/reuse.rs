@@ -172,6 +172,20 @@ on_both_databases! {
         assert!(db.store.has_reuse().await.unwrap());
     }
 
+    async fn each_input_has_its_newest_job_among_many_computations(db) {
+        let mut ids = Vec::new();
+        for number in 1..=20_u8 {
+            let mut job = sharing(number, 3, Reuse::Full);
+            job.args = vec![format!("width={number}").into_bytes()];
+            let outputs: &[&[u8]] = if number <= 7 { &[b"x", b"y"] } else { &[b"x"] };
+            ids.push(with_results(&db, &job, outputs).await);
+        }
+        let next = sharing(21, 3, Reuse::Full);
+        let inputs = [0, 1, 2].map(|task| input(&next, task));
+        let found = db.store.jobs_with_inputs(next.submitter_key, &inputs).await.unwrap();
+        assert_eq!(found, BTreeMap::from([(inputs[0], ids[19]), (inputs[1], ids[6])]));
+    }
+
     async fn a_certificate_with_another_outcome_names_the_one_that_it_contradicts(db) {
         let first = sharing(1, 2, Reuse::Fresh);
         let id = with_results(&db, &first, &[b"lie", b"x"]).await;
@@ -195,6 +209,29 @@ on_both_databases! {
         strict.trust = 5;
         assert_eq!(contradictions(&strict, &[b"truth", b"x"]).await, [Some((id, 0)), None]);
         assert_eq!(known(&db, &first, NOW).await[0].job, id_of(&strict), "its trust level is higher");
+    }
+
+    async fn a_result_gives_way_to_the_same_one_within_a_lower_limit(db) {
+        let mut first = sharing(1, 1, Reuse::Full);
+        first.trust = 5;
+        with_results(&db, &first, &[b"x"]).await;
+        let with_limits = |number: u8, fuel: u64, output_bytes| {
+            let mut job = sharing(number, 1, Reuse::Full);
+            job.limits.fuel = fuel;
+            job.limits.output_bytes = output_bytes;
+            job
+        };
+        let (fuel, output_bytes) = (first.limits.fuel, first.limits.output_bytes);
+        let less_fuel = with_limits(2, fuel - 1, output_bytes);
+        assert_eq!(less_fuel.difference(&first), Some(NotReused::Fuel));
+        let id = with_results(&db, &less_fuel, &[b"x"]).await;
+        assert_eq!(known(&db, &first, NOW).await[0].job, id, "less fuel");
+        let id = with_results(&db, &with_limits(3, fuel - 1, 2), &[b"x"]).await;
+        assert_eq!(known(&db, &first, NOW).await[0].job, id, "less output");
+        with_results(&db, &with_limits(4, fuel, output_bytes), &[b"x"]).await;
+        assert_eq!(known(&db, &first, NOW).await[0].job, id, "higher limits can take it");
+        let taker = begin(&db, &with_limits(5, fuel - 1, 2)).await;
+        assert_eq!(db.take(taker, id, 0..1).await, 1);
     }
 
     async fn tasks_whose_taken_results_are_refused_are_open_again(db) {

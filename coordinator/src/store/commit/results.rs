@@ -9,7 +9,7 @@ use crate::store::column::Columns as _;
 use crate::store::decision::outcome;
 use crate::store::{Result, StoreError, Tx, contradiction};
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{Digest, JobId};
+use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::{Limits, read_job};
 use shared::vote::cert::Cert;
 use shared::vote::fail::Fail;
@@ -21,6 +21,7 @@ use std::sync::LazyLock;
 /// What must be known of a job whose results others can take.
 pub(super) struct SharingJob {
     computation: i64,
+    submitter_key: SubmitterKey,
     trust: u8,
     limits: Limits,
 }
@@ -36,6 +37,7 @@ struct Known {
     job: JobId,
     task: u32,
     trust: u8,
+    limits: Limits,
     /// `None` if no job can take the result.
     good: Option<Outcome>,
 }
@@ -51,7 +53,7 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (input_sha256, computation) AS (",
         2,
-        ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, \
+        ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, j.signed, \
          CASE WHEN r.problem IS NULL AND d.task IS NOT NULL THEN 1 ELSE 0 END AS is_good, \
          d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
          FROM wanted w CROSS JOIN results r JOIN jobs j ON j.num = r.job \
@@ -61,11 +63,12 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
 });
 static SET: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
-        "INSERT INTO results (input_sha256, computation, job, task, trust, holder, holder_task, problem)",
-        8,
+        "INSERT INTO results (input_sha256, computation, job, task, trust, holder, holder_task, problem, \
+         submitter_key)",
+        9,
         "ON CONFLICT (input_sha256, computation) DO UPDATE SET job = excluded.job, task = excluded.task, \
          trust = excluded.trust, holder = excluded.holder, holder_task = excluded.holder_task, \
-         problem = excluded.problem",
+         problem = excluded.problem, submitter_key = excluded.submitter_key",
     )
 });
 const SET_OTHER: &str = "UPDATE results SET other_job = $3, other_task = $4, other_trust = $5 \
@@ -83,6 +86,7 @@ impl SharingJob {
             read_job(&row.bytes("signed")?).map_err(|_| StoreError::Corrupt("jobs.signed"))?;
         Ok(Some(Self {
             computation,
+            submitter_key: job.submitter_key,
             trust: job.trust,
             limits: job.limits,
         }))
@@ -97,10 +101,14 @@ impl SharingJob {
 }
 
 impl Known {
-    /// A good result stays unless one with a higher trust level comes: so jobs can take long rows
-    /// of results from few other jobs.
+    /// A good result stays, so that jobs can take long rows of results from few other jobs. It
+    /// gives way to one whose job could not take it, as the next such job could not either: one
+    /// with a higher trust level, or the same outcome within a lower limit.
     fn gives_way_to(&self, next: &Self) -> bool {
-        next.good.is_some() && (self.good.is_none() || next.trust > self.trust)
+        let has_lower_limit = next.limits.fuel < self.limits.fuel
+            || next.limits.output_bytes < self.limits.output_bytes;
+        let serves_more = next.trust > self.trust || (has_lower_limit && next.good == self.good);
+        next.good.is_some() && (self.good.is_none() || serves_more)
     }
 }
 
@@ -118,6 +126,7 @@ impl Found<'_> {
             job: self.row.new.job_id,
             task: self.row.new.task,
             trust: self.job.trust,
+            limits: self.job.limits,
             good: self.outcome().filter(|one| one.status == Status::Ok),
         }
     }
@@ -198,11 +207,14 @@ async fn load(tx: &mut Tx, keys: BTreeSet<Key>) -> Result<BTreeMap<Key, Known>> 
         }
         for row in query.fetch_all(tx.conn()).await? {
             let good = row.flag("is_good")?.then(|| outcome(&row));
+            let job =
+                read_job(&row.bytes("signed")?).map_err(|_| StoreError::Corrupt("jobs.signed"))?;
             let one = Known {
                 num: row.signed("num")?,
                 job: row.job_id("job")?,
                 task: row.number("task")?,
                 trust: row.number("trust")?,
+                limits: job.limits,
                 good: good.transpose()?,
             };
             known.insert(
@@ -228,7 +240,8 @@ async fn set(tx: &mut Tx, changed: &[&Found<'_>]) -> Result<()> {
                 .bind(i64::from(found.job.trust))
                 .bind(job)
                 .bind(task)
-                .bind((!is_good).then_some(FAILED));
+                .bind((!is_good).then_some(FAILED))
+                .bind(found.job.submitter_key.0.to_vec());
         }
         query.execute(tx.conn()).await?;
     }
