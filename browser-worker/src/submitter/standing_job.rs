@@ -6,7 +6,7 @@ use super::prepare::of_arg;
 use super::program::ChosenProgram;
 use bytes::Bytes;
 use shared::api::jobs::JobView;
-use shared::api::orders::OrderState;
+use shared::api::problem::ProblemCode;
 use shared::ids::{JobNonce, OrderId};
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Input, Job, Reuse, SignedJob};
@@ -17,6 +17,7 @@ use shared::submitter::folding::joining;
 use submitter::orders::order_for;
 use submitter::sources::VerifiedSource;
 use submitter::transport::Transport as _;
+use submitter::upload::SubmitError;
 
 /// Begins a standing job that repeats a job of this key.
 pub(super) async fn begin(api: &Api, draft: &OrderDraft) -> Result<(), Trouble> {
@@ -61,10 +62,14 @@ pub(super) async fn renew(
     };
     let order = next_order(api, job, &newest, bounds, publishes)?;
     api.post_order(&order, title, common.as_deref()).await?;
-    if view.state != OrderState::Ended {
-        api.cancel_order(id).await?;
+    if view.is_revoked() {
+        return Ok(());
     }
-    Ok(())
+    match api.cancel_order(id).await {
+        Ok(_) => Ok(()),
+        Err(SubmitError::Client(error)) if error.code() == Some(ProblemCode::JobEnded) => Ok(()),
+        Err(error) => Err(error.into()),
+    }
 }
 
 fn tampered(detail: impl Into<String>) -> Trouble {

@@ -107,10 +107,12 @@ const BEGIN_AGAIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 A
 const SET_PROBLEM: &str = "UPDATE orders SET problem = $2 WHERE id = $1";
 const SET_PUBLISHED: &str = "UPDATE orders SET published_job = $2, published_version = $3, published_root = $4, \
      published_taken_back = $5 WHERE id = $1";
-/// Only an Order that is on the ledger, or on its way there, can have a Done.
+/// Only an Order that is on the ledger, or on its way there, can have a Done. One that ended by
+/// itself ($4, $5) has none yet, and could still publish corrected outputs.
 const END: &str = "UPDATE orders SET end_reason = $2, \
      state = CASE WHEN $3 = 1 AND state <> 'uploading' THEN 'closing' ELSE 'ended' END \
-     WHERE id = $1 AND state IN ('uploading', 'recording', 'open') RETURNING num, state";
+     WHERE id = $1 AND (state IN ('uploading', 'recording', 'open') \
+     OR ($3 = 1 AND state = 'ended' AND idx IS NOT NULL AND end_reason IN ($4, $5))) RETURNING num, state";
 
 impl Store {
     /// Adds a standing job. The same one again changes nothing.
@@ -177,8 +179,8 @@ impl Store {
     }
 
     /// Ends it. `done` is the Done to queue; `None` if runs or time are used up, which needs none.
-    /// A standing job that still waits for its common file ends without one. Returns `false` if it
-    /// has ended or is ending.
+    /// A standing job that still waits for its common file ends without one. One whose runs or time
+    /// are used up still takes a Done. Returns `false` if nothing was left to end.
     pub async fn order_end(
         &self,
         lease: &Lease,
@@ -191,7 +193,9 @@ impl Store {
         let ending = sqlx::query(END)
             .bind(&id.0[..])
             .bind(json(&end))
-            .bind(i64::from(done.is_some()));
+            .bind(i64::from(done.is_some()))
+            .bind(json(&OrderEnd::Runs))
+            .bind(json(&OrderEnd::Until));
         let Some(row) = ending.fetch_optional(tx.conn()).await? else {
             return Ok(false);
         };

@@ -167,9 +167,9 @@ async fn title_of(client: &ApiClient, order: &OrderView) -> Result<String> {
     }
 }
 
-/// Ends the standing job that was renewed, unless it has ended.
+/// Ends the standing job that was renewed, so that it publishes nothing over its successor.
 async fn end_old(session: &Session, old: &OrderView, new: OrderId) -> Result<()> {
-    if old.state == OrderState::Ended {
+    if old.is_revoked() {
         return Ok(());
     }
     let id = old.order_id;

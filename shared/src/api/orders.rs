@@ -211,3 +211,11 @@ pub struct OrderView {
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte))]
     pub order: Vec<u8>,
 }
+
+impl OrderView {
+    /// Whether its submitter or the operator has ended it. One that has only used up its runs or
+    /// its time may still publish corrected outputs.
+    pub const fn is_revoked(&self) -> bool {
+        matches!(self.end, Some(OrderEnd::Cancelled | OrderEnd::Stopped))
+    }
+}

@@ -7,7 +7,7 @@ use super::super::extract::Path;
 use super::super::jobs::cancel::ended_by;
 use super::super::posted::Posted;
 use super::view::view;
-use crate::store::{JobEnd, OrderStage};
+use crate::store::JobEnd;
 use axum::Json;
 use axum::extract::State;
 use shared::api::jobs::CancelJob;
@@ -22,7 +22,8 @@ use std::sync::Arc;
 ///
 /// No run follows, and nothing more is published. A run that has begun goes on. The signed cancel
 /// is that of a job, with the id of the standing job. Without it this needs a token with the scope
-/// `admin`.
+/// `admin`. A standing job whose runs or time are used up can be ended too: it then publishes no
+/// corrected outputs.
 #[utoipa::path(post, path = "/api/v1/orders/{id}/cancel", tag = "orders", params(("id" = OrderId, Path)),
     request_body = CancelJob,
     security(("signature" = []), ("token" = ["jobs:write"]), ("token" = ["admin"])), responses(
@@ -53,8 +54,8 @@ pub(in super::super) async fn cancel(
         cancel: how.cancel().to_vec(),
     };
     let done = done.encode(api.chain);
-    // Without its common file, the standing job is not on the ledger.
-    let done = (order.stage != OrderStage::Uploading).then_some(done.as_slice());
+    // The store decides whether a Done is needed: the Order may have been queued meanwhile.
+    let done = Some(done.as_slice());
     let end = match how {
         JobEnd::Cancelled { .. } => OrderEnd::Cancelled,
         JobEnd::Complete | JobEnd::Expired | JobEnd::Stopped => OrderEnd::Stopped,

@@ -53,8 +53,9 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     let place = use_node_ref();
     let is_open = |order: &&OrderView| order.state != OrderState::Ended;
     let (open, ended): (Vec<_>, Vec<_>) = orders.iter().flatten().partition(is_open);
-    // The button is gone once the standing job has ended.
-    let pressed = use_focus_after_press(place.clone(), ended.len());
+    // The button is gone once it was pressed.
+    let without_button = ended.iter().filter(|order| !has_end_button(order)).count();
+    let pressed = use_focus_after_press(place.clone(), without_button);
     let on_end = on_act.reform(move |order: OrderId| {
         pressed.emit(());
         OrderRequest::Cancel { order }
@@ -163,6 +164,12 @@ fn newest_run(texts: &Texts, run: &RunView) -> Html {
     }
 }
 
+/// Whether the standing job may still run, or publish corrected outputs.
+fn has_end_button(order: &OrderView) -> bool {
+    let may_correct = order.publishes.is_some() && order.runs > 0 && !order.is_revoked();
+    order.state != OrderState::Ended || may_correct
+}
+
 fn buttons(
     texts: &Texts,
     order: &OrderView,
@@ -176,7 +183,7 @@ fn buttons(
     html! {
         <div class="row">
             <button type="button" class="renew" disabled={is_acting} onclick={renew}>{ texts.say("standing-renew") }</button>
-            if order.state != OrderState::Ended {
+            if has_end_button(order) {
                 <button type="button" class="end danger" disabled={is_acting} onclick={end}>{ texts.say("standing-cancel") }</button>
             }
         </div>
