@@ -44,7 +44,8 @@ impl StandingCommand {
 pub(super) fn state_words(order: &OrderView) -> String {
     let state = order.state.as_str();
     match (&order.end, &order.problem) {
-        (Some(end), _) => format!("{state}: {}", end.words()),
+        (Some(end), Some(problem)) => format!("{state}: {}; {problem}", end.words()),
+        (Some(end), None) => format!("{state}: {}", end.words()),
         (None, Some(problem)) => format!("{state}: {problem}"),
         (None, None) => state.to_owned(),
     }

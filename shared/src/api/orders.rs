@@ -93,6 +93,10 @@ pub enum OrderProblem {
         /// Number of these tasks.
         tasks: u32,
     },
+    /// The newest run has expired, or was cancelled or stopped.
+    RunUnfinished,
+    /// All outputs of the newest run are empty, so there is nothing to publish.
+    NoOutputs,
     /// The outputs could not be published.
     NotPublished {
         /// The server's words.
@@ -115,6 +119,12 @@ impl std::fmt::Display for OrderProblem {
                 f,
                 "{tasks} tasks of its newest run failed, so nothing was published"
             ),
+            Self::RunUnfinished => {
+                f.write_str("its newest run expired, or was cancelled or stopped")
+            }
+            Self::NoOutputs => {
+                f.write_str("all outputs of its newest run are empty, so nothing was published")
+            }
             Self::NotPublished { detail } => write!(f, "its outputs were not published: {detail}"),
         }
     }

@@ -37,6 +37,8 @@ standing-failed =
         [one] { $count } task of the newest run failed, so nothing was published.
        *[other] { $count } tasks of the newest run failed, so nothing was published.
     }
+standing-run-unfinished = The newest run ran out of time, or was cancelled or stopped.
+standing-no-outputs = All results of the newest run are empty, so nothing was published.
 standing-not-published = Its results could not be published.
 
 ## Beginning, renewing and ending

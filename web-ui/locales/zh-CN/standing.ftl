@@ -29,6 +29,8 @@ standing-no-version = 数据已下架，或已没有它可以读取的版本。
 standing-may-not-read = 它的所有者已无权读取这份数据。
 standing-refused = 服务器目前不允许它的所有者发布作业。情况改变后会自动继续。
 standing-failed = 最近一次运行有 { $count } 个任务失败，因此没有发布任何数据。
+standing-run-unfinished = 最近一次运行已超时，或已被取消或停止。
+standing-no-outputs = 最近一次运行的结果全部为空，因此没有发布任何数据。
 standing-not-published = 无法发布它的结果。
 
 ## 开始、续订和结束

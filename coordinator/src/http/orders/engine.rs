@@ -111,7 +111,7 @@ impl Engine {
             OrderStage::Uploading | OrderStage::Open => {}
             OrderStage::Recording | OrderStage::Closing | OrderStage::Ended => return Ok(()),
         }
-        let mut problem = None;
+        let (mut problem, mut is_pending) = (None, false);
         let runs = api.store.order_runs(id, 1).await?;
         if let Some(run) = runs.first() {
             if !run.stage.state().has_ended() {
@@ -121,6 +121,7 @@ impl Engine {
             match publish(&api, order, &signed, run, attempts).await? {
                 Published::Settled => {}
                 Published::Later => return Ok(()),
+                Published::Pending(why) => (problem, is_pending) = (Some(why), true),
                 Published::Failed(why) => problem = Some(why),
             }
         }
@@ -128,6 +129,9 @@ impl Engine {
         let is_used_up = order.runs >= bounds.runs;
         if is_used_up || is_late {
             set_problem(&api, order, problem).await?;
+            if is_pending {
+                return Ok(());
+            }
             let end = if is_used_up {
                 OrderEnd::Runs
             } else {

@@ -76,9 +76,13 @@ fn state(order: &OrderRecord, newest: Option<&JobRecord>) -> OrderState {
         return OrderState::Running;
     }
     match &order.problem {
-        None | Some(OrderProblem::Failed { .. } | OrderProblem::NotPublished { .. }) => {
-            OrderState::Waiting
-        }
+        None
+        | Some(
+            OrderProblem::Failed { .. }
+            | OrderProblem::RunUnfinished
+            | OrderProblem::NoOutputs
+            | OrderProblem::NotPublished { .. },
+        ) => OrderState::Waiting,
         Some(
             OrderProblem::TooManyTasks { .. }
             | OrderProblem::ProgramWithdrawn

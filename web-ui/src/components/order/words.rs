@@ -48,6 +48,8 @@ pub(crate) fn order_problem(texts: &Texts, problem: &OrderProblem) -> Html {
             texts.say_with("standing-failed", [("count", (*tasks).into())]),
             "",
         ),
+        OrderProblem::RunUnfinished => (texts.say("standing-run-unfinished"), ""),
+        OrderProblem::NoOutputs => (texts.say("standing-no-outputs"), ""),
         OrderProblem::NotPublished { detail } => {
             (texts.say("standing-not-published"), detail.as_str())
         }

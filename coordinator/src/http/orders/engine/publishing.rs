@@ -8,13 +8,13 @@ use super::super::super::sources::publish::{begin, record};
 use super::super::is_unpublished;
 use super::words;
 use crate::store::{
-    BlobInfo, INLINE_BYTES, JobRecord, OrderRecord, PublishedRun, StoreError, VersionRecord,
-    WhichSource,
+    BlobInfo, INLINE_BYTES, JobRecord, JobStage, OrderRecord, PublishedRun, StoreError,
+    VersionRecord, WhichSource,
 };
 use shared::api::orders::OrderProblem;
 use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{Digest, JobId, SourceId, SubmitterKey};
+use shared::ids::{DAY_MS, Digest, JobId, SourceId, SubmitterKey};
 use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::order::{Publication, SignedOrder};
 use shared::source::bytes_of;
@@ -22,22 +22,35 @@ use std::collections::BTreeMap;
 
 /// Time between two attempts to publish the same outputs, ms. Each reads all of them.
 const AGAIN_MS: u64 = 60_000;
+/// Time after the end of a run for which its unpublished outputs keep the standing job from ending,
+/// ms. Its submitter may have to act first.
+const PENDING_MS: u64 = 7 * DAY_MS;
 /// Outputs that are looked up at once.
 const AT_ONCE: u32 = 1_000;
 
 /// What became of the outputs of a run.
 #[derive(Debug)]
 pub(super) enum Published {
-    /// They are published, or there is nothing to publish.
+    /// They are published, or need not be.
     Settled,
     /// They are on their way to the ledger.
     Later,
+    /// They are not published, but the standing job may still publish something. It must not end.
+    Pending(OrderProblem),
     Failed(OrderProblem),
 }
 
-/// What was tried for the newest run of a standing job.
+/// What was tried for a standing job.
 #[derive(Debug, Default)]
 pub(super) struct Attempts {
+    newest: RunAttempts,
+    /// For the run that was published last, if newer ones have published nothing.
+    earlier: RunAttempts,
+}
+
+/// What was tried for one run.
+#[derive(Debug, Default)]
+struct RunAttempts {
     /// The run, and how often one of its decisions had been taken back.
     of: Option<(JobId, u64)>,
     /// The version that is on its way to the ledger.
@@ -48,14 +61,61 @@ pub(super) struct Attempts {
     failed: Option<(OrderProblem, u64)>,
 }
 
-/// Publishes the outputs of an ended run, unless that was done before.
+/// Publishes the outputs of the newest run, which has ended. If it has none to publish, readers
+/// still get those of an earlier run, so corrections of that run are published.
 pub(super) async fn publish(
     api: &Api,
     order: &OrderRecord,
     signed: &SignedOrder,
-    run: &JobRecord,
+    newest: &JobRecord,
     attempts: &mut Attempts,
 ) -> Result<Published, ApiError> {
+    let problem = match publish_run(api, order, signed, newest, &mut attempts.newest).await? {
+        Published::Failed(problem) => problem,
+        other => return Ok(other),
+    };
+    let mut is_pending = is_retried(api, newest, &problem);
+    if let Some(last) = order.published
+        && last.job != newest.job.id
+        && let Some(earlier) = api.store.job_get(last.job).await?
+    {
+        if earlier.stage.state().has_ended() {
+            match publish_run(api, order, signed, &earlier, &mut attempts.earlier).await? {
+                Published::Settled => {}
+                Published::Later => return Ok(Published::Later),
+                Published::Pending(why) | Published::Failed(why) => {
+                    is_pending |= is_retried(api, &earlier, &why);
+                }
+            }
+        } else {
+            is_pending = true;
+        }
+    }
+    Ok(if is_pending {
+        Published::Pending(problem)
+    } else {
+        Published::Failed(problem)
+    })
+}
+
+/// Whether the standing job waits for another attempt to publish the outputs of this run.
+fn is_retried(api: &Api, run: &JobRecord, problem: &OrderProblem) -> bool {
+    let ended = run.ended_at_ms.unwrap_or(run.job.created_at_ms);
+    matches!(problem, OrderProblem::NotPublished { .. })
+        && api.hub.time().now() < ended.plus(PENDING_MS)
+}
+
+/// Publishes the outputs of an ended run, unless that was done before.
+async fn publish_run(
+    api: &Api,
+    order: &OrderRecord,
+    signed: &SignedOrder,
+    run: &JobRecord,
+    attempts: &mut RunAttempts,
+) -> Result<Published, ApiError> {
+    if run.stage != JobStage::Complete {
+        return Ok(Published::Failed(OrderProblem::RunUnfinished));
+    }
     if !is_unpublished(order, run) {
         return Ok(Published::Settled);
     }
@@ -65,9 +125,9 @@ pub(super) async fn publish(
     }
     let of = Some((run.job.id, run.taken_back));
     if attempts.of != of {
-        *attempts = Attempts {
+        *attempts = RunAttempts {
             of,
-            ..Attempts::default()
+            ..RunAttempts::default()
         };
     }
     if let Some(sent) = attempts.sent {
@@ -88,7 +148,13 @@ pub(super) async fn publish(
     {
         return Ok(Published::Failed(problem.clone()));
     }
-    match attempt(api, order, signed, run, attempts.refused).await {
+    let outputs = outputs(api, run.job.id).await?;
+    if outputs.is_empty() {
+        // Not settled: the run that was published last stays the one to correct.
+        attempts.failed = Some((OrderProblem::NoOutputs, u64::MAX));
+        return Ok(Published::Failed(OrderProblem::NoOutputs));
+    }
+    match attempt(api, order, signed, run, &outputs, attempts.refused).await {
         Ok(None) => Ok(Published::Settled),
         Ok(sent) => {
             attempts.sent = sent;
@@ -110,19 +176,24 @@ async fn attempt(
     order: &OrderRecord,
     signed: &SignedOrder,
     run: &JobRecord,
+    outputs: &[Leaf],
     refused: Option<SourceId>,
 ) -> Result<Option<SourceId>, ApiError> {
     let name = order.order.publishes.as_deref().unwrap_or_default();
     let newest = api.store.source_find(WhichSource::Newest(name)).await?;
     let newest = newest.as_ref();
-    let outputs = outputs(api, run.job.id).await?;
     // There are at most as many as a version has chunks, so this takes milliseconds.
     let root = input_root(outputs.iter().copied());
+    if let Some(newest) = newest
+        && is_superseded(api, order, run, newest).await?
+    {
+        settle(api, order, run, None, root).await?;
+        return Ok(None);
+    }
     let is_newest = newest.is_some_and(|newest| newest.source.root == root);
-    // The ledger has the same outputs of one run only once. Their owner may have published other
-    // data since.
+    // The ledger has the same outputs of one run only once.
     let was_published = |last: PublishedRun| (last.job, last.root) == (run.job.id, root);
-    if outputs.is_empty() || is_newest || order.published.is_some_and(was_published) {
+    if is_newest || order.published.is_some_and(was_published) {
         settle(api, order, run, newest, root).await?;
         return Ok(None);
     }
@@ -136,7 +207,7 @@ async fn attempt(
         before: newest.map(|newest| newest.id),
         made_by: run.job.id,
         chunk_count: u32::try_from(outputs.len()).unwrap_or(u32::MAX),
-        bytes: bytes_of(&outputs),
+        bytes: bytes_of(outputs),
         root,
         order: signed.clone(),
     };
@@ -148,13 +219,37 @@ async fn attempt(
         return Err(invalid(detail));
     }
     let entry = publication.encode(api.chain);
-    record(api, &source, &entry, encode_list(&outputs)).await?;
-    upload(api, id, source.owner_key, &outputs).await?;
+    record(api, &source, &entry, encode_list(outputs)).await?;
+    upload(api, id, source.owner_key, outputs).await?;
     begin(api, id).await?;
     Ok(Some(id))
 }
 
-/// Notes that this version has the outputs of the run.
+/// Whether the outputs of the run would replace newer data, such as that of the standing job which
+/// has renewed this one.
+async fn is_superseded(
+    api: &Api,
+    order: &OrderRecord,
+    run: &JobRecord,
+    newest: &VersionRecord,
+) -> Result<bool, ApiError> {
+    let made_by = newest.source.made_by;
+    if made_by == Some(run.job.id) {
+        return Ok(false);
+    }
+    // A correction replaces only the version that has the wrong outputs. Another run may have made
+    // that version, if their outputs were equal.
+    if let Some(last) = order.published.filter(|last| last.job == run.job.id) {
+        return Ok(last.version != newest.source.version);
+    }
+    let Some(made_by) = made_by else {
+        return Ok(false);
+    };
+    let maker = api.store.job_get(made_by).await?;
+    Ok(maker.is_some_and(|maker| maker.order.is_some() && maker.num > run.num))
+}
+
+/// Notes that this version has the outputs of the run; `None` if they are superseded.
 async fn settle(
     api: &Api,
     order: &OrderRecord,
