@@ -35,6 +35,8 @@ mod jobs;
 mod names;
 mod notes;
 mod openapi;
+mod order_ends;
+mod order_outputs;
 mod order_runs;
 mod orders;
 mod pictures;

@@ -22,7 +22,7 @@ use tests::server::TestServer;
 use tests::user::{TestUser, VersionBuilder};
 
 /// Ann's source `air`, and Bob with a program.
-async fn users(server: &TestServer) -> (TestUser, VersionBuilder, TestUser, Program) {
+pub(super) async fn users(server: &TestServer) -> (TestUser, VersionBuilder, TestUser, Program) {
     let (ann, bob) = (server.submitter(), server.submitter());
     let first = open_source("air", &[b"one", b"two"]);
     ann.publish_version(&first).await;
@@ -48,7 +48,7 @@ pub(super) async fn begun(user: &TestUser, run: JobId) -> JobView {
 }
 
 /// The volunteers of a run.
-async fn voters<'a>(server: &'a TestServer, run: &JobView) -> Voters<'a> {
+pub(super) async fn voters<'a>(server: &'a TestServer, run: &JobView) -> Voters<'a> {
     let signed = SignedJob::decode(server.chain, &run.job);
     Voters::of(server, signed.expect("the server makes valid runs")).await
 }
@@ -68,7 +68,7 @@ pub(super) async fn complete(server: &TestServer, user: &TestUser, run: JobId, i
 }
 
 /// Ends a run whose tasks are decided. One that took all results has ended by itself.
-async fn end(server: &TestServer, run: JobId) {
+pub(super) async fn end(server: &TestServer, run: JobId) {
     let (store, lease, now) = (&server.store, &server.lease, server.clock.now());
     let ending = store.job_close(lease, run, &JobEnd::Complete, None, now);
     ending.await.expect("the store works");
@@ -76,7 +76,7 @@ async fn end(server: &TestServer, run: JobId) {
 }
 
 /// Posts a standing job and completes its first run.
-async fn run_once(
+pub(super) async fn run_once(
     server: &TestServer,
     user: &TestUser,
     order: &Order,
@@ -90,7 +90,7 @@ async fn run_once(
 }
 
 /// Whether the newest run is the `number`th one and is over.
-fn has_settled(view: &OrderView, number: u32) -> bool {
+pub(super) fn has_settled(view: &OrderView, number: u32) -> bool {
     view.runs == number && view.state == OrderState::Waiting
 }
 

@@ -104,7 +104,7 @@ async fn refused(user: &TestUser, order: &Order) -> Problem {
     user.post("orders", &body(user, order)).await.problem()
 }
 
-fn signed_cancel(user: &TestUser, id: OrderId) -> CancelJob {
+pub(super) fn signed_cancel(user: &TestUser, id: OrderId) -> CancelJob {
     let cancel = Cancel {
         job_id: JobId(id.0),
         time_ms: UnixMs(1),

@@ -269,7 +269,7 @@ async fn an_ad_hoc_upload_has_the_name_that_its_hashes_make() {
     assert_eq!(found, view);
 }
 
-fn withdrawal(user: &TestUser, version: &str, reason: &str) -> WithdrawProgram {
+pub(super) fn withdrawal(user: &TestUser, version: &str, reason: &str) -> WithdrawProgram {
     let withdraw = Withdraw {
         name: "nothing".to_owned(),
         version: version.to_owned(),
