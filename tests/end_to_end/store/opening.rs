@@ -3,11 +3,12 @@
 use crate::store::fixture::{Database, NOW, cert, decisions, on_both_databases};
 
 /// Takes back what the migration for shared results has changed.
-const BEFORE_REUSE: [&str; 14] = [
+const BEFORE_REUSE: [&str; 15] = [
     "DROP INDEX jobs_order",
     "DROP INDEX jobs_sharing",
     "DROP INDEX decisions_of",
     "DROP TABLE results",
+    "DROP TABLE contradictions",
     "DROP TABLE lost",
     "DROP TABLE orders",
     "ALTER TABLE jobs DROP COLUMN computation",
