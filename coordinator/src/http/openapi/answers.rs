@@ -140,7 +140,7 @@ fn name_problems(answer: &mut Response) {
 
 /// Bytes are sent as they are, not as a list of numbers.
 fn as_bytes(media_type: &str, body: &mut RefOr<Content>) {
-    if !matches!(media_type, "application/octet-stream" | "application/wasm") {
+    if !["application/octet-stream", "application/wasm", "image/jpeg"].contains(&media_type) {
         return;
     }
     if let RefOr::T(body) = body {
