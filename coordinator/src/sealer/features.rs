@@ -20,12 +20,18 @@ const PATIENCE: Duration = Duration::from_secs(5);
 pub struct Without {
     /// They must be upgraded.
     pub older: Vec<String>,
-    /// They have not answered since this coordinator leads, so what they know is not known.
+    /// They do not answer, and have not said that they know it since this coordinator leads.
     pub silent: Vec<String>,
 }
 
-/// A storage node's name and the features that it knows. `None` if it has never answered.
-type Answer = (String, Option<Vec<String>>);
+/// The features that a storage node knows.
+#[derive(Debug)]
+struct Answer {
+    name: String,
+    features: Vec<String>,
+    /// It does not answer now. It may know more than it said last: it may be away for its upgrade.
+    is_silent: bool,
+}
 
 /// What each storage node answered last. One that is away for a while still knows it.
 pub(super) type LastAnswers = Mutex<BTreeMap<AckKey, Vec<String>>>;
@@ -38,12 +44,16 @@ impl Without {
 
     fn of(feature: &str, answers: &[Answer]) -> Self {
         let mut without = Self::default();
-        for (name, features) in answers {
-            match features {
-                Some(features) if features.iter().any(|one| one == feature) => {}
-                Some(_) => without.older.push(name.clone()),
-                None => without.silent.push(name.clone()),
+        for answer in answers {
+            if answer.features.iter().any(|one| one == feature) {
+                continue;
             }
+            let names = if answer.is_silent {
+                &mut without.silent
+            } else {
+                &mut without.older
+            };
+            names.push(answer.name.clone());
         }
         without
     }
@@ -109,20 +119,21 @@ impl StorageMembership {
     async fn known_features(&self, seat: &Seat, link: &Link) -> Answer {
         let asked = tokio::time::timeout(PATIENCE, link.ledger_features()).await;
         let answer = asked.ok().and_then(Result::ok);
-        (
-            seat.name.clone(),
-            remember(&self.features, seat.ack_key, answer),
-        )
+        Answer {
+            name: seat.name.clone(),
+            is_silent: answer.is_none(),
+            features: remember(&self.features, seat.ack_key, answer),
+        }
     }
 }
 
 /// The features in a new answer or, if there is none, in the last one.
-fn remember(last: &LastAnswers, node: AckKey, answer: Option<Vec<String>>) -> Option<Vec<String>> {
+fn remember(last: &LastAnswers, node: AckKey, answer: Option<Vec<String>>) -> Vec<String> {
     let mut last = last.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(features) = answer {
         last.insert(node, features);
     }
-    last.get(&node).cloned()
+    last.get(&node).cloned().unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -132,25 +143,30 @@ mod tests {
     #[test]
     fn a_storage_node_that_is_away_knows_what_it_has_said_before() {
         let (last, node) = (LastAnswers::default(), AckKey([1; 32]));
-        assert_eq!(remember(&last, node, None), None);
-        let sources = Some(vec![feature::SOURCES.to_owned()]);
-        assert_eq!(remember(&last, node, sources.clone()), sources);
+        assert!(remember(&last, node, None).is_empty());
+        let sources = vec![feature::SOURCES.to_owned()];
+        assert_eq!(remember(&last, node, Some(sources.clone())), sources);
         assert_eq!(remember(&last, node, None), sources);
-        let all = Some(feature::known());
-        assert_eq!(remember(&last, node, all.clone()), all);
-        assert_eq!(remember(&last, AckKey([2; 32]), None), None);
+        let all = feature::known();
+        assert_eq!(remember(&last, node, Some(all.clone())), all);
+        assert!(remember(&last, AckKey([2; 32]), None).is_empty());
     }
 
     #[test]
     fn storage_nodes_that_are_older_or_silent_are_named() {
         let answers = [
-            ("s1".to_owned(), Some(feature::known())),
-            ("s2".to_owned(), Some(vec![feature::SOURCES.to_owned()])),
-            ("s3".to_owned(), None),
-        ];
+            ("s1", feature::known(), false),
+            ("s2", vec![feature::SOURCES.to_owned()], false),
+            ("s3", vec![feature::SOURCES.to_owned()], true),
+        ]
+        .map(|(name, features, is_silent)| Answer {
+            name: name.to_owned(),
+            features,
+            is_silent,
+        });
         let without = Without::of(feature::REUSE, &answers);
         assert_eq!(without.older, ["s2"]);
         assert_eq!(without.silent, ["s3"]);
-        assert!(Without::of(feature::SOURCES, &answers[..2]).is_empty());
+        assert!(Without::of(feature::SOURCES, &answers).is_empty());
     }
 }

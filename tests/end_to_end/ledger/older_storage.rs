@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use submitter::sources::SourceUpload;
 use tests::between::Deed;
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, get};
 use tests::storage_nodes::StorageNodes;
 
 /// Status of a storage node of the first release.
@@ -27,6 +27,9 @@ fn with_older_node() -> (Cluster, StorageNodes, Arc<AtomicBool>) {
         } else {
             Deed::Honest
         }
+    });
+    cluster.until("s3 has the ledger, and with it a status", |_| {
+        get(nodes.address("s3"), "/api/v1/status").filter(|(status, _)| *status == 200)
     });
     (cluster, nodes, is_older)
 }
