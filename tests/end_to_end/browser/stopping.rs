@@ -62,6 +62,26 @@ fn stop_ends_every_worker_while_there_is_work_left() {
 }
 
 #[test]
+fn a_start_right_after_stop_is_not_ended_by_that_stop() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    browser.volunteers(&cluster.url());
+    // The script's timer fires after the one that ends a worker that is slow to stop.
+    let stops_and_starts = "const done = arguments[0];
+        new MutationObserver((_, observer) => {
+            const start = document.getElementById('start');
+            if (!start) return;
+            observer.disconnect();
+            start.click();
+            setTimeout(done, 1000);
+        }).observe(document.body, {childList: true, subtree: true});
+        document.getElementById('stop').click()";
+    let _ = browser.script_async(stops_and_starts, &json!([]));
+    assert_ne!(browser.phase(), "off");
+    browser.until_connected();
+}
+
+#[test]
 fn stop_ends_a_guest_that_never_ends() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);

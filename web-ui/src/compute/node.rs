@@ -164,13 +164,15 @@ impl Node {
     /// Ends a worker that does not stop in time.
     fn end_after_timeout(&self) {
         let node = self.clone();
-        Timeout::new(STOP_MS, move || {
+        let limit = Timeout::new(STOP_MS, move || {
             if node.0.borrow().supervisor.is_some() {
                 let snapshot = Snapshot::off(Reason::StoppedByUser);
                 node.handle_message(Some(FromSupervisor::Ended(Box::new(snapshot))));
             }
-        })
-        .forget();
+        });
+        if let Some(supervisor) = &mut self.0.borrow_mut().supervisor {
+            supervisor.stop_limit.get_or_insert(limit);
+        }
     }
 
     fn start(&self) {

@@ -1,11 +1,17 @@
 //! Messages to and from the supervisor worker, as JSON.
 
 use crate::worker::WorkerConnection;
+use gloo_timers::callback::Timeout;
 use shared::page::volunteer::{FromSupervisor, Start, ToSupervisor};
 use wasm_bindgen::JsValue;
 
 /// A running supervisor. Dropping it ends the worker and its tasks.
-pub(super) struct Supervisor(WorkerConnection);
+pub(super) struct Supervisor {
+    worker: WorkerConnection,
+    /// Ends this worker if it does not stop in time. Dropping it cancels the timer, so that it
+    /// cannot end the next worker.
+    pub(super) stop_limit: Option<Timeout>,
+}
 
 impl Supervisor {
     /// Starts the worker. `on_message` gets its messages, and `None` if it cannot be loaded.
@@ -15,14 +21,17 @@ impl Supervisor {
         on_message: impl Fn(Option<FromSupervisor>) + 'static,
     ) -> Option<Self> {
         let worker = WorkerConnection::start("supervisor", read, is_ready, on_message)?;
-        let supervisor = Self(worker);
+        let supervisor = Self {
+            worker,
+            stop_limit: None,
+        };
         supervisor.send(&ToSupervisor::Start(start));
         Some(supervisor)
     }
 
     pub(super) fn send(&self, message: &ToSupervisor) {
         if let Ok(text) = serde_json::to_string(message) {
-            self.0.send(text.into());
+            self.worker.send(text.into());
         }
     }
 }
