@@ -125,7 +125,7 @@ fn a_program_and_its_arguments_are_described_in_the_language_of_the_page() {
     browser.until_text("label[for=arg-mismatch]", "Cost of a mismatch");
     browser.until_text("#arg-mismatch-help", "For two different letters.");
     browser.press("中文");
-    browser.until_text(".facts-card", "找出与查询序列最匹配的位置");
+    browser.until_text(".facts-card", "在其他序列中最匹配的位置");
     browser.until_text("label[for=arg-mismatch]", "错配扣分");
     browser.until_text("#arg-mismatch-help", "两个不同残基的扣分。 (0 – 100)");
     browser.click("#use-example");

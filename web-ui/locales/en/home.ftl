@@ -16,7 +16,7 @@ home-continue = Continue
 home-take-over = Continue here instead
 home-pause = Pause
 home-stop = Stop
-home-at-once = Both work at once.
+home-at-once = Pause and Stop take effect immediately.
 home-finish = Finish these tasks, then stop
 
 ## The job that is drawn

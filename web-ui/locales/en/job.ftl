@@ -43,7 +43,7 @@ job-reuse =
         [one] { $taken } of { $count } result was there already
        *[other] { $taken } of { $count } results were there already
     }
-job-reuse-why = Why the others are computed
+job-reuse-why = Why tasks are computed
 job-reuse-group =
     { $count ->
         [one] { $count } task: { $why }
@@ -248,7 +248,7 @@ job-share = Share
 job-share-link = Link to this job
 job-share-make = Make a link
 job-share-end = Take the link back
-job-share-what = People with the link can see this job and its result, and read its shared file or function. They can’t change anything.
+job-share-what = People with the link can see this job and its result. The server also gives them its shared file or function. They can’t change anything.
 job-copy = Duplicate
 job-duplicate = Change and post again
 job-copy-what = Starts with the same program and data.

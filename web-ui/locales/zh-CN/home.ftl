@@ -16,7 +16,7 @@ home-continue = 继续
 home-take-over = 改在此处继续
 home-pause = 暂停
 home-stop = 停止
-home-at-once = 两者都立即生效。
+home-at-once = 暂停和停止都立即生效。
 home-finish = 完成这些任务后停止
 
 ## 所显示的作业
