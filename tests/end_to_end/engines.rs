@@ -105,7 +105,7 @@ def map(line):
     assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here);
 }
 
-/// Compares a job of browsers and native volunteers with `program run` and the arguments `here`.
+/// Compares a job of a browser and a native volunteer with `program run` and the arguments `here`.
 fn assert_function_gives_the_same_bytes(
     mut cluster: Cluster,
     (file, script): (&str, &str),
@@ -113,27 +113,24 @@ fn assert_function_gives_the_same_bytes(
 ) {
     cluster.text_file(16_000);
     cluster.user.file(file, script);
-    let browsers: Vec<Browser> = Engine::wanted()
-        .into_iter()
-        .map(|engine| volunteer(engine, &cluster))
-        .collect();
-    // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
-    cluster.volunteer("ann", &["--engine", "wasmi"]);
-    cluster.volunteer("bob", &["--engine", "wasmi"]);
-    let own = ["--function", file, "--input", "input.txt"];
-    let job = cluster.submit(&[&own[..], &["--split", "lines:4KiB"]].concat());
     let here = [
         &["program", "run"],
         here,
         &["--input", "input.txt", "--whole"],
     ]
     .concat();
-    assert_eq!(
-        cluster.result(&job),
-        cluster.user.run(&here).ended(0).stdout
-    );
-    assert_eq!(cluster.job(&job).dissent, 0);
-    assert_all_were_right(&browsers, &cluster);
+    let expected = cluster.user.run(&here).ended(0).stdout;
+    // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
+    cluster.volunteer("ann", &["--engine", "wasmi"]);
+    for engine in Engine::wanted() {
+        // With two volunteers, every task needs both.
+        let browser = volunteer(engine, &cluster);
+        let own = ["--function", file, "--input", "input.txt", "--fresh"];
+        let job = cluster.submit(&[&own[..], &["--split", "lines:4KiB"]].concat());
+        assert_eq!(cluster.result(&job), expected);
+        assert_eq!(cluster.job(&job).dissent, 0);
+        assert_all_were_right(&[browser], &cluster);
+    }
 }
 
 #[test]

@@ -34,7 +34,20 @@ pub(crate) fn chromium() -> Result<()> {
             .all(|name| runs(name, &["--version"]))
     };
     let packages = ["chromium", "chromium-driver", "chromium-headless-shell"];
-    install_missing(is_there, &packages, advice)
+    install_missing(is_there, &packages, advice)?;
+    chinese_font()
+}
+
+/// Installs a font for Chinese. Without one, browsers draw narrow boxes, and pages that are too
+/// wide would pass the tests.
+fn chinese_font() -> Result<()> {
+    let advice =
+        "a font for Chinese is missing: install one (Debian: apt-get install fonts-noto-cjk)";
+    let is_there = || {
+        let listed = Command::new("fc-list").arg(":lang=zh-cn").output();
+        listed.is_ok_and(|listed| !listed.stdout.is_empty())
+    };
+    install_missing(is_there, &["fontconfig", "fonts-noto-cjk"], advice)
 }
 
 /// Installs Firefox and geckodriver. Returns the folder of geckodriver, which cargo builds because

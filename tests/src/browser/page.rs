@@ -150,10 +150,12 @@ impl Browser {
     pub fn fill(&self, css: &str, text: &str) {
         self.on(css, "clear", &json!({}));
         // Deleting the last character by key sends an event. WebDriver's clear command does not,
-        // and the page puts the old text back into a large field.
+        // so the page puts the old text back whenever it is drawn.
         let heard = "const field = document.querySelector(arguments[0]);
-            if (arguments[1] || field.matches('textarea'))
-                field.dispatchEvent(new Event('input', {bubbles: true}))";
+            if (arguments[1] || field.value || field.matches('textarea')) {
+                field.value = '';
+                field.dispatchEvent(new Event('input', {bubbles: true}));
+            }";
         let _ = self.script(heard, &json!([css, text.is_empty()]));
         if !text.is_empty() {
             self.on(css, "value", &json!({ "text": text }));
