@@ -78,6 +78,7 @@ data-changed = What changed
 data-changes = New: { $new } of { $count } chunks, { $size }
 data-dropped = no longer kept
 data-chain = Where it comes from, and what is made of it
+data-chain-version = Version { $version }, { $at }
 data-chain-above = see above
 data-chain-down = taken down
 data-chain-made = Made from version { $version } of { $name } by run { $run }

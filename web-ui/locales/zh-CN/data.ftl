@@ -66,6 +66,7 @@ data-changed = 变化
 data-changes = 新数据块：{ $count } 个中的 { $new } 个，{ $size }
 data-dropped = 已不再保留
 data-chain = 它的来源，以及由它得出的数据
+data-chain-version = 第 { $version } 版，{ $at }
 data-chain-above = 见上
 data-chain-down = 已下架
 data-chain-made = 由运行 { $run } 根据 { $name } 的第 { $version } 版生成

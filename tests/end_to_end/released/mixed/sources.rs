@@ -60,7 +60,7 @@ fn shared_data_waits_for_released_storage_nodes_and_then_keeps_them_out() {
     let _ = cluster.run(&publish).ended(0);
 
     let why = why_it_waits(&mut cluster, &mut nodes);
-    assert!(why.contains("s4") && why.contains(LABEL), "{why}");
+    assert!(why.contains("s4") && why.contains("upgrade it"), "{why}");
     count(&cluster);
     cluster.user.use_binary(Some(released()));
     let stopped = cluster.run(&["ledger", "verify"]).ended(7).stderr;

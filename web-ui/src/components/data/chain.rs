@@ -80,7 +80,7 @@ fn source_box(texts: &Texts, source: &ChainSource, is_repeated: bool, shown: &st
     };
     let at = texts.time(source.published_at_ms);
     let newest = texts.say_with(
-        "data-version-at",
+        "data-chain-version",
         [("version", source.version.into()), ("at", at.into())],
     );
     html! {
