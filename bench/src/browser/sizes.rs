@@ -14,6 +14,8 @@ use std::path::Path;
 pub(crate) struct Sizes {
     /// What a browser downloads before it shows the first page.
     pub(crate) web_ui_kb: f64,
+    /// The same for those who open another page first: the most that any page needs.
+    pub(crate) largest_page_kb: f64,
     /// Supervisor and sandbox.
     pub(crate) worker_kb: f64,
     /// The check of uploads.
@@ -26,18 +28,24 @@ impl Sizes {
     /// Reads the sizes of the modules in the binary.
     pub(super) fn read() -> Result<Self> {
         let folder = ::tests::workspace().join("bundle/embedded/web");
-        let of = |stem| compressed_kb(&folder.join("assets"), stem);
+        let of = |stem| -> Result<f64> {
+            let module = asset(&folder, stem, ".wasm")?;
+            Ok(first_load::sent_bytes(&folder, &module)? / 1_000.0)
+        };
+        let web_ui_kb = first_load::kilobytes(&folder)?;
         Ok(Self {
-            web_ui_kb: first_load::kilobytes(&folder)?,
+            web_ui_kb,
+            largest_page_kb: web_ui_kb + largest_part_kb(&folder)?,
             worker_kb: of("supervisor-")? + of("sandbox-")?,
             checker_kb: of("checker-")?,
             submitter_kb: of("submitter-")?,
         })
     }
 
-    pub(super) fn rows(&self) -> [Row; 4] {
+    pub(super) fn rows(&self) -> [Row; 5] {
         [
-            row("pages, brotli", self.web_ui_kb, "kB").at_most(450.0),
+            row("home page, brotli", self.web_ui_kb, "kB").at_most(450.0),
+            row("largest other page, brotli", self.largest_page_kb, "kB").at_most(450.0),
             row("supervisor and sandbox, brotli", self.worker_kb, "kB").at_most(250.0),
             row(
                 "check of uploads, loaded when needed",
@@ -53,17 +61,31 @@ impl Sizes {
     }
 }
 
-/// Size of the compressed module whose name begins with `stem`.
-fn compressed_kb(folder: &Path, stem: &str) -> Result<f64> {
-    let entries = std::fs::read_dir(folder);
+/// Size of the files that the largest part of the pages' module needs. The loader has a line for
+/// each part, which names them (`xtask/src/web/starters.rs`).
+fn largest_part_kb(web: &Path) -> Result<f64> {
+    let loader = web
+        .join("assets")
+        .join(asset(web, "web-ui-loader-", ".js")?);
+    let loader = std::fs::read_to_string(loader).context("cannot read the loader")?;
+    let mut largest = None;
+    for part in loader.lines().filter(|line| line.contains("= part(")) {
+        let files = part.split('"').filter_map(|text| text.strip_prefix("./"));
+        let bytes = files.map(|file| first_load::sent_bytes(web, file));
+        largest = Some(bytes.sum::<Result<f64>>()?.max(largest.unwrap_or_default()));
+    }
+    Ok(largest.context("the loader names no part")? / 1_000.0)
+}
+
+/// Name of the asset with this beginning and ending.
+fn asset(web: &Path, stem: &str, ending: &str) -> Result<String> {
+    let folder = web.join("assets");
+    let entries = std::fs::read_dir(&folder);
     for entry in entries.with_context(|| format!("cannot list {}", folder.display()))? {
-        let entry = entry?;
-        let name = entry.file_name();
-        let name = name.to_string_lossy();
-        if name.starts_with(stem) && name.ends_with(".wasm.br") {
-            let bytes = u32::try_from(entry.metadata()?.len());
-            return Ok(f64::from(bytes.context("a module of 4 GB")?) / 1_000.0);
+        let name = entry?.file_name().to_string_lossy().into_owned();
+        if name.starts_with(stem) && name.ends_with(ending) {
+            return Ok(name);
         }
     }
-    bail!("there is no {stem}….wasm.br in {}", folder.display())
+    bail!("there is no {stem}…{ending} in {}", folder.display())
 }

@@ -13,12 +13,16 @@ pub(crate) fn kilobytes(web: &Path) -> Result<f64> {
     let text = text.with_context(|| format!("cannot read {}", page.display()))?;
     let mut bytes = size(&page)?;
     for asset in assets(&text) {
-        let [file, compressed] =
-            [asset.to_owned(), format!("{asset}.br")].map(|name| web.join("assets").join(name));
-        // Small files are not compressed.
-        bytes += size(&compressed).or_else(|_| size(&file))?;
+        bytes += sent_bytes(web, asset)?;
     }
     Ok(bytes / 1_000.0)
+}
+
+/// Size of an asset as it is sent. Small files are not compressed.
+pub(crate) fn sent_bytes(web: &Path, asset: &str) -> Result<f64> {
+    let [file, compressed] =
+        [asset.to_owned(), format!("{asset}.br")].map(|name| web.join("assets").join(name));
+    size(&compressed).or_else(|_| size(&file))
 }
 
 /// Names of the assets in a page.
