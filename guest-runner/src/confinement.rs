@@ -179,7 +179,8 @@ mod tests {
             let test = "a_confined_process_compiles_a_program_and_runs_it";
             return assert_passed(run_in_another_process(test, Path::new("none")));
         }
-        let (engine, _) = enter(|| Engine::with_threads(EngineChoice::Jit)).unwrap();
+        let (engine, _) =
+            enter(|| Engine::with_threads(EngineChoice::Jit, crate::Interruption::Epochs)).unwrap();
         limit_memory().unwrap();
         let text = r#"(module (memory (export "memory") 1 16384) (data (i32.const 0) "data")
             (func (export "_start") (drop (memory.grow (i32.const 1000)))

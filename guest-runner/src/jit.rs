@@ -40,10 +40,21 @@ const SMALLEST_MODULE: &[u8] = b"\0asm\x01\0\0\0\
     \x05\x03\x01\0\x01\
     \x0a\x04\x01\x02\0\x0b";
 
+/// How machine code that does not end by itself is ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Interruption {
+    /// It compares a counter in each loop and at each call, and asks the watchdog when that has
+    /// changed. Keeping its registers across that call makes tight loops up to twice as slow.
+    Epochs,
+    /// Another process kills this one. The watchdog is asked only at calls of the host.
+    Kill,
+}
+
 /// The JIT of an engine. It is made when it is first needed, because that takes milliseconds.
 #[derive(Debug)]
 pub(crate) struct LazyJit {
     threads: Arc<Threads>,
+    interruption: Interruption,
     made: OnceLock<Result<Jit, String>>,
     /// Why a program stays interpreted that should be compiled: the first reason.
     problem: OnceLock<String>,
@@ -53,20 +64,23 @@ pub(crate) struct LazyJit {
 #[derive(Debug)]
 struct Jit {
     linker: Linker<State>,
-    ticker: Arc<Ticker>,
+    /// `None` without epochs.
+    ticker: Option<Arc<Ticker>>,
 }
 
 /// A program as machine code, which is freed with the last clone.
 #[derive(Clone)]
 pub(crate) struct Program {
     instance: InstancePre<State>,
-    ticker: Arc<Ticker>,
+    /// `None` without epochs.
+    ticker: Option<Arc<Ticker>>,
 }
 
 impl LazyJit {
-    pub(crate) fn new(threads: Threads) -> Self {
+    pub(crate) fn new(threads: Threads, interruption: Interruption) -> Self {
         Self {
             threads: Arc::new(threads),
+            interruption,
             made: OnceLock::new(),
             problem: OnceLock::new(),
             is_problem_told: AtomicBool::new(false),
@@ -102,7 +116,7 @@ impl LazyJit {
     }
 
     fn get(&self) -> Result<&Jit, String> {
-        let make = || Jit::new(&self.threads).map_err(|error| text(&error));
+        let make = || Jit::new(&self.threads, self.interruption).map_err(|error| text(&error));
         self.made.get_or_init(make).as_ref().map_err(Clone::clone)
     }
 }
@@ -113,16 +127,17 @@ fn text(error: &Error) -> String {
 }
 
 impl Jit {
-    fn new(threads: &Arc<Threads>) -> wasmtime::Result<Self> {
+    fn new(threads: &Arc<Threads>, interruption: Interruption) -> wasmtime::Result<Self> {
         if !HAS_COMPILER {
             return Err(Error::msg("there is no compiler for this processor"));
         }
-        let engine = Engine::new(&config())?;
+        let engine = Engine::new(&config(interruption))?;
         let module = Module::from_binary(&engine, SMALLEST_MODULE)?;
         Instance::new(Store::try_new(&engine, ())?, &module, &[])?;
         Ok(Self {
             linker: instance::linker(&engine)?,
-            ticker: Arc::new(Ticker::new(engine, Arc::clone(threads))),
+            ticker: (interruption == Interruption::Epochs)
+                .then(|| Arc::new(Ticker::new(engine, Arc::clone(threads)))),
         })
     }
 
@@ -130,13 +145,13 @@ impl Jit {
         let module = Module::from_binary(self.linker.engine(), module)?;
         Ok(Program {
             instance: self.linker.instantiate_pre(&module)?,
-            ticker: Arc::clone(&self.ticker),
+            ticker: self.ticker.clone(),
         })
     }
 }
 
-/// Settings of the JIT, for tests that look into a guest's memory.
-pub fn config() -> Config {
+/// Settings of the JIT, also for benchmarks and for tests that look into a guest's memory.
+pub fn config(interruption: Interruption) -> Config {
     let features = WasmFeatures::MUTABLE_GLOBAL
         | WasmFeatures::SIGN_EXTENSION
         | WasmFeatures::SATURATING_FLOAT_TO_INT
@@ -150,7 +165,7 @@ pub fn config() -> Config {
         .wasm_features(WasmFeatures::all(), false)
         .wasm_features(features, true)
         .max_wasm_stack(MAX_STACK_BYTES)
-        .epoch_interruption(true)
+        .epoch_interruption(interruption == Interruption::Epochs)
         // Would need a file for each program. The coordinator's referee may open none.
         .memory_init_cow(false)
         // Nobody reads where a guest trapped.

@@ -19,7 +19,7 @@ mod watch;
 #[cfg(test)]
 mod tests;
 
-pub use jit::config as jit_config;
+pub use jit::{Interruption, config as jit_config};
 pub use processes::run_orders;
 pub use run::{RunEnd, RunSpec};
 
@@ -112,7 +112,7 @@ impl Engine {
     pub fn new() -> Self {
         Self {
             choice: EngineChoice::Auto,
-            jit: Arc::new(LazyJit::new(Threads::OnDemand)),
+            jit: Arc::new(LazyJit::new(Threads::OnDemand, Interruption::Epochs)),
             processes: None,
         }
     }
@@ -130,10 +130,10 @@ impl Engine {
     }
 
     /// Starts the threads that the engine needs now, for a process that may start none later.
-    pub fn with_threads(choice: EngineChoice) -> io::Result<Self> {
+    pub fn with_threads(choice: EngineChoice, interruption: Interruption) -> io::Result<Self> {
         Ok(Self {
             choice,
-            jit: Arc::new(LazyJit::new(Threads::waiting()?)),
+            jit: Arc::new(LazyJit::new(Threads::waiting()?, interruption)),
             processes: None,
         })
     }

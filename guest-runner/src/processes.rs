@@ -11,13 +11,13 @@ mod serving;
 pub use serving::run_orders;
 
 use super::jit::LazyJit;
+use super::watch::RunWatchdog;
 use super::{EngineChoice, GuestError, RunEnd, RunSpec};
 use guest_process::{GuestProcess, ProcessError};
 use shared::guest::argv::Stage;
 use shared::ids::Digest;
 use shared::volunteer::protocol::UnableReason;
 use std::io;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// So many idle processes are always kept, for machines that run tasks of several programs in turn.
@@ -57,7 +57,7 @@ impl Processes {
         slots: usize,
         jit: Arc<LazyJit>,
     ) -> io::Result<Self> {
-        let first = GuestProcess::start(args, &AtomicBool::new(false))?;
+        let first = GuestProcess::start(args, &RunWatchdog::start(Arc::default(), None))?;
         Ok(Self {
             args,
             choice,
@@ -114,43 +114,51 @@ impl Program {
             module: module.into(),
             sha256: Digest::of(module),
         };
-        let process = program.process(&AtomicBool::new(false))?;
+        let process = program.process(&RunWatchdog::start(Arc::default(), None))?;
         processes.keep(process);
         Ok(program)
     }
 
     /// Runs a guest to its end. This thread waits meanwhile.
     pub(crate) fn run(&self, spec: RunSpec) -> RunEnd {
-        let stop = Arc::clone(&spec.stop);
-        match self.try_run(spec) {
-            Ok(end) => end,
-            Err(_) if stop.load(Ordering::Relaxed) => RunEnd::Unable(UnableReason::Stopped),
-            Err(ProcessError::Refused(_)) => RunEnd::Unable(UnableReason::Engine),
-            // Lack of memory is the usual reason for which a process cannot start or is killed.
-            Err(ProcessError::Lost(_)) => RunEnd::Unable(UnableReason::HostMemory),
+        // Compiling does not count for the wall-clock limit.
+        let loading = RunWatchdog::start(Arc::clone(&spec.stop), None);
+        let mut process = match self.process(&loading) {
+            Ok(process) => process,
+            Err(error) => return unable(&error, &loading),
+        };
+        let watch = RunWatchdog::start(Arc::clone(&spec.stop), spec.wall);
+        match process.run(spec, &watch, &self.processes.jit) {
+            Ok(end) => {
+                self.processes.keep(process);
+                end
+            }
+            Err(error) => unable(&error.into(), &watch),
         }
     }
 
-    fn try_run(&self, spec: RunSpec) -> Result<RunEnd, ProcessError> {
-        let mut process = self.process(&spec.stop)?;
-        let end = process.run(spec, &self.processes.jit)?;
-        self.processes.keep(process);
-        Ok(end)
-    }
-
     /// A process that has compiled this program.
-    fn process(&self, stop: &AtomicBool) -> Result<GuestProcess, ProcessError> {
+    fn process(&self, watch: &RunWatchdog) -> Result<GuestProcess, ProcessError> {
         let processes = &self.processes;
         if let Some(process) = processes.take(Some(self.sha256)) {
             return Ok(process);
         }
         let mut process = match processes.take(None) {
             Some(process) => process,
-            None => GuestProcess::start(processes.args, stop)?,
+            None => GuestProcess::start(processes.args, watch)?,
         };
-        process.load(self, stop)?;
+        process.load(self, watch)?;
         Ok(process)
     }
+}
+
+/// The end of a run whose process is given up.
+fn unable(error: &ProcessError, watch: &RunWatchdog) -> RunEnd {
+    RunEnd::Unable(watch.ended().unwrap_or(match error {
+        ProcessError::Refused(_) => UnableReason::Engine,
+        // Lack of memory is the usual reason for which a process cannot start or is killed.
+        ProcessError::Lost(_) => UnableReason::HostMemory,
+    }))
 }
 
 impl From<ProcessError> for GuestError {

@@ -6,7 +6,7 @@
 use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use coordinator::referee::{RefereeResult, RefereeTask};
-use guest_runner::{Engine, EngineChoice, RunEnd, RunSpec, confinement};
+use guest_runner::{Engine, EngineChoice, Interruption, RunEnd, RunSpec, confinement};
 use shared::guest::argv::{Stage, argv};
 use std::io::{self, Read as _, Write as _};
 
@@ -36,7 +36,8 @@ pub(super) fn run() -> Result<()> {
 fn confine() -> io::Result<Engine> {
     // The coordinator comes first. Not every system has priorities.
     let _ = rustix::process::nice(19);
-    let (engine, _) = confinement::enter(|| Engine::with_threads(EngineChoice::Auto))?;
+    let (engine, _) =
+        confinement::enter(|| Engine::with_threads(EngineChoice::Auto, Interruption::Epochs))?;
     confinement::limit_processor_time(MOST_CPU_SECONDS)?;
     confinement::limit_memory()?;
     Ok(engine)

@@ -6,7 +6,7 @@ use super::{Kernel, Loading, Run, Runner};
 use ::wasmtime::{
     Caller, Config, Engine, Extern, FuncType, Instance, Linker, Module, Store, Val, ValType,
 };
-use guest_runner::jit_config;
+use guest_runner::{Interruption, jit_config};
 use shared::guest::rewrite::InjectedNames;
 use shared::guest::wasi::{ValueType, Wasi, WasiFunction};
 
@@ -25,7 +25,7 @@ pub(super) struct InWasmtime {
 
 impl InWasmtime {
     pub(super) fn new() -> Self {
-        let engines = [Config::new(), jit_config()];
+        let engines = [Config::new(), jit_config(Interruption::Kill)];
         Self {
             engines: engines.map(|config| Engine::new(&config).expect("this machine has the JIT")),
             loaded: None,
@@ -72,8 +72,6 @@ impl Form {
 
     fn instance(&self, rounds: u32) -> (Store<Wasi>, Instance) {
         let mut store = Store::new(self.module.engine(), native::wasi(rounds));
-        // The epoch never advances here, so this deadline is never reached.
-        store.set_epoch_deadline(1);
         let instance = self.linker.instantiate(&mut store, &self.module);
         (store, instance.expect("it can be instantiated"))
     }

@@ -1,7 +1,7 @@
 //! A program in a store of wasmtime, for one run.
 
 use super::Program;
-use super::ticker::TickedRun;
+use super::ticker::{TickedRun, Ticker};
 use crate::host::{GuestAccess, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
 use shared::guest::halt::{Counters, Halt};
@@ -20,7 +20,7 @@ pub(crate) struct CompiledInstance {
     instance: Instance,
     fuel: Global,
     flag: Global,
-    _ticks: TickedRun,
+    _ticks: Option<TickedRun>,
 }
 
 impl GuestInstance for CompiledInstance {
@@ -28,7 +28,7 @@ impl GuestInstance for CompiledInstance {
     type Handles = Handles;
 
     fn new(program: &Program, state: State, counters: FirstCounters<'_>) -> Result<Self, Stop> {
-        let ticks = program.ticker.begin_run();
+        let ticks = program.ticker.as_ref().map(Ticker::begin_run).transpose();
         let ticks = ticks.map_err(|_| Stop::Unable(UnableReason::Engine))?;
         let store = Store::try_new(program.instance.module().engine(), state);
         let mut store = store.map_err(|_| Stop::Unable(UnableReason::HostMemory))?;

@@ -83,7 +83,7 @@ mod tests {
 
     #[test]
     fn what_takes_too_long_to_compile_is_refused() {
-        let jit = LazyJit::new(Threads::OnDemand);
+        let jit = LazyJit::new(Threads::OnDemand, crate::Interruption::Epochs);
         let function = "a program has a function that is too large to compile";
         for (module, expected) in [
             (module(1, 0, 45_000), function),

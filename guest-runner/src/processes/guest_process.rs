@@ -3,23 +3,28 @@
 use super::Program;
 use super::messages::{CommonFile, Order, Report, RunOrder, read_bytes, receive, send};
 use crate::jit::LazyJit;
+use crate::watch::RunWatchdog;
 use crate::{RunEnd, RunSpec};
 use platform::own_program;
 use shared::ids::Digest;
+use shared::volunteer::protocol::UnableReason;
 use std::io::{self, Read, Write as _};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt as _;
 use std::process::{Child, Stdio};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// Time between two looks at the stop flag of a run.
+/// Time between two looks at the watchdog of a run.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// How long a process may take to stop a run, or to take the next bytes of what it is sent. It is
-/// killed after that.
+/// How long a process may take to accept the next bytes of what it is sent. It is killed after
+/// that.
 const PATIENCE: Duration = Duration::from_secs(30);
+/// How long a run may go on after it was stopped or its time is over. Then its process is killed,
+/// because machine code cannot be interrupted there. Until then the run may end by itself or call
+/// the host, and the process keeps its compiled program.
+const GRACE: Duration = Duration::from_millis(500);
 
 /// A process that is killed when this is dropped.
 #[derive(Debug)]
@@ -45,18 +50,18 @@ pub(super) enum ProcessError {
     Lost(#[from] io::Error),
 }
 
-/// Reads reports. Meanwhile it passes on a request to stop the run, and fails if that does not
-/// help.
+/// Reads reports. Meanwhile it passes on a request to stop the run. It fails if the run goes on
+/// although it must end.
 struct Reports<'a> {
     channel: &'a UnixStream,
-    stop: &'a AtomicBool,
-    /// When the process was told to stop the run.
-    told_at: Option<Instant>,
+    watch: &'a RunWatchdog,
+    /// When the run was found to be stopped, or over its time.
+    ended_at: Option<Instant>,
 }
 
 impl GuestProcess {
     /// Starts this program again with `args` and waits until it is confined.
-    pub(super) fn start(args: &[&str], stop: &AtomicBool) -> io::Result<Self> {
+    pub(super) fn start(args: &[&str], watch: &RunWatchdog) -> io::Result<Self> {
         let (channel, its_end) = UnixStream::pair()?;
         channel.set_read_timeout(Some(LOOK_EVERY))?;
         channel.set_write_timeout(Some(PATIENCE))?;
@@ -67,7 +72,7 @@ impl GuestProcess {
             program: None,
             common: None,
         };
-        let report = receive::<Report>(&mut process.reports(stop))?;
+        let report = receive::<Report>(&mut process.reports(watch))?;
         let Report::Ready { has_landlock } = report else {
             return Err(unexpected());
         };
@@ -88,7 +93,7 @@ impl GuestProcess {
     pub(super) fn load(
         &mut self,
         program: &Program,
-        stop: &AtomicBool,
+        watch: &RunWatchdog,
     ) -> Result<(), ProcessError> {
         let order = Order::Load {
             choice: program.processes.choice,
@@ -97,7 +102,7 @@ impl GuestProcess {
         };
         send(&mut self.channel, &order)?;
         self.channel.write_all(&program.module)?;
-        let report = receive::<Report>(&mut self.reports(stop))?;
+        let report = receive::<Report>(&mut self.reports(watch))?;
         match report {
             Report::Loaded => {
                 self.program = Some(program.sha256);
@@ -109,7 +114,12 @@ impl GuestProcess {
     }
 
     /// Runs a guest to its end.
-    pub(super) fn run(&mut self, spec: RunSpec, jit: &LazyJit) -> io::Result<RunEnd> {
+    pub(super) fn run(
+        &mut self,
+        spec: RunSpec,
+        watch: &RunWatchdog,
+        jit: &LazyJit,
+    ) -> io::Result<RunEnd> {
         let common = match (&spec.common, &self.common) {
             (None, _) => CommonFile::None,
             (Some(wanted), Some(kept)) if Arc::ptr_eq(wanted, kept) => CommonFile::Same,
@@ -136,7 +146,7 @@ impl GuestProcess {
         }
         // The process has its own copy now.
         drop(spec.stdin);
-        let mut reports = self.reports(&spec.stop);
+        let mut reports = self.reports(watch);
         loop {
             match receive::<Report>(&mut reports)? {
                 Report::Interpreted(why) => jit.note(why),
@@ -158,11 +168,11 @@ impl GuestProcess {
         }
     }
 
-    const fn reports<'a>(&'a self, stop: &'a AtomicBool) -> Reports<'a> {
+    const fn reports<'a>(&'a self, watch: &'a RunWatchdog) -> Reports<'a> {
         Reports {
             channel: &self.channel,
-            stop,
-            told_at: None,
+            watch,
+            ended_at: None,
         }
     }
 }
@@ -195,7 +205,7 @@ impl Read for Reports<'_> {
         loop {
             let mut channel = self.channel;
             match channel.read(bytes) {
-                Err(error) if is_timeout(&error) => self.look_at_flag()?,
+                Err(error) if is_timeout(&error) => self.ask_watchdog()?,
                 result => return result,
             }
         }
@@ -203,15 +213,20 @@ impl Read for Reports<'_> {
 }
 
 impl Reports<'_> {
-    fn look_at_flag(&mut self) -> io::Result<()> {
-        match self.told_at {
-            None if self.stop.load(Ordering::Relaxed) => {
-                let mut channel = self.channel;
-                send(&mut channel, &Order::Stop)?;
-                self.told_at = Some(Instant::now());
+    fn ask_watchdog(&mut self) -> io::Result<()> {
+        match (self.ended_at, self.watch.ended()) {
+            (Some(ended_at), _) if ended_at.elapsed() > GRACE => {
+                Err(io::ErrorKind::TimedOut.into())
+            }
+            (None, Some(reason)) => {
+                self.ended_at = Some(Instant::now());
+                // The process knows the wall-clock limit itself.
+                if reason == UnableReason::Stopped {
+                    let mut channel = self.channel;
+                    send(&mut channel, &Order::Stop)?;
+                }
                 Ok(())
             }
-            Some(told_at) if told_at.elapsed() > PATIENCE => Err(io::ErrorKind::TimedOut.into()),
             _ => Ok(()),
         }
     }

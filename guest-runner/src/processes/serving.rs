@@ -1,7 +1,9 @@
 //! The guest process itself: compiles a program and runs its guests, one after the other.
 
 use super::messages::{CommonFile, Order, Report, read_bytes, receive, send};
-use crate::{CompiledProgram, Engine, EngineChoice, GuestError, RunEnd, RunSpec, confinement};
+use crate::{
+    CompiledProgram, Engine, EngineChoice, GuestError, Interruption, RunEnd, RunSpec, confinement,
+};
 use shared::volunteer::protocol::UnableReason;
 use std::io::{self, Write as _};
 use std::os::fd::AsFd as _;
@@ -65,7 +67,8 @@ fn start_threads() -> io::Result<(UnixStream, Receiver<Work>, Engine)> {
         .name("guest orders".to_owned())
         .spawn(move || take_orders(&mut receiving, &work))?;
     // The engine to use comes with the program.
-    Ok((channel, orders, Engine::with_threads(EngineChoice::Auto)?))
+    let engine = Engine::with_threads(EngineChoice::Auto, Interruption::Kill)?;
+    Ok((channel, orders, engine))
 }
 
 /// Passes on orders until there can be no more. Then it ends this process, also in the middle of a
