@@ -144,6 +144,9 @@ where
                     return Err(io::Error::other(detail));
                 }
             };
+            // Otherwise an assignment that follows another small frame waits until the volunteer
+            // has acknowledged that one, which Linux delays by 40 ms (RFC 9293, section 3.7.4).
+            stream.set_nodelay(true)?;
             let (stream, service) = this.inner.accept(stream, service).await?;
             let stream = IdleTimeout::new(stream, this.patience, place);
             let service = stream.watch(service);
