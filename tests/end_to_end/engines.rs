@@ -62,19 +62,21 @@ fn a_job_posted_on_a_page_is_computed_on_three_others_and_verified_and_reduced_w
 fn browsers_of_every_kind_and_native_volunteers_give_the_same_bytes() {
     let mut cluster = Cluster::start(&[]);
     cluster.text_file(INPUT_BYTES);
-    let browsers: Vec<Browser> = Engine::wanted()
-        .into_iter()
-        .map(|engine| volunteer(engine, &cluster))
-        .collect();
     cluster.volunteer("ann", &[]);
-    cluster.volunteer("bob", &[]);
-    let job = cluster.count_words(SPLIT, &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
-    assert_eq!(cluster.job(&job).dissent, 0);
-    assert_all_were_right(&browsers, &cluster);
+    let words = ["--program", "wordcount", "--split", SPLIT];
+    assert_each_browser_agrees(&cluster, &words, &cluster.local("wordcount", "input.txt"));
+}
+
+/// Has a job over `input.txt` computed by the cluster's one native volunteer and one kind of
+/// browser after the other. With two volunteers, every task needs both.
+fn assert_each_browser_agrees(cluster: &Cluster, job: &[&str], expected: &[u8]) {
+    for engine in Engine::wanted() {
+        let browser = volunteer(engine, cluster);
+        let job = cluster.submit(&[job, &["--input", "input.txt", "--fresh"]].concat());
+        assert_eq!(cluster.result(&job), expected);
+        assert_eq!(cluster.job(&job).dissent, 0);
+        assert_all_were_right(&[browser], cluster);
+    }
 }
 
 #[test]
@@ -122,15 +124,8 @@ fn assert_function_gives_the_same_bytes(
     let expected = cluster.user.run(&here).ended(0).stdout;
     // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
     cluster.volunteer("ann", &["--engine", "wasmi"]);
-    for engine in Engine::wanted() {
-        // With two volunteers, every task needs both.
-        let browser = volunteer(engine, &cluster);
-        let own = ["--function", file, "--input", "input.txt", "--fresh"];
-        let job = cluster.submit(&[&own[..], &["--split", "lines:4KiB"]].concat());
-        assert_eq!(cluster.result(&job), expected);
-        assert_eq!(cluster.job(&job).dissent, 0);
-        assert_all_were_right(&[browser], &cluster);
-    }
+    let own = ["--function", file, "--split", "lines:4KiB"];
+    assert_each_browser_agrees(&cluster, &own, &expected);
 }
 
 #[test]
