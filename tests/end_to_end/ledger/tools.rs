@@ -109,6 +109,8 @@ fn a_real_ledger_is_read_and_verified_by_tools_that_know_nothing_of_us() {
     let _ = cluster.run(&["ledger", "export", "out"]).ended(0);
     let folder = cluster.user.home().join("out");
     let _ = by_python(&[&folder]).ended(0);
+    // Which rule breaks depends on the field that is changed.
+    let signature = cluster.certs()[0].agree[0].signature.0;
     for (what, rules) in [
         ("checkpoint", &["certificate", "checkpoint"][..]),
         ("tile/entries/000", &["body_root", "canonical", "signature"]),
@@ -116,8 +118,11 @@ fn a_real_ledger_is_read_and_verified_by_tools_that_know_nothing_of_us() {
         let file = folder.join(what);
         let good = std::fs::read(&file).expect("it was exported");
         let mut bad = good.clone();
-        let middle = bad.len() / 2;
-        *bad.get_mut(middle).expect("it is not empty") ^= 1;
+        let vote = good
+            .windows(signature.len())
+            .position(|bytes| bytes == signature);
+        *bad.get_mut(vote.unwrap_or(good.len() / 2))
+            .expect("it is not empty") ^= 1;
         std::fs::write(&file, bad).expect("it can be changed");
         let path = folder.clone();
         both_refuse(&cluster.user, None, &[Refused { path, rules, what }]);
