@@ -36,8 +36,9 @@ pub(super) fn run() -> Result<()> {
 fn confine() -> io::Result<Engine> {
     // The coordinator comes first. Not every system has priorities.
     let _ = rustix::process::nice(19);
+    // The coordinator kills this process when it takes too long.
     let (engine, _) =
-        confinement::enter(|| Engine::with_threads(EngineChoice::Auto, Interruption::Epochs))?;
+        confinement::enter(|| Engine::with_threads(EngineChoice::Auto, Interruption::Kill))?;
     confinement::limit_processor_time(MOST_CPU_SECONDS)?;
     confinement::limit_memory()?;
     Ok(engine)

@@ -6,6 +6,7 @@ mod charges;
 mod emit;
 mod flow;
 mod small;
+mod stores;
 
 #[cfg(test)]
 mod tests;

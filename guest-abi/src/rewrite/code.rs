@@ -10,8 +10,8 @@ use wasm_encoder::{Function, Ieee32, Ieee64, Instruction, ValType};
 use wasmparser::{FunctionBody, Operator};
 
 /// Bits of the canonical NaNs.
-const NAN32: u32 = 0x7fc0_0000;
-const NAN64: u64 = 0x7ff8_0000_0000_0000;
+pub(super) const NAN32: u32 = 0x7fc0_0000;
+pub(super) const NAN64: u64 = 0x7ff8_0000_0000_0000;
 /// From this offset on, wasmi takes another code path for memory access.
 const LARGE_OFFSET: u64 = 1 << 16;
 
@@ -213,43 +213,6 @@ impl<'a> Code<'a> {
         self.put(&Instruction::LocalGet(temp));
         self.put(&test);
         self.put(&choose);
-    }
-
-    /// If the operator stores a value of this type, writes a store that makes it canonical before.
-    /// Returns whether it does. The store is one of integers: on x86, V8 and Cranelift choose
-    /// between integers without a jump, but not between floats.
-    pub(super) fn store_canonical(
-        &mut self,
-        lane: Lane,
-        operator: &Operator<'_>,
-    ) -> Result<bool, RewriteError> {
-        let mut indices = Indices::default();
-        let (temp, bits, nan, test, store) = match (lane, operator) {
-            (Lane::F32, Operator::F32Store { memarg }) => (
-                self.f32,
-                Instruction::I32ReinterpretF32,
-                Instruction::I32Const(NAN32.cast_signed()),
-                Instruction::F32Ge,
-                Instruction::I32Store(indices.mem_arg(*memarg)?),
-            ),
-            (Lane::F64, Operator::F64Store { memarg }) => (
-                self.f64,
-                Instruction::I64ReinterpretF64,
-                Instruction::I64Const(NAN64.cast_signed()),
-                Instruction::F64Ge,
-                Instruction::I64Store(indices.mem_arg(*memarg)?),
-            ),
-            _ => return Ok(false),
-        };
-        self.put(&Instruction::LocalTee(temp));
-        self.put(&bits);
-        self.put(&nan);
-        self.put(&Instruction::LocalGet(temp));
-        self.put(&Instruction::LocalGet(temp));
-        self.put(&test);
-        self.put(&Instruction::Select);
-        self.put(&store);
-        Ok(true)
     }
 }
 

@@ -4,6 +4,7 @@ use super::super::RewriteError;
 use super::super::code::{Code, Context, Locals, NanTest, for_each_operator};
 use super::super::injected::{Globals, unit_of};
 use super::charges::Charge;
+use super::stores::CanonicalStores;
 use super::{FREE_WORDS, MOST_UNCHECKED_CALLS, Plan, SmallFunctions};
 use wasm_encoder::{BlockType, Function, Instruction, ValType};
 use wasmparser::{FunctionBody, Operator};
@@ -68,6 +69,7 @@ pub(in super::super) fn function(
         next: fuel + 1,
         length: locals.add(u32::from(plan.has_bulk), ValType::I32),
     };
+    let stores = CanonicalStores::new(&mut locals, &shape.canonical);
     let mut writer = Writer {
         code: Code::new(context, locals, &shape.canonical, NanTest::GreaterOrEqual),
         small,
@@ -87,7 +89,7 @@ pub(in super::super) fn function(
     let mut waiting = None;
     for_each_operator(body, |number, operator, raw| {
         if let Some(lane) = waiting.take() {
-            if writer.code.store_canonical(lane, operator)? {
+            if stores.write(&mut writer.code, lane, operator)? {
                 return Ok(());
             }
             writer.code.canonicalise(lane);

@@ -79,7 +79,8 @@ fn a_nan_in_a_local_is_canonical_where_somebody_can_see_it_and_what_was_given_ke
 #[test]
 fn a_nan_that_was_made_is_canonical_in_memory_and_other_values_are_stored_as_they_are() {
     for (ty, int) in [("f32", "i32"), ("f64", "i64")] {
-        for value in ["nan:0x400001", "-nan:0x400001", "-0", "1.5", "inf"] {
+        let nans = ["nan:0x400001", "-nan:0x400001", "nan:0x1", "-nan"];
+        for value in nans.into_iter().chain(["-0", "1.5", "inf", "-inf"]) {
             let value = format!("({ty}.const {value})");
             let body = format!(
                 "({ty}.store offset=8 (i32.const 4) ({ty}.add {value} (local.get 0)))
