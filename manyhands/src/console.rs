@@ -4,6 +4,7 @@ use super::print::plain_lines;
 use indicatif::MultiProgress;
 use std::sync::{Arc, Mutex, PoisonError};
 use submitter::connection::Notice;
+use tokio::signal::unix::{SignalKind, signal};
 
 /// Exit code of a program that SIGINT has ended: 128 + 2, as in shells.
 pub(super) const INTERRUPTED: i32 = 130;
@@ -55,11 +56,22 @@ impl Console {
         }
     }
 
-    /// Waits for Ctrl-C, prints the text for an interruption and ends the process.
-    pub(super) async fn quit_on_interrupt(&self) -> std::convert::Infallible {
-        if tokio::signal::ctrl_c().await.is_err() {
-            return std::future::pending().await;
-        }
+    /// From now on, Ctrl-C prints the text for an interruption and ends the process. A task of its
+    /// own waits for it, because a command may block its thread for long while it works on files.
+    pub(super) fn quit_on_interrupt(&self) {
+        // Without a handler, the signal ends the process without a word.
+        let Ok(mut interrupts) = signal(SignalKind::interrupt()) else {
+            return;
+        };
+        let console = self.clone();
+        tokio::spawn(async move {
+            if interrupts.recv().await.is_some() {
+                console.quit();
+            }
+        });
+    }
+
+    fn quit(&self) -> ! {
         let words = self.words.lock().unwrap_or_else(PoisonError::into_inner);
         // If the bar cannot be cleared, it only stays on the screen.
         let _ = self.bars.clear();

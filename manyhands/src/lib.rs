@@ -247,31 +247,25 @@ async fn perform(command: Command) -> Result<()> {
         Command::Interruptible(command) => *command,
     };
     let console = Console::default();
-    let work = async {
-        match command {
-            InterruptibleCommand::Job(command) => command.run(&console).await,
-            InterruptibleCommand::Call(args) => args.run(&console).await,
-            InterruptibleCommand::Program(command) => command.run(&console).await,
-            InterruptibleCommand::Source(command) => command.run(&console).await,
-            InterruptibleCommand::Standing(command) => command.run(&console).await,
-            InterruptibleCommand::Ledger(command) => command.run(&console).await,
-            InterruptibleCommand::Token(command) => command.run(&console).await,
-            InterruptibleCommand::Key(command) => command.run(&console).await,
-            InterruptibleCommand::Node(command) => command.run(&console).await,
-            InterruptibleCommand::Audit(args) => args.run(&console).await,
-            InterruptibleCommand::Doctor(command) => command.run().await,
-            InterruptibleCommand::Completions(args) => args.run(self::command()),
-            InterruptibleCommand::Man(args) => args.run(self::command()),
-        }
+    console.quit_on_interrupt();
+    let done = match command {
+        InterruptibleCommand::Job(command) => command.run(&console).await,
+        InterruptibleCommand::Call(args) => args.run(&console).await,
+        InterruptibleCommand::Program(command) => command.run(&console).await,
+        InterruptibleCommand::Source(command) => command.run(&console).await,
+        InterruptibleCommand::Standing(command) => command.run(&console).await,
+        InterruptibleCommand::Ledger(command) => command.run(&console).await,
+        InterruptibleCommand::Token(command) => command.run(&console).await,
+        InterruptibleCommand::Key(command) => command.run(&console).await,
+        InterruptibleCommand::Node(command) => command.run(&console).await,
+        InterruptibleCommand::Audit(args) => args.run(&console).await,
+        InterruptibleCommand::Doctor(command) => command.run().await,
+        InterruptibleCommand::Completions(args) => args.run(self::command()),
+        InterruptibleCommand::Man(args) => args.run(self::command()),
     };
-    tokio::select! {
-        done = work => {
-            let is_away = |error| failure::exit_of(error) == failure::Exit::Unreachable;
-            if done.as_ref().is_err_and(is_away) {
-                console.tell();
-            }
-            done
-        }
-        never = console.quit_on_interrupt() => match never {},
+    let is_away = |error| failure::exit_of(error) == failure::Exit::Unreachable;
+    if done.as_ref().is_err_and(is_away) {
+        console.tell();
     }
+    done
 }

@@ -23,7 +23,7 @@ use std::process::Stdio;
 use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::ledger::verified_source::VerifiedAt;
-use submitter::source_data::{KeptVersion, SourceFolder};
+use submitter::source_data::{FolderEvent, KeptVersion, SourceFolder, room_for};
 use submitter::sources::{SourceEvents, VerifiedSource};
 use tokio::process::Command;
 use tokio::time::{sleep, timeout};
@@ -49,8 +49,9 @@ pub(crate) struct FollowArgs {
     /// `data`, or a numbered file for each chunk if they are not parts of one file
     #[arg(long, value_name = "DIR")]
     into: PathBuf,
-    /// Most space for the versions, such as 500MiB or 10GiB; the oldest ones are deleted first. The
-    /// newest one stays until the next one is whole, even if both together need more
+    /// Most space for the directory, such as 500MiB or 10GiB; the oldest versions are deleted
+    /// first. If the newest one and the next one do not fit together, the newest one is taken apart
+    /// to make the next one
     /// [default: no limit]
     #[arg(long, value_name = "SIZE", value_parser = job_request::size)]
     room: Option<u64>,
@@ -82,6 +83,9 @@ impl FollowArgs {
             on_ledger: None,
         };
         follower.tell_new().await?;
+        // The room may be smaller than the last time.
+        let on_event = |event| self.tell_room(console, event, None);
+        follower.folder.trim(self.room(), &on_event)?;
         let mut events = SourceEvents::new(&session.client, &self.name);
         loop {
             let looked = follower.look().await;
@@ -106,6 +110,31 @@ impl FollowArgs {
                 Err(_) => {}
             }
         }
+    }
+
+    fn room(&self) -> u64 {
+        self.room.unwrap_or(u64::MAX)
+    }
+
+    /// Prints what happens to old versions. `next` is the version that needs the room.
+    fn tell_room(&self, console: &Console, event: FolderEvent, next: Option<&str>) {
+        let name = &self.name;
+        console.say(&match (event, next) {
+            (FolderEvent::Chunk(_), _) => return,
+            (FolderEvent::GivesWay(old), Some(next)) => format!(
+                "{name}@{old} gives way to {next}, because --room is too small for both. Only new chunks are downloaded"
+            ),
+            (FolderEvent::Deleted(old), Some(next)) => {
+                format!("{name}@{old} was deleted to make room for {next}")
+            }
+            (FolderEvent::Deleted(old) | FolderEvent::GivesWay(old), None) => {
+                format!("{name}@{old} was deleted to stay within --room")
+            }
+            (FolderEvent::Stays(path), _) => format!(
+                "Files that you have changed or added stay in {}. They do not count toward --room",
+                path.display()
+            ),
+        });
     }
 }
 
@@ -184,6 +213,8 @@ impl Follower<'_> {
         if source.takes_down() {
             let (name, reason) = (&source.name, &source.about);
             self.say(&format!("{name} was taken down: {reason}"));
+            let on_event = |event| self.args.tell_room(&self.session.console, event, None);
+            self.folder.discard_unfinished(&on_event)?;
             return Ok(self.folder.skip(&version)?);
         }
         if view.kept {
@@ -202,34 +233,27 @@ impl Follower<'_> {
         let client = &session.client;
         let (name, bytes) = (version.source.label(), version.source.bytes);
         let chunks = chunks_of(session, view).await?;
-        if let Some(room) = self.args.room.filter(|room| bytes > *room) {
-            let (bytes, room) = (size(bytes), size(room));
-            let words = format!("{name} has {bytes}, and --room is only {room}");
-            return Err(usage(words));
+        let args = self.args;
+        let (needed, room) = (room_for(bytes, version.source.chunk_count), args.room());
+        if needed > room {
+            let (more, room) = (size(needed - bytes), size(room));
+            return Err(usage(format!(
+                "{name} has {} and needs {more} for the list of its chunks, and --room is only {room}",
+                size(bytes)
+            )));
         }
-        self.make_room(bytes, &name)?;
         let bar = byte_bar(&session.console, "fetching", bytes);
-        let on_chunk = |bytes| bar.inc(bytes);
-        let added = self.folder.add(client, version, &chunks, on_chunk).await;
+        let on_event = |event| match event {
+            FolderEvent::Chunk(bytes) => bar.inc(bytes),
+            event => args.tell_room(&session.console, event, Some(&name)),
+        };
+        let added = self
+            .folder
+            .add(client, version, &chunks, room, &on_event)
+            .await;
         bar.finish_and_clear();
         added?;
-        // The version before stayed until this one was whole.
-        self.make_room(0, &name)?;
         self.tell_new().await
-    }
-
-    /// Deletes old versions until `bytes` more fit into --room, for the version `name`.
-    fn make_room(&mut self, bytes: u64, name: &str) -> Result<()> {
-        let Some(room) = self.args.room else {
-            return Ok(());
-        };
-        for old in self.folder.make_room(bytes, room)? {
-            let source = &self.args.name;
-            self.say(&format!(
-                "{source}@{old} was deleted to make room for {name}"
-            ));
-        }
-        Ok(())
     }
 
     /// Prints the versions that are new in the folder, and runs the user's command for each.

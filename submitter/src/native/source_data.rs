@@ -8,12 +8,13 @@ mod job_outputs;
 mod joined_file;
 mod outputs;
 mod repair;
+mod spares;
 #[cfg(test)]
 mod tests;
 mod version_writer;
 
 pub use cut_file::CutFile;
-pub use folder::{KeptVersion, SourceFolder};
+pub use folder::{FolderEvent, KeptVersion, SourceFolder, room_for};
 pub use job_outputs::JobOutputs;
 pub use joined_file::JoinedFile;
 pub use outputs::fetch_outputs;
@@ -22,7 +23,6 @@ pub use repair::repair;
 use crate::connection::ApiClient;
 use crate::error::ClientError;
 use bytes::Bytes;
-use chunk_files::ChunkFiles;
 use futures_util::{Stream, StreamExt as _};
 use shared::ids::{Digest, SourceId};
 use shared::job::leaf::Leaf;
@@ -44,24 +44,26 @@ fn fetch_chunks(
     client: &ApiClient,
     source: SourceId,
     chunks: &[Leaf],
-    local: Option<&ChunkFiles>,
+    local: impl Fn(Digest) -> Option<Vec<u8>>,
 ) -> impl Stream<Item = Result<FetchedChunk, ClientError>> {
     let chunks = chunks.iter().filter_map(|leaf| match leaf {
         Leaf::Chunk { sha256, len } => Some((*sha256, *len)),
         Leaf::Range { .. } | Leaf::Subset { .. } => None,
     });
-    let fetched = futures_util::stream::iter(chunks).map(move |(sha256, len)| async move {
-        let found = local.and_then(|local| local.read(sha256));
-        let is_new = found.is_none();
-        let bytes = match found {
-            Some(bytes) => Bytes::from(bytes),
-            None => client.source_blob(source, sha256, len).await?,
-        };
-        Ok::<_, ClientError>(FetchedChunk {
-            sha256,
-            bytes,
-            is_new,
-        })
+    let fetched = futures_util::stream::iter(chunks).map(move |(sha256, len)| {
+        let found = local(sha256);
+        async move {
+            let is_new = found.is_none();
+            let bytes = match found {
+                Some(bytes) => Bytes::from(bytes),
+                None => client.source_blob(source, sha256, len).await?,
+            };
+            Ok::<_, ClientError>(FetchedChunk {
+                sha256,
+                bytes,
+                is_new,
+            })
+        }
     });
     fetched.buffered(FETCHES_AT_ONCE)
 }

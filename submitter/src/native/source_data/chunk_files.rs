@@ -4,8 +4,9 @@ use shared::crypto::codec::{DecodeError, Reader};
 use shared::ids::Digest;
 use shared::source::assembly::Assembly;
 use std::collections::BTreeMap;
-use std::fs::File;
+use std::fs::{self, File};
 use std::io;
+use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
@@ -32,6 +33,11 @@ impl Place {
             rest_at: 0,
             rest_len: len,
         }
+    }
+
+    /// The bytes that the chunk has added to the file.
+    pub(super) const fn span(self) -> Range<u64> {
+        self.rest_at..self.rest_at.saturating_add(self.rest_len)
     }
 
     fn read(self, file: &File) -> io::Result<Vec<u8>> {
@@ -89,6 +95,12 @@ impl Record {
                 rest_len: reader.u64("rest_len")?,
             },
         })
+    }
+
+    /// Reads the chunk. `None` if it is not there as it should be.
+    pub(super) fn read(self, file: &File) -> Option<Vec<u8>> {
+        let bytes = self.place.read(file).ok()?;
+        (Digest::of(&bytes) == self.sha256).then_some(bytes)
     }
 
     /// The records of a list. A last one that was not written completely is left out.
@@ -171,11 +183,28 @@ impl Files {
     }
 
     /// Reads a chunk. `None` if it is not there as it should be.
-    pub(super) fn read(&self, chunk: u32, Record { sha256, place }: Record) -> Option<Vec<u8>> {
-        let file = File::open(self.path(chunk)).ok()?;
-        let bytes = place.read(&file).ok()?;
-        (Digest::of(&bytes) == sha256).then_some(bytes)
+    pub(super) fn read(&self, chunk: u32, record: Record) -> Option<Vec<u8>> {
+        record.read(&File::open(self.path(chunk)).ok()?)
     }
+
+    /// Numbers of the files that have exactly the chunks of `records`, and are no symbolic links.
+    pub(super) fn unchanged(&self, records: &[Record]) -> Vec<u32> {
+        let per_file = match self {
+            Self::Joined(_) => records.len().max(1),
+            Self::Numbered(_) => 1,
+        };
+        let files = (0..).zip(records.chunks(per_file));
+        let unchanged = files.filter(|(number, records)| has_only(&self.path(*number), records));
+        unchanged.map(|(number, _)| number).collect()
+    }
+}
+
+/// Whether a regular file has these chunks and nothing behind them.
+fn has_only(path: &Path, records: &[Record]) -> bool {
+    let len = records.last().map(|record| record.place.span().end);
+    fs::symlink_metadata(path).is_ok_and(|found| found.is_file() && Some(found.len()) == len)
+        && File::open(path)
+            .is_ok_and(|file| records.iter().all(|record| record.read(&file).is_some()))
 }
 
 /// Chunks in files, by their hashes.
@@ -194,6 +223,16 @@ impl ChunkFiles {
             files,
             chunks: chunks.collect(),
         }
+    }
+
+    /// Adds the chunk with this number.
+    pub(super) fn insert(&mut self, number: u32, record: Record) {
+        self.chunks.insert(record.sha256, (number, record.place));
+    }
+
+    /// Whether a chunk was written to the files. It may have changed since.
+    pub(super) fn has(&self, sha256: Digest) -> bool {
+        self.chunks.contains_key(&sha256)
     }
 
     /// The chunk with this hash, if it is in the files.

@@ -1,21 +1,25 @@
 //! A folder with the newest versions of a source. It changes only what it has made.
 //!
 //! Each version is in `DIR/VERSION`, and in `DIR/.part-VERSION` until it is whole. `DIR/.follow`
-//! has the state, a lock, and for each version the list of its chunks.
+//! has the state, a lock, and for each version the list of its chunks. Old versions are taken
+//! apart there, and the chunks that the next version needs wait there as spares.
 
 use super::chunk_files::{ChunkFiles, Files, Record};
+use super::fetch_chunks;
+use super::spares::{Spares, remove_file, remove_folder};
 use super::version_writer::VersionWriter;
-use super::{FetchedChunk, fetch_chunks};
 use crate::connection::ApiClient;
 use crate::error::ClientError;
 use crate::sources::VerifiedSource;
+use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use platform::private_file;
 use serde::{Deserialize, Serialize};
-use shared::ids::{ChainId, SourceId, SubmitterKey};
+use shared::ids::{ChainId, Digest, SourceId, SubmitterKey};
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::source::assembly::Assembly;
+use std::collections::BTreeSet;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -24,6 +28,8 @@ use std::path::{Path, PathBuf};
 const STATE_FOLDER: &str = ".follow";
 /// The format of the state.
 const FORMAT: u32 = 1;
+/// Room for a version's part of the state, bytes. The state is there twice while it is replaced.
+const STATE_BYTES: u64 = 2048;
 
 /// A folder with versions of one source. Its lock ends with the process.
 #[derive(Debug)]
@@ -47,7 +53,7 @@ struct State {
     versions: Vec<KeptVersion>,
     /// The version that is being written.
     unfinished: Option<KeptVersion>,
-    /// Versions that are being deleted.
+    /// Versions that are being deleted. The unfinished version gets the chunks that it needs.
     leaving: Vec<KeptVersion>,
 }
 
@@ -60,10 +66,44 @@ pub struct KeptVersion {
     pub bytes: u64,
     /// Size of the chunks that were downloaded for it, bytes.
     pub new_bytes: u64,
+    /// Number of its chunks.
+    #[serde(default)]
+    chunk_count: u32,
     /// Number of files, if each chunk is one. `None` if they are joined.
     files: Option<u32>,
     /// Whether [`SourceFolder::set_told`] was called for it.
     is_told: bool,
+}
+
+/// What happens in the folder while it makes room or gets a version.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum FolderEvent {
+    /// A chunk of this length is in the new version.
+    Chunk(u64),
+    /// The version with this number is deleted. A newer one is there.
+    Deleted(u64),
+    /// The newest version, which has this number, is deleted before the next one is whole.
+    GivesWay(u64),
+    /// The folder of a deleted version stays, because the user has changed or added files.
+    Stays(PathBuf),
+}
+
+/// The most that a version takes in the folder, bytes. Each chunk adds its record in the list, and
+/// perhaps a line feed when it is joined.
+pub fn room_for(bytes: u64, chunk_count: u32) -> u64 {
+    let for_chunks = u64::from(chunk_count) * (Record::LEN as u64 + 1);
+    bytes.saturating_add(for_chunks + STATE_BYTES)
+}
+
+impl KeptVersion {
+    fn room(&self) -> u64 {
+        room_for(self.bytes, self.chunk_count)
+    }
+
+    /// Its files, if they are in this folder.
+    fn files_in(&self, folder: &Path) -> Files {
+        Files::of_version(folder, self.files.is_none())
+    }
 }
 
 impl SourceFolder {
@@ -117,7 +157,8 @@ impl SourceFolder {
         {
             self.keep(unfinished)?;
         }
-        self.delete_leaving()
+        let folder = self.directory.join(STATE_FOLDER);
+        remove_unsaved_states(&folder).map_err(|error| ClientError::file(&folder, error))
     }
 
     /// Records that a version is whole and in its place.
@@ -180,65 +221,146 @@ impl SourceFolder {
         self.save()
     }
 
-    /// Deletes the oldest versions until there is room for `bytes` more. Returns their numbers. The
-    /// newest version stays in any case: until the next one is whole, there is no other.
-    pub fn make_room(&mut self, bytes: u64, room: u64) -> Result<Vec<u64>, ClientError> {
-        let sizes = self.state.versions.iter().map(|version| version.bytes);
-        let mut used = sizes.fold(bytes, u64::saturating_add);
-        let last = self.state.versions.len().saturating_sub(1);
-        let older = self.state.versions.iter().take(last);
+    /// Deletes the oldest versions until the others fit into `room`. The newest one stays. If a
+    /// version is unfinished, this is left to [`add`](Self::add), which can use their chunks.
+    pub fn trim(&mut self, room: u64, on_event: &impl Fn(FolderEvent)) -> Result<(), ClientError> {
+        if self.state.unfinished.is_some() {
+            return Ok(());
+        }
+        self.make_room(room, on_event)?;
+        self.discard_unfinished(on_event)
+    }
+
+    /// Deletes the unfinished version and all that was kept for it.
+    pub fn discard_unfinished(
+        &mut self,
+        on_event: &impl Fn(FolderEvent),
+    ) -> Result<(), ClientError> {
+        let mut spares = self.spares(BTreeSet::new())?;
+        self.take_unfinished_apart(&mut spares)?;
+        self.take_leaving_apart(&mut spares, on_event)?;
+        spares
+            .close()
+            .map_err(|error| ClientError::file(&self.directory, error))?;
+        if self.state.unfinished.take().is_some() {
+            self.save()?;
+        }
+        Ok(())
+    }
+
+    /// Records the oldest versions as leaving, until the others fit into `room` together with the
+    /// unfinished one. The newest version leaves only for an unfinished one.
+    fn make_room(&mut self, room: u64, on_event: &impl Fn(FolderEvent)) -> Result<(), ClientError> {
+        let state = &mut self.state;
+        let all = state.versions.iter().chain(&state.unfinished);
+        let mut used = all
+            .clone()
+            .map(KeptVersion::room)
+            .fold(0, u64::saturating_add);
+        let older = all.clone().take(all.count().saturating_sub(1));
         let too_old = older.take_while(|version| {
             let is_too_much = used > room;
-            used = used.saturating_sub(version.bytes);
+            used = used.saturating_sub(version.room());
             is_too_much
         });
         let count = too_old.count();
         if count == 0 {
-            return Ok(Vec::new());
+            return Ok(());
         }
-        let old: Vec<KeptVersion> = self.state.versions.drain(..count).collect();
-        let numbers = old.iter().map(|version| version.version).collect();
-        self.state.leaving.extend(old);
+        let newest = state.versions.last().map(|version| version.version);
+        let old: Vec<KeptVersion> = state.versions.drain(..count).collect();
+        state.leaving.extend_from_slice(&old);
         self.save()?;
-        self.delete_leaving()?;
-        Ok(numbers)
+        for KeptVersion { version, .. } in old {
+            on_event(if Some(version) == newest {
+                FolderEvent::GivesWay(version)
+            } else {
+                FolderEvent::Deleted(version)
+            });
+        }
+        Ok(())
     }
 
-    fn delete_leaving(&mut self) -> Result<(), ClientError> {
+    fn spares(&self, wanted: BTreeSet<Digest>) -> Result<Spares, ClientError> {
+        let folder = self.directory.join(STATE_FOLDER).join("spares");
+        Spares::open(folder.clone(), wanted).map_err(|error| ClientError::file(folder, error))
+    }
+
+    /// The records of a version's chunks. Without its list there are none.
+    fn records(&self, version: &KeptVersion) -> Vec<Record> {
+        Record::read_all(&fs::read(self.list(version)).unwrap_or_default()).collect()
+    }
+
+    fn take_leaving_apart(
+        &mut self,
+        spares: &mut Spares,
+        on_event: &impl Fn(FolderEvent),
+    ) -> Result<(), ClientError> {
         if self.state.leaving.is_empty() {
             return Ok(());
         }
         for version in &self.state.leaving {
-            self.delete(version, &self.path(version))?;
+            let place = self.path(version);
+            let taken = self.take_apart(version, spares);
+            taken.map_err(|error| ClientError::file(&place, error))?;
+            if place.exists() {
+                on_event(FolderEvent::Stays(place));
+            }
         }
         self.state.leaving.clear();
         self.save()
     }
 
-    /// Deletes the files of a version, and their folder unless something else is in it.
-    fn delete(&self, version: &KeptVersion, folder: &Path) -> Result<(), ClientError> {
-        let files = Files::of_version(folder, version.files.is_none());
-        for number in 0..version.files.unwrap_or(1) {
-            remove(&files.path(number))?;
+    /// Deletes a version that was whole, except files that the user has changed. Each step can be
+    /// repeated after an interruption.
+    fn take_apart(&self, version: &KeptVersion, spares: &mut Spares) -> io::Result<()> {
+        let (place, list) = (self.path(version), self.list(version));
+        // The files are moved first, so that nobody takes a shortened one for the version.
+        let aside = list.with_extension("old");
+        let (files, moved) = (version.files_in(&place), version.files_in(&aside));
+        let records = self.records(version);
+        if !place.is_symlink() {
+            fs::create_dir_all(&aside)?;
+            for number in files.unchanged(&records) {
+                fs::rename(files.path(number), moved.path(number))?;
+            }
+            remove_folder(&place)?;
         }
-        remove(&self.list(version))?;
-        let Err(error) = fs::remove_dir(folder) else {
-            return Ok(());
-        };
-        match error.kind() {
-            ErrorKind::NotFound | ErrorKind::DirectoryNotEmpty => Ok(()),
-            _ => Err(ClientError::file(folder, error)),
-        }
+        spares.take_apart(&moved, &records)?;
+        remove_folder(&aside)?;
+        spares.copy_from(&files, &records)?;
+        remove_file(&list)
     }
 
-    /// Puts a version into the folder. Downloads only chunks that the version before lacks.
-    /// `on_chunk` gets the length of each chunk that is there.
+    /// Deletes the files of the unfinished version, if there is one.
+    fn take_unfinished_apart(&self, spares: &mut Spares) -> Result<(), ClientError> {
+        let Some(version) = &self.state.unfinished else {
+            return Ok(());
+        };
+        let part = self.part(version);
+        let failed = |error: io::Error| ClientError::file(&part, error);
+        let files = version.files_in(&part);
+        spares
+            .take_apart(&files, &self.records(version))
+            .map_err(failed)?;
+        // A file is written before its record.
+        for number in 0..version.files.unwrap_or(0) {
+            remove_file(&files.path(number)).map_err(failed)?;
+        }
+        remove_file(&self.list(version)).map_err(failed)?;
+        remove_folder(&part).map_err(failed)
+    }
+
+    /// Puts a version into the folder, and deletes old ones so that the folder stays within `room`.
+    /// The caller checks that the version itself fits ([`room_for`]). Downloads only chunks that
+    /// the version before lacks.
     pub async fn add(
         &mut self,
         client: &ApiClient,
         version: &VerifiedSource,
         chunks: &[Leaf],
-        on_chunk: impl Fn(u64),
+        room: u64,
+        on_event: &impl Fn(FolderEvent),
     ) -> Result<(), ClientError> {
         let source = &version.source;
         let split = source.split.parse::<SplitSpec>().ok();
@@ -248,46 +370,66 @@ impl SourceFolder {
             source_id: version.id,
             bytes: source.bytes,
             new_bytes: 0,
+            chunk_count: source.chunk_count,
             files: assembly.is_none().then_some(source.chunk_count),
             is_told: false,
         };
         self.state.owner_key.get_or_insert(source.owner_key);
-        self.begin(&new)?;
+        self.begin(&new, chunks)?;
+        self.make_room(room, on_event)?;
         let (part, place, list) = (self.part(&new), self.path(&new), self.list(&new));
         let failed = |error: io::Error| ClientError::file(&part, error);
-        let before = self.chunks_of_last();
-        let files = Files::of_version(&part, assembly.is_some());
-        let mut writer = VersionWriter::open(files, &list, assembly, chunks).map_err(failed)?;
+        let writer = VersionWriter::open(new.files_in(&part), &list, assembly, chunks);
+        let mut writer = writer.map_err(failed)?;
         let (written, rest) = chunks.split_at(writer.written());
-        on_chunk(shared::source::bytes_of(written));
-        let fetching = fetch_chunks(client, version.id, rest, before.as_ref());
-        let mut fetching = std::pin::pin!(fetching);
-        while let Some(FetchedChunk {
-            sha256,
-            bytes,
-            is_new,
-        }) = fetching.try_next().await?
+        on_event(FolderEvent::Chunk(shared::source::bytes_of(written)));
+
+        let (missing, before) = (missing(rest, writer.chunks()), self.chunks_of_last());
+        let wanted = missing.iter().filter_map(Leaf::input_sha256);
+        let wanted = wanted.filter(|sha256| before.as_ref().is_none_or(|old| !old.has(*sha256)));
+        let mut spares = self.spares(wanted.collect())?;
+        self.take_leaving_apart(&mut spares, on_event)?;
         {
-            writer.append(sha256, &bytes).map_err(failed)?;
-            let len = bytes.len() as u64;
-            new.new_bytes += if is_new { len } else { 0 };
-            on_chunk(len);
+            let local = |sha256| {
+                spares
+                    .read(sha256)
+                    .or_else(|| before.as_ref()?.read(sha256))
+            };
+            let mut fetching = std::pin::pin!(fetch_chunks(client, version.id, &missing, local));
+            for leaf in rest {
+                let &Leaf::Chunk { sha256, len } = leaf else {
+                    continue;
+                };
+                let (bytes, is_new) = if !writer.chunks().has(sha256) {
+                    let next = fetching.try_next().await?;
+                    let chunk = next.expect("it is among the missing");
+                    spares.remove(sha256).map_err(failed)?;
+                    (chunk.bytes, chunk.is_new)
+                } else if let Some(repeated) = writer.chunks().read(sha256) {
+                    (Bytes::from(repeated), false)
+                } else {
+                    (client.source_blob(version.id, sha256, len).await?, true)
+                };
+                writer.append(sha256, &bytes).map_err(failed)?;
+                new.new_bytes += if is_new { len } else { 0 };
+                on_event(FolderEvent::Chunk(len));
+            }
         }
+        spares.close().map_err(failed)?;
         writer.finish().map_err(failed)?;
         fs::rename(&part, &place).map_err(failed)?;
         private_file::sync_folder(&self.directory).map_err(failed)?;
         self.keep(new)
     }
 
-    /// Prepares the folder in which a version is written.
-    fn begin(&mut self, new: &KeptVersion) -> Result<(), ClientError> {
+    /// Prepares the folder in which a version with these chunks is written.
+    fn begin(&mut self, new: &KeptVersion, chunks: &[Leaf]) -> Result<(), ClientError> {
         let (part, place) = (self.part(new), self.path(new));
-        let before = self.state.unfinished.take();
-        let goes_on = before
-            .as_ref()
-            .is_some_and(|before| before.source_id == new.source_id);
-        if let Some(before) = before.filter(|_| !goes_on) {
-            self.delete(&before, &self.part(&before))?;
+        let before = self.state.unfinished.as_ref();
+        let goes_on = before.is_some_and(|before| before.source_id == new.source_id);
+        if before.is_some() && !goes_on {
+            let wanted = chunks.iter().filter_map(Leaf::input_sha256);
+            self.take_unfinished_apart(&mut self.spares(wanted.collect())?)?;
         }
         for other in [&place, &part] {
             let is_own = goes_on && other == &part;
@@ -304,11 +446,20 @@ impl SourceFolder {
     /// The chunks of the newest version in the folder.
     fn chunks_of_last(&self) -> Option<ChunkFiles> {
         let newest = self.state.versions.last()?;
-        let files = Files::of_version(&self.path(newest), newest.files.is_none());
-        // Without the list, all chunks are downloaded again.
-        let list = fs::read(self.list(newest)).ok()?;
-        Some(ChunkFiles::new(files, Record::read_all(&list)))
+        let files = newest.files_in(&self.path(newest));
+        Some(ChunkFiles::new(files, self.records(newest).into_iter()))
     }
+}
+
+/// The chunks that are not `written`, in their order and without repetitions.
+fn missing(chunks: &[Leaf], written: &ChunkFiles) -> Vec<Leaf> {
+    let mut seen = BTreeSet::new();
+    let mut missing = chunks.to_vec();
+    missing.retain(|leaf| {
+        let sha256 = leaf.input_sha256();
+        sha256.is_some_and(|sha256| !written.has(sha256) && seen.insert(sha256))
+    });
+    missing
 }
 
 fn lock(directory: &Path) -> Result<File, ClientError> {
@@ -325,44 +476,14 @@ fn lock(directory: &Path) -> Result<File, ClientError> {
     }
 }
 
-/// Removes a file, if it is there.
-fn remove(path: &Path) -> Result<(), ClientError> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => Err(ClientError::file(path, error)),
-        _ => Ok(()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use platform::entropy::random_bytes;
-    use shared::ids::to_hex;
-
-    #[test]
-    fn old_versions_make_room_but_the_newest_one_stays() {
-        let name = format!("manyhands-room-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name);
-        let mut folder = SourceFolder::open(&path, "logs", ChainId([1; 32])).unwrap();
-        for version in 1..=3 {
-            let kept = KeptVersion {
-                version,
-                source_id: SourceId([1; 32]),
-                bytes: 10,
-                new_bytes: 10,
-                files: None,
-                is_told: true,
-            };
-            fs::create_dir(folder.path(&kept)).unwrap();
-            fs::write(folder.path(&kept).join("data"), "ten bytes\n").unwrap();
-            folder.keep(kept).unwrap();
+/// Removes the temporary files of processes that were killed while they saved the state.
+fn remove_unsaved_states(folder: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if name.starts_with("state.json.") && path.extension().is_some_and(|end| end == "tmp") {
+            remove_file(&path)?;
         }
-        assert_eq!(folder.make_room(10, 30).unwrap(), [1]);
-        assert_eq!(folder.make_room(10, 10).unwrap(), [2]);
-        assert!(folder.make_room(10, 10).unwrap().is_empty());
-        let is_there = |version: &str| path.join(version).exists();
-        assert_eq!(["1", "2", "3"].map(is_there), [false, false, true]);
-        drop(folder);
-        fs::remove_dir_all(path).unwrap();
     }
+    Ok(())
 }

@@ -18,7 +18,7 @@ pub async fn fetch_outputs(
     spool: &mut Spool,
     on_chunk: impl Fn(u64),
 ) -> Result<Vec<Piece>, ClientError> {
-    let fetching = fetch_chunks(client, source, chunks, None);
+    let fetching = fetch_chunks(client, source, chunks, |_| None);
     let mut fetching = std::pin::pin!(fetching);
     let mut outputs = Vec::with_capacity(chunks.len());
     while let Some(chunk) = fetching.try_next().await? {

@@ -40,7 +40,9 @@ pub async fn repair(
     });
     let mut new_bytes = 0;
     let sending = async {
-        let fetching = fetch_chunks(client, version.id, chunks, Some(&file.chunks));
+        let fetching = fetch_chunks(client, version.id, chunks, |sha256| {
+            file.chunks.read(sha256)
+        });
         let mut fetching = std::pin::pin!(fetching);
         while let Some(chunk) = fetching.try_next().await? {
             let len = chunk.bytes.len() as u64;

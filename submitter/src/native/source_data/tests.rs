@@ -2,6 +2,7 @@
 
 use super::CutFile;
 use super::chunk_files::{ChunkFiles, Files, Record};
+use super::spares::Spares;
 use super::version_writer::VersionWriter;
 use crate::input_files::InputFiles;
 use crate::submission::Progress;
@@ -10,6 +11,7 @@ use shared::ids::{Digest, to_hex};
 use shared::job::leaf::Leaf;
 use shared::job::split::{SplitSpec, Splitter};
 use shared::source::assembly::Assembly;
+use std::collections::BTreeSet;
 use std::fs::{self, OpenOptions};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -80,6 +82,26 @@ impl Version {
         writer.finish().unwrap();
     }
 
+    /// Writes all chunks, and returns their records.
+    fn write_all(&self, scratch: &Scratch) -> Vec<Record> {
+        self.write(scratch, self.chunks.len());
+        Record::read_all(&fs::read(scratch.0.join("list")).unwrap()).collect()
+    }
+
+    /// The spares for a version that needs all these chunks.
+    fn spares(&self, scratch: &Scratch) -> Spares {
+        let wanted: BTreeSet<Digest> = self.chunks.iter().map(|chunk| Digest::of(chunk)).collect();
+        Spares::open(scratch.0.join("spares"), wanted).unwrap()
+    }
+
+    /// Fails unless each chunk is a spare, and the files are gone.
+    fn check_spares(&self, scratch: &Scratch, spares: &Spares) {
+        for (number, chunk) in (0..).zip(&self.chunks) {
+            assert_eq!(spares.read(Digest::of(chunk)).as_ref(), Some(chunk));
+            assert!(!self.files(scratch).path(number).exists());
+        }
+    }
+
     /// Fails unless each chunk is found by its hash.
     fn check(&self, scratch: &Scratch) {
         let list = fs::read(scratch.0.join("list")).unwrap();
@@ -144,6 +166,69 @@ fn a_chunk_that_has_changed_is_not_taken() {
     version.write(&scratch, 2);
     fs::write(version.files(&scratch).path(0), "a\nx\nc\nd\n").unwrap();
     assert_eq!(version.writer(&scratch).written(), 0);
+}
+
+#[test]
+fn a_file_with_other_or_more_bytes_counts_as_changed() {
+    for version in versions() {
+        let scratch = Scratch::new();
+        let (records, files) = (version.write_all(&scratch), version.files(&scratch));
+        let all = files.unchanged(&records);
+        assert_eq!(all.first(), Some(&0));
+        let bytes = fs::read(files.path(0)).unwrap();
+        for changed in [[&bytes[..], b"#"].concat(), [b"#", &bytes[1..]].concat()] {
+            fs::write(files.path(0), changed).unwrap();
+            assert_eq!(files.unchanged(&records), all[1..]);
+        }
+    }
+}
+
+#[test]
+fn a_version_becomes_spares_and_a_hard_link_keeps_its_bytes() {
+    for version in versions() {
+        let scratch = Scratch::new();
+        let (records, files) = (version.write_all(&scratch), version.files(&scratch));
+        let link = scratch.0.join("link");
+        fs::hard_link(files.path(0), &link).unwrap();
+        let before = fs::read(&link).unwrap();
+        let mut spares = version.spares(&scratch);
+        spares.take_apart(&files, &records).unwrap();
+        version.check_spares(&scratch, &spares);
+        assert_eq!(fs::read(&link).unwrap(), before);
+    }
+}
+
+#[test]
+fn taking_a_file_apart_needs_no_more_room_and_goes_on_after_any_chunk() {
+    for version in &versions()[..3] {
+        let scratch = Scratch::new();
+        let records = version.write_all(&scratch);
+        let most = version
+            .chunks
+            .iter()
+            .map(|chunk| chunk.len() + 1)
+            .sum::<usize>();
+        let (data, mut spares) = (scratch.0.join("data"), version.spares(&scratch));
+        let from_the_end = records.iter().rev().copied().inspect(|_| {
+            // This copy is what a kill at this moment leaves.
+            let killed = Scratch::new();
+            fs::create_dir(killed.0.join("spares")).unwrap();
+            let mut size = fs::copy(&data, killed.0.join("data")).unwrap();
+            for spare in fs::read_dir(scratch.0.join("spares")).unwrap() {
+                let spare = spare.unwrap();
+                let copy = killed.0.join("spares").join(spare.file_name());
+                size += fs::copy(spare.path(), copy).unwrap();
+            }
+            assert!(size <= most as u64, "{size} of {most}");
+            let mut resumed = version.spares(&killed);
+            resumed
+                .take_apart(&version.files(&killed), &records)
+                .unwrap();
+            version.check_spares(&killed, &resumed);
+        });
+        spares.take_joined_apart(&data, from_the_end).unwrap();
+        version.check_spares(&scratch, &spares);
+    }
 }
 
 /// Counts the bytes that are read.

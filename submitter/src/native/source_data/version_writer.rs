@@ -1,6 +1,6 @@
 //! Writes the chunks of a version to files.
 
-use super::chunk_files::{ChunkJoiner, Files, Place, Record};
+use super::chunk_files::{ChunkFiles, ChunkJoiner, Files, Place, Record};
 use shared::ids::Digest;
 use shared::job::leaf::Leaf;
 use shared::source::assembly::Assembly;
@@ -19,6 +19,8 @@ pub(super) struct VersionWriter {
     list: File,
     /// Number of chunks that are written.
     written: u32,
+    /// Those chunks, by their hashes.
+    chunks: ChunkFiles,
     /// What the last chunk has added to the joined data.
     buffer: Vec<u8>,
 }
@@ -37,6 +39,7 @@ impl VersionWriter {
             None => None,
         };
         let mut writer = Self {
+            chunks: ChunkFiles::new(files.clone(), std::iter::empty()),
             files,
             data,
             list: open(list)?,
@@ -47,6 +50,7 @@ impl VersionWriter {
             if leaf.input_sha256() != Some(record.sha256) || !writer.has_next(record) {
                 break;
             }
+            writer.chunks.insert(writer.written, record);
             writer.written += 1;
         }
         if let Some((file, joiner)) = &writer.data {
@@ -59,6 +63,11 @@ impl VersionWriter {
     /// Number of chunks that are written.
     pub(super) const fn written(&self) -> usize {
         self.written as usize
+    }
+
+    /// The chunks that are written.
+    pub(super) const fn chunks(&self) -> &ChunkFiles {
+        &self.chunks
     }
 
     fn list_len(&self) -> u64 {
@@ -92,8 +101,9 @@ impl VersionWriter {
             fs::write(self.files.path(self.written), chunk)?;
             Place::whole_file(chunk.len() as u64)
         };
-        let record = Record { sha256, place }.encode();
-        self.list.write_all_at(&record, self.list_len())?;
+        let record = Record { sha256, place };
+        self.list.write_all_at(&record.encode(), self.list_len())?;
+        self.chunks.insert(self.written, record);
         self.written += 1;
         Ok(())
     }
