@@ -36,8 +36,12 @@ mod status;
 mod token;
 
 use error::ApiError;
+use jobs::audience::Audience;
+use jobs::page_cache::PageCache;
 use jobs::picture::SmallPicture;
 use jobs::progress::FollowedJob;
+use jobs::proof::BundleKey;
+use jobs::results::ResultsKey;
 pub use openapi::document;
 pub use orders::engine::run as run_orders;
 use orders::news::OrderNews;
@@ -83,6 +87,11 @@ const MAX_STREAMS: usize = 4096;
 const MAX_STREAMS_PER_CALLER: usize = 64;
 /// Memory for jobs whose progress somebody follows, bytes.
 const FOLLOWED_BYTES: u64 = 256 << 20;
+/// Jobs whose face and link are kept.
+const MAX_AUDIENCES: u64 = 256;
+/// Memory for pages of results that visitors share, bytes, and the same for their proof bundles.
+/// That is room for some 40,000 small results.
+const PAGE_CACHE_BYTES: u64 = 64 << 20;
 /// Pictures of jobs that are kept. Each may take 6 MB.
 const MAX_PICTURES: u64 = 16;
 /// Pages of the public list that are kept. Each may have a hundred jobs.
@@ -156,6 +165,9 @@ pub struct Api {
     bodies: BodyMemory,
     rewriting: RewriteQueue,
     followed: RecentAnswers<JobId, FollowedJob>,
+    audiences: RecentAnswers<JobId, Audience>,
+    results: PageCache<ResultsKey>,
+    bundles: PageCache<BundleKey>,
     pictures: RecentAnswers<JobId, Option<SmallPicture>>,
     public_jobs: RecentAnswers<String, Option<Page<PublicJob>>>,
     last_day: RecentAnswers<(), DayCounts>,
@@ -193,6 +205,9 @@ impl Api {
             bodies: BodyMemory::new(PROVEN_BODIES_MIB, UNPROVEN_BODIES_MIB),
             rewriting: RewriteQueue::default(),
             followed: RecentAnswers::new(FOLLOWED_BYTES),
+            audiences: RecentAnswers::new(MAX_AUDIENCES),
+            results: PageCache::new(PAGE_CACHE_BYTES),
+            bundles: PageCache::new(PAGE_CACHE_BYTES),
             pictures: RecentAnswers::new(MAX_PICTURES),
             public_jobs: RecentAnswers::new(MAX_PUBLIC_PAGES),
             last_day: RecentAnswers::new(1),

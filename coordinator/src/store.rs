@@ -5,6 +5,7 @@
 //! coordinator leads.
 
 mod approved_key;
+mod audience;
 mod audit;
 mod batch;
 mod blob;
@@ -88,6 +89,7 @@ use server::database;
 use shared::ids::Digest;
 use sqlx::any::AnyConnectOptions;
 use sqlx::{Any, AnyConnection, Connection as _};
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 use target::Dialect;
 use tokio::sync::{Notify, watch};
@@ -162,6 +164,8 @@ pub struct Store {
     source_news: Arc<watch::Sender<()>>,
     /// Wakes those who follow jobs when a program was published or withdrawn.
     program_news: Arc<watch::Sender<()>>,
+    /// Number of writes to the faces and links of jobs.
+    audience_changes: Arc<AtomicU64>,
 }
 
 /// A named transaction, which is rolled back unless it is committed.
@@ -264,6 +268,7 @@ impl Store {
             queue_grew: Arc::default(),
             source_news: Arc::default(),
             program_news: Arc::default(),
+            audience_changes: Arc::default(),
         })
     }
 

@@ -7,6 +7,7 @@ pub use entry_checklist::{EntryChecklist, Publication};
 
 use crate::client::Client;
 use crate::error::ClientError;
+use crate::routes::RESULTS_PAGE;
 use crate::transport::Transport;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use part::Part;
@@ -265,7 +266,10 @@ impl<H: Host> Collection<H> {
         let open: Vec<JobId> = open.map(|part| part.job.id()).collect();
         for id in open {
             let mut after = self.asked_after(id);
-            while self.fetch_page(client, id, &mut after).await? {}
+            while self
+                .fetch_page(client, id, &mut after, RESULTS_PAGE)
+                .await?
+            {}
         }
         self.merge();
         Ok(())
@@ -285,8 +289,9 @@ impl<H: Host> Collection<H> {
         client: &Client<T>,
         id: JobId,
         after: &mut Option<u32>,
+        page_size: u32,
     ) -> Result<bool, CollectError> {
-        let page = client.results(id, *after).await?;
+        let page = client.results(id, *after, page_size).await?;
         self.take_fetched(client, id, page.results).await?;
         if let [own] = self.parts.as_slice() {
             self.checked = Checked {

@@ -1,12 +1,16 @@
 //! Follows a job and its subset jobs: what the coordinator last said about them, and which of their
 //! results are worth fetching.
 
+mod page_plan;
 mod polling;
+mod sections;
 #[cfg(test)]
 mod tests;
 mod waiting;
 
+pub use page_plan::{Fetch, MAX_PROOF_TASKS, ProofPlan};
 pub use polling::Polling;
+pub(crate) use sections::section_len;
 pub use waiting::Waiting;
 
 use crate::client::Client;
@@ -85,8 +89,7 @@ impl FollowedJobs {
         enough: impl Fn(u32) -> u32,
     ) -> Vec<JobId> {
         let is_worth = |view: &&JobView| {
-            let stored = view.tasks.stored.saturating_add(view.tasks.failed);
-            let new = stored.saturating_sub(collection.decided(view.job_id));
+            let new = new_results(view, collection);
             new >= enough(view.task_count) || (view.state.has_ended() && new > 0)
         };
         self.all()
@@ -94,4 +97,10 @@ impl FollowedJobs {
             .map(|view| view.job_id)
             .collect()
     }
+}
+
+/// Number of results of a job that the coordinator has and the collection lacks.
+fn new_results<H: Host>(view: &JobView, collection: &Collection<H>) -> u32 {
+    let stored = view.tasks.stored.saturating_add(view.tasks.failed);
+    stored.saturating_sub(collection.decided(view.job_id))
 }

@@ -6,13 +6,15 @@ mod tests;
 
 use crate::client::Client;
 use crate::collection::{Collection, EntryChecklist, Host};
+use crate::following::section_len;
 use crate::log::error::LedgerError;
 use crate::log::reader::{self, LogReader};
 use crate::log::{LogPaths, job_bundle};
 use crate::transport::Transport;
+use bytes::Bytes;
 use shared::api::problem::ProblemCode;
 use shared::crypto::merkle::leaf_hash;
-use shared::ids::Digest;
+use shared::ids::{Digest, JobId};
 use shared::job::Input;
 use shared::ledger::bundle::{ProofBundle, VerifiedBundle};
 use shared::ledger::log::checkpoint::Checkpoint;
@@ -198,14 +200,10 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
     tasks: Option<&Range<u32>>,
 ) -> Result<Option<Proven>, LedgerError> {
     let own = Arc::clone(collection.job());
-    let id = match own.job().input {
-        // The bundle of a job also has the entries of its subset jobs.
-        Input::Subset { parent } => parent,
-        Input::Chunks | Input::Range(_) | Input::Source { .. } => own.id(),
-    };
+    let id = bundle_job(collection);
     let (policy, text) = log.policy();
     let (policy, sha256) = (policy.clone(), Digest::of(text.as_bytes()));
-    let bytes = job_bundle::download(client, id, sha256, tasks.cloned(), L::MAX_BYTES).await?;
+    let bytes = download(client, sha256, collection, tasks, L::MAX_BYTES).await?;
     let used = match tasks {
         Some(tasks) => collection.used().open_in(tasks),
         None => collection.used().all_in_bundle(),
@@ -225,6 +223,35 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
         Ok::<_, LedgerError>(Some((bundle, verified)))
     });
     verifying.await
+}
+
+/// Downloads the bundle of these tasks, or of all, of at most `max` bytes. Nothing of it is
+/// verified. `policy` is the hash of the pinned policy's text.
+pub async fn download<T: Transport, H: Host>(
+    client: &Client<T>,
+    policy: Digest,
+    collection: &Collection<H>,
+    tasks: Option<&Range<u32>>,
+    max: u64,
+) -> Result<Bytes, LedgerError> {
+    let (own, id) = (collection.job(), bundle_job(collection));
+    // All open pages ask for the same sections, so they can share a bundle. The coordinator does not
+    // make that again when a result of a subset job is taken back.
+    let has_subsets = id != own.id() || collection.jobs().count() > 1;
+    let len = section_len(own.job().task_count).filter(|_| !has_subsets);
+    let section = tasks.filter(|tasks| len == Some(tasks.end.saturating_sub(tasks.start)));
+    let newest = section.and_then(|tasks| collection.used().open_in(tasks).newest());
+    let min_size = newest.map(|index| index.saturating_add(1));
+    job_bundle::download(client, id, policy, tasks.cloned(), min_size, max).await
+}
+
+/// The job whose bundle has the entries. That of a job also has those of its subset jobs.
+fn bundle_job<H: Host>(collection: &Collection<H>) -> JobId {
+    let own = collection.job();
+    match own.job().input {
+        Input::Subset { parent } => parent,
+        Input::Chunks | Input::Range(_) | Input::Source { .. } => own.id(),
+    }
 }
 
 /// Finds the entries that no bundle contains: answers of subset jobs with a non-zero exit code, and

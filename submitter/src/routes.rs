@@ -29,7 +29,7 @@ use std::ops::Range;
 /// Page size of lists.
 const PAGE_SIZE: u32 = 200;
 /// Page size of results. The coordinator sends fewer if they are large.
-const RESULTS_PAGE: u32 = 500;
+pub(crate) const RESULTS_PAGE: u32 = 500;
 /// Page size of the task list.
 const TASKS_PAGE: u32 = 50;
 /// Most entries read from a list. Protects against a server whose list never ends.
@@ -196,30 +196,36 @@ impl<T: Transport> Client<T> {
         self.blob(view.job_id, sha256, max).await
     }
 
-    /// Results of decided tasks after the task `after`.
+    /// At most `page_size` results of decided tasks after the task `after`.
     pub async fn results(
         &self,
         job: JobId,
         after: Option<u32>,
+        page_size: u32,
     ) -> Result<ResultsPage, ClientError> {
         let after = after.map_or_else(String::new, |after| format!("&after={after}"));
-        let path = format!("jobs/{job}/results?page_size={RESULTS_PAGE}{after}");
+        let path = format!("jobs/{job}/results?page_size={page_size}{after}");
         self.json(&Call::get(Caller::Submitter, &path)).await
     }
 
     /// Downloads the proof bundle of a job, or of some of its tasks, of at most `max` bytes.
-    /// `policy_text` is the hash of the pinned policy's text.
+    /// `policy_text` is the hash of the pinned policy's text. With `min_size`, an older checkpoint
+    /// will do if it has so many entries.
     pub async fn proof(
         &self,
         job: JobId,
         policy_text: Digest,
         tasks: Option<Range<u32>>,
+        min_size: Option<u64>,
         max: u64,
     ) -> Result<Bytes, ClientError> {
         let mut path = format!("jobs/{job}/proof?policy={policy_text}");
         if let Some(tasks) = tasks {
             // Writing to a String does not fail.
             let _ = write!(path, "&first={}&count={}", tasks.start, tasks.len());
+        }
+        if let Some(min_size) = min_size {
+            let _ = write!(path, "&min_size={min_size}");
         }
         let call = Call::get(Caller::Submitter, &path);
         self.bytes(&call, max).await

@@ -23,7 +23,7 @@ use logs::Logs;
 use prove::Proving;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::status::ServerLimits;
-use shared::ids::{JobId, UnixMs};
+use shared::ids::UnixMs;
 use shared::job::Face;
 use shared::ledger::bundle::VOID_CERT_RULE;
 use shared::page::submit::{FromSubmitter, JobReader, ResultState, Trouble, TroubleCode};
@@ -32,7 +32,7 @@ use shared::program::picture::PictureShape;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use submitter::collection::Collection;
-use submitter::following::{FollowedJobs, Polling};
+use submitter::following::{Fetch, FollowedJobs, Polling};
 use submitter::reduction::Reduction;
 use submitter::transport::Transport as _;
 
@@ -188,9 +188,7 @@ impl Follower {
         if updating.await? {
             known.result = ResultState::Waiting;
         }
-        let jobs = &known.jobs;
-        let jobs = jobs.worth_fetching(&known.collection, |tasks| tasks / 64 + 1);
-        self.fetch(known, &jobs).await?;
+        self.fetch(known).await?;
         self.prove(known).await?;
         self.save_proof(known).await?;
         self.read_logs(known).await?;
@@ -235,27 +233,27 @@ impl Follower {
             .await
     }
 
-    /// Fetches, verifies and counts the new results of these jobs.
-    async fn fetch(&self, known: &mut FollowedJob, jobs: &[JobId]) -> Result<(), NotTaken> {
+    /// Fetches, verifies and counts new results, if there are enough.
+    async fn fetch(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+        let progress = self.polling.progress();
+        let mut wanted = known.jobs.page_fetches(&known.collection, progress);
         let mut fetched = Ok(());
-        for id in jobs {
-            fetched = self.fetch_one(known, *id).await;
+        for fetch in &mut wanted {
+            fetched = self.fetch_one(known, fetch).await;
             if fetched.is_err() {
                 break;
             }
         }
-        if !jobs.is_empty() {
+        if !wanted.is_empty() {
             known.collection.merge();
             self.tell(known);
         }
         fetched
     }
 
-    async fn fetch_one(&self, known: &mut FollowedJob, id: JobId) -> Result<(), NotTaken> {
-        let mut after = known.collection.asked_after(id);
+    async fn fetch_one(&self, known: &mut FollowedJob, fetch: &mut Fetch) -> Result<(), NotTaken> {
         while !self.open.is_closed() {
-            let fetching = known.collection.fetch_page(&self.api, id, &mut after);
-            let has_more = fetching.await?;
+            let has_more = fetch.next_page(&self.api, &mut known.collection).await?;
             self.tell(known);
             if !has_more {
                 break;

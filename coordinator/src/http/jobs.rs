@@ -1,6 +1,7 @@
 //! Job routes (`jobs` and below). [`own_job`] and [`seen_job`] alone decide who may see what of a
 //! job.
 
+pub(super) mod audience;
 pub(super) mod cancel;
 pub(super) mod check;
 mod disputes;
@@ -12,6 +13,7 @@ pub(super) mod list;
 pub(super) mod log;
 mod manifest_check;
 pub(super) mod one;
+pub(super) mod page_cache;
 pub(super) mod picture;
 mod program_notes;
 pub(super) mod progress;
@@ -30,8 +32,9 @@ use super::auth::{Caller, Viewer, no_credentials};
 use super::error::ApiError;
 use super::shares::{Network, Share};
 use crate::store::JobRecord;
+use audience::is_shown;
 use shared::ids::JobId;
-use shared::job::{Job, Shown, read_job};
+use shared::job::{Job, read_job};
 
 /// The job, if the caller may see it. Uses up the nonce of a signed read.
 ///
@@ -66,21 +69,34 @@ pub(super) async fn seen_job(
     id: JobId,
     sight: Sight,
 ) -> Result<JobRecord, ApiError> {
-    if let Some(record) = api.store.job_get(id).await? {
-        if let Viewer::Caller(caller) = viewer
-            && caller.may_see(record.job.submitter_key)
-        {
-            caller.read_once(api)?;
-            return Ok(record);
-        }
-        if is_shown(api, viewer, &record, sight).await? {
-            return Ok(record);
-        }
+    let record = api.store.job_get(id).await?;
+    let record = record.ok_or_else(|| withheld(viewer))?;
+    check_sight(api, viewer, &record, sight).await?;
+    Ok(record)
+}
+
+/// The check of [`seen_job`]. The record may be old: its key and its parent never change.
+async fn check_sight(
+    api: &Api,
+    viewer: &Viewer,
+    record: &JobRecord,
+    sight: Sight,
+) -> Result<(), ApiError> {
+    if let Viewer::Caller(caller) = viewer
+        && caller.may_see(record.job.submitter_key)
+    {
+        caller.read_once(api)?;
+    } else if !is_shown(api, viewer, record, sight).await? {
+        return Err(withheld(viewer));
     }
-    Err(match viewer {
+    Ok(())
+}
+
+fn withheld(viewer: &Viewer) -> ApiError {
+    match viewer {
         Viewer::Anyone => no_credentials(),
         Viewer::Caller(_) | Viewer::Link(_) => ApiError::not_found("job"),
-    })
+    }
 }
 
 /// A turn to read more of a job than its record, to hold while reading. `None` for viewers with the
@@ -95,31 +111,6 @@ async fn take_turn(
         return Ok(None);
     }
     api.shares.turn(network).await.map(Some)
-}
-
-/// Whether a job shows this to viewers that are not its submitter. That follows from what its
-/// submitter has signed, and from nothing that others can change later.
-async fn is_shown(
-    api: &Api,
-    viewer: &Viewer,
-    record: &JobRecord,
-    sight: Sight,
-) -> Result<bool, ApiError> {
-    // A rerun has the link and the face of the job whose tasks it runs again.
-    let id = record.job.parent.unwrap_or(record.job.id);
-    if let Viewer::Link(link) = viewer
-        && api.store.job_link(id).await?.as_ref() == Some(link)
-    {
-        return Ok(true);
-    }
-    let face = api.store.job_face(id).await?;
-    let shown = face.filter(|face| !face.hidden).map(|face| face.face.shown);
-    Ok(match shown.unwrap_or_default() {
-        Shown::Nothing => false,
-        Shown::Progress => sight == Sight::Progress,
-        Shown::Picture => sight != Sight::CommonFile,
-        Shown::Result => true,
-    })
 }
 
 /// Decodes the recorded job. Its signature was verified when it was recorded.

@@ -1,7 +1,8 @@
-//! Answers that many clients ask for every few seconds. Each is made at most once a second.
+//! Answers that many clients ask for every few seconds. Each is made at most once a second,
+//! and those who ask meanwhile wait for it.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
 /// How long an answer is used, ms.
@@ -48,14 +49,42 @@ impl<K: Ord + Clone, V: Default> RecentAnswers<K, V> {
         self.find(key, weight, now).lock_owned().await
     }
 
+    /// The slot of an answer that can still be used, unless somebody else has it. Does not wait.
+    pub(super) fn recent(&self, key: &K, now: u64) -> Option<OwnedMutexGuard<Slot<V>>> {
+        let slot = Arc::clone(&self.lock().get(key)?.slot);
+        let slot = slot.try_lock_owned().ok()?;
+        slot.is_recent(now).then_some(slot)
+    }
+
+    /// Corrects the weight of an answer, which may be known only once it is made.
+    pub(super) fn set_weight(&self, key: &K, weight: u64) {
+        let mut slots = self.lock();
+        if let Some((key, used)) = slots.remove_entry(key) {
+            self.make_room(&mut slots, weight);
+            slots.insert(key, Used { weight, ..used });
+        }
+    }
+
     fn find(&self, key: K, weight: u64, now: u64) -> Arc<AsyncMutex<Slot<V>>> {
-        // A poisoned lock still holds valid slots: nothing in here panics.
-        let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.lock();
         slots.retain(|_, used| now.saturating_sub(used.asked_at) < FORGOTTEN_MS);
         if let Some(used) = slots.get_mut(&key) {
             used.asked_at = now;
             return used.slot.clone();
         }
+        self.make_room(&mut slots, weight);
+        let slot = Arc::default();
+        let used = Used {
+            weight,
+            asked_at: now,
+            slot: Arc::clone(&slot),
+        };
+        slots.insert(key, used);
+        slot
+    }
+
+    /// Forgets the answers that nobody asked for longest, until one of this weight fits.
+    fn make_room(&self, slots: &mut BTreeMap<K, Used<V>>, weight: u64) {
         let others = slots.values().map(|used| used.weight);
         let mut total = others.fold(weight, u64::saturating_add);
         while total > self.most {
@@ -66,22 +95,24 @@ impl<K: Ord + Clone, V: Default> RecentAnswers<K, V> {
             let removed = slots.remove(&oldest);
             total = total.saturating_sub(removed.map_or(0, |used| used.weight));
         }
-        let slot = Arc::default();
-        let used = Used {
-            weight,
-            asked_at: now,
-            slot: Arc::clone(&slot),
-        };
-        slots.insert(key, used);
-        slot
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<K, Used<V>>> {
+        // A poisoned lock still holds valid slots: nothing in here panics.
+        self.slots.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl<V> Slot<V> {
     /// Whether the value can still be used.
     pub(super) fn is_recent(&self, now: u64) -> bool {
+        self.is_younger(now, KEPT_MS)
+    }
+
+    /// Whether the value was made less than `ms` ago.
+    pub(super) fn is_younger(&self, now: u64, ms: u64) -> bool {
         let age = self.made_at.map(|made_at| now.saturating_sub(made_at));
-        age.is_some_and(|age| age < KEPT_MS)
+        age.is_some_and(|age| age < ms)
     }
 
     /// Says that the value was made at this time.

@@ -9,7 +9,6 @@ use axum::http::header::{CONTENT_LENGTH, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::response::{IntoResponse as _, Response};
 use futures_util::stream;
-use serde::Serialize;
 use server::rate::network;
 use shared::api::problem::ProblemCode;
 use std::collections::HashMap;
@@ -20,6 +19,8 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 use tokio::sync::{AcquireError, OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
+
+pub(super) const JSON: &str = "application/json";
 
 /// Requests of such people that use the database at once, and those of one network. SQLite has
 /// four connections for reading, and submitters and volunteers need them too.
@@ -74,14 +75,14 @@ impl PublicShares {
         taken.ok().and_then(Result::ok).ok_or_else(busy)
     }
 
-    /// Sends JSON. A large answer has a share of the memory until the client has read it. Fails with
-    /// `Busy` if too much of it is taken.
+    /// Sends an answer. A large one has a share of the memory until the client has read it, even if
+    /// it is from a cache, which may drop it earlier. Fails with `Busy` if too much is taken.
     pub(super) fn send(
         &self,
         network: Network,
-        answer: &impl Serialize,
+        media_type: &'static str,
+        bytes: Bytes,
     ) -> Result<Response, ApiError> {
-        let bytes = serde_json::to_vec(answer).map_err(ApiError::internal)?;
         let len = bytes.len();
         let body = if len <= FREE_BYTES {
             Body::from(bytes)
@@ -89,12 +90,12 @@ impl PublicShares {
             let kib = u32::try_from(len.div_ceil(1024)).unwrap_or(u32::MAX);
             let share = self.memory.take(network, kib).ok_or_else(busy)?;
             Body::from_stream(stream::iter(HeldBytes {
-                left: bytes.into(),
+                left: bytes,
                 _share: share,
             }))
         };
         let headers = [
-            (CONTENT_TYPE, "application/json".to_owned()),
+            (CONTENT_TYPE, media_type.to_owned()),
             (CONTENT_LENGTH, len.to_string()),
         ];
         Ok((headers, body).into_response())
@@ -217,8 +218,8 @@ mod tests {
             memory: Shares::new(300, 200),
             ..PublicShares::default()
         };
-        let text = |kib: usize| "x".repeat(kib * 1024 - 2);
-        let send = |network, kib| shares.send(from(network), &text(kib));
+        let text = |kib: usize| Bytes::from("x".repeat(kib * 1024));
+        let send = |network, kib| shares.send(from(network), JSON, text(kib));
         let held = send(1, 150).unwrap();
         assert!(send(1, 100).is_err() && send(2, 160).is_err());
         assert!(send(1, 64).is_ok(), "small ones are free");

@@ -62,6 +62,8 @@ impl Pool {
     ) -> Result<Self, Error> {
         let pool = AnyPoolOptions::new()
             .max_connections(connections)
+            // Nothing breaks an idle connection to a file, and it was tested when it was released.
+            .test_before_acquire(false)
             .after_connect(move |connection, _| {
                 Box::pin(async move {
                     for setting in settings {

@@ -57,14 +57,14 @@ impl Store {
             .bind(at(face.time_ms))
             .bind(i64::from(face.shown.number()))
             .bind(text(&words.join("\n")));
-        Ok(set.execute(&self.writer).await?.rows_affected() == 1)
+        Ok(self.change_audience(set).await? == 1)
     }
 
     /// Hides the face of a job and all later ones, or shows it again. Returns `false` if the job
     /// has none.
     pub async fn job_face_hide(&self, job: &JobRecord, hidden: bool) -> Result<bool> {
         let hide = sqlx::query(HIDE).bind(job.num).bind(i64::from(hidden));
-        Ok(hide.execute(&self.writer).await?.rows_affected() == 1)
+        Ok(self.change_audience(hide).await? == 1)
     }
 
     /// The latest face of a job, hidden or not.

@@ -20,14 +20,14 @@ impl Store {
     /// Gives a recorded job this link, unless it has one.
     pub async fn job_link_add(&self, job: JobId, link: &str) -> Result<()> {
         let add = sqlx::query(ADD).bind(&job.0[..]).bind(link.to_owned());
-        add.execute(&self.writer).await?;
+        self.change_audience(add).await?;
         Ok(())
     }
 
     /// Takes the link of a job back.
     pub async fn job_link_delete(&self, job: JobId) -> Result<()> {
         let delete = sqlx::query(DELETE).bind(&job.0[..]);
-        delete.execute(&self.writer).await?;
+        self.change_audience(delete).await?;
         Ok(())
     }
 }

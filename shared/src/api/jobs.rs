@@ -406,6 +406,9 @@ pub struct Warning {
     pub text: String,
 }
 
+/// Most tasks in a proof bundle that the coordinator makes once for all visitors.
+pub const MAX_SHARED_BUNDLE_TASKS: u32 = 2_000;
+
 /// A page of `GET jobs/{id}/results?after=`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

@@ -130,7 +130,7 @@ impl EntryChecklist {
     }
 
     /// Entries that the bundle of these tasks must have and that were not found yet.
-    pub(crate) fn open_in(&self, tasks: &Range<u32>) -> UsedEntries {
+    pub fn open_in(&self, tasks: &Range<u32>) -> UsedEntries {
         let mut open = self.good.within(tasks);
         open.extend(&self.others.within(tasks));
         open
@@ -145,7 +145,8 @@ impl EntryChecklist {
     }
 
     /// Marks the entries of these tasks as found, but for those that are looked up by themselves.
-    pub(crate) fn set_found(&mut self, tasks: &Range<u32>) {
+    /// Call it only after their bundle was verified.
+    pub fn set_found(&mut self, tasks: &Range<u32>) {
         let (good, others) = (self.good.take(tasks), self.others.take(tasks));
         self.found_good = self.found_good.saturating_add(good.len());
         self.found.extend(&good);

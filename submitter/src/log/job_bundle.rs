@@ -10,15 +10,17 @@ use shared::ledger::bundle::ProofBundle;
 use std::ops::Range;
 
 /// Downloads the proof bundle of a job, or of some of its tasks, of at most `max` bytes. `policy`
-/// is the hash of the pinned policy's text.
+/// is the hash of the pinned policy's text. With `min_size`, an older checkpoint will do if it has
+/// so many entries.
 pub async fn download<T: Transport>(
     client: &Client<T>,
     job: JobId,
     policy: Digest,
     tasks: Option<Range<u32>>,
+    min_size: Option<u64>,
     max: u64,
 ) -> Result<Bytes, LedgerError> {
-    let downloaded = client.proof(job, policy, tasks, max).await;
+    let downloaded = client.proof(job, policy, tasks, min_size, max).await;
     downloaded.map_err(|error| match error.code() {
         // Only the policy can be wrong in this request. The rest is made here.
         Some(ProblemCode::InvalidRequest) => LedgerError::broken("policy_pinned", error),
@@ -67,7 +69,7 @@ mod tests {
         let downloading = async {
             let transport = Scripted::new(refusals.map(ScriptedAnswer::refused));
             let client = Client::open(transport).await.unwrap();
-            let ask = || download(&client, JobId([7; 32]), Digest::NONE, None, 100);
+            let ask = || download(&client, JobId([7; 32]), Digest::NONE, None, None, 100);
             assert_eq!(broken_rule(ask().await), "policy_pinned");
             match ask().await {
                 Err(LedgerError::Client(error)) => {

@@ -1,31 +1,28 @@
 //! Finds the job's results on the ledger while they arrive, and tells the page.
 
 use super::{FollowedJob, Follower};
-use crate::clock;
 use crate::ledger::Routes;
 use crate::submitter::chunks::blob_of;
 use crate::submitter::not_taken::NotTaken;
 use crate::submitter::pinned::Pinned;
 use gloo_timers::future::TimeoutFuture;
-use shared::ids::UnixMs;
 use shared::ledger::bundle::VerifiedBundle;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::page::submit::{Fault, FromSubmitter, OnLedger, RequestKind};
 use std::ops::Range;
 use std::rc::Rc;
+use submitter::following::{MAX_PROOF_TASKS, ProofPlan};
 use submitter::job_proof::{JobProof, PinnedLog, Proven};
 use submitter::log::error::LedgerError;
-
-/// Time between two lookups while the job runs and less than a page of entries is open, ms.
-const EVERY_MS: u64 = 4_000;
+use submitter::transport::Transport as _;
 
 /// Progress of finding the results on the ledger.
 #[derive(Debug, Default)]
 pub(super) struct Proving {
     log: Option<Rc<PageLog>>,
     proof: JobProof,
-    last_ms: Option<UnixMs>,
+    plan: ProofPlan,
     on_ledger: OnLedger,
 }
 
@@ -55,8 +52,7 @@ impl PageLog {
 impl PinnedLog for PageLog {
     type Paths = Routes;
 
-    /// Verifying the signatures of a page takes some tenths of a second.
-    const PAGE: u32 = 1024;
+    const PAGE: u32 = MAX_PROOF_TASKS;
     /// The command line can read larger ones.
     const MAX_BYTES: u64 = 256 << 20;
 
@@ -109,13 +105,11 @@ impl Follower {
     /// Looks for all entries that were not found yet. While the job runs, it does so only every few
     /// seconds.
     pub(super) async fn prove(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
-        while let Some(tasks) = known.collection.used().next(PageLog::PAGE) {
-            let is_soon = |last: UnixMs| clock::now().0.saturating_sub(last.0) < EVERY_MS;
-            let is_little = known.collection.used().open() < PageLog::PAGE as usize;
-            if !known.jobs.has_ended() && is_little && known.proving.last_ms.is_some_and(is_soon) {
+        loop {
+            let (plan, now) = (&mut known.proving.plan, self.api.transport().elapsed());
+            let Some(tasks) = plan.next_tasks(&known.jobs, &known.collection, now) else {
                 return Ok(());
-            }
-            known.proving.last_ms = Some(clock::now());
+            };
             let Some((_, verified)) = self.find(known, Some(&tasks)).await? else {
                 return Ok(());
             };
@@ -127,7 +121,6 @@ impl Follower {
             }
             TimeoutFuture::new(0).await;
         }
-        Ok(())
     }
 
     /// Finds the entries of these tasks, or of all. `None` if the newest checkpoint is too old.

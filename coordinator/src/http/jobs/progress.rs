@@ -8,13 +8,14 @@ use super::super::auth::Viewer;
 use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::recent::Slot;
-use super::super::shares::Network;
+use super::super::shares::{JSON, Network};
 use super::program_notes::{notes_of, picture};
 use super::view::{Standing, reason, standing};
-use super::{Sight, seen_job, take_turn};
+use super::{Sight, check_sight, seen_job, take_turn};
 use crate::store::{FaceRecord, JobRecord, JobStage};
-use axum::Json;
+use axum::body::Bytes;
 use axum::extract::State;
+use axum::response::Response;
 use board::Board;
 pub(super) use board::rerun_tasks;
 use shared::api::problem::Problem;
@@ -33,7 +34,15 @@ const ANSWER_BYTES: u64 = 64 * 1024;
 #[derive(Debug, Default)]
 pub(in super::super) struct FollowedJob {
     board: Board,
-    answer: Option<JobProgress>,
+    answer: Option<Arc<Answer>>,
+}
+
+/// The progress of a job, with all that is needed to send it without a query.
+#[derive(Debug)]
+struct Answer {
+    record: JobRecord,
+    progress: JobProgress,
+    json: Bytes,
 }
 
 /// How far a job is, and who helps.
@@ -48,10 +57,17 @@ pub(in super::super) async fn progress(
     viewer: Viewer,
     network: Network,
     Path(id): Path<JobId>,
-) -> Result<Json<JobProgress>, ApiError> {
+) -> Result<Response, ApiError> {
+    let recent = api.followed.recent(&id, api.clock.steady_ms());
+    let recent = recent.and_then(|slot| slot.value.answer.clone());
+    if let Some(answer) = recent {
+        check_sight(&api, &viewer, &answer.record, Sight::Progress).await?;
+        return api.shares.send(network, JSON, answer.json.clone());
+    }
     let record = seen_job(&api, &viewer, id, Sight::Progress).await?;
     let _turn = take_turn(&api, &viewer, network, &record).await?;
-    Ok(Json(current(&api, &record).await?))
+    let (answer, _) = followed(&api, &record).await?;
+    api.shares.send(network, JSON, answer.json.clone())
 }
 
 /// The progress of a job, at most a second old.
@@ -60,7 +76,7 @@ pub(in super::super) async fn current(
     record: &JobRecord,
 ) -> Result<JobProgress, ApiError> {
     let (answer, _) = followed(api, record).await?;
-    Ok(answer)
+    Ok(answer.progress.clone())
 }
 
 /// The progress of a job, and its slot with the tasks from which that was made. Nobody can change or
@@ -68,7 +84,7 @@ pub(in super::super) async fn current(
 async fn followed(
     api: &Api,
     record: &JobRecord,
-) -> Result<(JobProgress, OwnedMutexGuard<Slot<FollowedJob>>), ApiError> {
+) -> Result<(Arc<Answer>, OwnedMutexGuard<Slot<FollowedJob>>), ApiError> {
     let now = api.clock.steady_ms();
     let mut slot = slot_of(api, record).await;
     if slot.is_recent(now)
@@ -76,7 +92,13 @@ async fn followed(
     {
         return Ok((answer, slot));
     }
-    let answer = read(api, record, &mut slot.value.board).await?;
+    let progress = read(api, record, &mut slot.value.board).await?;
+    let json = serde_json::to_vec(&progress).map_err(ApiError::internal)?;
+    let answer = Arc::new(Answer {
+        record: record.clone(),
+        progress,
+        json: json.into(),
+    });
     slot.value.answer = Some(answer.clone());
     slot.set_made(now);
     Ok((answer, slot))

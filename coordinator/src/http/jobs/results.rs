@@ -5,10 +5,12 @@ use super::super::Api;
 use super::super::auth::Viewer;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
-use super::super::shares::Network;
+use super::super::shares::{JSON, Network};
+use super::page_cache::{CachedPage, JobVersion};
 use super::{Sight, decode, seen_job, take_turn};
-use crate::store::DecisionRecord;
+use crate::store::{DecisionRecord, JobRecord};
 use axum::Json;
+use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::{IntoResponse as _, Response};
 use serde::Deserialize;
@@ -35,6 +37,13 @@ pub(in super::super) struct After {
     page_size: Option<u32>,
 }
 
+/// Which page of a job's results is meant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in super::super) struct ResultsKey {
+    after: Option<u32>,
+    limit: u32,
+}
+
 /// Decided tasks after `after`, in task order.
 ///
 /// Outputs are included as long as the page stays under 8 MiB, those of at most 64 KiB always. For
@@ -50,18 +59,48 @@ pub(in super::super) async fn results(
     Query(query): Query<After>,
 ) -> Result<Response, ApiError> {
     let record = seen_job(&api, &viewer, id, Sight::Result).await?;
-    let turn = take_turn(&api, &viewer, network, &record).await?;
-    let page = read(&api, id, &query).await?;
-    if turn.is_some() {
-        return api.shares.send(network, &page);
-    }
-    Ok(Json(page).into_response())
+    let limit = query.page_size.unwrap_or(DEFAULT_PAGE_SIZE);
+    let key = ResultsKey {
+        after: query.after,
+        limit: limit.clamp(1, MAX_PAGE_SIZE),
+    };
+    let Some(_turn) = take_turn(&api, &viewer, network, &record).await? else {
+        return Ok(Json(read(&api, id, key).await?).into_response());
+    };
+    let page = for_visitors(&api, &record, key).await?;
+    api.shares.send(network, JSON, page)
 }
 
-async fn read(api: &Api, id: JobId, query: &After) -> Result<ResultsPage, ApiError> {
-    let limit = query.page_size.unwrap_or(DEFAULT_PAGE_SIZE);
-    let limit = limit.clamp(1, MAX_PAGE_SIZE);
-    let page = api.store.decisions_after(id, query.after, limit, true);
+/// The encoded page. One that is final is read once for all visitors.
+async fn for_visitors(api: &Api, record: &JobRecord, key: ResultsKey) -> Result<Bytes, ApiError> {
+    let now = api.clock.steady_ms();
+    let place = api.results.place(JobVersion::of(record), key, now).await;
+    if let Some(page) = place.get() {
+        return Ok(page.bytes.clone());
+    }
+    let page = read(api, record.job.id, key).await?;
+    let mut bytes = serde_json::to_vec(&page).map_err(ApiError::internal)?;
+    // The cache counts only the length.
+    bytes.shrink_to_fit();
+    let bytes = Bytes::from(bytes);
+    if is_final(&page, key.after, record.job.task_count) {
+        let bytes = bytes.clone();
+        place.keep(CachedPage { bytes, log_size: 0 });
+    }
+    Ok(bytes)
+}
+
+/// Whether only taking back a result can change the page: it has no gap, all of it is on the ledger,
+/// and it is full or has the job's last task.
+fn is_final(page: &ResultsPage, after: Option<u32>, task_count: u32) -> bool {
+    let first = after.map_or(0, |after| after.saturating_add(1));
+    let mut results = page.results.iter().zip(first..task_count);
+    let is_stored = results.all(|(one, task)| one.task == task && one.index.is_some());
+    is_stored && (page.more || page.last_task == task_count.checked_sub(1))
+}
+
+async fn read(api: &Api, id: JobId, key: ResultsKey) -> Result<ResultsPage, ApiError> {
+    let page = api.store.decisions_after(id, key.after, key.limit, true);
     let page = page.await?;
     // The store limits small outputs to some 4 MiB in a page. Larger ones are blobs, and share the
     // rest.

@@ -1,0 +1,60 @@
+//! Who may see a job besides its submitter. Every request of a visitor asks this, so the face and
+//! the link are kept in memory: for a second, and only until any face or link changes.
+
+use super::super::Api;
+use super::super::auth::Viewer;
+use super::super::error::ApiError;
+use super::Sight;
+use crate::store::JobRecord;
+use shared::job::Shown;
+
+/// What a job shows to everybody, and the link that shows all of it.
+#[derive(Debug, Default)]
+pub(in super::super) struct Audience {
+    shown: Shown,
+    link: Option<String>,
+    /// [`crate::store::Store::audience_changes`] before these were read.
+    changes: u64,
+}
+
+/// Whether a job shows this to viewers that are not its submitter. That follows from what its
+/// submitter has signed, and from nothing that others can change later.
+pub(super) async fn is_shown(
+    api: &Api,
+    viewer: &Viewer,
+    record: &JobRecord,
+    sight: Sight,
+) -> Result<bool, ApiError> {
+    // A rerun has the link and the face of the job whose tasks it runs again.
+    let id = record.job.parent.unwrap_or(record.job.id);
+    let now = api.clock.steady_ms();
+    let mut slot = api.audiences.slot(id, 1, now).await;
+    let changes = api.store.audience_changes();
+    if !slot.is_recent(now) || slot.value.changes != changes {
+        let face = api.store.job_face(id).await?;
+        let shown = face.filter(|face| !face.hidden).map(|face| face.face.shown);
+        slot.value = Audience {
+            shown: shown.unwrap_or_default(),
+            link: api.store.job_link(id).await?,
+            changes,
+        };
+        slot.set_made(now);
+    }
+    Ok(slot.value.sees(viewer, sight))
+}
+
+impl Audience {
+    fn sees(&self, viewer: &Viewer, sight: Sight) -> bool {
+        if let Viewer::Link(link) = viewer
+            && self.link.as_ref() == Some(link)
+        {
+            return true;
+        }
+        match self.shown {
+            Shown::Nothing => false,
+            Shown::Progress => sight == Sight::Progress,
+            Shown::Picture => sight != Sight::CommonFile,
+            Shown::Result => true,
+        }
+    }
+}
