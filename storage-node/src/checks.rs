@@ -6,9 +6,10 @@ mod rewritten;
 
 use super::check;
 use super::wire::Append;
+use bundle::builtin::built_ins;
 use rewritten::RewrittenModules;
 use server::signatures::SignatureMemory;
-use shared::guest::rewrite::RewriteError;
+use shared::guest::rewrite::{REWRITER, RewriteError};
 use shared::ids::{ChainId, Digest};
 use shared::ledger::entry::Entry;
 use shared::ledger::facts::Facts;
@@ -60,6 +61,17 @@ impl Checks {
             newest: Mutex::new(None),
             modules: RewrittenModules::new(),
         }
+    }
+
+    /// For a storage node in a process of its own. It need not rewrite the programs that the build
+    /// of its own binary has rewritten.
+    pub(super) fn with_built_ins() -> Self {
+        let checks = Self::default();
+        for program in built_ins() {
+            let (original, module) = (Digest::of(&program.module), Digest::of(&program.rewritten));
+            checks.modules.remember(REWRITER, original, module);
+        }
+        checks
     }
 
     /// Spares the storage nodes the rewriting of a program that this process has rewritten itself,
@@ -141,6 +153,7 @@ impl Checks {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use bundle::builtin::BuiltIn;
     use shared::crypto::codec::Canonical as _;
     use shared::ledger::fixture::{TestLedger, cert, chain, job};
 
@@ -155,6 +168,15 @@ mod tests {
             committed: None,
             gone: Vec::new(),
         })
+    }
+
+    #[test]
+    fn a_built_in_program_is_known_as_the_rewriter_makes_it() {
+        let (checks, fresh) = (Checks::with_built_ins(), Checks::default());
+        for BuiltIn { name, module, .. } in built_ins() {
+            let known = checks.known_rewritten(REWRITER, Digest::of(&module));
+            assert_eq!(known, Some(fresh.rewritten(REWRITER, &module)), "{name}");
+        }
     }
 
     #[test]

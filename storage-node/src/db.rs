@@ -179,6 +179,8 @@ fn pool(connections: u32) -> SqlitePoolOptions {
         .max_connections(connections)
         .idle_timeout(None)
         .max_lifetime(None)
+        // Nothing breaks an idle connection to a file, and it was tested when it was released.
+        .test_before_acquire(false)
         .after_release(|connection, _| Box::pin(database::is_reusable(connection)))
 }
 

@@ -1,5 +1,6 @@
 //! `manyhands storage`: one storage node on its own, with an HTTP server and the pages.
 
+use crate::checks::Checks;
 use crate::http::ServerSettings;
 use crate::wire::Identity;
 use crate::{Approvals, MaintenanceIntervals, NodeSettings, Peers, StorageNode, http, name};
@@ -70,7 +71,8 @@ pub async fn run_storage(
         max_blob_bytes: u64::from(MAX_OUTPUT_BYTES),
         goes_on_from_copies: config.declare_restored,
     };
-    let node = StorageNode::open_in(data, settings, clock.clone(), Arc::default()).await?;
+    let checks = Arc::new(Checks::with_built_ins());
+    let node = StorageNode::open_in(data, settings, clock.clone(), checks).await?;
     let listener = listener::bind(config.listen)?;
     let certificate = Certificate::open(config.tls, config.reload, clock).await?;
     let tls = certificate.tls();

@@ -5,13 +5,13 @@ use crate::compute::ComputeProvider;
 use crate::ledger::LedgerProvider;
 use crate::pages::{home::HomePage, not_found::NotFoundPage};
 use crate::parts::{PageOfPart, Part, Parts, Preload};
-use crate::route::Route;
+use crate::route::{Route, use_route};
 use crate::shell::Shell;
 use crate::shell::page_title::FirstPage;
 use crate::submitter::SubmitterProvider;
 use crate::texts::TextsProvider;
 use yew::prelude::*;
-use yew_router::prelude::*;
+use yew_router::prelude::BrowserRouter;
 
 #[component]
 pub(crate) fn App() -> Html {
@@ -27,7 +27,7 @@ pub(crate) fn App() -> Html {
                                 <Preload />
                                 <ContextProvider<FirstPage> context={(*first_page).clone()}>
                                     <Shell>
-                                        <Switch<Route> render={page} />
+                                        <Page />
                                     </Shell>
                                 </ContextProvider<FirstPage>>
                             </BrowserRouter>
@@ -39,7 +39,9 @@ pub(crate) fn App() -> Html {
     }
 }
 
-fn page(route: Route) -> Html {
+#[component]
+fn Page() -> Html {
+    let route = use_route();
     match Part::of(&route, browser::is_at_storage_node()) {
         Some(part) => html! { <PageOfPart {part} {route} /> },
         None if route == Route::Volunteer => html! { <HomePage /> },

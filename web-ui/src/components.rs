@@ -7,6 +7,7 @@ pub(crate) mod compute;
 pub(crate) mod copy;
 pub(crate) mod data;
 pub(crate) mod facts;
+pub(crate) mod file_button;
 pub(crate) mod focus;
 pub(crate) mod fuel;
 pub(crate) mod grid;

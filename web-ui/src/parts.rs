@@ -24,20 +24,29 @@ use crate::pages::{
 use crate::route::Route;
 use crate::texts::LaterTexts;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use yew::prelude::*;
 
 /// A part that is not in the first download.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Part {
     /// Post a job.
     Submit,
-    /// The lists of jobs, and each job.
+    /// The lists of jobs.
     Jobs,
-    /// Shared data, the ledger, and the state of the server.
-    Records,
+    /// One job.
+    Job,
+    /// The list of shared data.
+    Data,
+    /// One source of shared data.
+    Source,
+    /// The ledger's list of blocks, its search, and the check of proofs.
+    Ledger,
+    /// One block or one entry of the ledger.
+    Entry,
+    /// The state of a coordinator or of a storage node.
+    Status,
 }
 
 /// Draws the page of a route that belongs to the part.
@@ -49,13 +58,16 @@ impl Part {
     pub(crate) const fn of(route: &Route, is_at_storage_node: bool) -> Option<Self> {
         match route {
             Route::NotFound => None,
-            Route::Job { .. } | Route::Screen { .. } => Some(Self::Jobs),
-            Route::Ledger | Route::Block { .. } | Route::Entry { .. } => Some(Self::Records),
-            _ if is_at_storage_node => Some(Self::Records),
+            Route::Job { .. } | Route::Screen { .. } => Some(Self::Job),
+            Route::Ledger => Some(Self::Ledger),
+            Route::Block { .. } | Route::Entry { .. } => Some(Self::Entry),
+            _ if is_at_storage_node => Some(Self::Status),
             Route::Volunteer => None,
             Route::Submit => Some(Self::Submit),
             Route::Jobs => Some(Self::Jobs),
-            Route::Data | Route::Source { .. } | Route::Status => Some(Self::Records),
+            Route::Data => Some(Self::Data),
+            Route::Source { .. } => Some(Self::Source),
+            Route::Status => Some(Self::Status),
         }
     }
 
@@ -63,8 +75,12 @@ impl Part {
     /// which also checks its proof without a server.
     const fn after(shown: Option<Self>) -> Self {
         match shown {
-            Some(Self::Jobs) => Self::Records,
-            None | Some(Self::Submit | Self::Records) => Self::Jobs,
+            // A storage node shows its status, and has no list of jobs.
+            Some(Self::Submit | Self::Jobs | Self::Status) => Self::Job,
+            Some(Self::Job | Self::Entry) => Self::Ledger,
+            Some(Self::Ledger) => Self::Entry,
+            Some(Self::Data) => Self::Source,
+            None | Some(Self::Source) => Self::Jobs,
         }
     }
 
@@ -73,7 +89,12 @@ impl Part {
         match self {
             Self::Submit => submit().await,
             Self::Jobs => jobs().await,
-            Self::Records => records().await,
+            Self::Job => job().await,
+            Self::Data => data().await,
+            Self::Source => source().await,
+            Self::Ledger => ledger().await,
+            Self::Entry => entry().await,
+            Self::Status => status().await,
         }
     }
 }
@@ -92,38 +113,84 @@ fn jobs() -> Result<Draw, SplitLoaderError> {
     Ok(jobs_page)
 }
 
-fn jobs_page(route: &Route) -> Html {
+fn jobs_page(_: &Route) -> Html {
+    html! { <LaterTexts><JobsPage /></LaterTexts> }
+}
+
+#[wasm_split(job, fallible)]
+fn job() -> Result<Draw, SplitLoaderError> {
+    Ok(job_page)
+}
+
+fn job_page(route: &Route) -> Html {
+    let (Route::Job { id } | Route::Screen { id }) = route else {
+        return Html::default();
+    };
+    html! { <LaterTexts><JobPage id={*id} /></LaterTexts> }
+}
+
+#[wasm_split(data, fallible)]
+fn data() -> Result<Draw, SplitLoaderError> {
+    Ok(data_page)
+}
+
+fn data_page(_: &Route) -> Html {
+    html! { <LaterTexts><DataPage /></LaterTexts> }
+}
+
+#[wasm_split(source, fallible)]
+fn source() -> Result<Draw, SplitLoaderError> {
+    Ok(source_page)
+}
+
+fn source_page(route: &Route) -> Html {
+    let Route::Source { name } = route else {
+        return Html::default();
+    };
+    // The key begins a new page when another source is opened.
+    html! { <LaterTexts><SourcePage key={name.clone()} name={name.clone()} /></LaterTexts> }
+}
+
+#[wasm_split(ledger, fallible)]
+fn ledger() -> Result<Draw, SplitLoaderError> {
+    Ok(ledger_page)
+}
+
+fn ledger_page(_: &Route) -> Html {
+    html! { <LaterTexts><LedgerPage /></LaterTexts> }
+}
+
+#[wasm_split(entry, fallible)]
+fn entry() -> Result<Draw, SplitLoaderError> {
+    Ok(entry_page)
+}
+
+fn entry_page(route: &Route) -> Html {
     let page = match route {
-        Route::Job { id } | Route::Screen { id } => html! { <JobPage id={*id} /> },
-        _ => html! { <JobsPage /> },
+        Route::Block { height } => html! { <BlockPage height={*height} /> },
+        Route::Entry { index } => html! { <EntryPage index={*index} /> },
+        _ => Html::default(),
     };
     html! { <LaterTexts>{ page }</LaterTexts> }
 }
 
-#[wasm_split(records, fallible)]
-fn records() -> Result<Draw, SplitLoaderError> {
-    Ok(records_page)
+#[wasm_split(status, fallible)]
+fn status() -> Result<Draw, SplitLoaderError> {
+    Ok(status_page)
 }
 
-fn records_page(route: &Route) -> Html {
-    let page = match route {
-        Route::Ledger => html! { <LedgerPage /> },
-        Route::Block { height } => html! { <BlockPage height={*height} /> },
-        Route::Entry { index } => html! { <EntryPage index={*index} /> },
-        _ if browser::is_at_storage_node() => html! { <StoragePage /> },
-        Route::Source { name } => {
-            // The key begins a new page when another source is opened.
-            html! { <SourcePage key={name.clone()} name={name.clone()} /> }
-        }
-        Route::Status => html! { <StatusPage /> },
-        _ => html! { <DataPage /> },
+fn status_page(_: &Route) -> Html {
+    let page = if browser::is_at_storage_node() {
+        html! { <StoragePage /> }
+    } else {
+        html! { <StatusPage /> }
     };
     html! { <LaterTexts>{ page }</LaterTexts> }
 }
 
 /// The parts that are there. Cheap to clone.
 #[derive(Clone, Default)]
-pub(crate) struct Parts(Rc<RefCell<BTreeMap<Part, Draw>>>);
+pub(crate) struct Parts(Rc<RefCell<Vec<(Part, Draw)>>>);
 
 impl PartialEq for Parts {
     fn eq(&self, other: &Self) -> bool {
@@ -133,12 +200,16 @@ impl PartialEq for Parts {
 
 impl Parts {
     fn get(&self, part: Part) -> Option<Draw> {
-        self.0.borrow().get(&part).copied()
+        let parts = self.0.borrow();
+        let (_, draw) = parts.iter().find(|(known, _)| *known == part)?;
+        Some(*draw)
     }
 
     async fn fetch(&self, part: Part) -> Result<(), SplitLoaderError> {
         let draw = part.fetch().await?;
-        self.0.borrow_mut().insert(part, draw);
+        if self.get(part).is_none() {
+            self.0.borrow_mut().push((part, draw));
+        }
         Ok(())
     }
 }
@@ -153,13 +224,14 @@ mod tests {
     fn home_is_there_at_once_and_a_storage_node_has_one_page_instead_of_those_of_a_coordinator() {
         let id = JobId([7; 32]);
         for (route, at_coordinator, at_storage_node) in [
-            (Route::Volunteer, None, Some(Part::Records)),
-            (Route::Submit, Some(Part::Submit), Some(Part::Records)),
-            (Route::Jobs, Some(Part::Jobs), Some(Part::Records)),
-            (Route::Job { id }, Some(Part::Jobs), Some(Part::Jobs)),
-            (Route::Screen { id }, Some(Part::Jobs), Some(Part::Jobs)),
-            (Route::Ledger, Some(Part::Records), Some(Part::Records)),
-            (Route::Status, Some(Part::Records), Some(Part::Records)),
+            (Route::Volunteer, None, Some(Part::Status)),
+            (Route::Submit, Some(Part::Submit), Some(Part::Status)),
+            (Route::Jobs, Some(Part::Jobs), Some(Part::Status)),
+            (Route::Job { id }, Some(Part::Job), Some(Part::Job)),
+            (Route::Screen { id }, Some(Part::Job), Some(Part::Job)),
+            (Route::Data, Some(Part::Data), Some(Part::Status)),
+            (Route::Ledger, Some(Part::Ledger), Some(Part::Ledger)),
+            (Route::Status, Some(Part::Status), Some(Part::Status)),
             (Route::NotFound, None, None),
         ] {
             assert_eq!(Part::of(&route, false), at_coordinator, "{route:?}");

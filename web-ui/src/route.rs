@@ -1,6 +1,7 @@
 //! Routes of the pages. The servers answer each of them with the same HTML (`bundle/src/web.rs`).
 
 use shared::ids::JobId;
+use std::collections::HashMap;
 use yew::prelude::*;
 use yew_router::Routable;
 use yew_router::prelude::use_location;
@@ -34,6 +35,41 @@ pub(crate) enum Route {
     #[not_found]
     #[at("/404")]
     NotFound,
+}
+
+impl Route {
+    /// Like `Routable::recognize`, whose general matcher would add 5 kB to each page.
+    fn of_path(path: &str) -> Self {
+        let mut patterns = Self::routes().into_iter();
+        let found =
+            patterns.find_map(|pattern| Self::from_path(pattern, &parameters(pattern, path)?));
+        found.unwrap_or(Self::NotFound)
+    }
+}
+
+/// What a path has in the places of a pattern that begin with a colon. `None` if it does not fit.
+fn parameters<'a>(pattern: &'a str, path: &'a str) -> Option<HashMap<&'a str, &'a str>> {
+    let segments = |path: &'a str| path.strip_suffix('/').unwrap_or(path).split('/');
+    let mut given = segments(path);
+    let mut parameters = HashMap::new();
+    for expected in segments(pattern) {
+        let segment = given.next()?;
+        match expected.strip_prefix(':') {
+            Some(name) if !segment.is_empty() => {
+                parameters.insert(name, segment);
+            }
+            None if segment == expected => {}
+            _ => return None,
+        }
+    }
+    given.next().is_none().then_some(parameters)
+}
+
+/// The page that the address names. Use this instead of the router's hook and its `Switch`.
+#[hook]
+pub(crate) fn use_route() -> Route {
+    let location = use_location().expect("every page is drawn inside the router");
+    Route::of_path(location.path())
 }
 
 /// A parameter of the page's URL, such as `before` in `?before=7`. `None` if it is missing or
@@ -76,14 +112,15 @@ mod tests {
         for (path, route) in [
             ("/", Route::Volunteer),
             ("/jobs", Route::Jobs),
+            ("/jobs/", Route::Jobs),
             ("/jobs/new", Route::Submit),
             (job.as_str(), Route::Job { id }),
             (screen.as_str(), Route::Screen { id }),
             ("/data", Route::Data),
             (
-                "/data/logs",
+                "/data/my%20logs",
                 Route::Source {
-                    name: "logs".to_owned(),
+                    name: "my logs".to_owned(),
                 },
             ),
             ("/ledger", Route::Ledger),
@@ -92,10 +129,11 @@ mod tests {
             ("/ledger/entries/-1", Route::NotFound),
             ("/status", Route::Status),
             ("/jobs/short", Route::NotFound),
+            ("/data//", Route::NotFound),
+            ("/status/more", Route::NotFound),
             ("/nothing", Route::NotFound),
         ] {
-            let found = Route::recognize(path).unwrap_or(Route::NotFound);
-            assert_eq!(found, route, "{path}");
+            assert_eq!(Route::of_path(path), route, "{path}");
         }
     }
 }

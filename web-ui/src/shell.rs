@@ -10,13 +10,12 @@ mod switches;
 use crate::components::ledger::alarm::AlarmPage;
 use crate::compute::{NodeLocation, use_compute};
 use crate::ledger::use_alarm;
-use crate::route::Route;
+use crate::route::{Route, use_route};
 use crate::texts::use_texts;
 use compute_pill::ComputePill;
 use footer::Footer;
 use header::Header;
 use yew::prelude::*;
-use yew_router::prelude::use_route;
 
 /// Id of the main part, the target of the skip link.
 const MAIN: &str = "main";
@@ -33,8 +32,8 @@ pub(crate) fn Shell(ShellProps { children }: &ShellProps) -> Html {
     let texts = use_texts();
     let alarm = use_alarm().raised;
     let is_computing = use_compute().view.location != NodeLocation::NotRunning;
-    let route = use_route::<Route>();
-    let is_screen = matches!(route, Some(Route::Screen { .. })) && alarm.is_none();
+    let route = use_route();
+    let is_screen = matches!(route, Route::Screen { .. }) && alarm.is_none();
     let main = use_node_ref();
     let skip = {
         let main = main.clone();

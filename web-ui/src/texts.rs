@@ -8,14 +8,15 @@ mod fetched;
 mod format;
 mod language;
 mod later;
+mod messages;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use language::{Language, lang_of_words};
 pub(crate) use later::LaterTexts;
 
-use fluent_bundle::{FluentArgs, FluentBundle, FluentResource, FluentValue};
 use language::Files;
+use messages::{Argument, Messages};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
@@ -25,7 +26,7 @@ use yew::prelude::*;
 #[derive(Clone)]
 pub(crate) struct Texts {
     language: Language,
-    bundle: Rc<RefCell<FluentBundle<FluentResource>>>,
+    messages: Rc<RefCell<Messages>>,
     /// English texts that came with a later part of the module, whatever the language is.
     later: Rc<Cell<Files>>,
     choose: Callback<Language>,
@@ -44,19 +45,22 @@ impl std::fmt::Debug for Texts {
 }
 
 impl Texts {
+    /// `fetched` are the texts that are not part of the module.
     fn new(
         language: Language,
         fetched: &str,
         later: Rc<Cell<Files>>,
         choose: Callback<Language>,
     ) -> Self {
-        let mut bundle = bundle(language, fetched);
+        let mut messages = Messages::new(language);
+        messages.add(language.files());
+        messages.add(&[fetched]);
         if language == Language::English {
-            add_files(&mut bundle, later.get());
+            messages.add(later.get());
         }
         Self {
             language,
-            bundle: Rc::new(RefCell::new(bundle)),
+            messages: Rc::new(RefCell::new(messages)),
             later,
             choose,
         }
@@ -66,7 +70,7 @@ impl Texts {
     #[cfg(test)]
     pub(crate) fn whole(language: Language) -> Self {
         let texts = Self::new(language, "", Rc::default(), Callback::noop());
-        add_files(&mut texts.bundle.borrow_mut(), language.later_files());
+        texts.messages.borrow_mut().add(language.later_files());
         texts
     }
 
@@ -77,7 +81,7 @@ impl Texts {
         }
         self.later.set(files);
         if self.language == Language::English {
-            add_files(&mut self.bundle.borrow_mut(), files);
+            self.messages.borrow_mut().add(files);
         }
     }
 
@@ -92,52 +96,26 @@ impl Texts {
 
     /// A text without arguments.
     pub(crate) fn say(&self, key: &str) -> String {
-        self.format(key, None)
+        self.fill(key, &[])
     }
 
     /// A text with arguments. Numbers choose the plural and get the format of the language.
-    pub(crate) fn say_with<'a, const N: usize>(
+    #[expect(
+        clippy::needless_pass_by_value,
+        reason = "callers write the arguments in place"
+    )]
+    pub(crate) fn say_with<const N: usize>(
         &self,
         key: &str,
-        args: [(&'static str, FluentValue<'a>); N],
+        args: [(&'static str, Argument<'_>); N],
     ) -> String {
-        let args: FluentArgs<'a> = args.into_iter().collect();
-        self.format(key, Some(&args))
+        self.fill(key, &args)
     }
 
-    fn format(&self, key: &str, args: Option<&FluentArgs<'_>>) -> String {
-        let bundle = self.bundle.borrow();
-        let pattern = bundle.get_message(key).and_then(|message| message.value());
+    fn fill(&self, key: &str, args: &[(&'static str, Argument<'_>)]) -> String {
+        let text = self.messages.borrow().fill(key, args);
         // Tests find missing keys. If one slips through, its name is better than a dead page.
-        let Some(pattern) = pattern else {
-            return key.to_owned();
-        };
-        let mut errors = Vec::new();
-        let text = bundle.format_pattern(pattern, args, &mut errors);
-        text.into_owned()
-    }
-}
-
-/// Texts of a language for Fluent. `fetched` are those that are not part of the module.
-fn bundle(language: Language, fetched: &str) -> FluentBundle<FluentResource> {
-    let mut bundle = FluentBundle::new(vec![language.identifier()]);
-    // Otherwise copied text contains invisible marks around arguments.
-    bundle.set_use_isolating(false);
-    bundle.set_formatter(Some(match language {
-        Language::English => format::english,
-        Language::Chinese => format::chinese,
-    }));
-    add_files(&mut bundle, language.files());
-    add_files(&mut bundle, &[fetched]);
-    bundle
-}
-
-fn add_files(bundle: &mut FluentBundle<FluentResource>, files: &[&str]) {
-    for file in files {
-        // Skips what cannot be parsed. A test parses all files.
-        let resource = FluentResource::try_new((*file).to_owned());
-        let resource = resource.unwrap_or_else(|(resource, _)| resource);
-        bundle.add_resource_overriding(resource);
+        text.unwrap_or_else(|| key.to_owned())
     }
 }
 

@@ -4,6 +4,7 @@ use crate::json;
 use anyhow::{Context as _, Result, ensure};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -68,7 +69,13 @@ pub(crate) fn run(args: &[&str]) -> Result<()> {
 pub(crate) fn finish(mut command: Command) -> Result<()> {
     let status = command.stdin(Stdio::null()).status();
     let status = status.context("cannot start cargo")?;
-    ensure!(status.success(), "{command:?} ended with {status}");
+    // `{command:?}` would begin with twenty variables of the environment.
+    let args: Vec<_> = command.get_args().map(OsStr::to_string_lossy).collect();
+    ensure!(
+        status.success(),
+        "cargo {} ended with {status}",
+        args.join(" ")
+    );
     Ok(())
 }
 

@@ -1,10 +1,11 @@
-//! `cargo xtask check`: the checks that take less than a minute, for a change that is being made.
+//! `cargo xtask check`: the checks that take about a minute, for a change that is being made.
 //! `cargo xtask test` runs all of them.
 
 use crate::cargo;
 use crate::javascript;
 use crate::programs::WORKSPACE;
 use crate::step::step;
+use crate::test;
 use anyhow::{Context as _, Result, ensure};
 use std::process::Stdio;
 
@@ -38,6 +39,7 @@ pub(crate) fn run() -> Result<()> {
         ];
         let mut tests = cargo::command(&what);
         tests.env("PROPTEST_CASES", CASES).stdin(Stdio::null());
+        tests.env("RUST_TEST_THREADS", test::threads().to_string());
         tests.args(["--", "--quiet"]);
         tests.args(SLOW.iter().flat_map(|name| ["--skip", name]));
         let status = tests.status().context("cannot start cargo")?;

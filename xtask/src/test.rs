@@ -1,5 +1,7 @@
 //! `cargo xtask test`: everything that must hold before a change lands, cheapest first.
 
+mod report;
+
 use crate::axe;
 use crate::build;
 use crate::cargo::{self, Metadata};
@@ -13,12 +15,16 @@ use crate::step::{step, summarize};
 use crate::tools;
 use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Args, ValueEnum};
+use report::Report;
 use serde_json::Value;
 use std::ffi::OsString;
 use std::io::{BufRead as _, BufReader};
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+
+/// Packages whose unit tests also run as guests.
+const RULES: [&str; 2] = ["guest-abi", "shared"];
 
 /// Flags of the tests.
 #[derive(Debug, Args)]
@@ -85,17 +91,12 @@ fn all_steps(args: &TestArgs) -> Result<u64> {
     // It embeds the web part.
     step("lints and build", || {
         let all = ["build", "--workspace", "--all-targets", "--locked"];
-        cargo::finish(cargo::linted(&all))
-    })?;
-    let in_wasm = step("tests of the rules, for wasm", || {
-        let built = ["guest-abi", "shared"].map(tests_in_wasm);
-        let built = built.into_iter().collect::<Result<Vec<PathBuf>>>()?;
-        std::env::join_paths(built).context("the target directory cannot stand in a search path")
+        cargo::finish(cargo::linted(&[&all[..], &["--profile", "test"]].concat()))
     })?;
     let own = step("tests", || {
         let mut tests = cargo::linted(&["test", "--workspace", "--locked", "--no-fail-fast"]);
         tests.env("RUST_TEST_THREADS", threads().to_string());
-        tests.env("MANYHANDS_WASM_TESTS", in_wasm);
+        tests.env("MANYHANDS_WASM_TESTS", &beside.in_wasm);
         tests.env("MANYHANDS_EXAMPLES", target.join("examples"));
         tests.env("MANYHANDS_JAVASCRIPT", &beside.javascript);
         args.engines
@@ -122,6 +123,8 @@ struct Beside {
     geckodriver: Option<PathBuf>,
     /// The module of the program `javascript`.
     javascript: PathBuf,
+    /// Test programs of the rules as guests, as a search path.
+    in_wasm: OsString,
     /// Number of tests of the guest programs that passed.
     of_programs: u64,
 }
@@ -129,12 +132,11 @@ struct Beside {
 /// Steps that use other target folders than the web part, so that cargo runs both at once. Each
 /// alone leaves a core idle for minutes, while it optimises or links one large module.
 fn beside_the_web_part(engines: Engines, target: &Path) -> Result<Beside> {
-    step("lints of the guest programs", || {
-        let lints = ["--all-targets", "--locked", "--", "--deny", "warnings"];
-        cargo::run(&[&["clippy", WORKSPACE, TARGET_DIR], &lints[..]].concat())
-    })?;
-    let of_programs = step("tests of the guest programs", || {
-        count(cargo::command(&["test", "--locked", WORKSPACE, TARGET_DIR]))
+    let of_programs = step("lints and tests of the guest programs", || {
+        // The tests alone would not compile the programs' own `main`.
+        let all = ["build", "--all-targets", "--locked", WORKSPACE, TARGET_DIR];
+        cargo::finish(cargo::linted(&all))?;
+        count(cargo::linted(&["test", "--locked", WORKSPACE, TARGET_DIR]))
     })?;
     step("PostgreSQL", tools::postgresql)?;
     let geckodriver = engines.install(target)?;
@@ -149,28 +151,37 @@ fn beside_the_web_part(engines: Engines, target: &Path) -> Result<Beside> {
         javascript::lint()?;
         javascript::build_module()
     })?;
+    let in_wasm = step("tests of the rules, for wasm", || {
+        let built = tests_in_wasm()?;
+        std::env::join_paths(built).context("the target directory cannot stand in a search path")
+    })?;
     Ok(Beside {
         geckodriver,
         javascript,
+        in_wasm,
         of_programs,
     })
 }
 
-/// Tests that run at once: the end-to-end tests wait for processes and browsers most of the time.
-fn threads() -> usize {
+/// Tests that run at once: they often wait for disks, processes and browsers. With more of them,
+/// the browsers need more CPU time and the tests end no sooner.
+pub(crate) fn threads() -> usize {
     std::thread::available_parallelism().map_or(2, NonZero::get) * 2
 }
 
-/// Builds the test program of a package as a guest and says where it is.
-fn tests_in_wasm(package: &str) -> Result<PathBuf> {
-    let output = cargo::command(&["rustc", "--locked", "--package", package, "--lib"])
-        .args(["--profile", "test", "--target", TARGET])
+/// Builds the test programs of the rules as guests, and says where they are. With one call of cargo
+/// they share their dependencies.
+fn tests_in_wasm() -> Result<Vec<PathBuf>> {
+    let mut build = cargo::command(&["test", "--no-run", "--locked", "--lib", "--target", TARGET]);
+    for package in RULES {
+        // Without optimisation, a test program would be too large for a guest.
+        let level = format!("profile.dev.package.{package}.opt-level=1");
+        build.args(["--package", package, "--config", &level]);
+    }
+    let output = build
         .args(["--message-format", "json-render-diagnostics"])
-        // Without, it would be too large for a guest.
-        .args(["--config", "profile.dev.package.guest-abi.opt-level=1"])
-        .args(["--config", "profile.dev.package.shared.opt-level=1"])
         // With debug information it comes close to the 16 MiB that a module may have.
-        .args(["--", "-C", "strip=debuginfo"])
+        .env("CARGO_PROFILE_DEV_DEBUG", "false")
         .stderr(Stdio::inherit())
         .output()
         .context("cannot start cargo")?;
@@ -180,12 +191,16 @@ fn tests_in_wasm(package: &str) -> Result<PathBuf> {
         output.status
     );
     let messages = String::from_utf8_lossy(&output.stdout);
-    let mut messages = messages.lines().rev();
-    let program = messages.find_map(|line| {
+    let programs = messages.lines().filter_map(|line| {
         let message: Value = serde_json::from_str(line).ok()?;
         Some(PathBuf::from(message.get("executable")?.as_str()?))
     });
-    program.context("cargo names no test program")
+    let programs: Vec<PathBuf> = programs.collect();
+    ensure!(
+        programs.len() == RULES.len(),
+        "cargo names the test programs {programs:?}"
+    );
+    Ok(programs)
 }
 
 /// The search path with this folder in front.
@@ -200,34 +215,16 @@ fn count(mut command: Command) -> Result<u64> {
     command.stdin(Stdio::null()).stdout(Stdio::piped());
     let mut child = command.spawn().context("cannot start cargo")?;
     let stdout = child.stdout.take().context("cargo has no output")?;
-    let mut passed = 0_u64;
+    let mut report = Report::default();
     for line in BufReader::new(stdout).lines() {
         let line = line.context("cannot read what cargo prints")?;
         println!("{line}");
-        passed = passed.saturating_add(passed_in(&line).unwrap_or(0));
+        report.read(&line);
     }
     let status = child.wait().context("cannot wait for cargo")?;
     if !status.success() {
-        bail!("cargo test ended with {status}; the failed tests are named above");
+        bail!("cargo test ended with {status}\n{}", report.panics());
     }
-    ensure!(passed > 0, "cargo test ran no test");
-    Ok(passed)
-}
-
-/// The number in "test result: ok. 12 passed; 0 failed; …".
-fn passed_in(line: &str) -> Option<u64> {
-    let rest = line.strip_prefix("test result: ok. ")?;
-    rest.split(' ').next()?.parse().ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::passed_in;
-
-    #[test]
-    fn the_closing_line_of_a_harness_tells_how_many_tests_passed() {
-        let line = "test result: ok. 12 passed; 0 failed; 0 ignored; 0 measured; 3 filtered out";
-        assert_eq!(passed_in(line), Some(12));
-        assert_eq!(passed_in("test a_test ... ok"), None);
-    }
+    ensure!(report.passed() > 0, "cargo test ran no test");
+    Ok(report.passed())
 }

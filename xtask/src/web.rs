@@ -3,6 +3,7 @@
 
 mod assets;
 mod first_load;
+mod imports;
 mod parts;
 mod starters;
 
@@ -16,7 +17,7 @@ use parts::SplitModule;
 use starters::Names;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
-use wasm_bindgen_cli_support::Bindgen;
+use wasm_bindgen_cli_support::{Bindgen, Output};
 
 /// What the pages and workers are built for.
 pub(crate) const TARGET: &str = "wasm32-unknown-unknown";
@@ -55,16 +56,16 @@ const FETCHED_LANGUAGES: [&str; 1] = ["zh-CN"];
 /// The workers that check programs and signatures; the other workers start them, too.
 const HELPERS: [&str; 2] = ["checker", "verifier"];
 
-/// Most that a browser may download before it shows the first page of a release, kB.
+/// Most that a browser may download before it shows any page of a release, kB.
 const MOST_KB: f64 = 450.0;
 
 /// Fails if the pages of a release are too large. Those of a quick build are larger.
 pub(crate) fn check_size(folder: &Path) -> Result<()> {
-    let kilobytes = first_load::kilobytes(folder)?;
+    let (kilobytes, part) = first_load::largest_page(folder)?;
     ensure!(
         kilobytes <= MOST_KB,
-        "a browser downloads {kilobytes:.0} kB before it shows a page, more than {MOST_KB:.0} kB: \
-         let the pages fetch what only some of them need, or leave it to a worker"
+        "a browser downloads {kilobytes:.0} kB before it shows a page of the part `{part}`, more \
+         than {MOST_KB:.0} kB: divide the part in web-ui/src/parts.rs, or leave work to a worker"
     );
     Ok(())
 }
@@ -83,7 +84,7 @@ pub(crate) fn build(size: Size, folder: &Path) -> Result<()> {
     if workers.iter().any(|worker| worker == SANDBOX) {
         let bound = Bound::of(&built.join("sandbox.wasm"))?;
         let module = assets.add(SANDBOX, "wasm", bound.module);
-        let glue = assets.add("sandbox-glue", "js", bound.glue);
+        let glue = assets.add("sandbox-glue", "js", bound.glue.into_bytes());
         let script = assets.add(SANDBOX, "js", starters::sandbox(&glue));
         names.add(SANDBOX, &script, &module);
     }
@@ -96,7 +97,7 @@ pub(crate) fn build(size: Size, folder: &Path) -> Result<()> {
         for worker in group {
             let bound = Bound::of(&built.join(format!("{worker}.wasm")))?;
             let module = assets.add(worker, "wasm", bound.module);
-            let glue = assets.add(&format!("{worker}-glue"), "js", bound.glue);
+            let glue = assets.add(&format!("{worker}-glue"), "js", bound.glue.into_bytes());
             let script = starters::of_url(&glue, &module, &to_workers);
             let script = assets.add(worker, "js", script);
             names.add(worker, &script, &module);
@@ -222,22 +223,31 @@ fn compile(profile: &str, with_workers: bool) -> Result<()> {
 /// A module and the script that wasm-bindgen makes for it.
 struct Bound {
     module: Vec<u8>,
-    glue: Vec<u8>,
+    glue: String,
 }
 
 impl Bound {
     fn of(wasm: &Path) -> Result<Self> {
-        Self::bind(wasm, Bindgen::new().input_path(wasm))
+        let mut output = Self::bind(wasm, Bindgen::new().input_path(wasm))?;
+        Ok(Self {
+            glue: output.js().to_owned(),
+            module: output.wasm_mut().emit_wasm(),
+        })
     }
 
     /// Also exports the table of functions, which the other parts fill.
     fn of_first_part(wasm: &Path) -> Result<Self> {
         let mut bindgen = Bindgen::new();
-        Self::bind(wasm, bindgen.input_path(wasm).keep_lld_exports(true))
+        let mut output = Self::bind(wasm, bindgen.input_path(wasm).keep_lld_exports(true))?;
+        let glue = output.js().to_owned();
+        Ok(Self {
+            glue: imports::shorten(output.wasm_mut(), glue),
+            module: output.wasm_mut().emit_wasm(),
+        })
     }
 
-    fn bind(wasm: &Path, bindgen: &mut Bindgen) -> Result<Self> {
-        let mut output = bindgen
+    fn bind(wasm: &Path, bindgen: &mut Bindgen) -> Result<Output> {
+        bindgen
             .web(true)?
             .typescript(false)
             .omit_default_module_path(true)
@@ -245,18 +255,15 @@ impl Bound {
             .remove_name_section(true)
             .remove_producers_section(true)
             .generate_output()
-            .with_context(|| format!("cannot bind {}", wasm.display()))?;
-        Ok(Self {
-            glue: output.js().as_bytes().to_vec(),
-            module: output.wasm_mut().emit_wasm(),
-        })
+            .with_context(|| format!("cannot bind {}", wasm.display()))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{files, read};
+    use super::{Assets, check_size, files, read, starters};
     use crate::cargo;
+    use std::collections::BTreeMap;
 
     #[test]
     fn pictures_of_programs_cost_little() {
@@ -264,5 +271,39 @@ mod tests {
         let bytes = art.iter().map(|file| read(file).unwrap().len());
         let total: usize = bytes.sum();
         assert!((1..60_000).contains(&total), "{total}");
+    }
+
+    #[test]
+    fn the_size_of_a_page_includes_all_files_of_its_part_and_the_texts_of_a_language() {
+        let folder = std::env::temp_dir().join(format!("manyhands-size-{}", std::process::id()));
+        let check = |job_bytes: usize| {
+            let mut assets = Assets::new(0);
+            let shared = "shared.wasm".to_owned();
+            let parts = BTreeMap::from([
+                ("job", vec![shared.clone(), "job.wasm".to_owned()]),
+                ("status", vec![shared]),
+            ]);
+            let loader = assets.add("web-ui-loader", "js", starters::loader(Vec::new(), &parts));
+            let page = format!(r#"<link href="/assets/{loader}"><link href="/assets/first.wasm">"#);
+            assets.add_page("index.html", page.into_bytes());
+            for (name, bytes) in [
+                ("first.wasm", 280_000),
+                ("zh-CN.ftl", 20_000),
+                ("shared.wasm", 100_000),
+                ("job.wasm", job_bytes),
+            ] {
+                assets.add_page(&format!("assets/{name}"), vec![0; bytes]);
+            }
+            assets.write(&folder).unwrap();
+            let checked = check_size(&folder);
+            std::fs::remove_dir_all(&folder).unwrap();
+            checked
+        };
+        check(49_000).unwrap();
+        let error = check(51_000).unwrap_err().to_string();
+        assert!(
+            error.contains("451 kB") && error.contains("`job`"),
+            "{error}"
+        );
     }
 }

@@ -14,7 +14,7 @@ use std::path::Path;
 pub(crate) struct Sizes {
     /// What a browser downloads before it shows the first page.
     pub(crate) web_ui_kb: f64,
-    /// The same for those who open another page first: the most that any page needs.
+    /// The same for those who open another page first: the most that any page needs in any language.
     pub(crate) largest_page_kb: f64,
     /// Supervisor and sandbox.
     pub(crate) worker_kb: f64,
@@ -33,9 +33,10 @@ impl Sizes {
             Ok(first_load::sent_bytes(&folder, &module)? / 1_000.0)
         };
         let web_ui_kb = first_load::kilobytes(&folder)?;
+        let (largest_page_kb, _) = first_load::largest_page(&folder)?;
         Ok(Self {
             web_ui_kb,
-            largest_page_kb: web_ui_kb + largest_part_kb(&folder)?,
+            largest_page_kb,
             worker_kb: of("supervisor-")? + of("sandbox-")?,
             checker_kb: of("checker-")?,
             submitter_kb: of("submitter-")?,
@@ -59,22 +60,6 @@ impl Sizes {
             ),
         ]
     }
-}
-
-/// Size of the files that the largest part of the pages' module needs. The loader has a line for
-/// each part, which names them (`xtask/src/web/starters.rs`).
-fn largest_part_kb(web: &Path) -> Result<f64> {
-    let loader = web
-        .join("assets")
-        .join(asset(web, "web-ui-loader-", ".js")?);
-    let loader = std::fs::read_to_string(loader).context("cannot read the loader")?;
-    let mut largest = None;
-    for part in loader.lines().filter(|line| line.contains("= part(")) {
-        let files = part.split('"').filter_map(|text| text.strip_prefix("./"));
-        let bytes = files.map(|file| first_load::sent_bytes(web, file));
-        largest = Some(bytes.sum::<Result<f64>>()?.max(largest.unwrap_or_default()));
-    }
-    Ok(largest.context("the loader names no part")? / 1_000.0)
 }
 
 /// Name of the asset with this beginning and ending.

@@ -30,7 +30,6 @@ data-publish-next = Publish the next version
 data-publish-now = Publish
 data-name = Name
 data-name-rule = Enter a name of 2 to 40 letters a–z, digits or hyphens. It begins with a letter.
-data-files = Files
 data-reach-readers = Only keys that I let in
 data-reach-everybody = Everybody
 data-more-settings = More settings

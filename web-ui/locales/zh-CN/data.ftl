@@ -30,7 +30,6 @@ data-publish-next = 发布下一个版本
 data-publish-now = 发布
 data-name = 名称
 data-name-rule = 请输入 2 到 40 个字符的名称：小写字母 a–z、数字或连字符，以字母开头。
-data-files = 文件
 data-reach-readers = 仅限我允许的密钥
 data-reach-everybody = 所有人
 data-more-settings = 更多设置

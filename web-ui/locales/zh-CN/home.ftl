@@ -4,7 +4,7 @@ home-title = 志愿计算
 home-heading = 有些计算，一台电脑做不完。您的电脑可以帮忙。
 home-heading-computing = 您的浏览器正在计算。
 home-heading-paused = 计算已暂停。
-home-heading-ready = 您的浏览器已准备好计算。
+home-heading-ready = 您的浏览器已就绪。
 home-lead = 人们在这里发布作业。此页面打开时，您的浏览器会计算其中一小部分。
 home-safety = 它看不到您的文件，关闭此页面即停止。无需注册，无需安装。
 
@@ -56,7 +56,7 @@ home-how-cut-what = 每个任务只需您的浏览器计算几秒。
 home-how-agree = 每个任务由几个人计算
 home-how-agree-what = 多数人得出相同的结果才算数。一台出错的电脑不会改变结果。
 home-how-join = 各部分合成一个结果
-home-how-join-what = 这在发布者的电脑上完成。本服务器不会得到最终结果。
+home-how-join-what = 这在发布者的电脑上完成。
 home-invite = 您自己的计算也太大了？
 home-invite-what = 选择程序或写一个简短的函数，再添加数据，其余交给志愿者。
 home-invite-link = 发布作业

@@ -2,6 +2,7 @@
 
 use crate::texts::{Language, Texts};
 
+/// About so many instructions: three digits.
 pub(crate) fn instructions(texts: &Texts, fuel: u64) -> String {
     // Chinese numbers have names for every four digits: 万 is 10^4, 亿 is 10^8.
     let (large, medium) = match texts.language() {
@@ -9,7 +10,7 @@ pub(crate) fn instructions(texts: &Texts, fuel: u64) -> String {
         Language::Chinese => (1e8, 1e4),
     };
     #[expect(clippy::cast_precision_loss, reason = "shown with a few digits")]
-    let count = fuel as f64;
+    let count = rounded(fuel) as f64;
     if count >= large {
         texts.say_with("common-fuel-large", [("count", (count / large).into())])
     } else if count >= medium {
@@ -19,9 +20,14 @@ pub(crate) fn instructions(texts: &Texts, fuel: u64) -> String {
     }
 }
 
-/// About so many instructions: three digits are enough to see that it grows.
-pub(crate) fn about_instructions(texts: &Texts, fuel: u64) -> String {
-    instructions(texts, rounded(fuel))
+/// All digits, for what volunteers have signed: two results can differ in the last one.
+pub(crate) fn exact_instructions(texts: &Texts, fuel: u64) -> String {
+    #[expect(
+        clippy::cast_precision_loss,
+        reason = "no run lasts for 2^53 instructions"
+    )]
+    let count = fuel as f64;
+    texts.say_with("common-fuel-small", [("count", count.into())])
 }
 
 /// The number with three digits and zeros.

@@ -42,9 +42,9 @@ pub(crate) fn TaskGrid(props: &TaskGridProps) -> Html {
     }
 }
 
-/// Columns of a grid that is about three wide and two high.
+/// Columns of a grid that is about three wide and two high. Up to three squares are one row.
 fn columns(squares: usize) -> u32 {
-    let columns = (squares * 3 / 2).isqrt().max(1);
+    let columns = (squares * 3 / 2).isqrt().max(squares.clamp(1, 3));
     u32::try_from(columns).unwrap_or(u32::MAX)
 }
 
@@ -54,7 +54,15 @@ mod tests {
 
     #[test]
     fn a_grid_is_wider_than_high() {
-        for (squares, expected) in [(0, 1), (1, 1), (6, 3), (96, 12), (10_000, 122)] {
+        for (squares, expected) in [
+            (0, 1),
+            (1, 1),
+            (2, 2),
+            (3, 3),
+            (6, 3),
+            (96, 12),
+            (10_000, 122),
+        ] {
             assert_eq!(columns(squares), expected, "{squares}");
         }
     }

@@ -1,5 +1,6 @@
 //! Reads a key file that the user has chosen.
 
+use super::file_button::FileButton;
 use std::rc::Rc;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::HtmlInputElement;
@@ -8,11 +9,15 @@ use yew::prelude::*;
 /// Largest key file, bytes. Key files have a few hundred, so a larger file is something else.
 const MAX_BYTES: f64 = 4096.0;
 
-/// Callback for a file field. `load` gets the text of the chosen file. It is empty if the file is
-/// too large or cannot be read, so that `load` refuses it like any other wrong file.
-pub(crate) fn on_key_file(load: impl Fn(String) + 'static) -> Callback<Event> {
+/// Button that chooses a key file. `load` gets the text of the file. It is empty if the file is too
+/// large or cannot be read, so that `load` refuses it like any other wrong file.
+pub(crate) fn key_file_button(
+    id: &'static str,
+    text: String,
+    load: impl Fn(String) + 'static,
+) -> Html {
     let load = Rc::new(load);
-    Callback::from(move |event: Event| {
+    let onchange = Callback::from(move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         let load = Rc::clone(&load);
         spawn_local(async move {
@@ -20,7 +25,15 @@ pub(crate) fn on_key_file(load: impl Fn(String) + 'static) -> Callback<Event> {
             // Otherwise choosing the same file again would not be noticed.
             input.set_value("");
         });
-    })
+    });
+    let button = FileButton {
+        id,
+        text,
+        onchange,
+        accept: Some(".key,.json,application/json"),
+        ..FileButton::default()
+    };
+    html! { <div class="row">{ button.draw() }</div> }
 }
 
 async fn chosen_text(input: &HtmlInputElement) -> Option<String> {

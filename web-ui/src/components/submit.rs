@@ -5,7 +5,7 @@ mod advice;
 pub(crate) mod approval;
 mod args;
 pub(crate) mod face;
-mod files;
+pub(crate) mod files;
 mod fresh;
 mod function;
 mod function_trial;
@@ -69,7 +69,7 @@ pub(crate) fn listed_files(files: &FileList) -> Vec<File> {
     (0..files.length()).filter_map(|at| files.get(at)).collect()
 }
 
-fn file_facts(file: &File) -> FileFacts {
+pub(crate) fn file_facts(file: &File) -> FileFacts {
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,

@@ -29,7 +29,7 @@ use crate::components::job::{
 use crate::components::short::short_id;
 use crate::components::submit::key::use_key;
 use crate::components::trouble::TroubleBox;
-use crate::route::{Route, use_query_value};
+use crate::route::{Route, use_query_value, use_route};
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::site::SiteAddress;
@@ -44,7 +44,7 @@ use shared::ids::JobId;
 use shared::page::submit::{JobReader, JobUpdate, ResultState, TroubleCode, quoted};
 use std::rc::Rc;
 use yew::prelude::*;
-use yew_router::prelude::{Routable as _, use_navigator, use_route};
+use yew_router::prelude::{Routable as _, use_navigator};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct JobPageProps {
@@ -71,8 +71,8 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
     // Volunteers who look at the job of somebody else go on computing.
     use_distributing(state.job.is_own() && !state.job.has_ended());
     let selected = use_query_value("task").and_then(|task| task.parse().ok());
-    let route = use_route::<Route>();
-    let is_on_screen = matches!(route, Some(Route::Screen { .. }));
+    let route = use_route();
+    let is_on_screen = matches!(route, Route::Screen { .. });
     let is_broken = is_broken(&state.job);
     let has_view = !is_broken && !state.is_of_others();
     use_effect_with((*id, is_on_screen && !has_view), move |(id, is_wrong)| {
@@ -187,16 +187,24 @@ fn job(
     };
     let (counts, task_count) = state.job.tasks().unwrap_or_default();
     let has_failed = counts.failed > 0 || update.checked.not_good > 0;
+    let failures = html! { <Failures update={update.clone()} /> };
+    // A job that has ended without a result begins with the reason.
+    let (above, below) = if has_failed && state.job.has_ended() && !is_ready {
+        (failures, Html::default())
+    } else {
+        (Html::default(), failures)
+    };
     html! {
         <>
             <Head job={state.job.clone()} />
+            { above }
             { first }
             { second }
             if let Some(facts) = card.key.clone().filter(|_| is_own && !is_at_storage_node) {
                 <KeyNotice {facts} />
             }
             <CheckedHere update={update.clone()} />
-            <Failures update={update.clone()} />
+            { below }
             // A storage node has what is on the ledger, and takes no orders.
             if !is_at_storage_node {
                 <Reruns update={update.clone()} />

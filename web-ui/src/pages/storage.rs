@@ -42,7 +42,7 @@ pub(crate) fn StoragePage() -> Html {
             <section class="stack" aria-labelledby="rebuild" id="storage-rebuild">
                 <h2 id="rebuild">{ texts.say("storage-rebuild") }</h2>
                 <p>{ texts.say("storage-rebuild-what") }</p>
-                <Key {card} />
+                <Key {card} can_make=false />
                 <form class="stack" onsubmit={open}>
                     <div class="field">
                         <label for="job">{ texts.say("storage-job") }</label>

@@ -3,7 +3,7 @@
 use super::{Part, Parts};
 use crate::browser;
 use crate::json::field;
-use crate::route::Route;
+use crate::route::use_route;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Function, Promise};
 use std::cell::Cell;
@@ -11,7 +11,6 @@ use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
-use yew_router::prelude::use_route;
 
 /// Time that a page has for its own requests, ms.
 const PAGE_MS: u32 = 2_000;
@@ -20,8 +19,8 @@ const PAGE_MS: u32 = 2_000;
 #[component]
 pub(crate) fn Preload() -> Html {
     let parts = use_context::<Parts>().unwrap_or_default();
-    let route = use_route::<Route>();
-    let shown = route.and_then(|route| Part::of(&route, browser::is_at_storage_node()));
+    let route = use_route();
+    let shown = Part::of(&route, browser::is_at_storage_node());
     use_effect_with(shown, move |shown| {
         let is_shown = Rc::new(Cell::new(true));
         spawn_local(preload(parts, *shown, Rc::clone(&is_shown)));

@@ -5,17 +5,16 @@ use super::link::PageLink;
 use super::switches::{LanguageSwitch, ThemeSwitch};
 use crate::browser;
 use crate::components::icon::{Icon, IconName, LOGO};
-use crate::route::Route;
+use crate::route::{Route, use_route};
 use crate::texts::use_texts;
 use web_sys::HtmlElement;
 use yew::prelude::*;
-use yew_router::prelude::use_route;
 
 /// In narrow windows, the pages are in a menu that opens over the page.
 #[component]
 pub(super) fn Header() -> Html {
     let texts = use_texts();
-    let shown = use_route::<Route>();
+    let shown = use_route();
     let menu = use_node_ref();
     let close = {
         let menu = menu.clone();
@@ -42,7 +41,7 @@ pub(super) fn Header() -> Html {
         ]
     };
     let link = |(to, name): (Route, String)| {
-        let current = shown.as_ref() == Some(&to);
+        let current = shown == to;
         html! { <li><PageLink {to} {current}>{ name }</PageLink></li> }
     };
     html! {

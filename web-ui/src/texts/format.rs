@@ -1,8 +1,6 @@
-//! Numbers and times in the format of a language, by the browser's `Intl`.
+//! Numbers and times in the format of the browser's locale, by its `Intl`.
 
 use super::{Language, Texts};
-use fluent_bundle::FluentValue;
-use fluent_bundle::memoizer::MemoizerKind;
 use js_sys::{Date, Number, Object, Reflect};
 use shared::ids::UnixMs;
 use wasm_bindgen::JsValue;
@@ -10,24 +8,21 @@ use wasm_bindgen::JsValue;
 /// Most digits before the point with which a float is exact.
 const EXACT_DIGITS: usize = 15;
 
-/// Formats numbers inside English texts.
-pub(super) fn english<M: MemoizerKind>(value: &FluentValue<'_>, _: &M) -> Option<String> {
-    number_in(Language::English, value)
-}
-
-/// Formats numbers inside Chinese texts.
-pub(super) fn chinese<M: MemoizerKind>(value: &FluentValue<'_>, _: &M) -> Option<String> {
-    number_in(Language::Chinese, value)
-}
-
-/// In unit tests there is no browser, and Fluent formats the number itself.
-fn number_in(language: Language, value: &FluentValue<'_>) -> Option<String> {
-    match value {
-        FluentValue::Number(number) if cfg!(target_family = "wasm") => {
-            Some(written(language, number.value))
-        }
-        _ => None,
+/// A number inside a message. In unit tests there is no browser.
+pub(super) fn in_message(language: Language, value: f64) -> String {
+    if cfg!(target_family = "wasm") {
+        written(language, value)
+    } else {
+        value.to_string()
     }
+}
+
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "`Intl` takes floats, and counts and times are exact in 53 bits"
+)]
+pub(super) fn as_float(number: impl Into<i128>) -> f64 {
+    number.into() as f64
 }
 
 fn written(language: Language, value: f64) -> String {
@@ -53,8 +48,9 @@ fn decimal(text: &str) -> Option<(&str, f64, Option<&str>)> {
         && fraction.is_none_or(has_digits)
         && whole.len() <= EXACT_DIGITS
         && (whole == "0" || !whole.starts_with('0'));
-    let whole = whole.parse().ok().filter(|_| is_usual)?;
-    Some((sign, whole, fraction))
+    // Not as a float: the code that parses floats has 12 kB.
+    let whole: u64 = whole.parse().ok().filter(|_| is_usual)?;
+    Some((sign, as_float(whole), fraction))
 }
 
 impl Texts {
@@ -87,11 +83,7 @@ impl Texts {
             // Cannot fail for a new object.
             let _ = Reflect::set(&options, &name.into(), &value.into());
         }
-        #[expect(
-            clippy::cast_precision_loss,
-            reason = "milliseconds of this age of the world are exact in 53 bits"
-        )]
-        let date = Date::new(&JsValue::from_f64(at.0 as f64));
+        let date = Date::new(&JsValue::from_f64(as_float(at.0)));
         date.to_locale_string(&self.language().locale(), &options)
             .into()
     }

@@ -5,6 +5,8 @@ use unic_langid::LanguageIdentifier;
 
 /// Key in localStorage.
 const SAVED_AS: &str = "manyhands.language";
+/// Extension of a locale for the digits 0 to 9. Fractions in tables and typed numbers have those.
+const LATIN_DIGITS: &str = "-u-nu-latn";
 /// Last letter of the Latin alphabets of Europe.
 const LAST_LATIN: char = '\u{24f}';
 
@@ -53,20 +55,21 @@ impl Language {
         }
     }
 
-    /// Locale for numbers and times in this language, such as `en-GB` for a user in Britain.
+    /// Locale for numbers and times on pages in this language: the user's first one, such as `de-DE`.
+    /// If the pages have that language and the user chose this one instead, the first of this one.
     pub(super) fn locale(self) -> String {
         let wanted = browser::window().navigator().languages();
-        let wanted: Vec<_> = wanted.iter().filter_map(|tag| tag.as_string()).collect();
-        self.locale_among(&wanted)
+        self.locale_among(wanted.iter().filter_map(|tag| tag.as_string()))
     }
 
-    fn locale_among(self, wanted: &[String]) -> String {
-        // Some systems report tags that `Intl` refuses, such as en-US@posix.
-        let is_of = |tag: &&String| {
-            Self::of_tag(tag) == Some(self) && tag.parse::<LanguageIdentifier>().is_ok()
-        };
-        let found = wanted.iter().find(is_of);
-        found.map_or_else(|| self.tag().to_owned(), Clone::clone)
+    fn locale_among(self, wanted: impl Iterator<Item = String>) -> String {
+        let found = wanted.enumerate().find(|(place, tag)| {
+            // Some systems report tags that `Intl` refuses, such as en-US@posix and de_DE.
+            Self::of_tag(tag).map_or(*place == 0, |language| language == self)
+                && tag.bytes().all(|byte| byte != b'_')
+                && tag.parse::<LanguageIdentifier>().is_ok()
+        });
+        found.map_or_else(|| self.tag().to_owned(), |(_, tag)| tag) + LATIN_DIGITS
     }
 
     /// Name of the language, in that language.
@@ -77,8 +80,12 @@ impl Language {
         }
     }
 
-    pub(super) fn identifier(self) -> LanguageIdentifier {
-        self.tag().parse().expect("the tags are BCP 47")
+    /// Plural category of a number, as Unicode's CLDR defines and names it.
+    pub(super) fn plural_category(self, number: f64) -> &'static str {
+        match (self, number.abs()) {
+            (Self::English, 1.0) => "one",
+            (Self::English | Self::Chinese, _) => "other",
+        }
     }
 
     /// The files in the first part of this module. Those of other languages than English are fetched
@@ -155,13 +162,18 @@ mod tests {
     #[test]
     fn numbers_and_times_are_written_as_in_the_region_of_the_user() {
         let locale = |language: Language, wanted: &[&str]| {
-            let wanted: Vec<_> = wanted.iter().map(|tag| (*tag).to_owned()).collect();
-            language.locale_among(&wanted)
+            language.locale_among(wanted.iter().map(|tag| (*tag).to_owned()))
         };
-        assert_eq!(locale(Language::English, &["de", "en-GB", "en"]), "en-GB");
-        assert_eq!(locale(Language::Chinese, &["en-GB", "zh-SG"]), "zh-SG");
-        assert_eq!(locale(Language::English, &["en-US@posix"]), "en");
-        assert_eq!(locale(Language::Chinese, &["en-GB"]), "zh-CN");
+        for (language, wanted, expected) in [
+            (Language::English, &["de-DE", "en-US"][..], "de-DE"),
+            (Language::English, &["zh-CN", "de", "en-GB"], "en-GB"),
+            (Language::Chinese, &["en-GB", "zh-SG"], "zh-SG"),
+            (Language::Chinese, &["en-GB"], "zh-CN"),
+            (Language::English, &["en-US@posix"], "en"),
+            (Language::English, &["de_DE"], "en"),
+        ] {
+            assert_eq!(locale(language, wanted), format!("{expected}-u-nu-latn"));
+        }
     }
 
     #[test]

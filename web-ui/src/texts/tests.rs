@@ -1,9 +1,9 @@
 //! Both languages have the same texts, and the code uses all of them and no others.
 
-use super::{Language, bundle};
+use super::{Language, Texts};
 use crate::source_rules::{Source, sources};
-use fluent_bundle::{FluentArgs, FluentResource};
 use fluent_syntax::ast::{Entry, Expression, InlineExpression, Pattern, PatternElement};
+use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
@@ -37,9 +37,9 @@ fn keys_in<'a>(
 ) -> BTreeMap<String, BTreeSet<String>> {
     let mut keys = BTreeMap::new();
     for file in files {
-        let resource = FluentResource::try_new((*file).to_owned());
+        let resource = parse(*file);
         let resource = resource.unwrap_or_else(|(_, errors)| panic!("{language:?}: {errors:?}"));
-        for entry in resource.entries() {
+        for entry in &resource.body {
             let Entry::Message(message) = entry else {
                 assert!(
                     matches!(
@@ -192,13 +192,8 @@ fn no_sentence_is_left_over() {
 
 #[test]
 fn a_sentence_is_said_with_its_number_and_plural() {
-    let bundle = bundle(Language::English, "");
-    let message = bundle.get_message("common-job-some-failed").unwrap();
-    let say = |failed: u32| {
-        let args: FluentArgs = [("failed", failed)].into_iter().collect();
-        let text = bundle.format_pattern(message.value().unwrap(), Some(&args), &mut Vec::new());
-        text.into_owned()
-    };
+    let texts = Texts::whole(Language::English);
+    let say = |failed: u32| texts.say_with("common-job-some-failed", [("failed", failed.into())]);
     assert_eq!(say(1), "Done, 1 task failed");
     assert_eq!(say(2), "Done, 2 tasks failed");
 }

@@ -2,7 +2,7 @@
 
 use crate::browser;
 use crate::components::command::Command;
-use crate::components::key_file::on_key_file;
+use crate::components::key_file::key_file_button;
 use crate::components::trouble::english_details;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::route::use_query_value;
@@ -23,7 +23,9 @@ pub(crate) fn Key() -> Html {
     };
     let load = {
         let on_command = compute.on_command.clone();
-        on_key_file(move |text| on_command.emit(NodeCommand::LoadKey(text)))
+        key_file_button("load-key", texts.say("home-key-load"), move |text| {
+            on_command.emit(NodeCommand::LoadKey(text));
+        })
     };
     // `?pool=` invites to a private group. Its name becomes part of a command line to copy, so
     // names with control characters are ignored: a terminal might execute them.
@@ -64,10 +66,7 @@ pub(crate) fn Key() -> Html {
                         </div>
                     }
                     if view.location != NodeLocation::OtherTab {
-                        <div class="field">
-                            <label for="load-key">{ texts.say("home-key-load") }</label>
-                            <input id="load-key" type="file" accept=".key,.json,application/json" onchange={load} />
-                        </div>
+                        { load }
                     }
                     if view.key_waits {
                         <p role="status">{ texts.say("home-key-waits") }</p>

@@ -3,15 +3,14 @@
 
 use crate::browser;
 use crate::components::icon::{IconName, state_mark};
-use crate::components::job::state::state_word;
-use crate::components::order::words::{order_problem, order_runs, order_state};
+use crate::components::order::words::{newest_run, order_problem, order_runs, order_state};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView};
-use shared::api::orders::{OrderView, RunView};
+use shared::api::orders::OrderView;
 use shared::page::submit::{FromSubmitter, SourceNews, SourceRequest, ToSubmitter};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -129,28 +128,13 @@ fn cause(texts: &Texts, source: &ChainSource) -> Html {
     }
 }
 
-/// The newest run of a standing job. It has no link, as most readers are not its submitter.
-fn newest_run(texts: &Texts, run: &RunView) -> Html {
-    let version = texts.say_with("standing-run", [("version", run.version.into())]);
-    let taken = texts.say_with(
-        "job-reuse",
-        [
-            ("taken", run.taken.into()),
-            ("count", run.task_count.into()),
-        ],
-    );
-    html! {
-        <p class="note">{ version }{ " · " }{ state_word(texts, run.state) }{ " · " }{ taken }</p>
-    }
-}
-
 fn order_box(texts: &Texts, order: &OrderView) -> Html {
     html! {
         <div class="chain-job">
             <p><strong>{ &order.program }</strong></p>
             <p class="note">{ order_state(texts, order) }{ " · " }{ order_runs(texts, order) }</p>
             if let Some(run) = order.newest_runs.first() {
-                { newest_run(texts, run) }
+                { newest_run(texts, run, false) }
             }
             if let Some(problem) = &order.problem {
                 { order_problem(texts, problem) }

@@ -4,9 +4,11 @@ mod keep;
 mod publication;
 
 use crate::components::bytes::bytes;
+use crate::components::file_button::FileButton;
 use crate::components::short::short;
+use crate::components::submit::files::files_summary;
 use crate::components::submit::key::{Key, use_key};
-use crate::components::submit::{chosen_files, input_value};
+use crate::components::submit::{chosen_files, file_facts, input_value};
 use crate::components::trouble::TroubleBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -48,12 +50,17 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
             }
         });
     }
-    let choose = {
-        let files = files.setter();
-        Callback::from(move |event: Event| {
-            files.set(chosen_files(&event.target_unchecked_into()));
-        })
+    let set_files = files.setter();
+    let choose = FileButton {
+        id: "data-files",
+        text: texts.say("submit-files-choose"),
+        onchange: Callback::from(move |event: Event| {
+            set_files.set(chosen_files(&event.target_unchecked_into()));
+        }),
+        multiple: true,
+        ..FileButton::default()
     };
+    let chosen: Vec<_> = files.iter().map(file_facts).collect();
     let publish = {
         let (draft, files, publication) = (draft.clone(), files.clone(), publication.dispatcher());
         Callback::from(move |event: SubmitEvent| {
@@ -76,11 +83,13 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
     };
     html! {
         <form class="stack" onsubmit={publish} id="publish">
-            { fields(&texts, &draft, props.draft.name.is_empty()) }
-            <div class="field">
-                <label for="data-files">{ texts.say("data-files") }</label>
-                <input id="data-files" type="file" multiple=true onchange={choose} />
+            <div class="row">
+                { choose.draw() }
+                if !chosen.is_empty() {
+                    <p id="data-files-note">{ files_summary(&texts, &chosen, None) }</p>
+                }
             </div>
+            { fields(&texts, &draft, props.draft.name.is_empty()) }
             <p class="note">{ texts.say("data-public") }</p>
             if card.needs_key() {
                 <h3>{ texts.say("data-key") }</h3>
@@ -184,9 +193,9 @@ fn render(texts: &Texts, progress: &Progress) -> Html {
             version,
             is_new: true,
             ..
-        } => texts.say_with("data-published", [("version", version.into())]),
+        } => texts.say_with("data-published", [("version", (*version).into())]),
         Progress::Done { version, .. } => {
-            texts.say_with("data-unchanged", [("version", version.into())])
+            texts.say_with("data-unchanged", [("version", (*version).into())])
         }
     };
     let lost_original = match progress {

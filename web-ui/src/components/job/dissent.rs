@@ -2,7 +2,7 @@
 
 use super::known::JobUpdateProps;
 use crate::components::bytes::bytes;
-use crate::components::fuel::instructions;
+use crate::components::fuel::exact_instructions;
 use crate::components::outcome::outcome_words;
 use crate::components::short::short;
 use crate::route::Route;
@@ -72,7 +72,7 @@ pub(super) fn outcome_details(texts: &Texts, outcome: &Outcome) -> Html {
         <>
             { outcome_words(texts, outcome) }
             if outcome.status != Status::OutOfFuel {
-                { " · " }{ instructions(texts, outcome.fuel) }
+                { " · " }{ exact_instructions(texts, outcome.fuel) }
             }
             if has_output {
                 { " · " }{ bytes(texts, outcome.output_len) }{ " · " }

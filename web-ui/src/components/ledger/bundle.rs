@@ -4,6 +4,7 @@
 use super::joined;
 use super::steps::{Step, StepState, Steps};
 use super::words::done_reason;
+use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::submit::{chosen_files, listed_files};
 use crate::components::trouble::TroubleBox;
@@ -39,10 +40,18 @@ pub(crate) fn Bundle() -> Html {
     let texts = use_texts();
     let (state, check) = use_check();
     let is_over = use_state(|| false);
-    let choose = check.reform(|event: Event| {
+    let onchange = check.reform(|event: Event| {
         let field: HtmlInputElement = event.target_unchecked_into();
         chosen_files(&field)
     });
+    let choose = FileButton {
+        id: "bundle-file",
+        text: texts.say("submit-files-choose"),
+        onchange,
+        multiple: true,
+        note: Some("bundle-file-note"),
+        ..FileButton::default()
+    };
     let over = |is: bool| {
         let setter = is_over.setter();
         Callback::from(move |event: DragEvent| {
@@ -67,8 +76,8 @@ pub(crate) fn Bundle() -> Html {
                 class={classes!("drop", is_over.then_some("drop-over"))}
                 ondragover={over(true)} ondragleave={over(false)} ondrop={drop}
             >
-                <label for="bundle-file">{ texts.say("ledger-bundle-drop") }</label>
-                <input type="file" id="bundle-file" multiple=true onchange={choose} />
+                <p id="bundle-file-note">{ texts.say("ledger-bundle-drop") }</p>
+                { choose.draw() }
             </div>
             <div class="stack" id="bundle-result">{ render(&texts, &state) }</div>
         </section>

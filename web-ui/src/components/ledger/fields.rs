@@ -4,7 +4,7 @@ use super::search_link;
 use super::votes::{ListedVote, Votes};
 use super::words::{done_reason, fail_reason, has_output, kind_word, relaxed, voted};
 use crate::components::bytes::bytes;
-use crate::components::fuel::instructions;
+use crate::components::fuel::{exact_instructions, instructions};
 use crate::components::outcome::outcome_words;
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -206,7 +206,7 @@ fn of_outcome(texts: &Texts, outcome: &Outcome) -> Vec<Pair> {
         ),
         (
             texts.say("entry-fuel"),
-            instructions(texts, outcome.fuel).into(),
+            exact_instructions(texts, outcome.fuel).into(),
         ),
     ];
     if has_output(outcome.status) {

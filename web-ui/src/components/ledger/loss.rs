@@ -19,7 +19,7 @@ type Draw = fn() -> Html;
 
 /// The alarm is in the first part of the module, so that it needs no answer of the server. The
 /// notice is read by code of another part.
-#[wasm_split(records, fallible)]
+#[wasm_split(ledger, fallible)]
 fn notice() -> Result<Draw, SplitLoaderError> {
     Ok(draw_notice)
 }

@@ -76,7 +76,7 @@ fn line(texts: &Texts, step: &Step) -> Html {
     };
     html! {
         <li {class}>
-            <p class="ends"><strong>{ &step.name }</strong>{ state_mark(icon, &word) }</p>
+            <p class="ends check-name"><strong>{ &step.name }</strong>{ state_mark(icon, &word) }</p>
             { match &step.state {
                 StepState::Bad(fault) => fault_line(texts, fault),
                 StepState::Good => step.found.clone(),

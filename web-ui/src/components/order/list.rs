@@ -2,17 +2,16 @@
 
 use super::acting::{Acting, use_acting};
 use super::renew::Renew;
-use super::words::{order_problem, order_runs, order_state};
+use super::words::{newest_run, order_problem, order_runs, order_state};
 use crate::browser;
 use crate::components::focus::use_focus_after_press;
-use crate::components::job::state::state_word;
 use crate::components::trouble::TroubleBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
-use shared::api::orders::{OrderState, OrderView, RunView};
+use shared::api::orders::{OrderState, OrderView};
 use shared::ids::{OrderId, SubmitterKey};
 use shared::page::submit::{
     FromSubmitter, OrderNews, OrderRequest, RequestKind, ToSubmitter, Trouble,
@@ -141,26 +140,9 @@ fn facts(texts: &Texts, order: &OrderView) -> Html {
                 { order_problem(texts, problem) }
             }
             if let Some(run) = order.newest_runs.first() {
-                <p class="note">{ newest_run(texts, run) }</p>
+                { newest_run(texts, run, true) }
             }
         </div>
-    }
-}
-
-fn newest_run(texts: &Texts, run: &RunView) -> Html {
-    let version = texts.say_with("standing-run", [("version", run.version.into())]);
-    let taken = texts.say_with(
-        "job-reuse",
-        [
-            ("taken", run.taken.into()),
-            ("count", run.task_count.into()),
-        ],
-    );
-    html! {
-        <>
-            <PageLink to={Route::Job { id: run.job_id }}>{ version }</PageLink>
-            { " · " }{ state_word(texts, run.state) }{ " · " }{ taken }
-        </>
     }
 }
 

@@ -1,9 +1,12 @@
 //! Standing jobs in words.
 
 use crate::components::icon::{IconName, state_mark};
+use crate::components::job::state::state_word;
 use crate::components::trouble::english_details;
+use crate::route::Route;
+use crate::shell::link::PageLink;
 use crate::texts::Texts;
-use shared::api::orders::{OrderEnd, OrderProblem, OrderState, OrderView};
+use shared::api::orders::{OrderEnd, OrderProblem, OrderState, OrderView, RunView};
 use yew::prelude::*;
 
 /// State of a standing job, with its symbol.
@@ -71,4 +74,26 @@ pub(crate) fn order_runs(texts: &Texts, order: &OrderView) -> String {
             ("most", order.most_runs.into()),
         ],
     )
+}
+
+/// The newest run of a standing job. Only its submitter gets a link to it.
+pub(crate) fn newest_run(texts: &Texts, run: &RunView, has_link: bool) -> Html {
+    let version = texts.say_with("standing-run", [("version", run.version.into())]);
+    let taken = texts.say_with(
+        "job-reuse",
+        [
+            ("taken", run.taken.into()),
+            ("count", run.task_count.into()),
+        ],
+    );
+    html! {
+        <p class="note">
+            if has_link {
+                <PageLink to={Route::Job { id: run.job_id }}>{ version }</PageLink>
+            } else {
+                { version }
+            }
+            { " · " }{ state_word(texts, run.state) }{ " · " }{ taken }
+        </p>
+    }
 }

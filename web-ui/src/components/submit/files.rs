@@ -4,6 +4,7 @@ mod dropped;
 
 use super::{PartProps, chosen_files, file_facts, listed_files};
 use crate::components::bytes::bytes;
+use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::ledger::joined;
 use crate::json::text;
@@ -11,7 +12,7 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::job::input::is_system_file;
-use shared::page::submit::ToSubmitter;
+use shared::page::submit::{FileFacts, ToSubmitter};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
@@ -57,6 +58,20 @@ pub(super) fn Files(props: &PartProps) -> Html {
             }
         })
     };
+    let files = FileButton {
+        id: "files",
+        text: texts.say("submit-files-choose"),
+        onchange: choose.clone(),
+        multiple: true,
+        ..FileButton::default()
+    };
+    let folder = FileButton {
+        id: "folder",
+        text: texts.say("submit-folder-choose"),
+        onchange: choose,
+        is_for_folder: true,
+        ..FileButton::default()
+    };
     let class = classes!(
         "drop",
         (!form.files.is_empty()).then_some("filled"),
@@ -65,17 +80,11 @@ pub(super) fn Files(props: &PartProps) -> Html {
     html! {
         <div {class} ondragover={over(true)} ondragleave={over(false)} ondrop={drop}>
             if !form.files.is_empty() {
-                <p id="files-note">{ summary(&texts, form) }</p>
+                <p id="files-note">{ files_summary(&texts, &form.files, form.folder.clone()) }</p>
             }
             <div class="row">
-                <label class="button">
-                    <input id="files" class="unseen" type="file" multiple=true onchange={choose.clone()} />
-                    { texts.say("submit-files-choose") }
-                </label>
-                <label class="button">
-                    <input id="folder" class="unseen" type="file" webkitdirectory=true onchange={choose} />
-                    { texts.say("submit-folder-choose") }
-                </label>
+                { files.draw() }
+                { folder.draw() }
             </div>
             <p class="note">{ texts.say("submit-files-drop") }</p>
         </div>
@@ -112,14 +121,15 @@ fn without_system_files(mut files: Vec<File>) -> Chosen {
     (files, folder)
 }
 
-fn summary(texts: &Texts, form: &Form) -> Html {
-    let files = &form.files;
-    let mut names = form.folder.clone().unwrap_or_else(|| {
+/// The first names or that of their folder, and how much they are.
+pub(crate) fn files_summary(texts: &Texts, files: &[FileFacts], folder: Option<String>) -> Html {
+    let is_folder = folder.is_some();
+    let mut names = folder.unwrap_or_else(|| {
         let names = files.iter().take(SHOWN_NAMES).map(|file| &*file.name);
         joined(texts, &names.collect::<Vec<_>>())
     });
     let more = files.len().saturating_sub(SHOWN_NAMES);
-    if form.folder.is_none() && more > 0 {
+    if !is_folder && more > 0 {
         let more = texts.say_with("submit-files-more", [("count", more.into())]);
         names = format!("{names} {more}");
     }

@@ -1,7 +1,7 @@
 //! The submitter's key: made, saved and loaded here. Also shown on the list of jobs.
 
 use crate::browser;
-use crate::components::key_file::on_key_file;
+use crate::components::key_file::key_file_button;
 use crate::components::trouble::TroubleBox;
 use crate::submitter::form::KeyCard;
 use crate::submitter::use_submitter;
@@ -74,10 +74,14 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
     let load = {
         let submitter = submitter.clone();
         // The worker reports what is wrong with the file.
-        on_key_file(move |text| {
-            submitter.send(&ToSubmitter::ImportKey { text });
-            browser::ask_to_persist(|_| {});
-        })
+        key_file_button(
+            "load-submitter-key",
+            texts.say("submit-key-load"),
+            move |text| {
+                submitter.send(&ToSubmitter::ImportKey { text });
+                browser::ask_to_persist(|_| {});
+            },
+        )
     };
     html! {
         <div class="key stack">
@@ -107,10 +111,7 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                     </>
                 },
             } }
-            <div class="field">
-                <label for="load-submitter-key">{ texts.say("submit-key-load") }</label>
-                <input id="load-submitter-key" type="file" accept=".key,.json,application/json" onchange={load} />
-            </div>
+            { load }
             if let Some(key) = card.key.as_ref().filter(|key| !key.earlier.is_empty()) {
                 <details id="earlier-keys">
                     <summary>{ texts.say("submit-key-earlier") }</summary>

@@ -177,7 +177,13 @@ fn facts(texts: &Texts, program: &ProgramFacts) -> Html {
         "associative" => texts.say("submit-reduce-associative"),
         _ => texts.say("submit-reduce-none"),
     };
-    let summary = program.summary_in(texts.language().tag());
+    // Summary and licence of a plain tool only say, in English, that it has none.
+    let has_manifest = !program.is_plain_tool();
+    let summary = if has_manifest {
+        program.summary_in(texts.language().tag())
+    } else {
+        ""
+    };
     html! {
         <details class="facts-card" open={program.upload.is_some()}>
             <summary>
@@ -186,7 +192,9 @@ fn facts(texts: &Texts, program: &ProgramFacts) -> Html {
             </summary>
             <dl class="pairs">
                 <dt>{ texts.say("submit-module-reduce") }</dt><dd>{ reduce }</dd>
-                <dt>{ texts.say("submit-module-licence") }</dt><dd lang={lang_of_words(&program.licence)}>{ &program.licence }</dd>
+                if has_manifest {
+                    <dt>{ texts.say("submit-module-licence") }</dt><dd lang={lang_of_words(&program.licence)}>{ &program.licence }</dd>
+                }
                 if let Some(source) = &program.source {
                     <dt>{ texts.say("submit-module-source") }</dt><dd><code>{ source }</code></dd>
                 }
@@ -197,7 +205,7 @@ fn facts(texts: &Texts, program: &ProgramFacts) -> Html {
                 }
             </dl>
             if let Some(upload) = &program.upload {
-                { upload::lists(texts, upload) }
+                <div class="stack">{ upload::lists(texts, upload) }</div>
             }
         </details>
     }

@@ -2,6 +2,7 @@
 
 use super::{PartProps, chosen_files, file_facts};
 use crate::components::bytes::bytes;
+use crate::components::file_button::FileButton;
 use crate::submitter::form::Change;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
@@ -28,10 +29,16 @@ pub(super) fn SharedFile(props: &PartProps) -> Html {
             form.dispatch(Change::Common(facts));
         })
     };
+    let choose = FileButton {
+        id: "common",
+        text: texts.say("submit-common"),
+        onchange,
+        note: Some("common-note"),
+        ..FileButton::default()
+    };
     html! {
         <div class="field">
-            <label for="common">{ texts.say("submit-common") }</label>
-            <input id="common" type="file" {onchange} aria-describedby="common-note" />
+            <div class="row">{ choose.draw() }</div>
             <span id="common-note" class="note">
                 { texts.say("submit-common-what") }
                 if let Some(file) = &form.common {

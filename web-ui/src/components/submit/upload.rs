@@ -2,6 +2,8 @@
 
 use super::{PartProps, chosen_files, file_facts};
 use crate::components::bytes::bytes;
+use crate::components::file_button::FileButton;
+use crate::components::icon::{IconName, state_mark};
 use crate::submitter::form::Change;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
@@ -17,7 +19,10 @@ pub(super) fn OwnModule(props: &PartProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let form = &props.form;
-    let is_chosen = matches!(form.draft.program, ProgramChoice::Upload { .. });
+    let chosen = match &form.draft.program {
+        ProgramChoice::Upload { module, .. } => Some(&module.name),
+        _ => None,
+    };
     let onchange = {
         let form = form.clone();
         Callback::from(move |event: Event| {
@@ -37,13 +42,26 @@ pub(super) fn OwnModule(props: &PartProps) -> Html {
             submitter.send_with_files(&ToSubmitter::CheckModule, &files);
         })
     };
+    let choose = FileButton {
+        id: "module",
+        text: texts.say("submit-upload-file"),
+        onchange,
+        accept: Some(".wasm,.json,application/wasm,application/json"),
+        multiple: true,
+        note: Some("module-note"),
+        ..FileButton::default()
+    };
     html! {
         <>
-            <details open={is_chosen}>
+            <details open={chosen.is_some()}>
                 <summary>{ texts.say("submit-upload") }</summary>
                 <div class="field">
-                    <label for="module">{ texts.say("submit-upload-file") }</label>
-                    <input id="module" type="file" multiple=true accept=".wasm,.json,application/wasm,application/json" {onchange} aria-describedby="module-note" />
+                    <div class="row">
+                        { choose.draw() }
+                        if let Some(name) = chosen {
+                            <p id="module-name">{ state_mark(IconName::Done, name) }</p>
+                        }
+                    </div>
                     <span id="module-note" class="note">{ texts.say("submit-upload-what") }</span>
                 </div>
             </details>

@@ -132,6 +132,10 @@ fn Join(JoinProps { text }: &JoinProps) -> Html {
     let texts = use_texts();
     let code = use_code(text.clone());
     let label = texts.say_with("job-screen-code", [("address", text.as_str().into())]);
+    // People copy the address from the wall. A line ends after a slash, not within the name.
+    let parts = text
+        .split_inclusive('/')
+        .map(|part| html! { <>{ part }<wbr /></> });
     html! {
         <>
             { match code {
@@ -141,7 +145,7 @@ fn Join(JoinProps { text }: &JoinProps) -> Html {
                 },
                 QrState::Failed => html! { <p role="alert">{ texts.say("job-screen-no-code") }</p> },
             } }
-            <p>{ texts.say("job-screen-join") }<strong id="screen-address">{ text }</strong></p>
+            <p>{ texts.say("job-screen-join") }<strong id="screen-address">{ for parts }</strong></p>
         </>
     }
 }
