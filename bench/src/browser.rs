@@ -5,6 +5,7 @@
 mod first;
 mod large_job;
 mod memory;
+mod partner;
 mod share;
 mod sizes;
 mod stop;
@@ -111,18 +112,15 @@ pub(crate) fn run() -> Result<Figures> {
     let own_result_s = first::own_result_s();
     let stop_ms = stop::stop_ms();
     let large_job = LargeJob::measure()?;
-    let mut cluster = Cluster::start(&[]);
-    // More tasks come only once votes are settled. This second volunteer uses no processor time:
-    // without running the guest it votes for the empty output, which is right.
-    cluster.volunteer("ann", &["--misbehave", "copy"]);
+    let cluster = Cluster::start(&[]);
     let browser = Browser::start();
     browser.open(&cluster.url());
     browser.fill("#cores", "1");
     browser.click("#start");
     browser.until_connected();
-    let steps_a_ms = share::steps_a_ms(&cluster, &browser);
-    let (short_task, short) = share::share(&cluster, &browser, steps_a_ms * 10.0);
-    let (long_task, long) = share::share(&cluster, &browser, steps_a_ms * 100.0);
+    let steps_a_ms = share::steps_a_ms(&cluster, &browser)?;
+    let (short_task, short) = share::share(&cluster, &browser, steps_a_ms * 10.0)?;
+    let (long_task, long) = share::share(&cluster, &browser, steps_a_ms * 100.0)?;
     Ok(Figures {
         guest_share_10ms_percent: short * 100.0,
         task_10ms: short_task,

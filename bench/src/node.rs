@@ -1,4 +1,5 @@
-//! Simulated volunteers: they speak the protocol, sign, and answer each task with its input.
+//! Simulated volunteers: they speak the protocol, sign, and answer each task with its input or
+//! with a known outcome.
 
 use super::latency::Latencies;
 use ::tests::peer::Peer;
@@ -36,6 +37,8 @@ struct Network(Ipv4Addr);
 struct Node {
     peer: Peer,
     window: u16,
+    /// Its vote on every task, without output. With `None` the output is the input.
+    known: Option<Outcome>,
 }
 
 /// Counters and latencies of nodes.
@@ -72,6 +75,16 @@ impl Volunteers {
             nodes.spawn(node.work(pause, stop.clone()));
         };
         join_all(server, count, work).await?;
+        Ok(Self { nodes, stop })
+    }
+
+    /// Lets one node join that votes for `outcome` at once on every task. Its output must be empty.
+    pub(super) async fn start_one(server: SocketAddr, outcome: Outcome) -> Result<Self> {
+        let mut node = Node::join(server, Network::of(0), 0).await?;
+        node.known = Some(outcome);
+        let stop = CancellationToken::new();
+        let mut nodes = JoinSet::new();
+        nodes.spawn(node.work(Duration::ZERO, stop.clone()));
         Ok(Self { nodes, stop })
     }
 
@@ -160,7 +173,11 @@ impl Node {
     async fn join_now(server: SocketAddr, network: Network) -> Result<Self> {
         let mut peer = Peer::connect(server, network.0).await?;
         let window = peer.join(SLOTS).await?.window;
-        Ok(Self { peer, window })
+        Ok(Self {
+            peer,
+            window,
+            known: None,
+        })
     }
 
     /// Reports free slots. Then sends to `told` each time the coordinator says that there is no
@@ -246,10 +263,10 @@ impl Node {
 
     fn vote(&self, assignment: &Assignment) -> SignedVote {
         let output = match &assignment.input {
-            AssignedInput::Inline(input) => input.clone(),
-            AssignedInput::Fetch { .. } => Vec::new(),
+            AssignedInput::Inline(input) if self.known.is_none() => input.clone(),
+            AssignedInput::Inline(_) | AssignedInput::Fetch { .. } => Vec::new(),
         };
-        let outcome = Outcome::ok(&output, 0);
+        let outcome = self.known.unwrap_or_else(|| Outcome::ok(&output, 0));
         let vote = vote::Vote {
             job_id: assignment.job_id,
             task: assignment.task,

@@ -50,10 +50,10 @@ impl Display for Row {
         match self.target {
             Target::None => Ok(()),
             Target::AtMost(most) => {
-                write!(f, "   at most {most:.0}: {}", verdict(*value <= most))
+                write!(f, "   at most {most}: {}", verdict(*value <= most))
             }
             Target::AtLeast(least) => {
-                write!(f, "   at least {least:.0}: {}", verdict(*value >= least))
+                write!(f, "   at least {least}: {}", verdict(*value >= least))
             }
         }
     }

@@ -15,6 +15,7 @@ mod inspect;
 mod installed;
 mod keys;
 mod ledger;
+mod machine_code;
 mod offline;
 mod outputs;
 mod own_function;

@@ -9,8 +9,8 @@ use tests::cluster::Cluster;
 use tests::python_program::python_program;
 
 /// 25 tasks.
-const INPUT_BYTES: usize = 400_000;
-const SPLIT: &str = "lines:16KiB";
+const INPUT_BYTES: usize = 50_000;
+const SPLIT: &str = "lines:2KiB";
 
 fn start(engine: Engine) -> Browser {
     Browser::with(Settings {
@@ -71,7 +71,7 @@ fn browsers_of_every_kind_and_native_volunteers_give_the_same_bytes() {
 /// browser after the other. With two volunteers, every task needs both.
 fn assert_each_browser_agrees(cluster: &Cluster, job: &[&str], expected: &[u8]) {
     for engine in Engine::wanted() {
-        let browser = volunteer(engine, cluster);
+        let browser = volunteer(engine.lightest(), cluster);
         let job = cluster.submit(&[job, &["--input", "input.txt", "--fresh"]].concat());
         assert_eq!(cluster.result(&job), expected);
         assert_eq!(cluster.job(&job).dissent, 0);
@@ -113,7 +113,7 @@ fn assert_function_gives_the_same_bytes(
     (file, script): (&str, &str),
     here: &[&str],
 ) {
-    cluster.text_file(16_000);
+    cluster.text_file(2_000);
     cluster.user.file(file, script);
     let here = [
         &["program", "run"],
@@ -123,8 +123,8 @@ fn assert_function_gives_the_same_bytes(
     .concat();
     let expected = cluster.user.run(&here).ended(0).stdout;
     // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
-    cluster.volunteer("ann", &["--engine", "wasmi"]);
-    let own = ["--function", file, "--split", "lines:4KiB"];
+    cluster.add_interpreting_volunteers(&["ann"]);
+    let own = ["--function", file, "--split", "lines:1KiB"];
     assert_each_browser_agrees(&cluster, &own, &expected);
 }
 

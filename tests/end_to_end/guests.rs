@@ -8,6 +8,7 @@ mod files;
 mod floats;
 mod programs;
 mod random;
+mod rules;
 mod wasi_table;
 
 use bundle::builtin::MISSING;
@@ -17,10 +18,10 @@ use tests::browser::{Browser, Engine, Settings};
 use tests::cluster::Cluster;
 use tests::guest_case::{Answer, Case};
 
-/// Runs the cases on both native engines, then in every browser, and compares.
-pub(crate) fn assert_all_end_alike(cases: &[Case]) {
-    let natively = |engine| cases.iter().map(move |case| case.natively(engine));
-    let expected: Vec<Answer> = natively(EngineChoice::Interpreter).collect();
+/// Runs the cases on both native engines, then in every browser, and compares. Returns how they
+/// end.
+pub(crate) fn assert_all_end_alike(cases: &[Case]) -> Vec<Answer> {
+    let expected = Case::all_natively(cases, EngineChoice::Interpreter);
     for (case, answer) in cases.iter().zip(&expected) {
         assert!(
             matches!(answer, Answer::Finished(..)),
@@ -40,9 +41,9 @@ pub(crate) fn assert_all_end_alike(cases: &[Case]) {
             .collect();
         assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     };
-    let compiled: Vec<Answer> = natively(EngineChoice::Jit).collect();
-    compare("wasmtime", &compiled);
+    compare("wasmtime", &Case::all_natively(cases, EngineChoice::Jit));
     in_every_browser(|engine, browser| compare(engine.name(), &browser.runs_guests(cases)));
+    expected
 }
 
 /// Opens a page of a coordinator in each kind of browser that is wanted.
@@ -65,10 +66,12 @@ fn every_float_operation_gives_the_same_bits_in_every_engine() {
 
 #[test]
 fn a_program_finds_the_common_file_by_every_name_and_keeps_it_under_another_number() {
+    let mut cases = Vec::new();
     for (case, expected) in files::cases() {
         assert_eq!(case.output(), expected, "{}", case.name);
-        assert_all_end_alike(&[case]);
+        cases.push(case);
     }
+    assert_all_end_alike(&cases);
 }
 
 #[test]
@@ -90,12 +93,10 @@ fn real_programs_use_the_same_fuel_in_every_engine() {
         "`cargo xtask programs` builds the kernels"
     );
     let cases = [built_in, kernels].concat();
-    for case in &cases {
-        let answer = case.natively(EngineChoice::Jit);
+    for (case, answer) in cases.iter().zip(assert_all_end_alike(&cases)) {
         let is_ok = matches!(answer, Answer::Finished(outcome, _) if outcome.status == Status::Ok);
         assert!(is_ok, "{} over its example: {answer:?}", case.name);
     }
-    assert_all_end_alike(&cases);
 }
 
 #[test]

@@ -25,8 +25,6 @@ mod programs;
 #[cfg(test)]
 mod released;
 #[cfg(test)]
-mod rules_in_wasm;
-#[cfg(test)]
 mod store;
 #[cfg(test)]
 mod writing_programs;

@@ -83,7 +83,7 @@ impl Example {
     /// Starts a coordinator with three volunteers, which the commands then use.
     fn starts_volunteers(&mut self) -> Cluster {
         let mut cluster = Cluster::start(&[]);
-        cluster.add_volunteers(&["ann", "bob", "eve"]);
+        cluster.add_interpreting_volunteers(&["ann", "bob", "eve"]);
         let data = cluster.user.data();
         let data = data.to_str().expect("UTF-8").to_owned();
         self.environment = vec![

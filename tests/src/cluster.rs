@@ -1,8 +1,10 @@
 //! Cluster of processes on one machine: a coordinator, and volunteers on different networks.
 
 mod client;
+mod input;
 mod last_words;
 mod standing;
+mod template;
 mod volunteers;
 mod votes;
 
@@ -29,8 +31,8 @@ use volunteers::Volunteer;
 
 /// Timeout for a condition. An idle machine needs far less.
 const PATIENCE: Duration = Duration::from_mins(4);
-/// Pause between two checks of a condition.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+/// Shortest and longest pause between two checks of a condition. It grows with the wait.
+const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(20), Duration::from_millis(500)];
 
 /// The coordinator's own certificate.
 const CERTIFICATE: &str = "certificate.pem";
@@ -64,9 +66,14 @@ fn make_certificate(user: &CommandLine) {
 
 impl Cluster {
     /// Starts a coordinator with these further flags, without volunteers. With
-    /// `--tls self-signed`, all commands trust its certificate.
+    /// `--tls self-signed`, all commands trust its certificate. Without flags, it has been started
+    /// once before, and its ledger has the built-in programs.
     pub fn start(serve_args: &[&str]) -> Self {
-        Self::start_in(CommandLine::default(), serve_args)
+        let user = CommandLine::default();
+        if serve_args.is_empty() {
+            template::copy_once(&user.home().join("coordinator"));
+        }
+        Self::start_in(user, serve_args)
     }
 
     /// Starts a coordinator with these volunteers, and writes an `input.txt` of about so many
@@ -353,30 +360,11 @@ impl Cluster {
                 "not in {PATIENCE:?}: {what}\n{}",
                 self.coordinator.log()
             );
+            let [shortest, longest] = LOOK_EVERY;
+            let pause = (began.elapsed() / 8).clamp(shortest, longest);
             // Some checks start a process, which slows down what is awaited.
-            std::thread::park_timeout(LOOK_EVERY.max(look * 2));
+            std::thread::park_timeout(pause.max(look * 4));
         }
-    }
-
-    /// Writes `input.txt`: lines of words with about `bytes` bytes, the same each time.
-    pub fn text_file(&self, bytes: usize) {
-        let mut text = String::with_capacity(bytes + 64);
-        let mut number = 1_u64;
-        let mut words = ["ein Σίσυφος", "Wort", "und", "数", "x"]
-            .into_iter()
-            .cycle();
-        while text.len() < bytes {
-            for word in words.by_ref().take(9) {
-                number = number
-                    .wrapping_mul(6_364_136_223_846_793_005)
-                    .wrapping_add(1);
-                text.push_str(word);
-                text.push_str(&(number >> 52).to_string());
-                text.push(' ');
-            }
-            text.push('\n');
-        }
-        self.user.file("input.txt", text);
     }
 
     /// Entry `index` of the ledger, once it is stored.

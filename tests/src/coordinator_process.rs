@@ -82,6 +82,11 @@ impl Coordinator {
         signal::resume(self.running());
     }
 
+    /// Asks it to stop.
+    pub fn terminate(&self) {
+        signal::terminate(self.running());
+    }
+
     /// Asks it to stop with two signals at once, as `timeout` does.
     pub fn terminate_twice(&self) {
         signal::terminate(self.running());

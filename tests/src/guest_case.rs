@@ -1,11 +1,12 @@
 //! One run of a guest, and its outcome in wasmi and wasmtime. Browsers must give the same.
 
 use browser_worker::order::Order;
-use guest_runner::{Engine, EngineChoice, RunEnd, RunSpec};
+use guest_runner::{CompiledProgram, Engine, EngineChoice, RunEnd, RunSpec};
 use shared::guest::rewrite::{RunnableModule, rewrite};
 use shared::ids::JobSeed;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::{Outcome, Status};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
@@ -45,6 +46,23 @@ pub enum Answer {
     Finished(Outcome, Vec<u8>),
     /// No outcome.
     Unable(UnableReason),
+}
+
+impl Answer {
+    fn of(end: RunEnd) -> Self {
+        match end {
+            RunEnd::Finished {
+                outcome,
+                stderr_tail,
+                ..
+            } => Self::Finished(outcome, stderr_tail),
+            RunEnd::Unable(reason) => Self::Unable(reason),
+        }
+    }
+}
+
+fn start(engine: EngineChoice) -> Engine {
+    Engine::with(engine).expect("this machine has both engines")
 }
 
 impl Case {
@@ -89,14 +107,20 @@ impl Case {
 
     /// Runs it on a native engine.
     pub fn natively(&self, engine: EngineChoice) -> Answer {
-        match self.run(engine).0 {
-            RunEnd::Finished {
-                outcome,
-                stderr_tail,
-                ..
-            } => Answer::Finished(outcome, stderr_tail),
-            RunEnd::Unable(reason) => Answer::Unable(reason),
+        Answer::of(self.run(engine).0)
+    }
+
+    /// Runs cases on a native engine. Each module is compiled once.
+    pub fn all_natively(cases: &[Self], engine: EngineChoice) -> Vec<Answer> {
+        let engine = start(engine);
+        let mut programs = BTreeMap::new();
+        let mut answers = Vec::with_capacity(cases.len());
+        for case in cases {
+            let program = programs.entry(&case.module);
+            let program = program.or_insert_with(|| case.compile(&engine));
+            answers.push(Answer::of(case.run_compiled(&engine, program).0));
         }
+        answers
     }
 
     /// Its output in wasmi.
@@ -121,13 +145,19 @@ impl Case {
 
     /// Returns the end of the run, and its time without compiling.
     fn run(&self, engine: EngineChoice) -> (RunEnd, Duration) {
-        let engine = Engine::with(engine).expect("this machine has both engines");
-        let program = engine
-            .compile(&self.module)
-            .unwrap_or_else(|error| panic!("{}: {error}", self.name));
+        let engine = start(engine);
+        self.run_compiled(&engine, &self.compile(&engine))
+    }
+
+    fn compile(&self, engine: &Engine) -> CompiledProgram {
+        let program = engine.compile(&self.module);
+        program.unwrap_or_else(|error| panic!("{}: {error}", self.name))
+    }
+
+    fn run_compiled(&self, engine: &Engine, program: &CompiledProgram) -> (RunEnd, Duration) {
         let began = Instant::now();
         let end = engine.run(
-            &program,
+            program,
             RunSpec {
                 argv: self.argv.clone(),
                 stdin: self.stdin.clone().into(),

@@ -25,7 +25,7 @@ const SCRIPT: &str = r#"
 trap '' INT TERM HUP
 dir=$(mktemp -d /tmp/manyhands-postgres-XXXXXX) || exit 1
 "$1/initdb" -D "$dir/data" -U test --auth=trust --no-sync --encoding=UTF8 --locale=C >"$dir/log" 2>&1 &&
-"$1/pg_ctl" -D "$dir/data" -l "$dir/log" -w -o "-k $dir -c listen_addresses='' -c fsync=off -c max_connections=200" start >>"$dir/log" 2>&1
+"$1/pg_ctl" -D "$dir/data" -l "$dir/log" -w -o "-k $dir -c listen_addresses='' -c fsync=off -c full_page_writes=off -c autovacuum=off -c max_connections=200" start >>"$dir/log" 2>&1
 if [ $? -eq 0 ]; then echo "$dir"; else tail -n 1 "$dir/log" >&2; echo; fi
 cat >/dev/null
 "$1/pg_ctl" -D "$dir/data" -m immediate stop >/dev/null 2>&1

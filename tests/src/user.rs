@@ -22,7 +22,7 @@ use shared::ids::{
     ChainId, Digest, JobId, JobNonce, JobSeed, RequestNonce, SourceId, SubmitterKey, UnixMs,
 };
 use shared::job::leaf::{Leaf, RangeInput, encode_list, input_root};
-use shared::job::{ArgvMode, Face, Input, Job, Limits, Policy, Reuse, Shown, SignedJob};
+use shared::job::{ArgvMode, Face, Input, Job, Limits, MAX_TASKS, Policy, Reuse, Shown, SignedJob};
 use shared::program::notes::NotesStatement;
 use shared::source::{Grant, Source};
 use shared::submitter::subset;
@@ -275,7 +275,9 @@ impl JobBuilder {
     pub fn range(program: &Program, start: i64, end: i64, chunk: u64) -> Self {
         let range = RangeInput { start, end, chunk };
         let count = range.task_count().unwrap_or(1);
-        let root = input_root(range.leaves().take(2_000_000));
+        // A range that is too long is refused whatever its root is, and hashing it takes seconds.
+        let hashed = if count <= MAX_TASKS { usize::MAX } else { 1 };
+        let root = input_root(range.leaves().take(hashed));
         Self::new(program, Input::Range(range), count, root, Vec::new())
     }
 

@@ -1,8 +1,10 @@
 //! Share of a core's time that guests get.
 
 use super::WINDOW;
+use super::partner::Partner;
 use ::tests::browser::Browser;
 use ::tests::cluster::Cluster;
+use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use std::time::Instant;
 
@@ -25,11 +27,13 @@ struct Mark {
     at_ms: f64,
     /// Number of its votes.
     tasks: f64,
+    /// Number of those that were accepted.
+    verified: f64,
 }
 
 /// A guest with this number of steps. Each step is a few instructions that depend on the step
 /// before.
-fn guest(steps: f64) -> Vec<u8> {
+pub(super) fn guest(steps: f64) -> Vec<u8> {
     let text = format!(
         r#"(module
             (memory (export "memory") 1)
@@ -46,11 +50,14 @@ fn guest(steps: f64) -> Vec<u8> {
     wat::parse_str(text).expect("the guest is valid")
 }
 
-/// Posts a job with the guest. It cannot end, because there is only one volunteer.
-fn post(cluster: &Cluster, steps: f64) -> String {
-    cluster.user.file("steps.wasm", guest(steps));
+/// Posts a job with the guest. Returns its id, and the volunteer that casts the second votes.
+fn post(cluster: &Cluster, steps: f64) -> Result<(String, Partner)> {
+    let guest = guest(steps);
+    let partner = Partner::join(cluster, &guest)?;
+    cluster.user.file("steps.wasm", guest);
     let range = format!("0..{TASKS}");
-    cluster.submit(&["--program", "steps.wasm", "--range", &range, "--chunk", "1"])
+    let job = cluster.submit(&["--program", "steps.wasm", "--range", &range, "--chunk", "1"]);
+    Ok((job, partner))
 }
 
 fn cancel(cluster: &Cluster, browser: &Browser, job: &str) {
@@ -75,25 +82,27 @@ fn mark(browser: &Browser) -> Mark {
             .map(|css| f64::from(browser.number(css)))
             .iter()
             .sum(),
+        verified: f64::from(browser.number("#verified")),
     }
 }
 
 /// Steps that this browser runs in a millisecond.
-pub(super) fn steps_a_ms(cluster: &Cluster, browser: &Browser) -> f64 {
-    let job = post(cluster, TRIAL_STEPS);
+pub(super) fn steps_a_ms(cluster: &Cluster, browser: &Browser) -> Result<f64> {
+    let (job, partner) = post(cluster, TRIAL_STEPS)?;
     let first = mark(browser);
     let last = browser.until("enough tasks of the trial are done", |browser| {
         let now = mark(browser);
         (now.tasks - first.tasks >= TRIAL_TASKS).then_some(now)
     });
     cancel(cluster, browser, &job);
-    TRIAL_STEPS * (last.tasks - first.tasks) / (last.guest_ms - first.guest_ms)
+    partner.leave()?;
+    Ok(TRIAL_STEPS * (last.tasks - first.tasks) / (last.guest_ms - first.guest_ms))
 }
 
 /// Time of a task with this number of steps, ms, and the part of that time in which guests run,
 /// once the volunteer works steadily.
-pub(super) fn share(cluster: &Cluster, browser: &Browser, steps: f64) -> (f64, f64) {
-    let job = post(cluster, steps);
+pub(super) fn share(cluster: &Cluster, browser: &Browser, steps: f64) -> Result<(f64, f64)> {
+    let (job, partner) = post(cluster, steps)?;
     browser.until("it computes", |browser| {
         (browser.phase() == "computing").then_some(())
     });
@@ -105,7 +114,14 @@ pub(super) fn share(cluster: &Cluster, browser: &Browser, steps: f64) -> (f64, f
         (began.elapsed() >= WINDOW).then_some(now)
     });
     cancel(cluster, browser, &job);
+    partner.leave()?;
+    let (tasks, verified) = (last.tasks - first.tasks, last.verified - first.verified);
+    // Tasks whose two votes differ fill the job's pool until the scheduler's next tick sets them
+    // aside. The figure would then measure those ticks.
+    ensure!(
+        verified >= tasks / 2.0,
+        "only {verified} of the browser's {tasks} votes were accepted: its partner must agree"
+    );
     let guest_ms = last.guest_ms - first.guest_ms;
-    let task_ms = guest_ms / (last.tasks - first.tasks);
-    (task_ms, guest_ms / (last.at_ms - first.at_ms))
+    Ok((guest_ms / tasks, guest_ms / (last.at_ms - first.at_ms)))
 }

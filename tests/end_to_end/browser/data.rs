@@ -192,6 +192,7 @@ fn the_owner_lets_a_key_in_limits_the_versions_and_takes_the_data_down() {
 
     cluster.user.file("data.csv", "hour,dust\n1,12\n2,14\n");
     browser.upload("#data-files", &table);
+    browser.until_text("#data-files-note", "1 file, ");
     browser.choose("#data-keep", "Only this one");
     browser.click("#publish-now");
     browser.until_text("#versions", "no longer kept");

@@ -79,6 +79,13 @@ fn an_uploaded_tool_is_shown_with_what_was_changed_and_what_may_fail() {
         browser.until_text(list, lines);
     }
     browser.assert_is_in_order_in_both_languages("draft-tool");
+    browser.press("中文");
+    browser.until_text(".facts-card", "视为普通工具");
+    let facts = browser.text(".facts-card").unwrap();
+    assert!(
+        !facts.contains("manifest") && !facts.contains("not stated"),
+        "{facts}"
+    );
 }
 
 #[test]

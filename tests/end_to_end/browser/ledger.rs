@@ -65,6 +65,7 @@ fn from_the_list_over_a_block_to_an_entry_everything_is_checked_here() {
     browser.until_text("#ledger-head", "2 of 3 storage nodes must sign");
     browser.until_text("#blocks", job.get(..8).expect("an id is long"));
     browser.until_text("#blocks", "Program ");
+    browser.until_text("#ledger-limits", "doesn’t prove that a result is correct");
     browser.assert_is_in_order_in_both_languages("ledger");
     browser.assert_keyboard_reaches_every_control();
 

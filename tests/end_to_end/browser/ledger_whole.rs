@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use shared::ledger::fixture::broken;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Condvar, Mutex};
 use tests::between::{Deed, between};
 use tests::browser::Browser;
@@ -79,8 +79,13 @@ fn each_rule_that_a_ledger_breaks_is_named_by_the_browser() {
         shown.map_or(Deed::Honest, |ledger| deed(ledger, asked))
     });
     let browser = Browser::start();
+    browser.saves_data();
     browser.open(&url);
-    for broken in broken::all() {
+    // Each ledger costs a page load, so one is enough for each rule. The tests of the verifier
+    // itself try all of them, also in WebAssembly.
+    let mut rules = BTreeSet::new();
+    let all = broken::all().into_iter();
+    for broken in all.filter(|broken| rules.insert(broken.rule)) {
         *now.lock().expect("nobody panics with it") = Some(ShownLedger::new(broken.book()));
         // Each is another history of the same ledger, so the browser must forget the previous one.
         let _ = browser.script("localStorage.clear()", &json!([]));

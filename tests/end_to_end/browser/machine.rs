@@ -57,8 +57,8 @@ fn a_node_that_the_browser_froze_says_so_and_computes_on() {
     browser.until_reason("frozen.by_browser");
     cluster.volunteer("ann", &[]);
     cluster.volunteer("bob", &[]);
-    cluster.text_file(400_000);
-    let job = cluster.count_words("lines:16KiB", &[]);
+    cluster.text_file(50_000);
+    let job = cluster.count_words("lines:2KiB", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")

@@ -22,6 +22,7 @@ fn a_result_is_found_on_the_ledger_and_its_saved_proof_holds_without_any_server(
     let result = browser.result_of(&job);
     assert!(result == cluster.local("wordcount", "input.txt"));
     browser.opens_until_text("#on-ledger", "is signed by s");
+    browser.until_text(".proof", "doesn’t prove that the answer is correct");
     browser.click("#save-proof");
     let short = job.get(..8).expect("an id is long");
     let proof = browser.downloaded(&format!("job-{short}.bundle"));
@@ -35,7 +36,7 @@ fn a_result_is_found_on_the_ledger_and_its_saved_proof_holds_without_any_server(
     browser.assert_keyboard_reaches_every_control();
 
     // Fetched in advance.
-    browser.until_has_part("records");
+    browser.until_has_part("ledger");
     browser.expect_on_console("ERR_CONNECTION_REFUSED");
     cluster.kill_server();
     // Somebody who has the two files and the line, and has never seen this ledger.

@@ -27,7 +27,7 @@ fn writes_function(browser: &Browser, cluster: &Cluster) {
 #[test]
 fn a_typed_function_is_tried_kept_over_a_reload_and_computed_by_volunteers() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
     let browser = Browser::start();
     writes_function(&browser, &cluster);
     browser.fill("#input-text", "{\"home\": {\"city\": \"Ulm\"}}\n{}");
@@ -133,7 +133,7 @@ fn each_example_works_in_python_too() {
 #[test]
 fn the_job_has_the_result_that_the_test_has_shown() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
     let browser = Browser::start();
     writes_function(&browser, &cluster);
     browser.choose("#function-example", "Total per group");

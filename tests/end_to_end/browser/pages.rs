@@ -21,7 +21,7 @@ fn pages() -> [(&'static str, String); 7] {
     ]
 }
 
-/// Looks at all pages in one language: with the system's colours and with chosen ones.
+/// Looks at all pages in one language: in both colours, and also four times as large.
 fn every_page_is_in_order(languages: &'static str) {
     let cluster = Cluster::start(&[]);
     let browser = Browser::with(Settings {
@@ -39,6 +39,10 @@ fn every_page_is_in_order(languages: &'static str) {
         if languages != "en" {
             browser.assert_no_english();
         }
+        // 1280 pixels at 400 % are 320.
+        browser.set_width(320);
+        browser.assert_no_horizontal_scroll();
+        browser.set_width(1280);
     }
 }
 
@@ -57,6 +61,9 @@ fn what_opens_over_a_page_is_in_order_too() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
+    // The system of a test's browser asks for reduced motion.
+    let moving = "return getComputedStyle(document.querySelector('.on .beat')).animationName";
+    assert_eq!(browser.string(moving), "none");
     browser.opens_all_details();
     for language in ["zh-CN", "en"] {
         browser.click(&format!("button[lang={language}]"));
@@ -84,35 +91,21 @@ fn the_keyboard_reaches_every_control_of_every_page() {
     browser.expect_on_console("/nothing - Failed to load resource");
     browser.expect_on_console(NO_JOB);
     for (_, path) in pages() {
-        for width in [1280, 375] {
+        browser.open(&format!("{}{path}", cluster.url()));
+        // The page shows other controls until it has found that the job belongs to another key.
+        if path.strip_prefix("/jobs/").is_some_and(|job| job != "new") {
+            browser.until("the job was looked for", |browser| {
+                browser.has("#not-yours").then_some(())
+            });
+        }
+        if path == "/jobs" {
+            browser.until("public jobs were looked for", |browser| {
+                browser.has("#none-public").then_some(())
+            });
+        }
+        for width in [375, 1280] {
             browser.set_width(width);
-            browser.open(&format!("{}{path}", cluster.url()));
-            // The page shows other controls until it has found that the job belongs to another key.
-            if path.strip_prefix("/jobs/").is_some_and(|job| job != "new") {
-                browser.until("the job was looked for", |browser| {
-                    browser.has("#not-yours").then_some(())
-                });
-            }
-            if path == "/jobs" {
-                browser.until("public jobs were looked for", |browser| {
-                    browser.has("#none-public").then_some(())
-                });
-            }
             browser.assert_keyboard_reaches_every_control();
         }
-    }
-}
-
-#[test]
-fn four_times_as_large_everything_is_still_within_the_window() {
-    let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.expect_on_console("/nothing - Failed to load resource");
-    browser.expect_on_console(NO_JOB);
-    // 1280 pixels at 400 % are 320.
-    browser.set_width(320);
-    for (_, path) in pages() {
-        browser.open(&format!("{}{path}", cluster.url()));
-        browser.assert_no_horizontal_scroll();
     }
 }

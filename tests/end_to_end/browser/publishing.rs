@@ -39,7 +39,9 @@ const PUBLISHES_AND_TYPES_ON: &str = "const button = document.querySelector('#pu
 
 #[test]
 fn an_edit_uploads_few_chunks_and_page_and_command_line_run_the_same_job_over_them() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 400_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(25_000);
     let input = cluster.user.home().join("input.txt");
     let browser = Browser::start();
     // The page looks for a source of this name, and then for the version on the ledger.
@@ -53,7 +55,7 @@ fn an_edit_uploads_few_chunks_and_page_and_command_line_run_the_same_job_over_th
     browser.press("Everybody");
     browser.upload("#data-files", &input);
     browser.opens_all_details();
-    browser.fill("#data-split", "lines:16KiB");
+    browser.fill("#data-split", "lines:1KiB");
     browser.until_text("#publish h3", "Your key");
     browser.until_text("#publish .key", "the data that you publish");
     browser.assert_is_in_order_in_both_languages("publish");
@@ -65,7 +67,7 @@ fn an_edit_uploads_few_chunks_and_page_and_command_line_run_the_same_job_over_th
     browser.until_text("h1", "A book");
     assert_eq!(browser.path(), "/data/book");
     let first = newest(&cluster, "book");
-    assert_eq!((first.version, &*first.split), (1, "lines:16KiB:steady"));
+    assert_eq!((first.version, &*first.split), (1, "lines:1KiB:steady"));
     assert!(first.chunk_count > 20, "{first:?}");
 
     edit(&input);

@@ -9,11 +9,11 @@ use tests::cluster::Cluster;
 /// the submitter's key, and check proofs. None of them runs a guest.
 const PAGES: [(&str, Option<&str>, &[&str]); 6] = [
     ("/", None, &[]),
-    ("/status", Some("web-ui-records"), &[]),
-    ("/data", Some("web-ui-records"), &[]),
+    ("/status", Some("web-ui-status"), &[]),
+    ("/data", Some("web-ui-data"), &[]),
     ("/jobs", Some("web-ui-jobs"), &["submitter"]),
     ("/jobs/new", Some("web-ui-submit"), &["submitter"]),
-    ("/ledger", Some("web-ui-records"), &["submitter"]),
+    ("/ledger", Some("web-ui-ledger"), &["submitter"]),
 ];
 /// Code that every page needs.
 const ALWAYS: [&str; 3] = ["early", "web-ui", "web-ui-loader"];

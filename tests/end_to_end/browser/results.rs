@@ -116,6 +116,9 @@ fn a_job_in_which_everything_failed_says_so_and_why() {
     browser.until("it is called failed", |browser| {
         browser.has("#job-state .is-failed").then_some(())
     });
+    browser.until("the reason comes before the tasks", |browser| {
+        browser.has("#failures ~ * .task-grid").then_some(())
+    });
     browser.until_text(".legend .is-failed", "2");
     // The same program would end in the same way again.
     browser.until_text("#again-useless", "would fail in the same way");

@@ -7,7 +7,7 @@ use tests::cluster::Cluster;
 /// Publishes `input.txt` as the next version of the source `book`.
 fn publish(cluster: &Cluster) {
     let what = ["source", "publish", "book", "--input", "input.txt"];
-    let how = ["--split", "lines:16KiB", "--everybody"];
+    let how = ["--split", "lines:1KiB", "--everybody"];
     let _ = cluster.run(&[&what[..], &how].concat()).ended(0);
 }
 
@@ -38,7 +38,9 @@ fn begins_standing_job(browser: &Browser, url: &str) {
 
 #[test]
 fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 400_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(8_000);
     let url = cluster.url();
     publish(&cluster);
     let first = cluster.submit(&["--program", "wordcount", "--source", "book"]);

@@ -10,7 +10,7 @@ fn the_pages_of_submitters_are_in_order_whatever_has_happened() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
-    cluster.text_file(40_000);
+    cluster.text_file_of_few_words(40_000);
     let input = cluster.user.home().join("input.txt");
     let browser = Browser::start();
 

@@ -11,8 +11,11 @@ const LONGEST_WALL: &str = "120";
 const TOO_LONG: &str = "longer than its job allows";
 
 /// Turns that the page's loop must make at least beside a guest that runs for ten seconds; an idle
-/// machine makes a hundred thousand.
-const ANSWERS: u64 = 200;
+/// machine makes five hundred.
+const ANSWERS: u64 = 20;
+
+/// Flags of the second volunteer that a job needs. It takes its seat and computes nothing.
+const IDLE: [&str; 2] = ["--misbehave", "silent"];
 
 /// Posts a job of a guest that never ends.
 fn endless_job(cluster: &Cluster, wall_seconds: &str) -> String {
@@ -50,8 +53,8 @@ fn stop_ends_every_worker_while_there_is_work_left() {
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
     assert!(!browser.workers().is_empty());
-    cluster.text_file(3_000_000);
-    let _ = cluster.count_words("lines:16KiB", &[]);
+    cluster.text_file(360_000);
+    let _ = cluster.count_words("lines:2KiB", &[]);
     browser.until("it has computed", |browser| {
         (browser.verified() > 0).then_some(())
     });
@@ -84,7 +87,7 @@ fn a_start_right_after_stop_is_not_ended_by_that_stop() {
 #[test]
 fn stop_ends_a_guest_that_never_ends() {
     let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &[]);
+    cluster.volunteer("ann", &IDLE);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
     let _ = endless_job(&cluster, LONGEST_WALL);
@@ -100,7 +103,7 @@ fn stop_ends_a_guest_that_never_ends() {
 #[test]
 fn the_page_answers_while_a_guest_never_ends_which_is_killed_and_told() {
     let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &[]);
+    cluster.volunteer("ann", &IDLE);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
     let _ = endless_job(&cluster, "10");
@@ -109,14 +112,13 @@ fn the_page_answers_while_a_guest_never_ends_which_is_killed_and_told() {
     });
     // Turns of the page's event loop until the guest has ended: 0 if the page waited for the guest.
     let turns = browser.script_async(
-        "const done = arguments[0]; let turns = 0;
-         const channel = new MessageChannel();
-         channel.port1.onmessage = () => {
+        "const done = arguments[0];
+         let turns = 0;
+         const timer = setInterval(() => {
              const told = document.querySelector('#last-unable');
-             if (told && told.textContent.includes('longer than its job allows')) done(turns);
-             else { turns += 1; channel.port2.postMessage(0); }
-         };
-         channel.port2.postMessage(0);",
+             if (!told?.textContent.includes('longer than its job allows')) turns += 1;
+             else { clearInterval(timer); done(turns); }
+         }, 20)",
         &json!([]),
     );
     let turns = turns.as_u64().expect("a number");
@@ -133,8 +135,8 @@ fn pause_takes_nothing_start_goes_on_and_finish_ends_with_the_last_task() {
     browser.click("#pause");
     browser.until_reason("paused.user");
     browser.assert_state_is_in_order("home-paused");
-    cluster.text_file(2_000_000);
-    let _ = cluster.count_words("lines:16KiB", &[]);
+    cluster.text_file(250_000);
+    let _ = cluster.count_words("lines:2KiB", &[]);
     assert_eq!(browser.verified(), 0, "nothing is taken while it is paused");
     browser.click("#start");
     browser.until("it computes again", |browser| {

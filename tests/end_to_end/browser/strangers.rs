@@ -1,6 +1,7 @@
 //! What volunteers see of the jobs that they compute for: nothing red, and nothing that ends their
 //! computing.
 
+use serde_json::json;
 use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 
@@ -51,20 +52,25 @@ fn a_volunteer_who_follows_the_link_to_a_job_is_led_to_what_is_open_to_everyone(
 }
 
 #[test]
-fn times_are_written_as_in_the_country_of_the_reader() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 1000);
+fn numbers_and_times_are_written_as_in_the_country_of_the_reader() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.user.file("input.txt", "the ".repeat(1_200) + "zoo");
     let job = cluster.count_words("lines:16KiB", &[]);
-    for (languages, has_halves) in [("en-GB", false), ("en-US", true)] {
+    for (languages, number, time) in [
+        ("en-GB", "1,200", r"\d \w+ \d{4}, \d\d:\d\d$"),
+        ("de-DE,en-US", "1.200", r"\d\d\.\d\d\.\d{4}, \d\d:\d\d$"),
+    ] {
         let browser = Browser::with(Settings {
             languages,
             ..Settings::default()
         });
         browser.open_job(&format!("{}/jobs/{job}", cluster.url()), &cluster.user);
+        browser.until_text("#preview tbody", number);
         browser.opens_until_text("#job-numbers", "Ended");
         let shown = browser.text("#job-numbers").expect("it was there");
-        let found = shown
-            .split_whitespace()
-            .any(|word| ["AM", "PM"].contains(&word));
-        assert_eq!(found, has_halves, "{languages}: {shown}");
+        let fits = "return new RegExp(arguments[0], 'm').test(arguments[1])";
+        let fits = browser.script(fits, &json!([time, shown]));
+        assert_eq!(fits, json!(true), "{languages}: {shown}");
     }
 }

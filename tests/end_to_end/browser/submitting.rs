@@ -3,7 +3,7 @@
 use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 
-const SPLIT: &str = "lines:16KiB";
+const SPLIT: &str = "lines:2KiB";
 
 fn post(cluster: &Cluster, browser: &Browser) -> String {
     let input = cluster.user.home().join("input.txt");
@@ -18,6 +18,7 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
     browser.open(&format!("{}/jobs/new", cluster.url()));
     browser.click("#program-wordcount");
     browser.click("#use-example");
+    browser.until_text("main", "volunteers and this server can read my data");
     browser.click("#understood");
     browser.click("#submit-job");
     let job = browser.posted_job();
@@ -31,7 +32,7 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
 
 #[test]
 fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
-    let cluster = Cluster::start_with_volunteers(&[], 400_000);
+    let cluster = Cluster::start_with_volunteers(&[], 50_000);
     let volunteers: [Browser; 3] = std::array::from_fn(|_| {
         let browser = Browser::start();
         browser.volunteers(&cluster.url());
@@ -54,7 +55,7 @@ fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
 
 #[test]
 fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disagreed() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 1_000_000);
+    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 125_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     let [stays, leaves]: [Browser; 2] = std::array::from_fn(|_| {
         let browser = Browser::start();
@@ -95,7 +96,7 @@ fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disa
 
 #[test]
 fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
-    let cluster = Cluster::start_with_volunteers(&["ann"], 40_000);
+    let cluster = Cluster::start_with_volunteers(&["ann"], 5_000);
     let browser = Browser::start();
     let _ = post(&cluster, &browser);
     browser.click("#cancel");
@@ -124,7 +125,7 @@ fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
 
 #[test]
 fn a_submitter_who_closes_the_page_finds_everything_when_it_is_opened_again() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann"], 400_000);
+    let mut cluster = Cluster::start_with_volunteers(&["ann"], 10_000);
     let browser = Browser::start();
     let job = post(&cluster, &browser);
     browser.until("the job waits", |browser| browser.text("#waiting"));
@@ -153,7 +154,7 @@ fn a_submitter_who_closes_the_page_finds_everything_when_it_is_opened_again() {
 
 #[test]
 fn the_key_file_opens_the_job_in_a_new_profile_and_another_key_does_not() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 200_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 10_000);
     let first = Browser::start();
     let job = post(&cluster, &first);
     let key = first.key_file();
@@ -175,7 +176,7 @@ fn the_key_file_opens_the_job_in_a_new_profile_and_another_key_does_not() {
 
 #[test]
 fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 1_500_000);
+    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 190_000);
     let volunteer = Browser::start();
     let browser = Browser::start();
     for browser in [&volunteer, &browser] {

@@ -71,9 +71,11 @@ fn the_way_volunteers_are_chosen_is_part_of_the_job_and_of_its_line() {
 
 #[test]
 fn once_a_program_was_run_its_next_job_has_a_time_and_short_tasks_bring_advice() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 400_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 30_000);
     let first = cluster.count_words(SHORT, &[]);
-    let expected = cluster.result(&first);
+    let _ = cluster.result(&first);
+    cluster.text_file_of_few_words(400_000);
+    let expected = cluster.local("wordcount", "input.txt");
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
     browser.drafts(&cluster.url(), &Draft::word_count(&input, SHORT));
@@ -112,7 +114,9 @@ fn a_task_that_was_tried_here_brings_advice_although_nobody_else_has_run_the_pro
 
 #[test]
 fn a_dispute_shows_who_said_what_and_which_bytes_differ_and_only_to_the_submitter() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 60_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(30_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");

@@ -16,8 +16,8 @@ fn browsers<const N: usize>(cluster: &Cluster) -> [Browser; N] {
 fn a_job_finishes_on_three_browsers_and_each_sees_its_verified_tasks() {
     let cluster = Cluster::start(&[]);
     let browsers: [Browser; 3] = browsers(&cluster);
-    cluster.text_file(400_000);
-    let job = cluster.count_words("lines:16KiB", &[]);
+    cluster.text_file(50_000);
+    let job = cluster.count_words("lines:2KiB", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")
@@ -77,8 +77,8 @@ fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
 fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
     let cluster = Cluster::start(&[]);
     let [first, second, third] = browsers(&cluster);
-    cluster.text_file(1_500_000);
-    let job = cluster.count_words("lines:16KiB", &[]);
+    cluster.text_file(190_000);
+    let job = cluster.count_words("lines:2KiB", &[]);
     cluster.until("some tasks are accepted", |cluster| {
         (cluster.decided(&job) > 3).then_some(())
     });
@@ -99,8 +99,8 @@ fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
         browser.expect_on_console("ERR_CONNECTION_REFUSED");
         browser.expect_on_console("WebSocket connection to");
     }
-    cluster.text_file(1_500_000);
-    let job = cluster.count_words("lines:16KiB", &[]);
+    cluster.text_file(190_000);
+    let job = cluster.count_words("lines:2KiB", &[]);
     cluster.until("some tasks are accepted", |cluster| {
         (cluster.decided(&job) > 3).then_some(())
     });

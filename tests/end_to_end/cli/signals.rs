@@ -1,7 +1,10 @@
 //! Signals to a serving process, its limits, and commands whose output nobody reads.
 
+use std::fs::File;
 use std::io::{BufRead as _, BufReader};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
+use std::sync::mpsc::channel;
+use std::time::Duration;
 use tests::cluster::{self, Cluster};
 use tests::command_line::CommandLine;
 use tests::running::open_file_limits;
@@ -12,6 +15,28 @@ fn two_requests_to_stop_within_a_moment_are_one() {
     cluster.coordinator.terminate_twice();
     let ended = cluster.coordinator.until_ended();
     assert_eq!(ended.code(), Some(0), "{}", cluster.log());
+}
+
+#[test]
+fn ctrl_c_ends_a_command_that_waits_for_a_file() {
+    let user = CommandLine::default();
+    let pipe = user.home().join("proof");
+    let made = Command::new("mkfifo").arg(&pipe).status();
+    assert!(made.expect("there is a program mkfifo").success());
+    let mut verify = user.command(&["ledger", "verify", "--proof", "proof"]);
+    let process = verify.stderr(Stdio::piped()).spawn().expect("it starts");
+    // Opening returns once the command has opened the pipe too.
+    let writer = File::create(pipe).expect("the pipe is there");
+    let id = process.id().to_string();
+    let sent = Command::new("kill").args(["-s", "INT", &id]).status();
+    assert!(sent.expect("there is a program kill").success());
+    let (ends, ended) = channel();
+    std::thread::spawn(move || ends.send(process.wait_with_output()));
+    let ended = ended.recv_timeout(Duration::from_mins(1));
+    drop(writer);
+    let ended = ended.expect("it ends at once").expect("our own process");
+    assert_eq!(ended.status.code(), Some(130));
+    assert!(ended.stderr.starts_with(b"Interrupted."));
 }
 
 #[test]

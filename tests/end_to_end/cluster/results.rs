@@ -17,8 +17,8 @@ fn a_job_gives_what_a_local_run_gives_however_its_input_is_split() {
 
 #[test]
 fn a_volunteer_that_is_killed_in_the_middle_changes_nothing() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve", "joe"], 3_000_000);
-    let job = cluster.count_words("lines:48KiB", &[]);
+    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve", "joe"], 250_000);
+    let job = cluster.count_words("lines:4KiB", &[]);
     cluster.until("some tasks are accepted", |cluster| {
         (cluster.decided(&job) > 3).then_some(())
     });

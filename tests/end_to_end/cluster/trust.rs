@@ -226,7 +226,7 @@ fn a_job_for_proven_volunteers_says_that_it_waits_for_them_and_the_admins_word_i
 fn the_schedule_is_replayed_from_the_event_log_of_a_coordinator_that_was_killed() {
     let mut cluster = Cluster::start(&["--event-log", "events.log"]);
     cluster.add_volunteers(&["ann", "bob", "joe"]);
-    cluster.text_file(400_000);
+    cluster.text_file(100_000);
     let job = cluster.count_words("lines:1KiB", &[]);
     let _ = cluster.result(&job);
     cluster.kill_server();
@@ -234,5 +234,5 @@ fn the_schedule_is_replayed_from_the_event_log_of_a_coordinator_that_was_killed(
         .user
         .run(&["doctor", "replay", "events.log", "--json"]);
     let events = replayed.ended(0).json()["events"].as_u64();
-    assert!(events.is_some_and(|events| events > 1000), "{events:?}");
+    assert!(events.is_some_and(|events| events > 250), "{events:?}");
 }

@@ -160,10 +160,7 @@ async fn a_name_belongs_to_its_first_publisher_and_a_version_never_changes() {
     let (ann, eve) = (server.submitter(), server.submitter());
     let program = programs::nothing("nothing", "1.0.0");
     let first = ann.publish(&program).await;
-    // Its position on the ledger is known after it is stored there.
-    let mut again = ann.publish(&program).await;
-    again.index = first.index;
-    assert_eq!(again, first);
+    assert_same_program(ann.publish(&program).await, &first);
 
     eve.upload(&program.module).await;
     let taken = eve.publication(&programs::nothing("nothing", "2.0.0"));
@@ -266,7 +263,16 @@ async fn an_ad_hoc_upload_has_the_name_that_its_hashes_make() {
         .get(&format!("programs/{}", view.name))
         .await
         .ok();
-    assert_eq!(found, view);
+    assert_same_program(found, &view);
+}
+
+/// A program gets its index when its block is stored, which may be between two answers.
+#[track_caller]
+fn assert_same_program(mut later: ProgramView, earlier: &ProgramView) {
+    if earlier.index.is_none() {
+        later.index = None;
+    }
+    assert_eq!(&later, earlier);
 }
 
 pub(super) fn withdrawal(user: &TestUser, version: &str, reason: &str) -> WithdrawProgram {

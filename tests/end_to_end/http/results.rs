@@ -1,8 +1,10 @@
 //! Results: entries and outputs in task order, page by page, verifiable by the submitter.
 
+use coordinator::store::Contradicted;
+use platform::clock::Clock;
 use shared::api::jobs::ResultsPage;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::Digest;
+use shared::ids::{Digest, UnixMs};
 use shared::vote::cert::Cert;
 use shared::vote::fail::Fail;
 use tests::decided::Voters;
@@ -84,4 +86,51 @@ async fn outputs_that_do_not_fit_a_page_are_read_as_blobs_by_the_submitter_only(
     let path = format!("blobs/{}", cert.outcome.output_sha256);
     assert_eq!(user.get(&path).await.body, outputs[2]);
     assert_eq!(eve.get(&path).await.status, 404);
+}
+
+#[tokio::test]
+async fn a_visitor_gets_no_outdated_page_and_none_after_the_link_is_taken_back() {
+    // Time stands still, so nothing leaves a cache because of its age.
+    let clock = Clock::manual(UnixMs(1_800_000_000_000));
+    let server = TestServer::builder().clock(clock).start().await;
+    let user = server.submitter();
+    let program = programs::nothing("nothing", "1.0.0");
+    user.publish(&program).await;
+    let job = JobBuilder::range(&program, 0, 4, 1);
+    let id = user.submit(&job).await.job_id;
+    let voters = Voters::of(&server, job.sign(&user)).await;
+    let visitor = server.bearer(&user.share(id, true).await.link.unwrap());
+    let results = format!("jobs/{id}/results?page_size=2");
+    let outputs = async || {
+        let page: ResultsPage = visitor.get(&results).await.ok();
+        let outputs = page.results.into_iter().map(|one| one.output.unwrap());
+        String::from_utf8(outputs.flatten().collect()).unwrap()
+    };
+    voters.accept(0, b"0 1\n", b"a", None).await;
+    assert_eq!(outputs().await, "a");
+    voters.accept(2, b"2 3\n", b"c", None).await;
+    assert_eq!(outputs().await, "ac");
+    voters.accept(1, b"1 2\n", b"b", None).await;
+    assert_eq!(outputs().await, "ab");
+
+    let (store, now) = (&server.store, server.clock.now());
+    let cert = store.decision_get(id, 0).await.unwrap().unwrap().entry;
+    let contradicted = Contradicted {
+        job: id,
+        task: 0,
+        cert: &cert,
+    };
+    let voiding = store.certificate_void(&server.lease, contradicted, |_| b"void".to_vec(), now);
+    voiding.await.unwrap();
+    assert_eq!(outputs().await, "bc");
+    server.until_stored().await;
+    voters.accept(0, b"0 1\n", b"A", None).await;
+    assert_eq!(outputs().await, "Ab");
+
+    let progress = format!("jobs/{id}/progress");
+    assert_eq!(visitor.get(&progress).await.status, 200);
+    user.share(id, false).await;
+    for path in [&results, &progress] {
+        assert_eq!(visitor.get(path).await.status, 404, "{path}");
+    }
 }

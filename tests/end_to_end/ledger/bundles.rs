@@ -3,6 +3,7 @@
 
 use shared::crypto::SecretKey;
 use shared::ledger::bundle::ProofBundle;
+use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::{SignatureKind, VKey};
 use shared::ledger::log::policy_text::{QuorumPolicy, Witness};
 use std::path::Path;
@@ -168,6 +169,35 @@ fn storage_nodes_hand_out_the_bundle_while_the_coordinator_is_away() {
         let verified = verify(&cluster, &text).ended(0).json();
         assert_eq!(verified["partial"], false, "{name}");
     }
+}
+
+#[test]
+fn visitors_share_a_bundle_until_one_needs_a_newer_checkpoint() {
+    let cluster = Cluster::start(&[]);
+    cluster.text_file(100);
+    let job = cluster.count_words("lines:8KiB", &["--title", "Words", "--show", "result"]);
+    let proof = format!("/api/v1/jobs/{job}/proof?count=1");
+    let size_of = |text: &[u8]| {
+        let bundle = ProofBundle::parse(text).unwrap();
+        bundle.checkpoint_text().parse::<Checkpoint>().unwrap().size
+    };
+    let shared = |min_size: u64| {
+        let (code, body) = cluster.get(&format!("{proof}&min_size={min_size}"))?;
+        (code == 200).then(|| size_of(&body))
+    };
+    let first = cluster.until("the job is on the ledger", |_| shared(1));
+    cluster.count_words("lines:4KiB", &[]);
+    cluster.until("others get a newer checkpoint", |cluster| {
+        let (_, body) = cluster.get(&proof)?;
+        (size_of(&unchunked(&body)) > first).then_some(())
+    });
+    assert_eq!(shared(first), Some(first));
+    cluster.until("a visitor who needs the newer one gets it", |_| {
+        shared(first + 1).filter(|size| *size > first)
+    });
+    let hide = ["job", "publish", &job, "--show", "nothing"];
+    let _ = cluster.run(&hide).ended(0);
+    assert_eq!(shared(1), None);
 }
 
 /// The whole bundle of a job as a storage node gives it, once its checkpoint reaches so far.

@@ -53,7 +53,7 @@ impl Ledger {
 
 #[test]
 fn a_coordinator_leads_before_its_wiped_storage_node_has_recovered() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 100_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 50_000);
     let mut nodes = StorageNodes::start(&cluster.user, 0);
     nodes.add(&cluster.user, "t4");
     let add = ["ledger", "policy", "add", &nodes.url("t4")];
@@ -92,7 +92,7 @@ fn a_coordinator_leads_before_its_wiped_storage_node_has_recovered() {
 fn a_storage_node_that_was_wiped_or_has_one_flipped_bit_gets_everything_back_and_counts_again() {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(100_000);
+    cluster.text_file(50_000);
     let mut ledger = Ledger { cluster, nodes };
     ledger.first_counts();
 
@@ -136,7 +136,7 @@ fn change_tables(directory: &Path, sql: &'static str) {
 
 #[test]
 fn a_storage_node_inside_the_coordinator_that_refuses_what_the_others_commit_recovers_by_itself() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 100_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 50_000);
     let nodes = StorageNodes::start(&cluster.user, 0);
     let ledger = Ledger { cluster, nodes };
     ledger.job_is_right();

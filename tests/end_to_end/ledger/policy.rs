@@ -9,7 +9,7 @@ use tests::storage_nodes::StorageNodes;
 
 fn volunteers(cluster: &mut Cluster) {
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(200_000);
+    cluster.text_file(50_000);
 }
 
 fn is_right(cluster: &Cluster) {

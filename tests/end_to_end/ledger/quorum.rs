@@ -7,7 +7,7 @@ use tests::storage_nodes::StorageNodes;
 fn cluster() -> (Cluster, StorageNodes) {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(400_000);
+    cluster.text_file(100_000);
     (cluster, nodes)
 }
 
@@ -32,13 +32,18 @@ fn without_a_quorum_results_wait_and_nothing_is_lost_when_it_is_back() {
     let (mut cluster, mut nodes) = cluster();
     let first = cluster.count_words("lines:24KiB", &[]);
     is_right(&cluster, &first);
-    // There are enough tasks that some are left on a fast machine too when the first are stored.
-    let second = cluster.count_words("lines:512", &[]);
-    cluster.until("some of it is stored", |cluster| {
-        (cluster.job(&second).tasks.stored > 0).then_some(())
+    // There are enough tasks that some are left on a fast machine too when the first are decided.
+    let second = cluster.count_words("lines:1KiB", &[]);
+    cluster.until("some of it is decided", |cluster| {
+        (cluster.decided(&second) > 0).then_some(())
     });
-    nodes.kill("s1");
-    nodes.kill("s3");
+    cluster.while_paused(&["ann", "bob", "eve"], |cluster| {
+        cluster.until("some of it is stored", |cluster| {
+            (cluster.job(&second).tasks.stored > 0).then_some(())
+        });
+        nodes.kill("s1");
+        nodes.kill("s3");
+    });
     let stored = cluster.until("it waits for the quorum", |cluster| {
         let job = cluster.job(&second);
         let late = WaitingReason::StorageQuorum { late: true };

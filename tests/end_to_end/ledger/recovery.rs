@@ -20,14 +20,14 @@ const PRIMES: &str = "primes@1.0.0";
 
 fn with_volunteers(cluster: &mut Cluster) {
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(400_000);
+    cluster.text_file(100_000);
 }
 
 /// A job that has ended, and one of which a part is stored when the coordinator is killed.
 fn one_ended_one_running(cluster: &mut Cluster) -> [String; 2] {
     let ended = cluster.count_words("lines:24KiB", &["--title", "the first"]);
     let _ = cluster.result(&ended);
-    let running = cluster.count_words("lines:4KiB", &[]);
+    let running = cluster.count_words("lines:1KiB", &[]);
     cluster.until("some of it is stored", |cluster| {
         (cluster.job(&running).tasks.stored > 3).then_some(())
     });
@@ -130,7 +130,7 @@ fn a_lost_postgresql_database_is_rebuilt_in_an_empty_one() {
 fn an_older_copy_keeps_what_is_not_on_the_ledger_and_learns_the_rest() {
     let mut cluster = Cluster::start(&[]);
     with_volunteers(&mut cluster);
-    let before = cluster.count_words("lines:8KiB", &["--title", "before the copy"]);
+    let before = cluster.count_words("lines:2KiB", &["--title", "before the copy"]);
     cluster.until("some of it is stored", |cluster| {
         (cluster.job(&before).tasks.stored > 0).then_some(())
     });

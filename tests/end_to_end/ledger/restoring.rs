@@ -16,7 +16,7 @@ const RESTORE: [&str; 4] = ["restore", "copy.tar", "--data", "coordinator"];
 
 fn with_volunteers(cluster: &mut Cluster) {
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(200_000);
+    cluster.text_file(50_000);
 }
 
 /// The coordinator's machine is lost: its directory is put back from the copy.
@@ -76,8 +76,8 @@ fn a_backup_made_while_a_job_runs_goes_on_elsewhere_with_all_results() {
     with_volunteers(&mut cluster);
     let ended = cluster.count_words("lines:24KiB", &["--title", "the first"]);
     let first = cluster.result(&ended);
-    cluster.text_file(600_000);
-    let running = cluster.count_words("lines:1KiB", &[]);
+    cluster.text_file(150_000);
+    let running = cluster.count_words("lines:512", &[]);
     cluster.until("some of it is stored", |cluster| {
         (cluster.job(&running).tasks.stored > 3).then_some(())
     });

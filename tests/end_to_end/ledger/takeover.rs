@@ -37,8 +37,8 @@ fn a_leader_that_was_paused_is_fenced_off_when_it_wakes_and_the_job_goes_on_unde
         stands_by(second.address()).then_some(())
     });
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(2_000_000);
-    let job = cluster.count_words("lines:8KiB", &[]);
+    cluster.text_file(250_000);
+    let job = cluster.count_words("lines:1KiB", &[]);
     cluster.until("some of it is stored", |cluster| {
         (cluster.job(&job).tasks.stored > 0).then_some(())
     });
@@ -55,7 +55,7 @@ fn a_leader_that_was_paused_is_fenced_off_when_it_wakes_and_the_job_goes_on_unde
     });
     std::mem::swap(&mut cluster.coordinator, &mut second);
     cluster.until_ready();
-    let other = cluster.count_words("lines:8KiB", &[]);
+    let other = cluster.count_words("lines:24KiB", &[]);
     assert_ne!(cluster.job(&job).state, JobState::Complete);
 
     let mut first = second;

@@ -4,7 +4,6 @@
 use super::data::unpack;
 use crate::guests::assert_all_end_alike;
 use coordinator::store::{Store, StoreTarget};
-use guest_runner::EngineChoice;
 use shared::crypto::codec::Canonical as _;
 use shared::guest::argv::{Stage, argv};
 use shared::ids::{ChainId, Digest};
@@ -82,11 +81,10 @@ async fn certified_tasks() -> Vec<(Case, Outcome)> {
 async fn released_programs_end_in_every_engine_as_their_ledger_says() {
     let tasks = certified_tasks().await;
     assert_eq!(tasks.len(), 27);
-    for (case, certified) in &tasks {
-        let answer = case.natively(EngineChoice::Interpreter);
-        let is_same = matches!(&answer, Answer::Finished(outcome, _) if outcome == certified);
+    let (cases, certified): (Vec<Case>, Vec<Outcome>) = tasks.into_iter().unzip();
+    let answers = assert_all_end_alike(&cases);
+    for ((case, certified), answer) in cases.iter().zip(&certified).zip(&answers) {
+        let is_same = matches!(answer, Answer::Finished(outcome, _) if outcome == certified);
         assert!(is_same, "{}: {answer:?}, not {certified:?}", case.name);
     }
-    let cases: Vec<Case> = tasks.into_iter().map(|(case, _)| case).collect();
-    assert_all_end_alike(&cases);
 }

@@ -22,6 +22,16 @@ pub(super) struct Refused {
     message: String,
 }
 
+impl Refused {
+    /// A click that another element got, which WebDriver has not noticed.
+    pub(super) fn missed_click() -> Self {
+        Self {
+            code: "element click intercepted".to_owned(),
+            message: "the page moved during the click".to_owned(),
+        }
+    }
+}
+
 impl std::fmt::Display for Refused {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}: {}", self.code, self.message)
@@ -31,7 +41,7 @@ impl std::fmt::Display for Refused {
 /// How long a driver may take until it listens.
 const START: Duration = Duration::from_mins(1);
 /// Pause between two checks.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// A WebDriver process. Dropping it kills all its processes.
 #[derive(Debug)]

@@ -75,6 +75,15 @@ impl Engine {
             .collect()
     }
 
+    /// The browser that runs guests in the same way and starts with the least work.
+    #[must_use]
+    pub const fn lightest(self) -> Self {
+        match self {
+            Self::HeadlessShell | Self::Chromium => Self::HeadlessShell,
+            Self::Firefox | Self::WebKit => self,
+        }
+    }
+
     /// The program that answers WebDriver's commands, as a command line for the shell.
     pub(super) fn driver(self, port: u16) -> String {
         match self {

@@ -36,28 +36,38 @@ const CONTROLS: &str = "return [...document.querySelectorAll('a[href], button, i
     .filter(e => !(e.type === 'radio' && !e.checked && document.querySelector(`input[type=radio][name=\"${e.name}\"]:checked`)))
     .map((e, at) => { e.setAttribute('data-test-walk', at); return e.outerHTML.slice(0, 160); })";
 
-/// The focused element, whether the focus is visible, and whether nothing covers it.
-const FOCUS: &str = "const e = document.activeElement;
-    if (!e || e === document.body) return null;
-    const box = e.getBoundingClientRect();
-    const style = getComputedStyle(e);
-    return {
-        at: e.getAttribute('data-test-walk'),
-        marked: style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2,
-        inside: box.bottom > 0 && box.top < innerHeight && box.width > 0,
-    }";
+/// Records after each key the focused element, whether the focus is visible, and whether it is in
+/// the window. The walk begins at the top of the page.
+const WATCH_FOCUS: &str = "document.activeElement?.blur();
+    getSelection()?.collapse(document.body, 0);
+    window.testFocused = [];
+    window.testWatchFocus ??= () => {
+        const e = document.activeElement;
+        if (!e || e === document.body) return;
+        const box = e.getBoundingClientRect();
+        const style = getComputedStyle(e);
+        testFocused.push({
+            at: e.getAttribute('data-test-walk'),
+            marked: style.outlineStyle !== 'none' && parseFloat(style.outlineWidth) >= 2,
+            inside: box.bottom > 0 && box.top < innerHeight && box.width > 0,
+        });
+    };
+    addEventListener('keyup', testWatchFocus, true)";
 
 impl Browser {
     /// Presses a key.
     pub fn key(&self, key: Key) {
-        let code = key.code();
+        self.repeats_key(key, 1);
+    }
+
+    /// Presses a key several times, in one command.
+    fn repeats_key(&self, key: Key, times: usize) {
+        let press = ["keyDown", "keyUp"].map(|kind| json!({"type": kind, "value": key.code()}));
+        let actions: Vec<&Value> = std::iter::repeat_n(&press, times).flatten().collect();
         self.must(
             "POST",
             "/actions",
-            &json!({"actions": [{"type": "key", "id": "keyboard", "actions": [
-                {"type": "keyDown", "value": code},
-                {"type": "keyUp", "value": code},
-            ]}]}),
+            &json!({"actions": [{"type": "key", "id": "keyboard", "actions": actions}]}),
         );
     }
 
@@ -77,14 +87,11 @@ impl Browser {
     pub fn assert_keyboard_reaches_every_control(&self) {
         let controls = self.script(CONTROLS, &json!([]));
         let controls = controls.as_array().expect("a list of controls").clone();
-        let _ = self.script(
-            "document.activeElement?.blur(); getSelection()?.collapse(document.body, 0)",
-            &json!([]),
-        );
+        let _ = self.script(WATCH_FOCUS, &json!([]));
+        self.repeats_key(Key::Tab, controls.len() + 2);
+        let focused = self.script("return testFocused", &json!([]));
         let mut reached = vec![false; controls.len()];
-        for _ in 0..controls.len() + 2 {
-            self.key(Key::Tab);
-            let focus = self.script(FOCUS, &json!([]));
+        for focus in focused.as_array().expect("a list of what had the focus") {
             let at = focus.get("at").and_then(Value::as_str);
             let Some(at) = at.and_then(|at| at.parse::<usize>().ok()) else {
                 continue;

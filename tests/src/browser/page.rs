@@ -10,15 +10,30 @@ use std::time::{Duration, Instant};
 /// Timeout for a condition. An idle machine needs far less.
 const PATIENCE: Duration = Duration::from_mins(2);
 /// Shortest and longest pause between two checks of a condition.
-const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(30), Duration::from_millis(300)];
+const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(60), Duration::from_millis(500)];
 /// WebDriver's name of an element in JSON.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
+
+/// Drops the next click if it misses the element, and notes that. WebDriver finds where an element
+/// is and then clicks there (WebDriver, "Element Click"). In between the page may move.
+const GUARD_CLICK: &str = "const wanted = arguments[0];
+    window.missedClick = false;
+    window.guardClick = event => {
+        if (wanted.contains(event.target)) return;
+        window.missedClick = true;
+        event.preventDefault();
+        event.stopImmediatePropagation();
+    };
+    addEventListener('click', window.guardClick, {capture: true, once: true})";
+/// Ends [`GUARD_CLICK`], and tells whether the click missed. After a hit this may be another page.
+const MISSED_CLICK: &str = "removeEventListener('click', window.guardClick, true);
+    return window.missedClick === true";
 
 /// Pauses between two checks of a condition, from the time of the first one. Each check costs the
 /// browser more than most conditions take.
 fn pause(began: Instant) {
     let [shortest, longest] = LOOK_EVERY;
-    std::thread::park_timeout((began.elapsed() / 10).clamp(shortest, longest));
+    std::thread::park_timeout((began.elapsed() / 4).clamp(shortest, longest));
 }
 
 impl Browser {
@@ -217,8 +232,17 @@ impl Browser {
         let found = json!({"using": "css selector", "value": css});
         let element = self.ask("POST", "/element", &found)?;
         let id = element.get(ELEMENT).and_then(Value::as_str);
-        let id = id.unwrap_or_default();
-        self.ask("POST", &format!("/element/{id}/{what}"), body)
+        let command = format!("/element/{}/{what}", id.unwrap_or_default());
+        if what != "click" {
+            return self.ask("POST", &command, body);
+        }
+        let guard = json!({"script": GUARD_CLICK, "args": [element]});
+        self.ask("POST", "/execute/sync", &guard)?;
+        let clicked = self.ask("POST", &command, body);
+        if self.script(MISSED_CLICK, &json!([])) == json!(true) {
+            return Err(Refused::missed_click());
+        }
+        clicked
     }
 
     /// Runs a script in the page and returns its result.

@@ -95,24 +95,34 @@ impl Browser {
         }
     }
 
-    /// Checks four looks of the page: those that `has_axe` chooses also with axe-core.
+    /// Checks the page at both widths. axe-core checks the looks that `has_axe` chooses.
     fn assert_looks_are_in_order(&self, name: &str, has_axe: impl Fn(bool, bool) -> bool) {
         self.assert_ids_are_unique();
         self.assert_no_codes();
-        for is_dark in [false, true] {
-            self.set_dark(is_dark);
-            let theme = if is_dark { "dark" } else { "light" };
-            for width in [375, 1280] {
-                self.set_width(width);
-                self.assert_no_horizontal_scroll();
-                if has_axe(is_dark, width == 1280) {
+        // Its words are in the language of the browser, not in that of the page.
+        assert!(
+            !self.has("input[type=file]:not(.unseen)"),
+            "the browser's own field for files on {}",
+            self.path()
+        );
+        let screenshots = std::env::var_os("MANYHANDS_SCREENSHOTS");
+        // Another width costs more than other colours. The wide window comes last and stays.
+        for width in [375, 1280] {
+            self.set_width(width);
+            for (is_dark, theme) in [(false, "light"), (true, "dark")] {
+                let is_checked = has_axe(is_dark, width == 1280);
+                if is_checked || screenshots.is_some() {
+                    self.set_dark(is_dark);
+                }
+                if is_checked {
                     self.assert_axe_is_content();
                 }
-                if let Some(folder) = std::env::var_os("MANYHANDS_SCREENSHOTS") {
+                if let Some(folder) = &screenshots {
                     let file = format!("{name}-{width}-{theme}.png");
-                    self.screenshot(&Path::new(&folder).join(file));
+                    self.screenshot(&Path::new(folder).join(file));
                 }
             }
+            self.assert_no_horizontal_scroll();
         }
         self.set_dark(false);
     }

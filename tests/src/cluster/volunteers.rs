@@ -17,9 +17,19 @@ impl Cluster {
     /// Starts volunteers with one slot, each on a network of its own, and waits until all have
     /// joined.
     pub fn add_volunteers(&mut self, names: &[&str]) {
+        self.add_volunteers_with(names, &[]);
+    }
+
+    /// Like [`add_volunteers`](Self::add_volunteers), with volunteers that compile nothing. For
+    /// short jobs in JavaScript or Python, whose interpreters take long to compile.
+    pub fn add_interpreting_volunteers(&mut self, names: &[&str]) {
+        self.add_volunteers_with(names, &["--engine", "wasmi"]);
+    }
+
+    fn add_volunteers_with(&mut self, names: &[&str], args: &[&str]) {
         for name in names {
             let address = self.new_address();
-            self.spawn_volunteer(name, &address, &[]);
+            self.spawn_volunteer(name, &address, args);
         }
         for name in names {
             self.until_joined(name);

@@ -10,7 +10,9 @@ use tests::cluster::Cluster;
 
 #[test]
 fn a_link_and_a_list_that_do_not_come_are_missed_only_where_the_user_asked() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(20_000);
     let job = cluster.count_words("lines:16KiB", &["--title", "Words"]);
     let is_away = Arc::<AtomicBool>::default();
     let away = Arc::clone(&is_away);
@@ -48,7 +50,9 @@ fn a_link_and_a_list_that_do_not_come_are_missed_only_where_the_user_asked() {
 
 #[test]
 fn a_result_that_the_user_stopped_can_be_put_together_again() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 1_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster.text_file(1_000);
     let function = "function map(line) { return 1; }\nfunction reduce(lines) { for (;;) {} }\n";
     cluster.user.file("function.js", function);
     let program = ["--program", "javascript", "--input", "input.txt"];

@@ -100,14 +100,30 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     teacher.until("failed parts are marked", |teacher| {
         (teacher.count(".tile-failed") == 8).then_some(())
     });
-    // All points are in the set, so each part takes minutes.
-    let place = ["--arg", "place=own", "--arg", "x=-1.755"];
-    let slow = ["--arg", "size=0.004", "--arg", "iterations=1000000"];
-    let job = cluster.submit(&[&picture[..], &place, &slow].concat());
-    teacher.open(&format!("{}/jobs/{job}", cluster.url()));
-    teacher.until("running parts are marked", |teacher| {
-        (teacher.count(".tile-running") > 0).then_some(())
+    // Paused volunteers keep their tasks without computing.
+    pupil.close();
+    cluster.volunteer("bob", &[]);
+    cluster.while_paused(&["ann", "bob"], |cluster| {
+        let place = ["--arg", "place=own", "--arg", "x=-1.755"];
+        let size = ["--arg", "size=0.004"];
+        let job = cluster.submit(&[&picture[..], &place, &size].concat());
+        teacher.open(&format!("{}/jobs/{job}", cluster.url()));
+        teacher.until("running parts are marked", |teacher| {
+            (teacher.count(".tile-running") > 0).then_some(())
+        });
+        cluster.add_volunteers(&["cai", "dan"]);
+        shows_growing_picture(&teacher);
     });
+}
+
+/// Checks the page and the big screen of a picture of which only some parts are verified.
+fn shows_growing_picture(teacher: &Browser) {
+    teacher.until("verified parts are drawn while others run", |teacher| {
+        let (drawn, all) = teacher.drawn_pixels();
+        let is_partial = drawn > 0 && drawn < all && teacher.has("#verified");
+        (is_partial && teacher.has(".tile-running")).then_some(())
+    });
+    assert!(teacher.has("#job-state .is-doing"), "it still runs");
     teacher.assert_is_in_order_in_both_languages("job-running-picture");
     teacher.press("中文");
     teacher.click("a[href$='/screen']");
@@ -119,7 +135,9 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
 
 #[test]
 fn whoever_has_the_link_sees_the_result_until_it_is_taken_back() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(20_000);
     let job = cluster.count_words("lines:16KiB", &["--title", "Words"]);
     let owner = owner_of(&cluster, &job);
     let result = owner.result_of(&job);
@@ -163,7 +181,9 @@ fn whoever_has_the_link_sees_the_result_until_it_is_taken_back() {
 
 #[test]
 fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(20_000);
     let job = cluster.count_words("lines:16KiB", &PUBLIC);
     let result = cluster.result(&job);
     let (deed, url) = tamper_with(&cluster, "/progress");

@@ -1,0 +1,103 @@
+//! Wherever a program runs for long, it runs as machine code.
+
+use coordinator::referee::RefereeTask;
+use shared::guest::rewrite::rewrite;
+use shared::ids::JobSeed;
+use shared::job::{ArgvMode, Limits, MAX_FUEL};
+use std::fs::{File, read_dir, read_to_string};
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+use tests::bad_ends::command;
+use tests::cluster::Cluster;
+use tests::command_line::CommandLine;
+use tests::guests::Guest;
+
+const ENDLESS: &str = "(loop $again (br $again))";
+
+/// Its tasks end at once, and its reduce stage never does.
+const ENDLESS_REDUCE: &str = r#"(module
+    (import "wasi_snapshot_preview1" "args_get" (func $args (param i32 i32) (result i32)))
+    (memory (export "memory") 1)
+    (func (export "_start")
+        (drop (call $args (i32.const 0) (i32.const 1024)))
+        (loop $again ;; 114 is the "r" of "reduce".
+            (br_if $again (i32.eq (i32.load8_u (i32.load (i32.const 4))) (i32.const 114))))))"#;
+
+/// Dropping it kills the process.
+struct Started(Child);
+
+impl Drop for Started {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// Whether a process or one that it has started has executable memory that is of no file: such a
+/// line of `/proc/PID/maps` has no sixth field (`proc_pid_maps(5)`).
+fn has_machine_code(process: &str) -> bool {
+    let maps = read_to_string(format!("/proc/{process}/maps")).unwrap_or_default();
+    let is_code = |line: &str| line.contains(" r-xp ") && line.split_whitespace().count() == 5;
+    let is_child = |other: &String| {
+        let status = read_to_string(format!("/proc/{other}/status")).unwrap_or_default();
+        status.contains(&format!("\nPPid:\t{process}\n"))
+    };
+    let all = read_dir("/proc").unwrap().flatten();
+    let all = all.filter_map(|entry| entry.file_name().into_string().ok());
+    maps.lines().any(is_code) || all.filter(is_child).any(|child| has_machine_code(&child))
+}
+
+fn assert_compiles(mut command: Command) {
+    command.stdout(Stdio::null()).stderr(Stdio::null());
+    let mut started = Started(command.spawn().unwrap());
+    let began = Instant::now();
+    while !has_machine_code(&started.0.id().to_string()) {
+        assert_eq!(started.0.try_wait().unwrap(), None, "it has ended");
+        assert!(began.elapsed() < Duration::from_mins(2), "it interprets");
+        std::thread::park_timeout(Duration::from_millis(50));
+    }
+}
+
+#[test]
+fn program_run_compiles_a_program_that_runs_for_long() {
+    let user = CommandLine::default();
+    user.file("endless.wasm", command(ENDLESS));
+    user.file("text", "a line\n");
+    let run = ["program", "run", "endless.wasm", "--input", "text"];
+    assert_compiles(user.command(&[&run[..], &["--whole"]].concat()));
+}
+
+#[test]
+fn the_referee_compiles_a_program_that_runs_for_long() {
+    let task = RefereeTask {
+        module: rewrite(&command(ENDLESS)).unwrap().module,
+        argv_mode: ArgvMode::Plain,
+        args: Vec::new(),
+        input: Vec::new(),
+        common: None,
+        seed: JobSeed([7; 32]),
+        random_task: 0,
+        limits: Limits {
+            fuel: MAX_FUEL,
+            ..Limits::default()
+        },
+    };
+    let user = CommandLine::default();
+    let order = user.file("order", postcard::to_extend(&task, Vec::new()).unwrap());
+    let mut referee = user.command(&["referee"]);
+    referee.stdin(File::open(order).unwrap());
+    assert_compiles(referee);
+}
+
+#[test]
+fn a_reduce_stage_that_runs_for_long_is_compiled() {
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 10);
+    let user = &cluster.user;
+    user.file("endless.wasm", wat::parse_str(ENDLESS_REDUCE).unwrap());
+    user.file("manifest.json", Guest::Headed.manifest());
+    let program = ["--program", "endless.wasm", "--manifest", "manifest.json"];
+    let input = ["--input", "input.txt", "--split", "lines:1KiB"];
+    let job = cluster.submit(&[program, input].concat());
+    let results = ["job", "results", &job, "--wait", "--url", &cluster.url()];
+    assert_compiles(user.command(&results));
+}
