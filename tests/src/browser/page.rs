@@ -127,6 +127,7 @@ impl Browser {
     }
 
     /// Waits until the element that a CSS selector finds contains this text.
+    #[track_caller]
     pub fn until_text(&self, css: &str, part: &str) {
         self.until(&format!("{css} says {part:?}"), |browser| {
             browser.text(css).filter(|text| text.contains(part))
@@ -270,6 +271,7 @@ impl Browser {
     }
 
     /// Waits until `condition` returns something.
+    #[track_caller]
     pub fn until<T>(&self, what: &str, mut condition: impl FnMut(&Self) -> Option<T>) -> T {
         let began = Instant::now();
         loop {
@@ -285,10 +287,14 @@ impl Browser {
         }
     }
 
-    /// Text of the page and messages on the console, for the message of a failing test.
+    /// Text of the page and messages on the console, for the message of a failing test. The content
+    /// comes first and in one line, because the end of a test run repeats only a few lines.
     fn seen(&self) -> String {
         self.listen();
-        let page = self.string("return location.href + '\\n' + document.body.innerText");
+        let page = self.string(
+            "const line = css => document.querySelector(css)?.innerText.replace(/\\n+/g, ' | ');
+            return [location.href, line('main') ?? line('body'), line('header')].join('\\n')",
+        );
         format!("{page}\n--- console\n{}", self.console.borrow().join("\n"))
     }
 
