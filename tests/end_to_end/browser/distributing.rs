@@ -7,7 +7,6 @@ use tests::cluster::Cluster;
 #[test]
 fn a_volunteer_takes_no_tasks_while_its_owner_waits_for_a_job_in_the_same_browser() {
     let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &[]);
     cluster.text_file(60_000);
     let input = cluster.user.home().join("input.txt");
     let browser = Browser::start();
@@ -30,6 +29,8 @@ fn a_volunteer_takes_no_tasks_while_its_owner_waits_for_a_job_in_the_same_browse
     let pages = browser.show(&volunteer);
     distributes(&browser);
     browser.until_reason("distributing");
+    // Not earlier: the job could start before the node has joined again with its owner's new key.
+    cluster.volunteer("ann", &[]);
     let others = cluster.count_words("lines:16KiB", &[]);
     cluster.until("ann has voted on all tasks of another's job", |cluster| {
         let ann = cluster.node("ann")?;
