@@ -33,7 +33,10 @@ fn the_beginning_of_an_id_names_what_the_whole_id_names() {
     // Its Job and its Done, in the ledger.
     let stands = cluster.until("the job's entries are on the ledger", |cluster| {
         let ran = cluster.run(&["ledger", "show", &job]);
-        (ran.code == 0).then(|| ran.json())
+        let entries = (ran.code == 0).then(|| ran.json())?;
+        let mut all = entries.as_array()?.iter();
+        let has_ended = all.any(|entry| entry["kind"] == "Done");
+        has_ended.then_some(entries)
     });
     // Digits alone would be the height of a block.
     let letter = job.find(|digit: char| digit.is_ascii_alphabetic()).unwrap();

@@ -38,9 +38,15 @@ fn as_admin(cluster: &Cluster, args: &[&str]) -> Ran {
 fn a_program_is_published_once_under_its_name_and_ad_hoc_by_anybody() {
     let cluster = serving(&[]);
     let add = ["program", "add", "silent.wasm", "--manifest", "silent.json"];
-    let first = cluster.run(&add).ended(0).json();
+    let publish = || {
+        let mut view = cluster.run(&add).ended(0).json();
+        // It gets its place on the ledger at any time.
+        view["index"] = serde_json::Value::Null;
+        view
+    };
+    let first = publish();
     assert_eq!(first["name"], "silent");
-    assert_eq!(cluster.run(&add).ended(0).json(), first);
+    assert_eq!(publish(), first);
     let by_other = cluster
         .run(&[&add[..], &["--key", "other.key"]].concat())
         .ended(5);
