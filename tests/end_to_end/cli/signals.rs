@@ -2,19 +2,38 @@
 
 use std::fs::File;
 use std::io::{BufRead as _, BufReader};
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::channel;
 use std::time::Duration;
-use tests::cluster::{self, Cluster};
+use tests::cluster;
 use tests::command_line::CommandLine;
 use tests::running::open_file_limits;
 
+fn signal(process: &Child, name: &str) {
+    let id = process.id().to_string();
+    let sent = Command::new("kill").args(["-s", name, &id]).status();
+    assert!(sent.expect("there is a program kill").success());
+}
+
 #[test]
 fn two_requests_to_stop_within_a_moment_are_one() {
-    let mut cluster = Cluster::start(&[]);
-    cluster.coordinator.terminate_twice();
-    let ended = cluster.coordinator.until_ended();
-    assert_eq!(ended.code(), Some(0), "{}", cluster.log());
+    let user = CommandLine::default();
+    let mut serve = user.command(&["serve", "--data", "c1", "--listen", "127.0.0.1:0"]);
+    let log = user.home().join("log");
+    serve.stderr(File::create(&log).expect("a log"));
+    let mut server = serve.stdout(Stdio::piped()).spawn().expect("it starts");
+    let mut stdout = BufReader::new(server.stdout.take().expect("a pipe"));
+    // It tells its address once it serves.
+    let read = stdout.read_line(&mut String::new());
+    // A paused process gets both requests at the same moment. They differ, because the system makes
+    // one signal of two equal ones that wait.
+    for name in ["STOP", "TERM", "INT", "CONT"] {
+        signal(&server, name);
+    }
+    let ended = server.wait().expect("our own process");
+    let log = std::fs::read_to_string(log).expect("a text file");
+    assert!(read.expect("its address is text") > 0, "{log}");
+    assert_eq!(ended.code(), Some(0), "{log}");
 }
 
 #[test]
@@ -27,9 +46,7 @@ fn ctrl_c_ends_a_command_that_waits_for_a_file() {
     let process = verify.stderr(Stdio::piped()).spawn().expect("it starts");
     // Opening returns once the command has opened the pipe too.
     let writer = File::create(pipe).expect("the pipe is there");
-    let id = process.id().to_string();
-    let sent = Command::new("kill").args(["-s", "INT", &id]).status();
-    assert!(sent.expect("there is a program kill").success());
+    signal(&process, "INT");
     let (ends, ended) = channel();
     std::thread::spawn(move || ends.send(process.wait_with_output()));
     let ended = ended.recv_timeout(Duration::from_mins(1));
