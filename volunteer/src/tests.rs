@@ -241,9 +241,11 @@ async fn an_unsettled_vote_is_sent_again_after_the_coordinator_was_away() {
     let module = wasm(&coordinator, ECHO);
     let running = start(config(&coordinator, "resend"));
     let mut node = coordinator.welcome(LIMITS).await;
-    let tasks = [1, 2].map(|n| assignment(n, module, AssignedInput::Inline(vec![n])));
-    assign(&mut node, tasks.to_vec()).await;
+    // One after the other, so that each vote has a message of its own.
+    let task = |n| vec![assignment(n, module, AssignedInput::Inline(vec![n]))];
+    assign(&mut node, task(1)).await;
     let first = next_votes(&mut node).await;
+    assign(&mut node, task(2)).await;
     let second = next_votes(&mut node).await;
     assert_eq!(first.first().unwrap().assignment, nonce(1));
     node.send(&ToNode::Settled {
