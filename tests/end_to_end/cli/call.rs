@@ -15,8 +15,10 @@ fn call(cluster: &Cluster, program: &str, input: &str) -> Output {
 
 #[test]
 fn a_call_prints_only_the_verified_result() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
     // Longer than a task of `job submit` is by default.
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 600_000);
+    cluster.text_file_of_few_words(300_000);
     let called = call(&cluster, "wordcount", "input.txt");
     let said = String::from_utf8_lossy(&called.stderr);
     assert!(called.status.success(), "{said}");
@@ -28,7 +30,10 @@ fn a_call_prints_only_the_verified_result() {
 #[test]
 fn what_is_not_one_task_is_refused_before_posting_with_the_command_that_takes_it() {
     let cluster = Cluster::start(&[]);
-    cluster.text_file((16 << 20) + 1);
+    // One line more than 16 MiB.
+    cluster
+        .user
+        .file("input.txt", "one two\n".repeat((2 << 20) + 1));
     cluster.user.file("numbers", "0 100\n");
     for (program, input, way_out) in [
         ("wordcount", "input.txt", "job submit --input FILE --wait"),

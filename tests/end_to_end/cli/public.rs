@@ -91,8 +91,8 @@ fn everybody_sees_what_the_submitter_shows_and_the_operator_does_not_hide() {
 
 #[test]
 fn who_has_the_link_gets_the_result_without_a_key_until_it_is_taken_back() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "cleo"], 60_000);
-    let job = cluster.count_words("lines:16KiB", &[]);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "cleo"], 3_000);
+    let job = cluster.count_words("lines:1KiB", &[]);
     let result = cluster.result(&job);
     let share = || cluster.run(&["job", "share", &job]).ended(0).json();
     let shared = share();

@@ -22,10 +22,19 @@ fn publish(cluster: &Cluster, name: &str, more: &[&str]) -> Value {
     cluster.run(&[&publish, more].concat()).ended(0).json()
 }
 
-/// A coordinator with the source `logs`, which is `input.txt`.
+/// A coordinator with the source `logs`, which is `input.txt` and has a few chunks.
 fn with_logs(more: &[&str]) -> Cluster {
+    with_logs_of(8_000, more)
+}
+
+/// The same with about 50 chunks, of which an edit changes few.
+fn with_long_logs(more: &[&str]) -> Cluster {
+    with_logs_of(100_000, more)
+}
+
+fn with_logs_of(bytes: usize, more: &[&str]) -> Cluster {
     let cluster = Cluster::start(&[]);
-    cluster.text_file(100_000);
+    cluster.text_file(bytes);
     let published = publish(&cluster, "logs", &[&SPLIT, more].concat());
     assert_eq!(published["version"], 1);
     cluster
@@ -52,7 +61,7 @@ fn key_of(user: &CommandLine) -> String {
 
 #[test]
 fn a_small_edit_uploads_few_chunks_and_what_is_not_said_stays() {
-    let cluster = with_logs(&["--title", "Server logs", "--keep", "2"]);
+    let cluster = with_long_logs(&["--title", "Server logs", "--keep", "2"]);
     let same = publish(&cluster, "logs", &[]);
     assert_eq!(same["version"], 1);
     assert_eq!(same["new_chunks"], 0);
@@ -184,7 +193,7 @@ fn readers_are_let_in_with_the_publication() {
 
 #[test]
 fn a_copy_gets_only_new_chunks_stays_within_its_room_and_runs_a_command_for_each_version() {
-    let cluster = with_logs(&["--everybody"]);
+    let cluster = with_long_logs(&["--everybody"]);
     let bob = CommandLine::default();
     let run = "echo $MANYHANDS_SOURCE@$MANYHANDS_VERSION $(wc -l < $MANYHANDS_PATH/data) >> told";
     let follow = ["source", "follow", "logs", "--into", "copy", "--once"];
@@ -336,7 +345,7 @@ fn a_version_that_the_coordinator_holds_back_is_missed_by_who_has_verified_the_l
 
 #[test]
 fn a_file_that_differs_is_named_by_its_chunks_and_repaired() {
-    let cluster = with_logs(&["--everybody"]);
+    let cluster = with_long_logs(&["--everybody"]);
     let original = read(&cluster.user.home().join("input.txt"));
     let bob = CommandLine::default();
     let mut ends = original.match_indices('\n');
