@@ -61,7 +61,8 @@ fn a_job_posted_on_a_page_is_computed_on_three_others_and_verified_and_reduced_w
 #[test]
 fn browsers_of_every_kind_and_native_volunteers_give_the_same_bytes() {
     let mut cluster = Cluster::start(&[]);
-    cluster.text_file(INPUT_BYTES);
+    // Each task needs both volunteers, so a few are enough.
+    cluster.text_file(8_000);
     cluster.volunteer("ann", &[]);
     let words = ["--program", "wordcount", "--split", SPLIT];
     assert_each_browser_agrees(&cluster, &words, &cluster.local("wordcount", "input.txt"));
@@ -124,7 +125,14 @@ fn assert_function_gives_the_same_bytes(
     let expected = cluster.user.run(&here).ended(0).stdout;
     // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
     cluster.add_interpreting_volunteers(&["ann"]);
-    let own = ["--function", file, "--split", "lines:1KiB"];
+    let own = [
+        "--function",
+        file,
+        "--split",
+        "lines:1KiB",
+        "--engine",
+        "wasmi",
+    ];
     assert_each_browser_agrees(&cluster, &own, &expected);
 }
 

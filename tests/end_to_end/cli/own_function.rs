@@ -7,6 +7,8 @@ use tests::command_line::CommandLine;
 use tests::python_program::python_program;
 
 const UPPER: &str = "function map(line) {\n  return line.toUpperCase();\n}\n";
+/// Compiling QuickJS or CPython takes far longer than these functions run.
+const INTERPRETED: [&str; 2] = ["--engine", "wasmi"];
 
 fn is_built() -> bool {
     let built = built_in(JAVASCRIPT).is_some();
@@ -104,7 +106,8 @@ fn a_function_that_fails_on_the_first_lines_is_not_posted_and_a_slow_one_is() {
     cluster.user.file("text", "one\ntwo\n");
     let submit = |script: &str| {
         cluster.user.file("own.js", script);
-        cluster.run(&["job", "submit", "--function", "own.js", "--input", "text"])
+        let args = ["job", "submit", "--function", "own.js", "--input", "text"];
+        cluster.run(&[&args[..], &INTERPRETED].concat())
     };
     let reduce = format!("{UPPER}function reduce(lines) {{ return lines.city.name; }}\n");
     for (script, words) in [
@@ -134,7 +137,8 @@ fn a_function_that_needs_all_lines_of_a_task_is_posted() {
     cluster.user.file("numbers.json", document);
     let script = "const mapLines = lines => JSON.parse(lines.join('')).length;";
     cluster.user.file("count.js", script);
-    let _ = cluster.submit(&["--function", "count.js", "--input", "numbers.json"]);
+    let own = ["--function", "count.js", "--input", "numbers.json"];
+    let _ = cluster.submit(&[&own[..], &INTERPRETED].concat());
 }
 
 #[test]
@@ -142,12 +146,19 @@ fn volunteers_give_what_this_machine_gives() {
     if !is_built() {
         return;
     }
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 50_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster.text_file(3_000);
     let script = "const map = line => line.split(' ').filter(word => word).length;
         const reduce = lines => lines.reduce((sum, line) => sum + Number(line), 0);";
     cluster.user.file("count.js", script);
     let own = ["--function", "count.js", "--input", "input.txt"];
-    let own = [&own[..], &["--split", "lines:16KiB", "--output"]].concat();
+    let own = [
+        &own[..],
+        &INTERPRETED,
+        &["--split", "lines:1KiB", "--output"],
+    ]
+    .concat();
     let submit = [&["job", "submit", "--wait"][..], &own, &["ours"]].concat();
     let _ = cluster.run(&submit).ended(0);
     let run = [&["program", "run"][..], &own, &["mine"]].concat();
@@ -164,6 +175,7 @@ fn a_function_in_python_runs_here_once_cpython_was_fetched() {
     user.file("text", "one\n");
     user.file("own.py", "def map(line): return line.upper()\n");
     let run = ["program", "run", "--function", "own.py", "--input", "text"];
+    let run = [&run[..], &INTERPRETED].concat();
     let ran = user.run(&run).ended(3);
     let advice = "manyhands program add-python --local";
     assert!(ran.stderr.contains(advice), "{}", ran.stderr);
