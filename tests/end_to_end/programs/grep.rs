@@ -14,20 +14,19 @@ fn the_lines_found_are_those_of_a_plain_search_however_the_text_is_split() {
         let mut words = line.split(|char: char| !char.is_alphanumeric() && char != '_');
         words.any(|word| word.to_lowercase() == "hash")
     };
-    let expected: String = TEXT
-        .lines()
-        .filter(has)
-        .flat_map(|line| {
-            [
-                line, "
-",
-            ]
-        })
-        .collect();
+    let search = |text: &str| -> String {
+        let found = text.lines().filter(has);
+        found.flat_map(|line| [line, "\n"]).collect()
+    };
+    let expected = search(TEXT);
     assert!(expected.lines().count() > 5);
-    for split in ["files", "lines:4KiB", "lines:1"] {
+    for split in ["files", "lines:4KiB"] {
         assert_eq!(job.text(TEXT.as_bytes(), split), expected, "{split}");
     }
+    // Each task compiles the pattern, so only some lines become a task each.
+    let some = TEXT.lines().skip_while(|line| !has(line)).take(20);
+    let some: String = some.flat_map(|line| [line, "\n"]).collect();
+    assert_eq!(job.text(some.as_bytes(), "lines:1"), search(&some));
 }
 
 #[test]

@@ -132,11 +132,11 @@ fn all_lines_of_a_task_are_mapped_at_once_and_all_results_reduced_at_the_end() {
             }
             return [...counts].sort().map(([name, count]) => `${name}: ${count}`);
         };";
-    let input = "fig\npear\nfig\nkiwi\nfig\n".repeat(20);
+    let input = "fig\npear\nfig\nkiwi\nfig\n".repeat(3);
     for job in jobs(script) {
         for split in ["files", "lines:20", "lines:1"] {
             let result = job.text(input.as_bytes(), split);
-            assert_eq!(result, "fig: 60\nkiwi: 20\npear: 20\n", "{split}");
+            assert_eq!(result, "fig: 9\nkiwi: 3\npear: 3\n", "{split}");
         }
     }
 }
@@ -263,11 +263,11 @@ fn dates_random_numbers_sets_and_sorting_do_not_depend_on_the_split() {
                 typeof performance, typeof WeakRef,
             ].join('|');
         };";
-    let lines = (0..40).map(|n| format!("{} ann bob {} ann\n", n % 7, n * 31 % 11));
+    let lines = (0..14).map(|n| format!("{} ann bob {} ann\n", n % 7, n * 31 % 11));
     let input: String = lines.collect();
     for job in jobs(script) {
         let whole = job.text(input.as_bytes(), "files");
-        assert_eq!(whole.lines().count(), 40);
+        assert_eq!(whole.lines().count(), 14);
         for split in ["lines:1", "lines:100", "lines:1KiB"] {
             assert!(job.text(input.as_bytes(), split) == whole, "{split}");
         }

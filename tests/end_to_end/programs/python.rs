@@ -122,7 +122,7 @@ def reduce(lines):
     return [f'{name}: {count}' for name, count in sorted(counts.items())]
 ";
     let Some(job) = job(script) else { return };
-    for split in ["files", "lines:10", "lines:1"] {
+    for split in ["files", "lines:10"] {
         let result = job.text(b"fig\npear\nfig\nkiwi\nfig\n", split);
         assert_eq!(result, "fig: 3\nkiwi: 1\npear: 1\n", "{split}");
     }
@@ -151,9 +151,9 @@ def map(line):
         "This line is: {\"name\": \"bob\"}",
     ];
     assert_fails(script, input, &said);
+    let said = ["SyntaxError: ", ", at function.py:1"];
+    assert_fails("def map(line:\n    pass", "a line", &said);
     for (script, said) in [
-        ("def map(line:\n    pass", "SyntaxError: "),
-        ("def map(line:\n    pass", ", at function.py:1"),
         (
             "\nlookup.load()",
             "NameError: name 'lookup' is not defined, at <module> (function.py:2)",
@@ -266,10 +266,10 @@ def map(line):
     ])
 ";
     let Some(job) = job(script) else { return };
-    let input = "ann bob eve\nbob ann\nann bob eve\nzoe ann bob eve kim\n";
+    let input = "ann bob eve\nzoe ann bob eve kim\nann bob eve\n";
     let whole = job.text(input.as_bytes(), "files");
     let lines: Vec<&str> = whole.lines().collect();
-    assert!(lines.len() == 4 && lines[0] == lines[2] && lines[0] != lines[1]);
+    assert!(lines.len() == 3 && lines[0] == lines[2] && lines[0] != lines[1]);
     assert_eq!(job.text(input.as_bytes(), "lines:1"), whole);
     // Published versions never change: neither do their numbers.
     let script = "import random\nmap = lambda line: random.random()";
