@@ -18,10 +18,10 @@ fn signal(process: &Child, name: &str) {
 #[test]
 fn two_requests_to_stop_within_a_moment_are_one() {
     let user = CommandLine::default();
-    let mut serve = user.command(&["serve", "--data", "c1", "--listen", "127.0.0.1:0"]);
+    let mut command = user.command(&["serve", "--data", "c1", "--listen", "127.0.0.1:0"]);
     let log = user.home().join("log");
-    serve.stderr(File::create(&log).expect("a log"));
-    let mut server = serve.stdout(Stdio::piped()).spawn().expect("it starts");
+    command.stderr(File::create(&log).expect("a log"));
+    let mut server = command.stdout(Stdio::piped()).spawn().expect("it starts");
     let mut stdout = BufReader::new(server.stdout.take().expect("a pipe"));
     // It tells its address once it serves.
     let read = stdout.read_line(&mut String::new());
