@@ -18,6 +18,7 @@ mod results;
 mod sharing_guide;
 mod shown_source;
 mod sources;
+pub(crate) mod staged;
 mod standing;
 mod trust;
 mod waiting;

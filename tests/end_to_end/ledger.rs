@@ -15,6 +15,7 @@ mod policy;
 mod quorum;
 mod recovery;
 mod refused;
+mod replicated;
 mod restoring;
 mod source_copies;
 mod source_recovery;

@@ -1,6 +1,7 @@
 //! Volunteers that break the protocol: each is told why and disconnected, and the others do not
 //! notice.
 
+use super::staged::hold_first_task;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, SeatNonce, Signature};
 use shared::volunteer::protocol::{
@@ -104,8 +105,9 @@ async fn is_thrown_out(mut peer: Peer, name: &str, frame: Message) {
 
 #[tokio::test]
 async fn frames_that_break_the_protocol_end_their_own_connection_and_disturb_nobody() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 1_000_000);
-    let job = cluster.count_words("lines:32KiB", &[]);
+    let mut cluster = Cluster::start_with_volunteers(&["ann"], 30_000);
+    let job = cluster.count_words("lines:4KiB", &[]);
+    hold_first_task(&mut cluster, "bob", &job);
     for (name, frame) in broken() {
         let unknown = Peer::connect(cluster.address(), ELSEWHERE).await;
         is_thrown_out(unknown.expect("a challenge"), name, frame.clone()).await;
@@ -123,6 +125,8 @@ async fn frames_that_break_the_protocol_end_their_own_connection_and_disturb_nob
         let (name, frame) = out_of_order(&peer).swap_remove(at);
         is_thrown_out(peer, name, frame).await;
     }
+    // It gets an early seat of the first task.
+    cluster.volunteer("eve", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")
@@ -227,13 +231,14 @@ async fn who_sends_one_vote_thousands_of_times_must_go_and_the_job_goes_on() {
 #[tokio::test]
 async fn three_invalid_votes_close_the_socket_and_the_job_goes_on() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
+    // With a second one, the tasks of the peer could be decided before it votes.
+    cluster.volunteer("ann", &[]);
     let peer = Peer::connect(cluster.address(), ELSEWHERE).await;
     let mut peer = peer.expect("the coordinator challenges everybody");
     let free = peer.join(8).await.expect("an honest beginning").window;
     let slots = ToCoordinator::Slots { free };
     peer.send(&slots).await.expect("the connection stands");
-    cluster.text_file(200_000);
+    cluster.text_file(10_000);
     let job = cluster.count_words("lines:2KiB", &[]);
     let lent = async {
         let mut lent = Vec::new();
@@ -258,6 +263,7 @@ async fn three_invalid_votes_close_the_socket_and_the_job_goes_on() {
         peer.send(&vote).await.expect("two are forgiven");
     }
     assert_eq!(refusal(&mut peer).await, Some(RefuseReason::InvalidVotes));
+    cluster.volunteer("bob", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")

@@ -1,5 +1,6 @@
 //! Volunteers that misbehave: the result stays right, and the record shows who did what.
 
+use super::staged::until_voted;
 use shared::api::ledger::{EntryView, Found};
 use shared::api::nodes::{NodePair, NodePairs, NodeRecord};
 use tests::cluster::Cluster;
@@ -9,10 +10,13 @@ const SPLIT: &str = "lines:4KiB";
 #[test]
 fn one_liar_among_four_is_outvoted_and_shown() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob", "joe"]);
+    cluster.volunteer("ann", &[]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
-    cluster.text_file(200_000);
+    cluster.text_file(18_000);
     let job = cluster.count_words(SPLIT, &[]);
+    // The others come later, or they could decide every task before the liar votes.
+    until_voted(&cluster, "eve", cluster.job(&job).task_count);
+    cluster.add_volunteers(&["bob", "joe"]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")
@@ -119,13 +123,19 @@ fn who_does_not_answer_in_time_loses_the_task_and_the_next_volunteer_gets_it() {
 #[test]
 fn two_liars_that_give_the_same_wrong_answers_are_shown_to_admins_as_a_pair() {
     let mut cluster = Cluster::start(&["--reputation", "off", "--shadows", "0", "--audits", "0"]);
-    cluster.add_volunteers(&["ann", "bob", "joe", "sue", "tom"]);
+    cluster.volunteer("ann", &[]);
     for name in ["eve", "mallory"] {
         cluster.volunteer(name, &["--misbehave", "wrong-output:7"]);
     }
     cluster.volunteer("loner", &["--misbehave", "wrong-output:8"]);
-    cluster.text_file(200_000);
+    cluster.text_file(10_000);
     let job = cluster.count_words(SPLIT, &["--trust", "7"]);
+    // These four get the first four seats of each task.
+    let tasks = cluster.job(&job).task_count;
+    for name in ["eve", "mallory", "loner"] {
+        until_voted(&cluster, name, tasks);
+    }
+    cluster.add_volunteers(&["bob", "joe", "sue"]);
     let _ = cluster.result(&job);
     let mut liars = ["eve", "mallory"].map(|name| cluster.node(name).unwrap().node_key);
     liars.sort_unstable();
@@ -161,21 +171,29 @@ fn two_liars_that_agree_win_tasks_at_trust_3_and_lose_at_trust_5_of_7() {
     cluster.volunteer("eve", &["--misbehave", "wrong-output:7"]);
     cluster.volunteer("mallory", &["--misbehave", "wrong-output:7"]);
     cluster.volunteer("ann", &[]);
-    cluster.text_file(400_000);
+    cluster.text_file(10_000);
     let expected = cluster.local("wordcount", "input.txt");
-    // Some of about 100 tasks are assigned to both liars first. Then no other volunteer is asked.
-    let job = cluster.count_words(SPLIT, &["--trust", "3"]);
-    let ended = cluster.run(&["job", "results", &job, "--wait", "--output", "lies"]);
-    let lied =
-        ended.code != 0 || std::fs::read(cluster.user.home().join("lies")).unwrap() != expected;
-    assert!(
-        lied,
-        "the vote alone cannot defend against a colluding majority"
-    );
+    let mut tasks = 0;
+    // The liars are quicker than the honest one, so their votes decide.
+    cluster.while_paused(&["ann"], |cluster| {
+        let job = cluster.count_words(SPLIT, &["--trust", "3"]);
+        tasks = cluster.job(&job).task_count;
+        let ended = cluster.run(&["job", "results", &job, "--wait", "--output", "lies"]);
+        let lied =
+            ended.code != 0 || std::fs::read(cluster.user.home().join("lies")).unwrap() != expected;
+        assert!(
+            lied,
+            "the vote alone cannot defend against a colluding majority"
+        );
+    });
     assert!(cluster.node("eve").unwrap().record.accepted > 0);
 
-    cluster.add_volunteers(&["bob", "joe", "sue", "tom"]);
     let job = cluster.count_words(SPLIT, &["--trust", "5"]);
+    // Both liars vote on each task of this job too.
+    for name in ["eve", "mallory"] {
+        until_voted(&cluster, name, 2 * tasks);
+    }
+    cluster.add_volunteers(&["bob", "joe", "sue", "tom"]);
     assert_eq!(cluster.result(&job), expected);
     assert!(cluster.job(&job).dissent > 0);
 }

@@ -1,11 +1,12 @@
 //! Honest volunteers: the result equals that of a local run, for every split and when volunteers
 //! leave.
 
+use super::staged::store_all_but_first_task;
 use tests::cluster::Cluster;
 
 #[test]
 fn a_job_gives_what_a_local_run_gives_however_its_input_is_split() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 900_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 450_000);
     let expected = cluster.local("wordcount", "input.txt");
     // 200 KiB chunks travel as blobs, and their outputs are asked for after the tally.
     for split in ["lines:16KiB", "lines:200KiB", "files"] {
@@ -17,12 +18,11 @@ fn a_job_gives_what_a_local_run_gives_however_its_input_is_split() {
 
 #[test]
 fn a_volunteer_that_is_killed_in_the_middle_changes_nothing() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve", "joe"], 250_000);
+    let mut cluster = Cluster::start_with_volunteers(&["ann"], 20_000);
     let job = cluster.count_words("lines:4KiB", &[]);
-    cluster.until("some tasks are accepted", |cluster| {
-        (cluster.decided(&job) > 3).then_some(())
-    });
+    store_all_but_first_task(&mut cluster, "eve", &job);
     cluster.kill_volunteer("eve");
+    cluster.volunteer("bob", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")

@@ -1,5 +1,6 @@
 //! Volunteers that lie are found, contradicted and banned. Jobs choose which volunteers they trust.
 
+use super::staged::{after_first_task, until_voted};
 use shared::api::jobs::WaitingReason;
 use shared::api::ledger::{EntryView, Found};
 use shared::crypto::codec::Canonical as _;
@@ -7,6 +8,7 @@ use shared::ledger::entry::ban::Ban;
 use shared::vote::cert::Cert;
 use std::collections::BTreeMap;
 use tests::cluster::Cluster;
+use volunteer::Kind;
 
 const SPLIT: &str = "lines:4KiB";
 
@@ -34,10 +36,13 @@ fn is_banned(cluster: &Cluster, name: &str) -> bool {
 #[test]
 fn a_liar_is_banned_with_the_evidence_on_the_ledger_and_may_not_come_back() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob", "joe"]);
+    cluster.volunteer("ann", &[]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
-    cluster.text_file(100_000);
+    cluster.text_file(10_000);
     let job = cluster.count_words(SPLIT, &[]);
+    // The others come later, or they could decide every task before the liar votes.
+    until_voted(&cluster, "eve", cluster.job(&job).task_count);
+    cluster.add_volunteers(&["bob", "joe"]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")
@@ -72,53 +77,62 @@ fn a_liar_is_banned_with_the_evidence_on_the_ledger_and_may_not_come_back() {
     cluster.volunteer_at("eve", "127.0.9.1", &[]);
 }
 
-/// Each task takes long enough that the last ones are still open when the test sees the first
-/// decisions.
-const SLOW: [&str; 6] = [
+/// Four short tasks.
+const FEW: [&str; 6] = [
     "--program",
     "primes",
     "--range",
-    "0..48000000",
+    "0..4000",
     "--chunk",
-    "2000000",
+    "1000",
 ];
 
-/// There are enough tasks that the job is far from its end when the first are decided.
+/// 22 short tasks. No seat is opened early while 20 are open.
 const MANY: [&str; 6] = [
     "--program",
     "primes",
     "--range",
-    "0..60000000",
+    "0..22000",
     "--chunk",
-    "1000000",
+    "1000",
 ];
 
 #[test]
 fn a_liar_that_only_ever_had_a_shadow_seat_is_banned_and_no_certificate_names_it() {
     let defences = ["--shadows", "50", "--audits", "0", "--lease", "600"];
     let mut cluster = Cluster::start(&defences);
-    for name in ["ann", "bob"] {
-        cluster.volunteer(name, &["--slots", "64"]);
-    }
-    let job = cluster.submit(&MANY);
-    cluster.until("ann and bob have every task", |cluster| {
-        let has_all = |name| cluster.node(name).is_some_and(|n| n.record.assigned >= 60);
-        (has_all("ann") && has_all("bob")).then_some(())
-    });
-    cluster.while_paused(&["ann", "bob"], |cluster| {
+    cluster.volunteer("ann", &["--slots", "24"]);
+    cluster.volunteer("joe", &[]);
+    // After a vote of ann the coordinator knows its free slots, and fills them while it is paused.
+    let first = cluster.submit(&["--program", "primes", "--range", "0..10"]);
+    let _ = cluster.result(&first);
+    cluster.kill_volunteer("joe");
+    let mut job = String::new();
+    cluster.while_paused(&["ann"], |cluster| {
+        job = cluster.submit(&MANY);
+        // Only the first task can be decided. Its shadow seat is all that is left for eve.
+        let silent = after_first_task(cluster, &job, Kind::Silent);
+        cluster.volunteer("bob", &["--slots", "24", "--misbehave", &silent]);
+        cluster.until("ann and bob have every task", |cluster| {
+            let (ann, bob) = (cluster.node("ann")?, cluster.node("bob")?);
+            (ann.running == 22 && bob.record.assigned == 22).then_some(())
+        });
         cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     });
     cluster.until("eve is banned", |cluster| {
         is_banned(cluster, "eve").then_some(())
     });
+    cluster.kill_volunteer("bob");
+    cluster.volunteer_at("joe", "127.0.9.1", &[]);
     let local = [&["program", "run", "primes"], &MANY[2..]].concat();
     assert_eq!(
         cluster.result(&job),
         cluster.user.run(&local).ended(0).stdout
     );
     let eve = cluster.node("eve").expect("it has joined").node_key;
-    let certs = cluster.certs();
-    assert_eq!(certs.len(), 60);
+    let mut certs = cluster.certs();
+    certs.retain(|cert| cert.job_id.to_string() == job);
+    assert_eq!(certs.len(), 22);
     for cert in certs {
         let dissent = cert.dissent.iter().map(|one| one.vote.node_key);
         let mut voters = cert.agree.iter().map(|vote| vote.node_key).chain(dissent);
@@ -131,20 +145,23 @@ fn a_liar_that_only_ever_had_a_shadow_seat_is_banned_and_no_certificate_names_it
 #[test]
 fn an_accepted_lie_is_void_once_somebody_contradicts_the_liars_and_is_decided_anew() {
     let mut cluster = Cluster::start(&["--shadows", "0", "--audits", "0", "--block-timeout", "1"]);
-    for name in ["eve", "mallory"] {
-        cluster.volunteer(name, &["--misbehave", "wrong-fuel"]);
-    }
-    let job = cluster.submit(&SLOW);
-    cluster.until("a lie is accepted", |cluster| {
-        (cluster.decided(&job) > 0).then_some(())
+    cluster.volunteer("eve", &["--misbehave", "wrong-fuel"]);
+    let job = cluster.submit(&FEW);
+    // They disagree on the first task, so it stays open until others join.
+    let lies = after_first_task(&cluster, &job, Kind::WrongFuel);
+    cluster.volunteer("mallory", &["--misbehave", &lies]);
+    cluster.until("the lies are stored", |cluster| {
+        (cluster.job(&job).tasks.stored == 3).then_some(())
     });
-    cluster.while_paused(&["eve", "mallory"], |cluster| {
-        cluster.add_volunteers(&["ann", "bob"]);
+    until_voted(&cluster, "eve", 4);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.until("the lies are void", |cluster| {
+        let voids = cluster.entries().filter(|entry| entry.kind == "Void");
+        (voids.count() >= 3).then_some(())
     });
     let result = cluster.result(&job);
-    let local = [&["program", "run", "primes"], &SLOW[2..]].concat();
+    let local = [&["program", "run", "primes"], &FEW[2..]].concat();
     assert_eq!(result, cluster.user.run(&local).ended(0).stdout);
-    assert!(cluster.entries().any(|entry| entry.kind == "Void"));
     let certs = cluster.certs().into_iter();
     let newest: BTreeMap<u32, Cert> = certs.map(|cert| (cert.task, cert)).collect();
     let eve = cluster.node("eve").unwrap().node_key;
@@ -152,7 +169,9 @@ fn an_accepted_lie_is_void_once_somebody_contradicts_the_liars_and_is_decided_an
         let mut voters = cert.agree.iter().map(|vote| vote.node_key);
         assert!(voters.all(|voter| voter != eve), "eve won task {task}");
     }
-    assert!(is_banned(&cluster, "eve") && is_banned(&cluster, "mallory"));
+    cluster.until("both liars are banned", |cluster| {
+        (is_banned(cluster, "eve") && is_banned(cluster, "mallory")).then_some(())
+    });
     assert!(!is_banned(&cluster, "ann") && !is_banned(&cluster, "bob"));
 }
 
@@ -180,7 +199,7 @@ fn the_referee_settles_what_15_volunteers_cannot_agree_on_where_the_job_lets_it(
 
 #[test]
 fn a_pool_job_runs_on_its_members_only() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "joe"], 60_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "joe"], 20_000);
     let job = cluster.count_words(SPLIT, &["--policy", "pool:lab"]);
     let waits = WaitingReason::PoolOnly {
         members: 0,
@@ -202,7 +221,7 @@ fn a_pool_job_runs_on_its_members_only() {
 
 #[test]
 fn a_job_for_proven_volunteers_says_that_it_waits_for_them_and_the_admins_word_is_enough() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "joe"], 60_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "joe"], 20_000);
     let job = cluster.count_words(SPLIT, &["--policy", "proven"]);
     let waits = WaitingReason::ProvenOnly {
         proven: 0,

@@ -1,5 +1,6 @@
 //! Too few volunteers: the job says what it waits for, and continues by itself when they join.
 
+use super::staged::hold_first_task;
 use shared::api::jobs::{JobState, WaitingReason};
 use shared::vote::cert::Relaxed;
 use tests::cluster::Cluster;
@@ -44,10 +45,11 @@ fn a_job_with_fewer_volunteers_than_a_majority_says_so_and_goes_on_when_another_
 #[test]
 fn no_time_is_promised_while_too_few_volunteers_are_there() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
-    // Far more tasks than this test needs.
-    let range = ["--range", "0..100000000000", "--chunk", "20000000"];
+    cluster.volunteer("ann", &[]);
+    // An estimate needs ten decided tasks.
+    let range = ["--range", "0..12000", "--chunk", "1000"];
     let job = cluster.submit(&[&["--program", "primes"][..], &range].concat());
+    hold_first_task(&mut cluster, "bob", &job);
     cluster.until("a time is estimated", |cluster| {
         cluster.job(&job).seconds_left
     });

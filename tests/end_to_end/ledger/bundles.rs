@@ -1,6 +1,8 @@
 //! Proof bundles of real jobs: written beside the result, verified offline, and every change in
 //! them is noticed.
 
+use super::replicated::until_all_have_it;
+use crate::cluster::staged::store_all_but_first_task;
 use shared::crypto::SecretKey;
 use shared::ledger::bundle::ProofBundle;
 use shared::ledger::log::checkpoint::Checkpoint;
@@ -17,7 +19,7 @@ const FILE: &str = "job.bundle";
 const POLICY: &str = "policy.txt";
 
 fn cluster() -> Cluster {
-    Cluster::start_with_volunteers(&["ann", "bob", "eve"], 120_000)
+    Cluster::start_with_volunteers(&["ann", "bob", "eve"], 50_000)
 }
 
 /// Waits for a job and writes its result, its proof and the policy.
@@ -158,11 +160,12 @@ fn the_bundle_of_a_job_is_verified_offline_and_every_change_in_it_is_refused_by_
 fn storage_nodes_hand_out_the_bundle_while_the_coordinator_is_away() {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(100_000);
+    cluster.text_file(30_000);
     let job = cluster.count_words("lines:8KiB", &[]);
     let _ = results(&cluster, &job, &["--wait"]);
     let text = bundle(&cluster);
     assert_eq!(verify(&cluster, &text).ended(0).json()["partial"], false);
+    until_all_have_it(&cluster, &nodes);
     cluster.kill_server();
     for name in ["s1", "s2", "s3"] {
         let text = served(&cluster, &nodes, name, &job);
@@ -277,13 +280,9 @@ fn the_bundle_of_a_job_with_subset_jobs_shows_which_of_them_decided_each_task() 
 
 #[test]
 fn the_bundle_of_a_job_that_was_cancelled_is_partial() {
-    let mut cluster = cluster();
-    cluster.kill_volunteer("eve");
-    let job = cluster.count_words("lines:256", &[]);
-    cluster.until("some of it is stored", |cluster| {
-        (cluster.job(&job).tasks.stored > 0).then_some(())
-    });
-    cluster.kill_volunteer("bob");
+    let mut cluster = Cluster::start_with_volunteers(&["ann"], 20_000);
+    let job = cluster.count_words("lines:4KiB", &[]);
+    store_all_but_first_task(&mut cluster, "bob", &job);
     let _ = cluster.run(&["job", "cancel", &job]).ended(0);
     let summary = results(&cluster, &job, &["--wait", "--partial"]);
     assert_eq!(

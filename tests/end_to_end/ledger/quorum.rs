@@ -1,13 +1,14 @@
 //! Three storage nodes in processes of their own. Two are a quorum.
 
+use crate::cluster::staged::store_all_but_first_task;
 use shared::api::jobs::{JobState, WaitingReason};
 use tests::cluster::Cluster;
 use tests::storage_nodes::StorageNodes;
 
 fn cluster() -> (Cluster, StorageNodes) {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(100_000);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file(50_000);
     (cluster, nodes)
 }
 
@@ -32,18 +33,14 @@ fn without_a_quorum_results_wait_and_nothing_is_lost_when_it_is_back() {
     let (mut cluster, mut nodes) = cluster();
     let first = cluster.count_words("lines:24KiB", &[]);
     is_right(&cluster, &first);
-    // There are enough tasks that some are left on a fast machine too when the first are decided.
-    let second = cluster.count_words("lines:1KiB", &[]);
-    cluster.until("some of it is decided", |cluster| {
-        (cluster.decided(&second) > 0).then_some(())
-    });
-    cluster.while_paused(&["ann", "bob", "eve"], |cluster| {
-        cluster.until("some of it is stored", |cluster| {
-            (cluster.job(&second).tasks.stored > 0).then_some(())
-        });
-        nodes.kill("s1");
-        nodes.kill("s3");
-    });
+    cluster.kill_volunteer("bob");
+    let second = cluster.count_words("lines:4KiB", &[]);
+    store_all_but_first_task(&mut cluster, "sue", &second);
+    nodes.kill("s1");
+    nodes.kill("s3");
+    // The last task is decided without a quorum.
+    cluster.kill_volunteer("sue");
+    cluster.volunteer("bob", &[]);
     let stored = cluster.until("it waits for the quorum", |cluster| {
         let job = cluster.job(&second);
         let late = WaitingReason::StorageQuorum { late: true };

@@ -1,6 +1,8 @@
 //! A coordinator that lost its database, or is gone for good: the storage nodes have everything
 //! that counts.
 
+use super::replicated::until_all_have_it;
+use crate::cluster::staged::store_all_but_first_task;
 use shared::api::jobs::JobState;
 use std::path::Path;
 use tests::between::{Deed, before};
@@ -19,20 +21,30 @@ const DATABASE: [&str; 3] = [
 const PRIMES: &str = "primes@1.0.0";
 
 fn with_volunteers(cluster: &mut Cluster) {
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(100_000);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file(30_000);
 }
 
-/// A job that has ended, and one of which a part is stored when the coordinator is killed.
+/// A job of which a part is stored. It cannot end before [`start_again`].
+fn unfinished(cluster: &mut Cluster, split: &str, more: &[&str]) -> String {
+    cluster.kill_volunteer("bob");
+    let job = cluster.count_words(split, more);
+    store_all_but_first_task(cluster, "sue", &job);
+    cluster.kill_volunteer("sue");
+    job
+}
+
+/// Starts the coordinator, and the second volunteer that an unfinished job needs.
+fn start_again(cluster: &mut Cluster) {
+    cluster.start_server();
+    cluster.volunteer("bob", &[]);
+}
+
+/// A job that has ended, and an unfinished one.
 fn one_ended_one_running(cluster: &mut Cluster) -> [String; 2] {
     let ended = cluster.count_words("lines:24KiB", &["--title", "the first"]);
     let _ = cluster.result(&ended);
-    let running = cluster.count_words("lines:1KiB", &[]);
-    cluster.until("some of it is stored", |cluster| {
-        (cluster.job(&running).tasks.stored > 3).then_some(())
-    });
-    cluster.kill_server();
-    [ended, running]
+    [ended, unfinished(cluster, "lines:4KiB", &[])]
 }
 
 pub(super) fn delete_database(cluster: &Cluster) {
@@ -65,6 +77,7 @@ fn a_lost_database_is_rebuilt_from_storage_nodes_elsewhere_and_jobs_go_on() {
     let withdraw = ["program", "withdraw", PRIMES, "--reason", "it is slow"];
     let _ = cluster.run_as_admin(&withdraw).ended(0);
     let jobs = one_ended_one_running(&mut cluster);
+    cluster.kill_server();
     delete_database(&cluster);
     cluster.set_serve_args(&[]);
     let args = ["serve", "--data", "coordinator", "--listen", "127.0.0.1:0"];
@@ -72,7 +85,7 @@ fn a_lost_database_is_rebuilt_from_storage_nodes_elsewhere_and_jobs_go_on() {
     assert!(refused.stderr.contains("--recover-from"), "{refused:?}");
     // One address is enough, because the ledger's policy names the others.
     cluster.set_serve_args(&["--recover-from", &nodes.url("s2")]);
-    cluster.start_server();
+    start_again(&mut cluster);
     are_right(&cluster, &jobs);
     let banned = cluster.run_as_admin(&["node", "show", &liar]).ended(0);
     let banned = String::from_utf8_lossy(&banned.stdout).into_owned();
@@ -96,6 +109,7 @@ fn a_rebuilding_that_is_killed_goes_on_where_it_was() {
     let mut cluster = Cluster::start(&[]);
     with_volunteers(&mut cluster);
     let jobs = one_ended_one_running(&mut cluster);
+    cluster.kill_server();
     delete_database(&cluster);
     cluster.set_serve_args(&["--recover-from", "embedded"]);
     for _ in 0..3 {
@@ -110,7 +124,7 @@ fn a_rebuilding_that_is_killed_goes_on_where_it_was() {
         });
         cluster.kill_server();
     }
-    cluster.start_server();
+    start_again(&mut cluster);
     are_right(&cluster, &jobs);
 }
 
@@ -120,9 +134,10 @@ fn a_lost_postgresql_database_is_rebuilt_in_an_empty_one() {
     let mut cluster = Cluster::start(&["--database", &database]);
     with_volunteers(&mut cluster);
     let jobs = one_ended_one_running(&mut cluster);
+    cluster.kill_server();
     let database = postgres::new_database();
     cluster.set_serve_args(&["--database", &database, "--recover-from", "embedded"]);
-    cluster.start_server();
+    start_again(&mut cluster);
     are_right(&cluster, &jobs);
 }
 
@@ -130,23 +145,21 @@ fn a_lost_postgresql_database_is_rebuilt_in_an_empty_one() {
 fn an_older_copy_keeps_what_is_not_on_the_ledger_and_learns_the_rest() {
     let mut cluster = Cluster::start(&[]);
     with_volunteers(&mut cluster);
-    let before = cluster.count_words("lines:2KiB", &["--title", "before the copy"]);
-    cluster.until("some of it is stored", |cluster| {
-        (cluster.job(&before).tasks.stored > 0).then_some(())
-    });
+    let before = unfinished(&mut cluster, "lines:8KiB", &["--title", "before the copy"]);
     cluster.kill_server();
     let coordinator = cluster.user.home().join("coordinator");
     copy(&coordinator, cluster.user.home());
-    cluster.start_server();
+    start_again(&mut cluster);
     let _ = cluster.result(&before);
     let [ended, running] = one_ended_one_running(&mut cluster);
+    cluster.kill_server();
     delete_database(&cluster);
     copy(cluster.user.home(), &coordinator);
     let args = ["serve", "--data", "coordinator", "--listen", "127.0.0.1:0"];
     let refused = cluster.user.run(&args).ended(1).stderr;
     assert!(refused.contains("--recover-from embedded"), "{refused}");
     cluster.set_serve_args(&["--recover-from", "embedded"]);
-    cluster.start_server();
+    start_again(&mut cluster);
     assert_eq!(cluster.job(&before).title, "before the copy");
     are_right(&cluster, &[before, ended]);
     assert_eq!(
@@ -167,6 +180,8 @@ fn without_a_coordinator_any_storage_node_gives_results_to_who_has_the_key_and_n
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     with_volunteers(&mut cluster);
     let [job, running] = one_ended_one_running(&mut cluster);
+    until_all_have_it(&cluster, &nodes);
+    cluster.kill_server();
     let away = cluster.run(&["job", "results", &job]).ended(6);
     assert!(away.stderr.contains(&nodes.url("s1")), "{away:?}");
 

@@ -1,6 +1,7 @@
 //! Backups that are made while everything runs, and ledgers that continue from copies: clients
 //! notice lost entries, and nothing is signed twice.
 
+use crate::cluster::staged::hold_first_task;
 use shared::api::jobs::JobState;
 use shared::api::ledger::{BlocksPage, EvidenceList, RestoredList};
 use shared::ids::Digest;
@@ -15,7 +16,7 @@ const BACKUP: [&str; 4] = ["backup", "copy.tar", "--data", "coordinator"];
 const RESTORE: [&str; 4] = ["restore", "copy.tar", "--data", "coordinator"];
 
 fn with_volunteers(cluster: &mut Cluster) {
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
+    cluster.add_volunteers(&["ann", "bob"]);
     cluster.text_file(50_000);
 }
 
@@ -76,8 +77,10 @@ fn a_backup_made_while_a_job_runs_goes_on_elsewhere_with_all_results() {
     with_volunteers(&mut cluster);
     let ended = cluster.count_words("lines:24KiB", &["--title", "the first"]);
     let first = cluster.result(&ended);
-    cluster.text_file(150_000);
-    let running = cluster.count_words("lines:512", &[]);
+    cluster.kill_volunteer("bob");
+    // The job cannot end. It has many tasks so that the databases are written during the backup.
+    let running = cluster.count_words("lines:1KiB", &[]);
+    hold_first_task(&mut cluster, "sue", &running);
     cluster.until("some of it is stored", |cluster| {
         (cluster.job(&running).tasks.stored > 3).then_some(())
     });
@@ -116,6 +119,8 @@ fn a_backup_made_while_a_job_runs_goes_on_elsewhere_with_all_results() {
         "{}",
         cluster.log()
     );
+    cluster.kill_volunteer("sue");
+    cluster.volunteer("bob", &[]);
     results_are_right(&cluster, &[&running]);
     assert_eq!(cluster.result(&ended), first);
     assert_eq!(cluster.job(&ended).title, "the first");

@@ -1,5 +1,6 @@
 //! Two coordinators on one PostgreSQL: one leads, the other waits and takes over.
 
+use crate::cluster::staged::store_all_but_first_task;
 use shared::api::jobs::JobState;
 use shared::api::problem::{Problem, ProblemCode};
 use std::net::SocketAddr;
@@ -10,6 +11,14 @@ use tests::postgres;
 /// locked.
 const FROZEN: &str = "SELECT s.pid FROM pg_stat_activity s JOIN pg_locks l ON l.pid = s.pid \
      WHERE s.state = 'idle in transaction' AND l.relation = 'leases'::regclass AND l.mode = 'RowExclusiveLock'";
+
+/// Holds each transaction of a leader once it has locked its lease, while `gate` has a row.
+const CLOSE_GATE: &str = "CREATE TABLE gate AS SELECT 1 AS closed; \
+     CREATE FUNCTION wait_at_gate() RETURNS trigger LANGUAGE plpgsql AS \
+     'BEGIN WHILE EXISTS (SELECT 1 FROM gate) LOOP PERFORM pg_sleep(0.05); END LOOP; RETURN NULL; END'; \
+     CREATE TRIGGER wait_at_gate AFTER UPDATE OF epoch ON leases FOR EACH ROW EXECUTE FUNCTION wait_at_gate()";
+/// Sessions that wait at that gate.
+const AT_GATE: &str = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
 
 /// Each transaction of a leader begins with an update of `epoch`. After this the database skips
 /// that update, as if another coordinator led. The lease can still be renewed.
@@ -36,23 +45,21 @@ fn a_leader_that_was_paused_is_fenced_off_when_it_wakes_and_the_job_goes_on_unde
     cluster.until("the second one stands by", |_| {
         stands_by(second.address()).then_some(())
     });
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(250_000);
-    let job = cluster.count_words("lines:1KiB", &[]);
-    cluster.until("some of it is stored", |cluster| {
-        (cluster.job(&job).tasks.stored > 0).then_some(())
-    });
+    cluster.volunteer("ann", &[]);
+    cluster.text_file(30_000);
+    let job = cluster.count_words("lines:4KiB", &[]);
+    store_all_but_first_task(&mut cluster, "bob", &job);
 
     // This is the worst moment: its transaction has locked the lease that the other coordinator
     // needs.
-    cluster.until("it is paused in a transaction", |cluster| {
-        cluster.coordinator.pause();
-        if !postgres::ask(&database, FROZEN).is_empty() {
-            return Some(());
-        }
-        cluster.coordinator.resume();
-        None
-    });
+    postgres::ask(&database, CLOSE_GATE);
+    // The leader records that the seat is lost.
+    cluster.kill_volunteer("bob");
+    let finds = |query: &str| (!postgres::ask(&database, query).is_empty()).then_some(());
+    cluster.until("a transaction waits at the gate", |_| finds(AT_GATE));
+    cluster.coordinator.pause();
+    postgres::ask(&database, "DELETE FROM gate");
+    cluster.until("it is paused in a transaction", |_| finds(FROZEN));
     std::mem::swap(&mut cluster.coordinator, &mut second);
     cluster.until_ready();
     let other = cluster.count_words("lines:24KiB", &[]);
@@ -68,7 +75,7 @@ fn a_leader_that_was_paused_is_fenced_off_when_it_wakes_and_the_job_goes_on_unde
         stands_by(first.address()).then_some(())
     });
 
-    cluster.add_volunteers(&["dan", "fay", "gus"]);
+    cluster.add_volunteers(&["dan", "fay"]);
     let expected = cluster.local("wordcount", "input.txt");
     for job in [job, other] {
         assert_eq!(cluster.result(&job), expected);
