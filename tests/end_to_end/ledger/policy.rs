@@ -131,6 +131,14 @@ fn the_status_of_a_new_ledger_says_how_its_first_policy_is_approved() {
 
 /// Deletes the outputs of all jobs everywhere, as happens some days after the jobs' end.
 fn give_up_outputs(cluster: &mut Cluster) {
+    // A result needs only two of them.
+    cluster.until("all storage nodes have the outputs", |cluster| {
+        let view = status(cluster);
+        let mut nodes = view.nodes.iter();
+        nodes
+            .all(|node| node.blocks >= Some(view.blocks))
+            .then_some(())
+    });
     cluster.kill_server();
     let data = cluster.user.home().join("coordinator");
     let nodes = ["s1", "s2", "s3"].map(|name| data.join("storage").join(name));

@@ -1,6 +1,7 @@
 //! A block that one storage node has accepted and the others refuse: the ledger continues without
 //! it, also under the next leader.
 
+use super::replicated::until_all_have_it;
 use shared::api::jobs::JobState;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions as _, Connection as _};
@@ -29,6 +30,7 @@ fn what_most_storage_nodes_refuse_and_one_has_accepted_does_not_stop_the_next_le
     cluster.text_file(20_000);
     let good = cluster.count_words("lines:8KiB", &[]);
     let _ = cluster.result(&good);
+    until_all_have_it(&cluster, &nodes);
     forget_wordcount(&nodes, "s1");
     forget_wordcount(&nodes, "s3");
     let refused = cluster.count_words("lines:8KiB", &[]);
