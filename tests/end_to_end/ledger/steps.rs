@@ -95,7 +95,9 @@ fn the_leader_may_be_killed_at_every_step_of_a_block_in_which_a_liar_is_banned()
     };
     for (number, step) in (1..).zip(STEPS) {
         ledger.gates.stop_next_ban_at(step);
-        let job = ledger.cluster.count_words("lines:8KiB", &["--trust", "5"]);
+        // A job that takes earlier results may leave no seat for its liar.
+        let flags = ["--trust", "5", "--fresh"];
+        let job = ledger.cluster.count_words("lines:8KiB", &flags);
         ledger.jobs.push(job);
         let (name, address) = (format!("liar{number}"), format!("127.0.9{number}.1"));
         let lies = ["--misbehave", "double"];
