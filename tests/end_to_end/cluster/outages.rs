@@ -41,17 +41,21 @@ fn a_job_goes_on_after_the_router_of_its_only_volunteers_was_restarted_in_the_mi
 
 #[test]
 fn two_volunteers_that_are_killed_in_the_middle_of_tasks_and_started_again_finish_the_job() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 60_000);
-    let mut job = String::new();
-    cluster.while_paused(&["ann", "bob"], |cluster| {
-        job = cluster.count_words("lines:16KiB", &[]);
-        cluster.until("its tasks are given out", |cluster| {
-            (cluster.job(&job).tasks.running > 0).then_some(())
+    let mut cluster = Cluster::start(&[]);
+    // They hold their tasks until they are killed.
+    for name in ["ann", "bob"] {
+        cluster.volunteer(name, &["--misbehave", "silent"]);
+    }
+    cluster.text_file(60_000);
+    let job = cluster.count_words("lines:16KiB", &[]);
+    for name in ["ann", "bob"] {
+        cluster.until(&format!("{name} has a task"), |cluster| {
+            (cluster.node(name)?.running > 0).then_some(())
         });
-        for name in ["ann", "bob"] {
-            cluster.kill_volunteer(name);
-        }
-    });
+    }
+    for name in ["ann", "bob"] {
+        cluster.kill_volunteer(name);
+    }
     cluster.add_volunteers(&["ann", "bob"]);
     assert_eq!(
         cluster.result(&job),
