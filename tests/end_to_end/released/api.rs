@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 const RELEASED: &str = include_str!("../../released/openapi.json");
 
@@ -18,8 +19,8 @@ enum Sent {
 
 /// Two documents and the incompatibilities of the newer one.
 struct Comparison {
-    old: Value,
-    new: Value,
+    old: Rc<Value>,
+    new: Rc<Value>,
     faults: BTreeSet<String>,
     /// Pairs of schemas that were compared already, because schemas may contain themselves.
     seen: BTreeSet<(String, String)>,
@@ -59,7 +60,7 @@ impl Comparison {
         if !self.seen.insert(pair) {
             return;
         }
-        let (old_document, new_document) = (self.old.clone(), self.new.clone());
+        let (old_document, new_document) = (Rc::clone(&self.old), Rc::clone(&self.new));
         let then = alternatives(&old_document, old);
         let now = alternatives(&new_document, new);
         for then in &then {
@@ -178,8 +179,8 @@ fn nothing_of_the_released_api_is_gone() {
     let new = coordinator::http::document().to_json().unwrap();
     let new: Value = serde_json::from_str(&new).unwrap();
     let mut comparison = Comparison {
-        old: old.clone(),
-        new: new.clone(),
+        old: Rc::new(old.clone()),
+        new: Rc::new(new.clone()),
         faults: BTreeSet::new(),
         seen: BTreeSet::new(),
         fields: 0,
