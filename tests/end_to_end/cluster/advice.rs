@@ -5,7 +5,7 @@ use tests::cluster::Cluster;
 
 #[test]
 fn short_tasks_bring_advice_from_the_second_job_on() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 100_000);
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 40_000);
     let submit = ["job", "submit", "--program", "wordcount"];
     let submit = [
         &submit[..],
@@ -24,7 +24,7 @@ fn short_tasks_bring_advice_from_the_second_job_on() {
         .to_owned();
     let _ = cluster.result(&job);
     let second = cluster.run(&submit).ended(0);
-    let advice = "next time use larger tasks, such as --split lines:4KiB";
+    let advice = "next time use larger tasks, such as --split lines:2KiB";
     assert!(second.stderr.contains(advice), "{}", second.stderr);
     let time = "Time with the connected volunteers: ";
     assert!(second.stderr.contains(time), "{}", second.stderr);

@@ -10,8 +10,8 @@ const KILLS: u32 = 10;
 fn survives_ten_kills(serve_args: &[&str]) {
     let mut cluster = Cluster::start(serve_args);
     cluster.add_volunteers(&["ann", "bob", "eve"]);
-    cluster.text_file(330_000);
-    let job = cluster.count_words("lines:2KiB", &[]);
+    cluster.text_file(80_000);
+    let job = cluster.count_words("lines:512", &[]);
     let tasks = cluster.job(&job).task_count;
     for kill in 0..KILLS {
         let [random] = random_bytes::<1>();
