@@ -43,10 +43,11 @@ fn opens_a_certificate(browser: &Browser) {
         if browser.script(script, &serde_json::json!([])) == serde_json::json!(true) {
             return Some(());
         }
-        let before = browser.path();
+        // The address changes before the page does.
+        let before = browser.text("h1");
         browser.press("Block before");
         browser.until("the block before is shown", |browser| {
-            (browser.path() != before).then_some(())
+            (browser.text("h1") != before).then_some(())
         });
         None
     });

@@ -87,6 +87,12 @@ fn until_size(browser: &Browser, size: u64) {
     });
 }
 
+/// Clicks a button, unless an alarm that comes or goes by itself has taken it away.
+fn clicks_if_there(browser: &Browser, css: &str) {
+    let script = "document.querySelector(arguments[0])?.click()";
+    let _ = browser.script(script, &serde_json::json!([css]));
+}
+
 /// Checks that every page warns of the ledger and that the evidence has both heads.
 fn alarm_is_everywhere(browser: &Browser, url: &str, kept: &ShownLedger, found: &ShownLedger) {
     for path in [
@@ -138,9 +144,7 @@ fn a_rewritten_ledger_covers_every_page_with_an_alarm_until_it_goes_on_again() {
     shown.is(grown.clone());
     // The page may not have drawn the new alarm yet.
     browser.until("the pages are back", |browser| {
-        if browser.has("#ledger-alarm") {
-            browser.click("#ask-again");
-        }
+        clicks_if_there(browser, "#ask-again");
         browser.has("#head-checked").then_some(())
     });
     until_size(&browser, grown.book.size());
@@ -150,7 +154,8 @@ fn a_rewritten_ledger_covers_every_page_with_an_alarm_until_it_goes_on_again() {
     browser.until_text("#entry-steps .check-good", "All checks passed");
     let twin = ShownLedger::new(book(&[1, 2, 6]));
     shown.is(twin.clone());
-    browser.click("#check-entry");
+    // The page also asks for the head every few seconds, and may be first.
+    clicks_if_there(&browser, "#check-entry");
     browser.until_text("h1", "The past was changed on this server");
     alarm_is_everywhere(&browser, &shown.url, &grown, &twin);
 

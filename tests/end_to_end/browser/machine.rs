@@ -30,7 +30,9 @@ fn on_battery_the_node_pauses_and_says_so_until_it_is_plugged_in_or_told_otherwi
     browser.until("the title tells it", |browser| {
         browser.title().starts_with('❚').then_some(())
     });
-    assert_ne!(icon(&browser), icon_before, "the icon tells it, too");
+    browser.until("the icon tells it, too", |browser| {
+        (icon(browser) != icon_before).then_some(())
+    });
 
     browser.click("#on-battery");
     browser.until_connected();

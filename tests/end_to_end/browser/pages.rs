@@ -34,7 +34,9 @@ fn every_page_is_in_order(languages: &'static str) {
     browser.expect_on_console(NO_JOB);
     for (page, path) in pages() {
         browser.open(&format!("{}{path}", cluster.url()));
-        assert_eq!(browser.language(), languages, "{path}");
+        browser.until(&format!("{path} is in {languages}"), |browser| {
+            (browser.language() == languages).then_some(())
+        });
         browser.assert_is_in_order(&format!("{page}-{languages}"));
         if languages != "en" {
             browser.assert_no_english();

@@ -9,6 +9,13 @@ fn focused(browser: &Browser) -> String {
     browser.string("return document.activeElement.localName")
 }
 
+/// Waits for the title of a page. Title, focus and language follow a moment after what is drawn.
+fn until_title(browser: &Browser, title: &str) {
+    browser.until(&format!("the title is {title}"), |browser| {
+        (browser.title() == format!("{title} · Manyhands 众手")).then_some(())
+    });
+}
+
 /// The background colour of the page.
 fn back(browser: &Browser) -> String {
     browser.string("return getComputedStyle(document.documentElement).backgroundColor")
@@ -24,7 +31,7 @@ fn going_from_page_to_page_changes_address_title_and_focus_without_loading_anew(
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
     browser.open(&cluster.url());
-    assert_eq!(browser.title(), "Volunteer · Manyhands 众手");
+    until_title(&browser, "Volunteer");
     assert_eq!(focused(&browser), "body");
     let _ = browser.script("window.isTheSame = true", &json!([]));
     for (link, path, title) in [
@@ -35,11 +42,11 @@ fn going_from_page_to_page_changes_address_title_and_focus_without_loading_anew(
         ("Volunteer", "/", "Volunteer"),
     ] {
         browser.press(link);
-        browser.until("the title follows", |browser| {
-            (browser.title() == format!("{title} · Manyhands 众手")).then_some(())
-        });
+        until_title(&browser, title);
         assert_eq!(browser.path(), path);
-        assert_eq!(focused(&browser), "h1", "{link}");
+        browser.until("the heading has the focus", |browser| {
+            (focused(browser) == "h1").then_some(())
+        });
         assert_eq!(
             browser.text("nav [aria-current=page]").as_deref(),
             Some(link)
@@ -91,8 +98,9 @@ fn a_chosen_language_is_shown_at_once_and_kept() {
     assert_eq!(browser.language(), "en");
     browser.press("中文");
     browser.until_text("h1", "有些计算");
-    assert_eq!(browser.language(), "zh-CN");
-    assert!(browser.title().starts_with("志愿计算"));
+    browser.until("language and title follow", |browser| {
+        (browser.language() == "zh-CN" && browser.title().starts_with("志愿计算")).then_some(())
+    });
     browser.reload();
     browser.until_text("h1", "有些计算");
     browser.press("English");
