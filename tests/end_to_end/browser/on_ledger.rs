@@ -37,7 +37,8 @@ fn a_result_is_found_on_the_ledger_and_its_saved_proof_holds_without_any_server(
 
     // Fetched in advance.
     browser.until_has_part("ledger");
-    browser.expect_on_console("ERR_CONNECTION_REFUSED");
+    // A request that is under way ends in other ways than a refused one.
+    browser.expect_on_console("ERR_");
     cluster.kill_server();
     // Somebody who has the two files and the line, and has never seen this ledger.
     for file in [&proof, &policy] {

@@ -1,5 +1,6 @@
 //! Parts that all pages share: addresses, titles, focus, menu, language, theme.
 
+use super::volunteers::expects_restart;
 use serde_json::json;
 use tests::browser::{Browser, Key};
 use tests::cluster::Cluster;
@@ -132,7 +133,7 @@ fn the_status_page_says_when_the_server_is_gone_and_when_it_is_back() {
     let mut cluster = Cluster::start(&[]);
     let _ = cluster.submit(&["--program", "primes", "--range", "0..1000"]);
     let browser = Browser::start();
-    browser.expect_on_console("ERR_CONNECTION_REFUSED");
+    expects_restart(&browser);
     browser.open(&format!("{}/status", cluster.url()));
     browser.until_text(".facts", "Volunteers");
     browser.until("it says why the job waits", |browser| {

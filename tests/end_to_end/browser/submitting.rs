@@ -1,5 +1,6 @@
 //! Jobs that are posted, followed, verified and reduced in a browser.
 
+use super::volunteers::expects_restart;
 use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 
@@ -180,8 +181,7 @@ fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
     let volunteer = Browser::start();
     let browser = Browser::start();
     for browser in [&volunteer, &browser] {
-        browser.expect_on_console("ERR_");
-        browser.expect_on_console("WebSocket connection to");
+        expects_restart(browser);
     }
     volunteer.volunteers(&cluster.url());
     let job = post(&cluster, &browser);

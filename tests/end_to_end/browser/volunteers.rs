@@ -3,6 +3,14 @@
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
+/// Expects the errors of a coordinator that is killed and started again. Requests break off or are
+/// refused, and get 503 until it leads.
+pub(super) fn expects_restart(browser: &Browser) {
+    for part in ["ERR_", "WebSocket connection to", "status of 503"] {
+        browser.expect_on_console(part);
+    }
+}
+
 /// As many browsers, each with a profile of its own, that have pressed Start.
 fn browsers<const N: usize>(cluster: &Cluster) -> [Browser; N] {
     std::array::from_fn(|_| {
@@ -96,8 +104,7 @@ fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
     let mut cluster = Cluster::start(&[]);
     let browsers: [Browser; 3] = browsers(&cluster);
     for browser in &browsers {
-        browser.expect_on_console("ERR_CONNECTION_REFUSED");
-        browser.expect_on_console("WebSocket connection to");
+        expects_restart(browser);
     }
     cluster.text_file(190_000);
     let job = cluster.count_words("lines:2KiB", &[]);
