@@ -10,7 +10,8 @@ const BELIEVED: &str = ".check-good, #entry-steps li:nth-child(5).step-good";
 
 /// Runs a job until it is on the ledger, and returns its id.
 fn finished_job(cluster: &mut Cluster) -> String {
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
+    // Of three volunteers, one might be in no certificate.
+    cluster.add_volunteers(&["ann", "bob"]);
     cluster.text_file(60_000);
     let job = cluster.count_words("lines:16KiB", &[]);
     let _ = cluster.result(&job);
@@ -77,10 +78,7 @@ fn from_the_list_over_a_block_to_an_entry_everything_is_checked_here() {
     browser.until_text("#entry-line", "volunteers got the same result");
     // Nobody disagreed, and a volunteer that was never asked must not look like it.
     let line = browser.text("#entry-line").expect("it is shown");
-    assert!(
-        line.contains(": 2 of 2 ") || line.contains(": 3 of 3 "),
-        "{line}"
-    );
+    assert!(line.contains(": 2 of 2 "), "{line}");
     browser.until_text("#entry-fields", &job);
     browser.opens_all_details();
     browser.assert_is_in_order_in_both_languages("ledger-entry");

@@ -57,9 +57,9 @@ fn a_node_that_the_browser_froze_says_so_and_computes_on() {
     });
     browser.set_frozen(false);
     browser.until_reason("frozen.by_browser");
+    // With only one other volunteer, each task needs the browser's vote.
     cluster.volunteer("ann", &[]);
-    cluster.volunteer("bob", &[]);
-    cluster.text_file(50_000);
+    cluster.text_file(5_000);
     let job = cluster.count_words("lines:2KiB", &[]);
     assert_eq!(
         cluster.result(&job),

@@ -1,7 +1,7 @@
 //! Jobs that are posted, followed, verified and reduced in a browser.
 
-use super::volunteers::expects_restart;
-use tests::browser::{Browser, Settings};
+use super::volunteers::{LIES_ON_HALF, expects_restart, until_tied};
+use tests::browser::{Browser, Draft, Settings};
 use tests::cluster::Cluster;
 
 const SPLIT: &str = "lines:2KiB";
@@ -33,20 +33,25 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
 
 #[test]
 fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
-    let cluster = Cluster::start_with_volunteers(&[], 50_000);
+    let cluster = Cluster::start_with_volunteers(&[], 5_000);
     let volunteers: [Browser; 3] = std::array::from_fn(|_| {
         let browser = Browser::start();
         browser.volunteers(&cluster.url());
         browser
     });
     let submitter = Browser::start();
-    let job = post(&cluster, &submitter);
+    let input = cluster.user.home().join("input.txt");
+    submitter.drafts(&cluster.url(), &Draft::word_count(&input, SPLIT));
+    // Three must agree, so no browser is left out because it is slow.
+    submitter.click("input[name=trust][value='5']");
+    submitter.until_text("#advanced summary", "5 volunteers per task");
+    let job = submitter.agrees_and_submits();
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         submitter.result_of(&job) == expected,
         "the result is that of a local run"
     );
-    submitter.until_text("#verified", "25 of 25 tasks verified");
+    submitter.until_text("#verified", "3 of 3 tasks verified");
     for browser in volunteers {
         browser.until("its receipts have come", |browser| {
             (browser.verified() > 0).then_some(())
@@ -56,20 +61,21 @@ fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
 
 #[test]
 fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disagreed() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 125_000);
+    let mut cluster = Cluster::start_with_volunteers(&[], 50_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
-    let [stays, leaves]: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start();
-        browser.volunteers(&cluster.url());
-        browser
-    });
+    let stays = Browser::start();
+    stays.volunteers(&cluster.url());
     let submitter = Browser::start();
     let job = post(&cluster, &submitter);
-    cluster.until("some tasks are accepted", |cluster| {
-        let tasks = cluster.status()?.tasks;
-        (tasks.accepted + tasks.stored > 3).then_some(())
+    // The others come later, so these two have voted however slow they are.
+    until_tied(&cluster, 2);
+    let leaves = Browser::start();
+    leaves.volunteers(&cluster.url());
+    cluster.until("it has decided a task", |cluster| {
+        (cluster.node("eve")?.record.outvoted > 0).then_some(())
     });
     leaves.kill();
+    cluster.volunteer("ann", &[]);
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         submitter.result_of(&job) == expected,
@@ -177,7 +183,9 @@ fn the_key_file_opens_the_job_in_a_new_profile_and_another_key_does_not() {
 
 #[test]
 fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
-    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob"], 190_000);
+    let mut cluster = Cluster::start_with_volunteers(&[], 40_000);
+    // The page of a job that has ended asks nothing more, and would not notice the crash.
+    cluster.volunteer("eve", &LIES_ON_HALF);
     let volunteer = Browser::start();
     let browser = Browser::start();
     for browser in [&volunteer, &browser] {
@@ -187,15 +195,17 @@ fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
     let job = post(&cluster, &browser);
     cluster.until("some tasks are accepted", |cluster| {
         let counts = cluster.status()?.tasks;
-        (counts.accepted + counts.stored > 3).then_some(())
+        (counts.accepted + counts.stored > 0).then_some(())
     });
     cluster.kill_server();
+    cluster.kill_volunteer("eve");
     browser.until("the page says it", |browser| browser.text("[role=alert]"));
     browser.assert_axe_is_content();
     volunteer.until_reason("offline.reconnecting");
     volunteer.assert_axe_is_content();
     cluster.start_server();
     volunteer.until_connected();
+    cluster.volunteer("ann", &[]);
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         browser.result_of(&job) == expected,

@@ -1,6 +1,7 @@
 //! Trust on the pages: its odds and costs before a job is posted, disagreements afterwards, and a
 //! volunteer's record.
 
+use super::volunteers::until_tied;
 use serde_json::json;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::void::Void;
@@ -115,12 +116,15 @@ fn a_task_that_was_tried_here_brings_advice_although_nobody_else_has_run_the_pro
 #[test]
 fn a_dispute_shows_who_said_what_and_which_bytes_differ_and_only_to_the_submitter() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
-    cluster.text_file_of_few_words(30_000);
+    cluster.volunteer("ann", &[]);
+    cluster.text_file_of_few_words(3_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
     let job = browser.posts_word_count(&cluster.url(), &input, SHORT);
+    // Two honest volunteers could decide every task before the liar has voted.
+    until_tied(&cluster, 2);
+    cluster.volunteer("bob", &[]);
     browser.until("who disagreed is listed", |browser| {
         browser
             .has("section[aria-labelledby=dissent] tbody a")
@@ -155,27 +159,26 @@ fn a_dispute_shows_who_said_what_and_which_bytes_differ_and_only_to_the_submitte
 #[test]
 fn what_was_accepted_first_and_then_found_wrong_is_shown_as_such() {
     let mut cluster = Cluster::start(&["--shadows", "0", "--audits", "0", "--block-timeout", "1"]);
-    for name in ["eve", "mallory"] {
-        cluster.volunteer(name, &["--misbehave", "wrong-fuel"]);
-    }
-    let slow = [
+    // They tell the same lie on about half of the tasks. The others wait for a third volunteer.
+    cluster.volunteer("eve", &["--misbehave", "wrong-fuel"]);
+    cluster.volunteer("mallory", &["--misbehave", "wrong-fuel@50"]);
+    let job = cluster.submit(&[
         "--program",
         "primes",
         "--range",
-        "0..48000000",
+        "0..20000",
         "--chunk",
-        "2000000",
-    ];
-    let job = cluster.submit(&slow);
-    cluster.until("a lie is accepted", |cluster| {
-        (cluster.decided(&job) > 0).then_some(())
+        "1000",
+    ]);
+    cluster.until("a lie is on the ledger", |cluster| {
+        (cluster.job(&job).tasks.stored > 0).then_some(())
     });
-    cluster.while_paused(&["eve", "mallory"], |cluster| {
-        cluster.add_volunteers(&["ann", "bob"]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let void = cluster.until("a Void is on the ledger", |cluster| {
+        cluster.entries().find(|entry| entry.kind == "Void")
     });
     let _ = cluster.result(&job);
-    let void = cluster.entries().find(|entry| entry.kind == "Void");
-    let (_, void) = Void::decode(&void.expect("a Void is on the ledger").entry).expect("a Void");
+    let (_, void) = Void::decode(&void.entry).expect("a Void");
     let cert = cluster.entry(void.cert_index).expect("what it is about");
     let (_, cert) = Cert::decode(&cert.entry).expect("a Cert");
 

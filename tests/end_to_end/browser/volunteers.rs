@@ -1,7 +1,23 @@
 //! Jobs on browsers, some of which lie, leave or are killed. The result equals that of a local run.
 
+use shared::api::jobs::WaitingReason;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
+
+/// Flags of a volunteer that lies on about half of the tasks. While there is no volunteer to spare,
+/// these tasks stay open and the others are decided. So the job stands still in its middle.
+pub(super) const LIES_ON_HALF: [&str; 2] = ["--misbehave", "wrong-output@50"];
+
+/// Waits until all volunteers have voted on every task of the only job, and disagree. There are
+/// just as many as a `majority` needs.
+pub(super) fn until_tied(cluster: &Cluster, majority: u32) {
+    cluster.until("one more volunteer must decide", |cluster| {
+        let status = cluster.status()?;
+        let reason = &status.waiting.first()?.reason;
+        matches!(reason, WaitingReason::TooFewVolunteers { needed, .. } if *needed > majority)
+            .then_some(())
+    });
+}
 
 /// Expects the errors of a coordinator that is killed and started again. Requests break off or are
 /// refused, and get 503 until it leads.
@@ -24,13 +40,16 @@ fn browsers<const N: usize>(cluster: &Cluster) -> [Browser; N] {
 fn a_job_finishes_on_three_browsers_and_each_sees_its_verified_tasks() {
     let cluster = Cluster::start(&[]);
     let browsers: [Browser; 3] = browsers(&cluster);
-    cluster.text_file(50_000);
+    cluster.text_file(10_000);
     let job = cluster.count_words("lines:2KiB", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")
     );
     cluster.two_votes_were_enough(&job);
+    // Two quick browsers may have done all of that. This job needs the votes of all three.
+    let job = cluster.count_words("lines:16KiB", &["--trust", "5"]);
+    let _ = cluster.result(&job);
     let mut is_looked_at = false;
     for browser in browsers {
         browser.until("its receipts have come", |browser| {
@@ -57,19 +76,18 @@ fn a_job_finishes_on_three_browsers_and_each_sees_its_verified_tasks() {
 fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
     let mut cluster = Cluster::start(&[]);
     let browsers: [Browser; 2] = browsers(&cluster);
-    cluster.volunteer("ann", &[]);
-    cluster.volunteer("bob", &[]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     cluster.text_file(400_000);
+    let expected = cluster.local("wordcount", "input.txt");
+    // Three must agree. So each honest volunteer votes on each task, and the liar does before ann.
+    let trust = ["--trust", "5"];
+    let job = cluster.count_words("lines:48KiB", &trust);
+    until_tied(&cluster, 3);
+    cluster.volunteer("ann", &[]);
+    assert!(cluster.result(&job) == expected, "with small chunks");
     // 200 KiB chunks travel as blobs, and their outputs are asked for after the tally.
-    for split in ["lines:8KiB", "lines:200KiB"] {
-        let job = cluster.count_words(split, &[]);
-        assert_eq!(
-            cluster.result(&job),
-            cluster.local("wordcount", "input.txt"),
-            "{split}"
-        );
-    }
+    let job = cluster.count_words("lines:200KiB", &trust);
+    assert!(cluster.result(&job) == expected, "with large chunks");
     let eve = cluster.node("eve").expect("eve is known").record;
     assert!(eve.outvoted > 0 && eve.accepted == 0, "{eve:?}");
     for browser in browsers {
@@ -102,16 +120,19 @@ fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
 #[test]
 fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
     let mut cluster = Cluster::start(&[]);
-    let browsers: [Browser; 3] = browsers(&cluster);
+    let browsers: [Browser; 2] = browsers(&cluster);
     for browser in &browsers {
         expects_restart(browser);
     }
-    cluster.text_file(190_000);
-    let job = cluster.count_words("lines:2KiB", &[]);
+    cluster.volunteer("eve", &LIES_ON_HALF);
+    cluster.text_file(40_000);
+    // Three must agree, so the job ends only if both browsers come back.
+    let job = cluster.count_words("lines:2KiB", &["--trust", "5"]);
     cluster.until("some tasks are accepted", |cluster| {
-        (cluster.decided(&job) > 3).then_some(())
+        (cluster.decided(&job) > 0).then_some(())
     });
     cluster.kill_server();
+    cluster.kill_volunteer("eve");
     for browser in &browsers {
         browser.until("the page says so", |browser| {
             (browser.phase() == "offline").then_some(())
@@ -119,6 +140,7 @@ fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
         browser.until_reason("offline.reconnecting");
     }
     cluster.start_server();
+    cluster.volunteer("ann", &[]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")

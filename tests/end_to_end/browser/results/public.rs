@@ -1,6 +1,7 @@
 //! What others see of a job: a class its picture, the holder of a link its result, and everybody
 //! what its submitter shows.
 
+use super::super::volunteers::LIES_ON_HALF;
 use super::owner_of;
 use serde_json::json;
 use tests::between::{Deed, tamper_with};
@@ -33,7 +34,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     let mut cluster = Cluster::start(&[&["--public-url", address][..], &open].concat());
     let size = ["--arg", "width=96", "--arg", "height=64"];
     let tiles = ["--arg", "tiles=4", "--range", "0..16", "--chunk", "2"];
-    let program = ["--program", "fractal"];
+    let program = ["--program", "fractal", "--arg", "iterations=200"];
     let picture = [&program[..], &size, &tiles, &PUBLIC].concat();
     let job = cluster.submit(&[&picture[..], &["--arg", "place=whole"]].concat());
     let page = format!("{}/jobs/{job}", cluster.url());
@@ -100,20 +101,17 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     teacher.until("failed parts are marked", |teacher| {
         (teacher.count(".tile-failed") == 8).then_some(())
     });
-    // Paused volunteers keep their tasks without computing.
     pupil.close();
-    cluster.volunteer("bob", &[]);
-    cluster.while_paused(&["ann", "bob"], |cluster| {
-        let place = ["--arg", "place=own", "--arg", "x=-1.755"];
-        let size = ["--arg", "size=0.004"];
-        let job = cluster.submit(&[&picture[..], &place, &size].concat());
-        teacher.open(&format!("{}/jobs/{job}", cluster.url()));
-        teacher.until("running parts are marked", |teacher| {
-            (teacher.count(".tile-running") > 0).then_some(())
-        });
-        cluster.add_volunteers(&["cai", "dan"]);
-        shows_growing_picture(&teacher);
+    cluster.until("only ann is left", |cluster| {
+        (cluster.status()?.nodes.connected == 1).then_some(())
     });
+    cluster.volunteer("eve", &LIES_ON_HALF);
+    let program = ["--program", "fractal", "--arg", "iterations=100"];
+    let tiles = ["--arg", "tiles=5", "--range", "0..25", "--chunk", "1"];
+    let place = ["--arg", "place=whole"];
+    let job = cluster.submit(&[&program[..], &size, &tiles, &place, &PUBLIC].concat());
+    teacher.open(&format!("{}/jobs/{job}", cluster.url()));
+    shows_growing_picture(&teacher);
 }
 
 /// Checks the page and the big screen of a picture of which only some parts are verified.
