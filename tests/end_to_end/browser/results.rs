@@ -141,25 +141,32 @@ fn outputs_are_reduced_while_others_are_still_computed() {
     // The task that never ends takes one slot of each volunteer. All later tasks go through the
     // other slot.
     let slots = &["--slots", "2"][..];
-    let cluster = cluster_with(&[("ann", slots), ("bob", slots)]);
+    let mut cluster = cluster_with(&[("ann", slots), ("bob", slots)]);
     cluster.user.file("hard.wasm", programs::hard_working());
     let manifest = Guest::Text.manifest();
     let manifest = manifest.replace(r#""reduce":"none""#, r#""reduce":"associative""#);
     cluster.user.file("hard.json", manifest);
-    // The first 64 make a full group, the others none. The last task never ends.
+    // The first 64 make a full group, the next one none. The last task never ends.
     let line = |task| format!("line {task:03}\n");
-    let good: String = (0..120).map(line).collect();
+    let good: String = (0..65).map(line).collect();
     cluster.user.file("lines.txt", good.clone() + "z\n");
     let program = ["--program", "hard.wasm", "--manifest", "hard.json"];
     let input = ["--input", "lines.txt", "--split", "lines:8"];
     let job = cluster.submit(&[program, input].concat());
     let browser = owner_of(&cluster, &job);
-    browser.until_text("#result-so-far", "64 of 121 tasks put together so far");
-    browser.until_text("#verified", "120 of 121 tasks verified");
-    browser.until_text("#job-done", "120");
+    cluster.until("all other tasks are stored", |cluster| {
+        (cluster.job(&job).tasks.stored == 65).then_some(())
+    });
+    // The last task stays open without them too, and then takes no core.
+    for name in ["ann", "bob"] {
+        cluster.kill_volunteer(name);
+    }
+    browser.until_text("#result-so-far", "64 of 66 tasks put together so far");
+    browser.until_text("#verified", "65 of 66 tasks verified");
+    browser.until_text("#job-done", "65");
     assert!(browser.has("#job-state .is-doing"), "it still runs");
     browser.until("the tab says how far it is", |browser| {
-        browser.title().contains("99%").then_some(())
+        browser.title().contains("98%").then_some(())
     });
     // The text for screen readers is rounded down, and says so.
     browser.until_text("main", "At least 75% of the tasks are finished");

@@ -10,12 +10,15 @@ const LONGEST_WALL: &str = "120";
 /// Text of the page after the limit has ended a guest.
 const TOO_LONG: &str = "longer than its job allows";
 
-/// Turns that the page's loop must make at least beside a guest that runs for ten seconds; an idle
-/// machine makes five hundred.
+/// Turns that the page's loop must make at least beside a guest that runs for five seconds; an idle
+/// machine makes 250.
 const ANSWERS: u64 = 20;
 
-/// Flags of the second volunteer that a job needs. It takes its seat and computes nothing.
-const IDLE: [&str; 2] = ["--misbehave", "silent"];
+/// Counts the turns of the page's event loop while a guest runs. Only then the page has no reason.
+const COUNTS_TURNS: &str = "window.testTurns = 0;
+    setInterval(() => {
+        if (document.querySelector('#node-status[data-phase=computing]:not([data-reason])')) testTurns += 1;
+    }, 20)";
 
 /// Posts a job of a guest that never ends.
 fn endless_job(cluster: &Cluster, wall_seconds: &str) -> String {
@@ -87,14 +90,19 @@ fn a_start_right_after_stop_is_not_ended_by_that_stop() {
 #[test]
 fn stop_ends_a_guest_that_never_ends() {
     let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &IDLE);
+    cluster.volunteer("ann", &[]);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
-    let _ = endless_job(&cluster, LONGEST_WALL);
-    browser.until("it computes", |browser| {
-        (browser.phase() == "computing").then_some(())
+    // A job needs a second volunteer. A paused one takes its seat and computes nothing.
+    cluster.while_paused(&["ann"], |cluster| {
+        let _ = endless_job(cluster, LONGEST_WALL);
+        browser.until("its guest runs", |browser| {
+            browser
+                .has("#node-status[data-phase=computing]:not([data-reason])")
+                .then_some(())
+        });
+        stops(&browser);
     });
-    stops(&browser);
     let body = browser.script("return document.body.textContent", &json!([]));
     let text = body.as_str().expect("a text");
     assert!(!text.contains(TOO_LONG), "its limit ended it, not Stop");
@@ -103,24 +111,19 @@ fn stop_ends_a_guest_that_never_ends() {
 #[test]
 fn the_page_answers_while_a_guest_never_ends_which_is_killed_and_told() {
     let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &IDLE);
+    cluster.volunteer("ann", &[]);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
-    let _ = endless_job(&cluster, "10");
-    browser.until("it computes", |browser| {
-        (browser.phase() == "computing").then_some(())
+    let _ = browser.script(COUNTS_TURNS, &json!([]));
+    cluster.while_paused(&["ann"], |cluster| {
+        let _ = endless_job(cluster, "5");
+        let told = "return document.querySelector('#last-unable')?.textContent ?? ''";
+        browser.until("the guest's end is told", |browser| {
+            browser.string(told).contains(TOO_LONG).then_some(())
+        });
     });
-    // Turns of the page's event loop until the guest has ended: 0 if the page waited for the guest.
-    let turns = browser.script_async(
-        "const done = arguments[0];
-         let turns = 0;
-         const timer = setInterval(() => {
-             const told = document.querySelector('#last-unable');
-             if (!told?.textContent.includes('longer than its job allows')) turns += 1;
-             else { clearInterval(timer); done(turns); }
-         }, 20)",
-        &json!([]),
-    );
+    // There are none if the page waited for the guest.
+    let turns = browser.script("return testTurns", &json!([]));
     let turns = turns.as_u64().expect("a number");
     assert!(turns > ANSWERS, "the page answered only {turns} times");
     browser.until_connected();
@@ -154,7 +157,8 @@ fn pause_takes_nothing_start_goes_on_and_finish_ends_with_the_last_task() {
 #[test]
 fn who_pauses_finishes_and_reloads_again_and_again_goes_on_with_the_same_job() {
     let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
+    // Two others would compute at full speed for as long as the test lasts.
+    cluster.volunteer("ann", &[]);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
     // More tasks than the test can see the end of.
