@@ -8,7 +8,7 @@ use tests::cluster::{Cluster, get};
 fn a_storage_node_gives_its_submitter_the_verified_result_when_the_coordinator_is_gone() {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     cluster.add_volunteers(&["ann", "bob"]);
-    cluster.text_file(100_000);
+    cluster.text_file_of_few_words(40_000);
     let job = cluster.count_words("lines:16KiB", &[]);
     let result = cluster.result(&job);
     let node = nodes.address("s2");

@@ -14,10 +14,14 @@ fn each_built_in_program_is_tried_and_posted_with_its_example_and_gives_a_result
     let browser = Browser::start();
     let programs = built_ins();
     assert!(!programs.is_empty(), "the browser tests need the programs");
+    browser.open(&cluster.url());
     for program in programs {
         let name = &program.name;
         let manifest = Manifest::parse(&program.manifest).expect("a valid manifest");
-        browser.open(&format!("{}/jobs/new", cluster.url()));
+        browser.press("Post a job");
+        browser.until("the form has its stored values", |browser| {
+            (browser.has("#submit-job") && !browser.has("fieldset:disabled")).then_some(())
+        });
         if name == JAVASCRIPT {
             // Its example is there at once, with data.
             browser.press("Your own function");

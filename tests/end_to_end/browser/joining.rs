@@ -12,7 +12,7 @@ fn browsers_compute_for_a_server_that_made_its_certificate_itself() {
         browser.volunteers(&cluster.url());
         browser
     });
-    cluster.text_file(100_000);
+    cluster.text_file(40_000);
     let job = cluster.count_words("lines:16KiB", &[]);
     assert_eq!(
         cluster.result(&job),

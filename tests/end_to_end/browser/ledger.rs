@@ -123,7 +123,7 @@ fn whatever_is_searched_for_leads_to_its_entries() {
         .node_key
         .to_string();
     // The digits that pages show are enough.
-    browser.open(&format!("{}/ledger", cluster.url()));
+    browser.press("Ledger");
     looks_for(job.get(..8).expect("an id is long"));
     browser.until("the job's page is offered", |browser| {
         let link = format!("#found a[href='/jobs/{job}']");
@@ -140,20 +140,20 @@ fn whatever_is_searched_for_leads_to_its_entries() {
         browser.opens_all_details();
         browser.text("#block-header code")
     });
-    browser.open(&format!("{}/ledger", cluster.url()));
+    browser.press("Ledger");
     looks_for(&hash);
     browser.until_text("#found", "A block");
     looks_for("2");
     browser.until_text("#found", "Entry 2");
     browser.press("Block 2");
     browser.until_text("#block-checked", "✓");
-    browser.open(&format!("{}/ledger", cluster.url()));
+    browser.press("Ledger");
     looks_for("WordCount");
     browser.until_text("#found", "Program wordcount");
     browser.click("#found a[href^='/ledger/entries/']");
     until_green(&browser);
     browser.until_text("#entry-line", "Program wordcount");
-    browser.open(&format!("{}/ledger", cluster.url()));
+    browser.press("Ledger");
     let no_hash = "0".repeat(64);
     for nothing in ["no such name", no_hash.as_str()] {
         looks_for(nothing);
@@ -250,7 +250,7 @@ fn a_changed_entry_or_proof_turns_its_step_red_with_the_rule_and_is_never_believ
 #[test]
 fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
-    cluster.text_file(300_000);
+    cluster.text_file(20_000);
     let job = cluster.count_words_later("lines:4KiB");
     nodes.kill("s2");
     nodes.kill("s3");

@@ -10,7 +10,10 @@ use tests::cluster::Cluster;
 const BELIEVED: &str = "#verified, #result-ready, #download, #preview, #save-proof";
 
 fn cluster() -> Cluster {
-    Cluster::start_with_volunteers(&["ann", "bob"], 100_000)
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(40_000);
+    cluster
 }
 
 #[test]
@@ -126,7 +129,7 @@ fn what_the_ledger_does_not_show_turns_the_page_red_with_the_rule_and_is_never_v
 #[test]
 fn the_page_of_a_job_says_that_it_waits_for_the_storage_quorum() {
     let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
-    cluster.text_file(400_000);
+    cluster.text_file_of_few_words(20_000);
     let job = cluster.count_words_later("lines:4KiB");
     nodes.kill("s1");
     nodes.kill("s3");

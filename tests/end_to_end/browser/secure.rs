@@ -6,7 +6,7 @@ use tests::cluster::Cluster;
 #[test]
 fn over_tls_a_job_is_posted_computed_and_verified_as_over_plain_http() {
     let cluster = Cluster::start_tls();
-    cluster.text_file(100_000);
+    cluster.text_file_of_few_words(40_000);
     let volunteers: [Browser; 2] = std::array::from_fn(|_| {
         let browser = Browser::start();
         browser.volunteers(&cluster.url());

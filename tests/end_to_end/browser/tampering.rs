@@ -11,7 +11,9 @@ const BELIEVED: &str = "#verified, #result-ready, #download, #preview";
 
 #[test]
 fn a_changed_certificate_or_output_turns_the_page_red_and_it_never_says_verified() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 100_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(40_000);
     let (deed, url) = tamper_with(&cluster, "/results");
     let browser = Browser::start();
     browser.watches_for(BELIEVED);
@@ -102,7 +104,9 @@ fn files_of_a_worker_that_do_not_come_at_first_are_asked_for_again() {
 
 #[test]
 fn an_upload_that_broke_off_goes_on_where_it_was() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 1_500_000);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(1_500_000);
     let passed = Arc::new(Mutex::new(Vec::new()));
     let is_away = Arc::new(Mutex::new(true));
     let (seen, away) = (Arc::clone(&passed), Arc::clone(&is_away));

@@ -75,7 +75,7 @@ fn once_a_program_was_run_its_next_job_has_a_time_and_short_tasks_bring_advice()
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 30_000);
     let first = cluster.count_words(SHORT, &[]);
     let _ = cluster.result(&first);
-    cluster.text_file_of_few_words(400_000);
+    cluster.text_file_of_few_words(100_000);
     let expected = cluster.local("wordcount", "input.txt");
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
@@ -88,7 +88,7 @@ fn once_a_program_was_run_its_next_job_has_a_time_and_short_tasks_bring_advice()
     }
     browser.click("input[name=policy][value='balanced']");
     browser.until_text("#parts-advice", "Make the parts bigger");
-    browser.until_text("#use-parts", "Use lines:16KiB");
+    browser.until_text("#use-parts", "Use lines:4KiB");
     browser.assert_is_in_order_in_both_languages("submit-advice");
     browser.click("#use-parts");
     browser.until_text("#task-count", "25 tasks");
@@ -102,7 +102,7 @@ fn once_a_program_was_run_its_next_job_has_a_time_and_short_tasks_bring_advice()
 
 #[test]
 fn a_task_that_was_tried_here_brings_advice_although_nobody_else_has_run_the_program() {
-    let cluster = Cluster::start_with_volunteers(&[], 400_000);
+    let cluster = Cluster::start_with_volunteers(&[], 100_000);
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
     browser.drafts(&cluster.url(), &Draft::word_count(&input, SHORT));
@@ -274,7 +274,7 @@ fn a_volunteer_with_few_tasks_reads_what_took_the_others() {
 
 #[test]
 fn a_link_invites_to_a_private_group_and_has_the_line_that_lets_the_volunteer_in() {
-    let mut cluster = Cluster::start_with_volunteers(&[], 30_000);
+    let mut cluster = Cluster::start_with_volunteers(&[], 3_000);
     let browser = Browser::start();
     browser.volunteers(&format!("{}/?pool=my%20lab", cluster.url()));
     browser.until_text(
