@@ -153,7 +153,7 @@ fn outputs_are_reduced_while_others_are_still_computed() {
     let program = ["--program", "hard.wasm", "--manifest", "hard.json"];
     let input = ["--input", "lines.txt", "--split", "lines:8"];
     let job = cluster.submit(&[program, input].concat());
-    let browser = owner_of(&cluster, &job);
+    // The page of a running job fetches two results or more, so it would miss a last single one.
     cluster.until("all other tasks are stored", |cluster| {
         (cluster.job(&job).tasks.stored == 65).then_some(())
     });
@@ -161,6 +161,7 @@ fn outputs_are_reduced_while_others_are_still_computed() {
     for name in ["ann", "bob"] {
         cluster.kill_volunteer(name);
     }
+    let browser = owner_of(&cluster, &job);
     browser.until_text("#result-so-far", "64 of 66 tasks put together so far");
     browser.until_text("#verified", "65 of 66 tasks verified");
     browser.until_text("#job-done", "65");

@@ -197,6 +197,9 @@ fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
         let counts = cluster.status()?.tasks;
         (counts.accepted + counts.stored > 0).then_some(())
     });
+    browser.until("the page shows the job", |browser| {
+        browser.text("#job-state")
+    });
     cluster.kill_server();
     cluster.kill_volunteer("eve");
     browser.until("the page says it", |browser| browser.text("[role=alert]"));
