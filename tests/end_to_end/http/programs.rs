@@ -309,6 +309,8 @@ async fn a_withdrawn_version_takes_no_new_jobs_and_the_others_do() {
         let again = again.with_nonce(RequestNonce([7; 16])).send().await;
         assert_eq!(again.status, 200);
     }
+    // The program must have its index before two answers about it are compared.
+    server.until_stored().await;
     let highest: ProgramView = anyone.get("programs/nothing").await.ok();
     assert_eq!(highest.version, "1.0.0");
     let page: Page<ProgramView> = anyone.get("programs").await.ok();
