@@ -8,6 +8,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::tokens::Scope;
 use shared::ids::JobId;
 use shared::job::Cancel;
+use std::time::Duration;
 use tests::decided::Voters;
 use tests::playing_sealer;
 use tests::programs;
@@ -19,6 +20,23 @@ async fn submitter(server: &TestServer) -> (TestUser, JobBuilder) {
     let program = programs::nothing("nothing", "1.0.0");
     user.publish(&program).await;
     (user, JobBuilder::range(&program, 0, 30, 10))
+}
+
+/// Waits until the hub has loaded a job that has no volunteers. It then knows nothing of the tasks
+/// that a test decides in the store, and does not end the job.
+pub(super) async fn until_loaded(user: &TestUser, job: JobId) {
+    let path = format!("jobs/{job}");
+    let loaded = async {
+        loop {
+            let view: JobView = user.get(&path).await.ok();
+            if matches!(view.waiting, Some(WaitingReason::TooFewVolunteers { .. })) {
+                return;
+            }
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    let loaded = tokio::time::timeout(Duration::from_mins(1), loaded);
+    loaded.await.expect("the hub loads the job");
 }
 
 fn signed_cancel(user: &TestUser, job_id: JobId) -> CancelJob {

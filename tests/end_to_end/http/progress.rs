@@ -1,6 +1,7 @@
 //! Progress of a job: squares, counts and helpers, with reruns, exit codes that are answers, and
 //! certificates that are void.
 
+use super::jobs::until_loaded;
 use coordinator::store::{Contradicted, JobEnd, Voided};
 use platform::clock::Clock;
 use shared::api::jobs::{JobState, JobView, TaskCounts};
@@ -90,6 +91,7 @@ on_both_databases! {
 
     async fn a_void_certificate_counts_neither_as_done_nor_for_its_voters(server) {
         let (user, job, id) = running(&server).await;
+        until_loaded(&user, id).await;
         let voters = Voters::of(&server, job.sign(&user)).await;
         let [ann, bob, _] = voters.secrets();
         name(&server, ann, "Ann").await;

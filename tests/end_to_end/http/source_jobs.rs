@@ -1,5 +1,6 @@
 //! Jobs over shared data, and shared data that a job has made.
 
+use super::jobs::until_loaded;
 use coordinator::store::JobEnd;
 use platform::clock::Clock;
 use shared::api::Page;
@@ -166,6 +167,7 @@ async fn decided(server: &TestServer, user: &TestUser) -> JobId {
     user.publish(&program).await;
     let job = JobBuilder::range(&program, 0, 30, 10);
     let id = user.submit(&job).await.job_id;
+    until_loaded(user, id).await;
     let voters = Voters::of(server, job.sign(user)).await;
     for (task, input, output) in [
         (0, "0 10\n", "ten"),
