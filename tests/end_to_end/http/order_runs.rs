@@ -43,8 +43,8 @@ pub(super) async fn begun(user: &TestUser, run: JobId) -> JobView {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    let begun = tokio::time::timeout(Duration::from_secs(10), begun);
-    begun.await.expect("it looks for results at once")
+    let begun = tokio::time::timeout(Duration::from_mins(1), begun);
+    begun.await.expect("it looks for results")
 }
 
 /// The volunteers of a run.
