@@ -20,6 +20,8 @@ use std::time::Duration;
 use tests::programs::{self, Program};
 use tests::server::TestServer;
 use tests::user::{JobBuilder, TestUser};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
 
 #[tokio::test]
 async fn a_private_server_answers_no_request_for_another_host_not_even_a_read_or_a_socket() {
@@ -265,21 +267,37 @@ async fn a_key_has_so_many_open_jobs_and_others_still_post_theirs() {
     assert_eq!(posted.status, 200);
 }
 
+/// Sends requests of a client behind the proxy over one connection, and returns all answers. The
+/// quota grows while a slow machine asks, so they must be cheap: nothing is there, and no HTTP
+/// client is used.
+async fn ask_at_once(server: &TestServer, client: &str, count: usize) -> String {
+    let host = server.url.strip_prefix("http://").expect("it has no TLS");
+    let head = format!("GET /api/v1/none HTTP/1.1\r\nHost: {host}\r\nX-Forwarded-For: {client}");
+    let others = format!("{head}\r\n\r\n").repeat(count - 1);
+    let requests = format!("{others}{head}\r\nConnection: close\r\n\r\n");
+    let mut connection = TcpStream::connect(host).await.expect("the server listens");
+    let sent = connection.write_all(requests.as_bytes()).await;
+    sent.expect("the server reads");
+    let mut answers = String::new();
+    let read = connection.read_to_string(&mut answers).await;
+    read.expect("the server answers");
+    answers
+}
+
 #[tokio::test]
 async fn an_address_that_asks_too_much_is_told_so_and_others_are_not_disturbed() {
     let server = TestServer::builder().behind_proxy().start().await;
-    // Costs a slow machine the least: nothing is there.
-    let ask = |client: &str| {
-        let ask = server.anyone().ask_target(Method::GET, "/api/v1/none");
-        let ask = ask.header("x-forwarded-for", client);
-        async move { ask.begin().await.status().as_u16() }
-    };
-    // Sends several requests at a time, because the quota grows while a slow machine asks.
-    let asked = stream::iter(0..10_000).map(|_| ask("192.0.2.1"));
-    let answers = asked.buffer_unordered(32);
-    let is_refused = answers.any(|status| std::future::ready(status == 429));
-    assert!(is_refused.await, "there is no limit");
-    assert_eq!(ask("192.0.2.2").await, 404);
+    let mut is_refused = false;
+    for _ in 0..80 {
+        let answers = ask_at_once(&server, "192.0.2.1", 250).await;
+        is_refused = answers.contains("HTTP/1.1 429 ");
+        if is_refused {
+            break;
+        }
+    }
+    assert!(is_refused, "there is no limit");
+    let answer = ask_at_once(&server, "192.0.2.2", 1).await;
+    assert!(answer.starts_with("HTTP/1.1 404 "), "{answer}");
 }
 
 #[tokio::test]
