@@ -262,22 +262,23 @@ mod tests {
 
     #[tokio::test]
     async fn after_a_request_a_connection_lives_as_long_as_somebody_speaks() {
-        let (client, ours) = duplex(64);
-        let began = Instant::now();
+        let (mut client, ours) = duplex(64);
         let mut ours = IdleTimeout::new(ours, SHORT, ());
         ours.watch(()).has_request.store(true, Ordering::Relaxed);
-        let (silent, speaking) = tokio::io::split(client);
-        let sending = tokio::spawn(trickle(speaking));
-        while began.elapsed() < 2 * SHORT.idle {
+        // Each byte is there before it is read, so a stalled test does not look like silence.
+        let mut now_and_then = tokio::time::interval(SHORT.idle / 2);
+        let mut spoke = Instant::now();
+        for _ in 0..4 {
+            now_and_then.tick().await;
+            spoke = Instant::now();
+            client.write_all(b"x").await.unwrap();
             ours.read_u8().await.unwrap();
         }
-        sending.abort();
-        let error = loop {
-            if let Err(error) = ours.read_u8().await {
-                break error;
-            }
-        };
+        let error = ours.read_u8().await.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
-        drop(silent);
+        assert!(
+            spoke.elapsed() >= SHORT.idle,
+            "it counts from the last byte"
+        );
     }
 }
