@@ -1,7 +1,8 @@
 //! Pages whose code cannot be fetched: the server is away, or has newer pages.
 
+use serde_json::json;
 use tests::between::{Deed, tamper_with};
-use tests::browser::Browser;
+use tests::browser::{Browser, Draft};
 use tests::cluster::Cluster;
 
 /// Waits until the heading says this and has the focus.
@@ -44,4 +45,53 @@ fn a_page_that_cannot_be_fetched_says_what_helps_while_the_browser_computes() {
     browser.click("#reload");
     browser.until_text("h1", "Ledger");
     browser.until_text("#pill-word", "Not computing");
+}
+
+/// Lets the part of a job's page arrive after that page was drawn without it, and before its effects
+/// run. Yew continues in a timer when it has worked for 16 ms by `Date.now` (`run_scheduler` in
+/// src/scheduler.rs of yew 0.23).
+const PART_ARRIVES_BEFORE_EFFECTS: &str = "(() => {
+    const [now, later] = [Date.now, setTimeout];
+    const {compileStreaming, instantiate} = WebAssembly;
+    let ahead = 0, part, effects, release;
+    const drawn = new Promise(resolve => release = resolve);
+    Object.assign(window, {isOnTheWay: false, effectsHaveWaited: false});
+    Date.now = () => now() + (isOnTheWay ? ahead += 16 : ahead);
+    window.setTimeout = (then, ms) => {
+        if (ms !== 0 || !isOnTheWay || !document.querySelector('.soon')) return later(then, ms);
+        effects = then;
+        effectsHaveWaited = true;
+        release();
+        return 0;
+    };
+    WebAssembly.compileStreaming = async answer => {
+        if (!answer.url.includes('/web-ui-job-')) return compileStreaming(answer);
+        isOnTheWay = true;
+        [part] = await Promise.all([compileStreaming(answer), drawn]);
+        return part;
+    };
+    WebAssembly.instantiate = async (module, imports) => {
+        const instance = await instantiate(module, imports);
+        if (module === part) {
+            isOnTheWay = false;
+            later(effects);
+        }
+        return instance;
+    };
+})()";
+
+#[test]
+fn a_page_is_drawn_also_if_its_part_arrives_while_the_browser_is_slow() {
+    let cluster = Cluster::start(&[]);
+    let input = cluster.user.file("input.txt", "one word\n");
+    let browser = Browser::start();
+    browser.before_every_page(PART_ARRIVES_BEFORE_EFFECTS);
+    browser.drafts(&cluster.url(), &Draft::word_count(&input, "lines:16KiB"));
+    browser.until("the part of the job is fetched in advance", |browser| {
+        (browser.script("return isOnTheWay", &json!([])) == json!(true)).then_some(())
+    });
+    let _ = browser.agrees_and_submits();
+    browser.until("the job waits", |browser| browser.text("#waiting"));
+    let has_waited = browser.script("return effectsHaveWaited", &json!([]));
+    assert_eq!(has_waited, json!(true));
 }

@@ -24,12 +24,15 @@ pub(crate) fn PageOfPart(PageOfPartProps { part, route }: &PageOfPartProps) -> H
     let tries = use_state(|| 0_u32);
     // The part that could not be fetched.
     let failed = use_state(|| None::<Part>);
+    // The effect must not look again. Yew may run it much later, when a part that is fetched in
+    // advance has arrived. Then nothing would draw the page.
+    let draw = parts.get(*part);
     {
-        let (parts, failed) = (parts.clone(), failed.setter());
+        let failed = failed.setter();
         use_effect_with((*part, *tries), move |(part, _)| {
             let part = *part;
             let is_shown = Rc::new(Cell::new(true));
-            if parts.get(part).is_none() {
+            if draw.is_none() {
                 let is_shown = Rc::clone(&is_shown);
                 spawn_local(async move {
                     let fetched = parts.fetch(part).await;
@@ -42,7 +45,7 @@ pub(crate) fn PageOfPart(PageOfPartProps { part, route }: &PageOfPartProps) -> H
             move || is_shown.set(false)
         });
     }
-    if let Some(draw) = parts.get(*part) {
+    if let Some(draw) = draw {
         return draw(route);
     }
     if *failed == Some(*part) {
