@@ -161,28 +161,34 @@ impl SourceStream {
     /// Queues the next events from the store. Ends the stream if the caller may not read the source
     /// any longer.
     async fn read(&mut self) -> Result<(), ApiError> {
-        let record = by_name(&self.api, &self.name).await?;
-        let is_down = check_not_taken_down(&record).is_err();
-        // Nobody may read a source that was taken down. That it was is the last event of those who
-        // could.
-        if !is_down {
-            match check_reader(&self.api, self.caller.as_ref(), &record).await {
-                Err(ApiError::Refused(_)) => {
-                    self.ended = true;
-                    return Ok(());
-                }
-                checked => checked?,
-            }
-        }
+        let is_down = check_not_taken_down(&by_name(&self.api, &self.name).await?).is_err();
         let store = &self.api.store;
         let next = store.source_events_after(&self.name, self.seen, self.is_for_owner, BATCH);
         let next = next.await?;
+        // After the events, so that none of them is newer than the permission.
+        if !self.may_hear().await? {
+            self.ended = true;
+            return Ok(());
+        }
         self.seen = next.last;
         for SourceEventRecord { num, event } in &next.events {
             self.queue.push_back(encode(event, Some(*num))?);
         }
         self.ended = is_down && self.queue.is_empty();
         Ok(())
+    }
+
+    async fn may_hear(&self) -> Result<bool, ApiError> {
+        let record = by_name(&self.api, &self.name).await?;
+        // Nobody may read a source that was taken down. That it was is the last event of those who
+        // could.
+        if check_not_taken_down(&record).is_err() {
+            return Ok(true);
+        }
+        match check_reader(&self.api, self.caller.as_ref(), &record).await {
+            Err(ApiError::Refused(_)) => Ok(false),
+            checked => checked.map(|()| true),
+        }
     }
 }
 

@@ -34,7 +34,9 @@ pub(super) async fn begin_next(
     let Some(newest) = newest.filter(VersionRecord::is_kept) else {
         return Ok(Next::Blocked(OrderProblem::NoVersion));
     };
-    if newest.source.version <= order.last_version {
+    // The version may be from after the end. Then the next round ends the standing job.
+    let is_late = api.hub.time().now() >= signed.order().until_ms;
+    if is_late || newest.source.version <= order.last_version {
         return Ok(Next::Nothing);
     }
     if let Some(problem) = check(api, &signed.order().job, &newest).await? {
