@@ -90,7 +90,7 @@ ledger-index = Entry
 
 ## Search
 
-ledger-search-label = Title, name, number or first digits of an ID
+ledger-search-label = Title, name, number or ID
 ledger-search-look = Find
 ledger-search-what = Enter a number, or at least 4 digits of an ID, key or hash.
 ledger-search-ambiguous = Several things begin like this. Enter more digits.
