@@ -1,11 +1,12 @@
 //! Measured processes, which are coordinators and storage nodes: their CPU time, memory and files.
 
 use ::tests::command_line::manyhands;
+use ::tests::ports::free_address;
 use anyhow::{Context as _, Result, bail, ensure};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::fs::File;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::{Duration, Instant};
@@ -46,9 +47,7 @@ impl Server {
 
     /// Listens on a free port of 127.0.0.1.
     async fn start(mut command: Command, data: &Path, ready: &str) -> Result<Self> {
-        let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
-        let address = free.local_addr()?;
-        drop(free);
+        let address = free_address();
         std::fs::create_dir_all(data)?;
         let log = data.with_extension("log");
         command

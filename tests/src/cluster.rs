@@ -346,6 +346,7 @@ impl Cluster {
     }
 
     /// Waits until `condition` returns something.
+    #[track_caller]
     pub fn until<T>(&self, what: &str, mut condition: impl FnMut(&Self) -> Option<T>) -> T {
         let began = Instant::now();
         loop {

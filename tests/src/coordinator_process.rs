@@ -1,10 +1,11 @@
 //! One coordinator in a process of its own: starts, pauses and kills it.
 
 use crate::command_line::CommandLine;
+use crate::ports::free_address;
 use crate::running::peak_memory;
 use crate::signal;
 use std::fs::File;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::{Child, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -22,12 +23,10 @@ pub struct Coordinator {
 impl Coordinator {
     /// A coordinator that is not started yet, on a free port.
     pub fn new(user: &CommandLine, data: &str, args: Vec<String>) -> Self {
-        let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
-        let address = free.local_addr().expect("a bound socket has an address");
         Self {
             home: user.home().to_owned(),
             data: data.to_owned(),
-            address,
+            address: free_address(),
             args,
             process: None,
         }
@@ -84,12 +83,6 @@ impl Coordinator {
 
     /// Asks it to stop.
     pub fn terminate(&self) {
-        signal::terminate(self.running());
-    }
-
-    /// Asks it to stop with two signals at once, as `timeout` does.
-    pub fn terminate_twice(&self) {
-        signal::terminate(self.running());
         signal::terminate(self.running());
     }
 

@@ -15,6 +15,7 @@ pub mod guests;
 pub mod ledger;
 pub mod peer;
 pub mod playing_sealer;
+pub mod ports;
 pub mod postgres;
 pub mod programs;
 pub mod python_program;

@@ -4,11 +4,11 @@
 //! standard input, which ends with the test process. Then the shell stops the server and deletes
 //! the files.
 
-use crate::temp_dir::TempDir;
+use crate::ports::free_address;
+use crate::temp_dir::{self, TempDir};
 use anyhow::{Context as _, bail, ensure};
 use std::ffi::OsString;
 use std::io::{BufRead as _, BufReader};
-use std::net::{Ipv4Addr, TcpListener};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -19,13 +19,13 @@ use std::sync::atomic::{AtomicU32, Ordering};
 const MISSING: &str =
     "PostgreSQL is not installed: install the package postgresql (its service need not run)";
 
-/// `$1` is the folder of PostgreSQL's programs. The data directory must belong to the user that
-/// runs the server.
+/// `$1` is the folder of PostgreSQL's programs, and `$2` that for its data directory. The data
+/// directory must belong to the user that runs the server.
 const SCRIPT: &str = r#"
 trap '' INT TERM HUP
-dir=$(mktemp -d /tmp/manyhands-postgres-XXXXXX) || exit 1
+dir=$(mktemp -d "$2"/manyhands-postgres-XXXXXX) || exit 1
 "$1/initdb" -D "$dir/data" -U test --auth=trust --no-sync --encoding=UTF8 --locale=C >"$dir/log" 2>&1 &&
-"$1/pg_ctl" -D "$dir/data" -l "$dir/log" -w -o "-k $dir -c listen_addresses='' -c fsync=off -c full_page_writes=off -c autovacuum=off -c max_connections=200" start >>"$dir/log" 2>&1
+"$1/pg_ctl" -D "$dir/data" -l "$dir/log" -w -o "-k $dir -c listen_addresses='' -c fsync=off -c full_page_writes=off -c autovacuum=off -c wal_level=minimal -c max_wal_senders=0 -c max_wal_size=128MB -c max_connections=200" start >>"$dir/log" 2>&1
 if [ $? -eq 0 ]; then echo "$dir"; else tail -n 1 "$dir/log" >&2; echo; fi
 cat >/dev/null
 "$1/pg_ctl" -D "$dir/data" -m immediate stop >/dev/null 2>&1
@@ -68,9 +68,7 @@ impl TlsServer {
         let (certificate, key) = (files.path().join("cert.pem"), files.path().join("key.pem"));
         std::fs::write(&certificate, made.cert.pem()).expect("it can be written");
         std::fs::write(&key, made.signing_key.serialize_pem()).expect("it can be written");
-        let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
-        let port = free.local_addr().expect("it is bound").port();
-        drop(free);
+        let port = free_address().port();
         let args: [OsString; 3] = [
             certificate.clone().into(),
             key.into(),
@@ -144,7 +142,9 @@ pub fn restored(dump: &Path) -> String {
 impl Server {
     fn start() -> anyhow::Result<Self> {
         let programs = programs()?;
-        let (shell, socket_dir) = begin(SCRIPT, &programs, &[])?;
+        // Not `TMPDIR`: the server's user may have no access to it.
+        let folder = temp_dir::in_memory().unwrap_or(Path::new("/tmp"));
+        let (shell, socket_dir) = begin(SCRIPT, &programs, &[folder.into()])?;
         Ok(Self {
             programs,
             socket_dir,

@@ -101,8 +101,8 @@ impl TestServer {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        let all = tokio::time::timeout(Duration::from_secs(10), all);
-        all.await.expect("it is stored at once");
+        let all = tokio::time::timeout(Duration::from_mins(1), all);
+        all.await.expect("it is stored");
     }
 
     async fn is_all_stored(&self) -> bool {

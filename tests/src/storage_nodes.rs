@@ -1,10 +1,11 @@
 //! Storage nodes in processes of their own.
 
 use crate::command_line::CommandLine;
+use crate::ports::free_address;
 use crate::signal;
 use std::fs::{File, OpenOptions};
 use std::io::{BufRead as _, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
@@ -45,12 +46,9 @@ impl StorageNodes {
 
     /// Starts one more.
     pub fn add(&mut self, user: &CommandLine, name: &str) {
-        let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
-        let address = free.local_addr().expect("a bound socket has an address");
-        drop(free);
         self.nodes.push(Node {
             name: name.to_owned(),
-            address,
+            address: free_address(),
             process: None,
         });
         self.start_again(user, name);

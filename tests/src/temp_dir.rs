@@ -22,6 +22,11 @@ static ROOT: LazyLock<PathBuf> = LazyLock::new(|| {
     std::env::temp_dir()
 });
 
+/// The folder in memory that the directories are made in. `None` if they are on a disk.
+pub(crate) fn in_memory() -> Option<&'static Path> {
+    Some(ROOT.as_path()).filter(|root| *root == Path::new(MEMORY))
+}
+
 /// Whether programs in [`MEMORY`] may be started. Some tests put programs into their directories.
 fn memory_runs_programs() -> bool {
     let mounts = std::fs::read_to_string("/proc/mounts").unwrap_or_default();

@@ -5,10 +5,14 @@ mod compiled;
 use crate::random_modules::{LOOKER, MAX_PAGES, SEEN_BYTES};
 use sha2::{Digest as _, Sha256};
 use shared::guest::rewrite::RunnableModule;
+use std::sync::LazyLock;
 use wasmi::{Config, Engine, Instance, Linker, Module, Store, Val};
 
 /// Fuel of every run. It is always enough, as these tests do not compare limits.
 pub const PLENTY: i64 = 1 << 60;
+
+static LOOKER_MODULE: LazyLock<Vec<u8>> =
+    LazyLock::new(|| wat::parse_str(LOOKER).expect("the looker is WebAssembly"));
 
 /// State of a module after a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -42,8 +46,7 @@ impl Trace {
         linker
             .instance(&mut store, "guest", guest)
             .expect("new names");
-        let looker = wat::parse_str(LOOKER).expect("the looker is WebAssembly");
-        let looker = Module::new(&engine, &looker).expect("wasmi takes it");
+        let looker = Module::new(&engine, &*LOOKER_MODULE).expect("wasmi takes it");
         let looker = linker.instantiate_and_start(&mut store, &looker);
         let looker = looker.expect("the guest exports what the looker imports");
         let mut call = |name| {

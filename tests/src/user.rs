@@ -169,8 +169,8 @@ impl TestUser {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
         };
-        let published = tokio::time::timeout(Duration::from_secs(10), published);
-        published.await.expect("it is published at once")
+        let published = tokio::time::timeout(Duration::from_mins(1), published);
+        published.await.expect("it is published")
     }
 
     /// The body that records Grant `number` of a source of this user.

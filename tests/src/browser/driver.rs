@@ -1,9 +1,10 @@
 //! WebDriver process: starts it and sends it commands.
 
-use super::engine::{Engine, free_port};
+use super::engine::Engine;
+use crate::ports::free_address;
 use serde_json::Value;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::os::unix::process::CommandExt as _;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -53,19 +54,19 @@ pub(super) struct Driver {
 impl Driver {
     pub(super) fn start(engine: Engine) -> Self {
         for _ in 0..TRIES {
-            if let Some(driver) = Self::try_start(engine, free_port()) {
+            if let Some(driver) = Self::try_start(engine, free_address()) {
                 return driver;
             }
         }
         panic!("{}", engine.missing());
     }
 
-    fn try_start(engine: Engine, port: u16) -> Option<Self> {
+    fn try_start(engine: Engine, address: SocketAddr) -> Option<Self> {
         // The driver and every process of its browser are one group. It ends when standard input
         // does, so also when the test is killed; and with the driver.
         let script = format!(
             "{{ {}; kill -9 0; }} </dev/null >/dev/null 2>&1 & cat >/dev/null; kill -9 0",
-            engine.driver(port)
+            engine.driver(address.port())
         );
         let shell = Command::new("sh")
             .args(["-c", &script])
@@ -73,7 +74,6 @@ impl Driver {
             .stdin(Stdio::piped())
             .spawn()
             .expect("there is a shell");
-        let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
         let mut driver = Self { shell, address };
         let began = Instant::now();
         while began.elapsed() < START {

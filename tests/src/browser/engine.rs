@@ -3,7 +3,6 @@
 use super::{Profile, Settings};
 use serde_json::{Value, json};
 use std::fs::Permissions;
-use std::net::{Ipv4Addr, TcpListener};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
@@ -196,10 +195,4 @@ fn mini_browser() -> PathBuf {
         .map(|path| path.join("MiniBrowser"))
         .find(|path| path.is_file());
     found.unwrap_or_else(|| panic!("{}", Engine::WebKit.missing()))
-}
-
-/// A free port. WebKitWebDriver does not choose one itself.
-pub(super) fn free_port() -> u16 {
-    let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|socket| socket.local_addr());
-    free.expect("a free port").port()
 }

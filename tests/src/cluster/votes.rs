@@ -20,6 +20,9 @@ impl Cluster {
         assert_eq!(view.dissent, 0);
         let beyond = view.votes.checked_sub(u64::from(view.task_count) * 2);
         let beyond = beyond.expect("two votes on each task");
-        assert!(beyond <= self.early_seats(), "{beyond} votes too many");
+        // Metrics are up to a second old.
+        self.until(&format!("{beyond} more votes had early seats"), |cluster| {
+            (beyond <= cluster.early_seats()).then_some(())
+        });
     }
 }
