@@ -80,16 +80,23 @@ fn each_rule_that_a_ledger_breaks_is_named_by_the_browser() {
     });
     let browser = Browser::start();
     browser.saves_data();
-    browser.open(&url);
-    // Each ledger costs a page load, so one is enough for each rule. The tests of the verifier
-    // itself try all of them, also in WebAssembly.
+    browser.open(&format!("{url}/ledger"));
+    browser.until_text("#head-checked", "✓");
+    // One ledger is enough for each rule. The tests of the verifier itself try all of them, also in
+    // WebAssembly.
     let mut rules = BTreeSet::new();
     let all = broken::all().into_iter();
     for broken in all.filter(|broken| rules.insert(broken.rule)) {
+        // Loading the page again would take three times as long as leaving it and coming back.
+        let leave = "history.pushState(null, '', '/elsewhere');
+            dispatchEvent(new PopStateEvent('popstate'))";
+        let _ = browser.script(leave, &json!([]));
+        browser.until("the page is left", |browser| {
+            (!browser.has("#verify-whole")).then_some(())
+        });
         *now.lock().expect("nobody panics with it") = Some(ShownLedger::new(broken.book()));
         // Each is another history of the same ledger, so the browser must forget the previous one.
-        let _ = browser.script("localStorage.clear()", &json!([]));
-        browser.open(&format!("{url}/ledger"));
+        let _ = browser.script("localStorage.clear(); history.back()", &json!([]));
         browser.click("#verify-whole");
         let rule = browser.until("a rule is named", |browser| {
             browser.text("#whole-broken .rule")
