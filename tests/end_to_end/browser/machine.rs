@@ -137,8 +137,8 @@ fn outside_the_chosen_hours_and_over_the_data_of_the_day_the_node_pauses() {
         field.value = `${String(hour).padStart(2, '0')}:00`;
         field.dispatchEvent(new Event('change', {bubbles: true}))";
     browser.click("#at-hours");
-    let _ = browser.script(choose, &json!(["#hours-from", 2]));
-    let _ = browser.script(choose, &json!(["#hours-to", 3]));
+    let _ = browser.act(choose, &json!(["#hours-from", 2]));
+    let _ = browser.act(choose, &json!(["#hours-to", 3]));
     browser.click("#start");
     browser.until_reason("paused.hours");
     browser.reload();

@@ -53,13 +53,14 @@ fn a_page_that_cannot_be_fetched_says_what_helps_while_the_browser_computes() {
 const PART_ARRIVES_BEFORE_EFFECTS: &str = "(() => {
     const [now, later] = [Date.now, setTimeout];
     const {compileStreaming, instantiate} = WebAssembly;
-    let ahead = 0, part, effects, release;
+    const effects = [];
+    let ahead = 0, part, release;
     const drawn = new Promise(resolve => release = resolve);
     Object.assign(window, {isOnTheWay: false, effectsHaveWaited: false});
     Date.now = () => now() + (isOnTheWay ? ahead += 16 : ahead);
     window.setTimeout = (then, ms) => {
         if (ms !== 0 || !isOnTheWay || !document.querySelector('.soon')) return later(then, ms);
-        effects = then;
+        effects.push(then);
         effectsHaveWaited = true;
         release();
         return 0;
@@ -74,7 +75,7 @@ const PART_ARRIVES_BEFORE_EFFECTS: &str = "(() => {
         const instance = await instantiate(module, imports);
         if (module === part) {
             isOnTheWay = false;
-            later(effects);
+            effects.forEach(then => later(then));
         }
         return instance;
     };

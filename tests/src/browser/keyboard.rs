@@ -58,6 +58,9 @@ impl Browser {
     /// Presses a key.
     pub fn key(&self, key: Key) {
         self.repeats_key(key, 1);
+        if key != Key::Tab {
+            let _ = self.act("", &json!([]));
+        }
     }
 
     /// Presses a key several times, in one command.

@@ -29,6 +29,16 @@ const GUARD_CLICK: &str = "const wanted = arguments[0];
 const MISSED_CLICK: &str = "removeEventListener('click', window.guardClick, true);
     return window.missedClick === true";
 
+/// Ends a script with `answer` once the page has drawn what was done to it. Yew continues in a timer
+/// when it has worked for 16 ms, and until then controls keep their old values and handlers
+/// (`run_scheduler` in src/scheduler.rs of yew 0.23). Timers run in their order, so nothing is left
+/// once one comes sooner than that. A page that never rests is given up on.
+const UNTIL_REACTED: &str = "const look = left => {
+        const began = performance.now();
+        setTimeout(() => left && performance.now() - began >= 16 ? look(left - 1) : done(answer), 0);
+    };
+    look(10)";
+
 /// Pauses between two checks of a condition, from the time of the first one. Each check costs the
 /// browser more than most conditions take.
 fn pause(began: Instant) {
@@ -164,6 +174,16 @@ impl Browser {
 
     /// Replaces the text of a field.
     pub fn fill(&self, css: &str, text: &str) {
+        // If the page is drawn just before the first key, the text is typed behind the old one.
+        let has_old_text = "const now = document.querySelector(arguments[0])?.value ?? '';
+            return !!arguments[1] && now !== arguments[1] && now.endsWith(arguments[1])";
+        self.until(&format!("{css} has lost its old text"), |browser| {
+            browser.fill_once(css, text);
+            (browser.act(has_old_text, &json!([css, text])) == json!(false)).then_some(())
+        });
+    }
+
+    fn fill_once(&self, css: &str, text: &str) {
         self.on(css, "clear", &json!({}));
         // Deleting the last character by key sends an event. WebDriver's clear command does not,
         // so the page puts the old text back whenever it is drawn.
@@ -189,7 +209,7 @@ impl Browser {
             for (const event of ['input', 'change']) select.dispatchEvent(new Event(event, {bubbles: true}));
             return true";
         self.until(&format!("{css} offers {name:?}"), |browser| {
-            let chosen = browser.script(script, &json!([css, name]));
+            let chosen = browser.act(script, &json!([css, name]));
             (chosen == json!(true)).then_some(())
         });
     }
@@ -208,6 +228,7 @@ impl Browser {
         let names: Option<Vec<&str>> = names.collect();
         let names = names.expect("test files have plain names");
         self.on(css, "value", &json!({ "text": names.join("\n") }));
+        let _ = self.act("", &json!([]));
     }
 
     /// Acts on an element as soon as it is ready. WebDriver would also click disabled elements and
@@ -240,10 +261,28 @@ impl Browser {
         let guard = json!({"script": GUARD_CLICK, "args": [element]});
         self.ask("POST", "/execute/sync", &guard)?;
         let clicked = self.ask("POST", &command, body);
-        if self.script(MISSED_CLICK, &json!([])) == json!(true) {
+        // It fails if the click has hit, and another document is loaded meanwhile.
+        let missed = self.try_act(MISSED_CLICK, &json!([]));
+        if missed.is_ok_and(|missed| missed == json!(true)) {
             return Err(Refused::missed_click());
         }
         clicked
+    }
+
+    /// Runs a script that does what a user does, and returns its result once the page has reacted.
+    pub fn act(&self, script: &str, args: &Value) -> Value {
+        let answer = self.try_act(script, args);
+        answer.unwrap_or_else(|refused| panic!("{script} {args}: {refused}"))
+    }
+
+    fn try_act(&self, script: &str, args: &Value) -> Result<Value, Refused> {
+        let script = format!(
+            "const args = [...arguments], done = args.pop();
+            const answer = (function () {{ {script} }})(...args) ?? null;
+            {UNTIL_REACTED}"
+        );
+        let command = json!({"script": script, "args": args});
+        self.ask("POST", "/execute/async", &command)
     }
 
     /// Runs a script in the page and returns its result.
