@@ -186,11 +186,14 @@ fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
     let result = cluster.result(&job);
     let (deed, url) = tamper_with(&cluster, "/progress");
     let is = |now| *deed.lock().expect("nobody panics with it") = now;
-    // The upload was over before anybody could look.
-    let progress = cluster.get(&format!("/api/v1/jobs/{job}/progress"));
-    let (_, progress) = progress.expect("the coordinator answers");
-    let progress = String::from_utf8(progress).expect("JSON is UTF-8");
-    let earlier = progress.replace(r#""state":"complete""#, r#""state":"uploading""#);
+    // The upload was over before anybody could look. The progress is up to a second old.
+    let complete = r#""state":"complete""#;
+    let progress = cluster.until("the progress shows the job's end", |cluster| {
+        let (_, progress) = cluster.get(&format!("/api/v1/jobs/{job}/progress"))?;
+        let progress = String::from_utf8(progress).expect("JSON is UTF-8");
+        progress.contains(complete).then_some(progress)
+    });
+    let earlier = progress.replace(complete, r#""state":"uploading""#);
     is(Deed::Instead(earlier.into_bytes().leak()));
     let visitor = Browser::start();
     visitor.open(&format!("{url}/jobs/{job}"));
