@@ -6,11 +6,10 @@ use shared::ids::{Digest, JobSeed};
 use shared::job::Limits;
 use shared::vote::outcome::{Outcome, Status};
 use std::sync::LazyLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
-use stopping::assert_stops;
 
 mod processes;
-mod stopping;
 mod tiers;
 
 static ENGINES: LazyLock<[Engine; 2]> = LazyLock::new(|| {
@@ -390,6 +389,30 @@ fn an_endless_loop_ends_at_its_wall_clock_limit() {
     let end = run_with(ENDLESS, "", &RunSpec { wall, ..spec() });
     assert_eq!(end, RunEnd::Unable(UnableReason::WallClock));
     assert!(began.elapsed() >= Duration::from_millis(50));
+}
+
+/// Runs a guest on another thread, sets the stop flag, and checks that the guest stops soon.
+fn assert_stops(engine: &Engine, start: &'static str, memory: &'static str, cap: u32) {
+    let stop = Arc::new(AtomicBool::new(false));
+    let spec = RunSpec {
+        stop: stop.clone(),
+        memory_pages: cap,
+        wall: None,
+        ..spec()
+    };
+    let (running, runs) = std::sync::mpsc::sync_channel(1);
+    let engine = engine.clone();
+    let guest = std::thread::spawn(move || {
+        let program = program(&engine, memory, start, "");
+        running.send(()).unwrap();
+        engine.run(&program, spec)
+    });
+    runs.recv().unwrap();
+    let began = Instant::now();
+    stop.store(true, Ordering::Relaxed);
+    assert_eq!(guest.join().unwrap(), RunEnd::Unable(UnableReason::Stopped));
+    let took = began.elapsed();
+    assert!(took < Duration::from_secs(2), "{start}: {took:?}");
 }
 
 #[test]

@@ -204,10 +204,9 @@ mod tests {
         let server = Server::start(listener, None, limits, router).unwrap();
         let ask = async |words: &str| {
             let mut stream = TcpStream::connect(address).await.unwrap();
-            // A connection that is ended with unread bytes is reset. That is an end too.
-            let _ = stream.write_all(words.as_bytes()).await;
+            stream.write_all(words.as_bytes()).await.unwrap();
             let mut answer = String::new();
-            let _ = stream.read_to_string(&mut answer).await;
+            stream.read_to_string(&mut answer).await.unwrap();
             answer
         };
         let whole = "GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";

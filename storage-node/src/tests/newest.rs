@@ -15,12 +15,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ledger::fixture;
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::policy_text::QuorumPolicy;
-use std::time::Duration;
-use tokio::time::Instant;
 use tower::ServiceExt as _;
-
-/// How long a coordinator waits for the other nodes after the first answer.
-const OTHERS: Duration = Duration::from_millis(500);
 
 /// Serves a checkpoint of a million entries that no node has cosigned.
 async fn liar() -> Address {
@@ -86,18 +81,7 @@ async fn a_storage_node_that_was_away_does_not_set_the_checkpoint_back_and_a_lia
     links.set_policies(vec![policy]);
     assert_eq!(size(&links).await, sizes[0]);
     links.replace(vec![behind.clone(), newest, link(liar().await, None)]);
-    let deadline = Instant::now() + Duration::from_mins(1);
-    loop {
-        let asked = Instant::now();
-        let found = size(&links).await;
-        if found == sizes[1] {
-            break;
-        }
-        // The older one is right only if the time for the other nodes has run out.
-        assert_eq!(found, sizes[0]);
-        assert!(asked.elapsed() >= OTHERS, "it waits for the other nodes");
-        assert!(Instant::now() < deadline, "the newest one is never heard");
-    }
+    assert_eq!(size(&links).await, sizes[1]);
     links.replace(vec![behind]);
     assert_eq!(size(&links).await, sizes[1]);
 }
