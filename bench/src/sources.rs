@@ -1,5 +1,5 @@
-//! Benchmark of results that are used again: data gets a new version, and a job over it takes the
-//! results of the job before.
+//! Benchmark of reused results: a source gets a new version, and a job over it takes the results of
+//! the previous job.
 //!
 //! The volunteers are those of `dispatch`. They run no guest, and by default their tasks take no
 //! time.

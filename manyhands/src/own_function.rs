@@ -1,5 +1,5 @@
-//! `--function`: the user's own function. It stands for the program that runs its language, with
-//! the function as the job's common file.
+//! `--function`: the user's own function. It selects the program that runs the function's language,
+//! and makes the function the job's common file.
 
 use super::console::Console;
 use super::failure::{Exit, unreadable, usage, with_exit};

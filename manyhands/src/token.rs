@@ -152,7 +152,7 @@ fn row(token: &TokenView) -> Vec<String> {
 
 async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
     let is_part = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-');
-    // Every token begins with no digits.
+    // An empty prefix would match every token.
     if matches!(args.id.as_str(), "" | "mh_") || !args.id.bytes().all(is_part) {
         return Err(usage(format!(
             "{:?} is not the id of a token; see: manyhands token list",

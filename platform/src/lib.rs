@@ -1,6 +1,6 @@
-//! What native programs need from their machine: a clock, randomness, private files, the ledgers
-//! that they know, its addresses, outgoing connections, processes of their own, and printing that
-//! survives a closed pipe.
+//! What native programs need from their machine: a clock, randomness, private files, known ledgers,
+//! local addresses, outgoing connections, child processes, and printing that survives a closed
+//! pipe.
 
 /// Like the standard library's, but it does not panic if stderr is closed:
 /// `manyhands … 2>&1 | head -1`.

@@ -1,4 +1,5 @@
-//! Starts this program again, for work that must not be done beside the keys of this process.
+//! Starts this program as a child process, for work that must have no access to this process's
+//! keys.
 
 use std::io;
 use std::os::unix::process::CommandExt as _;

@@ -1,6 +1,6 @@
-//! The Certs behind results that a block takes from earlier jobs. A task keeps the Cert that the
-//! earlier task has at that moment, also if the same block declares it void and decides that task
-//! again.
+//! Finds the Certs behind the results that a block takes from earlier jobs. A task keeps the Cert
+//! that the earlier task has at the index of the Same, even if the same block later voids that Cert
+//! and decides the earlier task again.
 
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;

@@ -1,4 +1,4 @@
-//! Reads the log of a ledger and checks that it only grows. What comes is not trusted.
+//! Reads the log of a ledger and checks that it only grows. The server's answers are not trusted.
 
 pub mod blocks;
 pub mod entry_check;

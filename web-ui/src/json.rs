@@ -1,5 +1,5 @@
-//! Answers of the API as plain JavaScript objects. Code to read their whole types would add some kB
-//! to the page.
+//! API answers as plain JavaScript objects. Code to deserialize them into their Rust types would
+//! add some kB to the page.
 
 use crate::texts::Texts;
 use js_sys::{Array, Reflect};

@@ -1,5 +1,5 @@
-//! Results that are used again for months: lies that are left in the newest version of some data,
-//! with and without audits of the results that are taken (measurement 6).
+//! Simulation of results that are reused for months: counts the lies left in the newest version of
+//! a source, with and without audits of reused results (measurement 6).
 //!
 //! Each day the data has a new version, and a job over it takes the results of the job before.
 

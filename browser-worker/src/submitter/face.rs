@@ -1,4 +1,4 @@
-//! Faces of jobs: what their submitters show to everybody, signed and checked here.
+//! Faces of jobs: signs and checks what a submitter shows of a job to everybody.
 
 use super::api::Api;
 use shared::api::public::SetFace;

@@ -46,7 +46,7 @@ pub(super) async fn renew(
     let view = api.order(id).await?;
     let Order { job, publishes, .. } = api.signed_order(&view)?;
     let newest = newest_version(api, &job).await?;
-    // Its runs have its title, and until it ends its common file.
+    // The title comes from the newest run. So does the common file, until the standing job ends.
     let (title, common) = match view.newest_runs.first() {
         Some(run) => {
             let run = api.job(run.job_id).await?;
@@ -183,7 +183,7 @@ fn next_order(
 
 /// The job with another input, and with results that its runs share.
 fn job_over(job: Job, newest: &VerifiedSource, drawn: JobNonce) -> Job {
-    // A split that only a later version knows may cut lines, as this one does.
+    // An unknown split, from a later release, may cut lines. So it is treated like `bytes`.
     let split = newest.source.split.parse();
     let split = split.unwrap_or(SplitSpec::Bytes { size: 1 });
     Job {

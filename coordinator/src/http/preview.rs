@@ -1,5 +1,5 @@
-//! What chats show of a link to a page: of a public job its title, purpose and picture. Links to
-//! other jobs look like those to the site, whether the jobs exist or not.
+//! Link previews for chats: the title, purpose and picture of a public job. A link to any other job
+//! gets the site's preview, whether the job exists or not.
 
 use super::Api;
 use super::auth::Viewer;

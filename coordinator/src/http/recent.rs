@@ -153,7 +153,7 @@ mod tests {
         }
         assert!(answers.slots.lock().unwrap().keys().eq(&[1_u8, 4]));
         assert_eq!(answers.slot(1, 2, 6).await.value, 2);
-        // One that is too large for all is kept alone.
+        // An answer larger than the whole cache replaces all others.
         assert_eq!(answers.slot(5, 9, 7).await.value, 0);
         assert!(answers.slots.lock().unwrap().keys().eq(&[5_u8]));
     }

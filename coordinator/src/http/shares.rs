@@ -1,5 +1,5 @@
-//! Limits on what people without a key can cost: those who watch jobs or name their volunteers.
-//! Each network has its share of everything, so that one network cannot keep out the others.
+//! Limits for requests without a submitter key, such as watching a job or naming a volunteer. Each
+//! network gets only a share of every limit, so that one network cannot keep out the others.
 
 use super::Api;
 use super::error::ApiError;
@@ -149,7 +149,7 @@ impl Shares {
 
     /// Waits for one part.
     async fn wait(&self, network: Network) -> Result<Share, AcquireError> {
-        // That of the network comes first: its next requests wait there and hold up nobody else.
+        // The network's permit comes first: its further requests wait there and delay nobody else.
         let of_network = self.of_network(network).acquire_owned().await?;
         let of_all = self.all.clone().acquire_owned().await?;
         Ok(Share {

@@ -1,5 +1,5 @@
-//! What volunteers have done in each hour. Results are counted with their blocks, because there are
-//! too many to count them when somebody looks.
+//! Hourly totals of the volunteers' work. Results are counted block by block, because there are too
+//! many to count for each request.
 
 use super::column::{Columns as _, big};
 use super::{Result, Store, Tx};

@@ -1,5 +1,5 @@
-//! Helpers of jobs: how many results of each volunteer counted. They are counted when somebody
-//! looks, so that the commit of a decision costs no more.
+//! Helpers of jobs: the number of accepted results of each volunteer. The numbers are updated when
+//! they are read, so that committing a decision needs no extra work.
 
 use super::batch::Batch;
 use super::column::{Columns as _, big};

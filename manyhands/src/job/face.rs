@@ -17,7 +17,7 @@ use std::fmt::Write as _;
 use submitter::connection::ApiClient;
 use submitter::submission::{PreparedJob, SubmitError};
 
-// Help pages stay short, because these have no texts of their own.
+// The variants have no doc comments, so that the help stays short.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum ShownArg {
     Nothing,

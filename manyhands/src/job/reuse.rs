@@ -1,4 +1,5 @@
-//! `--fresh`, how many results of a job were there already, and why the others are computed.
+//! Reuse of earlier results: the flag `--fresh`, and the message that says how many results were
+//! reused and why the other tasks are computed.
 
 use crate::coordinator_args::Session;
 use clap::Args;

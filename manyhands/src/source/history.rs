@@ -1,5 +1,5 @@
-//! What `source follow` checks of a source: its versions follow on each other, and the coordinator
-//! holds none back that is known to be on the ledger.
+//! History checks of `source follow`: versions must be consecutive, and the coordinator must not
+//! withhold one that is known to be on the ledger.
 
 use crate::failure::{Exit, with_exit};
 use anyhow::Result;

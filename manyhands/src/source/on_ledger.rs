@@ -1,6 +1,6 @@
-//! Reads the chunks of versions. Those of a standing job count only if the version is on the
-//! ledger: storage nodes compare them with the outputs of the run, and their owner has not signed
-//! them.
+//! Reads the chunks of versions. A version that a standing job published counts only if it is on
+//! the ledger: its owner has not signed it, but storage nodes compare it with the outputs of the
+//! run.
 
 use crate::coordinator_args::Session;
 use anyhow::Result;
@@ -30,7 +30,7 @@ pub(super) async fn check_on_ledger(
 ) -> Result<()> {
     match find(session, entry, index).await {
         Ok(()) => Ok(()),
-        // As an error of the client, so that callers see whether it passes by itself.
+        // Returned as a client error, so that callers can see whether it is temporary.
         Err(LedgerError::Client(error)) => Err(error.into()),
         Err(error) => Err(error.into()),
     }

@@ -1,5 +1,5 @@
-//! Keys that may read a source, as its owner gives them: whole, or by the first digits if the key
-//! asks to be let in or reads already.
+//! Reader keys on the command line. The owner gives a whole key, or only its first digits if that
+//! key has asked for access or has it already.
 
 use crate::short_id::IdArg;
 use anyhow::Result;

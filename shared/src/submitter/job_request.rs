@@ -59,7 +59,8 @@ impl JobRequest {
             Tasks::Chunks(_, split) => joining::nonce(drawn, split),
             Tasks::Range(_) => drawn,
             Tasks::Source(_, source) => {
-                // A split that only a later version knows may cut lines, as this one does.
+                // An unknown split, from a later release, may cut lines. So it is treated like
+                // `bytes`.
                 let split = source.split.parse().unwrap_or(SplitSpec::Bytes { size: 1 });
                 joining::nonce(drawn, &split)
             }

@@ -106,7 +106,7 @@ pub fn check(
             subset.common_sha256 == parent.common_sha256,
         ),
         ("seed", subset.seed == parent.seed),
-        // Random numbers must be the same, and a result that was taken must be computed.
+        // A subset job uses the same random numbers as its parent, and takes no earlier results.
         ("flags", subset.reuse == parent.reuse.of_rerun()),
     ];
     if let Some((field, _)) = equal.into_iter().find(|(_, is_equal)| !is_equal) {

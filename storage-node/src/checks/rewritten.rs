@@ -43,7 +43,7 @@ impl RewrittenModules {
 
     /// Remembers a module that the caller has rewritten.
     pub(super) fn remember(&self, version: u16, original: Digest, module: Digest) {
-        // A known one is the same.
+        // If the hash is set already, it has the same value.
         let _ = self.cell((version, original)).set(Ok(module));
     }
 

@@ -1,5 +1,5 @@
-//! Checks that an entry is on the ledger, for entries that are true only because storage nodes have
-//! taken them.
+//! Checks that an entry is on the ledger. This is needed for entries that only the checks of the
+//! storage nodes make trustworthy.
 
 use super::LogPaths;
 use super::error::LedgerError;

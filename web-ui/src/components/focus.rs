@@ -1,4 +1,4 @@
-//! Keeps the place of keyboard users when a button that they pressed goes away.
+//! Keeps the keyboard focus in place when a pressed button disappears.
 
 use crate::browser;
 use web_sys::HtmlElement;

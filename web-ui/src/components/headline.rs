@@ -1,4 +1,4 @@
-//! What a job is called: its state in the words of people.
+//! Headline of a job: its status in plain words.
 
 use super::icon::{IconName, state_mark};
 use crate::texts::Texts;

@@ -1,4 +1,4 @@
-//! Beginnings of ids, keys and hashes.
+//! Short forms of ids, keys and hashes: their first digits.
 
 use shared::ids::JobId;
 

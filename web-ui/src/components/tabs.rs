@@ -1,4 +1,4 @@
-//! A choice between a few things, of which one is shown.
+//! Tabs: radio buttons that choose which of a few views is shown.
 
 use yew::prelude::*;
 

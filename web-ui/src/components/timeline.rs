@@ -1,4 +1,4 @@
-//! Counts of equal times, such as hours, as bars. The present one is last.
+//! Bar chart of counts for equal periods, such as hours. The current period is last.
 
 use crate::texts::use_texts;
 use yew::prelude::*;

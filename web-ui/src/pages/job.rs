@@ -205,7 +205,7 @@ fn job(
             }
             <CheckedHere update={update.clone()} />
             { below }
-            // A storage node has what is on the ledger, and takes no orders.
+            // A storage node only serves what is on the ledger. It cannot rerun or change a job.
             if !is_at_storage_node {
                 <Reruns update={update.clone()} />
             }

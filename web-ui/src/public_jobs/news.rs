@@ -1,4 +1,4 @@
-//! The public jobs that the home page shows, asked for again and again while it is visible.
+//! Polls the public jobs that the home page shows, while it is visible.
 
 use super::numbers::Numbers;
 use super::picture::PublicPicture;

@@ -1,4 +1,4 @@
-//! Verifies a job and its subset jobs before anything of them is used.
+//! Loads and verifies a job and its subset jobs before any of their data is used.
 
 use super::{FollowedJob, Follower, Logs, Proving};
 use crate::clock;

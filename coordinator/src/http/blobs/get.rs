@@ -155,7 +155,7 @@ async fn is_list_shown(api: &Api, viewer: &Viewer, record: &JobRecord) -> Result
     let Some(source) = record.job.source else {
         return Ok(true);
     };
-    // The list of a rerun has numbers of tasks.
+    // The leaf list of a rerun has only task numbers, and no hashes of chunks.
     if record.job.parent.is_some() {
         return Ok(true);
     }

@@ -99,7 +99,7 @@ pub(in super::super) fn check_limits(job: &Job, limits: &ServerLimits) -> Result
 
 fn check_deadline(job: &Job, now: UnixMs) -> Result<(), ApiError> {
     let deadline = job.deadline_ms;
-    // 0 means the usual one.
+    // 0 means the default deadline.
     if deadline == UnixMs(0) {
         return Ok(());
     }

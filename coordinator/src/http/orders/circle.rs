@@ -1,5 +1,5 @@
-//! Circles of standing jobs, each of which reads what another one publishes. They would run until
-//! their numbers of runs are used up.
+//! Detects cycles of standing jobs, in which each reads what another one publishes. Such jobs would
+//! run until their signed numbers of runs are used up.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};

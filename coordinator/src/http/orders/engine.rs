@@ -125,7 +125,7 @@ impl Engine {
                 Published::Failed(why) => problem = Some(why),
             }
         }
-        // Only now: nothing is published for a standing job that has ended.
+        // Publish first, then end: nothing is published for a standing job that has ended.
         let is_used_up = order.runs >= bounds.runs;
         if is_used_up || is_late {
             set_problem(&api, order, problem).await?;

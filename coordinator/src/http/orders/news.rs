@@ -1,4 +1,5 @@
-//! News of standing jobs: wakes the engine, and tells readers of a source about runs over it.
+//! Notifications about standing jobs: wakes their engine, and tells the readers of a source about
+//! runs over it.
 
 use shared::api::sources::SourceEvent;
 use std::future::pending;

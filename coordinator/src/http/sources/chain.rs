@@ -1,5 +1,5 @@
-//! Shows the chain around a source (`GET sources/{name}/chain`): the standing jobs from which its
-//! data comes, and those that read what comes from it.
+//! Shows the chain around a source (`GET sources/{name}/chain`): the standing jobs that produce its
+//! data, and those that read it or data derived from it.
 
 use super::super::Api;
 use super::super::error::ApiError;

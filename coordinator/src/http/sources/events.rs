@@ -1,7 +1,7 @@
 //! Event stream of a source (`GET sources/{name}/events`).
 //!
-//! An event only says that there is something to look at. So a stream begins with the present, and
-//! clients read the list of versions once it is open.
+//! An event only tells clients to read the source again. So a stream without `Last-Event-ID` has no
+//! past events, and clients read the list of versions once it is open.
 
 mod asking;
 
@@ -180,8 +180,8 @@ impl SourceStream {
 
     async fn may_hear(&self) -> Result<bool, ApiError> {
         let record = by_name(&self.api, &self.name).await?;
-        // Nobody may read a source that was taken down. That it was is the last event of those who
-        // could.
+        // Nobody may read a source that was taken down. Its former readers still get the event that
+        // says so.
         if check_not_taken_down(&record).is_err() {
             return Ok(true);
         }

@@ -1,4 +1,4 @@
-//! What is known about computations. Later jobs of the submitter take these results, and a new
+//! Index of results by computation. Later jobs of the submitter take these results, and a new
 //! certificate may contradict an earlier one.
 
 use super::locked_job::LockedJob;

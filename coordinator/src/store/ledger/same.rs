@@ -1,4 +1,4 @@
-//! Results that were taken with a Same that is stored or refused.
+//! Updates taken results when their Same entry is stored or refused.
 
 use super::Dropped;
 use super::refused::go_on;

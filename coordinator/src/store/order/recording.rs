@@ -1,4 +1,4 @@
-//! Standing jobs whose Order or Done is stored or refused.
+//! Updates a standing job when its Order or Done is stored or refused.
 
 use crate::store::column::text;
 use crate::store::{Result, Tx};

@@ -1,5 +1,5 @@
-//! Events of sources. They only say that there is something to look at, so one that a reader misses
-//! does no harm.
+//! Events of sources. An event only tells readers to read the source again, so missing one does no
+//! harm.
 
 use crate::store::column::{Columns as _, at, big};
 use crate::store::{Result, Store, Tx};

@@ -1,4 +1,4 @@
-//! Versions and Grants whose ledger entries are stored or refused.
+//! Updates versions and Grants when their ledger entries are stored or refused.
 
 use super::forgetting::{abandon, release};
 use super::{copies, news};

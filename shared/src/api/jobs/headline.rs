@@ -1,5 +1,5 @@
-//! What a job is called, for lists, pages and the command line. The state alone would call a job
-//! complete whose tasks have all failed.
+//! Headline of a job: its status for lists, pages and the command line. The state alone would show
+//! a job as complete even if all its tasks have failed.
 
 use super::JobState;
 use serde::{Deserialize, Serialize};

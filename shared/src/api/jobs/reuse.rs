@@ -1,4 +1,4 @@
-//! How many results of a job were there already.
+//! How many results a job has taken from earlier jobs.
 
 use crate::job::NotReused;
 use serde::{Deserialize, Serialize};

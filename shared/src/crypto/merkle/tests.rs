@@ -1,3 +1,5 @@
+//! Tests of tree hashes and proofs.
+
 use super::*;
 use crate::ids::from_hex;
 use proptest::prelude::*;

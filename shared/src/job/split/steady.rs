@@ -1,5 +1,5 @@
-//! Steady cuts: the content decides where a chunk ends. After an edit the cuts soon are where they
-//! were, so only few chunks change.
+//! Steady cuts (content-defined chunking): the content decides where a chunk ends. Soon after an
+//! edited place the cuts are the same as before, so only a few chunks change.
 
 use crate::ids::Digest;
 use std::collections::VecDeque;

@@ -1,3 +1,5 @@
+//! Tests of splitting inputs into chunks.
+
 use super::*;
 use proptest::prelude::*;
 

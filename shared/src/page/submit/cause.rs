@@ -1,4 +1,5 @@
-//! Causes of errors that users can mend. Pages say them in each language, with what to do.
+//! Causes of errors that users can fix. The pages have a text with advice for each, in every
+//! language.
 
 use crate::guest::module_check::ModuleRefusal;
 use crate::guest::rewrite::RewriteError;

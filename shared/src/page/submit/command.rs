@@ -57,7 +57,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
 fn face_options(face: &FaceDraft) -> impl Iterator<Item = String> {
     let shown = match face.shown {
         Shown::Nothing => None,
-        // The command looks itself whether the program draws a picture.
+        // `job submit` finds out by itself whether the program draws a picture.
         Shown::Progress | Shown::Picture => Some("progress"),
         Shown::Result => Some("result"),
     };

@@ -1,3 +1,5 @@
+//! Tests of drafts and their command lines.
+
 use super::*;
 use crate::job::{Limits, Shown};
 use crate::submitter::job_request::{self, LimitArg};

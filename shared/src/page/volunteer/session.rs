@@ -1,4 +1,4 @@
-//! Whom a node has helped since Start, and when.
+//! The jobs that a node has helped with since Start, and when.
 
 use super::RunningTask;
 use crate::ids::{JobId, UnixMs};

@@ -1,3 +1,5 @@
+//! Tests of the messages between a page and its supervisor worker.
+
 use super::*;
 use crate::volunteer::protocol::IdleReason;
 

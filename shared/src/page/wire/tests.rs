@@ -1,3 +1,5 @@
+//! Tests of the encoding of messages between a page and its submitter worker.
+
 use super::*;
 use crate::api::chain::{ChainInput, ChainSource, ChainView};
 use crate::api::disputes::{Dispute, KeptOutput};

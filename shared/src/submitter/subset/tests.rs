@@ -1,3 +1,5 @@
+//! Tests of subset jobs.
+
 use super::*;
 use crate::crypto::SecretKey;
 use crate::crypto::codec::DecodeError;

@@ -1,3 +1,5 @@
+//! Tests of job verification.
+
 use super::*;
 use crate::crypto::SecretKey;
 use crate::ids::{JobNonce, JobSeed, Signature, SourceId, UnixMs};

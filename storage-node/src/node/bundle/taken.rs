@@ -1,5 +1,5 @@
-//! Results in a bundle that tasks took from earlier jobs. A Same is about many tasks. Readers check
-//! it whole, so a bundle of some tasks also explains what became of the others.
+//! Taken results in a proof bundle. A Same covers many tasks, and readers check all of it. So a
+//! bundle of some tasks also has the entries that are needed to check the Same's other tasks.
 
 use super::super::super::db::JobPlace;
 use super::super::super::error::Result;

@@ -1,3 +1,5 @@
+//! Tests of the native reduce stage.
+
 use super::*;
 use crate::collection::Received;
 use platform::entropy::random_bytes;

@@ -1,3 +1,5 @@
+//! Tests of writing results.
+
 use super::*;
 use std::os::unix::fs::{FileTypeExt as _, PermissionsExt as _, symlink};
 use std::process::Command;

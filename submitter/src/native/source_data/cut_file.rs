@@ -1,4 +1,4 @@
-//! A file that is cut like a version, to find the chunks that both have.
+//! Splits a local file in the same way as a version, to find the chunks that both have.
 
 use super::chunk_files::{ChunkFiles, ChunkJoiner, Files, Record};
 use crate::input_files::{InputError, InputFiles};

@@ -66,7 +66,7 @@ mod tests {
         let name = format!("manyhands-outputs-{}", to_hex(&random_bytes::<8>()));
         let directory = std::env::temp_dir().join(name);
         let mut spool = Spool::new(&directory).unwrap();
-        // It is not that of the bytes, to show where the hash of the chunk comes from.
+        // Not the hash of the bytes, so the test shows that they are not hashed again.
         let sha256 = Digest::of(b"verified");
         let piece = spool.store(b"one", sha256).unwrap();
         let outputs = JobOutputs {

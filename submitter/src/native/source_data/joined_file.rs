@@ -1,7 +1,7 @@
 //! A file with the joined chunks of a version.
 //!
-//! Data that was published from several files is cut at their ends. Such a file is cut elsewhere,
-//! although it has the same data.
+//! If a version was published from several files, a chunk ends at the end of each. Splitting the
+//! joined file would give other chunks for the same data, so it is compared without splitting.
 
 use super::chunk_files::{ChunkFiles, ChunkJoiner, Files, Record};
 use crate::error::ClientError;

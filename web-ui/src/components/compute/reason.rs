@@ -35,7 +35,7 @@ pub(crate) fn ReasonLine() -> Html {
     };
     let is_offline = view.location == NodeLocation::ThisTab && snapshot.phase == Phase::Offline;
     let class = match (snapshot.phase, &snapshot.reason) {
-        // Start beside it says all.
+        // The Start button beside it needs no explanation.
         (_, Some(Reason::NeverStarted)) => "unseen",
         (Phase::Blocked, _) => "problem",
         (Phase::Computing | Phase::Finishing, _) => "status-word",

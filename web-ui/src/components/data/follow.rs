@@ -1,4 +1,4 @@
-//! Button to follow a source, or to end that.
+//! Button to follow or unfollow a source.
 
 use crate::components::icon::{Icon, IconName};
 use crate::followed::{FollowChange, Followed};

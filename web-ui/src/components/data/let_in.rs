@@ -1,4 +1,4 @@
-//! Lets a key read a source that has not asked for it.
+//! Gives a key access to a source, although the key has not asked for it.
 
 use super::days::use_days;
 use crate::components::submit::input_value;

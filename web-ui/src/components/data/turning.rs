@@ -1,4 +1,4 @@
-//! Buttons that turn the pages of a long list.
+//! Pagination buttons for a long list.
 
 use crate::components::focus::use_focus_after_press;
 use crate::texts::use_texts;

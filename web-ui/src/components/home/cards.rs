@@ -1,4 +1,4 @@
-//! Other public jobs than the one that the page draws.
+//! Cards of public jobs, except the job that the home page draws.
 
 use crate::browser;
 use crate::components::segments::Progress;

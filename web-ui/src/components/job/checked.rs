@@ -1,4 +1,4 @@
-//! What this browser has verified of a job, and what that means: one line, which opens.
+//! What this browser has verified of a job: one line, which expands to an explanation.
 
 use super::known::JobUpdateProps;
 use super::proof::SaveProof;

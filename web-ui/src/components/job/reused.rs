@@ -1,4 +1,4 @@
-//! How many results of a job were there already, and why the others were computed.
+//! How many results a job has taken from earlier jobs, and why the other tasks were computed.
 
 use super::known::JobUpdateProps;
 use crate::texts::{Texts, use_texts};

@@ -1,4 +1,4 @@
-//! What the user does with a standing job, and what became of it.
+//! State of the user's action on a standing job, and its result.
 
 use crate::submitter::use_submitter;
 use shared::page::submit::{

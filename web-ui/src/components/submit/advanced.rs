@@ -1,4 +1,4 @@
-//! Everything that has a default which suits nearly everybody.
+//! Advanced settings, whose defaults suit nearly everybody.
 
 use super::PartProps;
 use super::fresh::Fresh;

@@ -1,4 +1,4 @@
-//! Whether the job computes also what earlier jobs have computed.
+//! Option to compute all tasks, instead of taking results of earlier jobs.
 
 use super::PartProps;
 use crate::texts::use_texts;

@@ -1,4 +1,4 @@
-//! What tasks come of the input: how many, and how the first one begins.
+//! Preview of the split: the number of tasks, and how the first one begins.
 
 use super::PartProps;
 use super::input_notes::note_words;
@@ -96,7 +96,7 @@ fn tasks(texts: &Texts, split: &SplitFacts) -> Html {
             { for split.notes.iter().map(|note| html! {
                 <p class="note input-note">{ note_words(texts, note) }</p>
             }) }
-            // A range says it itself.
+            // A range has no input bytes to show.
             if let Some(first) = split.first.first().filter(|_| split.total_bytes > 0) {
                 <p class="note">{ texts.say("submit-preview-first") }</p>
                 <pre tabindex="0" class="first-tasks"><code>{ &first.beginning }</code></pre>

@@ -1,4 +1,4 @@
-//! The link with which others see a job. It stands behind the `#` of the page's address, which
+//! The link with which others see a job. It is in the fragment (`#…`) of the page's URL, which
 //! browsers do not send to the server with the request for the page.
 
 use shared::ids::JobId;

@@ -1,4 +1,5 @@
-//! Full-screen view of a job, for a beamer: the picture or the tasks, who helps, and how to join.
+//! Full-screen view of a job, for a projector: the picture or the tasks, who helps, and how to
+//! join.
 
 use crate::browser;
 use crate::components::job::helpers::helpers_sentence;

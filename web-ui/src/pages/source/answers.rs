@@ -1,4 +1,4 @@
-//! What the worker says about a source to this browser's key.
+//! The worker's answers about a source, which depend on this browser's key.
 
 use crate::submitter::use_submitter;
 use shared::ids::SubmitterKey;

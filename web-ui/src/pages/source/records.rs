@@ -1,4 +1,4 @@
-//! What the server says about a source to everybody.
+//! The server's public data about a source.
 
 use crate::api::{self, NotRead};
 use crate::browser;

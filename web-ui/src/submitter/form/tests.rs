@@ -1,3 +1,5 @@
+//! Tests of the submit page's state.
+
 use super::*;
 
 const JAVASCRIPT: &str = "javascript@1.0.0";

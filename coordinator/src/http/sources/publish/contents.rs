@@ -1,4 +1,4 @@
-//! What a version says and has: its signature, its texts and its list of chunks.
+//! Checks the contents of a new version: its signature, its texts and its list of chunks.
 
 use super::super::super::Api;
 use super::super::super::auth::Caller;

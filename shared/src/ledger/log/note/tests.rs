@@ -1,3 +1,5 @@
+//! Tests of signed notes.
+
 use super::*;
 use crate::crypto::merkle::tree_hash;
 use crate::crypto::{PublicKey as _, SecretKey};

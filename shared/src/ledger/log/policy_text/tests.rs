@@ -1,3 +1,5 @@
+//! Tests of policy texts.
+
 use super::*;
 use crate::crypto::SecretKey;
 use crate::crypto::merkle::tree_hash;

@@ -1,3 +1,5 @@
+//! Tests of tlog-proof files.
+
 use super::*;
 use crate::crypto::SecretKey;
 use crate::crypto::merkle::{Plan, leaf_hash, node_hash, tree_hash};

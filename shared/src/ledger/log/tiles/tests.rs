@@ -1,3 +1,5 @@
+//! Tests of tiles and entry bundles.
+
 use super::*;
 use crate::crypto::merkle::{Plan, leaf_hash};
 use proptest::prelude::*;

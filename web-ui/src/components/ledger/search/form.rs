@@ -1,4 +1,4 @@
-//! Form of the ledger's search. What is searched for stands in the address of the page.
+//! Search form of the ledger. The query is kept in the page's URL.
 
 use crate::components::submit::input_value;
 use crate::route::Route;
