@@ -9,7 +9,6 @@ mod audience;
 mod audit;
 mod batch;
 mod blob;
-mod blob_owner;
 mod column;
 mod commit;
 mod commit_answer;
@@ -23,18 +22,11 @@ mod figures;
 pub(crate) mod fixture;
 mod gc;
 mod hour;
-mod idle_node;
 mod job;
-mod job_blob;
-mod job_face;
-mod job_helper;
-mod job_link;
 mod lease;
 mod ledger;
 mod meta;
-mod missing_blobs;
 mod node;
-mod node_name;
 mod nonce;
 mod order;
 mod page;
@@ -43,27 +35,26 @@ mod program;
 mod reuse;
 mod source;
 mod target;
-mod task_end;
-mod task_log;
-mod task_output;
 mod token;
-mod upload;
 
 pub use approved_key::ApprovedKeyRecord;
 pub use audit::AuditRecord;
+pub use blob::owner::Usage;
+pub use blob::upload::{BlobError, BlobWriter, PIECE_BYTES};
 pub use blob::{BlobInfo, INLINE_BYTES};
-pub use blob_owner::Usage;
 pub use commit::{Commit, Committed, Decided, NewDecision, NewEvent, OutputPlace, TaskLogRecord};
 pub use connection::Patience;
 pub use contradiction::ContradictionRecord;
 pub use decision::DecisionRecord;
+pub use decision::task_end::TaskEnd;
+pub use decision::task_output::TaskOutput;
 pub use event::EventRecord;
 pub use figures::StoreMetrics;
 pub use gc::GcReport;
+pub use job::blobs::{BlobRole, BlobUse};
+pub use job::face::{FaceRecord, PublicFilter};
+pub use job::helpers::Helpers;
 pub use job::{JobAdded, JobClosed, JobEnd, JobRecord, JobStage, NewJob, SubsetRecord};
-pub use job_blob::{BlobRole, BlobUse};
-pub use job_face::{FaceRecord, PublicFilter};
-pub use job_helper::Helpers;
 pub use lease::Lease;
 pub use ledger::{
     BlockRecord, Contradicted, CutEntry, Dropped, EntryKind, InputsOf, NamedBlob, NewBlock,
@@ -79,10 +70,7 @@ pub use source::{
     SourceEventRecord, SourceJobRecord, SourceRecord, VersionRecord, WhichSource,
 };
 pub use target::StoreTarget;
-pub use task_end::TaskEnd;
-pub use task_output::TaskOutput;
 pub use token::{NewToken, TokenRecord};
-pub use upload::{BlobError, BlobWriter, PIECE_BYTES};
 
 use connection::{Conn, Pool};
 use server::database;
@@ -157,7 +145,7 @@ pub struct Store {
     /// Finds out whether the database takes writes.
     probe: Arc<database::Probe>,
     /// Uploads that were dropped unfinished. Their pieces are deleted when the next upload begins.
-    abandoned: Arc<Mutex<Vec<upload::UploadId>>>,
+    abandoned: Arc<Mutex<Vec<blob::upload::UploadId>>>,
     /// Wakes the sealer when entries are queued.
     queue_grew: Arc<Notify>,
     /// Wakes those who follow sources.

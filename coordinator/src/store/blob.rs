@@ -2,6 +2,10 @@
 //!
 //! Small outputs are in the rows of their decisions. These functions find them there too.
 
+pub(super) mod missing;
+pub(super) mod owner;
+pub(super) mod upload;
+
 use super::column::{Columns as _, at, big};
 use super::{Result, Store, StoreError, Tx};
 use bytes::Bytes;

@@ -1,5 +1,9 @@
 //! Reads decided tasks, with their certificates, outputs and logs.
 
+pub(super) mod task_end;
+pub(super) mod task_log;
+pub(super) mod task_output;
+
 use super::column::Columns as _;
 use super::commit::TaskLogRecord;
 use super::page::{Page, one_more};

@@ -1,7 +1,11 @@
 //! Jobs and their stages. A recorded job is never deleted.
 
 mod begin;
+pub(super) mod blobs;
 mod close;
+pub(super) mod face;
+pub(super) mod helpers;
+pub(super) mod link;
 mod read;
 mod stage;
 mod subsets;
@@ -11,8 +15,8 @@ pub use stage::JobStage;
 pub use subsets::SubsetRecord;
 
 use super::column::{Columns as _, at, big, text};
-use super::job_blob::{self, BlobRole, BlobUse};
 use super::{Result, Store, StoreError, Tx, event};
+use blobs::{BlobRole, BlobUse};
 use shared::api::events::JobEvent;
 use shared::api::jobs::{JobState, ReuseView, TaskCounts};
 use shared::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
@@ -209,7 +213,7 @@ impl Store {
     ) -> Result<()> {
         loop {
             let mut tx = self.tx("job_add_blobs").await?;
-            match job_blob::add(&mut tx, num, submitter, role, digests).await {
+            match blobs::add(&mut tx, num, submitter, role, digests).await {
                 Ok(()) => return tx.commit().await,
                 Err(error) if error.is_deadlock() => tracing::debug!(%error, "again"),
                 Err(error) => return Err(error),

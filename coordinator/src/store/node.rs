@@ -1,5 +1,8 @@
 //! Volunteer nodes: their counters, their standing, and the reasons of bans.
 
+pub(super) mod idle;
+pub(super) mod name;
+
 use super::batch::Batch;
 use super::column::{Columns as _, at, big, text};
 use super::connection::Pool;

@@ -3,10 +3,10 @@
 use super::super::batch::Batch;
 use super::super::blob;
 use super::super::column::{Columns as _, at, big, text};
-use super::super::job_blob::{self, BlobRole};
 use super::super::{Result, Tx};
 use super::locked_job::LockedJob;
 use super::{Commit, Committed, Decided, NewDecision, OutputPlace};
+use crate::store::job::blobs::{self, BlobRole};
 use shared::ids::{Digest, JobId, UnixMs};
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,7 +58,7 @@ pub(super) async fn keep_outputs(
             missing.insert(digest);
             continue;
         }
-        job_blob::add(tx, job.num, job.submitter, BlobRole::Output, &[digest]).await?;
+        blobs::add(tx, job.num, job.submitter, BlobRole::Output, &[digest]).await?;
     }
     Ok(missing)
 }

@@ -6,8 +6,9 @@
 use super::refused::{drop_decision, drop_newer, take_decision};
 use super::{Dropped, EntryKind, queue, taken};
 use crate::store::column::{Columns as _, at, big};
+use crate::store::job::helpers;
 use crate::store::job::{record_job_state, returning_job_state};
-use crate::store::{Lease, Result, Store, Tx, event, job_helper, order};
+use crate::store::{Lease, Result, Store, Tx, event, order};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::ids::{JobId, UnixMs};
@@ -174,7 +175,7 @@ async fn set_aside(tx: &mut Tx, job: i64, task: u32, now: UnixMs) -> Result<()> 
     let delete = sqlx::query(DELETE).bind(job).bind(i64::from(task));
     let cert = delete.fetch_one(tx.conn()).await?;
     let seq = count(tx, job, &cert, -1).await?;
-    job_helper::uncount(tx, job, cert.number("seq")?, &cert.bytes("entry")?).await?;
+    helpers::uncount(tx, job, cert.number("seq")?, &cert.bytes("entry")?).await?;
     let again = JobEvent::TaskAttempt {
         task,
         attempt: 1,

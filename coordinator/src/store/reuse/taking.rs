@@ -2,7 +2,7 @@
 
 use crate::store::batch::Batch;
 use crate::store::column::{Columns as _, at, big, concat, with_digests};
-use crate::store::job_blob::{self, BlobRole};
+use crate::store::job::blobs::{self, BlobRole};
 use crate::store::{Lease, Result, Store, StoreError, Tx, blob, event, ledger};
 use shared::api::events::JobEvent;
 use shared::crypto::codec::Canonical as _;
@@ -202,7 +202,7 @@ impl Taker {
             }
         }
         let outputs: Vec<Digest> = blobs.iter().copied().collect();
-        job_blob::add(tx, self.num, self.submitter, BlobRole::Output, &outputs).await?;
+        blobs::add(tx, self.num, self.submitter, BlobRole::Output, &outputs).await?;
         taken.sort_unstable();
         Ok((taken, blobs))
     }

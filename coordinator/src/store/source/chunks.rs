@@ -1,8 +1,8 @@
 //! Chunks of sources: what a version waits for, what storage nodes must hold, and what readers get.
 
+use crate::store::blob::missing::MissingBlobs;
 use crate::store::column::Columns as _;
-use crate::store::job_blob::right_after;
-use crate::store::missing_blobs::MissingBlobs;
+use crate::store::job::blobs::right_after;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store};
 use shared::ids::{Digest, SourceId, SubmitterKey};

@@ -16,7 +16,7 @@ pub enum GrantAdded {
     NoSource,
 }
 
-/// Most open wishes of a source.
+/// Maximum number of open wishes of a source.
 const MAX_WISHES: i64 = 1000;
 
 const LAST_GRANT: &str = "SELECT last_grant FROM sources WHERE name = $1 AND version > 0";

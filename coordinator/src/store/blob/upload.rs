@@ -1,9 +1,9 @@
 //! Uploads of blobs: hashed while they arrive, written in pieces, and visible only if the hash is
 //! right.
 
-use super::blob::put_inline;
-use super::column::{at, big};
-use super::{BlobInfo, INLINE_BYTES, Result, Store, StoreError};
+use crate::store::blob::put_inline;
+use crate::store::column::{at, big};
+use crate::store::{BlobInfo, INLINE_BYTES, Result, Store, StoreError};
 use platform::entropy::random_bytes;
 use sha2::{Digest as _, Sha256};
 use shared::ids::{Digest, UnixMs};
@@ -11,7 +11,7 @@ use shared::ids::{Digest, UnixMs};
 /// Size of the pieces of a large blob. An upload holds no more than this in memory.
 pub const PIECE_BYTES: usize = 256 * 1024;
 
-pub(super) type UploadId = [u8; 16];
+pub(in crate::store) type UploadId = [u8; 16];
 
 /// Why an upload failed.
 #[derive(Debug, thiserror::Error)]

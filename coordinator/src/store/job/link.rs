@@ -1,7 +1,7 @@
 //! Links of jobs. A link shows one job and its result, and can be taken back.
 
-use super::column::Columns as _;
-use super::{Result, Store};
+use crate::store::column::Columns as _;
+use crate::store::{Result, Store};
 use shared::ids::JobId;
 
 const GET: &str = "SELECT link FROM job_links WHERE job = (SELECT num FROM jobs WHERE id = $1)";

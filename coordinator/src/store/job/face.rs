@@ -1,10 +1,10 @@
 //! Faces of jobs: what submitters show to everybody. The public list has the jobs that show
 //! something.
 
-use super::column::{Columns as _, at, big, containing, text};
-use super::job::{JobRecord, JobStage};
-use super::page::{Page, one_more};
-use super::{Result, Store, StoreError};
+use crate::store::column::{Columns as _, at, big, containing, text};
+use crate::store::job::{JobRecord, JobStage};
+use crate::store::page::{Page, one_more};
+use crate::store::{Result, Store, StoreError};
 use shared::api::jobs::JobState;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;

@@ -1,10 +1,10 @@
 //! Helpers of jobs: the number of accepted results of each volunteer. The numbers are updated when
 //! they are read, so that committing a decision needs no extra work.
 
-use super::batch::Batch;
-use super::column::{Columns as _, big};
-use super::job::JobRecord;
-use super::{Lease, Result, Store, StoreError, Tx};
+use crate::store::batch::Batch;
+use crate::store::column::{Columns as _, big};
+use crate::store::job::JobRecord;
+use crate::store::{Lease, Result, Store, StoreError, Tx};
 use futures_util::TryStreamExt as _;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, NodeKey};
@@ -12,9 +12,9 @@ use shared::vote::cert::Cert;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// Most decisions that are counted at once.
+/// Maximum number of decisions that are counted at once.
 const AT_ONCE: u32 = 5_000;
-/// Most helpers that are named.
+/// Maximum number of helpers that are named.
 const NAMED: i64 = 100;
 
 /// Volunteers that helped with a job and its reruns.
@@ -167,7 +167,7 @@ fn decode(entry: &[u8]) -> Result<Cert> {
 
 /// Subtracts the votes of a certificate that is void now, if they were counted. `seq` is the number
 /// of its decision. The transaction must have locked the job.
-pub(super) async fn uncount(tx: &mut Tx, job: i64, seq: u64, entry: &[u8]) -> Result<()> {
+pub(in crate::store) async fn uncount(tx: &mut Tx, job: i64, seq: u64, entry: &[u8]) -> Result<()> {
     let counted = sqlx::query(COUNTED_UNTIL).bind(job);
     let counted: u64 = counted.fetch_one(tx.conn()).await?.number("helpers_seq")?;
     if seq > counted {

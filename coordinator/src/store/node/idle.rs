@@ -1,8 +1,8 @@
 //! Deletes idle nodes that have earned nothing. Anyone can make any number of keys, and each one
 //! that joins gets a row.
 
-use super::column::at;
-use super::{Result, Store};
+use crate::store::column::at;
+use crate::store::{Result, Store};
 use shared::ids::{DAY_MS, UnixMs};
 
 /// Time since the node was last seen, in ms.
@@ -18,7 +18,7 @@ const FORGET: &str = "DELETE FROM nodes WHERE node_key IN \
 
 impl Store {
     /// Deletes nodes that never had a vote accepted and were not seen for 30 days, and their names.
-    pub(super) async fn forget_idle_nodes(&self, now: UnixMs) -> Result<()> {
+    pub(in crate::store) async fn forget_idle_nodes(&self, now: UnixMs) -> Result<()> {
         let seen_before = UnixMs(now.0.saturating_sub(FORGOTTEN_MS));
         loop {
             let forget = sqlx::query(FORGET).bind(at(seen_before)).bind(AT_ONCE);

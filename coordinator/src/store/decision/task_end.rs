@@ -1,8 +1,8 @@
 //! How the decided tasks of a job ended, without their certificates and outputs.
 
-use super::column::{Columns as _, big};
-use super::page::{Page, one_more};
-use super::{Result, Store, StoreError};
+use crate::store::column::{Columns as _, big};
+use crate::store::page::{Page, one_more};
+use crate::store::{Result, Store, StoreError};
 use futures_util::TryStreamExt as _;
 use shared::ids::{Digest, JobId};
 use shared::vote::outcome::Status;
@@ -61,7 +61,8 @@ impl Store {
         codes.collect()
     }
 
-    /// Whether a task of the job has this output, which is larger than [`super::INLINE_BYTES`].
+    /// Whether a task of the job has this output, which is larger than
+    /// [`crate::store::INLINE_BYTES`].
     pub async fn job_has_large_output(&self, job: JobId, sha256: Digest) -> Result<bool> {
         let query = sqlx::query(HAS_OUTPUT).bind(&job.0[..]).bind(&sha256.0[..]);
         Ok(query.fetch_optional(&self.reader).await?.is_some())

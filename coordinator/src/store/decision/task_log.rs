@@ -1,10 +1,10 @@
 //! Guests' stderr over a whole job.
 
-use super::column::Columns as _;
-use super::{Result, Store};
+use crate::store::column::Columns as _;
+use crate::store::{Result, Store};
 use shared::ids::JobId;
 
-/// Most logs that are read as examples. Each has at most 4 KiB.
+/// Maximum number of logs that are read as examples. Each has at most 4 KiB.
 const FIRST_LOGS: i64 = 512;
 
 const COUNT: &str = "SELECT COUNT(*) AS tasks FROM (SELECT task FROM task_logs \

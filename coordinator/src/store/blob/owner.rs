@@ -1,8 +1,8 @@
 //! Blob owners: which key has uploaded which blob. A job may use only blobs of its submitter, or
 //! those of a source.
 
-use super::column::{Columns as _, at, big};
-use super::{Result, Store};
+use crate::store::column::{Columns as _, at, big};
+use crate::store::{Result, Store};
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
 
 /// Blobs that a key has uploaded and that none of its jobs and sources uses.

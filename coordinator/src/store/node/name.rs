@@ -1,7 +1,7 @@
 //! Names that volunteers have given themselves.
 
-use super::column::{at, text};
-use super::{Result, Store};
+use crate::store::column::{at, text};
+use crate::store::{Result, Store};
 use shared::ids::{NodeKey, UnixMs};
 
 const SET: &str = "INSERT INTO node_names (node_key, name, at_ms) VALUES ($1, $2, $3) \
@@ -36,7 +36,7 @@ impl Store {
     }
 
     /// Deletes the names of nodes that were forgotten.
-    pub(super) async fn forget_node_names(&self) -> Result<()> {
+    pub(in crate::store) async fn forget_node_names(&self) -> Result<()> {
         sqlx::query(FORGET).execute(&self.writer).await?;
         Ok(())
     }

@@ -3,25 +3,25 @@
 //! `waits_for` is the smallest missing one. Uploads of other blobs cost the job or version nothing,
 //! and over all uploads each blob is checked once or twice.
 
-use super::column::Columns as _;
-use super::{Result, Store};
+use crate::store::column::Columns as _;
+use crate::store::{Result, Store};
 use shared::ids::{Digest, SubmitterKey};
 
 /// Statements about jobs or about versions of sources, for the functions below.
-pub(super) struct MissingBlobs {
+pub(in crate::store) struct MissingBlobs {
     /// Missing blobs of the one with the id `$1`, from `$2` on, in byte order, at most `$3`.
-    pub(super) missing: &'static str,
+    pub(in crate::store) missing: &'static str,
     /// Number of missing blobs of the one with the id `$1`.
-    pub(super) total: &'static str,
+    pub(in crate::store) total: &'static str,
     /// Makes the one with the id `$1` wait for the blob `$2`.
-    pub(super) wait_for: &'static str,
+    pub(in crate::store) wait_for: &'static str,
     /// Ids of those of the key `$1` that wait for the blob `$2`.
-    pub(super) waiting_for: &'static str,
+    pub(in crate::store) waiting_for: &'static str,
 }
 
 impl Store {
     /// Missing blobs in byte order, beginning with the digest `from`.
-    pub(super) async fn missing_from(
+    pub(in crate::store) async fn missing_from(
         &self,
         blobs: &MissingBlobs,
         id: [u8; 32],
@@ -36,14 +36,18 @@ impl Store {
         rows.iter().map(|row| row.digest("sha256")).collect()
     }
 
-    pub(super) async fn missing_total(&self, blobs: &MissingBlobs, id: [u8; 32]) -> Result<u64> {
+    pub(in crate::store) async fn missing_total(
+        &self,
+        blobs: &MissingBlobs,
+        id: [u8; 32],
+    ) -> Result<u64> {
         let query = sqlx::query(blobs.total).bind(id.to_vec());
         query.fetch_one(&self.reader).await?.number("total")
     }
 
     /// Finds the first missing blob, beginning with the digest `from`, and makes the job or version
     /// wait for it. Returns `true` if none is missing.
-    pub(super) async fn has_all_from(
+    pub(in crate::store) async fn has_all_from(
         &self,
         blobs: &MissingBlobs,
         id: [u8; 32],
@@ -70,7 +74,7 @@ impl Store {
     /// An upload is committed before this looks for jobs and versions. These are committed before
     /// their uploads are looked for. The later of the two sees the other, so nothing waits for a
     /// blob that is there.
-    pub(super) async fn completed_by(
+    pub(in crate::store) async fn completed_by(
         &self,
         blobs: &MissingBlobs,
         owner: SubmitterKey,

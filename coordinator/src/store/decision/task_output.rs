@@ -1,7 +1,7 @@
 //! Outputs of a job in the order in which its tasks were decided, for a picture that grows.
 
-use super::column::{Columns as _, big};
-use super::{Result, Store};
+use crate::store::column::{Columns as _, big};
+use crate::store::{Result, Store};
 use futures_util::TryStreamExt as _;
 use shared::ids::Digest;
 

@@ -1,9 +1,9 @@
 //! Blobs that a job uses, and whether its submitter has uploaded all inputs.
 
-use super::column::{Columns as _, big, concat, with_digests};
-use super::missing_blobs::MissingBlobs;
-use super::page::{Page, one_more};
-use super::{Result, Store, Tx};
+use crate::store::blob::missing::MissingBlobs;
+use crate::store::column::{Columns as _, big, concat, with_digests};
+use crate::store::page::{Page, one_more};
+use crate::store::{Result, Store, Tx};
 use shared::ids::{Digest, JobId, SubmitterKey};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -27,7 +27,7 @@ pub struct BlobUse {
 }
 
 impl BlobRole {
-    pub(super) const fn number(self) -> i64 {
+    pub(in crate::store) const fn number(self) -> i64 {
         match self {
             Self::Input => 0,
             Self::Common => 1,
@@ -68,7 +68,7 @@ const MISSING: MissingBlobs = MissingBlobs {
 const INPUTS: &str = "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE j.id = $1 AND b.role IN (0, 1, 4) AND b.sha256 >= $2 ORDER BY b.sha256 LIMIT $3";
 
-/// Most digests in one statement.
+/// Maximum number of digests in one statement.
 const CHUNK: usize = 4096;
 
 impl Store {
@@ -110,7 +110,7 @@ impl Store {
     }
 
     /// Uploading jobs of `owner` that waited for `sha256` and have all their inputs now.
-    pub(super) async fn jobs_completed_by(
+    pub(in crate::store) async fn jobs_completed_by(
         &self,
         owner: SubmitterKey,
         sha256: Digest,
@@ -121,13 +121,13 @@ impl Store {
 }
 
 /// The smallest byte string above a digest.
-pub(super) fn right_after(digest: Digest) -> Vec<u8> {
+pub(in crate::store) fn right_after(digest: Digest) -> Vec<u8> {
     [&digest.0[..], &[0]].concat()
 }
 
 /// Adds blobs to a job. Marks its inputs as referenced, which takes them out of the submitter's
 /// quota.
-pub(super) async fn add(
+pub(in crate::store) async fn add(
     tx: &mut Tx,
     job: i64,
     submitter: SubmitterKey,
