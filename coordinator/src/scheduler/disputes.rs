@@ -123,9 +123,10 @@ impl Scheduler {
         task.was_refereed = true;
         let attempt = task.attempt;
         self.call_back(job_at, number, None);
-        if let Some(job) = self.jobs.get_mut(job_at) {
-            job.refile(number);
-        }
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a task is disputed whose job is gone");
+        };
+        job.refile(number);
         let matter = Matter::NoMajority;
         let question = self.disputes.ask_urgently((id, number), attempt, matter);
         self.effects.extend(question);

@@ -33,7 +33,7 @@ pub struct NodeInfo {
     pub network: Network,
     /// Tasks that it runs at the same time.
     pub slots: u16,
-    /// Most memory that a task may use on it, in pages of 64 KiB.
+    /// Maximum memory that a task may use on it, in pages of 64 KiB.
     pub memory_pages: u32,
     /// Engines that may run its programs, a bit for each.
     pub engines: u8,

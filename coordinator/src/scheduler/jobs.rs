@@ -90,11 +90,12 @@ impl Scheduler {
     }
 
     fn take_census(&mut self, at: usize, effort: Effort) {
-        if let Some(job) = self.jobs.get_mut(at) {
-            let world = (&self.roster, &mut self.draw);
-            let diversity = self.config.diversity;
-            self.recounts.recount(job, world, diversity, effort);
-        }
+        let Some(job) = self.jobs.get_mut(at) else {
+            return; // no job has this place
+        };
+        let world = (&self.roster, &mut self.draw);
+        let diversity = self.config.diversity;
+        self.recounts.recount(job, world, diversity, effort);
     }
 
     fn recount(&mut self, at: usize, effort: Effort) {

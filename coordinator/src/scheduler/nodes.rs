@@ -45,12 +45,13 @@ impl Scheduler {
         for held in in_flight.unwrap_or_default() {
             self.take_back(held.nonce, ReturnReason::Left);
         }
-        if let Some(node) = self.roster.leave(at) {
-            for nonce in node.settled() {
-                self.lendings.remove(*nonce);
-            }
-            self.reputation.leave(self.now, node.key, node.lately);
+        let Some(node) = self.roster.leave(at) else {
+            return bug("a node leaves twice");
+        };
+        for nonce in node.settled() {
+            self.lendings.remove(*nonce);
         }
+        self.reputation.leave(self.now, node.key, node.lately);
         self.tie_breaks.node_left(id);
         self.close_output_requests(id);
         self.roster_changed();

@@ -424,9 +424,10 @@ impl Scheduler {
         let Some(node) = pick(world, (job, task), &[Load::Nothing]) else {
             return false;
         };
-        if let Some(task) = self.jobs.task_mut(job_at, number) {
-            task.open_early();
-        }
+        let Some(task) = self.jobs.task_mut(job_at, number) else {
+            return bug("a task that was just found is gone");
+        };
+        task.open_early();
         self.early_runs += 1;
         self.lend(node, job_at, number)
     }

@@ -95,8 +95,11 @@ impl Scheduler {
 
     /// Uses accepted runs only, because a liar could claim any fuel.
     fn learn_speed(&mut self, job_at: usize, ballot: &Ballot) {
-        let (Some(job), Some(ran_ms)) = (self.jobs.get_mut(job_at), ballot.ran_ms) else {
-            return;
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a vote is settled whose job is gone");
+        };
+        let Some(ran_ms) = ballot.ran_ms else {
+            return; // its run was not timed
         };
         let run = speed(ballot.outcome.fuel, ran_ms);
         job.runs.add(ballot.outcome.fuel, ran_ms);

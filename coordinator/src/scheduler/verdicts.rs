@@ -160,9 +160,10 @@ impl Scheduler {
         };
         task.phase = Phase::Decided(verdict);
         self.call_back(job_at, number, verdict);
-        if let Some(job) = self.jobs.get_mut(job_at) {
-            job.decided(number);
-        }
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a task is closed whose job is gone");
+        };
+        job.decided(number);
     }
 
     /// Cancels the runs that can no longer change the verdict of a task.
@@ -274,9 +275,10 @@ impl Scheduler {
                 given_at: self.now,
                 may_return: true,
             };
-            if let Some(job) = self.jobs.get_mut(job_at) {
-                self.pauses.begin(self.now, job, number, loss);
-            }
+            let Some(job) = self.jobs.get_mut(job_at) else {
+                return bug("a vote is returned whose job is gone");
+            };
+            self.pauses.begin(self.now, job, number, loss);
             self.settle(ballot, settlement, Some(fact));
         }
         if has_failed {

@@ -102,9 +102,10 @@ impl Scheduler {
 
     fn voted_first(&mut self, key: NodeKey, (job_at, seat): (usize, SeatRef), vote: Vote) {
         self.reputation.count_unsettled(&key, true);
-        if let Some(job) = self.jobs.get_mut(job_at) {
-            job.leavers.voted(&key);
-        }
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a vote is counted whose job is gone");
+        };
+        job.leavers.voted(&key);
         if seat.is_shadow {
             self.shadow_voted(job_at, seat.task, vote);
         } else {

@@ -1,6 +1,7 @@
 //! One open task: its seats, the nodes that hold them, and how far its verdict is.
 
 use super::pool::{PoolPlace, Wants};
+use crate::scheduler::bugs::bug;
 use crate::scheduler::disputes::{Answer, TieBreak};
 use crate::scheduler::event::SeatRef;
 use crate::scheduler::seats::Former;
@@ -283,9 +284,10 @@ impl Task {
 
     /// Empties a seat. `former` says whether its node may have another.
     pub(crate) fn vacate(&mut self, seat: usize) {
-        if let Some(seat) = self.seats.get_mut(seat) {
-            seat.state = SeatState::Empty;
-        }
+        let Some(seat) = self.seats.get_mut(seat) else {
+            return bug("a seat is emptied that the task does not have");
+        };
+        seat.state = SeatState::Empty;
     }
 
     /// Removes a vote that must not count. Its node never gets another seat of this task.

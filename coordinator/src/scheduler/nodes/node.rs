@@ -16,7 +16,7 @@ pub(crate) struct Node {
     pub(crate) owners: Vec<SubmitterKey>,
     pub(crate) network: Network,
     pub(crate) slots: u16,
-    /// Most memory that a task may use on it, in pages of 64 KiB.
+    /// Maximum memory that a task may use on it, in pages of 64 KiB.
     pub(crate) memory_pages: u32,
     pub(crate) engines: u8,
     pub(crate) machine: u8,
@@ -57,7 +57,7 @@ pub(crate) struct HeldSeat {
 }
 
 impl Node {
-    /// Most assignments that it can hold.
+    /// Maximum number of assignments that it can hold.
     pub(crate) const fn window(&self) -> u16 {
         self.window
     }

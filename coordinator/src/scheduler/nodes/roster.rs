@@ -13,8 +13,8 @@ use shared::ids::{NodeKey, SeatNonce, SubmitterKey, UnixMs};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, VecDeque};
 
-/// Most assignments that a node may hold, whatever it reports. With more, one node could take a
-/// job's tasks away from others.
+/// Maximum number of assignments that a node may hold, whatever it reports. With more, one node
+/// could take a job's tasks away from others.
 const MAX_WINDOW: u16 = 256;
 /// Settled assignments remembered for each node, so that a repeated vote gets the same answer.
 const REMEMBERED: usize = 8;
@@ -271,21 +271,22 @@ impl Roster {
     /// Records that a node got an assignment.
     pub(crate) fn given(&mut self, at: usize, nonce: SeatNonce, now: UnixMs, lease_until: UnixMs) {
         let connected = self.nodes.len();
-        if let Some(node) = self.nodes.get_mut(at) {
-            if !node.proven {
-                self.seats.given(&mut node.lately, connected);
-            }
-            let has_slot = node.in_flight.len() < usize::from(node.slots);
-            let begun = has_slot.then_some(now);
-            node.in_flight.push(HeldSeat { nonce, begun });
-            node.told_free = node.told_free.saturating_sub(1);
-            node.idle = None;
-            if lease_until < node.leases_until {
-                node.leases_until = lease_until;
-                self.leases.push(Reverse((lease_until, at)));
-            }
-            self.refile(at);
+        let Some(node) = self.nodes.get_mut(at) else {
+            return bug("a seat is given to a node that is not connected");
+        };
+        if !node.proven {
+            self.seats.given(&mut node.lately, connected);
         }
+        let has_slot = node.in_flight.len() < usize::from(node.slots);
+        let begun = has_slot.then_some(now);
+        node.in_flight.push(HeldSeat { nonce, begun });
+        node.told_free = node.told_free.saturating_sub(1);
+        node.idle = None;
+        if lease_until < node.leases_until {
+            node.leases_until = lease_until;
+            self.leases.push(Reverse((lease_until, at)));
+        }
+        self.refile(at);
     }
 
     /// Removes an assignment from a node. Returns when the node began to run it.
@@ -324,11 +325,12 @@ impl Roster {
 
     /// Sets when to check the leases of a node next: none of them ends before `until`.
     pub(crate) fn look_again(&mut self, at: usize, until: UnixMs) {
-        if let Some(node) = self.nodes.get_mut(at) {
-            node.leases_until = until;
-            if until != UnixMs(u64::MAX) {
-                self.leases.push(Reverse((until, at)));
-            }
+        let Some(node) = self.nodes.get_mut(at) else {
+            return bug("leases are checked of a node that is not connected");
+        };
+        node.leases_until = until;
+        if until != UnixMs(u64::MAX) {
+            self.leases.push(Reverse((until, at)));
         }
     }
 

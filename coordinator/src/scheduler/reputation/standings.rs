@@ -33,7 +33,7 @@ pub(crate) struct Reputation {
 #[derive(Debug)]
 struct KnownNode {
     standing: Standing,
-    /// Most assignments that it can hold; 1 after it left.
+    /// Maximum number of assignments that it can hold; 1 after it left.
     window: u16,
     /// Counted votes that are not settled.
     unsettled: u32,
@@ -48,7 +48,7 @@ struct KnownNode {
 pub(crate) struct Rank {
     pub(crate) proven: bool,
     pub(crate) streak: u32,
-    /// Most assignments that it may hold. 0 while it rests or is banned.
+    /// Maximum number of assignments that it may hold. 0 while it rests or is banned.
     pub(crate) quota: u16,
 }
 
