@@ -12,7 +12,7 @@ use serde::Deserialize;
 use spdx::{Expression, Licensee, ParseMode};
 use std::fs;
 
-/// Name of crates.io in the field `source`.
+/// How cargo names crates.io in the field `source`, also with a mirror. Nothing is fetched from it.
 const CRATES_IO: &str = "registry+https://github.com/rust-lang/crates.io-index";
 
 /// `deny.toml`, as far as the project uses it.

@@ -91,10 +91,10 @@ fn all_steps(args: &TestArgs) -> Result<u64> {
     // It embeds the web part.
     step("lints and build", || {
         let all = ["build", "--workspace", "--all-targets", "--locked"];
-        cargo::finish(cargo::linted(&[&all[..], &["--profile", "test"]].concat()))
+        cargo::finish(linted(&[&all[..], &["--profile", "test"]].concat()))
     })?;
     let own = step("tests", || {
-        let mut tests = cargo::linted(&["test", "--workspace", "--locked", "--no-fail-fast"]);
+        let mut tests = linted(&["test", "--workspace", "--locked", "--no-fail-fast"]);
         tests.env("RUST_TEST_THREADS", threads().to_string());
         tests.env("MANYHANDS_WASM_TESTS", &beside.in_wasm);
         tests.env("MANYHANDS_EXAMPLES", target.join("examples"));
@@ -107,8 +107,7 @@ fn all_steps(args: &TestArgs) -> Result<u64> {
     let packages = dist::pack_for_tests(&binary, &target)?;
     let installed = step("tests of the packages", || {
         let chosen = ["--test", "end_to_end", "--", "--ignored", "installed"];
-        let mut tests =
-            cargo::linted(&[&["test", "--workspace", "--locked"], &chosen[..]].concat());
+        let mut tests = linted(&[&["test", "--workspace", "--locked"], &chosen[..]].concat());
         tests.env("MANYHANDS_PACKAGES", packages);
         count(tests)
     })?;
@@ -116,6 +115,19 @@ fn all_steps(args: &TestArgs) -> Result<u64> {
     Ok(own
         .saturating_add(beside.of_programs)
         .saturating_add(installed))
+}
+
+/// [`cargo::linted`] without incremental compilation, unless `CARGO_INCREMENTAL` asks for it.
+fn linted(args: &[&str]) -> Command {
+    compiled_once(cargo::linted(args))
+}
+
+/// Everything is compiled once here. What cargo would store for later builds only takes time.
+fn compiled_once(mut command: Command) -> Command {
+    if std::env::var_os("CARGO_INCREMENTAL").is_none() {
+        command.env("CARGO_INCREMENTAL", "0");
+    }
+    command
 }
 
 /// What [`beside_the_web_part`] has made and found out.
@@ -135,8 +147,8 @@ fn beside_the_web_part(engines: Engines, target: &Path) -> Result<Beside> {
     let of_programs = step("lints and tests of the guest programs", || {
         // The tests alone would not compile the programs' own `main`.
         let all = ["build", "--all-targets", "--locked", WORKSPACE, TARGET_DIR];
-        cargo::finish(cargo::linted(&all))?;
-        count(cargo::linted(&["test", "--locked", WORKSPACE, TARGET_DIR]))
+        cargo::finish(linted(&all))?;
+        count(linted(&["test", "--locked", WORKSPACE, TARGET_DIR]))
     })?;
     step("PostgreSQL", tools::postgresql)?;
     let geckodriver = engines.install(target)?;
@@ -172,7 +184,8 @@ pub(crate) fn threads() -> usize {
 /// Builds the test programs of the rules as guests, and says where they are. With one call of cargo
 /// they share their dependencies.
 fn tests_in_wasm() -> Result<Vec<PathBuf>> {
-    let mut build = cargo::command(&["test", "--no-run", "--locked", "--lib", "--target", TARGET]);
+    let args = ["test", "--no-run", "--locked", "--lib", "--target", TARGET];
+    let mut build = compiled_once(cargo::command(&args));
     for package in RULES {
         // Without optimisation, a test program would be too large for a guest.
         let level = format!("profile.dev.package.{package}.opt-level=1");

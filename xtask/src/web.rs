@@ -56,7 +56,7 @@ const FETCHED_LANGUAGES: [&str; 1] = ["zh-CN"];
 /// The workers that check programs and signatures; the other workers start them, too.
 const HELPERS: [&str; 2] = ["checker", "verifier"];
 
-/// Most that a browser may download before it shows any page of a release, kB.
+/// Maximum size that a browser may download before it shows any page of a release, kB.
 const MOST_KB: f64 = 450.0;
 
 /// Fails if the pages of a release are too large. Those of a quick build are larger.
