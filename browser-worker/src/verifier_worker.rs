@@ -18,7 +18,7 @@ use web_sys::{Event, MessageEvent, Worker, WorkerGlobalScope, WorkerOptions, Wor
 const MAX_FILE_BYTES: u64 = 16 << 20;
 /// Fewest workers. The browser may report fewer cores than there are.
 const FEWEST: usize = 2;
-/// Most workers. More would only wait for the worker that reads the ledger.
+/// Maximum number of workers. More would only wait for the worker that reads the ledger.
 const MOST: usize = 16;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -205,7 +205,7 @@ fn of_submit(error: &SubmitError) -> Exit {
         SubmitError::NoKey => Exit::Auth,
         SubmitError::NameTaken { .. } => Exit::Conflict,
         SubmitError::VersionWaits | SubmitError::NoStandingJobs => Exit::Unreachable,
-        SubmitError::CommonGone => Exit::NotFound,
+        SubmitError::CommonGone | SubmitError::TakenDown(_) => Exit::NotFound,
         SubmitError::InputChanged(_)
         | SubmitError::VersionRefused
         | SubmitError::StillMissing(_)

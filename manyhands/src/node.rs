@@ -39,7 +39,7 @@ pub(super) enum NodeCommand {
     /// End the ban of a volunteer
     #[command(before_help = "Examples:\n  manyhands node unban 1f2e3d4c")]
     Unban(UnbanArgs),
-    /// Hide the name that a volunteer has chosen, also the next one
+    /// Hide a volunteer's name, and any name that it chooses later
     #[command(
         before_help = "Examples:\n  manyhands node hide-name 1f2e3d4c\n  manyhands node hide-name 1f2e3d4c --undo"
     )]

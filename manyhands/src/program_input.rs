@@ -114,7 +114,7 @@ impl InputArgs {
         chunk_bytes: u64,
         max_tasks: u32,
     ) -> Result<ProgramInput> {
-        let takes = || accepted_splits(manifest);
+        let takes = || manifest.splits.names();
         if let Some(range) = self.range {
             if !manifest.splits.takes_range() {
                 return Err(usage(format!(
@@ -182,13 +182,6 @@ impl InputArgs {
         }
         Ok(range)
     }
-}
-
-/// Names of the splits that a program takes.
-pub(super) fn accepted_splits(manifest: &Manifest) -> String {
-    let kinds = manifest.splits.accepted.iter();
-    let names: Vec<_> = kinds.map(|kind| kind.name()).collect();
-    names.join(", ")
 }
 
 /// Whether a file is empty. Pipes are not read. Some system files report no length, so this reads a

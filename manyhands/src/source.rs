@@ -32,7 +32,7 @@ pub(super) enum SourceCommand {
     /// Show versions, readers, copies and jobs of a source
     #[command(before_help = show::EXAMPLES)]
     Show(show::ShowArgs),
-    /// Reduce the outputs that a job has published to its result
+    /// Compute the result from the outputs that a job has published
     #[command(before_help = result::EXAMPLES)]
     Result(result::ResultArgs),
     /// Let keys read your data, or take that back

@@ -22,19 +22,19 @@ use crate::ids::{DAY_MS, Digest, JobId, JobNonce, JobSeed, SourceId, SubmitterKe
 use leaf::RangeInput;
 use serde::{Deserialize, Serialize};
 
-/// Most tasks of a job.
+/// Maximum number of tasks of a job.
 pub const MAX_TASKS: u32 = 1_048_576;
 /// Lowest trust level.
 pub const MIN_TRUST: u8 = 3;
 /// Highest trust level, and most seats of a task.
 pub const MAX_TRUST: u8 = 15;
-/// Most fuel of a task: 2^63 - 1.
+/// Maximum fuel of a task: 2^63 - 1.
 pub const MAX_FUEL: u64 = i64::MAX as u64;
-/// Most memory of a task, in pages of 64 KiB: 1 GiB.
+/// Maximum memory of a task, in pages of 64 KiB: 1 GiB.
 pub const MAX_MEMORY_PAGES: u32 = 16_384;
-/// Most output of one task, bytes: 64 MiB.
+/// Maximum output of one task, bytes: 64 MiB.
 pub const MAX_OUTPUT_BYTES: u32 = 64 << 20;
-/// Most arguments of a job.
+/// Maximum number of arguments of a job.
 pub const MAX_ARGS: usize = 64;
 /// Longest argument, bytes.
 pub const MAX_ARG_BYTES: usize = 4096;
@@ -293,6 +293,16 @@ fn decode_input(reader: &mut Reader<'_>) -> Result<Input, DecodeError> {
 }
 
 impl Job {
+    /// The arguments of a staged program, as pairs of name and value.
+    pub fn named_args(&self) -> Vec<(String, String)> {
+        let pair = |arg: &Vec<u8>| {
+            let text = String::from_utf8_lossy(arg);
+            let (name, value) = text.split_once('=')?;
+            Some((name.to_owned(), value.to_owned()))
+        };
+        self.args.iter().filter_map(pair).collect()
+    }
+
     /// The args as text, for people. Invalid UTF-8 is replaced.
     pub fn arg_texts(&self) -> Vec<String> {
         let args = self.args.iter();

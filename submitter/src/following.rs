@@ -82,7 +82,7 @@ impl FollowedJobs {
 
     /// Jobs with enough new results to fetch. Each fetch reads again from the first open task on.
     /// So while a job runs, results are fetched only when `enough` are new: it gets the number of
-    /// tasks.
+    /// tasks. When a job has ended or stands still, one result is enough.
     pub fn worth_fetching<H: Host>(
         &self,
         collection: &Collection<H>,
@@ -90,7 +90,9 @@ impl FollowedJobs {
     ) -> Vec<JobId> {
         let is_worth = |view: &&JobView| {
             let new = new_results(view, collection);
-            new >= enough(view.task_count) || (view.state.has_ended() && new > 0)
+            let stands_still = view.waiting.is_some_and(|reason| reason.is_standstill());
+            let is_last = view.state.has_ended() || stands_still;
+            new >= enough(view.task_count) || (is_last && new > 0)
         };
         self.all()
             .filter(is_worth)

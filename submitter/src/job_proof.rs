@@ -39,7 +39,7 @@ pub trait PinnedLog {
     /// Where the log is read.
     type Paths: LogPaths;
 
-    /// Most tasks in one bundle, unless it is saved.
+    /// Maximum number of tasks in one bundle, unless it is saved.
     const PAGE: u32;
     /// Largest bundle that this machine reads, bytes.
     const MAX_BYTES: u64;
@@ -235,8 +235,8 @@ pub async fn download<T: Transport, H: Host>(
     max: u64,
 ) -> Result<Bytes, LedgerError> {
     let (own, id) = (collection.job(), bundle_job(collection));
-    // All open pages ask for the same sections, so they can share a bundle. The coordinator does not
-    // make that again when a result of a subset job is taken back.
+    // All open pages ask for the same sections, so they can share a bundle. The coordinator does
+    // not make that again when a result of a subset job is taken back.
     let has_subsets = id != own.id() || collection.jobs().count() > 1;
     let len = section_len(own.job().task_count).filter(|_| !has_subsets);
     let section = tasks.filter(|tasks| len == Some(tasks.end.saturating_sub(tasks.start)));

@@ -11,6 +11,7 @@ pub mod reader;
 pub mod restored;
 #[cfg(test)]
 mod tests;
+pub mod whole;
 
 use crate::call::{Call, Caller};
 use crate::error::ClientError;

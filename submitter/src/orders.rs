@@ -1,13 +1,16 @@
 //! Standing jobs: signs, reads and ends them, and finds out how their outputs were made
 //! (docs/spec/SOURCES.md section 6).
 
+mod renewal;
 #[cfg(test)]
 mod tests;
+
+pub use renewal::{RenewError, Renewal};
 
 use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
-use crate::sources::path_of;
+use crate::sources::{VerifiedSource, path_of};
 use crate::transport::Transport;
 use crate::upload::SubmitError;
 use bytes::Bytes;
@@ -18,36 +21,30 @@ use shared::api::orders::{OrderPosted, OrderState, OrderView, PostOrder};
 use shared::api::programs::ProgramView;
 use shared::api::sources::SourceView;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{Digest, JobId, OrderId, UnixMs};
+use shared::ids::{Digest, JobId, JobNonce, OrderId, SourceId, UnixMs};
+use shared::job::split::SplitSpec;
 use shared::job::{Cancel, Job, Reuse, SignedJob};
 use shared::order::{Order, PublishedAs, SignedOrder};
-use shared::submitter::job_request::JobRequest;
+use shared::source::MAX_TITLE_BYTES;
+use shared::source::Source;
+use shared::source::next_version::{Changes, next_version};
+use shared::submitter::job_request::{JobRequest, Tasks};
 use std::collections::BTreeSet;
 
-/// The Order for a job over the newest version of a source.
-pub fn order_for(
-    job: Job,
-    runs: u32,
-    until_ms: UnixMs,
-    most_tasks: u32,
-    publishes: Option<PublishedAs>,
-) -> Order {
-    Order {
-        runs,
-        until_ms,
-        publishes,
-        job: Job {
-            task_count: most_tasks,
-            input_root: Digest::NONE,
-            deadline_ms: UnixMs(0),
-            ..job
-        },
-    }
+/// Limits of a standing job that its submitter signs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Bounds {
+    /// Maximum number of runs.
+    pub runs: u32,
+    /// No run begins at this time or later.
+    pub until_ms: UnixMs,
+    /// Maximum number of tasks in a run.
+    pub most_tasks: u32,
 }
 
-/// What the submitter has chosen for the runs of a standing job, to sign it again.
-pub fn wish_of(order: &Order) -> JobRequest {
-    let job = order.job.clone();
+/// What the submitter has chosen for a job, to sign it again.
+pub fn wish_of(job: &Job) -> JobRequest {
+    let job = job.clone();
     JobRequest {
         module_sha256: job.module_sha256,
         manifest_sha256: job.manifest_sha256,
@@ -71,6 +68,61 @@ impl<T: Transport> Client<T> {
             Reuse::Never => Err(SubmitError::NoStandingJobs),
             Reuse::Fresh | Reuse::Full => Ok(()),
         }
+    }
+
+    /// The newest version of the source `name`, for the first run of a standing job.
+    pub async fn version_to_run(&self, name: &str) -> Result<VerifiedSource, SubmitError> {
+        let (view, newest) = self.find_version(name).await?;
+        if view.version.kept && !newest.source.takes_down() {
+            return Ok(newest);
+        }
+        Err(SubmitError::TakenDown(newest.source.name))
+    }
+
+    /// How a standing job publishes its outputs as the source `name` of this key. What `changes`
+    /// does not say stays as it is. A new source gets the `job_title`, if that is short enough.
+    pub async fn published_as(
+        &self,
+        name: &str,
+        mut changes: Changes,
+        job_title: &str,
+    ) -> Result<PublishedAs, SubmitError> {
+        let key = self.submitter_key().ok_or(SubmitError::NoKey)?;
+        let earlier = self.own_source(name).await?.map(|(_, earlier)| earlier);
+        if earlier.is_none() && job_title.len() <= MAX_TITLE_BYTES {
+            changes.title.get_or_insert_with(|| job_title.to_owned());
+        }
+        let next = next_version(name, key, earlier.as_ref(), changes, &SplitSpec::Files);
+        Ok(PublishedAs {
+            name: next.name,
+            reach: next.reach,
+            title: next.title,
+            about: next.about,
+            keep: next.keep,
+        })
+    }
+
+    /// The Order of this key whose first run is over this version.
+    pub fn order_over(
+        &self,
+        wish: &JobRequest,
+        (id, version): (SourceId, &Source),
+        bounds: Bounds,
+        publishes: Option<PublishedAs>,
+    ) -> Result<Order, SubmitError> {
+        let key = self.submitter_key().ok_or(SubmitError::NoKey)?;
+        let drawn = JobNonce(self.transport().random_bytes()?);
+        Ok(Order {
+            runs: bounds.runs,
+            until_ms: bounds.until_ms,
+            publishes,
+            job: Job {
+                task_count: bounds.most_tasks,
+                input_root: Digest::NONE,
+                deadline_ms: UnixMs(0),
+                ..wish.job(drawn, key, Tasks::Source(id, version))
+            },
+        })
     }
 
     /// Signs a standing job and begins it. Uploads the common file if it is missing.

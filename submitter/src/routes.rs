@@ -32,7 +32,7 @@ const PAGE_SIZE: u32 = 200;
 pub(crate) const RESULTS_PAGE: u32 = 500;
 /// Page size of the task list.
 const TASKS_PAGE: u32 = 50;
-/// Most entries read from a list. Protects against a server whose list never ends.
+/// Maximum number of entries read from a list. Protects against a server whose list never ends.
 const MAX_LIST: usize = 100_000;
 
 impl<T: Transport> Client<T> {

@@ -29,6 +29,7 @@ use shared::api::sources::{
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, SourceId, SubmitterKey, UnixMs};
 use shared::job::leaf::Leaf;
+use shared::program::manifest::Manifest;
 use shared::source::{Grant, Reach, SignedSource, Source};
 use std::collections::BTreeSet;
 
@@ -37,6 +38,34 @@ use std::collections::BTreeSet;
 pub struct VerifiedSource {
     pub id: SourceId,
     pub source: Source,
+}
+
+/// A program does not take data that is cut like this version.
+#[derive(Debug, thiserror::Error)]
+#[error("{program} does not take {version}, which is cut as {split}; it takes {accepted}")]
+pub struct SplitRefused {
+    program: String,
+    version: String,
+    split: String,
+    accepted: String,
+}
+
+impl VerifiedSource {
+    /// Fails if the program does not take data that is cut like this version.
+    pub fn check_split(&self, manifest: &Manifest) -> Result<(), SplitRefused> {
+        let split = &self.source.split;
+        // If the split is unknown here, only the owner knows how the data was cut.
+        let known = split.parse().ok();
+        if known.is_none_or(|split| manifest.splits.takes(&split)) {
+            return Ok(());
+        }
+        Err(SplitRefused {
+            program: manifest.name.clone(),
+            version: self.source.label(),
+            split: split.clone(),
+            accepted: manifest.splits.names(),
+        })
+    }
 }
 
 /// Path of a source: `NAME`, `NAME@VERSION` or a source_id.

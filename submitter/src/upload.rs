@@ -58,6 +58,9 @@ pub enum SubmitError {
     /// The coordinator no longer has the common file of an earlier standing job.
     #[error("the coordinator no longer has the common file of this standing job: give it again")]
     CommonGone,
+    /// The source that a standing job would read has no data.
+    #[error("{0} was taken down: there is nothing to run for")]
+    TakenDown(String),
     #[error("jobs and data are signed with a submitter key, and there is none")]
     NoKey,
     /// The input has changed since it was hashed. Holds the number of the first changed task.
@@ -84,6 +87,7 @@ impl From<SubmitError> for Trouble {
             | SubmitError::CommonGone
             | SubmitError::StillMissing(_) => TroubleCode::Refused,
             SubmitError::Job(_) | SubmitError::Again(_) => TroubleCode::Job,
+            SubmitError::TakenDown(_) => TroubleCode::NoInput,
             SubmitError::NoKey => TroubleCode::NoKey,
             SubmitError::InputChanged(_) => TroubleCode::InputChanged,
         };

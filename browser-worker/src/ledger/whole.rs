@@ -11,18 +11,18 @@ use shared::crypto::{Signatures, Strict, signature_name};
 use shared::ids::{ChainId, Digest, Signature, UnixMs};
 use shared::ledger::entry::votes::votes_in;
 use shared::ledger::log::checkpoint::Checkpoint;
-use shared::ledger::log::note::{MAX_NOTE_BYTES, Note};
-use shared::ledger::log::tiles::FULL_WIDTH;
-use shared::ledger::verify::{LedgerFault, LedgerVerifier, Step};
+use shared::ledger::log::note::Note;
+use shared::ledger::log::policy_text::QuorumPolicy;
+use shared::ledger::verify::{LedgerFault, LedgerVerifier};
 use shared::page::ledger::{
     NotFetched, PinnedLedger, Trouble, VerificationProgress, VerificationState,
 };
 use shared::page::submit::Fault;
 use std::cell::RefCell;
 use std::collections::HashSet;
-use submitter::log::LogPaths as _;
 use submitter::log::error::LedgerError;
 use submitter::log::reader::LogReader;
+use submitter::log::whole::{WholeError, WholeLog};
 
 /// Time between progress messages, ms.
 const TELL_EVERY_MS: u64 = 250;
@@ -77,9 +77,13 @@ enum Halt {
     Trouble(Trouble),
 }
 
-impl From<LedgerFault> for Halt {
-    fn from(LedgerFault { index, rule }: LedgerFault) -> Self {
-        let fault = rule.into();
+impl From<WholeError> for Halt {
+    fn from(error: WholeError) -> Self {
+        let (index, fault) = match error {
+            WholeError::Entry(LedgerFault { index, rule }) => (index, rule.into()),
+            WholeError::Log { index, error } => (index, Fault::read(&error.to_string())),
+            WholeError::Read(error) => return error.into(),
+        };
         Self::Broken { index, fault }
     }
 }
@@ -87,12 +91,6 @@ impl From<LedgerFault> for Halt {
 impl From<LedgerError> for Halt {
     fn from(error: LedgerError) -> Self {
         Self::Trouble(error.into())
-    }
-}
-
-impl From<Trouble> for Halt {
-    fn from(trouble: Trouble) -> Self {
-        Self::Trouble(trouble)
     }
 }
 
@@ -109,15 +107,12 @@ impl Signatures for Good {
 }
 
 struct Run<'a, T> {
-    verifier: LedgerVerifier,
+    log: WholeLog<'static, Routes>,
     good: Good,
-    log: LogReader<'static, Routes>,
     note: Note,
     checkpoint: Checkpoint,
     /// The text of the pinned policy.
     pinned: &'a str,
-    /// Whether the pinned policy was in force at some verified block.
-    was_pinned: bool,
     tell: &'a T,
     told_ms: UnixMs,
     kept_ms: UnixMs,
@@ -132,18 +127,18 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
     ) -> Result<Self, Trouble> {
         let pinned = kept.policies.first();
         let pinned = pinned.map_or("", |policy| policy.text.as_str());
-        let mut log = LogReader::new(&Routes, checkpoint.size);
+        let policy = QuorumPolicy::parse(pinned);
+        let policy = policy.map_err(|error| Fault::new("policy_text", error))?;
+        let mut reader = LogReader::new(&Routes, checkpoint.size);
         let new = LedgerVerifier::new(ChainId::of_origin(&checkpoint.origin));
-        let restored = verified::restore(&mut log, checkpoint.root, new).await;
-        let (verifier, was_pinned) = restored?;
+        let (verifier, met) = verified::restore(&mut reader, checkpoint.root, new).await?;
+        let sought = (met.as_deref() != Some(pinned)).then_some(policy);
         Ok(Self {
-            verifier,
+            log: WholeLog::new(&Routes, checkpoint.size, verifier, sought),
             good: Good::default(),
-            log,
             note,
             checkpoint,
             pinned,
-            was_pinned: was_pinned.is_some_and(|text| text == pinned),
             tell,
             told_ms: UnixMs(0),
             kept_ms: clock::now(),
@@ -155,17 +150,14 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
         verifiers: &Verifiers,
         mut stopped: impl Future + Unpin,
     ) -> Result<(), Halt> {
-        let (size, known) = (self.checkpoint.size, self.verifier.size());
-        let width = u64::from(FULL_WIDTH);
-        let (bundles, chain) = (LogReader::new(&Routes, size), self.verifier.chain());
+        let chain = self.log.verifier().chain();
         // Fetch bundles ahead, and let the workers verify the signatures in them.
-        let ahead = stream::iter(known / width..size.div_ceil(width))
-            .map(async |n| {
-                let entries = bundles.bundle(n).await?;
-                let new = (n * width..).zip(&entries).filter(|(at, _)| *at >= known);
-                let votes: Vec<_> = new.flat_map(|(_, entry)| votes_in(entry, chain)).collect();
-                let good = verifiers.good_names(&votes).await;
-                Ok::<_, Trouble>((n, entries, good))
+        let ahead = stream::iter(self.log.downloads())
+            .map(async |download| {
+                let entries = download.await?;
+                let votes = entries.iter().flat_map(|entry| votes_in(entry, chain));
+                let good = verifiers.good_names(&votes.collect::<Vec<_>>()).await;
+                Ok::<_, LedgerError>((entries, good))
             })
             .buffered(verifiers.window());
         let mut ahead = std::pin::pin!(ahead);
@@ -177,28 +169,23 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
             let Some(next) = next else {
                 break;
             };
-            let (n, entries, good) = next?;
+            let (entries, good) = next?;
             self.good.0.borrow_mut().extend(good);
-            for (_, entry) in (n * width..).zip(entries).filter(|(at, _)| *at >= known) {
-                self.push(entry).await?;
+            for entry in entries {
+                self.log.push(entry, &self.good).await?;
             }
             self.report_and_save().await;
         }
-        self.verifier.certify(&self.note)?;
-        if self.was_pinned {
-            return Ok(());
-        }
-        let words = "no block of this ledger was made under the pinned policy";
-        Err(Halt::Broken {
-            index: size.saturating_sub(1),
-            fault: Fault::new("policy_pinned", words),
-        })
+        self.log.finish(&self.note)?;
+        Ok(())
     }
 
     /// Checks that the entries verified so far are the beginning of the log under the head.
-    async fn check_beginning(&mut self) -> Result<(), Halt> {
-        let so_far = (self.verifier.size(), self.verifier.root());
-        if self.log.begins_with(so_far, self.checkpoint.root).await? {
+    async fn check_beginning(&self) -> Result<(), Halt> {
+        let verifier = self.log.verifier();
+        let so_far = (verifier.size(), verifier.root());
+        let mut reader = LogReader::new(&Routes, self.checkpoint.size);
+        if reader.begins_with(so_far, self.checkpoint.root).await? {
             return Ok(());
         }
         let words = "the log under the head does not begin with these entries";
@@ -206,44 +193,6 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
             index: so_far.0.saturating_sub(1),
             fault: Fault::new("checkpoint_root", words),
         })
-    }
-
-    async fn push(&mut self, entry: Vec<u8>) -> Result<(), Halt> {
-        let mut step = self.verifier.push(entry, &self.good)?;
-        if let Step::Earlier(indexes) = step {
-            for index in indexes {
-                let record = self.log.record(index, self.verifier.size()).await?;
-                self.verifier.earlier(record)?;
-            }
-            step = self.verifier.resume(&self.good)?;
-        }
-        if !matches!(step, Step::Block(_)) {
-            return Ok(());
-        }
-        let certifier = self.verifier.certifier();
-        self.was_pinned |= certifier.is_some_and(|policy| policy.text == self.pinned);
-        // The newest block is certified by the head itself.
-        let is_newest = self.verifier.size() == self.checkpoint.size;
-        let awaits = self.verifier.awaits_certificate();
-        if let Some(head) = awaits.filter(|_| !is_newest) {
-            let certificate = self.certificate(head.height).await?;
-            self.verifier.certify(&certificate)?;
-        }
-        Ok(())
-    }
-
-    /// Fetches the certified checkpoint of a block with a new Policy.
-    async fn certificate(&self, height: u64) -> Result<Note, Halt> {
-        let broken = |words: String| Halt::Broken {
-            index: self.verifier.size().saturating_sub(1),
-            fault: Fault::new("certificate", words),
-        };
-        let path = format!("certificates/{height}");
-        match Routes.read(&path, MAX_NOTE_BYTES as u64).await {
-            Ok(Some(bytes)) => Note::parse(&bytes).map_err(|error| broken(error.to_string())),
-            Ok(None) => Err(broken(format!("block {height} has none"))),
-            Err(_) => Err(Trouble::from(NotFetched::Unreachable).into()),
-        }
     }
 
     async fn report_and_save(&mut self) {
@@ -260,7 +209,7 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
 
     fn tell(&self, state: VerificationState) {
         (self.tell)(VerificationProgress {
-            verified: verified::extent_of(&self.verifier),
+            verified: verified::extent_of(self.log.verifier()),
             size: self.checkpoint.size,
             state,
         });
@@ -268,7 +217,7 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
 
     /// Saves the progress. If that fails, the next verification begins at block 0.
     async fn keep(&self) {
-        let pinned = self.was_pinned.then(|| self.pinned.to_owned());
-        let _ = verified::keep(&self.verifier, pinned).await;
+        let pinned = self.log.has_met_pinned().then(|| self.pinned.to_owned());
+        let _ = verified::keep(self.log.verifier(), pinned).await;
     }
 }

@@ -95,16 +95,10 @@ async fn function_of(api: &Api, id: JobId, job: &Job, args: &mut Vec<(String, St
 }
 
 /// Named args of a staged program, or the args of a plain tool, one per line.
-pub(super) fn args_of(job: &Job) -> (Vec<(String, String)>, String) {
+fn args_of(job: &Job) -> (Vec<(String, String)>, String) {
     let texts = job.args.iter().map(|arg| String::from_utf8_lossy(arg));
     match job.argv_mode {
         ArgvMode::Plain => (Vec::new(), texts.collect::<Vec<_>>().join("\n")),
-        ArgvMode::Staged => {
-            let pair = |text: std::borrow::Cow<'_, str>| {
-                let (name, value) = text.split_once('=')?;
-                Some((name.to_owned(), value.to_owned()))
-            };
-            (texts.filter_map(pair).collect(), String::new())
-        }
+        ArgvMode::Staged => (job.named_args(), String::new()),
     }
 }

@@ -1,24 +1,24 @@
 //! Follows the open job: asks how far it is, verifies and reduces new results, and updates the
 //! page.
 
+mod load;
 mod logs;
-mod meet;
 mod open_job;
 mod parts;
 mod prove;
 mod read;
+mod report;
 mod result;
-mod tell;
 
 pub(super) use open_job::OpenJob;
 
 use super::api::Api;
 use super::draft;
-use super::not_taken::NotTaken;
 use super::pieces::{Outputs, Piece};
 use super::pinned::Pinned;
 use super::port::Port;
 use super::reduce::SandboxReducer;
+use super::result_error::ResultError;
 use logs::Logs;
 use prove::Proving;
 use shared::api::jobs::{JobState, JobView};
@@ -96,7 +96,7 @@ pub(super) async fn follow(api: Rc<Api>, port: Port, pinned: Rc<Pinned>, open: R
                 silence_ms = FIRST_SILENCE_MS;
                 follower.pause_ms()
             }
-            Err(NotTaken::Trouble(trouble)) if trouble.is_temporary() => {
+            Err(ResultError::Trouble(trouble)) if trouble.is_temporary() => {
                 follower.tell_stale(trouble, silence_ms);
                 follower.polling.set_lost();
                 let pause_ms = silence_ms;
@@ -105,7 +105,9 @@ pub(super) async fn follow(api: Rc<Api>, port: Port, pinned: Rc<Pinned>, open: R
             }
             // A certificate was declared void. Read the job again from the start, to get the new
             // decision.
-            Err(NotTaken::Broken(fault)) if fault.rule == VOID_CERT_RULE && restarts_left > 0 => {
+            Err(ResultError::Broken(fault))
+                if fault.rule == VOID_CERT_RULE && restarts_left > 0 =>
+            {
                 restarts_left -= 1;
                 follower.known = None;
                 follower.polling.restart(None);
@@ -135,7 +137,7 @@ struct Follower {
 
 impl Follower {
     /// One poll: asks how far the job is, verifies and reduces new results, and updates the page.
-    async fn step(&mut self) -> Result<(), NotTaken> {
+    async fn step(&mut self) -> Result<(), ResultError> {
         self.ask().await?;
         let Some(mut known) = self.read().await? else {
             self.post(&FromSubmitter::OnlyProgress);
@@ -150,9 +152,9 @@ impl Follower {
 
     /// If something of the job was not found because its outputs have expired, returns that as the
     /// reason.
-    async fn or_expired(&self, error: NotTaken) -> NotTaken {
+    async fn or_expired(&self, error: ResultError) -> ResultError {
         match &error {
-            NotTaken::Trouble(trouble) if trouble.code == TroubleCode::NotFound => {}
+            ResultError::Trouble(trouble) if trouble.code == TroubleCode::NotFound => {}
             _ => return error,
         }
         match self.api.job(self.open.id).await {
@@ -179,7 +181,7 @@ impl Follower {
         Some(u32::try_from(pause.as_millis()).unwrap_or(u32::MAX))
     }
 
-    async fn update_results(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+    async fn update_results(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         self.check_face(known)?;
         if known.jobs.view.state == JobState::Uploading {
             return Ok(self.resume_upload().await?);
@@ -234,7 +236,7 @@ impl Follower {
     }
 
     /// Fetches, verifies and counts new results, if there are enough.
-    async fn fetch(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+    async fn fetch(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         let progress = self.polling.progress();
         let mut wanted = known.jobs.page_fetches(&known.collection, progress);
         let mut fetched = Ok(());
@@ -251,7 +253,11 @@ impl Follower {
         fetched
     }
 
-    async fn fetch_one(&self, known: &mut FollowedJob, fetch: &mut Fetch) -> Result<(), NotTaken> {
+    async fn fetch_one(
+        &self,
+        known: &mut FollowedJob,
+        fetch: &mut Fetch,
+    ) -> Result<(), ResultError> {
         while !self.open.is_closed() {
             let has_more = fetch.next_page(&self.api, &mut known.collection).await?;
             self.tell(known);

@@ -25,7 +25,7 @@ use web_sys::Blob;
 const YIELD_EVERY: usize = 32;
 /// Longest output that stays in memory, bytes.
 const SMALL_BYTES: usize = 4 << 10;
-/// Most bytes of small outputs in memory. Further ones become blobs, too.
+/// Maximum number of bytes of small outputs in memory. Further ones become blobs, too.
 const MEMORY_BYTES: usize = 64 << 20;
 /// Small outputs are joined until they have this length, bytes.
 const RUN_BYTES: usize = 1 << 20;

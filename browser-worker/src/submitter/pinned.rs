@@ -1,8 +1,8 @@
 //! Asks the page for the pinned policies. The pages store them and the last head, so that pages and
 //! worker trust the same signatures and compare with the same head.
 
-use super::not_taken::NotTaken;
 use super::port::Port;
+use super::result_error::ResultError;
 use super::stop::Notifier;
 use shared::page::submit::{FromSubmitter, HeadCheck, Trouble, TroubleCode};
 use std::cell::{Cell, RefCell};
@@ -47,7 +47,7 @@ impl Pinned {
     pub(super) async fn policies(
         &self,
         certificate: Option<String>,
-    ) -> Result<Vec<String>, NotTaken> {
+    ) -> Result<Vec<String>, ResultError> {
         let number = self.next.get();
         self.next.set(number.wrapping_add(1));
         let question = Rc::new(Question::default());
@@ -62,7 +62,7 @@ impl Pinned {
         let answer = question.answer.take();
         match answer {
             Some(HeadCheck::Good { policies }) => Ok(policies),
-            Some(HeadCheck::Broken(fault)) => Err(NotTaken::Broken(fault)),
+            Some(HeadCheck::Broken(fault)) => Err(ResultError::Broken(fault)),
             Some(HeadCheck::Unknown(trouble)) => Err(trouble.into()),
             None => {
                 let detail = "the ledger’s head was not read in time";

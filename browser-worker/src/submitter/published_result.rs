@@ -6,27 +6,28 @@
 use super::api::Api;
 use super::files::Progress;
 use super::guest::Runner;
-use super::not_taken::NotTaken;
 use super::pieces::{Outputs, Piece, joined};
 use super::pinned::Pinned;
 use super::reduce::SandboxReducer;
+use super::result_error::ResultError;
 use super::stop::Stop;
 use crate::ledger::Routes;
 use futures_util::{StreamExt as _, stream};
+use shared::api::programs::ProgramView;
 use shared::api::sources::SourceView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::job::leaf::Leaf;
 use shared::page::submit::{Trouble, TroubleCode};
-use shared::program::manifest::{Manifest, Reduce};
-use shared::submitter::folding::Folding;
+use shared::program::manifest::Manifest;
+use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
 use std::pin::pin;
 use submitter::collection::Host as _;
 use submitter::error::ClientError;
 use submitter::log::entry_check::{check_under, newest_with};
-use submitter::reduction::Reducer as _;
+use submitter::reduction::Reduction;
 use submitter::sources::VerifiedSource;
 use web_sys::Blob;
 
@@ -40,6 +41,8 @@ pub(super) struct PublishedResult {
     version: VerifiedSource,
     job: Job,
     manifest: Manifest,
+    /// Exit codes with which the reduce stage succeeds.
+    success: SuccessCodes,
 }
 
 impl PublishedResult {
@@ -49,10 +52,7 @@ impl PublishedResult {
         let (view, version) = api.find_version(wanted).await?;
         let signed = &view.version.source;
         if api.signed_source(signed)?.publication().is_some() {
-            let index = view.version.index;
-            let index = index.ok_or_else(|| missing("this version is not on the ledger yet"))?;
-            let checking = check_on_ledger(pinned, (signed.as_slice(), index));
-            checking.await.map_err(NotTaken::into_trouble)?;
+            check_on_ledger(pinned, signed, view.version.index).await?;
         }
         let job = api.made_with(&view)?;
         let job = job.ok_or_else(|| missing("no job has made this version"))?;
@@ -65,6 +65,7 @@ impl PublishedResult {
         let manifest = Manifest::parse(&program.manifest)
             .map_err(|error| Trouble::new(TroubleCode::Program, error.to_string()))?;
         Ok(Self {
+            success: success_codes(api, pinned, &program, (&job, &manifest)).await?,
             view,
             version,
             job,
@@ -87,16 +88,13 @@ impl PublishedResult {
     ) -> Result<Blob, Trouble> {
         let mut outputs = Outputs::default();
         let fetching = self.fetch(api, &mut outputs, &stop, on_progress);
-        let mut pieces = fetching.await?;
+        let pieces = fetching.await?;
         let joining = Joining::of_job(&self.job, &self.manifest);
-        if self.manifest.reduce != Reduce::None {
-            let reducer = self.reducer(api, stop).await?;
-            let folding = Folding::<Piece>::new(self.manifest.reduce, joining);
-            while let Some(groups) = folding.round(&pieces) {
-                pieces = reducer.reduce(&mut outputs, joining, &groups).await?;
-            }
-            pieces = reducer.reduce(&mut outputs, joining, &[pieces]).await?;
+        let mut reduction = Reduction::new(self.manifest.reduce, joining, None);
+        if reduction.lacks_reducer() {
+            reduction.set_reducer(self.reducer(api, stop).await?);
         }
+        let pieces = reduction.reduce_all(&mut outputs, pieces).await?;
         joined(joining, &pieces)
     }
 
@@ -132,8 +130,7 @@ impl PublishedResult {
         Ok(pieces)
     }
 
-    /// Prepares the reduce stage. Only exit code 0 counts as success: notes that allow others would
-    /// first have to be found on the ledger.
+    /// Prepares the reduce stage.
     async fn reducer(&self, api: &Api, stop: Stop) -> Result<SandboxReducer, Trouble> {
         let module = api.module_of(self.job.module_sha256).await?;
         let sha256 = self.job.common_sha256;
@@ -146,16 +143,37 @@ impl PublishedResult {
         let common = common.map(|common| common.to_vec());
         Ok(SandboxReducer {
             runner: Runner::of_job(&self.job, &module, common).await?,
-            success: SuccessCodes::default(),
+            success: self.success.clone(),
             stop,
         })
     }
 }
 
-/// Fails unless this is an entry of the ledger that the pages have pinned.
-async fn check_on_ledger(pinned: &Pinned, entry: (&[u8], u64)) -> Result<(), NotTaken> {
-    let (head, under) = newest_with(&Routes, entry.1).await?;
-    pinned.policies(Some(head.to_string())).await?;
-    check_under(&Routes, &under, entry).await?;
-    Ok(())
+/// The exit codes that the program's notes list. The publisher of the program signs the notes, and
+/// the ledger shows who that is. Without valid notes, only exit code 0 counts.
+async fn success_codes(
+    api: &Api,
+    pinned: &Pinned,
+    program: &ProgramView,
+    (job, manifest): (&Job, &Manifest),
+) -> Result<SuccessCodes, Trouble> {
+    let read = |notes| Notes::of_job(api.chain(), job, manifest, &program.prog, notes).ok();
+    let notes = program.notes.as_ref().and_then(read).unwrap_or_default();
+    if !notes.success_exit_codes.is_empty() {
+        check_on_ledger(pinned, &program.prog, program.index).await?;
+    }
+    Ok(SuccessCodes::Listed(notes.success_exit_codes))
+}
+
+/// Fails unless the ledger that the pages have pinned has this entry at `index`.
+async fn check_on_ledger(pinned: &Pinned, entry: &[u8], index: Option<u64>) -> Result<(), Trouble> {
+    let words = "this version or its program is not on the ledger yet";
+    let index = index.ok_or_else(|| Trouble::new(TroubleCode::NotFound, words))?;
+    let checking = async {
+        let (head, under) = newest_with(&Routes, index).await?;
+        pinned.policies(Some(head.to_string())).await?;
+        check_under(&Routes, &under, (entry, index)).await?;
+        Ok(())
+    };
+    checking.await.map_err(ResultError::into_trouble)
 }

@@ -1,35 +1,35 @@
 //! Signs standing jobs: one that repeats a job, or an earlier one with new bounds.
 
 use super::api::Api;
-use super::duplicate::args_of;
 use super::prepare::of_arg;
-use super::program::ChosenProgram;
 use bytes::Bytes;
 use shared::api::jobs::JobView;
-use shared::api::problem::ProblemCode;
-use shared::ids::{JobNonce, OrderId};
-use shared::job::split::SplitSpec;
-use shared::job::{ArgvMode, Input, Job, Reuse, SignedJob};
-use shared::order::{Order, PublishedAs};
-use shared::page::submit::{OrderBounds, OrderDraft, OutputsDraft, Trouble, TroubleCode};
-use shared::source::{KEEP_ALL, Reach};
-use shared::submitter::folding::joining;
-use submitter::orders::order_for;
-use submitter::sources::VerifiedSource;
-use submitter::transport::Transport as _;
-use submitter::upload::SubmitError;
+use shared::ids::OrderId;
+use shared::job::{Job, Reuse, SignedJob};
+use shared::order::PublishedAs;
+use shared::page::submit::{Cause, OrderBounds, OrderDraft, OutputsDraft, Trouble, TroubleCode};
+use shared::source::next_version::Changes;
+use shared::source::{Reach, Source};
+use shared::submitter::job_request::JobRequest;
+use submitter::orders::{Bounds, RenewError, Renewal, wish_of};
 
 /// Begins a standing job that repeats a job of this key.
 pub(super) async fn begin(api: &Api, draft: &OrderDraft) -> Result<(), Trouble> {
     let view = api.job(draft.job).await?;
     let job = own_job(api, &view)?;
     let common = common_file(api, &view, &job).await?;
-    let (_, newest) = api.find_version(&draft.reads).await?;
+    let newest = api.version_to_run(&draft.reads).await?;
     let publishes = match &draft.publishes {
         Some(outputs) => Some(published_as(api, outputs).await?),
         None => None,
     };
-    let order = next_order(api, job, &newest, draft.bounds, publishes)?;
+    // The runs of a standing job share their results, even if this job did not.
+    let wish = JobRequest {
+        reuse: Reuse::Full,
+        ..wish_of(&job)
+    };
+    let bounds = resolve(api, draft.bounds, &newest.source);
+    let order = api.order_over(&wish, (newest.id, &newest.source), bounds, publishes)?;
     api.post_order(&order, view.title, common.as_deref())
         .await?;
     Ok(())
@@ -43,32 +43,27 @@ pub(super) async fn renew(
     bounds: OrderBounds,
     upgrade: bool,
 ) -> Result<(), Trouble> {
-    let view = api.order(id).await?;
-    let Order { job, publishes, .. } = api.signed_order(&view)?;
-    let newest = newest_version(api, &job).await?;
-    // The title comes from the newest run. So does the common file, until the standing job ends.
-    let (title, common) = match view.newest_runs.first() {
-        Some(run) => {
-            let run = api.job(run.job_id).await?;
-            let common = common_file(api, &run, &job).await.ok().flatten();
-            (run.title, common)
+    let renewing = async {
+        let mut renewal = Renewal::read(api, id).await?;
+        if upgrade {
+            renewal.upgrade(api).await?;
         }
-        None => (String::new(), None),
+        let bounds = resolve(api, bounds, &renewal.newest.source);
+        renewal.post(api, bounds).await.map(drop)
     };
-    let job = if upgrade {
-        upgraded(api, &view.program, job).await?
-    } else {
-        job
-    };
-    let order = next_order(api, job, &newest, bounds, publishes)?;
-    api.post_order(&order, title, common.as_deref()).await?;
-    if view.is_revoked() {
-        return Ok(());
-    }
-    match api.cancel_order(id).await {
-        Ok(_) => Ok(()),
-        Err(SubmitError::Client(error)) if error.code() == Some(ProblemCode::JobEnded) => Ok(()),
-        Err(error) => Err(error.into()),
+    renewing.await.map_err(trouble_of)
+}
+
+/// What the page says about an error. It has its own text for each code.
+fn trouble_of(error: RenewError) -> Trouble {
+    let words = error.to_string();
+    match error {
+        RenewError::Submit(error) | RenewError::OldGoesOn { error, .. } => error.into(),
+        RenewError::OtherKey(_) => Trouble::new(TroubleCode::Refused, words),
+        RenewError::Manifest { .. } => Trouble::new(TroubleCode::Program, words),
+        RenewError::Split(_) => Trouble::new(TroubleCode::Split, words).caused_by(Cause::Split),
+        RenewError::ArgvMode { .. } => Trouble::new(TroubleCode::Args, words),
+        RenewError::Args { error, .. } => of_arg(&error),
     }
 }
 
@@ -87,7 +82,7 @@ fn own_job(api: &Api, view: &JobView) -> Result<Job, Trouble> {
     Ok(job.clone())
 }
 
-/// The common file of `job`, which the job of `view` has too.
+/// The common file of the job, if it has one.
 async fn common_file(api: &Api, view: &JobView, job: &Job) -> Result<Option<Bytes>, Trouble> {
     if job.common_sha256.is_none() {
         return Ok(None);
@@ -97,127 +92,25 @@ async fn common_file(api: &Api, view: &JobView, job: &Job) -> Result<Option<Byte
     Ok(Some(common))
 }
 
-/// The newest version of the source that a standing job reads.
-async fn newest_version(api: &Api, job: &Job) -> Result<VerifiedSource, Trouble> {
-    let first = job.input.source();
-    let first = first.ok_or_else(|| tampered("rule order: it reads no source"))?;
-    let (_, first) = api.find_version(&first.to_string()).await?;
-    let (_, newest) = api.find_version(&first.source.name).await?;
-    Ok(newest)
-}
-
-/// What the user does not say stays as it is in the newest version of the source, if there is one.
 async fn published_as(api: &Api, outputs: &OutputsDraft) -> Result<PublishedAs, Trouble> {
-    let earlier = api.own_source(&outputs.name).await?;
-    let earlier = earlier.and_then(|(_, earlier)| earlier.with_data);
     let reach = if outputs.everybody {
         Reach::Everybody
     } else {
         Reach::Readers
     };
-    let name = outputs.name.clone();
-    Ok(match earlier {
-        Some(earlier) => PublishedAs {
-            name,
-            reach,
-            title: earlier.title,
-            about: earlier.about,
-            keep: earlier.keep,
-        },
-        None => PublishedAs {
-            name,
-            reach,
-            title: String::new(),
-            about: String::new(),
-            keep: KEEP_ALL,
-        },
-    })
-}
-
-/// The job with the newest version of its program, which the server calls `program`.
-async fn upgraded(api: &Api, program: &str, job: Job) -> Result<Job, Trouble> {
-    let before = ChosenProgram::published(&api.program(program).await?)?;
-    let hashes = |program: &ChosenProgram| (program.module_sha256, program.manifest_sha256);
-    if hashes(&before) != (job.module_sha256, job.manifest_sha256) {
-        return Err(tampered("rule program: the server names another program"));
-    }
-    let name = program.split('@').next().unwrap_or_default();
-    let newest = ChosenProgram::published(&api.program(name).await?)?;
-    let args = match newest.manifest.argv_mode {
-        ArgvMode::Plain => job.args.clone(),
-        ArgvMode::Staged => {
-            let (named, _) = args_of(&job);
-            let args = newest.manifest.args_from_named(&named);
-            args.map_err(|error| of_arg(&error))?
-        }
+    let changes = Changes {
+        reach: Some(reach),
+        ..Changes::default()
     };
-    let (module_sha256, manifest_sha256) = hashes(&newest);
-    Ok(Job {
-        module_sha256,
-        manifest_sha256,
-        argv_mode: newest.manifest.argv_mode,
-        args,
-        ..job
-    })
+    // The title of a source is public, and the form does not say that the job's would become so.
+    Ok(api.published_as(&outputs.name, changes, "").await?)
 }
 
-/// The Order for a job like `job` over the newest version.
-fn next_order(
-    api: &Api,
-    job: Job,
-    newest: &VerifiedSource,
-    bounds: OrderBounds,
-    publishes: Option<PublishedAs>,
-) -> Result<Order, Trouble> {
-    if newest.source.takes_down() {
-        let detail = format!("{} was taken down", newest.source.name);
-        return Err(Trouble::new(TroubleCode::NoInput, detail));
-    }
-    let drawn = JobNonce(api.transport().random_bytes()?);
-    let chunks = newest.source.chunk_count;
-    let most_tasks = bounds.most_tasks(chunks, api.status().limits.tasks);
-    let until_ms = bounds.until_ms(api.now());
-    let job = job_over(job, newest, drawn);
-    Ok(order_for(job, bounds.runs, until_ms, most_tasks, publishes))
-}
-
-/// The job with another input, and with results that its runs share.
-fn job_over(job: Job, newest: &VerifiedSource, drawn: JobNonce) -> Job {
-    // An unknown split, from a later release, may cut lines. So it is treated like `bytes`.
-    let split = newest.source.split.parse();
-    let split = split.unwrap_or(SplitSpec::Bytes { size: 1 });
-    Job {
-        nonce: joining::nonce(drawn, &split),
-        input: Input::Source { source: newest.id },
-        reuse: Reuse::Full,
-        ..job
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use shared::ids::{Digest, UnixMs};
-    use shared::ledger::fixture;
-
-    #[test]
-    fn a_job_that_shared_nothing_becomes_a_standing_job_whose_runs_do() {
-        let source = fixture::source(2);
-        let newest = VerifiedSource {
-            id: source.id(fixture::chain()),
-            source,
-        };
-        let job = Job {
-            deadline_ms: UnixMs(9),
-            args: vec![b"width=7".to_vec()],
-            ..fixture::job()
-        };
-        let repeated = job_over(job.clone(), &newest, JobNonce([7; 16]));
-        let order = order_for(repeated, 5, UnixMs(1), 9, None);
-        assert_eq!(order.check(), Ok(()));
-        assert_eq!(order.first_version(), Some(newest.id));
-        assert_eq!((order.job.task_count, &order.job.args), (9, &job.args));
-        assert_eq!(order.job.input_root, Digest::NONE);
-        assert!(order.job.nonce.0.ends_with(b"line"), "lines stay whole");
+/// The bounds for a standing job that begins with the `newest` version.
+fn resolve(api: &Api, chosen: OrderBounds, newest: &Source) -> Bounds {
+    Bounds {
+        runs: chosen.runs,
+        until_ms: chosen.until_ms(api.now()),
+        most_tasks: chosen.most_tasks(newest.chunk_count, api.status().limits.tasks),
     }
 }

@@ -13,7 +13,7 @@ use wasm_bindgen_futures::spawn_local;
 
 /// Pause before a full socket is checked again, ms.
 const FULL_MS: u32 = 20;
-/// Most outputs in the queue. If one is dropped, the coordinator asks another voter.
+/// Maximum number of outputs in the queue. If one is dropped, the coordinator asks another voter.
 const MAX_WAITING: usize = 1_024;
 
 /// The output that is being sent, and the queue.

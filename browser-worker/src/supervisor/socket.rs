@@ -6,7 +6,7 @@ use shared::volunteer::protocol::NODE_PATH;
 use wasm_bindgen::prelude::*;
 use web_sys::{BinaryType, CloseEvent, MessageEvent, WebSocket, WorkerGlobalScope};
 
-/// Most unsent bytes. If a slow coordinator exceeds them, the node reconnects.
+/// Maximum number of unsent bytes. If a slow coordinator exceeds them, the node reconnects.
 const MAX_WAITING_BYTES: u32 = 128 << 20;
 /// Pieces of outputs are held back while more than this is unsent, bytes. Otherwise votes would
 /// wait behind them.

@@ -42,7 +42,7 @@ pub(super) struct FaceArgs {
     /// or also its result; needs --title [default: nothing]
     #[arg(long, help_heading = "Job", value_name = "WHAT")]
     show: Option<ShownArg>,
-    /// Your name, as everybody shall see it
+    /// Your public name
     #[arg(long, help_heading = "Job", value_name = "NAME", requires = "show")]
     by: Option<String>,
     /// What the job is for, in a few lines that everybody can read

@@ -1,4 +1,4 @@
-//! `job hide`: hides from everybody what the submitter of a job shows, as its operator decides.
+//! `job hide`: lets an operator hide a public job from everybody.
 
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
@@ -13,7 +13,7 @@ use submitter::connection::ApiClient;
 pub(crate) struct HideArgs {
     /// Id of the job, as listed by `job list --public`
     job: IdArg<JobId>,
-    /// Show again what the submitter shows
+    /// Make the job visible again, as its submitter has chosen
     #[arg(long)]
     undo: bool,
     #[command(flatten)]

@@ -1,10 +1,8 @@
 //! `job submit --source`: a job whose tasks are the chunks of published data.
 
 use crate::failure::{Exit, usage, with_exit};
-use crate::program_input::accepted_splits;
 use anyhow::Result;
 use clap::Args;
-use shared::job::split::SplitSpec;
 use shared::program::is_program_name;
 use shared::program::manifest::Manifest;
 use submitter::connection::ApiClient;
@@ -84,20 +82,9 @@ impl SourceArgs {
 }
 
 /// The input of a job over a version. Fails if the program does not take data with its split.
-pub(crate) fn input_of(version: VerifiedSource, manifest: &Manifest) -> Result<SubmissionInput> {
-    let split = &version.source.split;
-    let takes = match split.parse::<SplitSpec>() {
-        Ok(split) => manifest.splits.takes(&split),
-        // Only its owner knows how it was cut.
-        Err(_) => true,
-    };
-    if !takes {
-        let (program, label) = (&manifest.name, version.source.label());
-        let accepted = accepted_splits(manifest);
-        return Err(usage(format!(
-            "{program} does not take {label}, which is cut as {split}; it takes {accepted}"
-        )));
-    }
+pub(super) fn input_of(version: VerifiedSource, manifest: &Manifest) -> Result<SubmissionInput> {
+    let checked = version.check_split(manifest);
+    checked.map_err(|refused| usage(refused.to_string()))?;
     Ok(SubmissionInput::Source {
         id: version.id,
         source: Box::new(version.source),

@@ -31,7 +31,7 @@ pub(crate) struct PublishArgs {
     /// Title in plain text [default: as before]
     #[arg(long)]
     title: Option<String>,
-    /// Your name, as everybody shall see it [default: as before]
+    /// Your public name [default: as before]
     #[arg(long, value_name = "NAME")]
     by: Option<String>,
     /// What the job is for, in a few lines [default: as before]

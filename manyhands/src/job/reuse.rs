@@ -17,7 +17,7 @@ const PAUSE: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Default, Args)]
 pub(super) struct ReuseArgs {
-    /// Compute all tasks, also those whose result is there from an earlier job of yours
+    /// Compute all tasks; do not reuse results of your earlier jobs
     #[arg(long, help_heading = "Job")]
     fresh: bool,
 }

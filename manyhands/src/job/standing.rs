@@ -8,16 +8,9 @@ use crate::standing::bounds::BoundArgs;
 use crate::standing::posted::show_posted;
 use anyhow::Result;
 use clap::Args;
-use platform::entropy::random_bytes;
-use shared::ids::{JobNonce, SubmitterKey};
-use shared::job::split::SplitSpec;
-use shared::order::PublishedAs;
-use shared::source::next_version::{Changes, next_version};
-use shared::source::{MAX_TITLE_BYTES, Reach};
-use shared::submitter::job_request::Tasks;
-use submitter::connection::ApiClient;
-use submitter::orders::order_for;
-use submitter::submission::{Submission, SubmissionInput, SubmitError};
+use shared::source::Reach;
+use shared::source::next_version::Changes;
+use submitter::submission::{Submission, SubmissionInput};
 
 #[derive(Debug, Default, Args)]
 #[command(next_help_heading = "Standing job")]
@@ -67,51 +60,24 @@ impl StandingArgs {
             return Err(usage("--standing needs --source NAME"));
         };
         let client = &session.client;
-        let key = client.submitter_key().ok_or(SubmitError::NoKey)?;
-        let publishes = self.published_as(client, key, &submission.title).await?;
-        let status = client.status();
-        let (present, most) = (source.chunk_count, status.limits.tasks);
-        let tasks = Tasks::Source(*id, source);
-        let order = order_for(
-            submission.wish.job(JobNonce(random_bytes()), key, tasks),
-            self.bounds.runs(None),
-            self.bounds.until(status.server_time_ms)?,
-            self.bounds.most_tasks(present, most, None)?,
-            publishes,
-        );
+        let changes = Changes {
+            reach: self.everybody.then_some(Reach::Everybody),
+            keep: self.keep,
+            ..Changes::default()
+        };
+        let publishes = match &self.publish {
+            Some(name) => Some(
+                client
+                    .published_as(name, changes, &submission.title)
+                    .await?,
+            ),
+            None => None,
+        };
+        let bounds = self.bounds.resolve(client.status(), source, None)?;
+        let order = client.order_over(&submission.wish, (*id, source), bounds, publishes)?;
         let common = submission.common.as_deref();
         let posting = client.post_order(&order, submission.title.clone(), common);
         let posted = posting.await?;
         show_posted(session, posted, &order, (&source.name, program))
-    }
-
-    /// How the outputs are published. What is not given stays as it was. A new source gets the
-    /// title of the job.
-    async fn published_as(
-        &self,
-        client: &ApiClient,
-        key: SubmitterKey,
-        title: &str,
-    ) -> Result<Option<PublishedAs>> {
-        let Some(name) = &self.publish else {
-            return Ok(None);
-        };
-        let before = client.own_source(name).await?;
-        let is_new = before.is_none() && title.len() <= MAX_TITLE_BYTES;
-        let changes = Changes {
-            reach: self.everybody.then_some(Reach::Everybody),
-            title: is_new.then(|| title.to_owned()),
-            keep: self.keep,
-            ..Changes::default()
-        };
-        let earlier = before.as_ref().map(|(_, earlier)| earlier);
-        let next = next_version(name, key, earlier, changes, &SplitSpec::Files);
-        Ok(Some(PublishedAs {
-            name: next.name,
-            reach: next.reach,
-            title: next.title,
-            about: next.about,
-            keep: next.keep,
-        }))
     }
 }

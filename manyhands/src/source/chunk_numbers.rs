@@ -2,7 +2,7 @@
 
 use shared::api::sources::CopyDifference;
 
-/// Most groups of chunks that a message names.
+/// Maximum number of groups of chunks that a message names.
 const MAX_NAMED: usize = 20;
 /// Stands for the chunks that are not named.
 const MORE: &str = "…";

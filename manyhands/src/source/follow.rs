@@ -49,7 +49,7 @@ pub(crate) struct FollowArgs {
     /// `data`, or a numbered file for each chunk if they are not parts of one file
     #[arg(long, value_name = "DIR")]
     into: PathBuf,
-    /// Most space for the directory, such as 500MiB or 10GiB; the oldest versions are deleted
+    /// Maximum space for the directory, such as 500MiB or 10GiB; the oldest versions are deleted
     /// first. If the newest one and the next one do not fit together, the newest one is taken apart
     /// to make the next one
     /// [default: no limit]

@@ -21,14 +21,14 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands source show logs@7 --json\n  \
     manyhands source show logs --tree";
 
-/// Most rows of a table. With --json there are all.
+/// Maximum number of rows of a table. With --json there are all.
 const MAX_ROWS: usize = 20;
 
 #[derive(Debug, Args)]
 pub(crate) struct ShowArgs {
     /// NAME for the newest version, NAME@VERSION or the id of a version
     source: String,
-    /// Show the standing jobs from which the data comes, and those that read what comes from it
+    /// Show the standing jobs that produce this data, and those that depend on it
     #[arg(long)]
     tree: bool,
     #[command(flatten)]

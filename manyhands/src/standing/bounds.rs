@@ -4,11 +4,14 @@ use crate::failure::usage;
 use crate::print::time;
 use anyhow::Result;
 use clap::Args;
+use shared::api::status::Status;
 use shared::ids::{DAY_MS, UnixMs};
 use shared::job::MAX_TASKS;
-use shared::order::{MAX_LASTS_MS, MAX_RUNS};
+use shared::order::{MAX_LASTS_MS, MAX_RUNS, Order};
+use shared::source::Source;
 use shared::submitter::job_request::duration_ms;
 use std::str::FromStr;
+use submitter::orders::Bounds;
 
 const DEFAULT_UNTIL: Until = Until::After(30 * DAY_MS);
 const DEFAULT_RUNS: u32 = 1000;
@@ -19,11 +22,11 @@ pub(crate) struct BoundArgs {
     /// time from now such as 90d [default: 30d]
     #[arg(long, value_name = "TIME")]
     until: Option<Until>,
-    /// Most runs [default: 1000, or as before]
+    /// Maximum number of runs [default: 1000, or as before]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_RUNS)))]
     runs: Option<u32>,
-    /// Most tasks of a run; a version with more chunks is not run [default: twice as many as now,
-    /// or as before]
+    /// Maximum number of tasks of a run; a version with more chunks is not run [default: twice as
+    /// many as now, or as before]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_TASKS)))]
     most_tasks: Option<u32>,
 }
@@ -33,8 +36,24 @@ impl BoundArgs {
         self.until.is_some() || self.runs.is_some() || self.most_tasks.is_some()
     }
 
+    /// The bounds for a standing job that begins with the `newest` version. `before` is the one
+    /// that is renewed.
+    pub(crate) fn resolve(
+        &self,
+        status: &Status,
+        newest: &Source,
+        before: Option<&Order>,
+    ) -> Result<Bounds> {
+        let tasks_before = before.map(|before| before.job.task_count);
+        Ok(Bounds {
+            runs: self.runs(before.map(|before| before.runs)),
+            until_ms: self.until(status.server_time_ms)?,
+            most_tasks: self.most_tasks(newest.chunk_count, status.limits.tasks, tasks_before)?,
+        })
+    }
+
     /// The time from which no run begins. `now` is the coordinator's time.
-    pub(crate) fn until(&self, now: UnixMs) -> Result<UnixMs> {
+    fn until(&self, now: UnixMs) -> Result<UnixMs> {
         let until = match self.until.unwrap_or(DEFAULT_UNTIL) {
             Until::Day(day) => day,
             Until::After(ms) => now.plus(ms),
@@ -49,13 +68,13 @@ impl BoundArgs {
     }
 
     /// `before` is the number in the standing job that is renewed.
-    pub(crate) fn runs(&self, before: Option<u32>) -> u32 {
+    fn runs(&self, before: Option<u32>) -> u32 {
         self.runs.or(before).unwrap_or(DEFAULT_RUNS)
     }
 
     /// `present` is the number of chunks of the newest version, `most` that of tasks in any job,
     /// and `before` the number in the standing job that is renewed.
-    pub(crate) fn most_tasks(&self, present: u32, most: u32, before: Option<u32>) -> Result<u32> {
+    fn most_tasks(&self, present: u32, most: u32, before: Option<u32>) -> Result<u32> {
         let is_enough = |tasks: &u32| *tasks >= present;
         match self.most_tasks {
             Some(tasks) if !is_enough(&tasks) => Err(usage(format!(

@@ -13,8 +13,8 @@ use shared::ids::JobId;
 use std::ops::Range;
 use std::time::Duration;
 
-/// Most tasks in a proof of a job without sections. Verifying their signatures takes some tenths of
-/// a second.
+/// Maximum number of tasks in a proof of a job without sections. Verifying their signatures takes
+/// some tenths of a second.
 pub const MAX_PROOF_TASKS: u32 = 1024;
 /// Time between two proofs while the job runs and less than a full one is open.
 const PROOF_EVERY: Duration = Duration::from_secs(4);

@@ -5,7 +5,7 @@ use crate::scripted::results::{collection, take, view};
 use crate::scripted::{Scripted, ScriptedAnswer};
 use futures_util::FutureExt as _;
 use shared::api::events::JobEvent;
-use shared::api::jobs::{JobState, TaskCounts};
+use shared::api::jobs::{JobState, TaskCounts, WaitingReason};
 use shared::api::problem::ProblemCode;
 
 fn at_once<T>(future: impl Future<Output = T>) -> T {
@@ -62,6 +62,22 @@ fn results_are_fetched_when_enough_are_new_or_the_job_has_ended() {
         assert_eq!(jobs.worth_fetching(&collection, most), [id]);
         assert!(jobs.has_ended());
     });
+}
+
+#[test]
+fn the_last_results_of_a_job_that_stands_still_are_fetched() {
+    let collection = collection();
+    let fetched = |reason| {
+        let jobs = FollowedJobs::new(JobView {
+            waiting: Some(reason),
+            ..view(JobState::Running, 1)
+        });
+        jobs.worth_fetching(&collection, |tasks| tasks)
+    };
+    assert!(fetched(WaitingReason::AllBusy).is_empty());
+    let (eligible, needed) = (0, 2);
+    let alone = WaitingReason::TooFewVolunteers { eligible, needed };
+    assert_eq!(fetched(alone), [collection.job().id()]);
 }
 
 #[test]

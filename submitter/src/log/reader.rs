@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 const MAX_TILE_BYTES: u64 = 256 * 32;
 const MAX_BUNDLE_BYTES: u64 = 256 * (2 + MAX_ENTRY_BYTES as u64);
-/// Most tiles in memory. Proofs of neighbouring entries use the same ones.
+/// Maximum number of tiles in memory. Proofs of neighbouring entries use the same ones.
 const MAX_TILES: usize = 4096;
 
 /// Reads a log with `size` entries.

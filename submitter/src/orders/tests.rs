@@ -6,11 +6,8 @@ use crate::scripted::{Scripted, ScriptedAnswer, chain};
 use futures_util::FutureExt as _;
 use shared::api::blobs::BlobStored;
 use shared::api::problem::ProblemCode;
-use shared::ids::JobNonce;
 use shared::ledger::feature;
 use shared::ledger::fixture::{self, job_entry, order, publication, run, run_entry, source};
-use shared::source::Source;
-use shared::submitter::job_request::Tasks;
 
 const COMMON: &[u8] = b"the common file";
 
@@ -101,19 +98,26 @@ fn an_order_is_checked_before_it_is_sent() {
 #[test]
 fn a_standing_job_has_the_choices_of_the_job_and_can_be_signed_again() {
     let (first, newest) = (source(1), source(2));
-    let wish = wish_of(&order());
-    let over = |source: &Source| {
-        let tasks = Tasks::Source(source.id(chain()), source);
-        wish.job(JobNonce([5; 16]), order().submitter_key(), tasks)
+    let wish = wish_of(&order().job);
+    let bounds = Bounds {
+        runs: 7,
+        until_ms: UnixMs(9),
+        most_tasks: 20,
     };
-    let again = order_for(over(&newest), 7, UnixMs(9), 20, None);
+    let client = at_once(client([]));
+    let over = |source: &Source| {
+        let order = client.order_over(&wish, (source.id(chain()), source), bounds, None);
+        order.unwrap()
+    };
+    let again = over(&newest);
     again.check().unwrap();
     assert_eq!((again.runs, again.until_ms), (7, UnixMs(9)));
     assert_eq!(again.job.task_count, 20);
     assert_eq!(again.first_version(), Some(newest.id(chain())));
-    assert_eq!(wish_of(&again), wish);
+    assert_eq!(wish_of(&again.job), wish);
+    assert!(again.job.nonce.0.ends_with(b"line"), "lines stay whole");
     // The runs of both take each other's results.
-    assert_eq!(over(&first).difference(&over(&newest)), None);
+    assert_eq!(over(&first).job.difference(&again.job), None);
 }
 
 /// The outputs of a run over the first version, as a version of the source `counts`.

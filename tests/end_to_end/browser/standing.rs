@@ -3,6 +3,23 @@
 
 use tests::browser::Browser;
 use tests::cluster::Cluster;
+use tests::guests::Guest;
+
+/// Copies its input to its output. The reduce stage then exits with code 10.
+const SOLVER: &str = r#"(module
+    (import "wasi_snapshot_preview1" "args_get" (func $args_get (param i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "proc_exit" (func $exit (param i32)))
+    (memory (export "memory") 2)
+    (func (export "_start")
+        (i32.store (i32.const 0) (i32.const 65536))
+        (i32.store (i32.const 4) (i32.const 65536))
+        (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 4)))
+        (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))
+        (drop (call $args_get (i32.const 1024) (i32.const 2048)))
+        (if (i32.eq (i32.load8_u (i32.load (i32.const 1028))) (i32.const 114)) ;; "r" of "reduce"
+            (then (call $exit (i32.const 10))))))"#;
 
 /// Publishes `input.txt` as the next version of the source `book`.
 fn publish(cluster: &Cluster) {
@@ -128,4 +145,31 @@ fn renews_and_ends(browser: &Browser, cluster: &Cluster) {
     browser.until("no standing job is open", |browser| {
         (!browser.has("#standing-jobs > ul")).then_some(())
     });
+}
+
+#[test]
+fn published_outputs_are_combined_by_a_reduce_stage_whose_exit_code_is_an_answer() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let user = &cluster.user;
+    user.file("input.txt", "some words\n");
+    user.file("solver.wasm", wat::parse_str(SOLVER).unwrap());
+    user.file("solver.json", Guest::Headed.manifest());
+    user.file("notes.json", r#"{"success_exit_codes": [10]}"#);
+    let add = ["program", "add", "solver.wasm", "--manifest", "solver.json"];
+    let add = [&add[..], &["--notes", "notes.json"]].concat();
+    let _ = cluster.run(&add).ended(0);
+    publish(&cluster);
+    let job = ["--program", "heading", "--source", "book"];
+    let outputs = ["--publish", "answers", "--everybody"];
+    let _ = cluster.submit_standing(&[&job[..], &outputs].concat());
+    until_published(&cluster, "answers@1");
+
+    let browser = Browser::start();
+    browser.open(&format!("{}/data/answers", cluster.url()));
+    browser.click("#combine");
+    browser.until_text("#combined-ready", "answers@1");
+    browser.click("#download-combined");
+    let combined = std::fs::read_to_string(browser.downloaded("answers-1.txt"));
+    assert_eq!(combined.expect("a finished download"), "some words\n");
 }

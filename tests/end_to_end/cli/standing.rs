@@ -2,13 +2,14 @@
 
 use crate::cli::fake::{Fake, status, status_with};
 use crate::cli::shown_sources::{order_view, source_view};
-use crate::cli::signed::SignedWork;
+use crate::cli::signed::{MANIFEST, SignedWork};
 use serde_json::{Value, json};
 use shared::api::chain::{ChainInput, ChainSource, ChainView};
 use shared::api::jobs::{CancelJob, JobState};
 use shared::api::orders::{OrderProblem, OrderState, OrderView, PostOrder, RunView};
-use shared::ids::{JobId, OrderId, SubmitterKey, UnixMs};
-use shared::job::Reuse;
+use shared::api::programs::ProgramView;
+use shared::ids::{Digest, JobId, OrderId, SubmitterKey, UnixMs};
+use shared::job::{Job, Reuse};
 use shared::ledger::feature;
 use shared::ledger::fixture::{self, ORIGIN, chain, chunks, source_entry};
 use shared::order::{Order, SignedOrder};
@@ -17,6 +18,8 @@ use tests::command_line::{CommandLine, Ran};
 
 const STATUS: &str = "/api/v1/status";
 const ORDERS: &str = "/api/v1/orders";
+const NEWEST_VERSION: &str = "/api/v1/programs/upper";
+const FIRST_VERSION: &str = "/api/v1/programs/upper@1.0.0";
 const SUBMIT: [&str; 6] = ["job", "submit", "--program", "upper", "--source", "logs"];
 
 fn run(user: &CommandLine, fake: &Fake, args: &[&str]) -> Ran {
@@ -29,7 +32,7 @@ fn coordinator() -> Fake {
     let features = [feature::SOURCES, feature::REUSE];
     fake.answers(STATUS, 200, status_with(ORIGIN, &features));
     let program = SignedWork::new().program();
-    fake.answers("/api/v1/programs/upper", 200, json!(program));
+    fake.answers(NEWEST_VERSION, 200, json!(program));
     shows(&fake, 1);
     fake.replies(ORDERS, |body| {
         let posted: PostOrder = serde_json::from_slice(body).unwrap();
@@ -134,6 +137,83 @@ fn a_standing_job_is_signed_with_its_bounds_and_renewed_over_the_newest_version(
     // Its runs take the results of the old one.
     assert_eq!(second.job.difference(&first.job), None);
     assert!(fake.posted::<CancelJob>(&cancel).cancel.is_some());
+}
+
+/// Posts a standing job with these options, and lets the coordinator show and end it. Returns its
+/// id.
+fn begin(user: &CommandLine, fake: &Fake, options: &[&str]) -> String {
+    let _ = run(
+        user,
+        fake,
+        &[&SUBMIT[..], &["--standing"], options].concat(),
+    )
+    .ended(0);
+    let signed = posted(fake);
+    let (id, view) = (signed.id().to_string(), json!(order_view(&signed)));
+    fake.answers(&format!("{ORDERS}/{id}"), 200, view.clone());
+    fake.answers(&format!("{ORDERS}/{id}/cancel"), 200, view);
+    id
+}
+
+/// Version 2.0.0 of `upper`, with `old` replaced by `new` in its manifest.
+fn second_version(old: &str, new: &str) -> ProgramView {
+    let manifest = MANIFEST.replace("1.0.0", "2.0.0").replace(old, new);
+    ProgramView {
+        version: "2.0.0".to_owned(),
+        module_sha256: Digest::of(b"another module"),
+        manifest_sha256: Digest::of(manifest.as_bytes()),
+        manifest: manifest.into_bytes(),
+        ..SignedWork::new().program()
+    }
+}
+
+#[test]
+fn an_upgrade_changes_the_program_of_a_standing_job_and_nothing_else() {
+    let (user, fake) = (CommandLine::default(), coordinator());
+    let id = begin(&user, &fake, &["--fresh", "--trust", "5"]);
+    let first = posted(&fake).order().job.clone();
+    assert_ne!(first.reuse, Reuse::Full);
+    fake.answers(FIRST_VERSION, 200, json!(SignedWork::new().program()));
+    let newest = second_version("letters", "words");
+    fake.answers(NEWEST_VERSION, 200, json!(newest));
+    let _ = run(&user, &fake, &["standing", "renew", &id, "--upgrade"]).ended(0);
+    let second = posted(&fake).order().job.clone();
+    let expected = Job {
+        nonce: second.nonce,
+        module_sha256: newest.module_sha256,
+        manifest_sha256: newest.manifest_sha256,
+        ..first
+    };
+    assert_eq!(second, expected);
+}
+
+#[test]
+fn an_upgrade_to_a_version_that_does_not_fit_is_refused() {
+    let (user, fake) = (CommandLine::default(), coordinator());
+    let id = begin(&user, &fake, &[]);
+    fake.answers(FIRST_VERSION, 200, json!(SignedWork::new().program()));
+    for (old, new, cause) in [
+        ("lines", "bytes", "does not take logs@1"),
+        ("staged", "plain", "takes arguments in another way"),
+    ] {
+        fake.answers(NEWEST_VERSION, 200, json!(second_version(old, new)));
+        let refused = run(&user, &fake, &["standing", "renew", &id, "--upgrade"]);
+        let refused = refused.ended(2).stderr;
+        assert!(refused.contains(cause), "{refused}");
+    }
+    assert_eq!(posted(&fake).id().to_string(), id, "nothing new is signed");
+}
+
+#[test]
+fn a_coordinator_cannot_choose_the_program_of_an_upgrade() {
+    let (user, fake) = (CommandLine::default(), coordinator());
+    let id = begin(&user, &fake, &[]);
+    // The name in its view of the standing job stands for a program that was not signed.
+    let other = json!(second_version("letters", "words"));
+    fake.answers(FIRST_VERSION, 200, other.clone());
+    fake.answers(NEWEST_VERSION, 200, other);
+    let _ = run(&user, &fake, &["standing", "renew", &id, "--upgrade"]).ended(7);
+    assert_eq!(posted(&fake).id().to_string(), id, "nothing new is signed");
 }
 
 #[test]

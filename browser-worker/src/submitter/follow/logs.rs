@@ -2,7 +2,7 @@
 //! this, because it may quote inputs.
 
 use super::{FollowedJob, Follower};
-use crate::submitter::not_taken::NotTaken;
+use crate::submitter::result_error::ResultError;
 use shared::api::jobs::JobWarnings;
 use shared::api::public::FailureGroup;
 use shared::page::submit::JobReader;
@@ -46,7 +46,7 @@ impl Failures {
 }
 
 impl Follower {
-    pub(super) async fn read_logs(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+    pub(super) async fn read_logs(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         // Storage nodes have none.
         if known.reader != JobReader::Owner || self.polling.progress().is_none() {
             return Ok(());

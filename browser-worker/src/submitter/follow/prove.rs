@@ -3,8 +3,8 @@
 use super::{FollowedJob, Follower};
 use crate::ledger::Routes;
 use crate::submitter::chunks::blob_of;
-use crate::submitter::not_taken::NotTaken;
 use crate::submitter::pinned::Pinned;
+use crate::submitter::result_error::ResultError;
 use gloo_timers::future::TimeoutFuture;
 use shared::ledger::bundle::VerifiedBundle;
 use shared::ledger::log::note::Note;
@@ -36,14 +36,14 @@ struct PageLog {
 }
 
 impl PageLog {
-    async fn open(pinned: &Rc<Pinned>) -> Result<Self, NotTaken> {
+    async fn open(pinned: &Rc<Pinned>) -> Result<Self, ResultError> {
         let first = pinned.policies(None).await?.into_iter().next();
         let text = first.unwrap_or_default();
         let policy = QuorumPolicy::parse(&text);
         let policy = policy.map_err(|error| Fault::new("policy_text", error));
         Ok(Self {
             pinned: Rc::clone(pinned),
-            policy: policy.map_err(NotTaken::Broken)?,
+            policy: policy.map_err(ResultError::Broken)?,
             text,
         })
     }
@@ -104,7 +104,7 @@ impl FollowedJob {
 impl Follower {
     /// Looks for all entries that were not found yet. While the job runs, it does so only every few
     /// seconds.
-    pub(super) async fn prove(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+    pub(super) async fn prove(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         loop {
             let (plan, now) = (&mut known.proving.plan, self.api.transport().elapsed());
             let Some(tasks) = plan.next_tasks(&known.jobs, &known.collection, now) else {
@@ -128,7 +128,7 @@ impl Follower {
         &self,
         known: &mut FollowedJob,
         tasks: Option<&Range<u32>>,
-    ) -> Result<Option<Proven>, NotTaken> {
+    ) -> Result<Option<Proven>, ResultError> {
         let log = match &known.proving.log {
             Some(log) => Rc::clone(log),
             None => Rc::new(PageLog::open(&self.pinned).await?),
@@ -140,7 +140,7 @@ impl Follower {
     }
 
     /// Makes the proof file, if the page has asked for it and all entries were found.
-    pub(super) async fn save_proof(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+    pub(super) async fn save_proof(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         if !self.open.is_proof_wanted.get() || known.collection.used().open() > 0 {
             return Ok(());
         }

@@ -3,7 +3,7 @@
 use super::{FollowedJob, Follower};
 use crate::clock;
 use crate::submitter::face;
-use crate::submitter::not_taken::NotTaken;
+use crate::submitter::result_error::ResultError;
 use shared::api::jobs::JobState;
 use shared::job::{Input, Reuse};
 use shared::page::submit::FromSubmitter;
@@ -11,7 +11,7 @@ use submitter::transport::Transport as _;
 
 impl Follower {
     /// Asks how far the job is, unless that was asked just now, and tells the page.
-    pub(super) async fn ask(&mut self) -> Result<(), NotTaken> {
+    pub(super) async fn ask(&mut self) -> Result<(), ResultError> {
         if self.open.is_changed.take() {
             self.polling.restart(self.open.progress.take());
         }
@@ -31,7 +31,7 @@ impl Follower {
     }
 
     /// The job as it is now. `None` if only its progress may be seen.
-    pub(super) async fn read(&mut self) -> Result<Option<FollowedJob>, NotTaken> {
+    pub(super) async fn read(&mut self) -> Result<Option<FollowedJob>, ResultError> {
         if !self.polling.is_outdated() && !self.expects_reuse() {
             let mut known = self.known.take();
             if let Some(known) = &mut known {
@@ -48,7 +48,7 @@ impl Follower {
                 known.at_ms = clock::now();
                 Some(known)
             }
-            (Some(view), None) => Some(self.meet(view).await?),
+            (Some(view), None) => Some(self.load(view).await?),
             (None, _) => None,
         };
         self.polling.set_read();
@@ -70,7 +70,7 @@ impl Follower {
     }
 
     /// Checks what the submitter shows to everybody, if that has changed.
-    pub(super) fn check_face(&self, known: &mut FollowedJob) -> Result<(), NotTaken> {
+    pub(super) fn check_face(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         let progress = self.polling.progress();
         let signed = progress.and_then(|progress| progress.face.as_ref());
         if signed == known.signed_face.as_ref() {
@@ -89,7 +89,7 @@ impl Follower {
             jobs.push(parent);
         }
         let face = face::read(self.api.chain(), job.submitter_key, &jobs, signed);
-        known.face = Some(face.map_err(NotTaken::Broken)?);
+        known.face = Some(face.map_err(ResultError::Broken)?);
         Ok(())
     }
 }

@@ -76,6 +76,12 @@ impl AcceptedSplits {
         self.accepted.iter().any(|kind| kind.name() == split.kind())
     }
 
+    /// Names of the accepted kinds, for a message.
+    pub fn names(&self) -> String {
+        let names: Vec<_> = self.accepted.iter().map(|kind| kind.name()).collect();
+        names.join(", ")
+    }
+
     pub fn takes_range(&self) -> bool {
         self.accepted.contains(&SplitKind::Range)
     }

@@ -15,7 +15,7 @@ use shared::ledger::log::policy_text::CertifiedCheckpoint;
 use shared::ledger::rules::MAX_BLOCK_ENTRIES;
 
 const MAX_FOUND_BYTES: u64 = 16 << 20;
-/// Most results of a search by hash.
+/// Maximum number of results of a search by hash.
 const MAX_FOUND: usize = 500;
 
 /// A block with its entries.

@@ -7,7 +7,8 @@ use super::source::LogSource;
 use crate::log::LogPaths as _;
 use crate::log::error::LedgerError;
 use crate::log::head;
-use crate::log::reader::{self, LogReader};
+use crate::log::reader;
+use crate::log::whole::WholeLog;
 use futures_util::{StreamExt as _, stream};
 use platform::clock::Clock;
 use shared::crypto::Strict;
@@ -15,8 +16,7 @@ use shared::ids::{ChainId, UnixMs};
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::{CertifiedCheckpoint, QuorumPolicy};
-use shared::ledger::log::tiles::FULL_WIDTH;
-use shared::ledger::verify::{LedgerVerifier, Step};
+use shared::ledger::verify::LedgerVerifier;
 
 /// Entry bundles that are fetched ahead.
 const AHEAD: usize = 8;
@@ -80,9 +80,9 @@ pub(super) async fn whole_at(
     watcher: &mut impl Watcher,
 ) -> Result<Verified, LedgerError> {
     let chain = ChainId::of_origin(&checkpoint.origin);
-    let mut verifier = LedgerVerifier::new(chain);
-    let mut run = Run::new(source, found, checkpoint, pinned);
-    run.go(&mut verifier, watcher).await
+    let verifier = LedgerVerifier::new(chain);
+    let mut log = WholeLog::new(source, checkpoint.size, verifier, pinned.cloned());
+    verify(source, &mut log, (found, checkpoint), watcher).await
 }
 
 /// Verifies what is new since the last verification, and saves the progress. The `pinned` policy,
@@ -132,13 +132,10 @@ pub async fn since_last_time(
             first_pinned = Some(first);
         }
     }
-    let mut run = Run::new(
-        source,
-        &found,
-        &checkpoint,
-        pinned.or(first_pinned.as_ref()),
-    );
-    let outcome = run.go(&mut verifier, watcher).await?;
+    let pinned = pinned.cloned().or(first_pinned);
+    let mut log = WholeLog::new(source, checkpoint.size, verifier, pinned);
+    let outcome = verify(source, &mut log, (&found, &checkpoint), watcher).await?;
+    let verifier = log.verifier();
     let text = verifier.certifier().map(|policy| policy.text.clone());
     if let (Some(state), Some(text)) = (verifier.state(), text) {
         let (kept, now) = (restored.or(before), Clock::System.now());
@@ -153,103 +150,41 @@ pub async fn since_last_time(
     Ok(outcome)
 }
 
-struct Run<'a> {
-    source: &'a LogSource,
-    found: &'a Note,
-    checkpoint: &'a Checkpoint,
-    /// Must be in force at some block.
-    pinned: Option<&'a QuorumPolicy>,
-    reader: LogReader<'a, LogSource>,
-}
-
-impl<'a> Run<'a> {
-    const fn new(
-        source: &'a LogSource,
-        found: &'a Note,
-        checkpoint: &'a Checkpoint,
-        pinned: Option<&'a QuorumPolicy>,
-    ) -> Self {
-        Self {
-            source,
-            found,
-            checkpoint,
-            pinned,
-            reader: LogReader::new(source, checkpoint.size),
+/// Verifies the rest of `log` up to a checkpoint.
+async fn verify(
+    source: &LogSource,
+    log: &mut WholeLog<'_, LogSource>,
+    (found, checkpoint): (&Note, &Checkpoint),
+    watcher: &mut impl Watcher,
+) -> Result<Verified, LedgerError> {
+    let known_size = log.verifier().size();
+    let mut bundles = std::pin::pin!(stream::iter(log.downloads()).buffered(AHEAD));
+    let mut index = known_size;
+    while let Some(entries) = bundles.next().await {
+        for entry in entries? {
+            watcher.read(index, checkpoint.size, &entry)?;
+            log.push(entry, &Strict).await?;
+            index += 1;
         }
     }
-
-    async fn go(
-        &mut self,
-        verifier: &mut LedgerVerifier,
-        watcher: &mut impl Watcher,
-    ) -> Result<Verified, LedgerError> {
-        let (size, known_size) = (self.checkpoint.size, verifier.size());
-        let width = u64::from(FULL_WIDTH);
-        let bundles = LogReader::new(self.source, size);
-        let ahead = stream::iter(known_size / width..size.div_ceil(width))
-            .map(|n| bundles.bundle(n))
-            .buffered(AHEAD);
-        let mut ahead = std::pin::pin!(ahead);
-        let mut index = known_size / width * width;
-        let mut was_pinned = self.is_pinned(verifier);
-        while let Some(entries) = ahead.next().await {
-            for entry in entries? {
-                if index >= known_size {
-                    watcher.read(index, size, &entry)?;
-                    self.push(verifier, entry).await?;
-                    was_pinned |= self.is_pinned(verifier);
-                }
-                index += 1;
-            }
-        }
-        let certified = verifier.certify(self.found)?;
-        if !was_pinned {
-            let words = "no block of this ledger was made under the pinned policy";
-            return Err(LedgerError::broken("policy_pinned", words));
-        }
-        let head = verifier.head();
-        let kept = self.source.keeps_outputs().await;
-        let outputs = kept.map(|(keep_days, since)| Outputs {
-            keep_days,
-            expired_jobs: verifier.jobs_ended_before(since),
-        });
-        Ok(Verified {
-            outputs,
-            origin: self.checkpoint.origin.clone(),
-            chain: verifier.chain(),
-            certified,
-            height: head.map_or(0, |head| head.height),
-            time_ms: head.map_or(UnixMs(0), |head| head.time_ms),
-            policy_version: verifier.certifier().map_or(0, |policy| policy.version),
-            known_size,
-            jobs: verifier.jobs(),
-            tasks: verifier.tasks(),
-        })
-    }
-
-    fn is_pinned(&self, verifier: &LedgerVerifier) -> bool {
-        self.pinned
-            .is_none_or(|pinned| verifier.certifier_text().as_ref() == Some(pinned))
-    }
-
-    async fn push(
-        &mut self,
-        verifier: &mut LedgerVerifier,
-        entry: Vec<u8>,
-    ) -> Result<(), LedgerError> {
-        let mut step = verifier.push(entry, &Strict)?;
-        if let Step::Earlier(indexes) = step {
-            for index in indexes {
-                let record = self.reader.record(index, verifier.size()).await?;
-                verifier.earlier(record)?;
-            }
-            step = verifier.resume(&Strict)?;
-        }
-        let newest = matches!(step, Step::Block(_)) && verifier.size() == self.checkpoint.size;
-        if let Some(head) = verifier.awaits_certificate().filter(|_| !newest) {
-            let certificate = reader::certificate(self.source, head.height).await?;
-            verifier.certify(&certificate)?;
-        }
-        Ok(())
-    }
+    let certified = log.finish(found)?;
+    let verifier = log.verifier();
+    let head = verifier.head();
+    let kept = source.keeps_outputs().await;
+    let outputs = kept.map(|(keep_days, since)| Outputs {
+        keep_days,
+        expired_jobs: verifier.jobs_ended_before(since),
+    });
+    Ok(Verified {
+        outputs,
+        origin: checkpoint.origin.clone(),
+        chain: verifier.chain(),
+        certified,
+        height: head.map_or(0, |head| head.height),
+        time_ms: head.map_or(UnixMs(0), |head| head.time_ms),
+        policy_version: verifier.certifier().map_or(0, |policy| policy.version),
+        known_size,
+        jobs: verifier.jobs(),
+        tasks: verifier.tasks(),
+    })
 }

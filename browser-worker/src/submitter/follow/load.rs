@@ -2,8 +2,8 @@
 
 use super::{FollowedJob, Follower, Logs, Proving};
 use crate::clock;
-use crate::submitter::not_taken::NotTaken;
 use crate::submitter::pieces::Outputs;
+use crate::submitter::result_error::ResultError;
 use crate::submitter::version::name_of;
 use shared::api::jobs::JobView;
 use shared::api::programs::ProgramView;
@@ -23,7 +23,7 @@ use submitter::reduction::Reduction;
 
 impl Follower {
     /// Loads a job. Checks its signature, its leaves and the hash of its program's manifest.
-    pub(super) async fn meet(&self, view: JobView) -> Result<FollowedJob, NotTaken> {
+    pub(super) async fn load(&self, view: JobView) -> Result<FollowedJob, ResultError> {
         let (chain, leaves) = (self.api.chain(), self.api.shown_leaves(&view).await?);
         let mut result = ResultState::Waiting;
         let job = match VerifiedJob::shown(chain, view.job_id, &view.job, leaves.as_deref()) {

@@ -8,14 +8,14 @@ use submitter::error::ClientError;
 use submitter::log::error::LedgerError;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum NotTaken {
+pub(super) enum ResultError {
     /// A rule is broken.
     Broken(Fault),
     /// A request or this browser failed. The result itself may be correct.
     Trouble(Trouble),
 }
 
-impl NotTaken {
+impl ResultError {
     /// For pages that show both alike.
     pub(super) fn into_trouble(self) -> Trouble {
         match self {
@@ -30,19 +30,19 @@ impl NotTaken {
     }
 }
 
-impl From<VerifyError> for NotTaken {
+impl From<VerifyError> for ResultError {
     fn from(error: VerifyError) -> Self {
         Self::Broken(Fault::read(&error.to_string()))
     }
 }
 
-impl From<BundleFault> for NotTaken {
+impl From<BundleFault> for ResultError {
     fn from(fault: BundleFault) -> Self {
         Self::Broken(Fault::read(&fault.to_string()))
     }
 }
 
-impl From<Trouble> for NotTaken {
+impl From<Trouble> for ResultError {
     fn from(trouble: Trouble) -> Self {
         match trouble.code {
             TroubleCode::Tampered => Self::Broken(Fault::read(&trouble.detail)),
@@ -51,13 +51,13 @@ impl From<Trouble> for NotTaken {
     }
 }
 
-impl From<ClientError> for NotTaken {
+impl From<ClientError> for ResultError {
     fn from(error: ClientError) -> Self {
         Trouble::from(error).into()
     }
 }
 
-impl From<CollectError> for NotTaken {
+impl From<CollectError> for ResultError {
     fn from(error: CollectError) -> Self {
         match error {
             CollectError::Client(error) => error.into(),
@@ -66,7 +66,7 @@ impl From<CollectError> for NotTaken {
     }
 }
 
-impl From<LedgerError> for NotTaken {
+impl From<LedgerError> for ResultError {
     fn from(error: LedgerError) -> Self {
         match error {
             LedgerError::Client(error) => error.into(),
@@ -76,11 +76,11 @@ impl From<LedgerError> for NotTaken {
 }
 
 /// For the submitter's client, which asks the page about heads of the ledger.
-impl From<NotTaken> for LedgerError {
-    fn from(error: NotTaken) -> Self {
+impl From<ResultError> for LedgerError {
+    fn from(error: ResultError) -> Self {
         match error {
-            NotTaken::Broken(fault) => Self::broken(&fault.rule, fault.words),
-            NotTaken::Trouble(trouble) => ClientError::from(trouble).into(),
+            ResultError::Broken(fault) => Self::broken(&fault.rule, fault.words),
+            ResultError::Trouble(trouble) => ClientError::from(trouble).into(),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{FollowedJob, Follower};
 use crate::clock;
-use crate::submitter::not_taken::NotTaken;
+use crate::submitter::result_error::ResultError;
 use shared::api::jobs::JobView;
 use shared::ids::UnixMs;
 use shared::page::submit::{
@@ -49,10 +49,10 @@ impl Follower {
 
     /// Reports why following the job has ended. After a broken rule, nothing of the job counts as
     /// verified.
-    pub(super) fn tell_end(&self, error: NotTaken) {
+    pub(super) fn tell_end(&self, error: ResultError) {
         let fault = match error {
-            NotTaken::Broken(fault) => fault,
-            NotTaken::Trouble(trouble) => return self.post(&failed(trouble)),
+            ResultError::Broken(fault) => fault,
+            ResultError::Trouble(trouble) => return self.post(&failed(trouble)),
         };
         self.post(&if let Some(known) = &self.known {
             let nothing = (Checked::default(), OnLedger::default());

@@ -1,0 +1,170 @@
+//! Renews a standing job: signs it again with new bounds, and ends the old one.
+
+use super::{Bounds, wish_of};
+use crate::client::Client;
+use crate::error::ClientError;
+use crate::sources::{SplitRefused, VerifiedSource};
+use crate::transport::Transport;
+use crate::upload::SubmitError;
+use bytes::Bytes;
+use shared::api::orders::{OrderState, OrderView};
+use shared::api::problem::ProblemCode;
+use shared::ids::{Digest, OrderId};
+use shared::job::ArgvMode;
+use shared::order::Order;
+use shared::program::manifest::{ArgError, Manifest, ManifestError};
+use shared::submitter::job_request::JobRequest;
+
+/// Why a standing job is not renewed. `program` is `name@version`.
+#[derive(Debug, thiserror::Error)]
+pub enum RenewError {
+    #[error(transparent)]
+    Submit(#[from] SubmitError),
+    #[error("another key signed standing job {0}, and only that key can renew it")]
+    OtherKey(OrderId),
+    #[error("the program {program} cannot be used: {error}")]
+    Manifest {
+        program: String,
+        error: ManifestError,
+    },
+    #[error(transparent)]
+    Split(#[from] SplitRefused),
+    #[error("{program} takes arguments in another way")]
+    ArgvMode { program: String },
+    #[error("{program}: {error}")]
+    Args { program: String, error: ArgError },
+    /// The new standing job has begun, but the old one could not be ended.
+    #[error("standing job {new} has begun, and {old} goes on too")]
+    OldGoesOn {
+        new: OrderId,
+        old: OrderId,
+        #[source]
+        error: SubmitError,
+    },
+}
+
+impl From<ClientError> for RenewError {
+    fn from(error: ClientError) -> Self {
+        Self::Submit(error.into())
+    }
+}
+
+/// A standing job of this key, and what changes when it is signed again.
+#[derive(Debug)]
+pub struct Renewal {
+    view: OrderView,
+    /// What the submitter signed before.
+    pub before: Order,
+    /// The newest version of the source that it reads.
+    pub newest: VerifiedSource,
+    /// The program of the new standing job, as `name@version`.
+    pub program: String,
+    wish: JobRequest,
+    /// The common file, if the submitter gives it.
+    common: Option<Bytes>,
+}
+
+impl Renewal {
+    /// Reads a standing job and the newest version of its source.
+    pub async fn read<T: Transport>(client: &Client<T>, id: OrderId) -> Result<Self, RenewError> {
+        client.check_standing_jobs()?;
+        let view = client.order(id).await?;
+        let before = client.signed_order(&view)?;
+        if before.submitter_key() != client.submitter_key().ok_or(SubmitError::NoKey)? {
+            return Err(RenewError::OtherKey(id));
+        }
+        // The signed Order names the source. The coordinator could put any name into the view.
+        let first = before.first_version();
+        let first = first.ok_or_else(|| client.not_understood(format!("{id} reads no source")))?;
+        let (_, first) = client.find_version(&first.to_string()).await?;
+        Ok(Self {
+            newest: client.version_to_run(&first.source.name).await?,
+            program: view.program.clone(),
+            wish: wish_of(&before.job),
+            common: None,
+            view,
+            before,
+        })
+    }
+
+    /// Takes the newest version of the program, with the same arguments.
+    pub async fn upgrade<T: Transport>(&mut self, client: &Client<T>) -> Result<(), RenewError> {
+        // The Order has only the hashes of the program. Its name comes from the coordinator.
+        let named = client.program(&self.program).await?;
+        let hashes = (named.module_sha256, Digest::of(&named.manifest));
+        if hashes != (self.wish.module_sha256, self.wish.manifest_sha256) {
+            let sha256 = self.wish.module_sha256;
+            return Err(ClientError::WrongBytes { sha256 }.into());
+        }
+        let name = self.program.split('@').next().unwrap_or_default();
+        let newest = client.program(name).await?;
+        let program = format!("{}@{}", newest.name, newest.version);
+        let manifest = match Manifest::parse(&newest.manifest) {
+            Ok(manifest) => manifest,
+            Err(error) => return Err(RenewError::Manifest { program, error }),
+        };
+        self.newest.check_split(&manifest)?;
+        if manifest.argv_mode != self.wish.argv_mode {
+            return Err(RenewError::ArgvMode { program });
+        }
+        if manifest.argv_mode == ArgvMode::Staged {
+            self.wish.args = match manifest.args_from_named(&self.before.job.named_args()) {
+                Ok(args) => args,
+                Err(error) => return Err(RenewError::Args { program, error }),
+            };
+        }
+        self.wish.module_sha256 = newest.module_sha256;
+        self.wish.manifest_sha256 = Digest::of(&newest.manifest);
+        self.program = program;
+        Ok(())
+    }
+
+    /// Replaces the common file.
+    pub fn set_common(&mut self, common: Bytes) {
+        self.wish.common_sha256 = Digest::of(&common);
+        self.common = Some(common);
+    }
+
+    /// Signs and begins the new standing job. Then ends the old one, so that it publishes nothing
+    /// over its successor.
+    pub async fn post<T: Transport>(
+        &self,
+        client: &Client<T>,
+        bounds: Bounds,
+    ) -> Result<(OrderId, Order), RenewError> {
+        let publishes = self.before.publishes.clone();
+        let version = (self.newest.id, &self.newest.source);
+        let order = client.order_over(&self.wish, version, bounds, publishes)?;
+        // Only its runs have its title.
+        let title = match self.view.newest_runs.first() {
+            Some(run) => client.job(run.job_id).await?.title,
+            None => String::new(),
+        };
+        let common = match &self.common {
+            Some(common) => Some(common.clone()),
+            None => self.common_of_newest_run(client).await,
+        };
+        let new = client.post_order(&order, title, common.as_deref()).await?;
+        let old = self.view.order_id;
+        if !self.view.is_revoked() {
+            match client.cancel_order(old).await {
+                Ok(_) => {}
+                Err(SubmitError::Client(error)) if error.code() == Some(ProblemCode::JobEnded) => {}
+                Err(error) => return Err(RenewError::OldGoesOn { new, old, error }),
+            }
+        }
+        Ok((new, order))
+    }
+
+    /// The common file of a standing job that has ended. Until then the coordinator keeps the file
+    /// itself. `None` if there is none, or if it is lost.
+    async fn common_of_newest_run<T: Transport>(&self, client: &Client<T>) -> Option<Bytes> {
+        let sha256 = self.wish.common_sha256;
+        if self.view.state != OrderState::Ended || sha256.is_none() {
+            return None;
+        }
+        let run = self.view.newest_runs.first()?;
+        let max = client.status().limits.chunk_bytes;
+        client.blob(run.job_id, sha256, max).await.ok()
+    }
+}
