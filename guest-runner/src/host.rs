@@ -6,7 +6,7 @@ use super::watch::RunWatchdog;
 use shared::guest::halt::Halt;
 use shared::guest::wasi::{Errno, Fault, Fuel, GuestMemory, Wasi, WasiFunction, WasiResult};
 
-/// Most parameters that a WASI function has.
+/// Maximum number of parameters that a WASI function has.
 const MAX_PARAMS: usize = 9;
 
 /// State of a run, in the engine's store.

@@ -19,9 +19,9 @@ use wasmtime::{
 /// Name that volunteers report.
 pub(crate) const NAME: &str = "wasmtime 48";
 
-/// Most stack that a guest may use, bytes. The stack budget of GUEST.md section 3 ends a recursion
-/// at 32,768 words of 8 bytes, a quarter of this. The rest is for what the compiler adds to frames.
-/// Threads of std and tokio have 2 MiB, so the host keeps half.
+/// Maximum stack that a guest may use, bytes. The stack budget of GUEST.md section 3 ends a
+/// recursion at 32,768 words of 8 bytes, a quarter of this. The rest is for what the compiler adds
+/// to frames. Threads of std and tokio have 2 MiB, so the host keeps half.
 const MAX_STACK_BYTES: usize = 1 << 20;
 
 /// On other processors wasmtime interprets too.

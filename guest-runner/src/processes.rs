@@ -31,7 +31,7 @@ pub(crate) struct Processes {
     choice: EngineChoice,
     is_memory_limited: bool,
     jit: Arc<LazyJit>,
-    /// Most idle processes that are kept.
+    /// Maximum number of idle processes that are kept.
     max_idle: usize,
     /// Whether Landlock confines the processes.
     pub(crate) has_landlock: bool,

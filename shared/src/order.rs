@@ -16,7 +16,7 @@ use crate::job::{Job, Reuse, SignedError, check_size, split_signature};
 use crate::program::is_program_name;
 use crate::source::{MAX_ABOUT_BYTES, MAX_TITLE_BYTES, Reach};
 
-/// Most runs of an Order.
+/// Maximum number of runs of an Order.
 pub const MAX_RUNS: u32 = 10_000;
 /// Longest time from the block of an Order to its end, ms: a year.
 pub const MAX_LASTS_MS: u64 = 365 * DAY_MS;
@@ -24,7 +24,7 @@ pub const MAX_LASTS_MS: u64 = 365 * DAY_MS;
 /// What a submitter wants to be run for each new version of a source, and the bounds of that.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Order {
-    /// Most runs, 1 to 10,000.
+    /// Maximum number of runs, 1 to 10,000.
     pub runs: u32,
     /// No run begins at this time or later.
     pub until_ms: UnixMs,
@@ -148,8 +148,8 @@ impl Order {
         self.job.submitter_key
     }
 
-    /// Signs the Order. Fails if [`check`](Self::check) refuses it, if `key` is not the submitter's,
-    /// or if it is larger than 32 KiB.
+    /// Signs the Order. Fails if [`check`](Self::check) refuses it, if `key` is not the
+    /// submitter's, or if it is larger than 32 KiB.
     pub fn sign(self, chain: ChainId, key: &SecretKey) -> Result<SignedOrder, DecodeError> {
         self.check()?;
         if key.submitter_key() != self.submitter_key() {

@@ -45,7 +45,8 @@ pub struct Settings {
     pub known_origin: Option<String>,
 }
 
-/// Most times that a job's wall-clock limit is extended for a slow node (GUEST.md section 4).
+/// Maximum number of times that a job's wall-clock limit is extended for a slow node (GUEST.md
+/// section 4).
 pub const MAX_WALL_FACTOR: u32 = 20;
 
 #[derive(Debug)]

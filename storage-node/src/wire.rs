@@ -23,7 +23,7 @@ pub const VERSION: u8 = 1;
 pub const MAX_MESSAGE_BYTES: usize = 16 << 20;
 /// Largest ballot: databases store signed numbers.
 pub const MAX_BALLOT: u64 = i64::MAX as u64;
-/// Most digests in one request.
+/// Maximum number of digests in one request.
 pub const MAX_DIGESTS: usize = 65_536;
 
 /// Asks the node to promise that it accepts nothing at a lower ballot.

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use tests::workspace as root;
 
-/// Most lines of ARCHITECTURE.md.
+/// Maximum number of lines of ARCHITECTURE.md.
 const MAX_LINES: usize = 250;
 
 fn read(path: &Path) -> String {

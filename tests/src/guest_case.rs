@@ -31,11 +31,11 @@ pub struct Case {
     pub seed: JobSeed,
     /// Number of the task that it is, for its random numbers.
     pub random_task: u32,
-    /// Most fuel.
+    /// Maximum fuel.
     pub fuel: u64,
-    /// Most memory, pages.
+    /// Maximum memory, pages.
     pub memory_pages: u32,
-    /// Most output, bytes.
+    /// Maximum output, bytes.
     pub output_limit: u64,
 }
 

@@ -54,7 +54,7 @@ use shell::{Parts, Shell};
 /// V8 and at 6 MiB/s in wasmi (GUEST.md section 4). Guests may take at least so many times a job's
 /// wall-clock limit, whatever the engine: most begin with wasmi, also in each new process.
 pub const WASMI_WALL_FACTOR: u32 = 6;
-/// Most slots of one process.
+/// Maximum number of slots of one process.
 pub const MAX_SLOTS: u16 = 256;
 
 /// Settings of a native volunteer.

@@ -32,8 +32,8 @@ pub(crate) fn is_at_storage_node() -> bool {
     root.is_some_and(|root| root.has_attribute("data-storage-node"))
 }
 
-/// Whether the server has newer pages than this one, as far as is known. `static/loader.js` sets the
-/// mark.
+/// Whether the server has newer pages than this one, as far as is known. `static/loader.js` sets
+/// the mark.
 pub(crate) fn is_outdated() -> bool {
     let root = document().document_element();
     root.is_some_and(|root| root.has_attribute("data-outdated"))
@@ -53,8 +53,8 @@ pub(crate) fn art(program: &str) -> Option<String> {
     art(name).or_else(|| art("function"))
 }
 
-/// Copies the selected text. Returns whether that worked. The newer `navigator.clipboard` is missing
-/// where the page came over plain http.
+/// Copies the selected text. Returns whether that worked. The newer `navigator.clipboard` is
+/// missing where the page came over plain http.
 pub(crate) fn copy_selection() -> bool {
     let document: HtmlDocument = document().unchecked_into();
     document.exec_command("copy").unwrap_or(false)

@@ -71,8 +71,8 @@ impl Part {
         }
     }
 
-    /// The part that users probably need after a page of this one. From a job they go to the ledger,
-    /// which also checks its proof without a server.
+    /// The part that users probably need after a page of this one. From a job they go to the
+    /// ledger, which also checks its proof without a server.
     const fn after(shown: Option<Self>) -> Self {
         match shown {
             // A storage node shows its status, and has no list of jobs.

@@ -14,7 +14,8 @@ use std::path::Path;
 pub(crate) struct Sizes {
     /// What a browser downloads before it shows the first page.
     pub(crate) web_ui_kb: f64,
-    /// The same for those who open another page first: the most that any page needs in any language.
+    /// The same for those who open another page first: the most that any page needs in any
+    /// language.
     pub(crate) largest_page_kb: f64,
     /// Supervisor and sandbox.
     pub(crate) worker_kb: f64,

@@ -4,7 +4,7 @@
 mod begin;
 pub(super) mod cancel;
 mod check;
-mod circle;
+mod cycle;
 pub(super) mod engine;
 pub(super) mod list;
 pub(super) mod news;

@@ -27,7 +27,7 @@ const PAGE: u32 = 4096;
 const ON_THE_WAY_KIB: u32 = 128 << 10;
 /// Copied jobs and sources that may wait for the sealer.
 const COPIED: usize = 256;
-/// Most Jobs and Sources that may be in the next block.
+/// Maximum number of Jobs and Sources that may be in the next block.
 const READY: usize = 4096;
 
 /// Jobs and sources whose inputs are being copied or are copied.

@@ -1,6 +1,6 @@
-//! Metering since version 2 (GUEST.md section 3, items 3 and 4). Fuel is charged for the dearest
-//! way through the code that follows, up to the next charge. `flow` reads a function from its
-//! beginning, `charges` prices it from its end, and `emit` writes it.
+//! Metering since version 2 (GUEST.md section 3, items 3 and 4). Fuel is charged for the most
+//! expensive path through the code that follows, up to the next charge. `flow` reads a function
+//! from its beginning, `charges` prices it from its end, and `emit` writes it.
 
 mod charges;
 mod emit;
@@ -25,12 +25,12 @@ use flow::Calls;
 /// much. It includes the first instructions of the function, so that small functions need no charge
 /// of their own.
 const CALL_FUEL: u64 = 12;
-/// Most fuel that is charged ahead for code that may not run. In loops it is less, because
+/// Maximum fuel that is charged ahead for code that may not run. In loops it is less, because
 /// interpreters of other languages spend their time in one loop that branches widely.
 const MOST_AHEAD: u64 = 96;
 const MOST_AHEAD_IN_LOOPS: u64 = 32;
-/// Most fuel that a way through a function takes without a look at the counter. Otherwise functions
-/// without loops and calls could do billions of instructions between two looks.
+/// Maximum fuel that a path through a function takes without a look at the counter. Otherwise
+/// functions without loops and calls could do billions of instructions between two looks.
 const MOST_UNCHECKED: u64 = 1_000;
 /// A function with more calls looks at the counter before each of them, because each may take
 /// [`MOST_UNCHECKED`].

@@ -3,7 +3,7 @@
 
 mod hostile;
 mod nans;
-mod ways;
+mod paths;
 
 use super::*;
 use wasmi::{Config, Engine, Instance, Linker, Store, Val};

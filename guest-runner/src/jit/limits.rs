@@ -9,11 +9,11 @@ use wasmparser::{FunctionBody, Parser, Payload};
 /// Longest function, bytes. For each block the register allocator lists the values that are still
 /// needed, so its time and memory can grow with the square of this.
 const MAX_FUNCTION_BYTES: u64 = 512 << 10;
-/// Most work of a function: its bytes times its variables. For each variable Cranelift has a table
-/// with 4 bytes for each block (`SSABuilder`), and a block takes about 4 bytes of code. So this is
-/// also about the size of these tables in bytes.
+/// Maximum amount of work of a function: its bytes times its variables. For each variable Cranelift
+/// has a table with 4 bytes for each block (`SSABuilder`), and a block takes about 4 bytes of code.
+/// So this is also about the size of these tables in bytes.
 const MAX_FUNCTION_WORK: u64 = 1 << 28;
-/// Most work of all functions together, which bounds the time.
+/// Maximum amount of work of all functions together, which bounds the time.
 const MAX_MODULE_WORK: u64 = 1 << 31;
 
 /// Why a module is not compiled.

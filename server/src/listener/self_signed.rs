@@ -26,7 +26,7 @@ use std::time::Duration;
 const LASTS: Duration = Duration::from_hours(397 * 24);
 /// A certificate that ends sooner is replaced, ms.
 const LEAST_LEFT_MS: u64 = 30 * DAY_MS;
-/// Most names and addresses of a certificate. Earlier addresses are left out first.
+/// Maximum number of names and addresses of a certificate. Earlier addresses are left out first.
 const MAX_NAMES: usize = 64;
 /// The owner that each certificate names.
 const OWNER: &str = "Manyhands";

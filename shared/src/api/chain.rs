@@ -5,7 +5,7 @@ use crate::ids::{JobId, SubmitterKey, UnixMs};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Most sources in one picture.
+/// Maximum number of sources in one picture.
 pub const MAX_CHAIN_SOURCES: usize = 100;
 
 /// The standing jobs around a source: all from which its data comes, and all that read what comes

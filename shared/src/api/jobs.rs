@@ -406,7 +406,7 @@ pub struct Warning {
     pub text: String,
 }
 
-/// Most tasks in a proof bundle that the coordinator makes once for all visitors.
+/// Maximum number of tasks in a proof bundle that the coordinator makes once for all visitors.
 pub const MAX_SHARED_BUNDLE_TASKS: u32 = 2_000;
 
 /// A page of `GET jobs/{id}/results?after=`.

@@ -5,7 +5,7 @@ use super::bytes64;
 use crate::ids::{Digest, LeaderKey, UnixMs};
 use serde::{Deserialize, Serialize};
 
-/// Most blocks or entries in one page.
+/// Maximum number of blocks or entries in one page.
 pub const MAX_PAGE: u32 = 500;
 
 /// A block without its entries.

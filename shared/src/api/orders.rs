@@ -5,7 +5,7 @@ use super::{bytes64, json_text};
 use crate::ids::{Digest, JobId, OrderId, SubmitterKey, UnixMs};
 use serde::{Deserialize, Serialize};
 
-/// Most runs in one answer. The other ones are in the list of jobs.
+/// Maximum number of runs in one answer. The other ones are in the list of jobs.
 pub const MAX_SHOWN_RUNS: usize = 20;
 
 /// Request to begin a standing job. The same request again gives the same answer, with the common
@@ -74,7 +74,7 @@ pub enum OrderProblem {
     TooManyTasks {
         /// Number of chunks.
         found: u32,
-        /// Most tasks of a run.
+        /// Maximum number of tasks of a run.
         most: u32,
     },
     /// The version of the program was withdrawn.
@@ -208,7 +208,7 @@ pub struct OrderView {
     pub end: Option<OrderEnd>,
     /// Number of runs so far.
     pub runs: u32,
-    /// Most runs.
+    /// Maximum number of runs.
     pub most_runs: u32,
     /// No run begins at this time or later.
     pub until_ms: UnixMs,

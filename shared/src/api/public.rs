@@ -9,7 +9,8 @@ use crate::program::picture::PictureShape;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
 
-/// Most squares that stand for the tasks of a job. With more tasks, a square is several.
+/// Maximum number of squares that stand for the tasks of a job. With more tasks, a square is
+/// several.
 pub const MAX_SQUARES: u32 = 10_000;
 
 /// A job in the public list.

@@ -6,7 +6,7 @@ use crate::ids::{Digest, JobId, SourceId, SubmitterKey, UnixMs};
 use crate::source::Reach;
 use serde::{Deserialize, Serialize};
 
-/// Most chunks that a difference names in one answer.
+/// Maximum number of chunks that a difference names in one answer.
 pub const MAX_NAMED_CHUNKS: usize = 100;
 /// Longest note of somebody who asks to read a source, characters.
 pub const MAX_NOTE_CHARS: usize = 200;

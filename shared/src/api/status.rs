@@ -117,18 +117,18 @@ pub struct ServerLimits {
     pub output_bytes: u32,
     /// Longest wall-clock limit, ms.
     pub wall_ms: u32,
-    /// Most tasks of a job.
+    /// Maximum number of tasks of a job.
     pub tasks: u32,
-    /// Most bytes of unreferenced blobs per key.
+    /// Maximum number of bytes of unreferenced blobs per key.
     pub unreferenced_bytes: u64,
-    /// Most unreferenced blobs per key.
+    /// Maximum number of unreferenced blobs per key.
     pub unreferenced_blobs: u64,
     /// Number of days that blobs are kept after a job's end.
     pub keep_days: u32,
-    /// Most chunks of a source.
+    /// Maximum number of chunks of a source.
     #[serde(default = "source_chunks")]
     pub source_chunks: u32,
-    /// Most bytes of the sources of one key, over all versions that are kept.
+    /// Maximum number of bytes of the sources of one key, over all versions that are kept.
     #[serde(default = "source_bytes")]
     pub source_bytes: u64,
 }

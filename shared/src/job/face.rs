@@ -43,8 +43,9 @@ impl Shown {
         })
     }
 
-    /// What a submitter signs who chose this for a job. People who see how far a picture is watch it
-    /// grow, so its progress is shown with the outputs. `draws`: whether the job draws a picture.
+    /// What a submitter signs who chose this for a job. People who see how far a picture is watch
+    /// it grow, so its progress is shown with the outputs. `draws`: whether the job draws a
+    /// picture.
     #[must_use]
     pub const fn of_job(self, draws: bool) -> Self {
         match self {

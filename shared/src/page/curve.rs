@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 /// Newest rows that are drawn.
 const ROWS: usize = 1_000;
-/// Most points of a curve. Each is the average of as many rows.
+/// Maximum number of points of a curve. Each is the average of as many rows.
 const POINTS: usize = 100;
 /// Longest name of a column or row, characters.
 const NAME_CHARS: usize = 30;

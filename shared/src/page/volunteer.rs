@@ -22,7 +22,7 @@ pub const NODE_LOCK: &str = "manyhands-node";
 /// Web Lock that every page with an unfinished job of its user holds, shared. Meanwhile the node
 /// takes no tasks.
 pub const DISTRIBUTING_LOCK: &str = "manyhands-distributing";
-/// Most receipts in a [`Snapshot`].
+/// Maximum number of receipts in a [`Snapshot`].
 pub const MAX_RECEIPTS: usize = 20;
 
 /// Message from a page to its supervisor.
@@ -64,7 +64,7 @@ pub enum ToSupervisor {
 pub struct Start {
     /// Guests that run at once.
     pub slots: u16,
-    /// Most memory of one task, pages of 64 KiB.
+    /// Maximum memory of one task, pages of 64 KiB.
     pub memory_pages: u32,
     /// A key file to use instead of the stored key.
     pub key_file: Option<String>,
@@ -165,7 +165,7 @@ pub struct Snapshot {
     pub last_unable: Option<Unable>,
     /// Guests that run at once.
     pub slots: u16,
-    /// Most memory of one task, pages of 64 KiB.
+    /// Maximum memory of one task, pages of 64 KiB.
     pub memory_pages: u32,
     /// The node's public key.
     pub node_key: Option<NodeKey>,

@@ -5,7 +5,7 @@ use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8};
 use crate::ids::{ChainId, Signature, SubmitterKey, UnixMs};
 use crate::job::{SignedError, read_signed, sign_structure};
 
-/// Most keys of one Grant.
+/// Maximum number of keys of one Grant.
 pub const MAX_GRANT_KEYS: usize = 1000;
 
 /// Lets keys read a source. The newest Grant of a key applies.

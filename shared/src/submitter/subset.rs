@@ -10,8 +10,8 @@ use crate::vote::fail::FailReason;
 use crate::vote::outcome::Status;
 use serde::{Deserialize, Serialize};
 
-/// Most subset jobs of one job that a coordinator accepts, because each view of the job lists them
-/// all.
+/// Maximum number of subset jobs of one job that a coordinator accepts, because each view of the
+/// job lists them all.
 pub const MAX_SUBSETS: usize = 100;
 
 /// The rule that a subset job breaks.

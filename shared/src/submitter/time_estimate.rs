@@ -34,9 +34,9 @@ fn scaled(value: u64, times: u64, by: u64) -> u64 {
     u64::try_from(scaled).unwrap_or(u64::MAX)
 }
 
-/// Most time that a run takes besides the program, ms: assigning the task and taking its vote.
+/// Maximum time that a run takes besides the program, ms: assigning the task and taking its vote.
 const HANDING_OUT_MS: u64 = 10;
-/// Most time that the end of a job takes, seconds, until its last votes are on the ledger.
+/// Maximum time that the end of a job takes, seconds, until its last votes are on the ledger.
 const END_SECONDS: u64 = 3;
 
 /// Volunteers that can run a job.

@@ -39,7 +39,7 @@ pub const MAX_INLINE_BYTES: usize = 64 * 1024;
 pub const MAX_STDERR_BYTES: usize = guest_abi::wasi::STDERR_TAIL_BYTES;
 /// Size of the pieces of an [`ToCoordinator::Output`], bytes.
 pub const OUTPUT_PIECE_BYTES: usize = 256 * 1024;
-/// Most owners a node may name.
+/// Maximum number of owners a node may name.
 pub const MAX_OWNERS: usize = 16;
 /// A lease expires after this time without [`ToCoordinator::Alive`], ms.
 pub const LEASE_MS: u64 = 60_000;
@@ -100,7 +100,7 @@ pub enum ToNode {
 /// Limits of what the coordinator sends to a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeLimits {
-    /// Most assignments at once: slots and prefetch.
+    /// Maximum number of assignments at once: slots and prefetch.
     pub window: u16,
     /// A lease expires after this time without [`ToCoordinator::Alive`], ms.
     pub lease_ms: u64,
@@ -308,7 +308,7 @@ pub struct Capabilities {
     pub engine: String,
     /// Name and version of the node's software; at most 64 bytes.
     pub agent: String,
-    /// Most memory of a task, in pages of 64 KiB.
+    /// Maximum memory of a task, in pages of 64 KiB.
     pub memory_pages: u32,
 }
 

@@ -7,8 +7,8 @@ use crate::vote::outcome::Outcome;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// Most assignments held at once, even if the coordinator allows more. This limits the memory for
-/// their inputs.
+/// Maximum number of assignments held at once, even if the coordinator allows more. This limits the
+/// memory for their inputs.
 pub const MAX_HELD: usize = 512;
 
 /// Held assignments, in the order of their arrival.

@@ -6,11 +6,12 @@ use crate::volunteer::protocol::{MAX_FRAME_BYTES, MAX_INLINE_BYTES, MAX_STDERR_B
 use crate::vote::outcome::Outcome;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// Most unsettled votes. A node with this many takes no new work until some are settled.
+/// Maximum number of unsettled votes. A node with this many takes no new work until some are
+/// settled.
 pub const MAX_UNSETTLED: usize = 16_384;
 /// Number of newest nonces that are remembered, so that no nonce is ever signed twice.
 pub const REMEMBERED_NONCES: usize = 65_536;
-/// Most votes in a frame.
+/// Maximum number of votes in a frame.
 const MAX_BATCH: usize = 256;
 /// Size of a vote in a frame without output and stderr, rounded up, bytes.
 const VOTE_BYTES: usize = 192;
@@ -175,7 +176,7 @@ impl Votes {
 }
 
 impl UnsettledVote {
-    /// Most bytes that the vote takes in a frame, with its output.
+    /// Maximum number of bytes that the vote takes in a frame, with its output.
     fn frame_bytes(&self) -> usize {
         let output_len = usize::try_from(self.outcome.output_len).unwrap_or(usize::MAX);
         let inline = if output_len <= MAX_INLINE_BYTES {

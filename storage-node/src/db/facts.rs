@@ -31,7 +31,7 @@ static BANS: LazyLock<Batch> = LazyLock::new(|| {
 #[derive(Debug, Clone, Default)]
 pub(super) struct JobCache(Arc<Mutex<BTreeMap<JobId, Arc<Job>>>>);
 
-/// Most jobs in the cache: some 600 bytes each, at most 32 KiB.
+/// Maximum number of jobs in the cache: some 600 bytes each, at most 32 KiB.
 const MAX_CACHED_JOBS: usize = 1024;
 
 impl JobCache {

@@ -29,7 +29,7 @@ use std::sync::Arc;
 
 /// Outputs in one page, bytes. The first one of a page may be larger.
 const MAX_INLINE_BYTES: u64 = 8 << 20;
-/// Most results in one page.
+/// Maximum number of results in one page.
 const MAX_PAGE: u32 = 500;
 /// Largest blob of a ledger, bytes.
 const MAX_BLOB_BYTES: u64 = MAX_OUTPUT_BYTES as u64;

@@ -12,7 +12,7 @@ use shared::ledger::entry::header::Header;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 
-/// Most items in one answer.
+/// Maximum number of items in one answer.
 const MAX_SHOWN: u32 = 100;
 
 impl StorageNode {

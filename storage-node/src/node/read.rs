@@ -11,7 +11,8 @@ use shared::ledger::log::proof::TlogProof;
 use shared::ledger::log::tiles::{Tile, TileId};
 use std::collections::BTreeMap;
 
-/// Most entries in one answer of [`StorageNode::blocks`]. A larger first block is sent whole.
+/// Maximum number of entries in one answer of [`StorageNode::blocks`]. A larger first block is sent
+/// whole.
 const PACKAGE_ENTRIES: usize = 256;
 
 impl StorageNode {

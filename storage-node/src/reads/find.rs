@@ -14,7 +14,7 @@ use shared::ids::Digest;
 
 /// Fewest digits of a prefix.
 const LEAST_DIGITS: usize = 4;
-/// Most hashes that are listed when a prefix is ambiguous.
+/// Maximum number of hashes that are listed when a prefix is ambiguous.
 const MOST_NAMED: u32 = 5;
 
 /// What to look for.

@@ -1,5 +1,5 @@
-//! Joining from another machine: which addresses let a browser compute, and what the others say. Also
-//! which browsers may post jobs.
+//! Joining from another machine: which addresses let a browser compute, and what the others say.
+//! Also which browsers may post jobs.
 
 use tests::browser::Browser;
 use tests::cluster::Cluster;

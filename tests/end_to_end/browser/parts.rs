@@ -47,9 +47,9 @@ fn a_page_that_cannot_be_fetched_says_what_helps_while_the_browser_computes() {
     browser.until_text("#pill-word", "Not computing");
 }
 
-/// Lets the part of a job's page arrive after that page was drawn without it, and before its effects
-/// run. Yew continues in a timer when it has worked for 16 ms by `Date.now` (`run_scheduler` in
-/// src/scheduler.rs of yew 0.23).
+/// Lets the part of a job's page arrive after that page was drawn without it, and before its
+/// effects run. Yew continues in a timer when it has worked for 16 ms by `Date.now`
+/// (`run_scheduler` in src/scheduler.rs of yew 0.23).
 const PART_ARRIVES_BEFORE_EFFECTS: &str = "(() => {
     const [now, later] = [Date.now, setTimeout];
     const {compileStreaming, instantiate} = WebAssembly;

@@ -36,7 +36,7 @@ const SPLIT: &str = "lines:100:steady";
 const VERSIONS: u32 = 20;
 /// Lines of the first version.
 const LINES: usize = 80;
-/// Most lines that one edit moves, repeats or deletes: about three chunks.
+/// Maximum number of lines that one edit moves, repeats or deletes: about three chunks.
 const MOST_LINES: usize = 15;
 /// Timeout for a job. An idle machine needs far less.
 const PATIENCE: Duration = Duration::from_mins(2);

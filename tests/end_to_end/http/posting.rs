@@ -1,5 +1,5 @@
-//! Who may post jobs, and how they learn it: this machine while posting is open, otherwise a token or
-//! an approved key.
+//! Who may post jobs, and how they learn it: this machine while posting is open, otherwise a token
+//! or an approved key.
 
 use reqwest::Method;
 use shared::api::keys::{ApproveKey, ApproveOwnKey, PostingRight};

@@ -1,4 +1,5 @@
-//! Jobs over shared data whose results are shown to others: the data and its list of chunks are not.
+//! Jobs over shared data whose results are shown to others: the data and its list of chunks are
+//! not.
 
 use shared::api::sources::SourceView;
 use shared::ids::Digest;

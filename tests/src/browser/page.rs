@@ -29,8 +29,8 @@ const GUARD_CLICK: &str = "const wanted = arguments[0];
 const MISSED_CLICK: &str = "removeEventListener('click', window.guardClick, true);
     return window.missedClick === true";
 
-/// Ends a script with `answer` once the page has drawn what was done to it. Yew continues in a timer
-/// when it has worked for 16 ms, and until then controls keep their old values and handlers
+/// Ends a script with `answer` once the page has drawn what was done to it. Yew continues in a
+/// timer when it has worked for 16 ms, and until then controls keep their old values and handlers
 /// (`run_scheduler` in src/scheduler.rs of yew 0.23). Timers run in their order, so nothing is left
 /// once one comes sooner than that. A page that never rests is given up on.
 const UNTIL_REACTED: &str = "const look = left => {

@@ -9,8 +9,8 @@ impl Cluster {
         self.user.file("input.txt", text(bytes, 12));
     }
 
-    /// Like [`text_file`](Self::text_file), with only a dozen different words. A page with so short a
-    /// result is quick to draw and to check.
+    /// Like [`text_file`](Self::text_file), with only a dozen different words. A page with so short
+    /// a result is quick to draw and to check.
     pub fn text_file_of_few_words(&self, bytes: usize) {
         self.user.file("input.txt", text(bytes, 1));
     }

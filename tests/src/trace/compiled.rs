@@ -1,4 +1,4 @@
-//! The same after a run as machine code.
+//! The trace of a module that runs as machine code.
 
 use super::{PLENTY, Trace};
 use crate::random_modules::{LOOKER, MAX_PAGES, SEEN_BYTES};

@@ -1,6 +1,6 @@
 //! Parts of the pages about standing jobs.
 
-mod acting;
+mod action;
 pub(crate) mod begin;
 mod bounds;
 pub(crate) mod list;

@@ -16,14 +16,14 @@ pub(crate) const MEMORY_MIB: [u32; 4] = [128, 256, 512, 1024];
 pub(crate) const DATA_MIB: [u32; 4] = [100, 500, 2048, 10_240];
 /// Default memory of one task, MiB: twice the default limit of jobs.
 const DEFAULT_MEMORY_MIB: u32 = 512;
-/// Most cores. Browsers report fewer, but a saved number may be anything.
+/// Maximum number of cores. Browsers report fewer, but a saved number may be anything.
 const MAX_SLOTS: u16 = 128;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Settings {
     /// Tasks that run at once, each on a core.
     pub(crate) slots: u16,
-    /// Most memory of one task, MiB.
+    /// Maximum memory of one task, MiB.
     pub(crate) memory_mib: u32,
     /// Whether to compute on battery, too.
     pub(crate) on_battery: bool,
@@ -69,7 +69,7 @@ impl Settings {
         browser::save(DATA, &data.unwrap_or_default());
     }
 
-    /// Most memory of one task, pages of 64 KiB.
+    /// Maximum memory of one task, pages of 64 KiB.
     pub(super) const fn memory_pages(self) -> u32 {
         self.memory_mib.saturating_mul(16)
     }

@@ -25,7 +25,7 @@ use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 
-/// Most sources in the list.
+/// Maximum number of sources in the list.
 const LISTED: u32 = 200;
 /// Pause before another try, ms.
 const RETRY_MS: u32 = 5_000;

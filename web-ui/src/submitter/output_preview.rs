@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-/// Most characters of a text that are shown.
+/// Maximum number of characters of a text that are shown.
 const CHARS: usize = 2_000;
-/// Most bytes of a binary output that are shown, and bytes per line.
+/// Maximum number of bytes of a binary output that are shown, and bytes per line.
 const BYTES: usize = 512;
 const BYTES_IN_LINE: usize = 16;
 

@@ -5,7 +5,7 @@ use js_sys::{Date, Number, Object, Reflect};
 use shared::ids::UnixMs;
 use wasm_bindgen::JsValue;
 
-/// Most digits before the point with which a float is exact.
+/// Maximum number of digits before the point with which a float is exact.
 const EXACT_DIGITS: usize = 15;
 
 /// A number inside a message. In unit tests there is no browser.

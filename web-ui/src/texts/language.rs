@@ -55,8 +55,9 @@ impl Language {
         }
     }
 
-    /// Locale for numbers and times on pages in this language: the user's first one, such as `de-DE`.
-    /// If the pages have that language and the user chose this one instead, the first of this one.
+    /// Locale for numbers and times on pages in this language: the user's first one, such as
+    /// `de-DE`. If the pages have that language and the user chose this one instead, the first of
+    /// this one.
     pub(super) fn locale(self) -> String {
         let wanted = browser::window().navigator().languages();
         self.locale_among(wanted.iter().filter_map(|tag| tag.as_string()))
@@ -88,8 +89,8 @@ impl Language {
         }
     }
 
-    /// The files in the first part of this module. Those of other languages than English are fetched
-    /// when they are needed ([`super::fetched`]).
+    /// The files in the first part of this module. Those of other languages than English are
+    /// fetched when they are needed ([`super::fetched`]).
     pub(super) const fn files(self) -> Files {
         match self {
             Self::English => first_files!("en"),

@@ -19,11 +19,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Most failed tasks that are looked at.
+/// Maximum number of failed tasks that are looked at.
 const MAX_TASKS: usize = 10_000;
 /// Failed tasks that are read at once.
 const AT_ONCE: u32 = 1_000;
-/// Most groups in an answer.
+/// Maximum number of groups in an answer.
 const MAX_GROUPS: usize = 20;
 /// Tasks of each group whose logs are read. A log has at most 4 KiB, and a task up to 15.
 const TASKS_WITH_LOGS: usize = 8;

@@ -1,7 +1,7 @@
 //! Progress of a job (`GET jobs/{id}/progress`): one answer for all who may see it, made at most
 //! once a second.
 
-mod board;
+mod task_ends;
 
 use super::super::Api;
 use super::super::auth::Viewer;
@@ -16,8 +16,6 @@ use crate::store::{FaceRecord, JobRecord, JobStage};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::Response;
-use board::Board;
-pub(super) use board::rerun_tasks;
 use shared::api::problem::Problem;
 use shared::api::public::{Helper, JobProgress, MAX_SQUARES, PublicJob};
 use shared::ids::JobId;
@@ -25,6 +23,8 @@ use shared::job::{Face, Shown};
 use shared::program::notes::Notes;
 use std::iter::once;
 use std::sync::Arc;
+use task_ends::TaskEnds;
+pub(super) use task_ends::rerun_tasks;
 use tokio::sync::OwnedMutexGuard;
 
 /// Memory for the progress of a job, bytes. There is a byte for each task beside it.
@@ -33,7 +33,7 @@ const ANSWER_BYTES: u64 = 64 * 1024;
 /// A job whose progress somebody follows.
 #[derive(Debug, Default)]
 pub(in super::super) struct FollowedJob {
-    board: Board,
+    task_ends: TaskEnds,
     answer: Option<Arc<Answer>>,
 }
 
@@ -47,8 +47,8 @@ struct Answer {
 
 /// How far a job is, and who helps.
 ///
-/// For its submitter, holders of its link, and everybody if it shows its progress. The answer is the
-/// same for all, and up to a second old.
+/// For its submitter, holders of its link, and everybody if it shows its progress. The answer is
+/// the same for all, and up to a second old.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/progress", tag = "jobs", params(("id" = JobId, Path)),
     security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])),
     responses((status = 200, body = JobProgress), (status = 404, body = Problem)))]
@@ -79,8 +79,8 @@ pub(in super::super) async fn current(
     Ok(answer.progress.clone())
 }
 
-/// The progress of a job, and its slot with the tasks from which that was made. Nobody can change or
-/// forget them before the caller drops the slot.
+/// The progress of a job, and its slot with the tasks from which that was made. Nobody can change
+/// or forget them before the caller drops the slot.
 async fn followed(
     api: &Api,
     record: &JobRecord,
@@ -92,7 +92,7 @@ async fn followed(
     {
         return Ok((answer, slot));
     }
-    let progress = read(api, record, &mut slot.value.board).await?;
+    let progress = read(api, record, &mut slot.value.task_ends).await?;
     let json = serde_json::to_vec(&progress).map_err(ApiError::internal)?;
     let answer = Arc::new(Answer {
         record: record.clone(),
@@ -122,7 +122,7 @@ pub(in super::super) async fn renewed(api: &Api, id: JobId) -> Result<JobProgres
 /// old.
 pub(super) async fn failed_tasks(api: &Api, record: &JobRecord) -> Result<Vec<u32>, ApiError> {
     let (_, slot) = followed(api, record).await?;
-    Ok(slot.value.board.failed())
+    Ok(slot.value.task_ends.failed())
 }
 
 /// Jobs that run tasks of this one again, oldest first.
@@ -135,10 +135,14 @@ pub(super) async fn reruns(api: &Api, record: &JobRecord) -> Result<Vec<JobRecor
     Ok(reruns)
 }
 
-async fn read(api: &Api, record: &JobRecord, board: &mut Board) -> Result<JobProgress, ApiError> {
+async fn read(
+    api: &Api,
+    record: &JobRecord,
+    task_ends: &mut TaskEnds,
+) -> Result<JobProgress, ApiError> {
     let notes = notes_of(api, record).await?;
     let reruns = reruns(api, record).await?;
-    board
+    task_ends
         .update(api, record, &reruns, &notes.success_exit_codes)
         .await?;
     let jobs: Vec<&JobRecord> = once(record).chain(&reruns).collect();
@@ -149,9 +153,9 @@ async fn read(api: &Api, record: &JobRecord, board: &mut Board) -> Result<JobPro
     let face = api.store.job_face(shown_as).await?;
     let face = face.filter(|face| !face.hidden);
     let mut standing = standing(api, record).await?;
-    standing.tasks = board.correct(standing.tasks);
+    standing.tasks = task_ends.correct(standing.tasks);
     let waiting = standing.waiting;
-    let (squares, tasks_per_square) = board.squares(&begun_tasks(api, record).await?);
+    let (squares, tasks_per_square) = task_ends.squares(&begun_tasks(api, record).await?);
     let named = helpers.named.into_iter();
     Ok(JobProgress {
         job: public_job(record, face.as_ref(), &notes, &standing, helpers.total)?,

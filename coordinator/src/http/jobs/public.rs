@@ -24,7 +24,7 @@ use std::sync::Arc;
 /// Longest text to search for, characters. SQLite refuses very long ones.
 const MAX_SEARCH_CHARS: usize = 200;
 
-/// Most jobs in a page. Each needs a few queries.
+/// Maximum number of jobs in a page. Each needs a few queries.
 const MAX_PAGE: u32 = 100;
 
 /// Filter of the list.

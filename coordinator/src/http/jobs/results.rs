@@ -90,8 +90,8 @@ async fn for_visitors(api: &Api, record: &JobRecord, key: ResultsKey) -> Result<
     Ok(bytes)
 }
 
-/// Whether only taking back a result can change the page: it has no gap, all of it is on the ledger,
-/// and it is full or has the job's last task.
+/// Whether only taking back a result can change the page: it has no gap, all of it is on the
+/// ledger, and it is full or has the job's last task.
 fn is_final(page: &ResultsPage, after: Option<u32>, task_count: u32) -> bool {
     let first = after.map_or(0, |after| after.saturating_add(1));
     let mut results = page.results.iter().zip(first..task_count);

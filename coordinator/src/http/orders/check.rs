@@ -7,7 +7,7 @@ use super::super::jobs::check::{check_limits, check_title};
 use super::super::jobs::recording::offered_program;
 use super::super::ledger_features::require;
 use super::super::sources::reading::readable_version;
-use super::circle::{Step, circle};
+use super::cycle::{Step, cycle};
 use crate::store::{NewOrder, OrderRecord, WhichSource};
 use shared::api::problem::ProblemCode;
 use shared::api::status::Submitters;
@@ -144,11 +144,11 @@ fn check_others(open: &[OrderRecord], new: &Order, reads: &str) -> Result<(), Ap
         Some((one.order.reads.as_str(), publishes))
     });
     let steps: Vec<Step<'_>> = steps.collect();
-    match circle((reads, outputs.name.as_str()), &steps) {
+    match cycle((reads, outputs.name.as_str()), &steps) {
         None => Ok(()),
-        Some(way) => Err(invalid(format!(
+        Some(path) => Err(invalid(format!(
             "the standing jobs would go round in a circle ({}): publish the outputs under another name",
-            way.join(", ")
+            path.join(", ")
         ))),
     }
 }

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 /// Newest standing jobs that are looked at for each source, in each direction.
 const ORDERS_OF_SOURCE: u32 = 100;
-/// Most standing jobs of an answer. Each has its newest runs.
+/// Maximum number of standing jobs of an answer. Each has its newest runs.
 const MAX_ORDERS: usize = 500;
 
 /// The standing jobs around a source, with the sources between them.

@@ -30,13 +30,13 @@ pub(super) struct Prices {
 /// What may follow a place before the next charge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Ahead {
-    /// Fuel for the dearest way.
+    /// Fuel for the most expensive path.
     fuel: u64,
-    /// Whether every way ends the run.
+    /// Whether every path ends the run.
     ends_run: bool,
-    /// Most fuel on one way that is never charged, because the run ends.
+    /// Maximum fuel on one path that is never charged, because the run ends.
     free: u64,
-    /// Most fuel on one way that is charged before the counter is looked at again.
+    /// Maximum fuel on one path that is charged before the counter is looked at again.
     unchecked: u64,
 }
 
@@ -52,7 +52,7 @@ impl Ahead {
         ..Self::NOTHING
     };
 
-    /// For a place from which two ways lead.
+    /// For a place from which two paths lead.
     fn or(self, other: Self) -> Self {
         Self {
             fuel: self.fuel.max(other.fuel),
@@ -175,8 +175,8 @@ impl Pricer {
         if is_checked { 0 } else { unchecked }
     }
 
-    /// Charges what may follow a place that not every way comes to, if it is too much to be charged
-    /// before. Returns the rest.
+    /// Charges what may follow a place that not every path comes to, if it is too much to be
+    /// charged before. Returns the rest.
     fn settle(&mut self, place: usize, ahead: Ahead) -> Ahead {
         let most = if self.loops.is_empty() {
             MOST_AHEAD
@@ -191,7 +191,7 @@ impl Pricer {
                 ..ahead
             };
         }
-        // The little that is done once before the run ends is free. All such places on a way count
+        // The little that is done once before the run ends is free. All such places on a path count
         // together, otherwise a whole function could be free.
         let free = ahead.free.saturating_add(ahead.fuel);
         if ahead.ends_run && free <= most {

@@ -28,7 +28,7 @@ struct Writer<'a> {
     /// Whether the function has so many calls that it looks at the fuel before each.
     checks_calls: bool,
     /// For each open block: whether a loop that keeps the counter in a local jumps to its end.
-    /// There the counter is in the local, whichever way leads to it.
+    /// There the counter is in the local, whichever path leads to it.
     exits: Vec<bool>,
     /// Number of blocks around the loop that keeps the counter in a local, if it is open.
     cached: Option<usize>,

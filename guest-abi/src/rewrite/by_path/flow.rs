@@ -1,4 +1,4 @@
-//! Follows a function from its beginning: where ways part and meet, what the code between costs,
+//! Follows a function from its beginning: where paths split and join, what the code between costs,
 //! and what it calls.
 
 use super::super::RewriteError;
@@ -8,7 +8,7 @@ use super::charges::Prices;
 use super::{CALL_FUEL, Plan};
 use wasmparser::Operator;
 
-/// An operator where ways part or meet, with the code before it.
+/// An operator where paths split or join, with the code before it.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Step {
     pub(super) turn: Turn,
@@ -65,7 +65,7 @@ pub(super) struct Calls {
     pub(super) count: u64,
     /// Number of those outside loops.
     pub(super) outside_loops: u64,
-    /// Place before all calls but those of the host. It is in no loop, and on as few other ways as
+    /// Place before all calls but those of the host. It is in no loop, and on as few other paths as
     /// possible. With it the index of the block that it is in.
     before: Option<(usize, usize)>,
 }
@@ -92,7 +92,7 @@ struct Open {
     is_target: bool,
     /// Index of the outermost block that something inside jumps to.
     outermost: usize,
-    /// The last place in it before its first call at which ways have parted or met.
+    /// The last place in it before its first call at which paths have split or joined.
     place: usize,
     has_call: bool,
     /// For loops: whether a call in it returns.
@@ -237,7 +237,7 @@ impl Flow {
         self.steps.push(Step { turn, cost, place });
     }
 
-    /// Ends the way: what follows is not reached from here.
+    /// Ends the path: what follows is not reached from here.
     fn stop(&mut self, turn: Turn, place: usize) {
         self.step(turn, place);
         self.unreached = Some(0);
@@ -312,7 +312,7 @@ impl Flow {
         }
     }
 
-    /// Notes a place that not every way comes to.
+    /// Notes a place that not every path comes to.
     fn mark_place(&mut self, place: usize) {
         if let Some(open) = self.open.last_mut()
             && !open.has_call

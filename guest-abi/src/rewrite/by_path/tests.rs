@@ -104,7 +104,7 @@ fn code_after_a_loop_is_charged_before_it_and_not_at_each_iteration() {
     };
     let expected = |iteration| [(40 - 12, false), (iteration, true)];
     assert_eq!(charges(&body("")), expected(3));
-    // With another way out, the code after the block may not run.
+    // With another path out, the code after the block may not run.
     assert_eq!(charges(&body("(br_if 2 (local.get 0))")), expected(5));
 }
 

@@ -11,8 +11,8 @@ use std::io::{self, BufReader, Read};
 use xz::XzMembers;
 use zstd::ZstdFrames;
 
-/// Most memory that a decoder takes for its window, bytes. Files made with `xz -9` need 64 MiB, and
-/// with `zstd --ultra -22` 128 MiB.
+/// Maximum memory that a decoder takes for its window, bytes. Files made with `xz -9` need 64 MiB,
+/// and with `zstd --ultra -22` 128 MiB.
 const MAX_WINDOW_BYTES: usize = 128 << 20;
 
 /// A supported compression.

@@ -5,9 +5,9 @@ use crate::ids::JobId;
 use crate::job::MAX_TASKS;
 use std::collections::BTreeMap;
 
-/// Most ranges of a Same.
+/// Maximum number of ranges of a Same.
 pub const MAX_SAME_RANGES: usize = 5_000;
-/// Most tasks of a Same. It limits what the check of one entry costs.
+/// Maximum number of tasks of a Same. It limits what the check of one entry costs.
 pub const MAX_SAME_TASKS: u32 = 16_384;
 
 /// Tasks of a job that are not run, because an earlier job has their results.

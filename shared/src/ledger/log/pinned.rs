@@ -72,9 +72,9 @@ impl PinnedLedger {
     }
 
     /// Whether this state may be stored while `stored` is what is stored. It was checked against
-    /// `base`, which was stored when the check began. Another tab or process may have stored another
-    /// head since. Then the check must be repeated with that: otherwise a server could show each of
-    /// them another history. A loss that the user accepts is stored without this question.
+    /// `base`, which was stored when the check began. Another tab or process may have stored
+    /// another head since. Then the check must be repeated with that: otherwise a server could show
+    /// each of them another history. A loss that the user accepts is stored without this question.
     pub fn may_replace(&self, stored: Option<&Self>, base: Option<&Self>) -> bool {
         Self::is_same(stored, base) || Self::is_same(stored, Some(self))
     }

@@ -14,7 +14,7 @@ use crate::submitter::subset::FailureCounts;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
 
-/// Most dissents in the list. All of them are counted.
+/// Maximum number of dissents in the list. All of them are counted.
 pub const MAX_DISSENTS: usize = 100;
 
 /// With which rights this browser reads the open job.

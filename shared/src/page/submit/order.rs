@@ -40,9 +40,10 @@ pub struct OrderDraft {
 pub struct OrderBounds {
     /// No run begins after this number of days.
     pub days: u32,
-    /// Most runs.
+    /// Maximum number of runs.
     pub runs: u32,
-    /// Most tasks of a run. `None` means twice as many as the newest version has chunks.
+    /// Maximum number of tasks of a run. `None` means twice as many as the newest version has
+    /// chunks.
     pub most_tasks: Option<u32>,
 }
 
@@ -56,8 +57,8 @@ pub struct OutputsDraft {
 }
 
 impl OrderBounds {
-    /// Most days that can be chosen. The ledger allows one more. So the clock of the submitter may
-    /// be ahead of the coordinator's.
+    /// Maximum number of days that can be chosen. The ledger allows one more. So the clock of the
+    /// submitter may be ahead of the coordinator's.
     pub const MAX_DAYS: u32 = 364;
 
     /// `until_ms` of an Order that is signed now.
@@ -65,8 +66,8 @@ impl OrderBounds {
         now.plus(u64::from(self.days).saturating_mul(DAY_MS))
     }
 
-    /// Most tasks of a run. `chunks` is the number of chunks of the newest version, and `allowed`
-    /// that of tasks that the server takes.
+    /// Maximum number of tasks of a run. `chunks` is the number of chunks of the newest version,
+    /// and `allowed` that of tasks that the server takes.
     pub fn most_tasks(self, chunks: u32, allowed: u32) -> u32 {
         let usual = chunks.saturating_mul(2).min(allowed).max(chunks);
         self.most_tasks.unwrap_or(usual)

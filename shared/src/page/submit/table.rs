@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 /// Rows of a page.
 const ROWS: usize = 100;
-/// Most columns that are shown.
+/// Maximum number of columns that are shown.
 const COLUMNS: usize = 20;
 /// Longest cell that is shown, characters.
 const CELL_CHARS: usize = 500;

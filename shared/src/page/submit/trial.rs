@@ -11,7 +11,7 @@ pub struct TryReport {
     pub outcome: Outcome,
     /// Duration of all runs, ms.
     pub took_ms: u64,
-    /// Most memory that a run had at its end, in pages of 64 KiB.
+    /// Maximum memory that a run had at its end, in pages of 64 KiB.
     pub memory_pages: u32,
     /// End of what each run wrote to stderr. Invalid UTF-8 is replaced.
     pub stderr: String,

@@ -4,7 +4,7 @@ use super::RunningTask;
 use crate::ids::{JobId, UnixMs};
 use serde::{Deserialize, Serialize};
 
-/// Most jobs in a [`Snapshot`](super::Snapshot).
+/// Maximum number of jobs in a [`Snapshot`](super::Snapshot).
 const MAX_JOBS: usize = 20;
 /// Number of minutes in a [`Snapshot`](super::Snapshot).
 const MINUTES: u8 = 30;

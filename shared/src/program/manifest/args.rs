@@ -172,7 +172,7 @@ fn one(arg: &ArgSpec, named: &[(String, String)]) -> Result<Vec<u8>, ArgError> {
     Ok(format!("{}={value}", arg.name).into_bytes())
 }
 
-/// Most args of a schema, the same as for a job.
+/// Maximum number of args of a schema, the same as for a job.
 pub(super) const MAX_SCHEMA_ARGS: usize = MAX_ARGS;
 /// Longest name of an arg, bytes.
 pub(super) const MAX_NAME_BYTES: usize = 32;

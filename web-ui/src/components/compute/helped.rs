@@ -10,7 +10,7 @@ use shared::ids::JobId;
 use shared::page::volunteer::HelpedJob;
 use yew::prelude::*;
 
-/// Most rows.
+/// Maximum number of rows.
 const SHOWN: usize = 8;
 
 /// Shows nothing before the first verified result.

@@ -10,7 +10,7 @@ use shared::page::volunteer::Receipt;
 use shared::volunteer::protocol::Settlement;
 use yew::prelude::*;
 
-/// Most rows. Older receipts are on the pages of their jobs.
+/// Maximum number of rows. Older receipts are on the pages of their jobs.
 const SHOWN: usize = 5;
 
 /// Shows nothing while there are no receipts.

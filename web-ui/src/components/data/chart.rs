@@ -16,7 +16,7 @@ use yew::prelude::*;
 const CHUNKS: usize = 2;
 /// Largest chunk that is read only to draw it, bytes. By default, chunks are not larger.
 const MAX_CHUNK_BYTES: u64 = 1 << 20;
-/// Most chunks of a version that is drawn: each makes its list 40 bytes longer.
+/// Maximum number of chunks of a version that is drawn: each makes its list 40 bytes longer.
 const MAX_CHUNKS: u64 = 10_000;
 
 #[derive(Properties, PartialEq)]

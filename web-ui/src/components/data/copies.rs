@@ -8,7 +8,7 @@ use crate::texts::{Texts, use_texts};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
-/// Most chunks that are named.
+/// Maximum number of chunks that are named.
 const NAMED: usize = 10;
 
 #[derive(Properties, PartialEq)]

@@ -1,6 +1,6 @@
 //! Jobs over a source.
 
-use super::turning::Turning;
+use super::pagination::Pagination;
 use crate::components::job::state::state_word;
 use crate::components::ledger::titles::{JobTitles, use_job_titles};
 use crate::json::{count, items, text, time};
@@ -33,7 +33,7 @@ pub(crate) fn Uses(props: &UsesProps) -> Html {
         <section class="stack" id="uses" aria-labelledby="uses-heading">
             <h2 id="uses-heading">{ texts.say("data-uses") }</h2>
             { job_list(&texts, &titles, &items(page, "items"), own_key) }
-            <Turning shown={props.token.clone()} next={text(page, "next_page_token")} on_turn={props.on_turn.clone()} />
+            <Pagination shown={props.token.clone()} next={text(page, "next_page_token")} on_turn={props.on_turn.clone()} />
         </section>
     }
 }

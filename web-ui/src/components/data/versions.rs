@@ -1,6 +1,6 @@
 //! Versions of a source, and what each of them added.
 
-use super::turning::Turning;
+use super::pagination::Pagination;
 use crate::components::bytes::bytes;
 use crate::json::{count, field, items, text, time};
 use crate::texts::{Texts, use_texts};
@@ -25,7 +25,7 @@ pub(crate) fn Versions(props: &VersionsProps) -> Html {
         <section class="stack" aria-labelledby="versions-heading">
             <h2 id="versions-heading">{ texts.say("data-versions") }</h2>
             { version_table(&texts, &items(page, "items"), true, None) }
-            <Turning shown={props.token.clone()} next={text(page, "next_page_token")} on_turn={props.on_turn.clone()} />
+            <Pagination shown={props.token.clone()} next={text(page, "next_page_token")} on_turn={props.on_turn.clone()} />
         </section>
     }
 }

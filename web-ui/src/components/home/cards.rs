@@ -10,7 +10,7 @@ use shared::ids::JobId;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Most cards. The page of all jobs has the others.
+/// Maximum number of cards. The page of all jobs has the others.
 const SHOWN: usize = 6;
 
 #[derive(Properties, PartialEq)]

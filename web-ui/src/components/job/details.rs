@@ -8,7 +8,7 @@ use shared::api::jobs::JobView;
 use shared::page::submit::{POOL_POLICY, quoted};
 use yew::prelude::*;
 
-/// Most characters of the arguments that are shown. An argument may be a whole script.
+/// Maximum number of characters of the arguments that are shown. An argument may be a whole script.
 const MAX_ARGS_CHARS: usize = 500;
 
 #[component]

@@ -92,7 +92,8 @@ pub(crate) fn Table(
     }
 }
 
-/// The rows that the worker has found, and why it has not found the last ones that it was asked for.
+/// The rows that the worker has found, and why it has not found the last ones that it was asked
+/// for.
 #[hook]
 fn use_rows(sha256: Digest, query: RowsQuery) -> (Option<Rc<RowsPage>>, Option<Trouble>) {
     let texts = use_texts();

@@ -10,7 +10,7 @@ use shared::page::ledger::{Head, ListedBlock, Listing};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Most subjects that are named for each block.
+/// Maximum number of subjects that are named for each block.
 const NAMED: usize = 3;
 
 #[derive(Properties, PartialEq)]

@@ -14,7 +14,8 @@ use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-/// Most entries of a block that is read for the list. Larger ones would cost much traffic.
+/// Maximum number of entries of a block that is read for the list. Larger ones would cost much
+/// traffic.
 const MAX_ENTRIES: u32 = 100;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

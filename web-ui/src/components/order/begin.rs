@@ -1,6 +1,6 @@
 //! Lets a job of this browser's key run again for each new version of its data.
 
-use super::acting::{Acting, use_acting};
+use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use super::own_jobs::{job_option, use_own_jobs};
 use crate::api::Remote;
@@ -82,7 +82,7 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         everybody: false,
     });
     let (bounds, fields) = use_bounds();
-    let (acting, act) = use_acting();
+    let (action, act) = use_action();
     let options = jobs.iter().map(|job| job_option(&texts, job));
     let options: Vec<(AttrValue, AttrValue)> = options.collect();
     let first = options.first().map(|(id, _)| id.to_string());
@@ -102,7 +102,7 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         }),
         _ => None,
     };
-    let is_ready = draft.is_some() && acting != Acting::Running;
+    let is_ready = draft.is_some() && action != ActionState::Running;
     let begin = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(draft) = draft.clone() {
@@ -122,7 +122,7 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
             { fields }
             { output_fields(&texts, &outputs, wrong_name) }
             <button id="begin-now" class="primary" disabled={!is_ready}>{ texts.say("standing-begin-now") }</button>
-            { render(&texts, &acting) }
+            { render(&texts, &action) }
         </form>
     }
 }
@@ -177,11 +177,11 @@ fn output_fields(
     }
 }
 
-fn render(texts: &Texts, acting: &Acting) -> Html {
-    match acting {
-        Acting::Idle => Html::default(),
-        Acting::Running => html! { <p role="status">{ texts.say("standing-acting") }</p> },
-        Acting::Recorded => {
+fn render(texts: &Texts, action: &ActionState) -> Html {
+    match action {
+        ActionState::Idle => Html::default(),
+        ActionState::Running => html! { <p role="status">{ texts.say("standing-acting") }</p> },
+        ActionState::Recorded => {
             let query = Some((AttrValue::from("whose"), AttrValue::from("standing")));
             html! {
                 <p role="status" id="standing-begun">
@@ -190,6 +190,8 @@ fn render(texts: &Texts, acting: &Acting) -> Html {
                 </p>
             }
         }
-        Acting::Failed(trouble) => html! { <TroubleBox trouble={trouble.clone()} is_final=true /> },
+        ActionState::Failed(trouble) => {
+            html! { <TroubleBox trouble={trouble.clone()} is_final=true /> }
+        }
     }
 }

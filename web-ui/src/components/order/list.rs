@@ -1,6 +1,6 @@
 //! The standing jobs of this browser's key, with buttons to renew and to end them.
 
-use super::acting::{Acting, use_acting};
+use super::action::{ActionState, use_action};
 use super::renew::Renew;
 use super::words::{newest_run, order_problem, order_runs, order_state};
 use crate::browser;
@@ -34,12 +34,12 @@ pub(crate) struct StandingJobsProps {
 #[component]
 pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) -> Html {
     let texts = use_texts();
-    let (acting, on_act) = use_acting();
-    let (orders, trouble) = use_orders(*own_key, acting == Acting::Recorded);
+    let (action, on_act) = use_action();
+    let (orders, trouble) = use_orders(*own_key, action == ActionState::Recorded);
     let renewed = use_state(|| None::<OrderId>);
     {
         let renewed = renewed.setter();
-        use_effect_with(acting == Acting::Recorded, move |is_recorded| {
+        use_effect_with(action == ActionState::Recorded, move |is_recorded| {
             if *is_recorded {
                 renewed.set(None);
             }
@@ -59,7 +59,7 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
         pressed.emit(());
         OrderRequest::Cancel { order }
     });
-    let is_acting = acting == Acting::Running;
+    let is_acting = action == ActionState::Running;
     let item = |order: &OrderView| {
         let form = (*renewed == Some(order.order_id)).then(|| {
             html! { <Renew order={order.clone()} on_act={on_act.clone()} /> }
@@ -105,7 +105,7 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     };
     html! {
         <section class="stack" id="standing-jobs" aria-label={texts.say("standing-jobs")} tabindex="-1" ref={place}>
-            if let Acting::Failed(trouble) = acting {
+            if let ActionState::Failed(trouble) = action {
                 <TroubleBox {trouble} is_final=true />
             }
             if let Some(trouble) = trouble {

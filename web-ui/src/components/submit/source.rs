@@ -12,7 +12,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-/// Most data that is offered. The page of published data has all.
+/// Maximum number of sources that are offered. The page of published data has all.
 const OFFERED: usize = 5;
 
 #[component]

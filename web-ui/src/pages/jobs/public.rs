@@ -19,7 +19,8 @@ use yew::prelude::*;
 const REFRESH_MS: u32 = 5_000;
 /// Jobs that are listed at first, and by which the list grows.
 const PAGE: u32 = 50;
-/// Most requests for one list. Among many jobs, the server may find only a few in each.
+/// Maximum number of requests for one list. Among many jobs, the server may find only a few in
+/// each.
 const MAX_REQUESTS: u32 = 5;
 /// The program whose example visitors can try. It needs a few seconds.
 const EXAMPLE: &str = "wordcount";

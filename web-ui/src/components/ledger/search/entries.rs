@@ -13,7 +13,7 @@ use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-/// Most entries that are read. The others are only linked.
+/// Maximum number of entries that are read. The others are only linked.
 const READ: usize = 10;
 
 #[derive(Properties, PartialEq)]

@@ -7,7 +7,7 @@ use crate::public_jobs::public_jobs;
 use crate::route::Route;
 use wasm_bindgen::JsValue;
 
-/// Most jobs, and most data, that are listed.
+/// Maximum number of jobs, and of sources, that are listed.
 const LISTED: u32 = 20;
 /// Programs whose names are searched.
 const PROGRAMS: u32 = 200;

@@ -1,4 +1,4 @@
-//! Ways through programs of version 2: all that runs is paid for, and the counters are right
+//! Paths through programs of version 2: all that runs is paid for, and the counters are right
 //! wherever a loop is left.
 
 use super::*;

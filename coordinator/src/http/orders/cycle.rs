@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, VecDeque};
 /// A step from one source to another: a standing job reads the first and publishes the second.
 pub(super) type Step<'a> = (&'a str, &'a str);
 
-/// The circle that a new step would close among `others`: names of sources, of which the first is
+/// The cycle that a new step would close among `others`: names of sources, of which the first is
 /// also the last. `None` if it closes none.
-pub(super) fn circle<'a>(new: Step<'a>, others: &[Step<'a>]) -> Option<Vec<&'a str>> {
+pub(super) fn cycle<'a>(new: Step<'a>, others: &[Step<'a>]) -> Option<Vec<&'a str>> {
     let (first, next) = new;
     // The source from which each one is reached.
     let mut before = BTreeMap::from([(next, first)]);
@@ -47,9 +47,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_circle_of_any_length_is_found() {
+    fn a_cycle_of_any_length_is_found() {
         let others = [("counts", "totals"), ("totals", "report"), ("air", "logs")];
-        let found = |new| circle(new, &others).map(|way| way.join(" "));
+        let found = |new| cycle(new, &others).map(|path| path.join(" "));
         assert_eq!(found(("logs", "logs")).unwrap(), "logs logs");
         assert_eq!(found(("logs", "air")).unwrap(), "logs air logs");
         let long = found(("report", "counts")).unwrap();
@@ -57,12 +57,12 @@ mod tests {
     }
 
     #[test]
-    fn branches_that_meet_again_are_no_circle() {
+    fn branches_that_meet_again_are_no_cycle() {
         let others = [("a", "b"), ("a", "c"), ("b", "d"), ("c", "d")];
-        assert_eq!(circle(("logs", "a"), &others), None);
-        assert_eq!(circle(("a", "d"), &others), None);
-        // An older circle is not the new one's.
+        assert_eq!(cycle(("logs", "a"), &others), None);
+        assert_eq!(cycle(("a", "d"), &others), None);
+        // An older cycle is not the new one's.
         let old = [("a", "b"), ("b", "a")];
-        assert_eq!(circle(("logs", "a"), &old), None);
+        assert_eq!(cycle(("logs", "a"), &old), None);
     }
 }

@@ -5,7 +5,7 @@ use crate::texts::use_texts;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct TurningProps {
+pub(crate) struct PaginationProps {
     /// Token of the page that is shown; empty for the first one.
     pub(crate) shown: String,
     /// Token of the next page; empty on the last one.
@@ -16,7 +16,7 @@ pub(crate) struct TurningProps {
 
 /// Shows nothing if the list has one page.
 #[component]
-pub(crate) fn Turning(props: &TurningProps) -> Html {
+pub(crate) fn Pagination(props: &PaginationProps) -> Html {
     let texts = use_texts();
     let place = use_node_ref();
     let (is_first, is_last) = (props.shown.is_empty(), props.next.is_empty());

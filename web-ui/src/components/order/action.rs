@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 /// State of the last act.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(super) enum Acting {
+pub(super) enum ActionState {
     #[default]
     Idle,
     Running,
@@ -18,29 +18,29 @@ pub(super) enum Acting {
 
 /// The state of the last act, and a callback that sends one.
 #[hook]
-pub(super) fn use_acting() -> (Acting, Callback<OrderRequest>) {
+pub(super) fn use_action() -> (ActionState, Callback<OrderRequest>) {
     let submitter = use_submitter();
-    let acting = use_state(Acting::default);
+    let action = use_state(ActionState::default);
     // An answer may be for a page that the user has left.
     let is_running = use_mut_ref(|| false);
     let act = {
-        let (submitter, setter) = (submitter.clone(), acting.setter());
+        let (submitter, setter) = (submitter.clone(), action.setter());
         let is_running = is_running.clone();
         Callback::from(move |request: OrderRequest| {
             is_running.replace(true);
-            setter.set(Acting::Running);
+            setter.set(ActionState::Running);
             submitter.send(&ToSubmitter::Order(request));
         })
     };
-    let setter = acting.setter();
+    let setter = action.setter();
     use_effect_with((), move |()| {
         let subscription = submitter.subscribe(move |message, _| {
             let news = match message {
-                FromSubmitter::Order(OrderNews::Recorded) => Acting::Recorded,
+                FromSubmitter::Order(OrderNews::Recorded) => ActionState::Recorded,
                 FromSubmitter::Failed {
                     what: RequestKind::Order | RequestKind::Worker,
                     trouble,
-                } => Acting::Failed(trouble.clone()),
+                } => ActionState::Failed(trouble.clone()),
                 _ => return,
             };
             if is_running.replace(false) {
@@ -49,5 +49,5 @@ pub(super) fn use_acting() -> (Acting, Callback<OrderRequest>) {
         });
         move || drop(subscription)
     });
-    ((*acting).clone(), act)
+    ((*action).clone(), act)
 }

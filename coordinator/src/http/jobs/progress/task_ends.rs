@@ -39,7 +39,7 @@ impl End {
 
 /// The tasks of a job and of its reruns.
 #[derive(Debug, Default)]
-pub(super) struct Board {
+pub(super) struct TaskEnds {
     /// Number of tasks of the job.
     task_count: u32,
     /// Exit codes that are answers.
@@ -63,7 +63,7 @@ struct Part {
     ends: Vec<End>,
 }
 
-impl Board {
+impl TaskEnds {
     /// Reads what is new. `answers` are the exit codes that count as success.
     pub(super) async fn update(
         &mut self,
@@ -237,21 +237,21 @@ mod tests {
     }
 
     /// A job of `task_count` tasks, of which exit code 20 is an answer.
-    fn board(task_count: u32, decided: &[TaskEnd]) -> Board {
-        let mut board = Board {
+    fn ends_of(task_count: u32, decided: &[TaskEnd]) -> TaskEnds {
+        let mut all = TaskEnds {
             task_count,
-            ..Board::default()
+            ..TaskEnds::default()
         };
         let answers = SuccessCodes::Listed([20].into_iter().collect());
         for end in decided {
-            board.own.take(end, &answers);
+            all.own.take(end, &answers);
         }
-        board
+        all
     }
 
-    fn rerun(board: &mut Board, tasks: &[u32], decided: &[TaskEnd]) {
-        let number = u8::try_from(board.reruns.len()).unwrap();
-        let part = board.reruns.entry(JobId([number; 32])).or_default();
+    fn rerun(all: &mut TaskEnds, tasks: &[u32], decided: &[TaskEnd]) {
+        let number = u8::try_from(all.reruns.len()).unwrap();
+        let part = all.reruns.entry(JobId([number; 32])).or_default();
         part.tasks = tasks.to_vec();
         for end in decided {
             part.take(end, &SuccessCodes::default());
@@ -266,11 +266,11 @@ mod tests {
             end(2, Some(Status::Exit), 1),
             end(4, None, 0),
         ];
-        let board = board(6, &decided);
-        assert_eq!(board.squares(&[]), ("++x0x0".to_owned(), 1));
+        let all = ends_of(6, &decided);
+        assert_eq!(all.squares(&[]), ("++x0x0".to_owned(), 1));
         let begun = [true, true, true, false, true, true];
-        assert_eq!(board.squares(&begun).0, "++x0xr");
-        assert_eq!(board.failed(), [2, 4]);
+        assert_eq!(all.squares(&begun).0, "++x0xr");
+        assert_eq!(all.failed(), [2, 4]);
     }
 
     #[test]
@@ -279,7 +279,7 @@ mod tests {
             .chain([14])
             .map(|task| end(task, Some(Status::Ok), 0))
             .collect();
-        let (squares, in_each) = board(MAX_SQUARES * 4 + 2, &done).squares(&[]);
+        let (squares, in_each) = ends_of(MAX_SQUARES * 4 + 2, &done).squares(&[]);
         assert_eq!(in_each, 5);
         assert!(squares.starts_with("++400"), "{squares}");
         assert_eq!(squares.len(), 8_001);
@@ -293,11 +293,11 @@ mod tests {
             end(2, Some(Status::OutOfFuel), 0),
             end(3, Some(Status::Exit), 20),
         ];
-        let mut board = board(6, &decided);
-        rerun(&mut board, &[1, 4, 5], &[end(0, Some(Status::Ok), 0)]);
+        let mut all = ends_of(6, &decided);
+        rerun(&mut all, &[1, 4, 5], &[end(0, Some(Status::Ok), 0)]);
         let again = [end(0, Some(Status::Trap), 0), end(1, Some(Status::Ok), 0)];
-        rerun(&mut board, &[1, 5], &again);
-        assert_eq!(board.squares(&[]).0, "++x+0+");
+        rerun(&mut all, &[1, 5], &again);
+        assert_eq!(all.squares(&[]).0, "++x+0+");
         let own = TaskCounts {
             waiting: 2,
             stored: 1,
@@ -310,6 +310,6 @@ mod tests {
             failed: 1,
             ..TaskCounts::default()
         };
-        assert_eq!(board.correct(own), corrected);
+        assert_eq!(all.correct(own), corrected);
     }
 }
