@@ -129,7 +129,7 @@ fn renews_and_ends(browser: &Browser, cluster: &Cluster) {
     browser.click("#renew-now");
     browser.until_text("#standing-jobs > ul", "of 5 runs");
     browser.until_text("#standing-jobs > ul .is-failed", "can’t run");
-    browser.until_text("#standing-jobs > ul", "at most 1 are allowed");
+    browser.until_text("#standing-jobs > ul", "but the limit is 1.");
     browser.opens_until_text("#standing-jobs details", "ended by its owner");
     browser.assert_is_in_order_in_both_languages("standing-jobs");
     let input = cluster.user.home().join("input.txt");

@@ -27,7 +27,7 @@ standing-end-stopped = ended by the operator
 
 ## What is wrong
 
-standing-many-tasks = The newest version needs { $found } tasks, but at most { $most } are allowed. Renew the standing job with a higher number.
+standing-many-tasks = The newest version needs { $found } tasks, but the limit is { $most }. Renew the standing job with a higher limit.
 standing-withdrawn = Its version of the program was withdrawn. Renew it with the newest version.
 standing-no-version = The data was taken down, or no version is left that it may read.
 standing-may-not-read = Its owner may no longer read the data.
