@@ -25,9 +25,8 @@ use shared::ids::{Digest, JobId, JobNonce, OrderId, SourceId, UnixMs};
 use shared::job::split::SplitSpec;
 use shared::job::{Cancel, Job, Reuse, SignedJob};
 use shared::order::{Order, PublishedAs, SignedOrder};
-use shared::source::MAX_TITLE_BYTES;
-use shared::source::Source;
 use shared::source::next_version::{Changes, next_version};
+use shared::source::{MAX_TITLE_BYTES, Source};
 use shared::submitter::job_request::{JobRequest, Tasks};
 use std::collections::BTreeSet;
 

@@ -23,16 +23,20 @@ pub(super) async fn begin(api: &Api, draft: &OrderDraft) -> Result<(), Trouble> 
         Some(outputs) => Some(published_as(api, outputs).await?),
         None => None,
     };
-    // The runs of a standing job share their results, even if this job did not.
-    let wish = JobRequest {
-        reuse: Reuse::Full,
-        ..wish_of(&job)
-    };
+    let wish = wish_to_repeat(&job);
     let bounds = resolve(api, draft.bounds, &newest.source);
     let order = api.order_over(&wish, (newest.id, &newest.source), bounds, publishes)?;
     api.post_order(&order, view.title, common.as_deref())
         .await?;
     Ok(())
+}
+
+/// The runs of a standing job share their results, even if the job that it repeats did not.
+fn wish_to_repeat(job: &Job) -> JobRequest {
+    JobRequest {
+        reuse: Reuse::Full,
+        ..wish_of(job)
+    }
 }
 
 /// Begins a standing job like an earlier one, and ends that. With `upgrade`, it gets the newest
@@ -112,5 +116,22 @@ fn resolve(api: &Api, chosen: OrderBounds, newest: &Source) -> Bounds {
         runs: chosen.runs,
         until_ms: chosen.until_ms(api.now()),
         most_tasks: chosen.most_tasks(newest.chunk_count, api.status().limits.tasks),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::ledger::fixture;
+
+    #[test]
+    fn a_job_that_shared_nothing_becomes_a_standing_job_whose_runs_do() {
+        let job = Job {
+            reuse: Reuse::Never,
+            args: vec![b"width=7".to_vec()],
+            ..fixture::job()
+        };
+        let wish = wish_to_repeat(&job);
+        assert_eq!((wish.reuse, wish.args), (Reuse::Full, job.args));
     }
 }

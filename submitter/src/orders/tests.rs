@@ -96,6 +96,28 @@ fn an_order_is_checked_before_it_is_sent() {
 }
 
 #[test]
+fn a_standing_job_has_neither_the_deadline_nor_the_inputs_of_the_job_that_it_repeats() {
+    let (newest, args) = (source(2), vec![b"width=7".to_vec()]);
+    let wish = wish_of(&Job {
+        deadline_ms: UnixMs(9),
+        args: args.clone(),
+        ..order().job
+    });
+    let bounds = Bounds {
+        runs: 5,
+        until_ms: UnixMs(1),
+        most_tasks: 9,
+    };
+    let client = at_once(client([]));
+    let order = client.order_over(&wish, (newest.id(chain()), &newest), bounds, None);
+    let order = order.unwrap();
+    assert_eq!(order.check(), Ok(()));
+    let job = order.job;
+    assert_eq!((job.deadline_ms, job.input_root), (UnixMs(0), Digest::NONE));
+    assert_eq!(job.args, args);
+}
+
+#[test]
 fn a_standing_job_has_the_choices_of_the_job_and_can_be_signed_again() {
     let (first, newest) = (source(1), source(2));
     let wish = wish_of(&order().job);
