@@ -217,6 +217,22 @@ fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
 }
 
 #[test]
+fn the_focus_stays_on_its_tab_when_another_tab_goes_away() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    browser.open(&format!("{}/jobs/new", cluster.url()));
+    browser.press("Text");
+    let focus = "return document.activeElement.id";
+    assert_eq!(browser.string(focus), "input-kind-text");
+    assert!(browser.has("#input-kind-range"));
+    browser.choose("#program", "wordcount");
+    browser.until("no range is offered", |browser| {
+        (!browser.has("#input-kind-range")).then_some(())
+    });
+    assert_eq!(browser.string(focus), "input-kind-text");
+}
+
+#[test]
 fn the_draft_is_there_again_after_a_reload() {
     let cluster = Cluster::start_with_volunteers(&[], 1000);
     let browser = Browser::start();

@@ -15,11 +15,13 @@ const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(60), Duration::from_mil
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 /// Drops the next click if it misses the element, and notes that. WebDriver finds where an element
-/// is and then clicks there (WebDriver, "Element Click"). In between the page may move.
-const GUARD_CLICK: &str = "const wanted = arguments[0];
+/// is and then clicks there (WebDriver, "Element Click"). In between the page may move, or give
+/// the element that [`Browser::press`] has marked another text.
+const GUARD_CLICK: &str = "const wanted = arguments[0], name = wanted.dataset.testPressed;
+    delete wanted.dataset.testPressed;
     window.missedClick = false;
     window.guardClick = event => {
-        if (wanted.contains(event.target)) return;
+        if ((!name || wanted.innerText.trim() === name) && wanted.contains(event.target)) return;
         window.missedClick = true;
         event.preventDefault();
         event.stopImmediatePropagation();
@@ -154,7 +156,7 @@ impl Browser {
         let script = "document.querySelectorAll('[data-test-pressed]').forEach(e => e.removeAttribute('data-test-pressed'));
             const all = [...document.querySelectorAll('button, a, summary, label')];
             const found = all.find(e => e.innerText.trim() === arguments[0] && e.checkVisibility() && !e.disabled);
-            if (found) found.setAttribute('data-test-pressed', '');
+            if (found) found.setAttribute('data-test-pressed', arguments[0]);
             return !!found";
         self.until(
             &format!("there is something called {name:?} to press"),

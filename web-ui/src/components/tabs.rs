@@ -24,7 +24,7 @@ pub(crate) fn Tabs(props: &TabsProps) -> Html {
         let on_choose = props.on_choose.clone();
         let choose = Callback::from(move |_: Event| on_choose.emit(value.to_owned()));
         html! {
-            <label class={is_chosen.then_some("chosen")}>
+            <label key={value} class={is_chosen.then_some("chosen")}>
                 <input type="radio" id={format!("{}-{value}", props.name)} name={props.name} {value}
                     checked={is_chosen} onchange={choose} />
                 { text }

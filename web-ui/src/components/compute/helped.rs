@@ -25,7 +25,7 @@ pub(crate) fn Helped() -> Html {
     let row = |job: &HelpedJob| {
         let count = texts.number(as_number(job.results));
         html! {
-            <tr>
+            <tr key={job.job_id.to_string()}>
                 <td><PageLink to={Route::Job { id: job.job_id }}>{ title(&texts, &job.title, job.job_id) }</PageLink></td>
                 <td class="num" data-label={results.clone()}>{ count }</td>
             </tr>

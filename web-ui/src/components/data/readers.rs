@@ -43,7 +43,7 @@ pub(crate) fn Readers(props: &ReadersProps) -> Html {
         );
         let key = name.parse::<SubmitterKey>().ok().filter(|_| props.is_own);
         html! {
-            <li class="row">
+            <li key={name.as_str()} class="row">
                 <code title={name.clone()}>{ short(&name) }</code><span>{ until }</span>
                 if let Some(key) = key {
                     <button type="button" class="quiet" onclick={allow.reform(move |_: MouseEvent| (key, Permission::TakenBack))}>
@@ -97,7 +97,7 @@ pub(crate) fn Wishes(props: &WishesProps) -> Html {
         });
         let key = key.to_string();
         html! {
-            <li class="panel">
+            <li key={key.as_str()} class="panel">
                 <p>{ &wish.note }</p>
                 <p class="note"><code title={key.clone()}>{ short(&key) }</code>{ " · " }{ texts.time(wish.asked_at_ms) }</p>
                 <button type="button" class="let-in" disabled={permission.is_none()} onclick={let_in}>{ texts.say("data-let-in") }</button>

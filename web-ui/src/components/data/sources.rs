@@ -43,7 +43,7 @@ fn row(texts: &Texts, source: &JsValue, props: &SourceTableProps) -> Html {
     let jobs = number(source, "jobs").unwrap_or_default();
     let to = Route::Source { name: name.clone() };
     html! {
-        <tr>
+        <tr key={name.as_str()}>
             <th scope="row">
                 <PageLink {to}>{ title(&version) }</PageLink><br />
                 <span class="note">{ &name }</span>
@@ -56,7 +56,7 @@ fn row(texts: &Texts, source: &JsValue, props: &SourceTableProps) -> Html {
             </td>
             <td class="num" data-label={texts.say("data-size")}>{ bytes(texts, count(&version, "bytes")) }</td>
             <td class="num" data-label={texts.say("data-jobs")}>{ texts.number(jobs) }</td>
-            <td class="num">{ follow_button(texts, (name, newest), &props.followed, &props.on_follow) }</td>
+            <td class="num">{ follow_button(texts, (name.clone(), newest), &props.followed, &props.on_follow) }</td>
         </tr>
     }
 }

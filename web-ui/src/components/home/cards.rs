@@ -51,7 +51,7 @@ fn card(texts: &Texts, line: &PublicJobLine) -> Html {
     let done = u64::from(line.tasks.stored) * 100 / u64::from(line.task_count.max(1));
     let progress = texts.say_with("home-percent", [("percent", done.into())]);
     html! {
-        <li class="card">
+        <li key={id.to_string()} class="card">
             <img src={browser::art(&line.program)} alt="" loading="lazy" />
             <div class="card-text">
                 <div>

@@ -223,7 +223,7 @@ fn table(texts: &Texts, tasks: &[TaskView], success: &SuccessCodes, open: &Callb
             (None, None) => Html::default(),
         };
         html! {
-            <tr>
+            <tr key={task}>
                 <td data-label={texts.say("job-task")}><button type="button" class="quiet" onclick={open}>{ format!("#{task}") }</button></td>
                 <td data-label={texts.say("job-task-state")}>{ state(texts, view, success) }</td>
                 <td data-label={texts.say("job-task-seats")}>{ seats(texts, view) }</td>

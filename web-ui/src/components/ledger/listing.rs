@@ -87,7 +87,7 @@ fn row(texts: &Texts, block: &ListedBlock, about: String) -> Html {
         None => state_mark(IconName::Waiting, &texts.say("ledger-waits")),
     };
     html! {
-        <tr>
+        <tr key={height}>
             <th scope="row"><PageLink to={Route::Block { height }}>{ texts.say_with("ledger-block", [("height", height.into())]) }</PageLink></th>
             <td>{ texts.time(block.view.time_ms) }</td>
             <td class="num" data-label={texts.say("ledger-entries")}>{ texts.number(block.view.count) }</td>

@@ -58,13 +58,13 @@ fn choice(props: &PartProps, texts: &Texts, version: &JsValue, chosen: &str) -> 
         "submit-source-version",
         [("version", number.into()), ("size", size.into())],
     );
-    let is_chosen = name == chosen;
+    let (is_chosen, key) = (name == chosen, name.clone());
     let onchange = props.edit(move |draft, _: Event| {
         let source = name.clone();
         draft.input = InputDraft::Source { source };
     });
     html! {
-        <label class="choice">
+        <label {key} class="choice">
             <input type="radio" name="published" checked={is_chosen} {onchange} />
             <span>{ title }<br /><span class="note">{ facts }</span></span>
         </label>
