@@ -92,8 +92,14 @@ fn a_page_that_goes_away_returns_its_seats_at_once() {
     browser.until("it computes", |browser| {
         (browser.phase() == "computing").then_some(())
     });
+    let key = browser.node_key();
+    let seats = |cluster: &Cluster| cluster.node_of_key(key).map(|node| node.running);
+    assert_eq!(seats(&cluster), Some(1));
     browser.go("about:blank");
-    // Both seats of the only task were taken, and the leases last longer than this test waits.
+    // The lease lasts longer than this test waits.
+    cluster.until("it has returned its seat", |cluster| {
+        (seats(cluster) == Some(0)).then_some(())
+    });
     cluster.volunteer("bob", &[]);
     cluster.until("somebody else has its seat", |cluster| {
         let bob = cluster.node("bob").expect("bob is known");

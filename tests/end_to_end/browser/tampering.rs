@@ -1,6 +1,7 @@
 //! A server that lies about what was signed: the page turns red, and nothing counts as verified.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use tests::between::{Deed, between, tamper_with};
 use tests::browser::Browser;
@@ -109,13 +110,16 @@ fn an_upload_that_broke_off_goes_on_where_it_was() {
     cluster.text_file_of_few_words(1_500_000);
     let passed = Arc::new(Mutex::new(Vec::new()));
     let is_away = Arc::new(Mutex::new(true));
+    let has_broken_off = Arc::new(AtomicBool::new(false));
     let (seen, away) = (Arc::clone(&passed), Arc::clone(&is_away));
+    let broken_off = Arc::clone(&has_broken_off);
     let url = between(&cluster, move |asked| {
         let mut seen = seen.lock().expect("nobody panics with it");
         if !asked.starts_with("PUT ") {
             return Deed::Honest;
         }
         if seen.len() >= 3 && *away.lock().expect("nobody panics with it") {
+            broken_off.store(true, Ordering::SeqCst);
             return Deed::Withheld;
         }
         seen.push(asked.to_owned());
@@ -126,8 +130,8 @@ fn an_upload_that_broke_off_goes_on_where_it_was() {
     let input = cluster.user.home().join("input.txt");
     std::thread::scope(|scope| {
         scope.spawn(|| {
-            cluster.until("some of it has arrived", |_| {
-                (passed.lock().expect("nobody panics with it").len() >= 3).then_some(())
+            cluster.until("the upload has broken off", |_| {
+                has_broken_off.load(Ordering::SeqCst).then_some(())
             });
             *is_away.lock().expect("nobody panics with it") = false;
         });
