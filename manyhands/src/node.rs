@@ -12,6 +12,7 @@ use shared::api::nodes::{
 use shared::api::public::Hide;
 use shared::ids::{NodeKey, UnixMs};
 use shared::text::fuel_words::instructions;
+use shared::text::plural::counted;
 use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
@@ -234,7 +235,7 @@ fn describe(node: &NodeView) -> String {
     add("proven", &proven);
     add("streak", &streak);
     if let Some(quota) = quota {
-        add("may hold", &format!("{quota} tasks at once"));
+        add("may hold", &format!("{} at once", counted(*quota, "task")));
     }
     if let Some(until) = rests_until_ms {
         add("paused until", &time(*until));

@@ -1,5 +1,6 @@
-//! Text for people: without hidden characters, with amounts of fuel in words, and as QR codes.
+//! Text for people: without hidden characters, with numbers and fuel in words, and as QR codes.
 
 pub mod fuel_words;
 pub mod plain;
+pub mod plural;
 pub mod qr;

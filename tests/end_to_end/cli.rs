@@ -29,3 +29,4 @@ mod signed;
 mod source_result;
 mod sources;
 mod standing;
+mod volunteer;

@@ -117,10 +117,20 @@ impl CommandLine {
 
     /// Starts a command that runs beside the test. Its messages go to this file in the home.
     pub fn start(&self, args: &[&str], log: &str) -> Running {
+        self.spawn(args, log, Stdio::null())
+    }
+
+    /// Like [`start`](Self::start). Its standard output goes to the file `output` in the home.
+    pub fn start_with_output(&self, args: &[&str], log: &str, output: &str) -> Running {
+        let output = File::create(self.home().join(output)).expect("the home takes files");
+        self.spawn(args, log, output.into())
+    }
+
+    fn spawn(&self, args: &[&str], log: &str, output: Stdio) -> Running {
         let log = self.home().join(log);
         let messages = File::create(&log).expect("a log");
         let mut command = self.command(args);
-        let process = command.stdout(Stdio::null()).stderr(messages).spawn();
+        let process = command.stdout(output).stderr(messages).spawn();
         Running::new(process.expect("manyhands starts"), log)
     }
 

@@ -1,5 +1,6 @@
 //! A command that runs beside the test, the memory that processes take, and their limits.
 
+use crate::signal;
 use std::path::PathBuf;
 use std::process::Child;
 use std::time::{Duration, Instant};
@@ -25,6 +26,11 @@ impl Running {
     /// The most memory that it has had so far, bytes. Fails the test if it has ended.
     pub fn peak_memory(&self) -> u64 {
         peak_memory(&self.process).unwrap_or_else(|| panic!("it has ended: {}", self.messages()))
+    }
+
+    /// Asks it to stop, as `kill` does.
+    pub fn terminate(&self) {
+        signal::terminate(&self.process);
     }
 
     /// Waits for its successful end. Returns the most memory that it had until shortly before,

@@ -3,6 +3,7 @@
 use platform::remote::reason::in_plain_words;
 use shared::ids::NodeKey;
 use shared::text::plain::is_plain;
+use shared::text::plural::counted;
 use shared::volunteer::protocol::{IdleReason, RejectReason, Settlement};
 use shared::volunteer::{End, Record, Report, refusal};
 use std::fmt::Write as _;
@@ -163,8 +164,9 @@ impl Console {
             cancelled,
             credit,
         } = record;
+        let tasks = counted(accepted, "task");
         let text = format!(
-            "stopped: {accepted} tasks verified, {stored} of them stored, {pending} pending, {rejected} rejected, {superseded} too late, \
+            "stopped: {tasks} verified, {stored} of them stored, {pending} pending, {rejected} rejected, {superseded} too late, \
              {cancelled} taken back, {unable} could not be run; credit {credit}"
         );
         self.line(

@@ -13,6 +13,7 @@ use shared::ids::JobId;
 use shared::submitter::job_request::{self, TasksArg};
 use shared::submitter::subset;
 use shared::submitter::verified_job::VerifiedJob;
+use shared::text::plural::counted;
 use std::sync::Arc;
 use submitter::rerun::{RerunOptions, rerun};
 
@@ -76,8 +77,8 @@ impl RerunArgs {
             "Job {id} continues without this program; get the result later with: manyhands job results {job} --wait"
         ));
         session.console.say(&format!(
-            "Job {id} runs {} tasks of job {job} again",
-            tasks.len()
+            "Job {id} runs {} of job {job} again",
+            counted(tasks.len(), "task")
         ));
         Ok((collecting, posted))
     }

@@ -26,6 +26,7 @@ use shared::job::Job;
 use shared::program::notes::Notes;
 use shared::submitter::job_results::{Incomplete, incomplete};
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
+use shared::text::plural::counted;
 use std::sync::Arc;
 use submitter::collection::{Collection, Publication};
 use submitter::connection::ApiClient;
@@ -307,9 +308,9 @@ impl ResultCollector {
             None => ("Checked", ", not compared with the ledger".to_owned()),
         };
         console.say(&format!(
-            "{verified} {} votes of {} tasks ({} outvoted){where_from}; result: {} to {output}{}",
-            votes.counted,
-            tasks.saturating_sub(missing),
+            "{verified} {} of {} ({} outvoted){where_from}; result: {} to {output}{}",
+            counted(votes.counted, "vote"),
+            counted(tasks.saturating_sub(missing), "task"),
             votes.outvoted,
             size(written.bytes),
             written.replaced_words(),
@@ -322,7 +323,8 @@ impl ResultCollector {
         let answers = self.collection.answers();
         if answers > 0 && self.notes.is_some() {
             console.say(&format!(
-                "{answers} tasks ended with an exit code that counts as success, as the program's notes say."
+                "{} ended with an exit code that counts as success, as the program's notes say.",
+                counted(answers, "task")
             ));
         }
         tell_warnings(console, self.reduction.reducer());

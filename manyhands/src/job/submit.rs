@@ -34,6 +34,7 @@ use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
 use shared::submitter::job_request::{self, JobRequest, LimitArg};
+use shared::text::plural::counted;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use submitter::publication::{annotate, publish};
@@ -443,9 +444,10 @@ impl SubmitArgs {
         session.console.set(format!(
             "Job {id} continues without this program; get its result later with: manyhands job results {id} --wait"
         ));
-        session
-            .console
-            .say(&format!("Job {id}: {} tasks", prepared.task_count()));
+        session.console.say(&format!(
+            "Job {id}: {}",
+            counted(prepared.task_count(), "task")
+        ));
         Ok(prepared)
     }
 }

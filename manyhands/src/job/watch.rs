@@ -134,6 +134,7 @@ fn words(event: &JobEvent) -> String {
             }
             _ => format!("task {task}: accepted"),
         },
+        JobEvent::TaskReused { tasks: 1 } => "1 result was there already".to_owned(),
         JobEvent::TaskReused { tasks } => format!("{tasks} results were there already"),
         JobEvent::TaskStored { tasks } => match tasks.as_slice() {
             [task] => format!("task {task}: stored"),

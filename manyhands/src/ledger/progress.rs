@@ -4,6 +4,7 @@ use crate::console::Console;
 use crate::print::{plain, time};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
+use shared::text::plural::counted;
 use std::io::{IsTerminal as _, stderr};
 use submitter::ledger::error::LedgerError;
 use submitter::ledger::verifying::{Verified, Watcher};
@@ -89,21 +90,22 @@ pub(super) fn as_text(verified: &Verified) -> String {
     };
     let outputs = match verified.outputs {
         Some(outputs) if outputs.expired_jobs > 0 => format!(
-            "outputs of {} jobs: expired {} days after the job's end, deleted or about to be\n  ",
-            outputs.expired_jobs, outputs.keep_days
+            "outputs of {}: expired {} after the job's end, deleted or about to be\n  ",
+            counted(outputs.expired_jobs, "job"),
+            counted(outputs.keep_days, "day")
         ),
         _ => String::new(),
     };
     format!(
         "The ledger {} keeps every rule.\n  \
-         {} entries{before}, {} jobs, {} decided tasks\n  \
+         {}{before}, {}, {}\n  \
          newest block {} of {} UTC, policy {}\n  \
          root {}, cosigned by {}\n  {outputs}\
          Not checked: the inputs of tasks that read data, because the lists of these inputs are not public.",
         plain(&verified.origin),
-        checkpoint.size,
-        verified.jobs,
-        verified.tasks,
+        counted(checkpoint.size, "entry"),
+        counted(verified.jobs, "job"),
+        counted(verified.tasks, "decided task"),
         verified.height,
         time(verified.time_ms),
         verified.policy_version,

@@ -14,6 +14,7 @@ use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::proof::TlogProof;
 use shared::submitter::verified_job::Verdict;
+use shared::text::plural::counted;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
@@ -137,14 +138,11 @@ fn bundle_text(verified: &VerifiedBundle) -> String {
         plain(&checkpoint.origin),
         checkpoint.size
     );
-    let is_failed = |counted: &&CountedTask| matches!(counted.verdict, Verdict::Failed(_));
+    let is_failed = |task: &&CountedTask| matches!(task.verdict, Verdict::Failed(_));
     let failed = verified.tasks.values().filter(is_failed).count();
-    let decided = verified.tasks.len();
+    let decided = counted(verified.tasks.len(), "task");
     // Writing to a String does not fail.
-    let _ = writeln!(
-        text,
-        "  {decided} tasks have an outcome, {failed} of them failed"
-    );
+    let _ = writeln!(text, "  {decided} with an outcome, {failed} of them failed");
     if verified.partial {
         text.push_str("  It is partial: other tasks have no outcome in it.\n");
     }

@@ -11,6 +11,7 @@ use shared::api::storage::{
     AddStorageNode, ProposalView, SeatChange, StorageNodeView, StorageView,
 };
 use shared::ids::Digest;
+use shared::text::plural::counted;
 use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
@@ -92,12 +93,12 @@ fn words(view: &StorageView) -> String {
         .map(|node| row(node, view.blocks))
         .collect();
     let mut text = format!(
-        "Policy {} ({}): {} of {} storage nodes are a quorum. {} blocks.\n\n",
+        "Policy {} ({}): {} of {} storage nodes are a quorum. {}.\n\n",
         view.policy.version,
         view.policy.sha256,
         view.policy.threshold,
         view.nodes.len(),
-        view.blocks
+        counted(view.blocks, "block")
     );
     text += &table(&["NAME", "BLOCKS", "WHERE", "STATE"], &rows);
     // Storage nodes inside the coordinator approve automatically.

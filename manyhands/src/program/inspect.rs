@@ -14,6 +14,7 @@ use shared::program::caveat::Caveat;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{ExampleInput, Manifest, Reduce};
 use shared::text::fuel_words::instructions;
+use shared::text::plural::counted;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
@@ -186,16 +187,16 @@ fn changes(changes: &Changes) -> Vec<String> {
             0 => "counts its fuel at each call".to_owned(),
             _ => format!(
                 "counts its fuel at each call and in {}",
-                many(*loops, "loop")
+                counted(*loops, "loop")
             ),
         }),
         (*canonical > 0).then(|| {
-            let operations = many(*canonical, "float operation");
+            let operations = counted(*canonical, "float operation");
             format!("the same NaN in every engine, for {operations}")
         }),
-        (*frames > 0).then(|| format!("one stack budget, for {}", many(*frames, "function"))),
+        (*frames > 0).then(|| format!("one stack budget, for {}", counted(*frames, "function"))),
         (*grows > 0).then(|| {
-            let places = many(*grows, "place");
+            let places = counted(*grows, "place");
             format!("growing its memory obeys the job's limit, in {places}")
         }),
         (*dropped_bytes > 0).then(|| {
@@ -204,12 +205,6 @@ fn changes(changes: &Changes) -> Vec<String> {
         }),
     ];
     lines.into_iter().flatten().collect()
-}
-
-/// `1 loop`, `2 loops`.
-fn many(count: u64, what: &str) -> String {
-    let ending = if count == 1 { "" } else { "s" };
-    format!("{count} {what}{ending}")
 }
 
 /// The manifest's example job as options, with the start of its text.

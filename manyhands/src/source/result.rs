@@ -16,6 +16,7 @@ use clap::Args;
 use serde_json::json;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::job::Job;
+use shared::text::plural::counted;
 use std::path::PathBuf;
 use submitter::output_file::Output;
 use submitter::program_of::JobProgram;
@@ -73,10 +74,10 @@ impl ResultArgs {
             let again = format!("manyhands source result {label} --output FILE");
             write_error("the result", &output, &error, &again)
         })?;
-        let (count, bytes) = (chunks.len(), size(written.bytes));
+        let (outputs, bytes) = (counted(chunks.len(), "output"), size(written.bytes));
         let replaced = written.replaced_words();
         console.say(&format!(
-            "Result of the {count} outputs in {label}: {bytes} to {output}{replaced}"
+            "Result of the {outputs} in {label}: {bytes} to {output}{replaced}"
         ));
         tell_warnings(console, reduction.reducer());
         if !session.print.is_json() {
@@ -87,7 +88,7 @@ impl ResultArgs {
             "version": version.source.version,
             "source_id": version.id,
             "job_id": version.source.made_by,
-            "chunk_count": count,
+            "chunk_count": chunks.len(),
             "output": self.output,
             "output_bytes": written.bytes,
             "output_sha256": written.sha256,

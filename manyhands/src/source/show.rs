@@ -13,6 +13,7 @@ use shared::api::sources::{
 };
 use shared::ids::SubmitterKey;
 use shared::source::Reach;
+use shared::text::plural::counted;
 use std::fmt::Write as _;
 use submitter::sources::VerifiedSource;
 
@@ -101,14 +102,11 @@ fn text(
     };
     add("owner", &format!("{owner_key}{you}"));
     add("version id", &version.id);
-    let (bytes, chunks) = (size(source.bytes), source.chunk_count);
+    let (bytes, chunks) = (size(source.bytes), counted(source.chunk_count, "chunk"));
     let split = plain(&source.split);
-    add(
-        "size",
-        &format!("{bytes} in {chunks} chunks, cut as {split}"),
-    );
+    add("size", &format!("{bytes} in {chunks}, cut as {split}"));
     add("published", &time(view.published_at_ms));
-    add("signed by", &format!("{signers} keys"));
+    add("signed by", &counted(signers, "key"));
     if let Some(original) = source.copy_of {
         add("copy of", &original);
     }
@@ -118,9 +116,9 @@ fn text(
     let readers = match source.reach {
         Reach::Everybody => "everybody".to_owned(),
         Reach::Readers => {
-            let count = shown.readers.readers.len();
+            let others = counted(shown.readers.readers.len(), "other key");
             format!(
-                "the owner and {count} other keys; to ask: manyhands source ask {}",
+                "the owner and {others}; to ask: manyhands source ask {}",
                 source.name
             )
         }

@@ -5,6 +5,7 @@ use crate::standing::state_words;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView, MAX_CHAIN_SOURCES};
 use shared::api::orders::OrderView;
 use shared::ids::JobId;
+use shared::text::plural::counted;
 
 /// Digits that are shown of the id of a run. Commands accept the beginning of an id.
 const RUN_DIGITS: usize = 8;
@@ -40,7 +41,7 @@ fn line(row: &ChainRow<'_>) -> String {
 fn source_words(source: &ChainSource) -> String {
     let what = match source.chunk_count {
         0 => "taken down".to_owned(),
-        chunks => format!("{chunks} chunks, {} new", source.new_chunks),
+        chunks => format!("{}, {} new", counted(chunks, "chunk"), source.new_chunks),
     };
     let (name, version) = (&source.name, source.version);
     let at = time(source.published_at_ms);

@@ -6,6 +6,7 @@ use anyhow::Result;
 use serde_json::json;
 use shared::ids::OrderId;
 use shared::order::Order;
+use shared::text::plural::counted;
 
 /// `reads` is the name of its source, and `program` that of its program, as `name@version`.
 pub(crate) fn show_posted(
@@ -18,9 +19,11 @@ pub(crate) fn show_posted(
     let publishes = order.publishes.as_ref().map(|published| &published.name);
     let program = plain(program);
     session.console.say(&format!(
-        "{program} runs for each new version of {reads} until {} UTC, at most {runs} times and with at most {most_tasks} tasks. \
+        "{program} runs for each new version of {reads} until {} UTC, at most {} and with at most {}. \
          To see its runs: manyhands standing show {id}",
-        time(until)
+        time(until),
+        counted(runs, "time"),
+        counted(most_tasks, "task"),
     ));
     let summary = json!({
         "order_id": id,

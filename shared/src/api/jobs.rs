@@ -14,6 +14,7 @@ use super::disputes::Dispute;
 use super::{bytes64, json_text};
 use crate::ids::{Digest, JobId, NodeKey, OrderId, SubmitterKey, UnixMs};
 use crate::job::Limits;
+use crate::text::plural::counted;
 use crate::volunteer::protocol::UnableReason;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
@@ -171,7 +172,11 @@ impl WaitingReason {
 impl std::fmt::Display for WaitingReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::Inputs { missing } => write!(f, "waiting for {missing} inputs to be uploaded"),
+            Self::Inputs { missing } => write!(
+                f,
+                "waiting for {} to be uploaded",
+                counted(*missing, "input")
+            ),
             Self::TooFewVolunteers { eligible, needed } => write!(
                 f,
                 "waiting for volunteers: {eligible} connected that may take this job, {needed} are needed"
@@ -198,7 +203,8 @@ impl std::fmt::Display for WaitingReason {
             ),
             Self::Referee { tasks } => write!(
                 f,
-                "volunteers disagree on {tasks} tasks, which the coordinator runs itself to settle them"
+                "volunteers disagree on {}, which the coordinator runs itself to find out who is right",
+                counted(*tasks, "task")
             ),
             Self::AllBusy => f.write_str("waiting for a free volunteer"),
             Self::StorageQuorum { late: false } => f.write_str("being recorded"),

@@ -3,6 +3,7 @@
 use super::jobs::JobState;
 use super::{bytes64, json_text};
 use crate::ids::{Digest, JobId, OrderId, SubmitterKey, UnixMs};
+use crate::text::plural::counted;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of runs in one answer. The other ones are in the list of jobs.
@@ -117,7 +118,8 @@ impl std::fmt::Display for OrderProblem {
             Self::Submitter { detail } => f.write_str(detail),
             Self::Failed { tasks } => write!(
                 f,
-                "{tasks} tasks of its newest run failed, so nothing was published"
+                "{} of its newest run failed, so nothing was published",
+                counted(*tasks, "task")
             ),
             Self::RunUnfinished => {
                 f.write_str("its newest run expired, or was cancelled or stopped")

@@ -84,7 +84,7 @@ fn a_public_picture_grows_before_start_without_a_worker() {
     browser.open(&cluster.url());
     browser.until("the finished picture is shown", drawn_pixels);
     browser.until_text("#public-job #no-public-job", "Press Start to help");
-    browser.until_text("#server-numbers", "jobs finished in the last 24 hours");
+    browser.until_text("#server-numbers", "job finished in the last 24 hours");
     browser.assert_is_in_order_in_both_languages("home-finished");
     let checked = format!("#public-job figcaption a[href='/jobs/{job}']");
     assert!(browser.has(&checked), "its own page verifies it");

@@ -22,7 +22,7 @@ fn a_call_prints_only_the_verified_result() {
     let called = call(&cluster, "wordcount", "input.txt");
     let said = String::from_utf8_lossy(&called.stderr);
     assert!(called.status.success(), "{said}");
-    assert!(said.contains("Verified 2 votes of 1 tasks"), "{said}");
+    assert!(said.contains("Verified 2 votes of 1 task ("), "{said}");
     let local = cluster.local("wordcount", "input.txt");
     assert!(called.stdout == local, "the result is that of a local run");
 }

@@ -109,6 +109,13 @@ fn a_standing_job_is_signed_with_its_bounds_and_renewed_over_the_newest_version(
     let first = signed.order().clone();
     assert_eq!((first.runs, first.until_ms), (7, UnixMs(90 * 86_400_000)));
     assert_eq!(first.job.task_count, 6, "twice the present number");
+    for (name, number) in [
+        ("runs", 7),
+        ("most_tasks", 6),
+        ("until_ms", first.until_ms.0),
+    ] {
+        assert_eq!(summary[name], number, "{name}");
+    }
     assert_eq!(first.job.reuse, Reuse::Full);
     let published = first.publishes.clone().expect("it publishes its outputs");
     assert_eq!(published.name, "counts");

@@ -69,5 +69,5 @@ fn results_that_are_not_kept_any_more_have_expired_in_words_and_the_ledger_still
     };
     assert!(!verify(&cluster.url()).contains("expired"));
     let later = verify(&in_40_days(&cluster));
-    assert!(later.contains("outputs of 1 jobs: expired"), "{later}");
+    assert!(later.contains("outputs of 1 job: expired"), "{later}");
 }

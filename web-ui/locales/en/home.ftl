@@ -49,10 +49,26 @@ home-helpers =
 ## Numbers of the server
 
 home-numbers = This server in the last 24 hours
-home-numbers-here = volunteers are here now
-home-numbers-helped = volunteers helped in the last 24 hours
-home-numbers-results = results verified in the last 24 hours
-home-numbers-jobs = jobs finished in the last 24 hours
+home-numbers-here =
+    { $count ->
+        [one] volunteer is here now
+       *[other] volunteers are here now
+    }
+home-numbers-helped =
+    { $count ->
+        [one] volunteer helped in the last 24 hours
+       *[other] volunteers helped in the last 24 hours
+    }
+home-numbers-results =
+    { $count ->
+        [one] result verified in the last 24 hours
+       *[other] results verified in the last 24 hours
+    }
+home-numbers-jobs =
+    { $count ->
+        [one] job finished in the last 24 hours
+       *[other] jobs finished in the last 24 hours
+    }
 home-numbers-hours = Verified results per hour
 home-numbers-day-ago = 24 hours ago
 

@@ -41,10 +41,22 @@ home-helpers = { $count } 名志愿者
 ## 服务器的数字
 
 home-numbers = 本服务器最近 24 小时
-home-numbers-here = 名志愿者在线
-home-numbers-helped = 名志愿者在最近 24 小时内提供了帮助
-home-numbers-results = 个结果在最近 24 小时内通过验证
-home-numbers-jobs = 个作业在最近 24 小时内完成
+home-numbers-here =
+    { $count ->
+       *[other] 名志愿者在线
+    }
+home-numbers-helped =
+    { $count ->
+       *[other] 名志愿者在最近 24 小时内提供了帮助
+    }
+home-numbers-results =
+    { $count ->
+       *[other] 个结果在最近 24 小时内通过验证
+    }
+home-numbers-jobs =
+    { $count ->
+       *[other] 个作业在最近 24 小时内完成
+    }
 home-numbers-hours = 每小时验证的结果
 home-numbers-day-ago = 24 小时前
 

@@ -16,11 +16,24 @@ pub(crate) fn ServerNumbers(ServerNumbersProps { numbers }: &ServerNumbersProps)
     let texts = use_texts();
     let results = numbers.results.iter().copied();
     let results = results.fold(0, u32::saturating_add);
+    let (here, volunteers, jobs) = (numbers.here, numbers.volunteers, numbers.jobs);
     let all = [
-        (numbers.here, texts.say("home-numbers-here")),
-        (numbers.volunteers, texts.say("home-numbers-helped")),
-        (results, texts.say("home-numbers-results")),
-        (numbers.jobs, texts.say("home-numbers-jobs")),
+        (
+            here,
+            texts.say_with("home-numbers-here", [("count", here.into())]),
+        ),
+        (
+            volunteers,
+            texts.say_with("home-numbers-helped", [("count", volunteers.into())]),
+        ),
+        (
+            results,
+            texts.say_with("home-numbers-results", [("count", results.into())]),
+        ),
+        (
+            jobs,
+            texts.say_with("home-numbers-jobs", [("count", jobs.into())]),
+        ),
     ];
     let happened = all.into_iter().filter(|(value, _)| *value > 0);
     let happened: Vec<_> = happened.collect();
