@@ -5,6 +5,7 @@ mod api;
 mod commands;
 mod data;
 mod frames;
+mod json_fields;
 mod mixed;
 mod outcomes;
 mod requests;

@@ -150,3 +150,10 @@ fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade() {
     cluster.until_ready();
     count(&cluster);
 }
+
+#[test]
+#[ignore = "needs the released binary: cargo xtask compat"]
+fn the_released_binary_prints_the_recorded_fields_of_json() {
+    let missing = super::json_fields::missing_fields(released_user());
+    assert!(missing.is_empty(), "{missing:#?}");
+}

@@ -1,0 +1,179 @@
+//! Every field that a released command printed with `--json` is there and has the same type.
+
+use serde_json::Value;
+use std::collections::BTreeSet;
+use tests::cluster::Cluster;
+use tests::command_line::{CommandLine, Ran};
+use tests::guests::Guest;
+use tests::storage_nodes::StorageNodes;
+
+/// A line for each field: the command, the field's path and its type.
+const RELEASED: &str = include_str!("../../released/json-fields.txt");
+
+/// A coordinator, and the fields that commands have printed so far.
+struct Recorder {
+    cluster: Cluster,
+    fields: BTreeSet<String>,
+}
+
+impl Recorder {
+    /// Runs a command with more arguments against the coordinator.
+    fn run(&mut self, command: &str, more: &[&str]) -> Value {
+        let ran = self.cluster.run(&words(command, more));
+        self.record(command, &ran)
+    }
+
+    fn run_as_admin(&mut self, command: &str, more: &[&str]) -> Value {
+        let ran = self.cluster.run_as_admin(&words(command, more));
+        self.record(command, &ran)
+    }
+
+    fn run_offline(&mut self, command: &str, more: &[&str]) {
+        let all = words(command, &[more, &["--json"]].concat());
+        let ran = self.cluster.user.run(&all);
+        self.record(command, &ran);
+    }
+
+    /// Records the fields of all values that a command has printed. Returns the last value.
+    fn record(&mut self, command: &str, ran: &Ran) -> Value {
+        assert_eq!(ran.code, 0, "{command}: {}", ran.stderr);
+        let mut last = Value::Null;
+        for value in serde_json::Deserializer::from_slice(&ran.stdout).into_iter() {
+            last = value.unwrap_or_else(|error| panic!("{command}: {error}"));
+            add_fields(&format!("{command}: "), &last, &mut self.fields);
+        }
+        last
+    }
+}
+
+fn words<'a>(command: &'a str, more: &[&'a str]) -> Vec<&'a str> {
+    command.split(' ').chain(more.iter().copied()).collect()
+}
+
+fn add_fields(path: &str, value: &Value, fields: &mut BTreeSet<String>) {
+    let kind = match value {
+        Value::Null => return,
+        Value::Bool(_) => "boolean",
+        Value::Number(_) => "number",
+        Value::String(_) => "string",
+        Value::Array(items) => {
+            for item in items {
+                add_fields(&format!("{path}[]"), item, fields);
+            }
+            "array"
+        }
+        Value::Object(members) => {
+            for (name, member) in members {
+                add_fields(&format!("{path}.{name}"), member, fields);
+            }
+            return;
+        }
+    };
+    fields.insert(format!("{path} {kind}"));
+}
+
+fn text(value: &Value, pointer: &str) -> String {
+    let found = value.pointer(pointer).and_then(Value::as_str);
+    found.unwrap_or_else(|| panic!("{pointer}: {value}")).into()
+}
+
+fn programs(recorder: &mut Recorder) {
+    let user = &recorder.cluster.user;
+    user.file("copying.wasm", Guest::Text.module());
+    recorder.run("program inspect copying.wasm", &[]);
+    recorder.run("program add copying.wasm", &[]);
+    recorder.run("program list", &[]);
+    recorder.run("program inspect wordcount", &[]);
+    recorder.run("program withdraw copying@1.0.0", &["--reason", "a test"]);
+    let files = ["--input", "input.txt", "--output", "alone"];
+    recorder.run_offline("program run wordcount", &files);
+}
+
+fn jobs(recorder: &mut Recorder) {
+    // No volunteer has joined yet.
+    let waiting = recorder.cluster.count_words_later("lines:1KiB");
+    recorder.run("job cancel", &[&waiting]);
+    recorder.cluster.add_volunteers(&["ann", "bob"]);
+    let count = ["--program", "wordcount", "--input", "input.txt"];
+    let job = text(&recorder.run("job submit", &count), "/job_id");
+    let files = ["--output", "result", "--proof", "proof"];
+    recorder.run(
+        "job results --wait",
+        &[&[job.as_str()], &files[..]].concat(),
+    );
+    recorder.run("job watch", &[&job]);
+    recorder.run("job log", &[&job, "--task", "0"]);
+    recorder.run("job export", &[&job, "--output", "exported"]);
+    recorder.run_offline("job results --from exported", &["--output", "again"]);
+    recorder.run("job submit --wait --output other", &count);
+    recorder.run("job list", &[]);
+    recorder.run("ledger show", &[&job]);
+}
+
+fn ledger(recorder: &mut Recorder) {
+    recorder.run("ledger verify", &[]);
+    recorder.run_offline("ledger verify --proof proof", &[]);
+    recorder.run("ledger show 0", &[]);
+    recorder.run("ledger show @1", &[]);
+    recorder.run("ledger export copy", &[]);
+    recorder.run_as_admin("ledger policy status", &[]);
+    let mut nodes = StorageNodes::start(&recorder.cluster.user, 0);
+    nodes.add(&recorder.cluster.user, "s4");
+    recorder.run_as_admin("ledger policy add", &[&nodes.url("s4")]);
+    recorder.run_as_admin("ledger policy withdraw", &[]);
+}
+
+fn keys_and_tokens(recorder: &mut Recorder) {
+    let shown = recorder.run("key show", &[]);
+    recorder.run("key export mine.key", &[]);
+    recorder.run("key import mine.key", &["--data", "elsewhere"]);
+    recorder.run_as_admin(
+        "key approve",
+        &[&text(&shown, "/public_key"), "--note", "me"],
+    );
+    recorder.run_as_admin("key list", &[]);
+    let token = ["--scope", "jobs:read", "--name", "ci", "--output", "ci"];
+    let token = recorder.run_as_admin("token create --expires 9", &token);
+    recorder.run_as_admin("token list", &[]);
+    recorder.run_as_admin("token revoke", &[&text(&token, "/id")]);
+}
+
+fn volunteers(recorder: &mut Recorder) {
+    let ann = recorder.cluster.node("ann").unwrap().node_key.to_string();
+    recorder.run_as_admin("node pool add", &[&ann, "lab"]);
+    recorder.run_as_admin("node trust", &[&ann]);
+    recorder.run_as_admin("node list", &[]);
+    recorder.run_as_admin("node show", &[&ann]);
+    recorder.run_as_admin("node pairs", &[]);
+    recorder.run_as_admin("node untrust", &[&ann]);
+    recorder.run_as_admin("node pool remove", &[&ann, "lab"]);
+    recorder.run_as_admin("node ban", &[&ann, "--reason", "a test", "--days", "1"]);
+    recorder.run_as_admin("node unban", &[&ann, "--reason", "a test"]);
+}
+
+/// Runs the released commands with this user's binary. Returns the recorded fields that they did
+/// not print.
+pub(super) fn missing_fields(user: CommandLine) -> Vec<&'static str> {
+    let cluster = Cluster::start_in(user, &["--event-log", "events.log"]);
+    cluster.text_file(3_000);
+    let fields = BTreeSet::new();
+    let mut recorder = Recorder { cluster, fields };
+    for commands in [jobs, programs, ledger, keys_and_tokens, volunteers] {
+        commands(&mut recorder);
+    }
+    recorder.cluster.coordinator.terminate();
+    assert!(recorder.cluster.coordinator.until_ended().success());
+    recorder.run_offline("doctor replay events.log", &[]);
+    // For a new recording: `tests/released/README.md`.
+    for field in &recorder.fields {
+        println!("{field}");
+    }
+    let is_missing = |field: &&str| !recorder.fields.contains(*field);
+    RELEASED.lines().filter(is_missing).collect()
+}
+
+#[test]
+fn every_released_field_of_json_is_printed_with_its_type() {
+    let missing = missing_fields(CommandLine::default());
+    assert!(missing.is_empty(), "{missing:#?}");
+}
