@@ -27,10 +27,10 @@ impl Console {
     /// Prints the first line.
     pub(super) fn starts(&self, node: NodeKey, url: &str, slots: u16) {
         let short: String = node.to_string().chars().take(8).collect();
-        let plural = if slots == 1 { "slot" } else { "slots" };
+        let slots = counted(slots, "slot");
         self.line(
             "starts",
-            &format!("node {short} with {slots} {plural} joins {url}"),
+            &format!("node {short} with {slots} joins {url}"),
             &[("node_key", node.to_string().into()), ("url", url.into())],
         );
     }
