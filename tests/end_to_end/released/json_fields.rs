@@ -121,6 +121,24 @@ fn ledger(recorder: &mut Recorder) {
     nodes.add(&recorder.cluster.user, "s4");
     recorder.run_as_admin("ledger policy add", &[&nodes.url("s4")]);
     recorder.run_as_admin("ledger policy withdraw", &[]);
+    recorder.run_as_admin("ledger policy remove", &["s3"]);
+    recorder.run_as_admin("ledger policy withdraw", &[]);
+}
+
+fn storage(recorder: &mut Recorder) {
+    let user = &recorder.cluster.user;
+    let args = words(
+        "storage --json --data s5 --name s5",
+        &["--listen", "127.0.0.1:0"],
+    );
+    let node = user.start_with_output(&args, "s5.log", "s5.json");
+    let printed = recorder.cluster.until("the storage node listens", |_| {
+        let printed = std::fs::read(user.home().join("s5.json")).ok()?;
+        serde_json::from_slice(&printed).ok()
+    });
+    node.terminate();
+    node.until_done();
+    add_fields("storage: ", &printed, &mut recorder.fields);
 }
 
 fn keys_and_tokens(recorder: &mut Recorder) {
@@ -158,7 +176,7 @@ pub(super) fn missing_fields(user: CommandLine) -> Vec<&'static str> {
     cluster.text_file(3_000);
     let fields = BTreeSet::new();
     let mut recorder = Recorder { cluster, fields };
-    for commands in [jobs, programs, ledger, keys_and_tokens, volunteers] {
+    for commands in [jobs, programs, ledger, storage, keys_and_tokens, volunteers] {
         commands(&mut recorder);
     }
     recorder.cluster.coordinator.terminate();
