@@ -55,3 +55,4 @@ mod source_shown;
 mod sources;
 mod submit;
 mod subset;
+mod table_lock;

@@ -48,6 +48,8 @@ pub struct TestServer {
     pub clock: Clock,
     /// Its database, for data that only volunteers could produce.
     pub store: Store,
+    /// URL of that database, if it is on PostgreSQL.
+    pub postgres: Option<String>,
     /// Its leader lease.
     pub lease: Lease,
     own_token: String,
@@ -229,14 +231,7 @@ impl TestServerBuilder {
         // Another test of this process may have done it already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let dir = TempDir::new();
-        let target = if self.is_on_postgres {
-            let url = tokio::task::spawn_blocking(postgres::new_database).await;
-            let url = url.expect("there is a database");
-            StoreTarget::Postgres(url.parse().expect("our own address"))
-        } else {
-            StoreTarget::Sqlite(dir.path().join("store.sqlite"))
-        };
-        let store = Store::open(&target).await.expect("a new database");
+        let (store, postgres) = self.new_store(&dir).await;
         let own_token = admin_token(&store, &self.clock).await;
         let leader_key = SecretKey::from_seed(&random_bytes());
         let origin = self.origin.clone();
@@ -307,6 +302,7 @@ impl TestServerBuilder {
             chain,
             clock: self.clock,
             store,
+            postgres,
             lease,
             own_token,
             http: reqwest::Client::new(),
@@ -316,6 +312,19 @@ impl TestServerBuilder {
             stop,
             _dir: dir,
         }
+    }
+
+    /// Opens a new database. Also returns its URL if it is on PostgreSQL.
+    async fn new_store(&self, dir: &TempDir) -> (Store, Option<String>) {
+        let (target, url) = if self.is_on_postgres {
+            let url = tokio::task::spawn_blocking(postgres::new_database).await;
+            let url = url.expect("there is a database");
+            let target = StoreTarget::Postgres(url.parse().expect("our own address"));
+            (target, Some(url))
+        } else {
+            (StoreTarget::Sqlite(dir.path().join("store.sqlite")), None)
+        };
+        (Store::open(&target).await.expect("a new database"), url)
     }
 
     fn api(&self, own_token: &str) -> ApiConfig {

@@ -1,9 +1,10 @@
 //! What keeps a standing job from going on: its time, a late cancel, and a withdrawn program.
 
 use super::order_outputs::{correct, nth_run};
-use super::order_runs::{complete, run_once, users};
+use super::order_runs::{complete, decide, end, run_once, users};
 use super::orders::{order, post, published_as, signed_cancel, until};
 use super::programs::withdrawal;
+use super::table_lock::TableLock;
 use platform::clock::Clock;
 use shared::api::orders::{OrderEnd, OrderProblem, OrderState, OrderView};
 use shared::api::problem::ProblemCode;
@@ -25,6 +26,30 @@ async fn a_standing_job_ends_when_its_time_is_over() {
     let view = until(&bob, id, "its end", |view| view.end.is_some()).await;
     assert_eq!((view.end, view.runs), (Some(OrderEnd::Until), 1));
     assert_eq!((view.state, view.problem), (OrderState::Ended, None));
+}
+
+#[tokio::test]
+async fn no_run_begins_if_the_time_ends_while_the_newest_version_is_looked_up() {
+    let clock = Clock::manual(Clock::System.now());
+    let server = TestServer::builder().clock(clock).on_postgres();
+    let server = server.start().await;
+    let (ann, first, bob, program) = users(&server).await;
+    let order = Order {
+        until_ms: server.clock.now().plus(60_000),
+        ..order(&server, &bob, &program, first.id(&ann))
+    };
+    let id = post(&bob, &order).await.order_id;
+    let run = nth_run(&bob, id, 1).await;
+    ann.publish_version(&first.next(&ann, &[b"three"])).await;
+    decide(&server, &bob, run, &[b"one", b"two"]).await;
+    let mut sources = TableLock::take(&server, "sources").await;
+    end(&server, run).await;
+    sources.until_waited_for().await;
+    server.clock.advance(60_000);
+    sources.release().await;
+    let is_decided = |view: &OrderView| view.end.is_some() || view.runs > 1;
+    let view = until(&bob, id, "its end", is_decided).await;
+    assert_eq!((view.end, view.runs), (Some(OrderEnd::Until), 1));
 }
 
 #[tokio::test]

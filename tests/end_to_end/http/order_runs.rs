@@ -56,6 +56,12 @@ pub(super) async fn voters<'a>(server: &'a TestServer, run: &JobView) -> Voters<
 /// Decides the tasks that have taken no earlier result. Each output is the first letter of the
 /// input. Then the run ends.
 pub(super) async fn complete(server: &TestServer, user: &TestUser, run: JobId, inputs: &[&[u8]]) {
+    decide(server, user, run, inputs).await;
+    end(server, run).await;
+}
+
+/// As [`complete`], but the run does not end.
+pub(super) async fn decide(server: &TestServer, user: &TestUser, run: JobId, inputs: &[&[u8]]) {
     let voters = voters(server, &begun(user, run).await).await;
     let decided: ResultsPage = user.get(&format!("jobs/{run}/results")).await.ok();
     let decided: BTreeSet<u32> = decided.results.iter().map(|one| one.task).collect();
@@ -64,7 +70,6 @@ pub(super) async fn complete(server: &TestServer, user: &TestUser, run: JobId, i
             voters.accept(task, input, &input[..1], None).await;
         }
     }
-    end(server, run).await;
 }
 
 /// Ends a run whose tasks are decided. One that took all results has ended by itself.
