@@ -101,20 +101,24 @@ fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
 
 #[test]
 fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
-    let cluster = Cluster::start(&[]);
-    let [first, second, third] = browsers(&cluster);
-    cluster.text_file(190_000);
-    let job = cluster.count_words("lines:2KiB", &[]);
+    let mut cluster = Cluster::start(&[]);
+    let [first, second] = browsers(&cluster);
+    cluster.volunteer("eve", &LIES_ON_HALF);
+    cluster.text_file(100_000);
+    // Three must agree, so the job cannot end before more volunteers come.
+    let job = cluster.count_words("lines:2KiB", &["--trust", "5"]);
     cluster.until("some tasks are accepted", |cluster| {
-        (cluster.decided(&job) > 3).then_some(())
+        (cluster.decided(&job) > 0).then_some(())
     });
-    third.kill();
+    second.kill();
+    assert!(cluster.decided(&job) < cluster.job(&job).task_count);
+    cluster.kill_volunteer("eve");
+    cluster.add_volunteers(&["ann", "bob"]);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")
     );
     first.close();
-    second.close();
 }
 
 #[test]
