@@ -59,6 +59,8 @@ pub struct Settings {
     pub width: u32,
     /// Whether the system prefers dark colours.
     pub is_dark: bool,
+    /// Whether the test calls [`Browser::requests_of_page`]. The recording costs CPU time.
+    pub records_requests: bool,
 }
 
 impl Default for Settings {
@@ -70,6 +72,7 @@ impl Default for Settings {
             languages: "en",
             width: 1280,
             is_dark: false,
+            records_requests: false,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Before Start, a page only shows itself. The submitter's pages also run the submitter's own
 //! workers.
 
-use tests::browser::Browser;
+use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 
 /// The pages; the part of the pages' module that each needs besides the first one; and the workers
@@ -28,7 +28,10 @@ fn part(name: &str) -> Option<&str> {
 fn before_start_there_is_no_worker_no_socket_and_no_code_but_that_of_the_page() {
     let cluster = Cluster::start(&[]);
     for (path, own, workers) in PAGES {
-        let browser = Browser::start();
+        let browser = Browser::with(Settings {
+            records_requests: true,
+            ..Settings::default()
+        });
         browser.saves_data();
         browser.open(&format!("{}{path}", cluster.url()));
         // By now the page has requested everything that it loads at its start.

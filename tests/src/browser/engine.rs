@@ -139,10 +139,12 @@ impl Engine {
                     }
                     _ => json!({"args": args}),
                 };
-                json!({
-                    "goog:loggingPrefs": {"browser": "ALL", "performance": "ALL"},
-                    "goog:chromeOptions": options,
-                })
+                let logs = if settings.records_requests {
+                    json!({"browser": "ALL", "performance": "ALL"})
+                } else {
+                    json!({"browser": "ALL"})
+                };
+                json!({"goog:loggingPrefs": logs, "goog:chromeOptions": options})
             }
             Self::Firefox => json!({
                 "moz:firefoxOptions": {"args": ["-headless"], "prefs": {

@@ -53,7 +53,7 @@ impl Browser {
     }
 
     /// Requests of the page since the last call, as long as it has no workers. Requests of workers
-    /// are only known when the browser has ended.
+    /// are only known when the browser has ended. Needs the setting `records_requests`.
     pub fn requests_of_page(&self) -> Vec<String> {
         let entries = self.must("POST", "/se/log", &json!({"type": "performance"}));
         let entries = entries.as_array().cloned().unwrap_or_default();
