@@ -77,7 +77,7 @@ impl ResultArgs {
         let (outputs, bytes) = (counted(chunks.len(), "output"), size(written.bytes));
         let replaced = written.replaced_words();
         console.say(&format!(
-            "Result of the {outputs} in {label}: {bytes} to {output}{replaced}"
+            "Result of {outputs} in {label}: {bytes} to {output}{replaced}"
         ));
         tell_warnings(console, reduction.reducer());
         if !session.print.is_json() {
