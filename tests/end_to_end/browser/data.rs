@@ -273,3 +273,34 @@ fn the_owner_lets_in_who_asks_and_takes_that_back() {
     reader.until_text("main [role=alert]", "Not allowed");
     assert!(reader.has("#submit-job:disabled"));
 }
+
+#[test]
+fn a_new_request_to_read_takes_neither_the_place_nor_the_focus_of_an_earlier_one() {
+    let cluster = Cluster::start(&[]);
+    cluster.text_file(100);
+    let args = ["source", "publish", "diary", "--input", "input.txt"];
+    let _ = cluster.run(&args).ended(0);
+    let url = cluster.url();
+    let asks = |note: &str| {
+        let ask = ["source", "ask", "diary", "--note", note, "--url", &url];
+        let _ = CommandLine::default().run(&ask).ended(0);
+    };
+    asks("I am Bob");
+    let owner = Browser::start();
+    owner.open(&format!("{url}/data/diary"));
+    let key = cluster.user.data().join("submitter.key");
+    owner.upload("#load-submitter-key", &key);
+    owner.until_text("#wishes", "I am Bob");
+    owner.tabs_to("#wishes .let-in");
+
+    asks("I am Eve");
+    owner.until_text("#wishes", "I am Eve");
+    let first = owner.text("#wishes li").expect("a request");
+    assert!(first.contains("I am Bob"), "{first}");
+    owner.key(Key::Enter);
+    owner.until("one request is answered", |browser| {
+        (browser.count("#wishes li") == 1).then_some(())
+    });
+    let left = owner.text("#wishes").expect("a request");
+    assert!(left.contains("I am Eve"), "{left}");
+}

@@ -73,6 +73,7 @@ pub(crate) fn Readers(props: &ReadersProps) -> Html {
 pub(crate) struct WishesProps {
     /// Name of the source.
     pub(crate) name: String,
+    /// Newest first, as the server sends them.
     pub(crate) wishes: Vec<WishView>,
     /// Gets the owner's decisions.
     pub(crate) on_decide: Callback<SourceRequest>,
@@ -104,11 +105,14 @@ pub(crate) fn Wishes(props: &WishesProps) -> Html {
             </li>
         }
     };
+    // Oldest first. Otherwise a new request would move its button to where the owner is about to
+    // click.
+    let cards = props.wishes.iter().rev().map(card);
     html! {
         <section class="stack" aria-labelledby="wishes-heading">
             <h2 id="wishes-heading">{ texts.say("data-wishes") }</h2>
             { days }
-            <ul class="tight" role="list" id="wishes">{ for props.wishes.iter().map(card) }</ul>
+            <ul class="tight" role="list" id="wishes">{ for cards }</ul>
         </section>
     }
 }
