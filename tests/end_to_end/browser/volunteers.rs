@@ -101,6 +101,24 @@ fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
 
 #[test]
 fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
+    let cluster = Cluster::start(&[]);
+    let [first, second, third] = browsers(&cluster);
+    cluster.text_file(190_000);
+    let job = cluster.count_words("lines:2KiB", &[]);
+    cluster.until("some tasks are accepted", |cluster| {
+        (cluster.decided(&job) > 3).then_some(())
+    });
+    third.kill();
+    assert_eq!(
+        cluster.result(&job),
+        cluster.local("wordcount", "input.txt")
+    );
+    first.close();
+    second.close();
+}
+
+#[test]
+fn later_volunteers_finish_the_job_of_a_browser_that_was_killed() {
     let mut cluster = Cluster::start(&[]);
     let [first, second] = browsers(&cluster);
     cluster.volunteer("eve", &LIES_ON_HALF);
