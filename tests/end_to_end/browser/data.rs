@@ -17,6 +17,15 @@ fn publish(cluster: &Cluster, name: &str, title: &str, text: &str) {
     let _ = cluster.run(&[&what[..], &how].concat()).ended(0);
 }
 
+/// Starts a coordinator with the source `diary`, which only its owner may read.
+fn with_diary(bytes: usize) -> Cluster {
+    let cluster = Cluster::start(&[]);
+    cluster.text_file(bytes);
+    let args = ["source", "publish", "diary", "--input", "input.txt"];
+    let _ = cluster.run(&args).ended(0);
+    cluster
+}
+
 #[test]
 fn data_is_found_followed_by_keyboard_and_marked_when_it_has_a_newer_version() {
     let cluster = Cluster::start(&[]);
@@ -203,10 +212,7 @@ fn the_owner_lets_a_key_in_limits_the_versions_and_takes_the_data_down() {
 
 #[test]
 fn the_owner_lets_in_who_asks_and_takes_that_back() {
-    let cluster = Cluster::start(&[]);
-    cluster.text_file(40_000);
-    let args = ["source", "publish", "diary", "--input", "input.txt"];
-    let _ = cluster.run(&args).ended(0);
+    let cluster = with_diary(40_000);
     let page = format!("{}/data/diary", cluster.url());
 
     let reader = Browser::start();
@@ -276,10 +282,7 @@ fn the_owner_lets_in_who_asks_and_takes_that_back() {
 
 #[test]
 fn a_new_request_to_read_takes_neither_the_place_nor_the_focus_of_an_earlier_one() {
-    let cluster = Cluster::start(&[]);
-    cluster.text_file(100);
-    let args = ["source", "publish", "diary", "--input", "input.txt"];
-    let _ = cluster.run(&args).ended(0);
+    let cluster = with_diary(100);
     let url = cluster.url();
     let asks = |note: &str| {
         let ask = ["source", "ask", "diary", "--note", note, "--url", &url];

@@ -4,8 +4,7 @@ use sqlx::{Connection as _, PgConnection};
 use std::time::Duration;
 use tests::server::TestServer;
 
-/// Whether another connection waits for this one. Unlike `pg_stat_activity`, `pg_locks` is read
-/// anew within a transaction (PostgreSQL manual, "Viewing Statistics" and "pg_locks").
+/// Whether another connection waits for a lock of this one.
 const IS_WAITED_FOR: &str = "SELECT EXISTS (SELECT 1 FROM pg_locks \
      WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))";
 
