@@ -108,12 +108,14 @@ impl TestServer {
     }
 
     async fn is_all_stored(&self) -> bool {
-        // Reading an entry fails if it is stored meanwhile.
+        let last_block = async || self.store.ledger_last_cut().await.expect("the store works");
+        let before = last_block().await;
+        // This takes several queries. If a block is cut between them, it fails or finds nothing,
+        // although later entries are queued. So the last block must be the same afterwards.
         let queued = self.store.ledger_uncut(1, 0).await;
-        let last = self.store.ledger_last_cut().await;
-        let last = last.expect("the store works");
         queued.is_ok_and(|queued| queued.is_empty())
-            && last.is_none_or(|last| last.certificate.is_some())
+            && last_block().await == before
+            && before.is_none_or(|block| block.certificate.is_some())
     }
 
     /// Stops storing. From now on the test does it.
