@@ -2,7 +2,7 @@
 //! them.
 
 use crate::cargo;
-use crate::programs;
+use crate::programs::{self, Kernels};
 use crate::step::step;
 use crate::tools;
 use crate::wasm_targets;
@@ -22,14 +22,17 @@ pub(crate) fn release() -> Result<()> {
     })
 }
 
-/// Builds everything for the demo. A release would take twice the time, and the demo would not be
-/// much faster: what computes in it is optimised in every profile (Cargo.toml).
+/// Builds everything for the demo. A release would take much longer, and the demo would not be much
+/// faster: what computes in it is optimised in every profile (Cargo.toml).
 pub(crate) fn trial() -> Result<()> {
     step("C compiler", tools::c_compiler)?;
-    guest_programs()?;
-    web_part()?;
+    programs_into(&embedded(), Kernels::Without)?;
+    step("web part", || {
+        web::build(Size::Unoptimised, &embedded().join("web"))
+    })?;
     step("manyhands", || {
-        cargo::run(&["build", "--locked", "--workspace", "--bin", "manyhands"])
+        let build = cargo::command(&["build", "--locked", "--workspace", "--bin", "manyhands"]);
+        cargo::finish(cargo::compiled_once(build))
     })
 }
 
@@ -40,10 +43,7 @@ pub(crate) fn embedded() -> PathBuf {
 
 /// `cargo xtask embed`: everything that the binary carries, built into `folder`.
 pub(crate) fn embed(folder: &Path) -> Result<()> {
-    add_wasm_targets()?;
-    step("guest programs", || {
-        programs::build(&folder.join("programs"))
-    })?;
+    programs_into(folder, Kernels::With)?;
     step("web part", || web::build(Size::Small, &folder.join("web")))
 }
 
@@ -57,9 +57,13 @@ pub(crate) fn web_part() -> Result<()> {
 
 /// `cargo xtask programs`: the guest programs.
 pub(crate) fn guest_programs() -> Result<()> {
+    programs_into(&embedded(), Kernels::With)
+}
+
+fn programs_into(folder: &Path, kernels: Kernels) -> Result<()> {
     add_wasm_targets()?;
     step("guest programs", || {
-        programs::build(&embedded().join("programs"))
+        programs::build(&folder.join("programs"), kernels)
     })
 }
 

@@ -60,6 +60,15 @@ pub(crate) fn linted(args: &[&str]) -> Command {
     command
 }
 
+/// Turns incremental compilation off, unless `CARGO_INCREMENTAL` asks for it. What cargo would store
+/// for later builds slows the first one down.
+pub(crate) fn compiled_once(mut command: Command) -> Command {
+    if std::env::var_os("CARGO_INCREMENTAL").is_none() {
+        command.env("CARGO_INCREMENTAL", "0");
+    }
+    command
+}
+
 /// Runs cargo and shows what it prints.
 pub(crate) fn run(args: &[&str]) -> Result<()> {
     finish(command(args))

@@ -25,15 +25,26 @@ const NOTES: &str = "notes.json";
 /// Its module, where it is embedded. One beside its source is embedded as it is.
 pub(crate) const MODULE: &str = "program.wasm";
 
+/// Whether a build includes the package `kernels`. Only tests and benchmarks run its modules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kernels {
+    With,
+    Without,
+}
+
 /// Builds all programs into `folder`, each as `program.wasm`, `manifest.json` and `notes.json`.
 /// Files that have not changed are not touched, so that cargo builds nothing needlessly.
-pub(crate) fn build(folder: &Path) -> Result<()> {
+pub(crate) fn build(folder: &Path, kernels: Kernels) -> Result<()> {
     let source = source();
     let names = names(&source)?;
     let target = Metadata::of_workspace()?
         .target_directory()?
         .join("programs");
-    run_cargo("build", WORKSPACE, &target, |_| {})?;
+    run_cargo("build", WORKSPACE, &target, |command| {
+        if kernels == Kernels::Without {
+            command.args(["--workspace", "--exclude", "kernels"]);
+        }
+    })?;
     let modules = target.join(TARGET).join("release");
     for name in &names {
         let to = folder.join(name);

@@ -4,7 +4,7 @@ mod report;
 
 use crate::axe;
 use crate::build;
-use crate::cargo::{self, Metadata};
+use crate::cargo::{self, Metadata, compiled_once};
 use crate::check;
 use crate::demo;
 use crate::deny;
@@ -120,14 +120,6 @@ fn all_steps(args: &TestArgs) -> Result<u64> {
 /// [`cargo::linted`] without incremental compilation, unless `CARGO_INCREMENTAL` asks for it.
 fn linted(args: &[&str]) -> Command {
     compiled_once(cargo::linted(args))
-}
-
-/// Everything is compiled once here. What cargo would store for later builds only takes time.
-fn compiled_once(mut command: Command) -> Command {
-    if std::env::var_os("CARGO_INCREMENTAL").is_none() {
-        command.env("CARGO_INCREMENTAL", "0");
-    }
-    command
 }
 
 /// What [`beside_the_web_part`] has made and found out.

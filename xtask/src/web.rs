@@ -30,8 +30,11 @@ const SANDBOX: &str = "sandbox";
 pub(crate) enum Size {
     /// For releases: as small as it gets.
     Small,
-    /// For tests and the demo: built in a third of the time.
+    /// For tests: built in a third of the time.
     Quick,
+    /// For the demo: optimised only where it computes, like the demo's binary. With it, the browser
+    /// tests would lose more time than the build saves.
+    Unoptimised,
 }
 
 impl Size {
@@ -39,6 +42,15 @@ impl Size {
         match self {
             Self::Small => "wasm",
             Self::Quick => "wasm-quick",
+            Self::Unoptimised => "dev",
+        }
+    }
+
+    /// The folder in which cargo leaves the modules of [`Self::profile`].
+    const fn folder(self) -> &'static str {
+        match self {
+            Self::Small | Self::Quick => self.profile(),
+            Self::Unoptimised => "debug",
         }
     }
 
@@ -47,6 +59,7 @@ impl Size {
         match self {
             Self::Small => 11,
             Self::Quick => 5,
+            Self::Unoptimised => 2,
         }
     }
 }
@@ -75,9 +88,9 @@ pub(crate) fn check_size(folder: &Path) -> Result<()> {
 pub(crate) fn build(size: Size, folder: &Path) -> Result<()> {
     let metadata = Metadata::of_workspace()?;
     let workers = workers(&metadata)?;
-    let profile = size.profile();
-    compile(profile, !workers.is_empty())?;
-    let built = metadata.target_directory()?.join(TARGET).join(profile);
+    compile(size.profile(), !workers.is_empty())?;
+    let built = metadata.target_directory()?.join(TARGET);
+    let built = built.join(size.folder());
 
     let mut assets = Assets::new(size.quality());
     let mut names = Names::default();
@@ -217,7 +230,7 @@ fn compile(profile: &str, with_workers: bool) -> Result<()> {
     if with_workers {
         args.extend(["--package", WORKERS]);
     }
-    cargo::run(&args)
+    cargo::finish(cargo::compiled_once(cargo::command(&args)))
 }
 
 /// A module and the script that wasm-bindgen makes for it.
