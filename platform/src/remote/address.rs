@@ -121,6 +121,8 @@ mod tests {
             ("http://127.0.0.1:8080/", "http://127.0.0.1:8080"),
             ("HTTPS://Example.org:443", "https://example.org"),
             ("http://[::1]:9", "http://[::1]:9"),
+            ("https://Bücher.example", "https://xn--bcher-kva.example"),
+            ("https://例子。测试", "https://xn--fsqu00a.xn--0zwm56d"),
         ] {
             assert_eq!(text.parse::<Address>().unwrap().text(), expected);
         }
