@@ -9,6 +9,7 @@ use platform::clock::Clock;
 use shared::api::jobs::{CancelJob, JobState};
 use shared::ids::JobId;
 use shared::job::Cancel;
+use shared::text::plural::counted_as;
 
 #[derive(Debug, Args)]
 pub(crate) struct CancelArgs {
@@ -37,9 +38,9 @@ impl CancelArgs {
                 JobState::Running => "being cancelled",
                 ended => ended.as_str(),
             };
-            let (id, tasks) = (job.job_id, job.task_count);
+            let (id, tasks) = (job.job_id, counted_as(job.task_count, "task is", "tasks are"));
             format!(
-                "job {id} is {now}; {done} of {tasks} tasks are done, read them with: manyhands job results {id} --partial"
+                "job {id} is {now}; {done} of {tasks} done, read them with: manyhands job results {id} --partial"
             )
         })
     }

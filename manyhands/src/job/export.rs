@@ -11,6 +11,7 @@ use anyhow::Result;
 use clap::Args;
 use serde_json::json;
 use shared::ids::JobId;
+use shared::text::plural::counted;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::collection::Collection;
@@ -87,7 +88,8 @@ impl ExportArgs {
         });
         session.print.show(&summary, || {
             format!(
-                "{decided} of {tasks} tasks of job {} written to {directory}, all verified",
+                "{decided} of {} of job {} written to {directory}, all verified",
+                counted(tasks, "task"),
                 job.id()
             )
         })

@@ -8,6 +8,7 @@ use crate::failure::{Exit, with_exit};
 use anyhow::Result;
 use shared::ids::JobId;
 use shared::submitter::job_results::incomplete;
+use shared::text::plural::counted_as;
 use std::sync::Arc;
 use submitter::collection::Collection;
 use submitter::source_data::JobOutputs;
@@ -33,10 +34,11 @@ async fn fetch(session: &Session, id: JobId) -> Result<JobOutputs> {
     let mut collection = Collection::on(Spool::new(&session.scratch)?, job);
     collection.fetch(client).await?;
     if let Some(without) = incomplete(collection.tasks()) {
-        let (missing, tasks) = (without.missing, without.task_count);
+        let missing = without.missing;
+        let tasks = counted_as(without.task_count, "task has", "tasks have");
         let (first, why) = (without.first, without.why);
         let words = format!(
-            "the outputs of job {id} cannot be published: {missing} of {tasks} tasks have none (task {first} {why})"
+            "the outputs of job {id} cannot be published: {missing} of {tasks} none (task {first} {why})"
         );
         return Err(with_exit(Exit::Failed, words));
     }

@@ -5,6 +5,7 @@ use anyhow::Result;
 use clap::Args;
 use shared::program::is_program_name;
 use shared::program::manifest::Manifest;
+use shared::text::plural::counted_as;
 use submitter::connection::ApiClient;
 use submitter::sources::VerifiedSource;
 use submitter::submission::SubmissionInput;
@@ -53,12 +54,13 @@ impl SourceArgs {
             return Ok(Some(version));
         }
         let see = format!("see: manyhands source show {name}");
+        let keys = counted_as(needed, "key has", "keys have");
         if wanted != name || self.agreed.is_none() {
             let label = version.source.label();
             let (exit, why) = if view.version.kept {
                 (
                     Exit::Failed,
-                    format!("fewer than {needed} keys have signed the data of {label}"),
+                    format!("fewer than {keys} signed the data of {label}"),
                 )
             } else {
                 (Exit::NotFound, format!("{label} is no longer kept"))
@@ -76,7 +78,7 @@ impl SourceArgs {
                 return Ok(Some(version));
             }
         }
-        let why = format!("{needed} keys have signed the data of no version of {name}");
+        let why = format!("{keys} signed the data of no version of {name}");
         Err(with_exit(Exit::Failed, format!("{why}; {see}")))
     }
 }

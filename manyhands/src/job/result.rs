@@ -26,7 +26,7 @@ use shared::job::Job;
 use shared::program::notes::Notes;
 use shared::submitter::job_results::{Incomplete, incomplete};
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
-use shared::text::plural::counted;
+use shared::text::plural::{counted, counted_as};
 use std::sync::Arc;
 use submitter::collection::{Collection, Publication};
 use submitter::connection::ApiClient;
@@ -302,8 +302,8 @@ impl ResultCollector {
         let tasks = self.collection.job().job().task_count;
         let (verified, where_from) = match on_ledger {
             Some(ledger) => {
-                let (entries, origin) = (ledger.size, plain(&ledger.origin));
-                ("Verified", format!(" on the {entries} entries of {origin}"))
+                let (entries, origin) = (counted(ledger.size, "entry"), plain(&ledger.origin));
+                ("Verified", format!(" on the {entries} of {origin}"))
             }
             None => ("Checked", ", not compared with the ledger".to_owned()),
         };
@@ -317,7 +317,8 @@ impl ResultCollector {
         ));
         if missing > 0 {
             console.say(&format!(
-                "The result is partial: {missing} of {tasks} tasks have no output in it."
+                "The result is partial: {missing} of {} no output in it.",
+                counted_as(tasks, "task has", "tasks have")
             ));
         }
         let answers = self.collection.answers();

@@ -5,6 +5,7 @@ use crate::coordinator_args::Session;
 use clap::Args;
 use shared::api::jobs::{Computed, JobView, ReuseView};
 use shared::job::{NotReused, Reuse};
+use shared::text::plural::counted_as;
 use std::io::{IsTerminal as _, stderr};
 use std::time::Duration;
 use submitter::submission::PreparedJob;
@@ -39,7 +40,8 @@ fn words(reuse: &ReuseView, task_count: u32) -> Option<String> {
     if reuse.taken == 0 && reuse.computed.iter().all(is_new) {
         return None;
     }
-    let found = format!("{} of {task_count} results were there already", reuse.taken);
+    let results = counted_as(task_count, "result was", "results were");
+    let found = format!("{} of {results} there already", reuse.taken);
     let reasons = reuse.computed.iter();
     let reasons = reasons.map(|one| format!("{} ({})", one.because.words(), one.tasks));
     let reasons: Vec<String> = reasons.collect();
@@ -96,7 +98,7 @@ mod tests {
         );
         assert_eq!(
             said(&[Some(NotReused::Args)]).as_deref(),
-            Some("0 of 1 results were there already; the others are computed: other arguments (1)")
+            Some("0 of 1 result was there already; the others are computed: other arguments (1)")
         );
     }
 }

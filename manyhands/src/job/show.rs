@@ -13,6 +13,7 @@ use shared::api::jobs::Headline;
 use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
+use shared::text::plural::counted;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -109,7 +110,11 @@ fn text(progress: &JobProgress) -> String {
     let state = Headline::of(job.state, tasks.failed, count).words();
     add(
         "state",
-        &format!("{state}; {} of {count} tasks done", tasks.stored),
+        &format!(
+            "{state}; {} of {} done",
+            tasks.stored,
+            counted(count, "task")
+        ),
     );
     if let Some(reason) = &progress.reason {
         add("reason", &plain(reason));

@@ -74,7 +74,8 @@ pub(super) fn verify(
     place.print().show(&json, || {
         let (kind, origin) = (decoded.kind(), plain(pinned.origin()));
         format!(
-            "Entry {index} of {origin} is this {kind}. The ledger is certified with {size} entries."
+            "Entry {index} of {origin} is this {kind}. The ledger is certified with {}.",
+            counted(size, "entry")
         )
     })
 }
@@ -133,10 +134,10 @@ fn bundle_json(verified: &VerifiedBundle) -> Value {
 fn bundle_text(verified: &VerifiedBundle) -> String {
     let checkpoint = &verified.checkpoint.checkpoint;
     let mut text = format!(
-        "The proof bundle of job {} is valid: {} with {} entries contains it.\n",
+        "The proof bundle of job {} is valid: {} with {} contains it.\n",
         verified.job_id,
         plain(&checkpoint.origin),
-        checkpoint.size
+        counted(checkpoint.size, "entry")
     );
     let is_failed = |task: &&CountedTask| matches!(task.verdict, Verdict::Failed(_));
     let failed = verified.tasks.values().filter(is_failed).count();

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use shared::ids::{ChainId, Digest};
 use shared::ledger::entry::Entry;
 use shared::ledger::log::policy_text::CertifiedCheckpoint;
+use shared::text::plural::counted;
 use std::str::FromStr;
 use submitter::ledger::error::LedgerError;
 use submitter::ledger::finding::{Block, block_at_height, find, newest_block, proven_entry};
@@ -194,9 +195,9 @@ fn block_text(chain: ChainId, block: &Block) -> String {
 fn head_text(chain: ChainId, certified: &CertifiedCheckpoint, block: &Block) -> String {
     let checkpoint = &certified.checkpoint;
     format!(
-        "{}: {} entries\n  root {}\n  cosigned by {}\n\n{}",
+        "{}: {}\n  root {}\n  cosigned by {}\n\n{}",
         plain(&checkpoint.origin),
-        checkpoint.size,
+        counted(checkpoint.size, "entry"),
         checkpoint.root,
         cosigned(certified).join(", "),
         block_text(chain, block)

@@ -11,7 +11,7 @@ use shared::api::storage::{
     AddStorageNode, ProposalView, SeatChange, StorageNodeView, StorageView,
 };
 use shared::ids::Digest;
-use shared::text::plural::counted;
+use shared::text::plural::{counted, counted_as};
 use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
@@ -93,11 +93,11 @@ fn words(view: &StorageView) -> String {
         .map(|node| row(node, view.blocks))
         .collect();
     let mut text = format!(
-        "Policy {} ({}): {} of {} storage nodes are a quorum. {}.\n\n",
+        "Policy {} ({}): {} of {} a quorum. {}.\n\n",
         view.policy.version,
         view.policy.sha256,
         view.policy.threshold,
-        view.nodes.len(),
+        counted_as(view.nodes.len(), "storage node is", "storage nodes are"),
         counted(view.blocks, "block")
     );
     text += &table(&["NAME", "BLOCKS", "WHERE", "STATE"], &rows);
@@ -105,8 +105,12 @@ fn words(view: &StorageView) -> String {
     if view.blocks == 0 && view.nodes.iter().any(|node| node.url.is_some()) {
         let _ = write!(
             text,
-            "\nThe ledger begins once {} storage nodes have approved this policy. Their operators run:\n  {}",
-            view.policy.threshold,
+            "\nThe ledger begins once {} approved this policy. Their operators run:\n  {}",
+            counted_as(
+                view.policy.threshold,
+                "storage node has",
+                "storage nodes have"
+            ),
             approval(view.policy.sha256)
         );
     }

@@ -5,7 +5,7 @@ use crate::standing::state_words;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView, MAX_CHAIN_SOURCES};
 use shared::api::orders::OrderView;
 use shared::ids::JobId;
-use shared::text::plural::counted;
+use shared::text::plural::{counted, counted_as};
 
 /// Digits that are shown of the id of a run. Commands accept the beginning of an id.
 const RUN_DIGITS: usize = 8;
@@ -69,7 +69,7 @@ fn run_words(order: &OrderView) -> Option<String> {
         tasks => format!(", {tasks} failed"),
     };
     Some(format!(
-        "run {} of {}: {} over {}@{}  {}  {} of {} results were there already{failed}",
+        "run {} of {}: {} over {}@{}  {}  {} of {} there already{failed}",
         order.runs,
         order.most_runs,
         short_id(run.job_id),
@@ -77,7 +77,7 @@ fn run_words(order: &OrderView) -> Option<String> {
         run.version,
         run.state.as_str(),
         run.taken,
-        run.task_count,
+        counted_as(run.task_count, "result was", "results were"),
     ))
 }
 

@@ -1,6 +1,7 @@
 //! Verified results of one job as they arrive: the state of each task, and which have no output.
 
 use crate::submitter::verified_job::Verdict;
+use crate::text::plural::counted_as;
 use crate::vote::fail::FailReason;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
@@ -73,7 +74,8 @@ pub struct Votes {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "{missing} of {task_count} tasks have no output to reduce (task {first} {why}); --partial reduces the others"
+    "{missing} of {} no output to reduce (task {first} {why}); --partial reduces the others",
+    counted_as(*task_count, "task has", "tasks have")
 )]
 pub struct Incomplete {
     /// Number of tasks without an output.

@@ -12,9 +12,19 @@ pub fn counted<N: Copy + Display + PartialEq + From<u8>>(number: N, noun: &str) 
     }
 }
 
+/// As [`counted`], for words that are more than a noun: `1 task is`, `2 tasks are`.
+pub fn counted_as<N: Copy + Display + PartialEq + From<u8>>(
+    number: N,
+    one: &str,
+    many: &str,
+) -> String {
+    let words = if number == N::from(1) { one } else { many };
+    format!("{number} {words}")
+}
+
 #[cfg(test)]
 mod tests {
-    use super::counted;
+    use super::{counted, counted_as};
 
     #[test]
     fn only_one_takes_the_singular() {
@@ -26,6 +36,12 @@ mod tests {
             "11 decided tasks",
         ];
         assert_eq!(all, expected);
+    }
+
+    #[test]
+    fn a_verb_agrees_with_the_number() {
+        let all = [0_u32, 1, 2].map(|number| counted_as(number, "task is", "tasks are"));
+        assert_eq!(all, ["0 tasks are", "1 task is", "2 tasks are"]);
     }
 
     #[test]

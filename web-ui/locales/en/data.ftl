@@ -74,7 +74,11 @@ data-owners =
 data-versions = Versions
 data-published-at = Published
 data-changed = What changed
-data-changes = New: { $new } of { $count } chunks, { $size }
+data-changes =
+    { $count ->
+        [one] New: { $new } of { $count } chunk, { $size }
+       *[other] New: { $new } of { $count } chunks, { $size }
+    }
 data-dropped = no longer kept
 data-chain = Where it comes from, and what is made of it
 data-chain-version = Version { $version }, { $at }

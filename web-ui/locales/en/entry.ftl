@@ -29,13 +29,21 @@ entry-job-line = { $tasks ->
 }
 entry-cert-line = Task { $task } of job { $job }: { $agree } of { $voted } volunteers got the same result: { $outcome }
 entry-fail-line = Task { $task } of job { $job } has no result: { $reason }
-entry-done-line = Job { $job } has ended ({ $reason }): { $accepted } tasks decided, { $failed } without a result.
+entry-done-line =
+    { $accepted ->
+        [one] Job { $job } has ended ({ $reason }): { $accepted } task decided, { $failed } without a result.
+       *[other] Job { $job } has ended ({ $reason }): { $accepted } tasks decided, { $failed } without a result.
+    }
 entry-void-line = The result in entry { $index } no longer counts.
 entry-same-line = { $tasks ->
     [one] Job { $job } took the result of one task from job { $earlier }.
    *[other] Job { $job } took the results of { $tasks } tasks from job { $earlier }.
 }
-entry-order-line = A job was signed that runs for each new version of its data, at most { $runs } times.
+entry-order-line =
+    { $runs ->
+        [one] A job was signed that runs for each new version of its data, at most { $runs } time.
+       *[other] A job was signed that runs for each new version of its data, at most { $runs } times.
+    }
 entry-prog-line = Program { $name } { $version } was published.
 entry-withdraw-line = Program { $name } { $version } takes no new jobs.
 entry-source-line = Version { $version } of the data { $name } was published.

@@ -3,6 +3,7 @@
 use crate::coordinator_args::Session;
 use crate::print::excerpt;
 use shared::api::jobs::Warning;
+use shared::text::plural::counted;
 use submitter::guest_reducer::SpooledCollection;
 
 /// Prints the warnings of the collected jobs. Returns the number of tasks that have any.
@@ -15,10 +16,10 @@ pub(super) async fn print_warnings(session: &Session, collection: &SpooledCollec
         };
         tasks = tasks.saturating_add(reported.tasks);
         if let Some(first) = reported.texts.first() {
-            let (id, count) = (job.id(), job.job().task_count);
+            let (id, count) = (job.id(), counted(job.job().task_count, "task"));
             let (warned, task) = (reported.tasks, first.task);
             session.console.say(&format!(
-                "Warnings in {warned} of {count} tasks: {}. The whole log of a task: manyhands job log {id} --task {task}",
+                "Warnings in {warned} of {count}: {}. The whole log of a task: manyhands job log {id} --task {task}",
                 listed(&reported.texts)
             ));
         }
