@@ -13,6 +13,7 @@ use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
+use shared::text::plural::counted_as;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Status;
 use std::time::Duration;
@@ -134,8 +135,10 @@ fn words(event: &JobEvent) -> String {
             }
             _ => format!("task {task}: accepted"),
         },
-        JobEvent::TaskReused { tasks: 1 } => "1 result was there already".to_owned(),
-        JobEvent::TaskReused { tasks } => format!("{tasks} results were there already"),
+        JobEvent::TaskReused { tasks } => {
+            let results = counted_as(*tasks, "result was", "results were");
+            format!("{results} there already")
+        }
         JobEvent::TaskStored { tasks } => match tasks.as_slice() {
             [task] => format!("task {task}: stored"),
             [first, .., last] => {

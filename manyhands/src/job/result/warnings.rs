@@ -16,10 +16,10 @@ pub(super) async fn print_warnings(session: &Session, collection: &SpooledCollec
         };
         tasks = tasks.saturating_add(reported.tasks);
         if let Some(first) = reported.texts.first() {
-            let (id, count) = (job.id(), counted(job.job().task_count, "task"));
+            let (id, all_tasks) = (job.id(), counted(job.job().task_count, "task"));
             let (warned, task) = (reported.tasks, first.task);
             session.console.say(&format!(
-                "Warnings in {warned} of {count}: {}. The whole log of a task: manyhands job log {id} --task {task}",
+                "Warnings in {warned} of {all_tasks}: {}. The whole log of a task: manyhands job log {id} --task {task}",
                 listed(&reported.texts)
             ));
         }
