@@ -12,9 +12,6 @@ use serde::Deserialize;
 use spdx::{Expression, Licensee, ParseMode};
 use std::fs;
 
-/// How cargo names crates.io in the field `source`, also with a mirror. Nothing is fetched from it.
-const CRATES_IO: &str = "registry+https://github.com/rust-lang/crates.io-index";
-
 /// `deny.toml`, as far as the project uses it.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -105,6 +102,18 @@ struct Dependency {
     name: String,
     req: String,
     path: Option<String>,
+    source: Option<String>,
+    /// `None` for the default registry (cargo-metadata(1), "JSON format").
+    registry: Option<String>,
+}
+
+/// How cargo names its default registry in the field `source`, also with a mirror.
+fn default_registry(packages: &[Package]) -> Option<&str> {
+    let dependencies = packages.iter().flat_map(|package| &package.dependencies);
+    dependencies
+        .filter(|dependency| dependency.registry.is_none())
+        .filter_map(|dependency| dependency.source.as_deref())
+        .find(|source| source.starts_with("registry+"))
 }
 
 /// Checks every package that the workspace or the guest programs can use. The error lists all
@@ -142,6 +151,7 @@ impl Rules {
             Licensee::parse(license).with_context(|| format!("deny.toml: no licence: {license}"))
         });
         let allowed = allowed.collect::<Result<Vec<_>>>()?;
+        let registry = default_registry(packages);
         let mut broken = Vec::new();
         for package in packages {
             let mut report = |fault: String| {
@@ -153,10 +163,10 @@ impl Rules {
             if let Some(fault) = self.licenses.find_violation(package, &allowed) {
                 report(fault);
             }
-            match &package.source {
-                Some(source) if source != CRATES_IO => report(format!("comes from {source}")),
+            match package.source.as_deref() {
+                Some(source) if Some(source) != registry => report(format!("comes from {source}")),
                 Some(_) => {}
-                // Only our own packages must not use wildcards. Those of crates.io cannot be
+                // Only our own packages must not use wildcards. Those of the registry cannot be
                 // changed here.
                 None => {
                     let wild = package.dependencies.iter().filter(|dependency| {
@@ -205,6 +215,8 @@ impl Licenses {
 mod tests {
     use super::*;
 
+    const REGISTRY: &str = "registry+https://example.org/default";
+
     const RULES: &str = r#"
         [graph]
         all-features = true
@@ -236,39 +248,64 @@ mod tests {
         }
     }
 
+    /// A package of the workspace with these dependencies.
+    fn own(dependencies: Vec<Dependency>) -> Package {
+        Package {
+            source: None,
+            dependencies,
+            ..package("ours", "MIT", "")
+        }
+    }
+
+    fn dependency(req: &str, source: &str, registry: Option<&str>) -> Dependency {
+        Dependency {
+            name: "serde".into(),
+            req: req.into(),
+            path: None,
+            source: Some(source.into()),
+            registry: registry.map(str::to_owned),
+        }
+    }
+
     fn faults(package: Package) -> Vec<String> {
         let rules: Rules = toml::from_str(RULES).unwrap();
-        rules.find_violations(&[package]).unwrap()
+        let user = own(vec![dependency("1", REGISTRY, None)]);
+        rules.find_violations(&[package, user]).unwrap()
     }
 
     #[test]
-    fn a_package_with_an_allowed_licence_from_crates_io_is_fine() {
+    fn a_package_with_an_allowed_licence_from_the_default_registry_is_fine() {
         for license in ["MIT", "MIT/Apache-2.0", "GPL-3.0 OR Apache-2.0"] {
-            assert_eq!(faults(package("serde", license, CRATES_IO)), [""; 0]);
+            assert_eq!(faults(package("serde", license, REGISTRY)), [""; 0]);
         }
     }
 
     #[test]
     fn each_broken_rule_is_named() {
-        let banned = faults(package("openssl", "MIT", CRATES_IO));
+        let banned = faults(package("openssl", "MIT", REGISTRY));
         assert_eq!(banned, ["openssl 1.0.0: is banned: TLS is rustls"]);
-        let both = faults(package("a", "MIT AND GPL-3.0", CRATES_IO));
+        let both = faults(package("a", "MIT AND GPL-3.0", REGISTRY));
         assert_eq!(
             both,
             ["a 1.0.0: the licence MIT AND GPL-3.0 is not allowed"]
         );
-        let none = faults(package("a", "", CRATES_IO));
+        let none = faults(package("a", "", REGISTRY));
         assert_eq!(none, ["a 1.0.0: names no licence"]);
-        let git = faults(package("a", "MIT", "git+https://example.org/a"));
-        assert_eq!(git, ["a 1.0.0: comes from git+https://example.org/a"]);
-        let mut own = package("ours", "MIT", "");
-        own.source = None;
-        own.dependencies = vec![Dependency {
-            name: "serde".into(),
-            req: "*".into(),
-            path: None,
-        }];
-        assert_eq!(faults(own), ["ours 1.0.0: takes any version of serde"]);
+        let wild = faults(own(vec![dependency("*", REGISTRY, None)]));
+        assert_eq!(wild, ["ours 1.0.0: takes any version of serde"]);
+    }
+
+    #[test]
+    fn a_package_from_git_or_another_registry_is_refused() {
+        let other = "https://example.org/other";
+        for (source, registry) in [
+            (format!("git+{other}"), None),
+            (format!("registry+{other}"), Some(other)),
+        ] {
+            let mut foreign = package("a", "MIT", &source);
+            foreign.dependencies = vec![dependency("1", &source, registry)];
+            assert_eq!(faults(foreign), [format!("a 1.0.0: comes from {source}")]);
+        }
     }
 
     #[test]
