@@ -39,6 +39,7 @@ pub use event::{CaseId, Event, Network, NodeId, NodeInfo, Refereed, SeatRef};
 pub use event_log::{EventLog, Replay, ReplayError};
 pub use jobs::{JobPlan, TaskSet};
 pub use reputation::{Source, Standing};
+pub use view::Counters;
 
 use disputes::{Disputes, TieBreaks};
 use draw::Draw;
@@ -71,9 +72,7 @@ pub struct Scheduler {
     disputes: Disputes,
     tie_breaks: TieBreaks,
     reputation: Reputation,
-    early_runs: u64,
-    late_votes: u64,
-    shadow_runs: u64,
+    counters: Counters,
     /// While true, no new task starts: too many decided ones wait for the storage quorum.
     held: bool,
     /// Seats that the current event may still lend to nodes that did not ask for work. Bounds the
@@ -99,9 +98,7 @@ impl Scheduler {
             disputes: Disputes::default(),
             tie_breaks: TieBreaks::default(),
             reputation: Reputation::new(config.defences.reputation),
-            early_runs: 0,
-            late_votes: 0,
-            shadow_runs: 0,
+            counters: Counters::default(),
             held: false,
             may_lend: 0,
             config,

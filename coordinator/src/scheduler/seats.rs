@@ -428,7 +428,7 @@ impl Scheduler {
             return bug("a task that was just found is gone");
         };
         task.open_early();
-        self.early_runs += 1;
+        self.counters.early_runs += 1;
         self.lend(node, job_at, number)
     }
 }

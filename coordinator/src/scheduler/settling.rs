@@ -159,7 +159,7 @@ impl Scheduler {
         if agrees {
             self.tell_result((node, key, nonce), ACCEPTED);
             self.record(key, NodeFact::Accepted { credit });
-            self.late_votes += 1;
+            self.counters.late_votes += 1;
             self.judge(&key, Conduct::Right(Source::Submitter(&submitter)));
         } else {
             self.tell_result((node, key, nonce), Settlement::Superseded);

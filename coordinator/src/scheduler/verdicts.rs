@@ -383,7 +383,7 @@ impl Scheduler {
             is_shadow: true,
         };
         job.refile(number);
-        self.shadow_runs += 1;
+        self.counters.shadow_runs += 1;
         self.assign(at, job_at, holder, seat);
         true
     }

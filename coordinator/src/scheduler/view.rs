@@ -9,6 +9,17 @@ use shared::ids::JobId;
 use shared::vote::cert::Relaxed;
 use shared::vote::outcome::Outcome;
 
+/// Counts for the metrics. No decision depends on them.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Counters {
+    /// Seats that were opened early at the end of jobs.
+    pub early_runs: u64,
+    /// Votes that came after the verdict and earned credit.
+    pub late_votes: u64,
+    /// Assignments of shadow seats and audits.
+    pub shadow_runs: u64,
+}
+
 impl Scheduler {
     /// Number of tasks in each state; `None` for a job that is not scheduled here.
     pub fn job_counts(&self, job: JobId) -> Option<TaskCounts> {
@@ -108,19 +119,9 @@ impl Scheduler {
         self.roster.by_id(node)?.quota()
     }
 
-    /// Number of seats that were opened early at the end of jobs, so far.
-    pub const fn early_runs(&self) -> u64 {
-        self.early_runs
-    }
-
-    /// Number of votes that came after the verdict and earned credit, so far.
-    pub const fn late_votes(&self) -> u64 {
-        self.late_votes
-    }
-
-    /// Number of assignments of shadow seats and audits, so far.
-    pub const fn shadow_runs(&self) -> u64 {
-        self.shadow_runs
+    /// What has happened since the scheduler started.
+    pub const fn counters(&self) -> Counters {
+        self.counters
     }
 
     /// Number of different networks among the connected nodes.

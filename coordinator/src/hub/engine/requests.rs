@@ -230,8 +230,8 @@ impl Engine {
         let mut totals = Totals {
             networks: self.scheduler.networks(),
             draining: self.draining,
-            early_runs: self.scheduler.early_runs(),
-            late_votes: self.scheduler.late_votes(),
+            early_runs: self.scheduler.counters().early_runs,
+            late_votes: self.scheduler.counters().late_votes,
             jobs_open: u32::try_from(self.jobs.len()).unwrap_or(u32::MAX),
             ..Totals::default()
         };

@@ -212,6 +212,6 @@ fn no_node_has_a_seat_and_the_shadow_seat_of_one_task() {
         world.slots(at.0, 4);
     }
     assert_eq!(world.decisions().len(), 60);
-    assert!(world.scheduler.shadow_runs() > 50);
+    assert!(world.scheduler.counters().shadow_runs > 50);
     assert_eq!(world.scheduler.job_counts(JOB).unwrap().voted, 60);
 }

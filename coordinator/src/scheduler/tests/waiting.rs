@@ -258,7 +258,7 @@ fn no_seat_is_opened_early_unless_the_tail_is_on() {
         world.submit(job(1));
         world.later(500);
         assert_eq!(world.running.len(), runs);
-        assert_eq!(world.scheduler.early_runs(), runs as u64 - 2);
+        assert_eq!(world.scheduler.counters().early_runs, runs as u64 - 2);
     }
 }
 
