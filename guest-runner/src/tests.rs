@@ -1,6 +1,7 @@
 //! Runs hand-written modules that end in every possible way, on both engines.
 
 use super::*;
+use rustix::time::{ClockId, clock_gettime};
 use shared::guest::rewrite::rewrite;
 use shared::ids::{Digest, JobSeed};
 use shared::job::Limits;
@@ -391,7 +392,8 @@ fn an_endless_loop_ends_at_its_wall_clock_limit() {
     assert!(began.elapsed() >= Duration::from_millis(50));
 }
 
-/// Runs a guest on another thread, sets the stop flag, and checks that the guest stops soon.
+/// Runs a guest on another thread, sets the stop flag, and checks that the guest does little more
+/// work. It measures CPU time, because a busy machine delays the thread by seconds.
 fn assert_stops(engine: &Engine, start: &'static str, memory: &'static str, cap: u32) {
     let stop = Arc::new(AtomicBool::new(false));
     let spec = RunSpec {
@@ -405,13 +407,15 @@ fn assert_stops(engine: &Engine, start: &'static str, memory: &'static str, cap:
     let guest = std::thread::spawn(move || {
         let program = program(&engine, memory, start, "");
         running.send(()).unwrap();
-        engine.run(&program, spec)
+        let cpu_time = || Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap();
+        let began = cpu_time();
+        let end = engine.run(&program, spec);
+        (end, cpu_time().saturating_sub(began))
     });
     runs.recv().unwrap();
-    let began = Instant::now();
     stop.store(true, Ordering::Relaxed);
-    assert_eq!(guest.join().unwrap(), RunEnd::Unable(UnableReason::Stopped));
-    let took = began.elapsed();
+    let (end, took) = guest.join().unwrap();
+    assert_eq!(end, RunEnd::Unable(UnableReason::Stopped));
     assert!(took < Duration::from_secs(2), "{start}: {took:?}");
 }
 
