@@ -2,7 +2,11 @@
 //! compares what they print.
 //!
 //! That runs only in `cargo xtask test`, which has the compilers and names a folder in
-//! `MANYHANDS_EXAMPLES`. The client in docs/api.md needs none, and is always tested.
+//! `MANYHANDS_EXAMPLES`. It has run the page's commands of cargo there already. The client in
+//! docs/api.md needs no compiler, and is always tested.
+
+#[path = "../../xtask/src/examples/guide.rs"]
+mod guide;
 
 use std::fs;
 use std::path::PathBuf;
@@ -24,57 +28,24 @@ const C_TOOL: &str = "### A C tool from Debian's sources";
 const GO_TOOL: &str = "### A Go tool";
 const ANSWERING_TOOL: &str = "### A tool whose exit code is the answer";
 
-/// A block of code between fences.
-#[derive(Debug)]
-struct Block<'a> {
-    /// What stands behind the opening fence.
-    kind: &'a str,
-    text: &'a str,
-    /// The file that it is: the paragraph before begins with the name in backticks.
-    file: Option<&'a str>,
-}
-
-/// The blocks of a section, which is all that stands below its heading.
-fn blocks(heading: &str) -> Vec<Block<'static>> {
-    let (_, section) = PAGE
-        .split_once(&format!("\n{heading}\n"))
-        .expect("the page has this heading");
-    let section = section.split("\n##").next().unwrap_or_default();
-    let mut parts = section.split("\n```");
-    let mut before = parts.next().unwrap_or_default();
-    let mut blocks = Vec::new();
-    while let (Some(block), Some(after)) = (parts.next(), parts.next()) {
-        let (kind, text) = block.split_once('\n').unwrap_or((block, ""));
-        let paragraph = before.trim_end().rsplit("\n\n").next().unwrap_or_default();
-        let named = paragraph
-            .trim_start()
-            .strip_prefix('`')
-            .and_then(|rest| rest.split_once('`'));
-        let file = named
-            .map(|(name, _)| name)
-            .filter(|_| !["sh", "text"].contains(&kind));
-        blocks.push(Block { kind, text, file });
-        before = after;
-    }
-    blocks
-}
-
 /// An example: its folder and what its commands see.
 struct Example {
+    heading: &'static str,
     folder: PathBuf,
     environment: Vec<(String, String)>,
 }
 
 impl Example {
-    /// `None`, with a word about it, outside of `cargo xtask test`.
-    fn named(name: &str) -> Option<Self> {
+    /// The example with this heading. Outside of `cargo xtask test`, prints why there is none.
+    fn titled(heading: &'static str) -> Option<Self> {
         let Some(folder) = std::env::var_os("MANYHANDS_EXAMPLES") else {
             eprintln!("skipped: `cargo xtask test` runs it, with the compilers that it needs");
             return None;
         };
-        let folder = PathBuf::from(folder).join(name);
+        let folder = PathBuf::from(folder).join(guide::folder_name(heading));
         fs::create_dir_all(&folder).expect("a folder for the example");
         Some(Self {
+            heading,
             folder,
             environment: Vec::new(),
         })
@@ -94,25 +65,21 @@ impl Example {
     }
 
     /// Writes the files, runs the commands, and compares what they print.
-    fn does_what_is_shown(&self, heading: &str) {
-        let blocks = blocks(heading);
+    fn does_what_is_shown(&self) {
+        let blocks = guide::blocks(PAGE, self.heading);
         let mut shown = 0;
         for (at, block) in blocks.iter().enumerate() {
-            if let Some(file) = block.file {
-                let path = self.folder.join(file);
-                fs::create_dir_all(path.parent().expect("a file lies in a folder"))
-                    .expect("a folder");
-                fs::write(path, format!("{}\n", block.text)).expect("a file can be written");
-            }
+            block.write_into(&self.folder).expect("a writable folder");
             if block.kind == "sh" {
-                let printed = self.run(block.text);
+                let commands = block.text.lines().filter(|line| !guide::runs_cargo(line));
+                let printed = self.run(&commands.collect::<Vec<_>>().join("\n"));
                 if let Some(expected) = blocks.get(at + 1).filter(|next| next.kind == "text") {
                     assert_eq!(printed.trim_end(), expected.text, "{}", block.text);
                     shown += 1;
                 }
             }
         }
-        assert!(shown > 0, "{heading} shows no result");
+        assert!(shown > 0, "{} shows no result", self.heading);
     }
 
     /// What the commands print; each must succeed.
@@ -130,7 +97,6 @@ impl Example {
                 "PATH",
                 std::env::join_paths(folders).expect("a search path"),
             )
-            .env_remove("CARGO_TARGET_DIR")
             .envs(self.environment.iter().map(|(name, value)| (name, value)))
             .stdin(Stdio::null())
             .output()
@@ -143,75 +109,75 @@ impl Example {
 
 #[test]
 fn the_rust_example_goes_from_nothing_to_a_job_that_three_volunteers_computed() {
-    let Some(mut example) = Example::named("lines") else {
+    let Some(mut example) = Example::titled(RUST) else {
         return;
     };
     let _cluster = example.starts_volunteers();
-    example.does_what_is_shown(RUST);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn a_function_in_javascript_is_tried_here_and_computed_by_volunteers() {
-    let Some(mut example) = Example::named("javascript") else {
+    let Some(mut example) = Example::titled(JAVASCRIPT) else {
         return;
     };
     let _cluster = example.starts_volunteers();
-    example.does_what_is_shown(JAVASCRIPT);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn a_function_in_python_is_tried_here_and_computed_by_volunteers() {
-    let Some(mut example) = Example::named("python") else {
+    let Some(mut example) = Example::titled(PYTHON) else {
         return;
     };
     let _cluster = example.starts_volunteers();
-    example.does_what_is_shown(PYTHON);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn the_c_example_is_built_and_run() {
-    let Some(example) = Example::named("letters") else {
+    let Some(example) = Example::titled(C) else {
         return;
     };
-    example.does_what_is_shown(C);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn a_rust_tool_that_others_wrote_runs_as_it_is() {
-    let Some(example) = Example::named("jsonxf") else {
+    let Some(example) = Example::titled(RUST_TOOL) else {
         return;
     };
-    example.does_what_is_shown(RUST_TOOL);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn a_c_tool_that_others_wrote_runs_as_it_is() {
-    let Some(example) = Example::named("fasttree") else {
+    let Some(example) = Example::titled(C_TOOL) else {
         return;
     };
-    example.does_what_is_shown(C_TOOL);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn a_go_tool_that_others_wrote_runs_as_it_is() {
-    let Some(example) = Example::named("gofmt") else {
+    let Some(example) = Example::titled(GO_TOOL) else {
         return;
     };
-    example.does_what_is_shown(GO_TOOL);
+    example.does_what_is_shown();
 }
 
 #[test]
 fn a_tool_whose_exit_code_is_the_answer_gives_its_output() {
-    let Some(example) = Example::named("odd") else {
+    let Some(example) = Example::titled(ANSWERING_TOOL) else {
         return;
     };
-    example.does_what_is_shown(ANSWERING_TOOL);
+    example.does_what_is_shown();
 }
 
 /// What C programs ask of a directory and of `freopen` is answered.
 #[test]
 fn a_c_program_finds_the_common_file_in_its_directory_and_reads_it_as_standard_input() {
-    let Some(example) = Example::named("files") else {
+    let Some(example) = Example::titled("Files in C") else {
         return;
     };
     let source = r#"
@@ -240,23 +206,6 @@ fn a_c_program_finds_the_common_file_in_its_directory_and_reads_it_as_standard_i
     assert_eq!(printed, "common\nfor all tasks\n");
 }
 
-/// The headings below which there are commands to run.
-fn headings_with_commands() -> Vec<&'static str> {
-    let (mut heading, mut is_code) = ("", false);
-    let mut found = Vec::new();
-    for line in PAGE.lines() {
-        if let Some(kind) = line.strip_prefix("```") {
-            is_code = !is_code;
-            if kind == "sh" && found.last() != Some(&heading) {
-                found.push(heading);
-            }
-        } else if line.starts_with('#') && !is_code {
-            heading = line;
-        }
-    }
-    found
-}
-
 #[test]
 fn every_example_of_the_page_has_a_test() {
     let tested = [
@@ -269,7 +218,7 @@ fn every_example_of_the_page_has_a_test() {
         GO_TOOL,
         ANSWERING_TOOL,
     ];
-    assert_eq!(headings_with_commands(), tested);
+    assert_eq!(guide::headings_with_commands(PAGE), tested);
 }
 
 #[test]

@@ -1,46 +1,25 @@
 //! A directory that is deleted when its owner is dropped.
 
+#[path = "../../xtask/src/memory_folder.rs"]
+mod memory_folder;
+
+use memory_folder::MEMORY;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 static COUNT: AtomicU32 = AtomicU32::new(0);
 
-/// Linux's file system in memory.
-const MEMORY: &str = "/dev/shm";
-/// Room that it must have, KiB. A container has only 64 MiB there by default.
-const LEAST_ROOM: u64 = 4 << 20;
-
-/// Where the directories are made. Syncing a disk takes a third of a coordinator's work, so tests
-/// prefer memory. Benchmarks, which are optimised builds, must measure the disk.
+/// Where the directories are made. Tests prefer memory. Benchmarks, which are optimised builds,
+/// must measure the disk.
 static ROOT: LazyLock<PathBuf> = LazyLock::new(|| {
-    let is_free_to_choose = cfg!(debug_assertions) && std::env::var_os("TMPDIR").is_none();
-    if is_free_to_choose && memory_runs_programs() && room_in_memory() >= Some(LEAST_ROOM) {
-        return MEMORY.into();
-    }
-    std::env::temp_dir()
+    let memory = memory_folder::find().filter(|_| cfg!(debug_assertions));
+    memory.map_or_else(std::env::temp_dir, Path::to_owned)
 });
 
 /// The folder in memory that the directories are made in. `None` if they are on a disk.
 pub(crate) fn in_memory() -> Option<&'static Path> {
     Some(ROOT.as_path()).filter(|root| *root == Path::new(MEMORY))
-}
-
-/// Whether programs in [`MEMORY`] may be started. Some tests put programs into their directories.
-fn memory_runs_programs() -> bool {
-    let mounts = std::fs::read_to_string("/proc/mounts").unwrap_or_default();
-    let is_memory = |line: &&str| line.split(' ').nth(1) == Some(MEMORY);
-    let mount = mounts.lines().rfind(is_memory);
-    mount.is_some_and(|mount| !mount.contains("noexec"))
-}
-
-/// Free room in [`MEMORY`], KiB.
-fn room_in_memory() -> Option<u64> {
-    let told = Command::new("df").args(["-Pk", MEMORY]).output().ok()?;
-    let table = String::from_utf8(told.stdout).ok()?;
-    let available = table.lines().nth(1)?.split_whitespace().nth(3)?;
-    available.parse().ok()
 }
 
 /// A new, empty directory: in memory if there is room and `TMPDIR` names no other place.

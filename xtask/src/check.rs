@@ -1,13 +1,13 @@
-//! `cargo xtask check`: the checks that take about a minute, for a change that is being made.
+//! `cargo xtask check`: the checks that take under a minute, for a change that is being made.
 //! `cargo xtask test` runs all of them.
 
 use crate::cargo;
+use crate::harness;
 use crate::javascript;
 use crate::programs::WORKSPACE;
 use crate::step::step;
 use crate::test;
-use anyhow::{Context as _, Result, ensure};
-use std::process::Stdio;
+use anyhow::Result;
 
 /// Random cases of each property; in `cargo xtask test` 256.
 const CASES: &str = "16";
@@ -37,14 +37,11 @@ pub(crate) fn run() -> Result<()> {
             "source",
             "--locked",
         ];
-        let mut tests = cargo::command(&what);
-        tests.env("PROPTEST_CASES", CASES).stdin(Stdio::null());
-        tests.env("RUST_TEST_THREADS", test::threads().to_string());
-        tests.args(["--", "--quiet"]);
-        tests.args(SLOW.iter().flat_map(|name| ["--skip", name]));
-        let status = tests.status().context("cannot start cargo")?;
-        ensure!(status.success(), "the tests ended with {status}");
-        Ok(())
+        harness::run_all(&harness::build(cargo::command(&what))?, |tests| {
+            tests.env("PROPTEST_CASES", CASES).arg("--quiet");
+            test::prepare(tests);
+            tests.args(SLOW.iter().flat_map(|name| ["--skip", name]));
+        })
     })
 }
 

@@ -12,8 +12,11 @@ mod compat;
 mod demo;
 mod deny;
 mod dist;
+mod examples;
+mod harness;
 mod javascript;
 mod json;
+mod memory_folder;
 mod programs;
 mod step;
 mod test;
@@ -43,7 +46,7 @@ enum Task {
     Javascript,
     /// Build only the web part, which the coordinator embeds: the pages and the browser's workers.
     Web,
-    /// Check a change while you work on it: format, lints, unit tests. About a minute when warm.
+    /// Check a change while you work on it: format, lints, unit tests. Under a minute when warm.
     Check,
     /// Build the guest programs and the web part into a folder, for the build script of `bundle`.
     #[command(hide = true)]

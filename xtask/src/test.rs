@@ -9,14 +9,16 @@ use crate::check;
 use crate::demo;
 use crate::deny;
 use crate::dist;
+use crate::examples;
+use crate::harness;
 use crate::javascript;
+use crate::memory_folder;
 use crate::programs::{TARGET, TARGET_DIR, WORKSPACE};
 use crate::step::{step, summarize};
 use crate::tools;
 use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Args, ValueEnum};
 use report::Report;
-use serde_json::Value;
 use std::ffi::OsString;
 use std::io::{BufRead as _, BufReader};
 use std::num::NonZero;
@@ -95,9 +97,9 @@ fn all_steps(args: &TestArgs) -> Result<u64> {
     })?;
     let own = step("tests", || {
         let mut tests = linted(&["test", "--workspace", "--locked", "--no-fail-fast"]);
-        tests.env("RUST_TEST_THREADS", threads().to_string());
+        prepare(&mut tests);
         tests.env("MANYHANDS_WASM_TESTS", &beside.in_wasm);
-        tests.env("MANYHANDS_EXAMPLES", target.join("examples"));
+        tests.env("MANYHANDS_EXAMPLES", &beside.examples);
         tests.env("MANYHANDS_JAVASCRIPT", &beside.javascript);
         args.engines
             .tell(&mut tests, beside.geckodriver.as_deref())?;
@@ -125,6 +127,8 @@ fn linted(args: &[&str]) -> Command {
 /// What [`beside_the_web_part`] has made and found out.
 struct Beside {
     geckodriver: Option<PathBuf>,
+    /// The folder with the examples of docs/writing-programs.md.
+    examples: PathBuf,
     /// The module of the program `javascript`.
     javascript: PathBuf,
     /// Test programs of the rules as guests, as a search path.
@@ -151,6 +155,8 @@ fn beside_the_web_part(engines: Engines, target: &Path) -> Result<Beside> {
         tools::install_npm()?;
         tools::go(target)
     })?;
+    let examples = target.join("examples");
+    step("the examples in Rust", || examples::build(&examples))?;
     let javascript = step("the program javascript", || {
         javascript::lint()?;
         javascript::build_module()
@@ -161,46 +167,38 @@ fn beside_the_web_part(engines: Engines, target: &Path) -> Result<Beside> {
     })?;
     Ok(Beside {
         geckodriver,
+        examples,
         javascript,
         in_wasm,
         of_programs,
     })
 }
 
-/// Tests that run at once: they often wait for disks, processes and browsers. With more of them,
-/// the browsers need more CPU time and the tests end no sooner.
-pub(crate) fn threads() -> usize {
-    std::thread::available_parallelism().map_or(2, NonZero::get) * 2
+/// Tells a command how many tests run at once, and where they keep their files.
+pub(crate) fn prepare(tests: &mut Command) {
+    // Tests often wait for processes and browsers. With more threads, the browsers need more CPU
+    // time and the tests end no sooner.
+    let threads = std::thread::available_parallelism().map_or(2, NonZero::get) * 2;
+    tests.env("RUST_TEST_THREADS", threads.to_string());
+    if let Some(folder) = memory_folder::find() {
+        tests.env("TMPDIR", folder);
+    }
 }
 
 /// Builds the test programs of the rules as guests, and says where they are. With one call of cargo
 /// they share their dependencies.
 fn tests_in_wasm() -> Result<Vec<PathBuf>> {
-    let args = ["test", "--no-run", "--locked", "--lib", "--target", TARGET];
+    let args = ["test", "--locked", "--lib", "--target", TARGET];
     let mut build = compiled_once(cargo::command(&args));
     for package in RULES {
         // Without optimisation, a test program would be too large for a guest.
         let level = format!("profile.dev.package.{package}.opt-level=1");
         build.args(["--package", package, "--config", &level]);
     }
-    let output = build
-        .args(["--message-format", "json-render-diagnostics"])
-        // With debug information it comes close to the 16 MiB that a module may have.
-        .env("CARGO_PROFILE_DEV_DEBUG", "false")
-        .stderr(Stdio::inherit())
-        .output()
-        .context("cannot start cargo")?;
-    ensure!(
-        output.status.success(),
-        "cargo ended with {}",
-        output.status
-    );
-    let messages = String::from_utf8_lossy(&output.stdout);
-    let programs = messages.lines().filter_map(|line| {
-        let message: Value = serde_json::from_str(line).ok()?;
-        Some(PathBuf::from(message.get("executable")?.as_str()?))
-    });
-    let programs: Vec<PathBuf> = programs.collect();
+    // With debug information it comes close to the 16 MiB that a module may have.
+    build.env("CARGO_PROFILE_DEV_DEBUG", "false");
+    let harnesses = harness::build(build)?.into_iter();
+    let programs: Vec<PathBuf> = harnesses.map(|harness| harness.executable).collect();
     ensure!(
         programs.len() == RULES.len(),
         "cargo names the test programs {programs:?}"
