@@ -392,20 +392,20 @@ fn an_endless_loop_ends_at_its_wall_clock_limit() {
     assert!(began.elapsed() >= Duration::from_millis(50));
 }
 
-/// Runs a guest on another thread, sets the stop flag, and checks that the guest does little more
-/// work. It measures CPU time, because a busy machine delays the thread by seconds.
-fn assert_stops(engine: &Engine, start: &'static str, memory: &'static str, cap: u32) {
+/// Runs a guest on another thread and sets the stop flag. Returns the time from then until the run
+/// has ended, and the CPU time of the run on that thread.
+fn stop_run(engine: &Engine, start: &'static str, pages: u32) -> (Duration, Duration) {
     let stop = Arc::new(AtomicBool::new(false));
     let spec = RunSpec {
         stop: stop.clone(),
-        memory_pages: cap,
+        memory_pages: pages,
         wall: None,
         ..spec()
     };
     let (running, runs) = std::sync::mpsc::sync_channel(1);
     let engine = engine.clone();
     let guest = std::thread::spawn(move || {
-        let program = program(&engine, memory, start, "");
+        let program = program(&engine, &pages.to_string(), start, "");
         running.send(()).unwrap();
         let cpu_time = || Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap();
         let began = cpu_time();
@@ -413,9 +413,15 @@ fn assert_stops(engine: &Engine, start: &'static str, memory: &'static str, cap:
         (end, cpu_time().saturating_sub(began))
     });
     runs.recv().unwrap();
+    let stopped = Instant::now();
     stop.store(true, Ordering::Relaxed);
-    let (end, took) = guest.join().unwrap();
+    let (end, cpu) = guest.join().unwrap();
     assert_eq!(end, RunEnd::Unable(UnableReason::Stopped));
+    (stopped.elapsed(), cpu)
+}
+
+fn assert_stops(engine: &Engine, start: &'static str) {
+    let (took, _) = stop_run(engine, start, 1);
     assert!(took < Duration::from_secs(2), "{start}: {took:?}");
 }
 
@@ -424,7 +430,7 @@ fn a_guest_that_never_ends_stops_when_told() {
     let calls = "(loop $again (call $write (i32.const 2) (i32.const 9)) (br $again))";
     for engine in &*ENGINES {
         for start in [ENDLESS, calls] {
-            assert_stops(engine, start, "1", 100);
+            assert_stops(engine, start);
         }
     }
 }
@@ -434,7 +440,11 @@ fn one_endless_call_stops_when_told() {
     let start =
         "(loop $again (drop (call $random_get (i32.const 0) (i32.const 0x10000000))) (br $again))";
     for engine in &*ENGINES {
-        assert_stops(engine, start, "4096", 4096);
+        // In CPU time, the whole call takes two seconds. Making the memory takes some tenths of a
+        // second, and on a busy machine seconds by the clock.
+        let [(_, with_call), (_, without)] = [start, ENDLESS].map(|it| stop_run(engine, it, 4096));
+        let took = with_call.saturating_sub(without);
+        assert!(took < Duration::from_secs(1), "{took:?}");
     }
 }
 

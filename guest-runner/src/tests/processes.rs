@@ -58,7 +58,7 @@ fn guests_in_other_processes_end_as_they_do_here() {
 #[test]
 fn machine_code_that_does_not_end_is_killed_with_its_process() {
     let engine = Engine::in_processes_of(ARGS, EngineChoice::Jit, Stage::Map, 1).unwrap();
-    assert_stops(&engine, ENDLESS, "1", 100);
+    assert_stops(&engine, ENDLESS);
     assert!(idle(&engine).is_empty());
     let program = program(&engine, "1", ENDLESS, "");
     let late = RunSpec {
@@ -75,7 +75,7 @@ fn machine_code_that_does_not_end_is_killed_with_its_process() {
 fn a_process_stays_when_its_interpreted_run_is_stopped() {
     let engine = Engine::in_processes_of(ARGS, EngineChoice::Interpreter, Stage::Map, 1).unwrap();
     let first = idle(&engine);
-    assert_stops(&engine, ENDLESS, "1", 100);
+    assert_stops(&engine, ENDLESS);
     let program = program(&engine, "1", ENDLESS, "");
     let wall = Some(Duration::from_millis(50));
     let end = engine.run(&program, RunSpec { wall, ..spec() });
