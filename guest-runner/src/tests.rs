@@ -1,7 +1,7 @@
 //! Runs hand-written modules that end in every possible way, on both engines.
 
 use super::*;
-use rustix::time::{ClockId, clock_gettime};
+use crate::interpreter::thread_time;
 use shared::guest::rewrite::rewrite;
 use shared::ids::{Digest, JobSeed};
 use shared::job::Limits;
@@ -407,10 +407,9 @@ fn stop_run(engine: &Engine, start: &'static str, pages: u32) -> (Duration, Dura
     let guest = std::thread::spawn(move || {
         let program = program(&engine, &pages.to_string(), start, "");
         running.send(()).unwrap();
-        let cpu_time = || Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap();
-        let began = cpu_time();
+        let began = thread_time();
         let end = engine.run(&program, spec);
-        (end, cpu_time().saturating_sub(began))
+        (end, thread_time().saturating_sub(began))
     });
     runs.recv().unwrap();
     let stopped = Instant::now();
