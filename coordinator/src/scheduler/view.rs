@@ -9,7 +9,7 @@ use shared::ids::JobId;
 use shared::vote::cert::Relaxed;
 use shared::vote::outcome::Outcome;
 
-/// Counts for the metrics. No decision depends on them.
+/// Counts for metrics and tests. No decision depends on them.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Counters {
     /// Seats that were opened early at the end of jobs.
