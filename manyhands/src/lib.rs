@@ -1,5 +1,5 @@
-//! Command line: all commands, their help, and how they run. DESIGN.md section 7 defines names and
-//! exit codes.
+//! Command line: all commands, their help, and how they run. DESIGN.md section 7 has conventions
+//! and exit codes.
 //!
 //! stdout is for data, stderr for messages. Secrets come from files, never from arguments.
 

@@ -1,4 +1,4 @@
-//! Follows docs/writing-programs.md: writes the files of its examples, runs its commands and
+//! Follows docs/programs: writes the files of its examples, runs its commands and
 //! compares what they print.
 //!
 //! That runs only in `cargo xtask test`, which has the compilers and names a folder in
@@ -15,8 +15,6 @@ use tests::cluster::Cluster;
 use tests::command_line::manyhands;
 use tests::verifier::python;
 
-const PAGE: &str = include_str!("../../docs/writing-programs.md");
-
 const API_PAGE: &str = include_str!("../../docs/api.md");
 
 const JAVASCRIPT: &str = "## A function in JavaScript";
@@ -24,10 +22,14 @@ const PYTHON: &str = "## A function in Python";
 const TABLE: &str = "## A function over a table";
 const RUST: &str = "## In Rust, from nothing to a running job";
 const C: &str = "## In C";
-const RUST_TOOL: &str = "### A Rust tool as it is published";
-const C_TOOL: &str = "### A C tool from Debian's sources";
-const GO_TOOL: &str = "### A Go tool";
-const ANSWERING_TOOL: &str = "### A tool whose exit code is the answer";
+const RUST_TOOL: &str = "## A Rust tool as it is published";
+const C_TOOL: &str = "## A C tool from Debian's sources";
+const GO_TOOL: &str = "## A Go tool";
+const ANSWERING_TOOL: &str = "## A tool whose exit code is the answer";
+
+fn pages() -> String {
+    guide::read(tests::workspace()).expect("readable pages")
+}
 
 /// An example: its folder and what its commands see.
 struct Example {
@@ -67,7 +69,8 @@ impl Example {
 
     /// Writes the files, runs the commands, and compares what they print.
     fn does_what_is_shown(&self) {
-        let blocks = guide::blocks(PAGE, self.heading);
+        let pages = pages();
+        let blocks = guide::blocks(&pages, self.heading);
         let mut shown = 0;
         for (at, block) in blocks.iter().enumerate() {
             block.write_into(&self.folder).expect("a writable folder");
@@ -218,17 +221,17 @@ fn a_c_program_finds_the_common_file_in_its_directory_and_reads_it_as_standard_i
 #[test]
 fn every_example_of_the_page_has_a_test() {
     let tested = [
-        JAVASCRIPT,
-        PYTHON,
-        TABLE,
-        RUST,
         C,
         RUST_TOOL,
         C_TOOL,
         GO_TOOL,
         ANSWERING_TOOL,
+        JAVASCRIPT,
+        PYTHON,
+        RUST,
+        TABLE,
     ];
-    assert_eq!(guide::headings_with_commands(PAGE), tested);
+    assert_eq!(guide::headings_with_commands(&pages()), tested);
 }
 
 #[test]

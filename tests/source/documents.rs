@@ -43,19 +43,26 @@ fn links(text: &str) -> impl Iterator<Item = &str> {
         .filter_map(|rest| Some(rest.split_once(')')?.0))
 }
 
+/// Whether a heading of the page gets this id.
+fn has_heading(page: &str, id: &str) -> bool {
+    let is_dropped = |sign: char| !sign.is_alphanumeric() && !" -_".contains(sign);
+    let headings = page.lines().filter(|line| line.starts_with('#'));
+    let mut words = headings.map(|line| line.to_lowercase().replace(is_dropped, ""));
+    words.any(|words| words.trim().replace(' ', "-") == id)
+}
+
 #[test]
 fn links_between_pages_lead_to_something() {
     let mut broken = Vec::new();
     for page in all_pages() {
         let text = read(&page);
-        for link in links(&text).filter(|link| !link.contains("://") && !link.starts_with('#')) {
-            let file = link.split('#').next().unwrap_or_default();
-            if !page
-                .parent()
-                .expect("a page lies in a folder")
-                .join(file)
-                .exists()
-            {
+        for link in links(&text).filter(|link| !link.contains("://")) {
+            let (file, id) = link.split_once('#').unwrap_or((link, ""));
+            let target = match file {
+                "" => page.clone(),
+                file => page.with_file_name(file),
+            };
+            if !(target.exists() && (id.is_empty() || has_heading(&read(&target), id))) {
                 broken.push(format!("{}: {link}", page.display()));
             }
         }
@@ -75,10 +82,10 @@ fn code(text: &str) -> impl Iterator<Item = &str> {
 }
 
 #[test]
-fn every_test_that_architecture_names_exists() {
-    let text = read(&root().join("ARCHITECTURE.md"));
+fn every_test_that_the_design_names_exists() {
+    let text = read(&root().join("docs/spec/DESIGN.md"));
     let (_, section) = text
-        .split_once("## What must always hold")
+        .split_once("## 8. What must always hold")
         .expect("the section is there");
     let section = section.split("\n## ").next().unwrap_or_default();
     let mut named = 0;
@@ -90,7 +97,7 @@ fn every_test_that_architecture_names_exists() {
         );
         named += 1;
     }
-    assert!(named >= 10, "ARCHITECTURE.md names only {named} tests");
+    assert!(named >= 10, "DESIGN.md names only {named} tests");
 }
 
 #[test]
@@ -206,35 +213,4 @@ fn every_command_that_a_page_names_exists() {
     }
     assert!(named > 50, "{named}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-/// The names of a command and of all that it contains, in backticks.
-fn names(command: &clap::Command) -> Vec<String> {
-    let mut all = vec![format!("`{}`", command.get_name())];
-    all.extend(command.get_subcommands().flat_map(names));
-    all
-}
-
-#[test]
-fn every_command_is_in_the_table_of_the_design() {
-    let text = read(&root().join("docs/spec/DESIGN.md"));
-    let (_, section) = text
-        .split_once("\n## 7. Command line\n")
-        .expect("the section is there");
-    let mut missing = Vec::new();
-    for command in manyhands::command().get_subcommands() {
-        if command.is_hide_set() {
-            continue;
-        }
-        let names = names(command);
-        let first = names.first().expect("a command has a name");
-        // Its row, which has the command in the first column.
-        let row = section.lines().find(|line| {
-            let mut columns = line.split(" | ");
-            columns.next().is_some_and(|column| column.contains(first))
-        });
-        let row = row.unwrap_or_default();
-        missing.extend(names.into_iter().filter(|name| !row.contains(name)));
-    }
-    assert!(missing.is_empty(), "not in DESIGN.md: {missing:?}");
 }

@@ -16,7 +16,7 @@ fn missing_of(name: &str) -> Vec<String> {
     if !has(&picture) && !has(&picture.replace(".svg", ".webp")) {
         missing.push(picture);
     }
-    let page = "docs/writing-programs.md";
+    let page = "docs/programs/built-in.md";
     if !read(&root().join(page)).contains(&format!("\n| `{name}` |")) {
         missing.push(format!("a row for {name} in {page}"));
     }

@@ -1,5 +1,5 @@
-//! Builds the Rust examples of docs/writing-programs.md with the commands that the page shows. The
-//! tests in `tests/end_to_end/writing_programs.rs` run the page's other commands.
+//! Builds the Rust examples of docs/programs with the commands that the pages show. The
+//! tests in `tests/end_to_end/writing_programs.rs` run the other commands.
 
 mod guide;
 
@@ -9,17 +9,14 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-const PAGE: &str = "docs/writing-programs.md";
-
 /// Writes the files of each example into a folder of its own below `root`, and runs its commands of
 /// cargo there.
 pub(crate) fn build(root: &Path) -> Result<()> {
-    let page = fs::read_to_string(cargo::workspace().join(PAGE));
-    let page = page.with_context(|| format!("cannot read {PAGE}"))?;
+    let page = guide::read(cargo::workspace()).context("cannot read docs/programs")?;
     for heading in guide::headings_with_commands(&page) {
         let folder = root.join(guide::folder_name(heading));
         build_example(&guide::blocks(&page, heading), &folder)
-            .with_context(|| format!("{PAGE}, {heading}"))?;
+            .with_context(|| format!("docs/programs, {heading}"))?;
     }
     Ok(())
 }

@@ -127,7 +127,7 @@ fn linted(args: &[&str]) -> Command {
 /// What [`beside_the_web_part`] has made and found out.
 struct Beside {
     geckodriver: Option<PathBuf>,
-    /// The folder with the examples of docs/writing-programs.md.
+    /// The folder with the examples of docs/programs.
     examples: PathBuf,
     /// The module of the program `javascript`.
     javascript: PathBuf,

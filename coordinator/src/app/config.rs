@@ -25,7 +25,7 @@ use url::Url;
 /// Connections to allow for each volunteer's page.
 const CONNECTIONS_PER_PAGE: usize = 8;
 
-/// Settings of a coordinator. [`ServeConfig::new`] has the defaults of DESIGN.md section 7.
+/// Settings of a coordinator. [`ServeConfig::new`] has the defaults of `serve`.
 #[derive(Debug, Clone)]
 pub struct ServeConfig {
     /// The data directory, with keys, the SQLite file and the admin token. Anyone who can read it

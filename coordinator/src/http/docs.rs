@@ -1,5 +1,4 @@
-//! Documentation for programmers: `/docs` with Swagger UI and the pages that authors of clients and
-//! programs need, and `/api/v1/openapi.json` for programs.
+//! Documentation: Swagger UI and the guides under `/docs`, and `/api/v1/openapi.json`.
 
 use super::page;
 use axum::Router;
@@ -18,86 +17,84 @@ const DOCS_CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self' 
     img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; \
     frame-ancestors 'none'";
 
-/// Pages from the folder `docs`. They have the same paths below `/docs`, so that links between them
-/// work here too.
-const PAGES: [(&str, &str, &str); 10] = [
-    (
-        "/docs/writing-programs.md",
-        "Writing programs",
-        include_str!("../../../docs/writing-programs.md"),
-    ),
-    (
-        "/docs/jobs.md",
-        "Posting jobs",
-        include_str!("../../../docs/jobs.md"),
-    ),
-    (
-        "/docs/sharing-data.md",
-        "Sharing data",
-        include_str!("../../../docs/sharing-data.md"),
-    ),
-    (
-        "/docs/operations.md",
-        "Running a coordinator",
-        include_str!("../../../docs/operations.md"),
-    ),
-    (
-        "/docs/threat-model.md",
-        "Threat model",
-        include_str!("../../../docs/threat-model.md"),
-    ),
-    (
-        "/docs/ledger-rules.md",
-        "Rules of the ledger",
-        include_str!("../../../docs/ledger-rules.md"),
-    ),
-    (
-        "/docs/api.md",
-        "Writing a client",
-        include_str!("../../../docs/api.md"),
-    ),
-    (
-        "/docs/spec/LEDGER.md",
-        "Ledger format",
-        include_str!("../../../docs/spec/LEDGER.md"),
-    ),
-    (
-        "/docs/spec/SOURCES.md",
-        "Shared data",
-        include_str!("../../../docs/spec/SOURCES.md"),
-    ),
-    (
-        "/docs/spec/GUEST.md",
-        "Guests",
-        include_str!("../../../docs/spec/GUEST.md"),
-    ),
+/// The address and the text of each of these files in the folder `docs`.
+macro_rules! pages {
+    ($($file:literal,)*) => {
+        &[$((concat!("/docs/", $file), include_str!(concat!("../../../docs/", $file)))),*]
+    };
+}
+
+/// Pages have the paths of their files below `/docs`, so that links between them work here too.
+const PAGES: &[(&str, &str)] = pages![
+    "api.md",
+    "benchmarks.md",
+    "jobs.md",
+    "ledger-rules.md",
+    "operations.md",
+    "operations/access.md",
+    "operations/backup.md",
+    "operations/install.md",
+    "operations/limits.md",
+    "operations/moderation.md",
+    "operations/monitoring.md",
+    "operations/network.md",
+    "operations/postgresql.md",
+    "operations/room.md",
+    "operations/storage-nodes.md",
+    "operations/troubleshooting.md",
+    "operations/upgrade.md",
+    "operations/volunteers.md",
+    "programs/built-in.md",
+    "programs/c.md",
+    "programs/existing-tools.md",
+    "programs/javascript.md",
+    "programs/publishing.md",
+    "programs/python.md",
+    "programs/rules.md",
+    "programs/rust.md",
+    "programs/tables.md",
+    "sharing-data.md",
+    "spec/GUEST.md",
+    "spec/LEDGER.md",
+    "spec/SOURCES.md",
+    "spec/TRUST.md",
+    "threat-model.md",
+    "writing-programs.md",
 ];
+
+/// Tables of contents. Release 0.2.0 has whole guides at these addresses, and a browser does not
+/// send the fragment, so no redirect can find the section. Instead, the link to each section has
+/// the id that its heading had.
+const CONTENTS: [&str; 2] = ["/docs/operations.md", "/docs/writing-programs.md"];
 
 pub(super) fn routes(document: utoipa::openapi::OpenApi) -> Router {
     let swagger = Router::from(SwaggerUi::new("/docs").url("/api/v1/openapi.json", document));
-    let pages = PAGES
-        .iter()
-        .fold(Router::new(), |pages, (path, title, text)| {
-            pages.route(
-                path,
-                get(move || async move { page::answer(title, &as_html(text)) }),
-            )
-        });
+    let pages = PAGES.iter().fold(Router::new(), |pages, (path, text)| {
+        let heading = text.lines().next().unwrap_or_default();
+        let title = heading.trim_start_matches("# ");
+        let is_contents = CONTENTS.contains(path);
+        let answer = move || async move { page::answer(title, &as_html(text, is_contents)) };
+        pages.route(path, get(answer))
+    });
     swagger.layer(from_fn(with_csp)).merge(pages)
 }
 
-/// Links to pages that are not served become text.
-fn as_html(markdown: &str) -> String {
+/// Links to pages that are not served become text. In a table of contents, links get ids.
+fn as_html(markdown: &str, is_contents: bool) -> String {
     let markdown = with_heading_ids(markdown);
     let options = Options::ENABLE_TABLES | Options::ENABLE_HEADING_ATTRIBUTES;
-    let mut is_dropped = false;
-    let events = Parser::new_ext(&markdown, options).filter(|event| match event {
+    let mut is_link = false;
+    let events = Parser::new_ext(&markdown, options).filter_map(|event| match &event {
         Event::Start(Tag::Link { dest_url, .. }) => {
-            is_dropped = !leads_on(dest_url);
-            !is_dropped
+            is_link = leads_on(dest_url);
+            is_link.then_some(event)
         }
-        Event::End(TagEnd::Link) => !std::mem::take(&mut is_dropped),
-        _ => true,
+        Event::End(TagEnd::Link) => std::mem::take(&mut is_link).then_some(event),
+        Event::Text(text) if is_link && is_contents => {
+            let marked = format!("<span id=\"{}\">{text}</span>", heading_id(text));
+            Some(Event::InlineHtml(marked.into()))
+        }
+        _ => Some(event),
     });
     let mut text = String::new();
     html::push_html(&mut text, events);
@@ -109,7 +106,7 @@ fn as_html(markdown: &str) -> String {
 fn leads_on(link: &str) -> bool {
     let file = link.split('#').next().unwrap_or_default();
     let name = file.rsplit('/').next().unwrap_or_default();
-    let is_served = |(path, ..): &(&str, &str, &str)| path.rsplit('/').next() == Some(name);
+    let is_served = |(path, _): &(&str, &str)| path.rsplit('/').next() == Some(name);
     file.is_empty() || link.contains("://") || PAGES.iter().any(is_served)
 }
 
@@ -124,16 +121,17 @@ fn with_heading_ids(markdown: &str) -> String {
             return format!("{line}\n");
         }
         let heading = line.trim_start_matches('#').trim();
-        let id = heading.chars().filter_map(|character| match character {
-            ' ' => Some('-'),
-            '-' | '_' => Some(character),
-            _ => character
-                .is_alphanumeric()
-                .then(|| character.to_ascii_lowercase()),
-        });
-        format!("{line} {{#{}}}\n", id.collect::<String>())
+        format!("{line} {{#{}}}\n", heading_id(heading))
     });
     lines.collect()
+}
+
+fn heading_id(heading: &str) -> String {
+    let id = heading.to_ascii_lowercase().replace(' ', "-");
+    id.replace(
+        |sign: char| !sign.is_alphanumeric() && !"-_".contains(sign),
+        "",
+    )
 }
 
 async fn with_csp(request: Request, next: Next) -> Response {
@@ -151,7 +149,7 @@ mod tests {
     fn links_lead_to_headings_and_served_pages_and_others_are_text() {
         let page = "# In Rust, at `last`\n\n```sh\n# a comment\n```\n\n\
             [A](#in-rust-at-last) [B](jobs.md#more) [C](trust.md) [D](https://rustup.rs)\n";
-        let html = as_html(page);
+        let html = as_html(page, false);
         for part in [
             "<h1 id=\"in-rust-at-last\">In Rust, at <code>last</code></h1>",
             "# a comment\n",

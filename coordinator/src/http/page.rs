@@ -9,7 +9,8 @@ use shared::ids::Digest;
 const STYLE: &str = ":root{color-scheme:light dark}\
     body{max-width:60rem;margin:2rem auto;padding:0 1rem;font:1rem/1.5 system-ui,sans-serif;overflow-wrap:break-word}\
     pre{overflow-x:auto;padding:.75rem;border:1px solid #8886}code{font-size:.9em}\
-    table{border-collapse:collapse}td,th{border:1px solid #8886;padding:.3rem .6rem;text-align:left;vertical-align:top}";
+    span:target{background:Mark;color:MarkText;scroll-margin:4rem}\
+    table{border-collapse:collapse;display:block;overflow-x:auto}td,th{border:1px solid #8886;padding:.3rem .6rem;text-align:left;vertical-align:top}";
 
 /// Answers with a page. `body` is HTML that is not escaped, so it must be our own.
 pub(super) fn answer(title: &str, body: &str) -> Response {

@@ -155,7 +155,7 @@ impl ServerLimits {
 }
 
 impl Default for ServerLimits {
-    /// The defaults of DESIGN.md section 7.
+    /// The defaults of docs/operations/limits.md.
     fn default() -> Self {
         Self {
             module_bytes: 16 << 20,

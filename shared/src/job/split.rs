@@ -26,7 +26,7 @@ use plain::{Fixed, WholeFile};
 use steady::SteadyCuts;
 use units::{Scanner, Units};
 
-/// Largest chunk by default, bytes: 16 MiB (DESIGN.md section 7).
+/// Largest chunk by default, bytes: 16 MiB.
 pub const DEFAULT_CHUNK_LIMIT: usize = 16 << 20;
 
 /// A position in a file.

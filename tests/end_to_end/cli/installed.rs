@@ -7,13 +7,14 @@ use tests::cluster::{Cluster, get};
 use tests::command_line::CommandLine;
 
 /// Files of both packages besides the binary.
-const FILES: [&str; 6] = [
+const FILES: [&str; 7] = [
     "lib/systemd/system/manyhands.service",
     STORAGE_UNIT,
     "lib/sysusers.d/manyhands.conf",
     "share/bash-completion/completions/manyhands",
     "share/fish/vendor_completions.d/manyhands.fish",
     "share/doc/manyhands/operations.md",
+    "share/doc/manyhands/operations/backup.md",
 ];
 
 const STORAGE_UNIT: &str = "lib/systemd/system/manyhands-storage.service";

@@ -174,17 +174,14 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
         }
         let (html, csp) = page(&server, &path).await;
         assert!(csp.starts_with("default-src 'none'"), "{path}: {csp}");
-        let folder = path.rsplit_once('/').unwrap().0;
+        let base = reqwest::Url::parse(&format!("http://localhost{path}")).unwrap();
         let links = html.split("href=\"").skip(1);
         let links = links.map(|link| link.split('"').next().unwrap());
         for link in links.filter(|link| !link.contains("://")) {
-            let (file, id) = link.split_once('#').unwrap_or((link, ""));
-            let target = match file {
-                "" => path.clone(),
-                file => format!("{folder}/{file}"),
-            };
-            headings.push((target.clone(), id.to_owned()));
-            waiting.push(target);
+            let target = base.join(link).unwrap();
+            let id = target.fragment().unwrap_or_default();
+            headings.push((target.path().to_owned(), id.to_owned()));
+            waiting.push(target.path().to_owned());
         }
         read.insert(path, html);
     }
@@ -199,5 +196,27 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
         "/docs/spec/GUEST.md",
     ] {
         assert!(read.contains_key(path), "{path} is linked nowhere");
+    }
+    for folder in ["docs/operations", "docs/programs"] {
+        for file in std::fs::read_dir(tests::workspace().join(folder)).unwrap() {
+            let path = format!("/{folder}/{}", file.unwrap().file_name().display());
+            assert!(
+                read.contains_key(&path),
+                "{path} is not served or not linked"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn released_addresses_of_pages_and_their_sections_still_work() {
+    let server = TestServer::start().await;
+    // Each line has a page of release 0.2.0, then the ids of its headings.
+    for line in include_str!("released_docs.txt").lines() {
+        let (path, ids) = line.split_once(' ').unwrap();
+        let (html, _) = page(&server, path).await;
+        for id in ids.split(' ') {
+            assert!(html.contains(&format!(" id=\"{id}\"")), "{path}#{id}");
+        }
     }
 }

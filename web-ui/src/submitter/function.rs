@@ -60,11 +60,11 @@ impl FunctionLanguage {
         }
     }
 
-    /// The heading about such functions in docs/writing-programs.md.
-    pub(crate) const fn heading(self) -> &'static str {
+    /// The page about such functions, below `/docs`.
+    pub(crate) const fn guide(self) -> &'static str {
         match self {
-            Self::JavaScript => "#a-function-in-javascript",
-            Self::Python => "#a-function-in-python",
+            Self::JavaScript => "programs/javascript.md",
+            Self::Python => "programs/python.md",
         }
     }
 

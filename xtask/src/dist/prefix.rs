@@ -53,7 +53,10 @@ pub(super) fn fill(prefix: &Path, binary: &Path) -> Result<()> {
     for (from, to) in COPIES {
         copy(from, &prefix.join(to))?;
     }
-    notices::write(&prefix.join("share/doc/manyhands"), NOTICES)?;
+    let documents = prefix.join("share/doc/manyhands");
+    let guide = workspace().join("docs/operations");
+    output(Command::new("cp").arg("-R").arg(guide).arg(&documents))?;
+    notices::write(&documents, NOTICES)?;
     // The umask of this user must not decide who may read the files.
     let mut chmod = Command::new("chmod");
     output(chmod.args(["--recursive", "u=rwX,go=rX"]).arg(prefix))?;

@@ -1,8 +1,18 @@
-//! Reads the examples of docs/writing-programs.md. `tests/end_to_end/writing_programs.rs` includes
+//! Reads the examples of docs/programs. `tests/end_to_end/writing_programs.rs` includes
 //! this file too.
 
 use std::path::Path;
 use std::{fs, io};
+
+/// All pages as one text, in the order of their names.
+pub(crate) fn read(workspace: impl AsRef<Path>) -> io::Result<String> {
+    let entries = fs::read_dir(workspace.as_ref().join("docs/programs"))?;
+    let mut files = entries.collect::<io::Result<Vec<_>>>()?;
+    files.sort_by_key(fs::DirEntry::file_name);
+    // Titles get one more `#`, which tells them from lines such as `#include`.
+    let pages = files.iter().map(|file| fs::read_to_string(file.path()));
+    pages.map(|page| Ok(format!("\n#{}", page?))).collect()
+}
 
 /// Whether a line of an example runs cargo. `cargo xtask test` runs these lines before the tests.
 pub(crate) fn runs_cargo(line: &str) -> bool {

@@ -57,7 +57,7 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
                     </p>
                     <p><code>{ language.map_lines() }</code>{ " " }{ texts.say("submit-function-map-lines") }</p>
                     <p>{ texts.say("submit-function-limits") }</p>
-                    <p>{ writing_programs(&texts, language.heading()) }</p>
+                    <p>{ writing_programs(&texts, language.guide()) }</p>
                 </div>
             </div>
         </div>

@@ -65,15 +65,15 @@ pub(super) fn OwnModule(props: &PartProps) -> Html {
                     <span id="module-note" class="note">{ texts.say("submit-upload-what") }</span>
                 </div>
             </details>
-            <p class="note">{ writing_programs(&texts, "") }</p>
+            <p class="note">{ writing_programs(&texts, "writing-programs.md") }</p>
         </>
     }
 }
 
-/// Link to the documentation for programmers, or to a heading there. It opens in a new tab, because
+/// Link to a page of the documentation for programmers. It opens in a new tab, because
 /// leaving the page ends computing.
-pub(super) fn writing_programs(texts: &Texts, heading: &str) -> Html {
-    let href = format!("/docs/writing-programs.md{heading}");
+pub(super) fn writing_programs(texts: &Texts, page: &str) -> Html {
+    let href = format!("/docs/{page}");
     html! { <a {href} target="_blank" rel="noopener" hreflang="en">{ texts.say("submit-docs") }</a> }
 }
 
