@@ -43,8 +43,7 @@ use jobs::progress::FollowedJob;
 use jobs::proof::BundleKey;
 use jobs::results::ResultsKey;
 pub use openapi::document;
-pub use orders::engine::run as run_orders;
-use orders::news::OrderNews;
+pub use orders::intake::run_orders;
 pub use posting::approval_code;
 use programs::RewriteQueue;
 use recent::RecentAnswers;
@@ -56,6 +55,7 @@ pub use token::{OwnToken, mint as mint_token};
 
 use crate::hub::Hub;
 use crate::sealer::StorageMembership;
+use crate::standing_jobs::events::OrderNews;
 use crate::store::{Lease, Store, StoreError};
 use axum::Router;
 use axum::middleware::from_fn_with_state;

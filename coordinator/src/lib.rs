@@ -7,4 +7,5 @@ pub mod hub;
 pub mod referee;
 pub mod scheduler;
 pub mod sealer;
+mod standing_jobs;
 pub mod store;

@@ -78,7 +78,8 @@ const MODULES: &[(&str, &[&str])] = &[
     ("backup", &["store"]),
     ("sealer", &["store"]),
     ("hub", &["scheduler", "referee", "store"]),
-    ("http", &["hub", "sealer", "store"]),
+    ("standing_jobs", &["hub", "store"]),
+    ("http", &["hub", "sealer", "standing_jobs", "store"]),
     (
         "app",
         &["backup", "http", "hub", "scheduler", "sealer", "store"],

@@ -6,6 +6,7 @@
 use super::manifest::{DefaultSplit, Manifest};
 use super::{JAVASCRIPT, PYTHON};
 use crate::ids::JobSeed;
+use crate::job::Job;
 use crate::job::split::SplitSpec;
 
 /// Arg with the script, if the job has no common file. Version 1.0.0 has no other arg.
@@ -44,6 +45,13 @@ pub fn runs_functions(manifest: &Manifest) -> bool {
         .first()
         .is_some_and(|arg| arg.name == CODE_ARG);
     has_code && matches!(&*manifest.name, JAVASCRIPT | PYTHON)
+}
+
+/// Whether the job's function would take the header of each chunk for data, or data for a header.
+pub fn mistakes_header(manifest: &Manifest, job: &Job, split: &SplitSpec) -> bool {
+    let expects_header = job.args.iter().any(|arg| arg == b"table=true");
+    let has_header = matches!(split, SplitSpec::Csv { .. });
+    runs_functions(manifest) && manifest.splits.takes(split) && expects_header != has_header
 }
 
 /// What a job must know about its function. For other programs it changes nothing.

@@ -4,9 +4,8 @@
 use super::super::error::ApiError;
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
-use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Input, Job};
-use shared::program::function::runs_functions;
+use shared::program::function::{mistakes_header, runs_functions};
 use shared::program::manifest::{Manifest, SplitKind};
 use shared::source::Source;
 
@@ -37,13 +36,6 @@ pub(super) fn check_against_manifest(program: &ProgramRecord, job: &Job) -> Resu
         ArgvMode::Plain => Ok(()),
         ArgvMode::Staged => check_args(&manifest, &job.args),
     }
-}
-
-/// Whether the job's function would take the header of each chunk for data, or data for a header.
-pub(in super::super) fn mistakes_header(manifest: &Manifest, job: &Job, split: &SplitSpec) -> bool {
-    let expects_header = job.args.iter().any(|arg| arg == b"table=true");
-    let has_header = matches!(split, SplitSpec::Csv { .. });
-    runs_functions(manifest) && manifest.splits.takes(split) && expects_header != has_header
 }
 
 /// Checks a job against the split of the version that it reads. Clients of format 2 see that

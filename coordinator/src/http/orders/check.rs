@@ -8,7 +8,7 @@ use super::super::jobs::recording::offered_program;
 use super::super::ledger_features::require;
 use super::super::sources::reading::readable_version;
 use super::cycle::{Step, cycle};
-use super::writer::repeated_conflict;
+use crate::standing_jobs::writer::repeated_conflict;
 use crate::store::{NewOrder, OrderRecord, WhichSource};
 use shared::api::problem::ProblemCode;
 use shared::api::status::Submitters;
@@ -47,7 +47,7 @@ pub(super) async fn check(
     if let Some(published) = &order.publishes {
         let name = &published.name;
         check_name(api, name, key).await?;
-        if let Some(old) = repeated_conflict(api, published, key).await? {
+        if let Some(old) = repeated_conflict(&api.store, published, key).await? {
             return Err(invalid(format!(
                 "this would let everybody read {name}, or drop versions that it keeps by now. If you want that, first run `manyhands standing cancel {old}`"
             )));

@@ -7,7 +7,7 @@ use super::super::error::ApiError;
 use super::super::posted::{Posted, PostedBody};
 use super::begin::begin;
 use super::check::{check, invalid};
-use super::writer::replaced;
+use crate::standing_jobs::writer::replaced;
 use axum::Json;
 use axum::extract::State;
 use shared::api::orders::{OrderPosted, PostOrder};
@@ -44,7 +44,10 @@ pub(in super::super) async fn post(
         api.store.order_add(&order).await?;
     }
     let (missing, replaces) = match api.store.order_get(order_id).await? {
-        Some(order) => (begin(&api, &order).await?, replaced(&api, &order).await?),
+        Some(order) => (
+            begin(&api, &order).await?,
+            replaced(&api.store, &order).await?,
+        ),
         None => (None, None),
     };
     api.order_news.wake();

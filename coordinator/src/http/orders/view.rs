@@ -2,8 +2,8 @@
 
 use super::super::Api;
 use super::super::error::ApiError;
-use super::writer::successor;
-use super::{is_unpublished, version_of};
+use crate::standing_jobs::writer::successor;
+use crate::standing_jobs::{is_unpublished, version_of};
 use crate::store::{JobRecord, OrderRecord, OrderStage};
 use shared::api::orders::{
     MAX_SHOWN_RUNS, OrderProblem, OrderState, OrderStatus, OrderView, RunView,
@@ -22,7 +22,7 @@ pub(in super::super) async fn view(api: &Api, record: OrderRecord) -> Result<Ord
     let runs = api.store.order_runs(record.order.id, limit).await?;
     let (mut state, mut problem) = (state(&record, runs.first()), record.problem.clone());
     if matches!(state, OrderState::Waiting | OrderState::Blocked)
-        && let Some(newer) = successor(api, &record).await?
+        && let Some(newer) = successor(&api.store, &record).await?
     {
         let detail =
             format!("the newer standing job {newer} has taken over; cancel one of the two");
@@ -37,7 +37,7 @@ pub(in super::super) async fn view(api: &Api, record: OrderRecord) -> Result<Ord
     for run in &runs {
         newest_runs.push(RunView {
             job_id: run.job.id,
-            version: version_of(api, run).await?,
+            version: version_of(&api.store, run).await?,
             state: run.stage.state(),
             task_count: run.job.task_count,
             taken: run.reuse.as_ref().map_or(0, |reuse| reuse.taken),

@@ -1,20 +1,15 @@
 //! Begins the next run of a standing job, over the newest version of its source.
 
-use super::super::super::Api;
-use super::super::super::error::ApiError;
-use super::super::super::jobs::check::{CheckedLeaves, check_limits};
-use super::super::super::jobs::manifest_check::mistakes_header;
-use super::super::super::jobs::recording::record_signed;
-use super::super::super::sources::reading::access;
-use super::super::super::start_job::start_jobs;
-use super::super::check::check_submitter;
-use super::super::writer::{conflict, successor};
-use super::words;
+use super::engine::words;
+use super::writer::{conflict, successor};
+use super::{Context, Intake};
 use crate::store::{JobRecord, JobStage, OrderRecord, VersionRecord, WhichSource};
+use server::problem::ApiError;
 use shared::api::orders::OrderProblem;
 use shared::job::split::SplitSpec;
 use shared::job::{Job, SignedJob};
 use shared::order::{Run, SignedOrder};
+use shared::program::function::mistakes_header;
 use shared::program::manifest::Manifest;
 use shared::source::Source;
 
@@ -30,30 +25,30 @@ pub(super) enum Next {
 
 /// Runs the newest version, if it is newer than that of the last run.
 pub(super) async fn begin_next(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     signed: &SignedOrder,
 ) -> Result<Next, ApiError> {
-    if successor(api, order).await?.is_some() {
+    if successor(cx.store, order).await?.is_some() {
         return Ok(Next::Nothing);
     }
     if let Some(name) = &order.order.publishes
-        && let Some(outputs) = api.store.source_find(WhichSource::Newest(name)).await?
-        && let Some(detail) = conflict(api, signed, &outputs).await?
+        && let Some(outputs) = cx.store.source_find(WhichSource::Newest(name)).await?
+        && let Some(detail) = conflict(cx.store, signed, &outputs).await?
     {
         return Ok(Next::Blocked(OrderProblem::NotPublished { detail }));
     }
     let newest = WhichSource::Newest(&order.order.reads);
-    let newest = api.store.source_find(newest).await?;
+    let newest = cx.store.source_find(newest).await?;
     let Some(newest) = newest.filter(VersionRecord::is_kept) else {
         return Ok(Next::Blocked(OrderProblem::NoVersion));
     };
     // The version may be from after the end. Then the next round ends the standing job.
-    let is_late = api.hub.time().now() >= signed.order().until_ms;
+    let is_late = cx.hub.time().now() >= signed.order().until_ms;
     if is_late || newest.source.version <= order.last_version {
         return Ok(Next::Nothing);
     }
-    if let Some(problem) = check(api, &signed.order().job, &newest).await? {
+    if let Some(problem) = check(cx, &signed.order().job, &newest).await? {
         return Ok(Next::Blocked(problem));
     }
     let run = Run {
@@ -64,18 +59,18 @@ pub(super) async fn begin_next(
     };
     let run = SignedJob::of_run(run).map_err(ApiError::internal)?;
     // It is there already if the coordinator was killed after this, or if the run was refused.
-    if api.store.job_get(run.id()).await?.is_none()
-        && let Err(error) = record(api, &run, order, &newest).await
+    if cx.store.job_get(run.id()).await?.is_none()
+        && let Err(error) = cx.intake.record_run(&run, order, newest.id).await
     {
         let detail = words(error)?;
         return Ok(Next::Blocked(OrderProblem::Submitter { detail }));
     }
-    let recorded = api.store.job_get(run.id()).await?;
+    let recorded = cx.store.job_get(run.id()).await?;
     let recorded = recorded.ok_or_else(|| ApiError::not_found("job"))?;
-    if let Some(problem) = start(api, &recorded).await? {
+    if let Some(problem) = start(cx, &recorded).await? {
         return Ok(Next::Blocked(problem));
     }
-    let begun = api.store.job_get(run.id()).await?;
+    let begun = cx.store.job_get(run.id()).await?;
     let begun = begun.ok_or_else(|| ApiError::not_found("job"))?;
     if begun.stage.state().has_ended() {
         let detail = begun.reason.unwrap_or_default();
@@ -85,9 +80,9 @@ pub(super) async fn begin_next(
     Ok(Next::Begun(Box::new(begun)))
 }
 
-/// Why the standing job cannot run this version. [`record`] finds out the rest.
+/// Why the standing job cannot run this version. [`Intake::record_run`] finds out the rest.
 async fn check(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     job: &Job,
     newest: &VersionRecord,
 ) -> Result<Option<OrderProblem>, ApiError> {
@@ -95,11 +90,11 @@ async fn check(
     if found > most {
         return Ok(Some(OrderProblem::TooManyTasks { found, most }));
     }
-    let access = access(api, &newest.source.name, job.submitter_key).await?;
-    if !access.may_read {
+    let name = &newest.source.name;
+    if !cx.intake.may_read(name, job.submitter_key).await? {
         return Ok(Some(OrderProblem::MayNotRead));
     }
-    let program = api
+    let program = cx
         .store
         .program_by_hashes(job.module_sha256, job.manifest_sha256);
     let program = program.await?;
@@ -108,7 +103,7 @@ async fn check(
         return Ok(Some(OrderProblem::ProgramWithdrawn));
     };
     let manifest = Manifest::parse(&program.manifest).map_err(ApiError::internal)?;
-    if !would_misread(api, job, &manifest, &newest.source).await? {
+    if !would_misread(cx, job, &manifest, &newest.source).await? {
         return Ok(None);
     }
     let (label, split) = (newest.source.label(), &newest.source.split);
@@ -121,7 +116,7 @@ async fn check(
 /// Whether the owner has changed the split to one that the job was not signed for. For example,
 /// each chunk of a table begins with the header, which a job over lines would count as data.
 async fn would_misread(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     job: &Job,
     manifest: &Manifest,
     newest: &Source,
@@ -134,34 +129,24 @@ async fn would_misread(
     }
     // A submitter may have chosen data whose split the manifest does not list.
     let first = match job.input.source() {
-        Some(first) => api.store.source_find(WhichSource::Id(first)).await?,
+        Some(first) => cx.store.source_find(WhichSource::Id(first)).await?,
         None => None,
     };
     let first = first.and_then(|first| first.source.split.parse().ok());
     Ok(first.is_some_and(|first| manifest.splits.takes(&first)))
 }
 
-async fn record(
-    api: &Api,
-    run: &SignedJob,
-    order: &OrderRecord,
-    newest: &VersionRecord,
-) -> Result<(), ApiError> {
-    let job = run.job();
-    check_submitter(api, job.submitter_key).await?;
-    check_limits(job, &api.config.limits)?;
-    let (title, leaves) = (order.order.title.clone(), CheckedLeaves::Source(newest.id));
-    record_signed(api, run, title, &leaves, &[]).await
-}
-
 /// Puts a recorded run on the ledger if it is not there yet. Returns why it cannot begin.
-pub(super) async fn start(api: &Api, run: &JobRecord) -> Result<Option<OrderProblem>, ApiError> {
+pub(super) async fn start(
+    cx: &Context<'_, impl Intake>,
+    run: &JobRecord,
+) -> Result<Option<OrderProblem>, ApiError> {
     if run.stage != JobStage::Uploading {
         return Ok(None);
     }
     let id = run.job.id;
-    if api.store.job_has_all_inputs(id).await? {
-        start_jobs(api, &[id]).await?;
+    if cx.store.job_has_all_inputs(id).await? {
+        cx.intake.start_run(id).await?;
         return Ok(None);
     }
     let detail = "its common file is not here any longer: upload it again".to_owned();

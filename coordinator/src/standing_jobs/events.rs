@@ -10,7 +10,7 @@ use tokio::sync::{Notify, broadcast};
 const MAX_WAITING: usize = 256;
 
 #[derive(Debug)]
-pub(in super::super) struct OrderNews {
+pub(crate) struct OrderNews {
     posted: Notify,
     runs: broadcast::Sender<RunNews>,
 }
@@ -35,7 +35,7 @@ impl Default for OrderNews {
 
 impl OrderNews {
     /// Wakes the engine for a standing job that was posted.
-    pub(super) fn wake(&self) {
+    pub(crate) fn wake(&self) {
         self.posted.notify_one();
     }
 
@@ -54,7 +54,7 @@ impl OrderNews {
     }
 
     /// The runs over this source from now on.
-    pub(in super::super) fn follow(&self, source: &str) -> RunEvents {
+    pub(crate) fn follow(&self, source: &str) -> RunEvents {
         RunEvents {
             source: source.to_owned(),
             runs: self.runs.subscribe(),
@@ -64,14 +64,14 @@ impl OrderNews {
 
 /// Receives the events of the runs over one source.
 #[derive(Debug)]
-pub(in super::super) struct RunEvents {
+pub(crate) struct RunEvents {
     source: String,
     runs: broadcast::Receiver<RunNews>,
 }
 
 impl RunEvents {
     /// Waits for the next event. Nothing is lost if the future is dropped.
-    pub(in super::super) async fn next(&mut self) -> SourceEvent {
+    pub(crate) async fn next(&mut self) -> SourceEvent {
         loop {
             match self.runs.recv().await {
                 Ok(news) if news.source == self.source => return news.event,

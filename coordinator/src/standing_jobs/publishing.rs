@@ -1,22 +1,18 @@
 //! Publishes the outputs of a run as the next version of a source (LEDGER.md section 2, Publ).
 
-use super::super::super::Api;
-use super::super::super::blobs::put::own;
-use super::super::super::error::ApiError;
-use super::super::super::sources::publish::origin::outputs;
-use super::super::super::sources::publish::{begin, record};
-use super::super::is_unpublished;
-use super::super::writer::conflict;
-use super::words;
+use super::engine::words;
+use super::writer::conflict;
+use super::{Context, Intake, is_unpublished};
 use crate::store::{
     BlobInfo, INLINE_BYTES, JobRecord, JobStage, OrderRecord, PublishedRun, StoreError,
     VersionRecord, WhichSource,
 };
+use server::problem::ApiError;
 use shared::api::orders::OrderProblem;
 use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, Digest, JobId, SourceId, SubmitterKey};
-use shared::job::leaf::{Leaf, encode_list, input_root};
+use shared::job::leaf::{Leaf, input_root};
 use shared::order::{Publication, SignedOrder};
 use shared::source::bytes_of;
 use std::collections::BTreeMap;
@@ -65,27 +61,27 @@ struct RunAttempts {
 /// Publishes the outputs of the newest run, which has ended. If it has none to publish, readers
 /// still get those of an earlier run, so corrections of that run are published.
 pub(super) async fn publish(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     signed: &SignedOrder,
     newest: &JobRecord,
     attempts: &mut Attempts,
 ) -> Result<Published, ApiError> {
-    let problem = match publish_run(api, order, signed, newest, &mut attempts.newest).await? {
+    let problem = match publish_run(cx, order, signed, newest, &mut attempts.newest).await? {
         Published::Failed(problem) => problem,
         other => return Ok(other),
     };
-    let mut is_pending = is_retried(api, newest, &problem);
+    let mut is_pending = is_retried(cx, newest, &problem);
     if let Some(last) = order.published
         && last.job != newest.job.id
-        && let Some(earlier) = api.store.job_get(last.job).await?
+        && let Some(earlier) = cx.store.job_get(last.job).await?
     {
         if earlier.stage.state().has_ended() {
-            match publish_run(api, order, signed, &earlier, &mut attempts.earlier).await? {
+            match publish_run(cx, order, signed, &earlier, &mut attempts.earlier).await? {
                 Published::Settled => {}
                 Published::Later => return Ok(Published::Later),
                 Published::Pending(why) | Published::Failed(why) => {
-                    is_pending |= is_retried(api, &earlier, &why);
+                    is_pending |= is_retried(cx, &earlier, &why);
                 }
             }
         } else {
@@ -100,15 +96,15 @@ pub(super) async fn publish(
 }
 
 /// Whether the standing job waits for another attempt to publish the outputs of this run.
-fn is_retried(api: &Api, run: &JobRecord, problem: &OrderProblem) -> bool {
+fn is_retried(cx: &Context<'_, impl Intake>, run: &JobRecord, problem: &OrderProblem) -> bool {
     let ended = run.ended_at_ms.unwrap_or(run.job.created_at_ms);
     matches!(problem, OrderProblem::NotPublished { .. })
-        && api.hub.time().now() < ended.plus(PENDING_MS)
+        && cx.hub.time().now() < ended.plus(PENDING_MS)
 }
 
 /// Publishes the outputs of an ended run, unless that was done before.
 async fn publish_run(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     signed: &SignedOrder,
     run: &JobRecord,
@@ -132,25 +128,25 @@ async fn publish_run(
         };
     }
     if let Some(sent) = attempts.sent {
-        if let Some(version) = api.store.source_find(WhichSource::Id(sent)).await? {
-            settle(api, order, run, Some(&version), version.source.root).await?;
+        if let Some(version) = cx.store.source_find(WhichSource::Id(sent)).await? {
+            settle(cx, order, run, Some(&version), version.source.root).await?;
             return Ok(Published::Settled);
         }
         // A version that was refused is forgotten with the list of its chunks.
-        if !api.store.source_chunks(sent, None, 1).await?.is_empty() {
+        if !cx.store.source_chunks(sent, None, 1).await?.is_empty() {
             return Ok(Published::Later);
         }
         attempts.sent = None;
         attempts.refused = Some(sent);
     }
-    let now = api.clock.steady_ms();
+    let now = cx.clock.steady_ms();
     if let Some((problem, again_at)) = &attempts.failed
         && now < *again_at
     {
         return Ok(Published::Failed(problem.clone()));
     }
-    let outputs = outputs(api, run.job.id).await?;
-    match attempt(api, order, signed, run, &outputs, attempts.refused).await {
+    let outputs = cx.intake.outputs(run.job.id).await?;
+    match attempt(cx, order, signed, run, &outputs, attempts.refused).await {
         Ok(None) => Ok(Published::Settled),
         Ok(sent) => {
             attempts.sent = sent;
@@ -168,7 +164,7 @@ async fn publish_run(
 /// Makes the next version of the outputs and queues it for the ledger. Returns its id; `None` if
 /// there is nothing new to publish. Fails with what its submitter can do.
 async fn attempt(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     signed: &SignedOrder,
     run: &JobRecord,
@@ -176,26 +172,26 @@ async fn attempt(
     refused: Option<SourceId>,
 ) -> Result<Option<SourceId>, ApiError> {
     let name = order.order.publishes.as_deref().unwrap_or_default();
-    let newest = api.store.source_find(WhichSource::Newest(name)).await?;
+    let newest = cx.store.source_find(WhichSource::Newest(name)).await?;
     let newest = newest.as_ref();
     // There are at most as many as a version has chunks, so this takes milliseconds.
     let root = input_root(outputs.iter().copied());
     if let Some(newest) = newest
-        && is_superseded(api, order, run, newest).await?
+        && is_superseded(cx, order, run, newest).await?
     {
-        settle(api, order, run, None, root).await?;
+        settle(cx, order, run, None, root).await?;
         return Ok(None);
     }
     // Readers reduce a version with the function of the job that made it. So equal outputs of
     // another job may give another result.
     let is_newest = match newest {
-        Some(newest) if newest.source.root == root => has_made(api, order, newest).await?,
+        Some(newest) if newest.source.root == root => has_made(cx, order, newest).await?,
         _ => false,
     };
     // The ledger has the same outputs of one run only once.
     let was_published = |last: PublishedRun| (last.job, last.root) == (run.job.id, root);
     if is_newest || order.published.is_some_and(was_published) {
-        settle(api, order, run, newest, root).await?;
+        settle(cx, order, run, newest, root).await?;
         return Ok(None);
     }
     let invalid = |detail| ApiError::new(ProblemCode::SourceInvalid, detail);
@@ -205,7 +201,7 @@ async fn attempt(
     }
     // The version below names `newest` as the one before it, so none can come in between.
     if let Some(newest) = newest
-        && let Some(detail) = conflict(api, signed, newest).await?
+        && let Some(detail) = conflict(cx.store, signed, newest).await?
     {
         return Err(invalid(detail));
     }
@@ -220,22 +216,22 @@ async fn attempt(
     };
     let source = publication.source();
     let source = source.map_err(|error| invalid(error.to_string()))?;
-    let id = source.id(api.chain);
+    let id = source.id(cx.chain);
     if refused == Some(id) {
         let detail = format!("the storage nodes refused {}", source.label());
         return Err(invalid(detail));
     }
-    let entry = publication.encode(api.chain);
-    record(api, &source, &entry, encode_list(outputs)).await?;
-    upload(api, id, source.owner_key, outputs).await?;
-    begin(api, id).await?;
+    let entry = publication.encode(cx.chain);
+    cx.intake.record_version(&source, &entry, outputs).await?;
+    upload(cx, id, source.owner_key, outputs).await?;
+    cx.intake.begin_version(id).await?;
     Ok(Some(id))
 }
 
 /// Whether the outputs of the run would replace newer data, such as that of the standing job which
 /// has renewed this one.
 async fn is_superseded(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     run: &JobRecord,
     newest: &VersionRecord,
@@ -252,13 +248,13 @@ async fn is_superseded(
     let Some(made_by) = made_by else {
         return Ok(false);
     };
-    let maker = api.store.job_get(made_by).await?;
+    let maker = cx.store.job_get(made_by).await?;
     Ok(maker.is_some_and(|maker| maker.order.is_some() && maker.num > run.num))
 }
 
 /// Notes that this version has the outputs of the run; `None` if they are superseded.
 async fn settle(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     run: &JobRecord,
     version: Option<&VersionRecord>,
@@ -271,26 +267,26 @@ async fn settle(
         taken_back: run.taken_back,
     };
     let id = order.order.id;
-    let noted = api.store.order_published(&api.lease, id, published);
+    let noted = cx.store.order_published(cx.lease, id, published);
     Ok(noted.await?)
 }
 
 /// Whether a run of this standing job has made the version.
 async fn has_made(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     version: &VersionRecord,
 ) -> Result<bool, ApiError> {
     let Some(job) = version.source.made_by else {
         return Ok(false);
     };
-    let job = api.store.job_get(job).await?;
+    let job = cx.store.job_get(job).await?;
     Ok(job.is_some_and(|job| job.order == Some(order.order.id)))
 }
 
 /// Makes those outputs uploads of the submitter that no earlier version has.
 async fn upload(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     id: SourceId,
     owner: SubmitterKey,
     outputs: &[Leaf],
@@ -301,7 +297,7 @@ async fn upload(
     });
     let lengths: BTreeMap<Digest, u64> = lengths.collect();
     loop {
-        let missing = api.store.source_missing(id, AT_ONCE).await?.items;
+        let missing = cx.store.source_missing(id, AT_ONCE).await?.items;
         if missing.is_empty() {
             return Ok(());
         }
@@ -310,11 +306,11 @@ async fn upload(
             // Small outputs are deleted with the decisions on their tasks. Large ones are blobs
             // already.
             if len <= INLINE_BYTES as u64 {
-                let output = api.store.blob_bytes(sha256, len).await?;
+                let output = cx.store.blob_bytes(sha256, len).await?;
                 let output = output.ok_or(StoreError::BlobGone(sha256))?;
-                api.store.blob_put(&output, api.clock.now()).await?;
+                cx.store.blob_put(&output, cx.clock.now()).await?;
             }
-            own(api, owner, &BlobInfo { sha256, len }).await?;
+            cx.intake.own_blob(owner, &BlobInfo { sha256, len }).await?;
         }
     }
 }

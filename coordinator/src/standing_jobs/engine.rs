@@ -1,25 +1,19 @@
-//! Runs standing jobs while their submitters are away (docs/spec/SOURCES.md section 6).
+//! The loop over all standing jobs that have not ended.
 //!
 //! Each round does the next step of every standing job. A step is one transaction, or can be
 //! repeated. So a coordinator that is killed goes on where it was.
 
-mod next_run;
-mod publishing;
-
-use super::super::Api;
-use super::super::error::ApiError;
-use super::begin::begin;
-use super::version_of;
+use super::next_run::{Next, begin_next, start};
+use super::publishing::{Attempts, Published, publish};
+use super::{Context, Intake, version_of};
 use crate::store::{JobRecord, OrderRecord, OrderStage};
-use next_run::{Next, begin_next, start};
-use publishing::{Attempts, Published, publish};
+use server::problem::ApiError;
 use shared::api::orders::{OrderEnd, OrderProblem};
 use shared::api::problem::ProblemCode;
 use shared::api::sources::SourceEvent;
 use shared::ids::{JobId, OrderId};
 use shared::order::SignedOrder;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
 /// Time between two rounds while a standing job has not ended: nothing tells the engine that a run
@@ -30,10 +24,10 @@ const IDLE: Duration = Duration::from_mins(1);
 
 /// Runs standing jobs, and publishes their outputs. Never returns. A failure is logged, and the
 /// next round tries again.
-pub async fn run(api: Arc<Api>) {
-    let mut news = api.store.source_news();
+pub(crate) async fn run(cx: &Context<'_, impl Intake>) {
+    let mut news = cx.store.source_news();
     let mut engine = Engine {
-        api,
+        cx,
         memory: BTreeMap::new(),
         going: BTreeMap::new(),
     };
@@ -44,14 +38,14 @@ pub async fn run(api: Arc<Api>) {
         tokio::select! {
             // The store keeps the channel open.
             _ = news.changed() => {}
-            () = engine.api.order_news.until_woken() => {}
+            () = cx.events.until_woken() => {}
             () = tokio::time::sleep(pause) => {}
         }
     }
 }
 
-struct Engine {
-    api: Arc<Api>,
+struct Engine<'a, I> {
+    cx: &'a Context<'a, I>,
     /// What was tried for each standing job.
     memory: BTreeMap<OrderId, Memory>,
     /// Runs that have not ended, and the names of the sources that they read.
@@ -66,10 +60,10 @@ struct Memory {
     has_failed: bool,
 }
 
-impl Engine {
+impl<I: Intake> Engine<'_, I> {
     /// Does the next step of each standing job. Returns whether there may soon be more to do.
     async fn round(&mut self) -> bool {
-        let open = match self.api.store.orders_open().await {
+        let open = match self.cx.store.orders_open().await {
             Ok(open) => open,
             Err(error) => {
                 tracing::error!(%error, "standing jobs cannot be read; trying again");
@@ -97,28 +91,28 @@ impl Engine {
     /// Does the first of these steps that is due: put the Order on the ledger, wait for the present
     /// run, publish its outputs, end the standing job, begin the next run.
     async fn step(&mut self, order: &OrderRecord, attempts: &mut Attempts) -> Result<(), ApiError> {
-        let api = self.api.clone();
+        let cx = self.cx;
         let id = order.order.id;
         let signed = SignedOrder::read(&order.order.signed).map_err(ApiError::internal)?;
         let bounds = signed.order();
         // A wrong clock must not end it.
-        let is_late = api.hub.time().now() >= bounds.until_ms;
+        let is_late = cx.hub.time().now() >= bounds.until_ms;
         match order.stage {
             OrderStage::Uploading if !is_late => {
-                begin(&api, order).await?;
+                cx.intake.begin_order(order).await?;
                 return Ok(());
             }
             OrderStage::Uploading | OrderStage::Open => {}
             OrderStage::Recording | OrderStage::Closing | OrderStage::Ended => return Ok(()),
         }
         let (mut problem, mut is_pending) = (None, false);
-        let runs = api.store.order_runs(id, 1).await?;
+        let runs = cx.store.order_runs(id, 1).await?;
         if let Some(run) = runs.first() {
             if !run.stage.state().has_ended() {
                 self.going.insert(run.job.id, order.order.reads.clone());
-                return set_problem(&api, order, start(&api, run).await?).await;
+                return set_problem(cx, order, start(cx, run).await?).await;
             }
-            match publish(&api, order, &signed, run, attempts).await? {
+            match publish(cx, order, &signed, run, attempts).await? {
                 Published::Settled => {}
                 Published::Later => return Ok(()),
                 Published::Pending(why) => (problem, is_pending) = (Some(why), true),
@@ -128,7 +122,7 @@ impl Engine {
         // Publish first, then end: nothing is published for a standing job that has ended.
         let is_used_up = order.runs >= bounds.runs;
         if is_used_up || is_late {
-            set_problem(&api, order, problem).await?;
+            set_problem(cx, order, problem).await?;
             if is_pending {
                 return Ok(());
             }
@@ -137,29 +131,29 @@ impl Engine {
             } else {
                 OrderEnd::Until
             };
-            api.store.order_end(&api.lease, id, end, None).await?;
+            cx.store.order_end(cx.lease, id, end, None).await?;
             return Ok(());
         }
-        match begin_next(&api, order, &signed).await? {
+        match begin_next(cx, order, &signed).await? {
             Next::Nothing => {}
             Next::Begun(run) => {
                 problem = None;
                 self.going.insert(run.job.id, order.order.reads.clone());
-                tell(&api, &order.order.reads, &run).await?;
+                tell(cx, &order.order.reads, &run).await?;
             }
             Next::Blocked(why) => problem = Some(why),
         }
-        set_problem(&api, order, problem).await
+        set_problem(cx, order, problem).await
     }
 
     /// Tells readers of sources about runs that have ended.
     async fn tell_ends(&mut self) -> Result<(), ApiError> {
         let ids: Vec<JobId> = self.going.keys().copied().collect();
-        let runs = self.api.store.jobs_by_id(&ids).await?;
+        let runs = self.cx.store.jobs_by_id(&ids).await?;
         let ended = runs.values().filter(|run| run.stage.state().has_ended());
         for run in ended {
             if let Some(source) = self.going.get(&run.job.id) {
-                tell(&self.api, source, run).await?;
+                tell(self.cx, source, run).await?;
             }
             self.going.remove(&run.job.id);
         }
@@ -168,24 +162,28 @@ impl Engine {
 }
 
 /// Tells readers of a source that this run over it has begun or ended.
-async fn tell(api: &Api, source: &str, run: &JobRecord) -> Result<(), ApiError> {
+async fn tell(
+    cx: &Context<'_, impl Intake>,
+    source: &str,
+    run: &JobRecord,
+) -> Result<(), ApiError> {
     let event = SourceEvent::Run {
         job_id: run.job.id,
-        version: version_of(api, run).await?,
+        version: version_of(cx.store, run).await?,
         state: run.stage.state(),
     };
-    api.order_news.tell(source, event);
+    cx.events.tell(source, event);
     Ok(())
 }
 
 async fn set_problem(
-    api: &Api,
+    cx: &Context<'_, impl Intake>,
     order: &OrderRecord,
     problem: Option<OrderProblem>,
 ) -> Result<(), ApiError> {
     if problem != order.problem {
         let id = order.order.id;
-        let set = api.store.order_problem(&api.lease, id, problem.as_ref());
+        let set = cx.store.order_problem(cx.lease, id, problem.as_ref());
         set.await?;
     }
     Ok(())
@@ -193,7 +191,7 @@ async fn set_problem(
 
 /// The words of a refusal that its submitter can do something about. Other errors are passed on:
 /// the next round tries again.
-fn words(error: ApiError) -> Result<String, ApiError> {
+pub(super) fn words(error: ApiError) -> Result<String, ApiError> {
     let is_temporary = |code| {
         matches!(
             code,

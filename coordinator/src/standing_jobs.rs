@@ -1,0 +1,75 @@
+//! Runs standing jobs while their submitters are away (docs/spec/SOURCES.md section 6).
+
+pub(crate) mod engine;
+pub(crate) mod events;
+mod next_run;
+mod publishing;
+pub(crate) mod writer;
+
+use crate::hub::Hub;
+use crate::store::{BlobInfo, JobRecord, JobStage, Lease, OrderRecord, Store, WhichSource};
+use events::OrderNews;
+use platform::clock::Clock;
+use server::problem::ApiError;
+use shared::ids::{ChainId, JobId, SourceId, SubmitterKey};
+use shared::job::SignedJob;
+use shared::job::leaf::Leaf;
+use shared::source::Source;
+
+/// The parts of the coordinator that the engine uses.
+pub(crate) struct Context<'a, I> {
+    pub(crate) store: &'a Store,
+    pub(crate) hub: &'a Hub,
+    pub(crate) lease: &'a Lease,
+    pub(crate) clock: &'a Clock,
+    pub(crate) chain: ChainId,
+    pub(crate) events: &'a OrderNews,
+    pub(crate) intake: &'a I,
+}
+
+/// Admits runs and versions by the same rules as those that a submitter posts.
+pub(crate) trait Intake {
+    /// Queues a standing job for the ledger if its common file is there.
+    async fn begin_order(&self, order: &OrderRecord) -> Result<(), ApiError>;
+    async fn may_read(&self, source: &str, key: SubmitterKey) -> Result<bool, ApiError>;
+    /// Checks and records a run over this version.
+    async fn record_run(
+        &self,
+        run: &SignedJob,
+        of: &OrderRecord,
+        version: SourceId,
+    ) -> Result<(), ApiError>;
+    /// Queues a recorded run for the ledger.
+    async fn start_run(&self, run: JobId) -> Result<(), ApiError>;
+    /// The chunks that a version made by this run must have.
+    async fn outputs(&self, run: JobId) -> Result<Vec<Leaf>, ApiError>;
+    /// Checks and records a version, which then waits for its chunks.
+    async fn record_version(
+        &self,
+        source: &Source,
+        entry: &[u8],
+        chunks: &[Leaf],
+    ) -> Result<(), ApiError>;
+    /// Counts a stored blob as an upload of `owner`.
+    async fn own_blob(&self, owner: SubmitterKey, blob: &BlobInfo) -> Result<(), ApiError>;
+    /// Queues a recorded version for the ledger if its chunks are there.
+    async fn begin_version(&self, version: SourceId) -> Result<(), ApiError>;
+}
+
+/// Whether the run is complete, and what was published for the standing job does not have its
+/// outputs. They change when a result was wrong and its task is decided again.
+pub(crate) fn is_unpublished(order: &OrderRecord, run: &JobRecord) -> bool {
+    let is_published = order.published.is_some_and(|published| {
+        (published.job, published.taken_back) == (run.job.id, run.taken_back)
+    });
+    run.stage == JobStage::Complete && order.order.publishes.is_some() && !is_published
+}
+
+/// Number of the version that a run reads.
+pub(crate) async fn version_of(store: &Store, run: &JobRecord) -> Result<u64, ApiError> {
+    let Some(id) = run.job.source else {
+        return Ok(0);
+    };
+    let version = store.source_find(WhichSource::Id(id)).await?;
+    Ok(version.map_or(0, |version| version.source.version))
+}
