@@ -13,6 +13,7 @@ use crate::cargo::{self, Metadata};
 use crate::json;
 use anyhow::{Context as _, Result, bail, ensure};
 use assets::Assets;
+use first_load::{MAX_HOME_KB, MAX_PAGE_KB};
 use parts::SplitModule;
 use starters::Names;
 use std::ffi::OsStr;
@@ -69,16 +70,19 @@ const FETCHED_LANGUAGES: [&str; 1] = ["zh-CN"];
 /// The workers that check programs and signatures; the other workers start them, too.
 const HELPERS: [&str; 2] = ["checker", "verifier"];
 
-/// Maximum size that a browser may download before it shows any page of a release, kB.
-const MOST_KB: f64 = 450.0;
-
 /// Fails if the pages of a release are too large. Those of a quick build are larger.
 pub(crate) fn check_size(folder: &Path) -> Result<()> {
+    let home = first_load::kilobytes(folder)?;
+    ensure!(
+        home <= MAX_HOME_KB,
+        "a browser downloads {home:.0} kB before it shows the home page, more than \
+         {MAX_HOME_KB:.0} kB: move code into a part in web-ui/src/parts.rs"
+    );
     let (kilobytes, part) = first_load::largest_page(folder)?;
     ensure!(
-        kilobytes <= MOST_KB,
+        kilobytes <= MAX_PAGE_KB,
         "a browser downloads {kilobytes:.0} kB before it shows a page of the part `{part}`, more \
-         than {MOST_KB:.0} kB: divide the part in web-ui/src/parts.rs, or leave work to a worker"
+         than {MAX_PAGE_KB:.0} kB: divide the part in web-ui/src/parts.rs, or leave work to a worker"
     );
     Ok(())
 }
