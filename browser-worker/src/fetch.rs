@@ -4,7 +4,7 @@
 use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Reflect, Uint8Array};
-use serde::Deserialize;
+use shared::api::problem::Problem;
 use shared::ids::Digest;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -169,13 +169,7 @@ pub async fn post_json(url: &str, json: &str) -> Result<Result<(), String>, JsVa
 
 /// The text of a refusal (`application/problem+json`). `None` if it is something else.
 fn refusal_words(body: &[u8]) -> Option<String> {
-    #[derive(Deserialize)]
-    struct Refusal {
-        title: String,
-        #[serde(default)]
-        detail: String,
-    }
-    let Refusal { title, detail } = serde_json::from_slice(body).ok()?;
+    let Problem { title, detail, .. } = serde_json::from_slice(body).ok()?;
     Some(if detail.is_empty() { title } else { detail })
 }
 
@@ -262,13 +256,17 @@ impl RequestTimeout {
 #[cfg(test)]
 mod tests {
     use super::refusal_words;
+    use shared::api::problem::{Problem, ProblemCode};
 
     #[test]
     fn a_refusal_says_its_detail_or_else_its_title() {
-        let words = |body: &str| refusal_words(body.as_bytes());
-        let with = r#"{"title": "Not valid", "detail": "name is bad", "status": 400}"#;
-        assert_eq!(words(with).as_deref(), Some("name is bad"));
-        assert_eq!(words(r#"{"title": "Busy"}"#).as_deref(), Some("Busy"));
-        assert_eq!(words("<html>"), None);
+        for (detail, words) in [
+            ("wait a minute", "wait a minute"),
+            ("", "The server is busy"),
+        ] {
+            let body = serde_json::to_vec(&Problem::new(ProblemCode::Busy, detail)).unwrap();
+            assert_eq!(refusal_words(&body).as_deref(), Some(words));
+        }
+        assert_eq!(refusal_words(b"<html>"), None);
     }
 }

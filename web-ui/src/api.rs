@@ -2,12 +2,16 @@
 
 use crate::browser;
 use js_sys::Uint8Array;
+use serde::de::DeserializeOwned;
 use shared::api::ROOT;
+use shared::api::nodes::NodeView;
 use shared::api::status::Status;
 use shared::ids::NodeKey;
-use wasm_bindgen::{JsCast as _, JsValue};
+use std::cell::RefCell;
+use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, RequestCache, RequestInit, Response};
+use yew::Callback;
 
 /// Data that is fetched repeatedly.
 #[derive(Debug, Clone, PartialEq)]
@@ -48,18 +52,34 @@ pub(crate) async fn get(url: &str, revalidate: bool) -> Option<(u16, String)> {
 pub(crate) enum NotRead {
     /// There is no such thing, or not everybody may see it.
     NotFound,
-    /// The server does not answer, or refuses for now.
+    /// The server does not answer, refuses for now, or sends what cannot be parsed.
     Unreachable,
 }
 
-/// Sends a GET for a path below the API's root. `crate::json` reads the answer.
-pub(crate) async fn json(path: &str) -> Result<JsValue, NotRead> {
-    let answer = get(&format!("{ROOT}/{path}"), false).await;
-    match answer {
+thread_local! {
+    /// Gets the path of each answer of [`json`], and whether it could be parsed.
+    pub(crate) static ON_ANSWER: RefCell<Callback<(String, bool)>> = RefCell::default();
+}
+
+/// Sends a GET for a path below the API's root. `T` is a type of `shared::api`.
+pub(crate) async fn json<T: DeserializeOwned>(path: &str) -> Result<T, NotRead> {
+    // Always `from_str`: another reader would add a second copy of each type's code to the pages.
+    let parsed = serde_json::from_str(&text(path).await?);
+    report_answer(path, parsed.is_ok());
+    parsed.map_err(|_| NotRead::Unreachable)
+}
+
+async fn text(path: &str) -> Result<String, NotRead> {
+    match get(&format!("{ROOT}/{path}"), false).await {
+        Some((200, text)) => Ok(text),
         Some((401 | 404, _)) => Err(NotRead::NotFound),
-        Some((200, text)) => js_sys::JSON::parse(&text).map_err(|_| NotRead::Unreachable),
         _ => Err(NotRead::Unreachable),
     }
+}
+
+fn report_answer(path: &str, is_parsed: bool) {
+    let on_answer = ON_ANSWER.with_borrow(Callback::clone);
+    on_answer.emit((path.to_owned(), is_parsed));
 }
 
 /// Sends a GET for a file below the API's root. Returns the file and its ETag, or `None` if that is
@@ -99,12 +119,11 @@ pub(crate) async fn bytes(path: &str) -> Option<Vec<u8>> {
 }
 
 /// `GET nodes/{key}`. `None` for a node that never joined, and without an answer.
-pub(crate) async fn node(key: &NodeKey) -> Option<JsValue> {
+pub(crate) async fn node(key: &NodeKey) -> Option<NodeView> {
     json(&format!("nodes/{key}")).await.ok()
 }
 
 /// `GET status`. `None` if the coordinator cannot be reached or answers something else.
 pub(crate) async fn status() -> Option<Status> {
-    let (_, text) = get(&format!("{ROOT}/status"), false).await?;
-    serde_json::from_str(&text).ok()
+    json("status").await.ok()
 }

@@ -14,6 +14,11 @@ pub(crate) fn document() -> web_sys::Document {
     window().document().expect_throw("a window has a document")
 }
 
+/// A property of one of the browser's objects; undefined if it has none, or is no object.
+pub(crate) fn property(of: &JsValue, name: &str) -> JsValue {
+    Reflect::get(of, &name.into()).unwrap_or_default()
+}
+
 /// Sets an attribute of `<html>`, or removes it.
 pub(crate) fn set_root_attribute(name: &str, value: Option<&str>) {
     if let Some(root) = document().document_element() {

@@ -11,7 +11,6 @@ mod browser;
 mod components;
 mod compute;
 mod followed;
-mod json;
 mod ledger;
 mod pages;
 mod parts;

@@ -4,6 +4,7 @@ mod compute_pill;
 mod footer;
 mod header;
 pub(crate) mod link;
+mod malformed;
 pub(crate) mod page_title;
 mod switches;
 
@@ -15,6 +16,7 @@ use crate::texts::use_texts;
 use compute_pill::ComputePill;
 use footer::Footer;
 use header::Header;
+use malformed::MalformedAnswer;
 use yew::prelude::*;
 
 /// Id of the main part, the target of the skip link.
@@ -56,6 +58,7 @@ pub(crate) fn Shell(ShellProps { children }: &ShellProps) -> Html {
                 if let Some(alarm) = alarm {
                     <AlarmPage {alarm} />
                 } else {
+                    <MalformedAnswer />
                     { children.clone() }
                 }
             </main>

@@ -31,6 +31,7 @@ shell-not-found-home = Home
 shell-loading = Loading the page…
 shell-not-loaded = This page could not be loaded
 shell-not-loaded-why = The server did not answer. Check your connection, then try again.
+shell-malformed = This page cannot read an answer of the server, so parts of it are missing or out of date. Reload the page.
 shell-try-again = Try again
 shell-outdated = This server has a new version
 shell-outdated-why = Reload the page to go on.

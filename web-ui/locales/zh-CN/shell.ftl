@@ -31,6 +31,7 @@ shell-not-found-home = 首页
 shell-loading = 正在加载页面…
 shell-not-loaded = 无法加载此页面
 shell-not-loaded-why = 服务器没有响应。请检查网络连接，然后重试。
+shell-malformed = 本页无法读取服务器的响应，部分内容缺失或已过时。请重新加载页面。
 shell-try-again = 重试
 shell-outdated = 服务器有新版本
 shell-outdated-why = 请重新加载页面，然后继续。

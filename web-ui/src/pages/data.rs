@@ -10,17 +10,17 @@ use crate::components::data::publish::Publish;
 use crate::components::data::sources::SourceTable;
 use crate::components::icon::{IconName, state_mark};
 use crate::followed::use_followed;
-use crate::json::{items, text};
 use crate::pages::jobs::search::{SearchField, use_query_text};
 use crate::route::Route;
 use crate::shell::page_title::PageTitle;
 use crate::texts::use_texts;
 use followed::use_followed_sources;
 use gloo_timers::future::TimeoutFuture;
+use shared::api::Page;
+use shared::api::sources::SourceView;
 use shared::page::submit::VersionDraft;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
@@ -29,9 +29,6 @@ use yew_router::prelude::use_navigator;
 const LISTED: u32 = 200;
 /// Pause before another try, ms.
 const RETRY_MS: u32 = 5_000;
-
-/// Sources, and whether there are more.
-type Listed = (Vec<JsValue>, bool);
 
 #[component]
 pub(crate) fn DataPage() -> Html {
@@ -89,13 +86,13 @@ pub(crate) fn DataPage() -> Html {
                     Remote::Failed(_) => html! {
                         <p role="alert">{ state_mark(IconName::Failed, &texts.say("data-unreachable")) }</p>
                     },
-                    Remote::Ready((sources, _)) if sources.is_empty() => {
+                    Remote::Ready(page) if page.items.is_empty() => {
                         html! { <p role="status" id="no-data">{ texts.say("data-none") }</p> }
                     }
-                    Remote::Ready((sources, has_more)) => html! {
+                    Remote::Ready(Page { items: sources, next_page_token }) => html! {
                         <>
                             <SourceTable {sources} {followed} {on_follow} />
-                            if has_more {
+                            if !next_page_token.is_empty() {
                                 <p class="note">{ texts.say("data-truncated") }</p>
                             }
                         </>
@@ -112,7 +109,7 @@ pub(crate) fn DataPage() -> Html {
 
 /// Sources whose names, titles or descriptions have this text. Tries until the server answers.
 #[hook]
-fn use_sources(search: &str) -> Remote<Listed> {
+fn use_sources(search: &str) -> Remote<Page<SourceView>> {
     let listed = use_state(|| Remote::Loading);
     let setter = listed.setter();
     use_effect_with(search.to_owned(), move |search| {
@@ -127,8 +124,7 @@ fn use_sources(search: &str) -> Remote<Listed> {
                     return;
                 }
                 if let Ok(page) = page {
-                    let has_more = !text(&page, "next_page_token").is_empty();
-                    return setter.set(Remote::Ready((items(&page, "items"), has_more)));
+                    return setter.set(Remote::Ready(page));
                 }
                 setter.set(Remote::Failed(None));
                 TimeoutFuture::new(RETRY_MS).await;

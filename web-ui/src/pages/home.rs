@@ -26,7 +26,7 @@ pub(crate) fn HomePage() -> Html {
     let news = use_public_news(number, computing.collect());
     let runs = view.location != NodeLocation::NotRunning;
     let has_begun = view.snapshot.started_at_ms.is_some();
-    let shown = news.shown.as_ref().map(|shown| shown.line.id);
+    let shown = news.shown.as_ref().map(|shown| shown.progress.job.job_id);
     let is_idle = news.running.as_ref().is_some_and(|jobs| jobs.is_empty());
     let (cards, title) = if is_idle {
         (Some(news.finished.clone()), texts.say("home-finished-jobs"))
@@ -46,8 +46,8 @@ pub(crate) fn HomePage() -> Html {
                     </div>
                     <Record />
                 </div>
-            } else if let Some(numbers) = news.numbers {
-                <ServerNumbers {numbers} />
+            } else if let Some(status) = news.status {
+                <ServerNumbers {status} />
             }
             if let Some(jobs) = cards {
                 <JobCards {title} {jobs} except={shown} />

@@ -27,7 +27,6 @@ use crate::components::order::begin::BeginStanding;
 use crate::components::submit::key::use_key;
 use crate::components::trouble::TroubleBox;
 use crate::followed::use_followed;
-use crate::json::{count, text};
 use crate::route::Route;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::form::KeyCard;
@@ -64,7 +63,7 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
     }
     let heading = records
         .as_ref()
-        .map_or_else(|| name.clone(), |records| title(&records.version()));
+        .map_or_else(|| name.clone(), |records| title(&records.source.version));
     html! {
         <>
             <header class="page-head ends">
@@ -95,7 +94,7 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
 
 /// What the data is, or why it was taken down.
 fn about(texts: &Texts, records: &Records) -> Html {
-    let about = text(&records.version(), "about");
+    let about = records.source.version.about.as_str();
     if records.is_taken_down() {
         let down = texts.say_with("data-down", [("why", about.into())]);
         html! { <p id="taken-down">{ state_mark(IconName::Failed, &down) }</p> }
@@ -115,7 +114,7 @@ struct ActionsProps {
 #[component]
 fn Actions(ActionsProps { records }: &ActionsProps) -> Html {
     let texts = use_texts();
-    let (name, newest) = (records.name(), count(&records.source, "newest"));
+    let (name, newest) = (records.name(), records.source.newest);
     let (followed, on_follow) = use_followed();
     // What this page shows is no news on the list of published data.
     let seen = followed.seen(&name);
@@ -153,20 +152,20 @@ fn Shown(props: &ShownProps) -> Html {
         card,
     } = props;
     let name = records.name();
-    let version = records.version();
+    let version = &records.source.version;
     let own_key = card.key.as_ref().map(|key| key.key);
     let is_own = records.belongs_to(own_key);
     let needs_permission = records.needs_permission();
     let standing = answers.standing.as_ref();
     let draft = VersionDraft {
         name: name.clone(),
-        title: text(&version, "title"),
+        title: version.title.clone(),
         about: if records.is_taken_down() {
             String::new()
         } else {
-            text(&version, "about")
+            version.about.clone()
         },
-        everybody: is_for_everybody(&version),
+        everybody: is_for_everybody(version),
         ..VersionDraft::default()
     };
     let turn = |change: fn(&mut ListPages, String)| {
@@ -196,7 +195,7 @@ fn Shown(props: &ShownProps) -> Html {
             if needs_permission && is_own {
                 <Wishes name={name.clone()} wishes={standing.map(|standing| standing.wishes.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             }
-            { behind_warning(&texts, &name, &records.source) }
+            { behind_warning(&texts, &records.source) }
             <Chart version={version.clone()} />
             <Combine source={records.source.clone()} />
             <Chain name={name.clone()} />
@@ -205,11 +204,11 @@ fn Shown(props: &ShownProps) -> Html {
             <Uses page={records.jobs.clone()} token={records.pages.jobs.clone()} {own_key}
                 on_turn={turn(|pages, token| pages.jobs = token)} />
             <Copies source={records.source.clone()} />
-            <Readers name={name.clone()} readers={records.readers.clone()} {is_own} {needs_permission} on_decide={on_act.clone()} />
+            <Readers name={name.clone()} readers={records.readers.readers.clone()} {is_own} {needs_permission} on_decide={on_act.clone()} />
             if is_own {
                 <section class="panel" aria-labelledby="publish-heading">
                     <h2 id="publish-heading">{ texts.say("data-publish-next") }</h2>
-                    if !text(&records.source, "written_by").is_empty() {
+                    if records.source.written_by.is_some() {
                         <p class="notice" id="written-by">{ texts.say("data-written-by") }</p>
                     }
                     <Publish {draft} />

@@ -1,8 +1,7 @@
 //! Fetches the part that the user will probably need next, before it is needed.
 
 use super::{Part, Parts};
-use crate::browser;
-use crate::json::field;
+use crate::browser::{self, property};
 use crate::route::use_route;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Function, Promise};
@@ -46,8 +45,8 @@ async fn preload(parts: Parts, shown: Option<Part>, is_shown: Rc<Cell<bool>>) {
 
 /// Whether the user has asked the browser to save data. Only some browsers tell.
 fn saves_data() -> bool {
-    let connection = field(&browser::window().navigator(), "connection");
-    field(&connection, "saveData").is_truthy()
+    let connection = property(&browser::window().navigator(), "connection");
+    property(&connection, "saveData").is_truthy()
 }
 
 /// Waits until the browser has nothing else to do. Safari cannot tell, so there it does not wait.

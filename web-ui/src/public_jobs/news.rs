@@ -1,12 +1,12 @@
 //! Polls the public jobs that the home page shows, while it is visible.
 
-use super::numbers::Numbers;
 use super::picture::PublicPicture;
-use super::{PublicJobLine, public_jobs};
+use super::public_jobs;
 use crate::api::{self, NotRead};
 use crate::browser;
-use crate::json::{count_32, field, text};
 use gloo_timers::future::TimeoutFuture;
+use shared::api::public::{JobProgress, PublicJob};
+use shared::api::status::Status;
 use shared::ids::JobId;
 use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
@@ -26,21 +26,18 @@ const FINISHED: &str = "state=complete&page_size=7";
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct PublicNews {
     /// Running ones, newest first. `None` until the server has answered.
-    pub(crate) running: Option<Rc<Vec<PublicJobLine>>>,
+    pub(crate) running: Option<Rc<Vec<PublicJob>>>,
     /// Jobs with a result, the one that was finished last first. Only asked for while none is
     /// running.
-    pub(crate) finished: Rc<Vec<PublicJobLine>>,
+    pub(crate) finished: Rc<Vec<PublicJob>>,
     /// The job that the page draws.
     pub(crate) shown: Option<ShownJob>,
-    pub(crate) numbers: Option<Numbers>,
+    pub(crate) status: Option<Rc<Status>>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct ShownJob {
-    pub(crate) line: Rc<PublicJobLine>,
-    /// Its tasks, one character for each square, as in `JobProgress`.
-    pub(crate) squares: AttrValue,
-    pub(crate) tasks_per_square: u32,
+    pub(crate) progress: Rc<JobProgress>,
     /// Its picture, if it draws one.
     pub(crate) picture: Option<Rc<PublicPicture>>,
 }
@@ -102,8 +99,8 @@ impl Follower {
 
     /// Asks the server. Without an answer, the news stay as they are.
     async fn look(&mut self, computing: &[JobId]) {
-        if let Ok((running, _)) = public_jobs("state=running").await {
-            self.news.running = Some(Rc::new(running));
+        if let Ok(running) = public_jobs("state=running").await {
+            self.news.running = Some(Rc::new(running.items));
         }
         if self.looks.is_multiple_of(SLOW_EVERY) {
             self.look_back().await;
@@ -119,24 +116,28 @@ impl Follower {
         let running = self.news.running.as_deref();
         if running.is_some_and(|running| !running.is_empty()) {
             self.news.finished = Rc::default();
-        } else if let Ok((complete, _)) = public_jobs(FINISHED).await {
-            self.news.finished = Rc::new(last_first(complete));
+        } else if let Ok(complete) = public_jobs(FINISHED).await {
+            self.news.finished = Rc::new(last_first(complete.items));
         }
-        if let Some(numbers) = Numbers::newest().await {
-            self.news.numbers = Some(numbers);
+        if let Some(status) = api::status().await {
+            self.news.status = Some(Rc::new(status));
         }
     }
 
     /// The job to draw from now on.
     async fn choose(&mut self, computing: &[JobId]) -> Option<JobId> {
-        let current = self.news.shown.as_ref().map(|shown| shown.line.id);
+        let current = self
+            .news
+            .shown
+            .as_ref()
+            .map(|shown| shown.progress.job.job_id);
         if let Some(number) = self.number {
             if current.is_some() {
                 return current;
             }
-            let (found, _) = public_jobs(&format!("number={number}")).await.ok()?;
-            if let Some(line) = found.first() {
-                return Some(line.id);
+            let found = public_jobs(&format!("number={number}")).await.ok()?;
+            if let Some(job) = found.items.first() {
+                return Some(job.job_id);
             }
             self.number = None;
         }
@@ -148,7 +149,7 @@ impl Follower {
     }
 
     async fn show(&mut self, id: JobId) {
-        let progress = match api::json(&format!("jobs/{id}/progress")).await {
+        let progress: JobProgress = match api::json(&format!("jobs/{id}/progress")).await {
             Ok(progress) => progress,
             Err(NotRead::Unreachable) => return,
             // Its submitter shows it no longer.
@@ -157,20 +158,15 @@ impl Follower {
                 return;
             }
         };
-        let Some(line) = PublicJobLine::read(&field(&progress, "job")) else {
-            return;
-        };
         let before = self.news.shown.take();
-        let known = before.filter(|shown| shown.line.id == id);
+        let known = before.filter(|shown| shown.progress.job.job_id == id);
         let known = known.and_then(|shown| shown.picture);
-        let picture = match line.picture {
+        let picture = match progress.job.picture {
             Some(_) => PublicPicture::newest(id, known).await,
             None => None,
         };
         self.news.shown = Some(ShownJob {
-            line: Rc::new(line),
-            squares: text(&progress, "squares").into(),
-            tasks_per_square: count_32(&progress, "tasks_per_square").max(1),
+            progress: Rc::new(progress),
             picture,
         });
     }
@@ -179,29 +175,29 @@ impl Follower {
 /// The job that is worth looking at: one with a picture, if possible one for which this browser
 /// computes, if possible the current one, else the newest.
 fn most_interesting(
-    running: &[PublicJobLine],
+    running: &[PublicJob],
     computing: &[JobId],
     current: Option<JobId>,
 ) -> Option<JobId> {
-    let best = running.iter().min_by_key(|line| {
-        let draws = line.picture.is_some();
-        let is_own = computing.contains(&line.id);
-        (!draws, !is_own, current != Some(line.id))
+    let best = running.iter().min_by_key(|job| {
+        let draws = job.picture.is_some();
+        let is_own = computing.contains(&job.job_id);
+        (!draws, !is_own, current != Some(job.job_id))
     });
-    best.map(|line| line.id)
+    best.map(|job| job.job_id)
 }
 
 /// Jobs that have a result, in the order of their ends, the last one first.
-fn last_first(mut complete: Vec<PublicJobLine>) -> Vec<PublicJobLine> {
-    complete.retain(|line| line.tasks.stored > 0);
-    complete.sort_by_key(|line| Reverse(line.ended_at_ms));
+fn last_first(mut complete: Vec<PublicJob>) -> Vec<PublicJob> {
+    complete.retain(|job| job.tasks.stored > 0);
+    complete.sort_by_key(|job| Reverse(job.ended_at_ms));
     complete
 }
 
 /// Of the finished jobs the first one with a picture, else the first one.
-fn best_finished(finished: &[PublicJobLine]) -> Option<JobId> {
-    let best = finished.iter().min_by_key(|line| line.picture.is_none());
-    best.map(|line| line.id)
+fn best_finished(finished: &[PublicJob]) -> Option<JobId> {
+    let best = finished.iter().min_by_key(|job| job.picture.is_none());
+    best.map(|job| job.job_id)
 }
 
 #[cfg(test)]
@@ -209,11 +205,13 @@ mod tests {
     use super::*;
     use shared::api::jobs::{JobState, TaskCounts};
     use shared::ids::UnixMs;
+    use shared::job::Shown;
     use shared::program::picture::PictureShape;
 
-    fn line(id: u8, height: Option<u32>) -> PublicJobLine {
-        PublicJobLine {
-            id: JobId([id; 32]),
+    fn job(id: u8, height: Option<u32>) -> PublicJob {
+        PublicJob {
+            job_id: JobId([id; 32]),
+            shown: Shown::Picture,
             number: None,
             title: "Draw".to_owned(),
             by: String::new(),
@@ -239,10 +237,10 @@ mod tests {
     #[test]
     fn the_newest_picture_is_shown_until_it_ends_or_this_browser_computes_another() {
         let all = [
-            line(1, None),
-            line(2, None),
-            line(3, Some(60)),
-            line(4, Some(60)),
+            job(1, None),
+            job(2, None),
+            job(3, Some(60)),
+            job(4, Some(60)),
         ];
         let id = |id: u8| JobId([id; 32]);
         for (running, computing, current, expected) in [
@@ -259,13 +257,13 @@ mod tests {
 
     #[test]
     fn of_finished_jobs_the_last_one_with_a_picture_is_shown() {
-        let complete = |id: u8, height, ended: u64, stored| PublicJobLine {
+        let complete = |id: u8, height, ended: u64, stored| PublicJob {
             ended_at_ms: Some(UnixMs(ended)),
             tasks: TaskCounts {
                 stored,
                 ..TaskCounts::default()
             },
-            ..line(id, height)
+            ..job(id, height)
         };
         let finished = last_first(vec![
             complete(1, Some(60), 10, 4),
@@ -274,7 +272,7 @@ mod tests {
             // All its tasks failed.
             complete(4, Some(60), 40, 0),
         ]);
-        let ids: Vec<_> = finished.iter().map(|line| line.id.0[0]).collect();
+        let ids: Vec<_> = finished.iter().map(|job| job.job_id.0[0]).collect();
         assert_eq!(ids, [2, 3, 1]);
         assert_eq!(best_finished(&finished), Some(JobId([3; 32])));
         assert_eq!(best_finished(&finished[..1]), Some(JobId([2; 32])));

@@ -2,24 +2,22 @@
 
 use super::follow::follow_button;
 use crate::followed::{FollowChange, Followed};
-use crate::json::{count, field, text};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::Texts;
-use wasm_bindgen::JsValue;
+use shared::api::sources::SourceView;
 use yew::prelude::*;
 
-/// `source` is a `SourceView`.
 pub(crate) fn actions(
     texts: &Texts,
-    source: &JsValue,
+    source: &SourceView,
     followed: &Followed,
     on_follow: &Callback<FollowChange>,
 ) -> Html {
-    let version = field(source, "version");
-    let (name, newest) = (text(&version, "name"), count(source, "newest"));
+    let version = &source.version;
+    let (name, newest) = (version.name.clone(), source.newest);
     let query = ("source".into(), name.clone().into());
-    let is_taken_down = count(&version, "chunk_count") == 0;
+    let is_taken_down = version.chunk_count == 0;
     html! {
         <div class="row">
             if !is_taken_down {

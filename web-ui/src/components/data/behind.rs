@@ -2,22 +2,21 @@
 
 use crate::components::icon::{IconName, state_mark};
 use crate::components::order::words::{order_problem, order_state};
-use crate::json::field;
 use crate::texts::Texts;
 use shared::api::behind::{Behind, BehindCause};
-use wasm_bindgen::JsValue;
+use shared::api::sources::SourceView;
 use yew::prelude::*;
 
-/// Each step that is not up to date, with the reason. `source` is the `SourceView` of `name`.
-pub(crate) fn behind_warning(texts: &Texts, name: &str, source: &JsValue) -> Html {
-    let steps = steps(source).unwrap_or_default();
+/// Each step that is not up to date, with the reason.
+pub(crate) fn behind_warning(texts: &Texts, source: &SourceView) -> Html {
+    let steps = source.behind.as_deref().unwrap_or_default();
     if steps.is_empty() {
         return Html::default();
     }
     let step = |behind: &Behind| {
         html! {
             <div class="tight">
-                { behind_mark(texts, name, behind) }
+                { behind_mark(texts, &source.version.name, behind) }
                 if let Some(order) = &behind.order {
                     <p>
                         { texts.say_with("data-behind-job", [("name", behind.step.name.as_str().into())]) }
@@ -36,11 +35,6 @@ pub(crate) fn behind_warning(texts: &Texts, name: &str, source: &JsValue) -> Htm
             { for steps.iter().map(step) }
         </section>
     }
-}
-
-fn steps(source: &JsValue) -> Option<Vec<Behind>> {
-    let json = js_sys::JSON::stringify(&field(source, "behind")).ok()?;
-    serde_json::from_str(&json.as_string()?).ok()
 }
 
 /// What the source `name` is behind.

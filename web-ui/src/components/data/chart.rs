@@ -2,13 +2,13 @@
 
 use super::facts::is_for_everybody;
 use crate::api;
-use crate::json::{count, text};
 use crate::texts::use_texts;
+use shared::api::sources::VersionView;
+use shared::ids::{Digest, SourceId};
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::page::curve::Curve;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -17,12 +17,11 @@ const CHUNKS: usize = 2;
 /// Largest chunk that is read only to draw it, bytes. By default, chunks are not larger.
 const MAX_CHUNK_BYTES: u64 = 1 << 20;
 /// Maximum number of chunks of a version that is drawn: each makes its list 40 bytes longer.
-const MAX_CHUNKS: u64 = 10_000;
+const MAX_CHUNKS: u32 = 10_000;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ChartProps {
-    /// A `VersionView`.
-    pub(crate) version: JsValue,
+    pub(crate) version: VersionView,
 }
 
 /// Shows nothing until the data is there, and if it is no table with numbers.
@@ -63,24 +62,24 @@ pub(crate) fn Chart(ChartProps { version }: &ChartProps) -> Html {
 /// A version whose rows can be drawn.
 #[derive(Clone, PartialEq)]
 struct Table {
-    source_id: String,
+    source_id: SourceId,
     /// SHA-256 of the list of chunks.
-    list: String,
+    list: Digest,
 }
 
 impl Table {
-    fn of(version: &JsValue) -> Option<Self> {
-        let is_table = text(version, "split").starts_with("csv:");
-        let is_small = (1..=MAX_CHUNKS).contains(&count(version, "chunk_count"));
-        (is_table && is_small && is_for_everybody(version)).then(|| Self {
-            source_id: text(version, "source_id"),
-            list: text(version, "leaves_sha256"),
+    fn of(version: &VersionView) -> Option<Self> {
+        let is_table = version.split.starts_with("csv:");
+        let is_small = (1..=MAX_CHUNKS).contains(&version.chunk_count);
+        (is_table && is_small && is_for_everybody(version)).then_some(Self {
+            source_id: version.source_id,
+            list: version.leaves_sha256,
         })
     }
 
     /// Reads the last chunks. Nothing depends on the chart, so they are not verified.
     async fn curve(&self) -> Option<Curve> {
-        let list = self.blob(&self.list).await?;
+        let list = self.blob(self.list).await?;
         let start = list.len().saturating_sub(CHUNKS * Leaf::CHUNK_LEN);
         let mut table = Vec::new();
         for leaf in decode_chunk_list(list.get(start..)?).ok()? {
@@ -90,19 +89,19 @@ impl Table {
             if len > MAX_CHUNK_BYTES {
                 return None;
             }
-            table.extend(self.blob(&sha256.to_string()).await?);
+            table.extend(self.blob(sha256).await?);
         }
         Curve::of_table(&String::from_utf8_lossy(&table))
     }
 
-    async fn blob(&self, sha256: &str) -> Option<Vec<u8>> {
+    async fn blob(&self, sha256: Digest) -> Option<Vec<u8>> {
         api::bytes(&format!("blobs/{sha256}?source={}", self.source_id)).await
     }
 }
 
 /// The newest rows of a version, once they were read.
 #[hook]
-fn use_curve(version: &JsValue) -> Option<Rc<Curve>> {
+fn use_curve(version: &VersionView) -> Option<Rc<Curve>> {
     let curve = use_state_eq(|| None::<Rc<Curve>>);
     let setter = curve.setter();
     use_effect_with(Table::of(version), move |table| {

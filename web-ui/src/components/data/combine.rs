@@ -6,9 +6,9 @@ use crate::components::icon::{Icon, IconName};
 use crate::components::job::preview::ResultPreview;
 use crate::components::job::result::ending;
 use crate::components::trouble::TroubleBox;
-use crate::json::{count, field, text};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use shared::api::sources::SourceView;
 use shared::ids::Digest;
 use shared::page::submit::{
     FromSubmitter, RequestKind, SourceNews, SourceRequest, ToSubmitter, Trouble,
@@ -20,8 +20,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct CombineProps {
-    /// A `SourceView`.
-    pub(crate) source: JsValue,
+    pub(crate) source: SourceView,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -44,11 +43,10 @@ enum Combining {
 pub(crate) fn Combine(CombineProps { source }: &CombineProps) -> Html {
     let texts = use_texts();
     let (combining, on_act) = use_combining();
-    if text(source, "made_with").is_empty() {
+    if source.made_with.is_none() {
         return Html::default();
     }
-    let version = field(source, "version");
-    let version = format!("{}@{}", text(&version, "name"), count(&version, "version"));
+    let version = format!("{}@{}", source.version.name, source.version.version);
     let is_old = matches!(&combining, Combining::Ready { version: shown, .. } if *shown != version);
     let combine = on_act.reform(move |_: MouseEvent| Some(version.clone()));
     let stop = on_act.reform(|_: MouseEvent| None);

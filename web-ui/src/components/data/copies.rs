@@ -1,11 +1,10 @@
 //! Copies of a source by other owners, and whether they are equal to it.
 
 use crate::components::ledger::joined;
-use crate::json::{count, field, items, text, time};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use wasm_bindgen::JsValue;
+use shared::api::sources::{CopyView, SourceView};
 use yew::prelude::*;
 
 /// Maximum number of chunks that are named.
@@ -13,22 +12,21 @@ const NAMED: usize = 10;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct CopiesProps {
-    /// A `SourceView`.
-    pub(crate) source: JsValue,
+    pub(crate) source: SourceView,
 }
 
 /// Shows nothing if there are no copies.
 #[component]
 pub(crate) fn Copies(CopiesProps { source }: &CopiesProps) -> Html {
     let texts = use_texts();
-    let copies = items(source, "copies");
+    let copies = &source.copies;
     if copies.is_empty() {
         return Html::default();
     }
-    let line = |copy: &JsValue| {
-        let name = text(copy, "name");
+    let line = |copy: &CopyView| {
+        let name = &copy.name;
         html! {
-            <li><PageLink to={Route::Source { name: name.clone() }}>{ &name }</PageLink>{ " · " }{ state(&texts, copy) }</li>
+            <li><PageLink to={Route::Source { name: name.clone() }}>{ name }</PageLink>{ " · " }{ state(&texts, copy) }</li>
         }
     };
     html! {
@@ -39,16 +37,15 @@ pub(crate) fn Copies(CopiesProps { source }: &CopiesProps) -> Html {
     }
 }
 
-fn state(texts: &Texts, copy: &JsValue) -> Html {
-    let difference = field(copy, "difference");
-    let Some(since) = time(texts, &difference, "since_ms") else {
+fn state(texts: &Texts, copy: &CopyView) -> Html {
+    let Some(difference) = &copy.difference else {
         return html! { texts.say("data-copy-equal") };
     };
-    let chunks = items(&difference, "chunks");
-    let named = chunks.iter().take(NAMED).filter_map(JsValue::as_f64);
-    let named: Vec<String> = named.map(|chunk| chunk.to_string()).collect();
-    let lacking = count(&difference, "chunks_total");
-    let other = count(&difference, "other_chunks");
+    let since = texts.time(difference.since_ms);
+    let named = difference.chunks.iter().take(NAMED);
+    let named: Vec<String> = named.map(u32::to_string).collect();
+    let lacking = difference.chunks_total;
+    let other = difference.other_chunks;
     html! {
         <>
             <strong>{ texts.say_with("data-copy-differs", [("since", since.into())]) }</strong>{ " " }

@@ -3,20 +3,17 @@
 use super::days::use_days;
 use super::let_in::LetIn;
 use crate::components::short::short;
-use crate::json::{items, text, time};
 use crate::texts::use_texts;
-use shared::api::sources::WishView;
+use shared::api::sources::{ReaderView, WishView};
 use shared::ids::SubmitterKey;
 use shared::page::submit::{Permission, SourceRequest};
-use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ReadersProps {
     /// Name of the source.
     pub(crate) name: String,
-    /// A `Readers`.
-    pub(crate) readers: JsValue,
+    pub(crate) readers: Vec<ReaderView>,
     /// Whether the source belongs to this browser's key.
     pub(crate) is_own: bool,
     /// Whether others may read the source only if its owner lets them in.
@@ -30,22 +27,22 @@ pub(crate) struct ReadersProps {
 pub(crate) fn Readers(props: &ReadersProps) -> Html {
     let texts = use_texts();
     let allow = allow(&props.name, &props.on_decide);
-    let readers = items(&props.readers, "readers");
+    let readers = &props.readers;
     let lets_in = props.is_own && props.needs_permission;
     if readers.is_empty() && !lets_in {
         return Html::default();
     }
-    let line = |reader: &JsValue| {
-        let name = text(reader, "key");
-        let until = time(&texts, reader, "until_ms").map_or_else(
+    let line = |reader: &ReaderView| {
+        let name = reader.key.to_string();
+        let until = reader.until_ms.map_or_else(
             || texts.say("entry-grant-for-ever"),
-            |until| texts.say_with("data-until", [("until", until.into())]),
+            |until| texts.say_with("data-until", [("until", texts.time(until).into())]),
         );
-        let key = name.parse::<SubmitterKey>().ok().filter(|_| props.is_own);
+        let key = reader.key;
         html! {
             <li key={name.as_str()} class="row">
                 <code title={name.clone()}>{ short(&name) }</code><span>{ until }</span>
-                if let Some(key) = key {
+                if props.is_own {
                     <button type="button" class="quiet" onclick={allow.reform(move |_: MouseEvent| (key, Permission::TakenBack))}>
                         { texts.say("data-take-back") }
                     </button>

@@ -3,19 +3,17 @@
 use super::pagination::Pagination;
 use crate::components::job::state::state_word;
 use crate::components::ledger::titles::{JobTitles, use_job_titles};
-use crate::json::{count, items, text, time};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::api::jobs::JobState;
-use shared::ids::{JobId, SubmitterKey};
-use wasm_bindgen::JsValue;
+use shared::api::Page;
+use shared::api::sources::SourceJob;
+use shared::ids::SubmitterKey;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct UsesProps {
-    /// A page of the jobs.
-    pub(crate) page: JsValue,
+    pub(crate) page: Page<SourceJob>,
     /// Token of this page.
     pub(crate) token: String,
     /// Gets the token of another page to show.
@@ -32,47 +30,36 @@ pub(crate) fn Uses(props: &UsesProps) -> Html {
     html! {
         <section class="stack" id="uses" aria-labelledby="uses-heading">
             <h2 id="uses-heading">{ texts.say("data-uses") }</h2>
-            { job_list(&texts, &titles, &items(page, "items"), own_key) }
-            <Pagination shown={props.token.clone()} next={text(page, "next_page_token")} on_turn={props.on_turn.clone()} />
+            { job_list(&texts, &titles, &page.items, own_key) }
+            <Pagination shown={props.token.clone()} next={page.next_page_token.clone()} on_turn={props.on_turn.clone()} />
         </section>
     }
 }
 
-/// List of `SourceJob`s. Only public ones have a title here.
+/// List of jobs. Only public ones have a title here.
 pub(super) fn job_list(
     texts: &Texts,
     titles: &JobTitles,
-    jobs: &[JsValue],
+    jobs: &[SourceJob],
     own_key: Option<SubmitterKey>,
 ) -> Html {
     if jobs.is_empty() {
         return html! { <p class="note">{ texts.say("data-unused") }</p> };
     }
-    let lines = jobs
-        .iter()
-        .filter_map(|job| line(texts, titles, job, own_key));
+    let lines = jobs.iter().map(|job| line(texts, titles, job, own_key));
     html! { <ul class="tight" role="list">{ for lines }</ul> }
 }
 
-fn line(
-    texts: &Texts,
-    titles: &JobTitles,
-    job: &JsValue,
-    own_key: Option<SubmitterKey>,
-) -> Option<Html> {
-    let id: JobId = text(job, "job_id").parse().ok()?;
-    let state: JobState = text(job, "state").parse().ok()?;
-    let version = texts.say_with(
-        "data-of-version",
-        [("version", count(job, "version").into())],
-    );
+fn line(texts: &Texts, titles: &JobTitles, job: &SourceJob, own_key: Option<SubmitterKey>) -> Html {
+    let id = job.job_id;
+    let version = texts.say_with("data-of-version", [("version", job.version.into())]);
     let facts = [
-        text(job, "program"),
+        job.program.clone(),
         version,
-        state_word(texts, state),
-        time(texts, job, "created_at_ms").unwrap_or_default(),
+        state_word(texts, job.state),
+        texts.time(job.created_at_ms),
     ];
-    let is_own = own_key.is_some_and(|key| text(job, "submitter_key") == key.to_string());
+    let is_own = own_key == Some(job.submitter_key);
     // Others can open the page of a job only if it is public. Everybody can read the ledger.
     let (to, query) = if is_own || titles.find(id).is_some() {
         (Route::Job { id }, None)
@@ -80,7 +67,7 @@ fn line(
         let find = (AttrValue::from("find"), AttrValue::from(id.to_string()));
         (Route::Ledger, Some(find))
     };
-    Some(html! {
+    html! {
         <li><PageLink {to} {query}>{ titles.name(id) }</PageLink>{ " " }<span class="note">{ facts.join(" · ") }</span></li>
-    })
+    }
 }

@@ -2,15 +2,14 @@
 
 use super::pagination::Pagination;
 use crate::components::bytes::bytes;
-use crate::json::{count, field, items, text, time};
 use crate::texts::{Texts, use_texts};
-use wasm_bindgen::JsValue;
+use shared::api::Page;
+use shared::api::sources::VersionView;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct VersionsProps {
-    /// A page of the versions.
-    pub(crate) page: JsValue,
+    pub(crate) page: Page<VersionView>,
     /// Token of this page.
     pub(crate) token: String,
     /// Gets the token of another page to show.
@@ -24,16 +23,16 @@ pub(crate) fn Versions(props: &VersionsProps) -> Html {
     html! {
         <section class="stack" aria-labelledby="versions-heading">
             <h2 id="versions-heading">{ texts.say("data-versions") }</h2>
-            { version_table(&texts, &items(page, "items"), true, None) }
-            <Pagination shown={props.token.clone()} next={text(page, "next_page_token")} on_turn={props.on_turn.clone()} />
+            { version_table(&texts, &page.items, true, None) }
+            <Pagination shown={props.token.clone()} next={page.next_page_token.clone()} on_turn={props.on_turn.clone()} />
         </section>
     }
 }
 
-/// Table of `VersionView`s. The whole one also has their sizes. Marks those after version `seen`.
+/// Table of versions. The whole one also has their sizes. Marks those after version `seen`.
 pub(super) fn version_table(
     texts: &Texts,
-    versions: &[JsValue],
+    versions: &[VersionView],
     is_whole: bool,
     seen: Option<u64>,
 ) -> Html {
@@ -52,13 +51,10 @@ pub(super) fn version_table(
     }
 }
 
-fn row(texts: &Texts, version: &JsValue, is_whole: bool, seen: Option<u64>) -> Html {
-    let is_new = seen.is_some_and(|seen| seen < count(version, "version"));
-    let number = texts.say_with(
-        "ledger-number",
-        [("number", count(version, "version").into())],
-    );
-    let published_at = time(texts, version, "published_at_ms").unwrap_or_default();
+fn row(texts: &Texts, version: &VersionView, is_whole: bool, seen: Option<u64>) -> Html {
+    let is_new = seen.is_some_and(|seen| seen < version.version);
+    let number = texts.say_with("ledger-number", [("number", version.version.into())]);
+    let published_at = texts.time(version.published_at_ms);
     html! {
         <tr>
             <th scope="row">
@@ -69,19 +65,19 @@ fn row(texts: &Texts, version: &JsValue, is_whole: bool, seen: Option<u64>) -> H
             </th>
             <td data-label={texts.say("data-published-at")}>{ published_at }</td>
             if is_whole {
-                <td class="num" data-label={texts.say("data-size")}>{ bytes(texts, count(version, "bytes")) }</td>
+                <td class="num" data-label={texts.say("data-size")}>{ bytes(texts, version.bytes) }</td>
             }
             <td data-label={texts.say("data-changed")}>{ changes(texts, version) }</td>
         </tr>
     }
 }
 
-fn changes(texts: &Texts, version: &JsValue) -> String {
-    let (chunks, new) = (count(version, "chunk_count"), count(version, "new_chunks"));
+fn changes(texts: &Texts, version: &VersionView) -> String {
+    let (chunks, new) = (version.chunk_count, version.new_chunks);
     if chunks == 0 {
-        return texts.say_with("data-down", [("why", text(version, "about").into())]);
+        return texts.say_with("data-down", [("why", version.about.as_str().into())]);
     }
-    let size = bytes(texts, count(version, "new_bytes"));
+    let size = bytes(texts, version.new_bytes);
     let changes = texts.say_with(
         "data-changes",
         [
@@ -90,7 +86,7 @@ fn changes(texts: &Texts, version: &JsValue) -> String {
             ("size", size.into()),
         ],
     );
-    if field(version, "kept").is_truthy() {
+    if version.kept {
         changes
     } else {
         format!("{changes} · {}", texts.say("data-dropped"))

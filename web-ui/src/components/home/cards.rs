@@ -2,10 +2,10 @@
 
 use crate::browser;
 use crate::components::segments::Progress;
-use crate::public_jobs::PublicJobLine;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use shared::api::public::PublicJob;
 use shared::ids::JobId;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -16,7 +16,7 @@ const SHOWN: usize = 6;
 #[derive(Properties, PartialEq)]
 pub(crate) struct JobCardsProps {
     pub(crate) title: AttrValue,
-    pub(crate) jobs: Rc<Vec<PublicJobLine>>,
+    pub(crate) jobs: Rc<Vec<PublicJob>>,
     /// The job that the page draws already.
     pub(crate) except: Option<JobId>,
 }
@@ -30,8 +30,8 @@ pub(crate) fn JobCards(props: &JobCardsProps) -> Html {
         except,
     } = props;
     let texts = use_texts();
-    let others = jobs.iter().filter(|line| Some(line.id) != *except);
-    let others: Vec<&PublicJobLine> = others.take(SHOWN).collect();
+    let others = jobs.iter().filter(|job| Some(job.job_id) != *except);
+    let others: Vec<&PublicJob> = others.take(SHOWN).collect();
     if others.is_empty() {
         return Html::default();
     }
@@ -41,29 +41,29 @@ pub(crate) fn JobCards(props: &JobCardsProps) -> Html {
                 <h2 id="other-jobs">{ title }</h2>
                 <PageLink to={Route::Jobs}>{ texts.say("home-all-jobs") }</PageLink>
             </div>
-            <ul class="cards" role="list">{ others.into_iter().map(|line| card(&texts, line)).collect::<Html>() }</ul>
+            <ul class="cards" role="list">{ others.into_iter().map(|job| card(&texts, job)).collect::<Html>() }</ul>
         </section>
     }
 }
 
-fn card(texts: &Texts, line: &PublicJobLine) -> Html {
-    let id = line.id;
-    let done = u64::from(line.tasks.stored) * 100 / u64::from(line.task_count.max(1));
+fn card(texts: &Texts, job: &PublicJob) -> Html {
+    let id = job.job_id;
+    let done = u64::from(job.tasks.stored) * 100 / u64::from(job.task_count.max(1));
     let progress = texts.say_with("home-percent", [("percent", done.into())]);
     html! {
         <li key={id.to_string()} class="card">
-            <img src={browser::art(&line.program)} alt="" loading="lazy" />
+            <img src={browser::art(&job.program)} alt="" loading="lazy" />
             <div class="card-text">
                 <div>
-                    <h3><PageLink to={Route::Job { id }} class="whole">{ &line.title }</PageLink></h3>
-                    <p class="note">{ &line.by }</p>
+                    <h3><PageLink to={Route::Job { id }} class="whole">{ &job.title }</PageLink></h3>
+                    <p class="note">{ &job.by }</p>
                 </div>
-                <p class="clipped">{ &line.purpose }</p>
+                <p class="clipped">{ &job.purpose }</p>
                 <div class="tight">
-                    <Progress tasks={line.tasks} label={progress.clone()} />
+                    <Progress tasks={job.tasks} label={progress.clone()} />
                     <p class="ends note">
                         <span>{ progress }</span>
-                        <span>{ texts.say_with("home-helpers", [("count", line.helpers.into())]) }</span>
+                        <span>{ texts.say_with("home-helpers", [("count", job.helpers.into())]) }</span>
                     </p>
                 </div>
             </div>

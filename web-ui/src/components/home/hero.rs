@@ -84,36 +84,36 @@ fn no_job_words(texts: &Texts, runs: bool) -> String {
 /// The job as a picture, or else as squares, with its title and how far it is. `idle` says that no
 /// public job is running.
 fn job_figure(texts: &Texts, shown: &ShownJob, snapshot: &Snapshot, idle: Option<String>) -> Html {
-    let line = &shown.line;
-    let id = line.id;
+    let job = &shown.progress.job;
+    let id = job.job_id;
     let progress = texts.say_with(
         "home-done",
         [
-            ("done", line.tasks.stored.into()),
-            ("count", line.task_count.into()),
+            ("done", job.tasks.stored.into()),
+            ("count", job.task_count.into()),
         ],
     );
-    let label = format!("{}: {progress}", line.title);
+    let label = format!("{}: {progress}", job.title);
     let own = own_tasks(snapshot, id);
     html! {
-        <figure id="public-job" data-done={line.tasks.stored.to_string()}>
+        <figure id="public-job" data-done={job.tasks.stored.to_string()}>
             <div class="picture">
                 if let Some(picture) = &shown.picture {
                     <img src={picture.url.clone()} alt={label} />
-                    if let Some(shape) = line.picture {
-                        <Tiles job={id} {shape} squares={shown.squares.clone()} />
+                    if let Some(shape) = job.picture {
+                        <Tiles job={id} {shape} squares={shown.progress.squares.clone()} />
                     }
                 } else {
-                    <TaskGrid squares={shown.squares.clone()} tasks_per_square={shown.tasks_per_square} {label} />
+                    <TaskGrid squares={shown.progress.squares.clone()} tasks_per_square={shown.progress.tasks_per_square.max(1)} {label} />
                 }
             </div>
             <figcaption>
                 <p class="ends">
-                    <strong><PageLink to={Route::Job { id }}>{ &line.title }</PageLink></strong>
+                    <strong><PageLink to={Route::Job { id }}>{ &job.title }</PageLink></strong>
                     <span class="note">{ progress }</span>
                 </p>
-                <p class="note">{ &line.by }</p>
-                if let Some(ended) = line.ended_at_ms {
+                <p class="note">{ &job.by }</p>
+                if let Some(ended) = job.ended_at_ms {
                     <p class="note">{ texts.say_with("home-ended", [("time", texts.time(ended).into())]) }</p>
                 }
                 if let Some(idle) = idle {

@@ -3,10 +3,10 @@
 use crate::browser;
 use crate::components::compute::helped::title;
 use crate::compute::use_compute;
-use crate::public_jobs::PublicJobLine;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use shared::api::public::PublicJob;
 use shared::page::volunteer::{Phase, RunningTask};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -14,7 +14,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct NowProps {
     /// Running public jobs, which say for whom they are.
-    pub(crate) jobs: Option<Rc<Vec<PublicJobLine>>>,
+    pub(crate) jobs: Option<Rc<Vec<PublicJob>>>,
 }
 
 #[component]
@@ -35,8 +35,8 @@ pub(crate) fn Now(NowProps { jobs }: &NowProps) -> Html {
     }
     let public = jobs.as_deref().map(Vec::as_slice).unwrap_or_default();
     let entry = |task: &RunningTask| {
-        let line = public.iter().find(|line| line.id == task.job_id);
-        entry(&texts, task, line)
+        let job = public.iter().find(|job| job.job_id == task.job_id);
+        entry(&texts, task, job)
     };
     html! {
         <ul class="now-list" role="list" aria-label={texts.say("home-now")}>
@@ -56,10 +56,10 @@ fn one_per_job(running: &[RunningTask]) -> Vec<RunningTask> {
     found
 }
 
-fn entry(texts: &Texts, task: &RunningTask, line: Option<&PublicJobLine>) -> Html {
+fn entry(texts: &Texts, task: &RunningTask, job: Option<&PublicJob>) -> Html {
     let id = task.job_id;
     let title = title(texts, &task.title, id);
-    let by = line.map(|line| line.by.as_str()).unwrap_or_default();
+    let by = job.map(|job| job.by.as_str()).unwrap_or_default();
     html! {
         <li>
             <img src={browser::art(&task.program)} alt="" loading="lazy" />
@@ -68,8 +68,8 @@ fn entry(texts: &Texts, task: &RunningTask, line: Option<&PublicJobLine>) -> Htm
                 if !by.is_empty() {
                     <p class="note">{ texts.say_with("home-for", [("by", by.into())]) }</p>
                 }
-                if let Some(line) = line {
-                    <p class="note clipped">{ &line.purpose }</p>
+                if let Some(job) = job {
+                    <p class="note clipped">{ &job.purpose }</p>
                 } else {
                     <p class="note">{ &task.program }</p>
                 }

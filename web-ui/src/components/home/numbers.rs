@@ -1,22 +1,24 @@
 //! What volunteers have done on this server lately, in numbers.
 
 use crate::components::timeline::Timeline;
-use crate::public_jobs::Numbers;
 use crate::texts::use_texts;
+use shared::api::status::Status;
+use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ServerNumbersProps {
-    pub(crate) numbers: Numbers,
+    pub(crate) status: Rc<Status>,
 }
 
 /// Leaves out what has not happened, and shows nothing on a server where nothing has.
 #[component]
-pub(crate) fn ServerNumbers(ServerNumbersProps { numbers }: &ServerNumbersProps) -> Html {
+pub(crate) fn ServerNumbers(ServerNumbersProps { status }: &ServerNumbersProps) -> Html {
     let texts = use_texts();
-    let results = numbers.results.iter().copied();
+    let day = &status.last_day;
+    let results = day.results.iter().copied();
     let results = results.fold(0, u32::saturating_add);
-    let (here, volunteers, jobs) = (numbers.here, numbers.volunteers, numbers.jobs);
+    let (here, volunteers, jobs) = (status.nodes.connected, day.volunteers, day.jobs);
     let all = [
         (
             here,
@@ -48,7 +50,7 @@ pub(crate) fn ServerNumbers(ServerNumbersProps { numbers }: &ServerNumbersProps)
             <div class="two">
                 <dl class="numbers">{ happened.into_iter().map(number).collect::<Html>() }</dl>
                 <Timeline
-                    counts={numbers.results.clone()}
+                    counts={day.results.clone()}
                     title={texts.say("home-numbers-hours")}
                     from={texts.say("home-numbers-day-ago")}
                 />

@@ -40,8 +40,8 @@ pub(crate) fn use_job_titles() -> JobTitles {
         if !browser::is_at_storage_node() {
             spawn_local(async move {
                 // Without an answer, jobs are called by their ids.
-                if let Ok((jobs, _)) = public_jobs(&format!("page_size={NEWEST}")).await {
-                    let titles = jobs.into_iter().map(|job| (job.id, job.title));
+                if let Ok(jobs) = public_jobs(&format!("page_size={NEWEST}")).await {
+                    let titles = jobs.items.into_iter().map(|job| (job.job_id, job.title));
                     setter.set(JobTitles(Rc::new(titles.collect())));
                 }
             });

@@ -10,10 +10,10 @@ use crate::components::trouble::TroubleBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use shared::api::sources::SourceJob;
 use shared::ids::SubmitterKey;
 use shared::page::submit::{OrderDraft, OrderRequest, OutputsDraft};
 use shared::program::is_program_name;
-use wasm_bindgen::JsValue;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -69,8 +69,8 @@ fn ChooseJob(BeginProps { name, own_key }: &BeginProps) -> Html {
 struct FormProps {
     /// Name of the source.
     name: String,
-    /// `SourceJob`s, at least one.
-    jobs: Vec<JsValue>,
+    /// At least one.
+    jobs: Vec<SourceJob>,
 }
 
 #[component]

@@ -3,11 +3,11 @@
 mod dropped;
 
 use super::{PartProps, chosen_files, file_facts, listed_files};
+use crate::browser::property;
 use crate::components::bytes::bytes;
 use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::ledger::joined;
-use crate::json::text;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
@@ -114,7 +114,11 @@ fn use_take(form: &UseReducerHandle<Form>) -> Callback<Chosen> {
 /// Leaves out system files, as the command line does, if the files are from a folder.
 fn without_system_files(mut files: Vec<File>) -> Chosen {
     // Empty for files that were chosen themselves.
-    let path = |file: &File| text(file, "webkitRelativePath");
+    let path = |file: &File| {
+        property(file, "webkitRelativePath")
+            .as_string()
+            .unwrap_or_default()
+    };
     let first = files.first().map(path).unwrap_or_default();
     let folder = first.split_once('/').map(|(folder, _)| folder.to_owned());
     files.retain(|file| !path(file).split('/').skip(1).any(is_system_file));

@@ -3,12 +3,14 @@
 use super::{PartProps, input_value};
 use crate::api;
 use crate::components::bytes::bytes;
-use crate::json::{count, field, items, text};
+use crate::components::data::facts::is_for_everybody;
+use crate::components::data::sources::title;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use shared::api::Page;
+use shared::api::sources::{SourceView, VersionView};
 use shared::page::submit::InputDraft;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -44,16 +46,10 @@ pub(super) fn PublishedData(props: &PartProps) -> Html {
     }
 }
 
-fn choice(props: &PartProps, texts: &Texts, version: &JsValue, chosen: &str) -> Html {
-    let name = text(version, "name");
-    let title = text(version, "title");
-    let title = if title.is_empty() {
-        name.clone()
-    } else {
-        title
-    };
-    let size = bytes(texts, count(version, "bytes"));
-    let number = count(version, "version");
+fn choice(props: &PartProps, texts: &Texts, version: &VersionView, chosen: &str) -> Html {
+    let name = version.name.clone();
+    let size = bytes(texts, version.bytes);
+    let number = version.version;
     let facts = texts.say_with(
         "submit-source-version",
         [("version", number.into()), ("size", size.into())],
@@ -66,25 +62,23 @@ fn choice(props: &PartProps, texts: &Texts, version: &JsValue, chosen: &str) -> 
     html! {
         <label {key} class="choice">
             <input type="radio" name="published" checked={is_chosen} {onchange} />
-            <span>{ title }<br /><span class="note">{ facts }</span></span>
+            <span>{ title(version) }<br /><span class="note">{ facts }</span></span>
         </label>
     }
 }
 
-/// Newest versions (`VersionView`) of some data that everybody may read. Empty while they load.
+/// Newest versions of some data that everybody may read. Empty while they load.
 #[hook]
-fn use_sources() -> Vec<JsValue> {
+fn use_sources() -> Vec<VersionView> {
     let sources = use_state(Vec::new);
     let setter = sources.setter();
     use_effect_with((), move |()| {
         spawn_local(async move {
             // Without an answer, the user can still type a name.
-            if let Ok(page) = api::json("sources?page_size=50").await {
-                let versions = items(&page, "items");
-                let versions = versions.iter().map(|source| field(source, "version"));
-                let open = versions.filter(|version| {
-                    text(version, "reach") == "everybody" && count(version, "chunk_count") > 0
-                });
+            if let Ok(page) = api::json::<Page<SourceView>>("sources?page_size=50").await {
+                let versions = page.items.into_iter().map(|source| source.version);
+                let open =
+                    versions.filter(|version| is_for_everybody(version) && version.chunk_count > 0);
                 setter.set(open.take(OFFERED).collect());
             }
         });

@@ -4,11 +4,10 @@ use crate::api::{self, NotRead};
 use crate::browser;
 use crate::components::data::followed::FollowedSource;
 use crate::followed::Followed;
-use crate::json::{field, text};
 use gloo_timers::future::TimeoutFuture;
+use shared::api::sources::SourceView;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -60,7 +59,7 @@ async fn read_all(names: &[String], known: &[FollowedSource]) -> (Vec<FollowedSo
             Err(NotRead::NotFound) => {}
             Err(NotRead::Unreachable) => {
                 is_complete = false;
-                sources.extend(known.iter().find(|source| source.name() == *name).cloned());
+                sources.extend(known.iter().find(|source| source.name() == name).cloned());
             }
         }
     }
@@ -68,19 +67,16 @@ async fn read_all(names: &[String], known: &[FollowedSource]) -> (Vec<FollowedSo
 }
 
 async fn read(name: &str) -> Result<FollowedSource, NotRead> {
-    let source = api::json(&format!("sources/{name}")).await?;
-    let original = match text(&field(&source, "version"), "copy_of").as_str() {
-        "" => JsValue::UNDEFINED,
-        id => api::json(&format!("sources/{id}")).await?,
+    let source: SourceView = api::json(&format!("sources/{name}")).await?;
+    let original = match source.version.copy_of {
+        Some(id) => Some(api::json(&format!("sources/{id}")).await?),
+        None => None,
     };
-    let newest = async |what: &str| {
-        let path = format!("sources/{name}/{what}?page_size={NEWEST}");
-        api::json(&path).await
-    };
+    let newest = |what: &str| format!("sources/{name}/{what}?page_size={NEWEST}");
     Ok(FollowedSource {
         original,
-        versions: newest("versions").await?,
-        jobs: newest("jobs").await?,
+        versions: api::json(&newest("versions")).await?,
+        jobs: api::json(&newest("jobs")).await?,
         source,
     })
 }

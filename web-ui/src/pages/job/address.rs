@@ -2,7 +2,6 @@
 
 use crate::api;
 use crate::browser;
-use crate::json;
 use crate::site::{SiteAddress, is_only_here};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -19,9 +18,8 @@ pub(super) fn use_address() -> SiteAddress {
     use_effect_with(address.is_pending, move |is_pending| {
         if *is_pending {
             spawn_local(async move {
-                let status = api::json("status").await.ok();
-                let known = status.map(|status| json::items(&status, "addresses"));
-                let best = known.and_then(|known| known.first()?.as_string());
+                let status = api::status().await;
+                let best = status.and_then(|status| status.addresses.into_iter().next());
                 setter.set(SiteAddress {
                     url: best.unwrap_or_else(browser::origin).into(),
                     is_pending: false,

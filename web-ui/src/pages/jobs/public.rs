@@ -35,7 +35,7 @@ pub(super) struct PublicList {
 impl PublicList {
     async fn read(filter: &Filter, size: u32) -> Result<Self, NotRead> {
         if let Some(number) = filter.number() {
-            let (jobs, _) = public_jobs(&format!("number={number}")).await?;
+            let jobs = public_jobs(&format!("number={number}")).await?.items;
             if !jobs.is_empty() {
                 return Ok(Self {
                     rows: jobs.iter().map(Row::of_public).collect(),
@@ -51,8 +51,8 @@ impl PublicList {
         let (mut rows, mut next) = (Vec::new(), String::new());
         for _ in 0..MAX_REQUESTS {
             let page = public_jobs(&format!("{query}&page_token={next}")).await?;
-            rows.extend(page.0.iter().map(Row::of_public));
-            next = page.1;
+            rows.extend(page.items.iter().map(Row::of_public));
+            next = page.next_page_token;
             if next.is_empty() || rows.len() >= usize::try_from(size).unwrap_or(usize::MAX) {
                 break;
             }

@@ -3,11 +3,11 @@
 use crate::components::headline::headline;
 use crate::components::segments::Progress;
 use crate::components::short::short_id;
-use crate::public_jobs::PublicJobLine;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use shared::api::jobs::{Headline, JobView, TaskCounts};
+use shared::api::public::PublicJob;
 use shared::ids::{JobId, UnixMs};
 use yew::prelude::*;
 
@@ -29,9 +29,9 @@ pub(super) struct Row {
 }
 
 impl Row {
-    pub(super) fn of_public(job: &PublicJobLine) -> Self {
+    pub(super) fn of_public(job: &PublicJob) -> Self {
         Self {
-            id: job.id,
+            id: job.job_id,
             title: job.title.clone(),
             note: job.by.clone(),
             headline: Headline::of(job.state, job.tasks.failed, job.task_count),

@@ -3,14 +3,14 @@
 use crate::api::{self, NotRead};
 use crate::browser;
 use crate::components::data::facts::is_for_everybody;
-use crate::json::{count, field, text};
 use crate::submitter::use_submitter;
 use gloo_timers::future::TimeoutFuture;
+use shared::api::Page;
+use shared::api::sources::{Readers, SourceJob, SourceView, VersionView};
 use shared::ids::SubmitterKey;
 use shared::page::submit::{SourceRequest, ToSubmitter};
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -28,57 +28,49 @@ pub(super) struct ListPages {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Records {
-    /// A `SourceView`.
-    pub(super) source: JsValue,
+    pub(super) source: SourceView,
     /// A page of the versions, newest first.
-    pub(super) versions: JsValue,
+    pub(super) versions: Page<VersionView>,
     /// A page of the jobs, newest first.
-    pub(super) jobs: JsValue,
+    pub(super) jobs: Page<SourceJob>,
     /// Which pages these are.
     pub(super) pages: ListPages,
-    /// A `Readers`.
-    pub(super) readers: JsValue,
+    pub(super) readers: Readers,
 }
 
 impl Records {
     async fn read(address: &str, pages: &ListPages) -> Result<Self, NotRead> {
         let address: String = js_sys::encode_uri_component(address).into();
-        let source = api::json(&format!("sources/{address}")).await?;
+        let source: SourceView = api::json(&format!("sources/{address}")).await?;
         // The address may have the id of a version.
-        let name = text(&field(&source, "version"), "name");
-        let list = async |what: &str, token: &str| {
-            let path = format!("sources/{name}/{what}?page_size={PAGE}&page_token={token}");
-            api::json(&path).await
+        let name = &source.version.name;
+        let list = |what: &str, token: &str| {
+            format!("sources/{name}/{what}?page_size={PAGE}&page_token={token}")
         };
         Ok(Self {
-            versions: list("versions", &pages.versions).await?,
-            jobs: list("jobs", &pages.jobs).await?,
+            versions: api::json(&list("versions", &pages.versions)).await?,
+            jobs: api::json(&list("jobs", &pages.jobs)).await?,
             pages: pages.clone(),
             readers: api::json(&format!("sources/{name}/readers")).await?,
             source,
         })
     }
 
-    /// The `VersionView` of the source.
-    pub(super) fn version(&self) -> JsValue {
-        field(&self.source, "version")
-    }
-
     pub(super) fn name(&self) -> String {
-        text(&self.version(), "name")
+        self.source.version.name.clone()
     }
 
     pub(super) fn belongs_to(&self, key: Option<SubmitterKey>) -> bool {
-        key.is_some_and(|key| text(&self.source, "owner_key") == key.to_string())
+        key == Some(self.source.owner_key)
     }
 
     pub(super) fn is_taken_down(&self) -> bool {
-        count(&self.version(), "chunk_count") == 0
+        self.source.version.chunk_count == 0
     }
 
     /// Whether other keys may read the source only if its owner lets them in.
     pub(super) fn needs_permission(&self) -> bool {
-        !self.is_taken_down() && !is_for_everybody(&self.version())
+        !self.is_taken_down() && !is_for_everybody(&self.source.version)
     }
 }
 

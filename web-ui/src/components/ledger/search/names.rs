@@ -2,10 +2,11 @@
 //! things, so the server says which entries are about them.
 
 use crate::api::{self, NotRead};
-use crate::json::{count, field, items, number, text};
 use crate::public_jobs::public_jobs;
 use crate::route::Route;
-use wasm_bindgen::JsValue;
+use shared::api::Page;
+use shared::api::programs::ProgramView;
+use shared::api::sources::SourceView;
 
 /// Maximum number of jobs, and of sources, that are listed.
 const LISTED: u32 = 20;
@@ -32,39 +33,32 @@ pub(super) struct Named {
 
 pub(super) async fn find_by_name(wanted: &str) -> Result<Vec<Named>, NotRead> {
     let search: String = js_sys::encode_uri_component(wanted).into();
-    let (jobs, _) = public_jobs(&format!("page_size={LISTED}&search={search}")).await?;
-    let jobs = jobs.into_iter().map(|job| Named {
+    let jobs = public_jobs(&format!("page_size={LISTED}&search={search}")).await?;
+    let jobs = jobs.items.into_iter().map(|job| Named {
         kind: NamedKind::Job,
         name: job.title,
-        page: Some(Route::Job { id: job.id }),
+        page: Some(Route::Job { id: job.job_id }),
         index: job.number,
     });
-    let programs = api::json(&format!("programs?page_size={PROGRAMS}")).await?;
-    let programs = items(&programs, "items");
+    let programs: Page<ProgramView> = api::json(&format!("programs?page_size={PROGRAMS}")).await?;
     let programs = programs
+        .items
         .iter()
-        .filter(|program| text(program, "name").contains(&wanted.to_lowercase()))
+        .filter(|program| program.name.contains(&wanted.to_lowercase()))
         .map(|program| Named {
             kind: NamedKind::Program,
-            name: format!("{} {}", text(program, "name"), text(program, "version")),
+            name: format!("{} {}", program.name, program.version),
             page: None,
-            index: index_of(program),
+            index: program.index,
         });
-    let sources = api::json(&format!("sources?page_size={LISTED}&search={search}")).await?;
-    let sources = items(&sources, "items");
-    let sources = sources.iter().map(|source| {
-        let version = field(source, "version");
-        let name = text(&version, "name");
-        Named {
-            kind: NamedKind::Data,
-            page: Some(Route::Source { name: name.clone() }),
-            name,
-            index: index_of(&version),
-        }
+    let sources: Page<SourceView> =
+        api::json(&format!("sources?page_size={LISTED}&search={search}")).await?;
+    let versions = sources.items.into_iter().map(|source| source.version);
+    let sources = versions.map(|version| Named {
+        kind: NamedKind::Data,
+        name: version.name.clone(),
+        page: Some(Route::Source { name: version.name }),
+        index: version.index,
     });
     Ok(jobs.chain(programs).chain(sources).collect())
-}
-
-fn index_of(view: &JsValue) -> Option<u64> {
-    number(view, "index").map(|_| count(view, "index"))
 }

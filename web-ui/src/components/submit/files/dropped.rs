@@ -2,7 +2,7 @@
 //! older interface for files and directories can look into it.
 
 use super::Chosen;
-use crate::json::{field, text};
+use crate::browser::property;
 use js_sys::{Array, Function, Promise};
 use shared::job::input::is_system_file;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -13,11 +13,11 @@ use web_sys::{DataTransfer, File};
 /// while the event is handled: afterwards the browser has forgotten them.
 pub(super) fn entries(dropped: &DataTransfer) -> Vec<JsValue> {
     let entry = |item: JsValue| {
-        let get: Function = field(&item, "webkitGetAsEntry").dyn_into().ok()?;
+        let get: Function = property(&item, "webkitGetAsEntry").dyn_into().ok()?;
         // Null for text.
         get.call0(&item).ok().filter(JsValue::is_object)
     };
-    let items = Array::from(&field(dropped, "items"));
+    let items = Array::from(&property(dropped, "items"));
     let entries: Vec<JsValue> = items.iter().filter_map(entry).collect();
     if entries.iter().any(is_folder) {
         entries
@@ -27,21 +27,22 @@ pub(super) fn entries(dropped: &DataTransfer) -> Vec<JsValue> {
 }
 
 fn is_folder(entry: &JsValue) -> bool {
-    field(entry, "isDirectory").is_truthy()
+    property(entry, "isDirectory").is_truthy()
 }
 
 /// All files among the entries and in their folders, without system files in folders. Leaves out
 /// what cannot be read.
 pub(super) async fn files_below(entries: Vec<JsValue>) -> Chosen {
     let folder = match entries.as_slice() {
-        [only] => Some(text(only, "name")),
+        [only] => property(only, "name").as_string(),
         _ => None,
     };
     let (mut open, mut files) = (entries, Vec::new());
     while let Some(entry) = open.pop() {
         if is_folder(&entry) {
             for found in entries_of(&entry).await {
-                if !is_system_file(&text(&found, "name")) {
+                let name = property(&found, "name").as_string();
+                if !is_system_file(&name.unwrap_or_default()) {
                     open.push(found);
                 }
             }
@@ -55,7 +56,7 @@ pub(super) async fn files_below(entries: Vec<JsValue>) -> Chosen {
 /// The files and folders in a folder.
 async fn entries_of(folder: &JsValue) -> Vec<JsValue> {
     let mut entries = Vec::new();
-    let reader = field(folder, "createReader").dyn_into::<Function>();
+    let reader = property(folder, "createReader").dyn_into::<Function>();
     let Some(reader) = reader.ok().and_then(|create| create.call0(folder).ok()) else {
         return entries;
     };
@@ -72,7 +73,7 @@ async fn entries_of(folder: &JsValue) -> Vec<JsValue> {
 
 /// Calls a method that gives its result to a callback. `None` if it fails.
 async fn result_of(object: &JsValue, method: &str) -> Option<JsValue> {
-    let method: Function = field(object, method).dyn_into().ok()?;
+    let method: Function = property(object, method).dyn_into().ok()?;
     let mut called = Ok(JsValue::UNDEFINED);
     let result = Promise::new(&mut |resolve: Function, reject: Function| {
         called = method.call2(object, &JsValue::from(resolve), &JsValue::from(reject));
