@@ -15,7 +15,6 @@ mod follow;
 mod guest;
 mod key;
 mod likely_faults;
-mod pace;
 mod pieces;
 mod pinned;
 mod port;

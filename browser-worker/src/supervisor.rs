@@ -2,17 +2,14 @@
 //! `shared::volunteer`.
 //!
 //! Everything that happens is queued as a [`Fact`]. `shell` handles the queue in order, and
-//! `perform` carries out the effects of the state machine.
+//! carries out the effects of the state machine.
 
-mod alarms;
 mod browser_name;
 mod display;
 mod input_cache;
-mod intake;
 mod lock;
 mod name;
 mod outputs;
-mod perform;
 mod pieces;
 mod pool;
 mod port;

@@ -8,7 +8,7 @@ use super::program::ChosenProgram;
 use super::split_cache::{FilesOrText, SplitCache};
 use super::trial_input::TrialInput;
 use super::version::{Version, VersionCache};
-use shared::api::status::ServerLimits;
+use shared::api::status::{ServerLimits, Status};
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::input::{InputNotes, SHARED_FILE, note_unchanged};
 use shared::job::leaf::{Leaf, RangeInput, range_line};
@@ -22,13 +22,16 @@ use shared::program::function::{FunctionError, FunctionNeeds, TABLE_SPLIT};
 use shared::program::manifest::{ArgError, DefaultSplit};
 use shared::program::notes::check_range;
 use shared::submitter::job_request::{self, JobRequest, LimitArg, Tasks};
+use shared::submitter::time_estimate::{Cut, TrialRun};
+use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
 use web_sys::Blob;
 
-/// Tasks in a preview.
-pub(super) const PREVIEW_TASKS: usize = 3;
 /// Characters of each task in a preview.
 const PREVIEW_CHARS: usize = 240;
+
+/// Tasks in a preview.
+pub(super) const PREVIEW_TASKS: usize = 3;
 
 /// A draft that can be submitted.
 #[derive(Debug)]
@@ -185,6 +188,35 @@ impl Prepared {
             PreparedInput::Source(version) => Tasks::Source(version.id, &version.source),
         };
         self.wish.job(nonce, key, tasks)
+    }
+
+    /// Estimates from the speed on volunteers. `tried` is the outcome of a trial run of the first
+    /// task, and its time in ms.
+    pub(super) fn pace(&self, status: &Status, tried: Option<(&Outcome, u64)>) -> TaskEstimate {
+        let tasks = self.facts.task_count;
+        let data = |split| Cut::Data {
+            split,
+            bytes: self.facts.total_bytes,
+            most: status.limits.chunk_bytes,
+        };
+        let cut = match &self.input {
+            PreparedInput::Range(range) => Cut::Range(*range),
+            PreparedInput::Chunks(cut) => data(&cut.files.split),
+            PreparedInput::Source(version) => data(&version.split),
+        };
+        let tried = tried.filter(|(outcome, _)| outcome.status == outcome::Status::Ok);
+        let trial = tried.map(|(outcome, ms)| TrialRun {
+            fuel: outcome.fuel,
+            ms,
+        });
+        let size = (tasks, status.nodes.slots);
+        let (task_ms, advice) = cut.estimate(size, self.program.speed, trial);
+        // The owner of shared data has chosen how it is cut.
+        let is_changeable = !matches!(self.input, PreparedInput::Source(_));
+        TaskEstimate {
+            task_ms,
+            advice: advice.filter(|_| is_changeable),
+        }
     }
 }
 

@@ -1,7 +1,5 @@
 //! Gives the node the name that its user wants.
 
-use super::shell::Shell;
-use super::status::Connection;
 use super::{Fact, Supervisor};
 use crate::clock;
 use crate::fetch::post_json;
@@ -58,19 +56,21 @@ impl Name {
             *state = answer;
         }
     }
-}
 
-impl Shell {
     /// Signs and posts the name, once the node has joined and when the name changes.
-    pub(super) fn send_name(&mut self, supervisor: &Supervisor) {
-        let is_running = self.status.ended.is_none();
-        let is_joined = is_running && self.status.connection == Connection::Joined;
-        let name = self.name.take_unsent(is_joined);
-        let (Some(name), Some(key), Some(origin)) = (name, &self.key, &self.origin) else {
+    pub(super) fn send(
+        &mut self,
+        supervisor: &Supervisor,
+        is_joined: bool,
+        key: Option<&ProfileKey>,
+        origin: Option<&str>,
+    ) {
+        let name = self.take_unsent(is_joined);
+        let (Some(name), Some(key), Some(origin)) = (name, key, origin) else {
             return;
         };
         let chain = ChainId::of_origin(origin);
-        let time_ms = UnixMs(clock::now().0.saturating_add_signed(self.name.skew_ms));
+        let time_ms = UnixMs(clock::now().0.saturating_add_signed(self.skew_ms));
         let (key, handle) = (key.clone(), supervisor.clone());
         spawn_local(async move {
             let state = post(&key, chain, time_ms, &name).await;

@@ -1,8 +1,7 @@
 //! Sends large outputs that the coordinator asked for: in pieces, one output after another, without
 //! delaying votes.
 
-use super::outputs::Output;
-use super::shell::Shell;
+use super::outputs::{Output, Outputs};
 use super::socket::Socket;
 use super::{Fact, Supervisor};
 use gloo_timers::callback::Timeout;
@@ -36,41 +35,47 @@ struct Sending {
     is_reading: bool,
 }
 
-impl Shell {
+impl Pieces {
     /// Queues an output that the coordinator asked for. If it is lost, there is no answer, and the
     /// coordinator asks another voter.
-    pub(super) fn want_output(&mut self, supervisor: &Supervisor, sha256: Digest) {
-        if self.pieces.waiting.len() < MAX_WAITING && self.outputs.get(sha256).is_some() {
-            self.pieces.waiting.push_back(sha256);
-            self.send_pieces(supervisor);
+    pub(super) fn push(
+        &mut self,
+        supervisor: &Supervisor,
+        socket: Option<&Socket>,
+        outputs: &Outputs,
+        sha256: Digest,
+    ) {
+        if self.waiting.len() < MAX_WAITING && outputs.get(sha256).is_some() {
+            self.waiting.push_back(sha256);
+            self.read_next(supervisor, socket, outputs);
         }
     }
 
     /// Continues with the current output, or starts the next one.
-    pub(super) fn send_pieces(&mut self, supervisor: &Supervisor) {
-        self.pieces.again = None;
-        let Some(socket) = self.socket.as_ref() else {
-            self.pieces = Pieces::default(); // asked for on a connection that is gone
+    pub(super) fn read_next(
+        &mut self,
+        supervisor: &Supervisor,
+        socket: Option<&Socket>,
+        outputs: &Outputs,
+    ) {
+        self.again = None;
+        let Some(socket) = socket else {
+            *self = Self::default(); // asked for on a connection that is gone
             return;
         };
         let number = socket.number();
-        if self
-            .pieces
-            .now
-            .as_ref()
-            .is_some_and(|now| now.socket != number)
-        {
-            self.pieces = Pieces::default();
+        if self.now.as_ref().is_some_and(|now| now.socket != number) {
+            *self = Self::default();
             return;
         }
-        if self.pieces.now.is_none() {
-            let Some(sha256) = self.pieces.waiting.pop_front() else {
+        if self.now.is_none() {
+            let Some(sha256) = self.waiting.pop_front() else {
                 return;
             };
-            let Some(output) = self.outputs.get(sha256).cloned() else {
-                return self.send_pieces(supervisor);
+            let Some(output) = outputs.get(sha256).cloned() else {
+                return self.read_next(supervisor, Some(socket), outputs);
             };
-            self.pieces.now = Some(Sending {
+            self.now = Some(Sending {
                 socket: number,
                 sha256,
                 output,
@@ -78,7 +83,7 @@ impl Shell {
                 is_reading: false,
             });
         }
-        let Some(now) = &mut self.pieces.now else {
+        let Some(now) = &mut self.now else {
             return;
         };
         if now.is_reading {
@@ -87,7 +92,7 @@ impl Shell {
         if !socket.has_room() {
             let handle = supervisor.clone();
             let again = Timeout::new(FULL_MS, move || handle.give(Fact::SendPieces));
-            self.pieces.again = Some(again);
+            self.again = Some(again);
             return;
         }
         now.is_reading = true;
@@ -99,36 +104,28 @@ impl Shell {
         });
     }
 
-    /// Sends a piece that was read. An empty piece ends the output.
-    pub(super) fn take_piece(
-        &mut self,
-        supervisor: &Supervisor,
-        number: u32,
-        sha256: Digest,
-        piece: Option<Vec<u8>>,
-    ) {
-        let is_now = |now: &Sending| now.socket == number && now.sha256 == sha256;
-        let is_open = self.socket.as_ref().map(Socket::number) == Some(number);
-        let Some(now) = self.pieces.now.as_mut().filter(|now| is_now(now)) else {
-            return;
-        };
-        let Some(bytes) = piece.filter(|_| is_open) else {
-            self.pieces.now = None; // the browser has lost it, or the connection is gone
-            return self.send_pieces(supervisor);
-        };
-        let message = ToCoordinator::Output {
-            sha256,
-            offset: now.offset,
-            bytes,
-        };
-        now.is_reading = false;
-        if let ToCoordinator::Output { bytes, .. } = &message {
-            now.offset = now.offset.saturating_add(bytes.len() as u64);
-            if bytes.is_empty() {
-                self.pieces.now = None;
-            }
+    /// Whether this output is being sent over the socket with this number.
+    pub(super) fn is_sending(&self, number: u32, sha256: Digest) -> bool {
+        let now = self.now.as_ref();
+        now.is_some_and(|now| now.socket == number && now.sha256 == sha256)
+    }
+
+    /// The frame for a piece that was read. An empty piece ends the output. Without a piece the
+    /// output is dropped: the browser has lost it, or the connection is gone.
+    pub(super) fn take_piece(&mut self, piece: Option<Vec<u8>>) -> Option<Vec<u8>> {
+        let now = self.now.take()?;
+        let (sha256, offset, bytes) = (now.sha256, now.offset, piece?);
+        if !bytes.is_empty() {
+            self.now = Some(Sending {
+                offset: offset.saturating_add(bytes.len() as u64),
+                is_reading: false,
+                ..now
+            });
         }
-        self.send_frame(&encode(&message));
-        self.send_pieces(supervisor);
+        Some(encode(&ToCoordinator::Output {
+            sha256,
+            offset,
+            bytes,
+        }))
     }
 }

@@ -1,16 +1,15 @@
-//! Tasks of the node, from the download to the receipt, and how the page shows them.
+//! Tasks of the node, from the download to the receipt.
 
 use super::input_cache::Prepared;
-use super::shell::Shell;
+use super::outputs::Outputs;
+use super::pool::Pool;
 use super::{Fact, Supervisor};
 use crate::clock;
 use crate::order::{FullOrder, FullReport, Order, Report};
 use crate::sandbox_worker::{FromSandbox, KitError, SandboxKit};
 use shared::guest::argv::{Stage, argv};
 use shared::ids::{SeatNonce, UnixMs};
-use shared::page::volunteer::{
-    Counts, MAX_RECEIPTS, Reason, Receipt, RunningTask, Session, Snapshot, Unable,
-};
+use shared::page::volunteer::{MAX_RECEIPTS, Reason, Receipt, RunningTask, Session, Unable};
 use shared::volunteer::protocol::{Assignment, Settlement, UnableReason};
 use shared::volunteer::{Event, RunEnd};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -19,17 +18,20 @@ use wasm_bindgen_futures::spawn_local;
 /// Failed downloads of the sandbox's files before the node ends.
 const MAX_KIT_FAILURES: u8 = 3;
 
-/// Tasks by their state.
+/// Tasks by their state. Methods add what the state machine must learn to `events`.
 #[derive(Debug, Default)]
 pub(super) struct Work {
     preparing: BTreeSet<SeatNonce>,
     prepared: BTreeMap<SeatNonce, Box<Prepared>>,
-    running: BTreeMap<SeatNonce, RunningTask>,
+    pub(super) running: BTreeMap<SeatNonce, RunningTask>,
     /// Finished tasks whose votes are not settled yet.
     voted: BTreeMap<SeatNonce, RunningTask>,
-    receipts: VecDeque<(SeatNonce, Receipt)>,
-    session: Session,
-    last_unable: Option<Unable>,
+    pub(super) receipts: VecDeque<(SeatNonce, Receipt)>,
+    pub(super) session: Session,
+    pub(super) last_unable: Option<Unable>,
+    /// Time that guests have run, µs.
+    pub(super) guest_us: u64,
+    pool: Pool,
     kit: Kit,
     /// Failed downloads of the sandbox's files.
     kit_failures: u8,
@@ -51,8 +53,9 @@ impl Work {
         !self.running.is_empty()
     }
 
-    /// Drops all tasks that have no vote yet.
+    /// Stops all guests, and drops all tasks that have no vote yet.
     pub(super) fn clear(&mut self) {
+        self.pool.clear();
         self.preparing.clear();
         self.prepared.clear();
         self.running.clear();
@@ -115,82 +118,100 @@ impl Work {
             at_ms: clock::now(),
         });
     }
-}
 
-impl Shell {
     pub(super) fn take_prepared(
         &mut self,
+        events: &mut VecDeque<Event>,
         nonce: SeatNonce,
         result: Result<Box<Prepared>, UnableReason>,
     ) {
-        if !self.work.preparing.remove(&nonce) {
+        if !self.preparing.remove(&nonce) {
             return; // discarded meanwhile
         }
         match result {
             Ok(prepared) => {
-                self.work.prepared.insert(nonce, prepared);
-                self.give_machine(Event::Prepared(nonce));
+                self.prepared.insert(nonce, prepared);
+                events.push_back(Event::Prepared(nonce));
             }
-            Err(reason) => self.give_machine(Event::Unprepared(nonce, reason)),
+            Err(reason) => events.push_back(Event::Unprepared(nonce, reason)),
         }
     }
 
     /// Runs a prepared task. It waits until the sandbox's files are loaded.
-    pub(super) fn run(&mut self, supervisor: &Supervisor, nonce: SeatNonce) {
-        let kit = match &mut self.work.kit {
+    pub(super) fn run(
+        &mut self,
+        events: &mut VecDeque<Event>,
+        supervisor: &Supervisor,
+        nonce: SeatNonce,
+    ) {
+        let kit = match &mut self.kit {
             Kit::Here(kit) => kit.clone(),
             Kit::Waited(runs) => return runs.push(nonce),
             Kit::NotAsked => {
-                self.work.kit = Kit::Waited(vec![nonce]);
+                self.kit = Kit::Waited(vec![nonce]);
                 let handle = supervisor.clone();
                 spawn_local(async move { handle.give(Fact::Kit(SandboxKit::load().await)) });
                 return;
             }
         };
-        let Some(prepared) = self.work.prepared.remove(&nonce) else {
-            return self.finish_run(nonce, RunEnd::Unable(UnableReason::Engine));
+        let Some(prepared) = self.prepared.remove(&nonce) else {
+            return self.finish_run(events, nonce, RunEnd::Unable(UnableReason::Engine));
         };
         let order = order(&prepared);
         if self.pool.run(supervisor, &kit, nonce, &order) {
             let task = running(&prepared.assignment, clock::now());
-            self.work.running.insert(nonce, task);
+            self.running.insert(nonce, task);
         } else {
-            self.finish_run(nonce, RunEnd::Unable(UnableReason::HostMemory));
+            self.finish_run(events, nonce, RunEnd::Unable(UnableReason::HostMemory));
         }
     }
 
-    pub(super) fn take_kit(&mut self, supervisor: &Supervisor, kit: Result<SandboxKit, KitError>) {
+    /// The error says why the node must end.
+    pub(super) fn take_kit(
+        &mut self,
+        events: &mut VecDeque<Event>,
+        supervisor: &Supervisor,
+        kit: Result<SandboxKit, KitError>,
+    ) -> Result<(), Reason> {
         match kit {
             Ok(kit) => {
-                let waited = std::mem::replace(&mut self.work.kit, Kit::Here(kit));
+                let waited = std::mem::replace(&mut self.kit, Kit::Here(kit));
                 if let Kit::Waited(runs) = waited {
                     for nonce in runs {
-                        self.run(supervisor, nonce);
+                        self.run(events, supervisor, nonce);
                     }
                 }
+                Ok(())
             }
-            Err(KitError::Fetch(_)) => self.lack_kit(),
-            Err(KitError::Missing | KitError::Program(_)) => self.end(Reason::Outdated),
+            Err(KitError::Fetch(_)) => self.lack_kit(events),
+            Err(KitError::Missing | KitError::Program(_)) => Err(Reason::Outdated),
         }
     }
 
     /// Handles a failed download of the sandbox's files. The coordinator may be offline. But if
     /// tasks keep arriving over the socket and the files never load, something in this browser
     /// blocks them.
-    fn lack_kit(&mut self) {
-        self.work.kit_failures = self.work.kit_failures.saturating_add(1);
-        if self.work.kit_failures >= MAX_KIT_FAILURES {
-            return self.end(Reason::ByExtension);
+    fn lack_kit(&mut self, events: &mut VecDeque<Event>) -> Result<(), Reason> {
+        self.kit_failures = self.kit_failures.saturating_add(1);
+        if self.kit_failures >= MAX_KIT_FAILURES {
+            return Err(Reason::ByExtension);
         }
-        if let Kit::Waited(runs) = std::mem::take(&mut self.work.kit) {
+        if let Kit::Waited(runs) = std::mem::take(&mut self.kit) {
             for nonce in runs {
-                self.work.prepared.remove(&nonce);
-                self.finish_run(nonce, RunEnd::Unable(UnableReason::Fetch));
+                self.prepared.remove(&nonce);
+                self.finish_run(events, nonce, RunEnd::Unable(UnableReason::Fetch));
             }
         }
+        Ok(())
     }
 
-    pub(super) fn take_report(&mut self, number: u32, news: FromSandbox) {
+    pub(super) fn take_report(
+        &mut self,
+        events: &mut VecDeque<Event>,
+        outputs: &mut Outputs,
+        number: u32,
+        news: FromSandbox,
+    ) {
         let (nonce, end) = match news {
             FromSandbox::Report(full) => match full.report {
                 Report::Finished {
@@ -199,7 +220,10 @@ impl Shell {
                     ..
                 } => {
                     self.guest_us = self.guest_us.saturating_add(guest_us);
-                    (self.pool.ended(number, memory_pages), self.run_end(full))
+                    (
+                        self.pool.ended(number, memory_pages),
+                        Self::run_end(outputs, full),
+                    )
                 }
                 Report::Unable(reason) => (self.pool.broken(number), RunEnd::Unable(reason)),
             },
@@ -213,15 +237,15 @@ impl Shell {
             ),
         };
         if let Some(nonce) = nonce {
-            self.finish_run(nonce, end);
+            self.finish_run(events, nonce, end);
         }
     }
 
-    fn run_end(&mut self, full: FullReport) -> RunEnd {
+    fn run_end(outputs: &mut Outputs, full: FullReport) -> RunEnd {
         match full.report {
             Report::Unable(reason) => RunEnd::Unable(reason),
             Report::Finished { outcome, .. } => {
-                if self.outputs.keep(outcome.output_sha256, &full.output) {
+                if outputs.keep(outcome.output_sha256, &full.output) {
                     RunEnd::Done {
                         outcome,
                         stderr_tail: full.stderr_tail,
@@ -234,8 +258,8 @@ impl Shell {
     }
 
     /// Stops a guest at any instruction, or removes it if it does not run yet.
-    pub(super) fn halt(&mut self, nonce: SeatNonce) {
-        let is_waiting = match &mut self.work.kit {
+    pub(super) fn halt(&mut self, events: &mut VecDeque<Event>, nonce: SeatNonce) {
+        let is_waiting = match &mut self.kit {
             Kit::Waited(runs) => {
                 let before = runs.len();
                 runs.retain(|waiting| *waiting != nonce);
@@ -243,65 +267,20 @@ impl Shell {
             }
             Kit::NotAsked | Kit::Here(_) => false,
         };
-        self.work.prepared.remove(&nonce);
-        let is_running = self.work.running.contains_key(&nonce);
+        self.prepared.remove(&nonce);
+        let is_running = self.running.contains_key(&nonce);
         self.pool.halt(nonce);
         if is_waiting || is_running {
-            self.finish_run(nonce, RunEnd::Halted);
+            self.finish_run(events, nonce, RunEnd::Halted);
         }
     }
 
-    fn finish_run(&mut self, nonce: SeatNonce, end: RunEnd) {
-        let task = self.work.running.remove(&nonce);
+    fn finish_run(&mut self, events: &mut VecDeque<Event>, nonce: SeatNonce, end: RunEnd) {
+        let task = self.running.remove(&nonce);
         if let (RunEnd::Done { .. }, Some(task)) = (&end, task) {
-            self.work.voted.insert(nonce, task);
+            self.voted.insert(nonce, task);
         }
-        self.give_machine(Event::Ran(nonce, end));
-    }
-
-    /// The current status for the pages.
-    pub(super) fn snapshot(&self, now: UnixMs) -> Snapshot {
-        let (phase, reason) = self.status.shown(now);
-        let record = self
-            .volunteer
-            .as_ref()
-            .map(shared::volunteer::Volunteer::record);
-        let record = record.unwrap_or_default();
-        let start = self.start.as_ref();
-        let receipts = self.work.receipts.iter().map(|(_, receipt)| receipt);
-        Snapshot {
-            phase,
-            reason,
-            running: self.work.running.values().cloned().collect(),
-            counts: Counts {
-                verified: record.accepted,
-                credit: record.credit,
-                pending: record.pending,
-                rejected: record.rejected,
-                superseded: record.superseded,
-                unable: record.unable,
-            },
-            receipts: receipts.cloned().collect(),
-            helped: self.work.session.jobs().to_vec(),
-            per_minute: self.work.session.per_minute(now),
-            last_unable: self.work.last_unable,
-            slots: start.map_or(0, |start| start.slots),
-            memory_pages: start.map_or(0, |start| start.memory_pages),
-            node_key: self
-                .key
-                .as_ref()
-                .map(|key| shared::ids::NodeKey(key.public)),
-            key_storage: self.key.as_ref().map(|key| key.storage),
-            can_save_key: self.key.as_ref().is_some_and(|key| key.unsaved.is_some()),
-            guest_us: self.guest_us,
-            bytes_in: self.bytes_in,
-            bytes_out: self.bytes_out,
-            engine: self.engine.clone(),
-            origin: self.origin.clone(),
-            notice: self.notice.clone(),
-            name: self.name.state().cloned(),
-            started_at_ms: self.started_at,
-        }
+        events.push_back(Event::Ran(nonce, end));
     }
 }
 

@@ -1,11 +1,12 @@
 //! What the guests of the open job wrote, and why its tasks failed. Only the submitter may read
 //! this, because it may quote inputs.
 
-use super::{FollowedJob, Follower};
+use crate::submitter::api::Api;
 use crate::submitter::result_error::ResultError;
 use shared::api::jobs::JobWarnings;
 use shared::api::public::FailureGroup;
-use shared::page::submit::JobReader;
+use shared::ids::JobId;
+use submitter::following::FollowedJobs;
 
 #[derive(Debug, Default)]
 pub(super) struct Logs {
@@ -25,12 +26,12 @@ struct Failures {
 }
 
 impl Failures {
-    fn of(known: &FollowedJob) -> Self {
-        let view = &known.jobs.view;
+    fn of(jobs: &FollowedJobs) -> Self {
+        let view = &jobs.view;
         Self {
             failed: view.tasks.failed.saturating_sub(view.answers),
-            reruns: known.jobs.subsets().len(),
-            has_ended: known.jobs.has_ended(),
+            reruns: jobs.subsets().len(),
+            has_ended: jobs.has_ended(),
         }
     }
 
@@ -45,27 +46,29 @@ impl Failures {
     }
 }
 
-impl Follower {
-    pub(super) async fn read_logs(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
-        // Storage nodes have none.
-        if known.reader != JobReader::Owner || self.polling.progress().is_none() {
-            return Ok(());
-        }
-        if known.jobs.has_ended() && known.logs.warnings.is_none() {
+impl Logs {
+    /// Reads what is new about the job `id`.
+    pub(super) async fn update(
+        &mut self,
+        api: &Api,
+        id: JobId,
+        jobs: &FollowedJobs,
+    ) -> Result<(), ResultError> {
+        if jobs.has_ended() && self.warnings.is_none() {
             // The result is complete without them.
-            let warnings = self.api.job_warnings(self.open.id).await;
-            known.logs.warnings = Some(warnings.unwrap_or_default());
+            let warnings = api.job_warnings(id).await;
+            self.warnings = Some(warnings.unwrap_or_default());
         }
-        let now = Failures::of(known);
+        let now = Failures::of(jobs);
         if now.failed == 0 {
-            known.logs.failures.clear();
-        } else if now.is_worth_reading(known.logs.read) {
-            known.logs.failures = match self.api.failures(self.open.id).await {
+            self.failures.clear();
+        } else if now.is_worth_reading(self.read) {
+            self.failures = match api.failures(id).await {
                 Ok(failures) => failures.groups,
                 Err(error) if error.is_temporary() => return Err(error.into()),
                 Err(_) => Vec::new(),
             };
-            known.logs.read = now;
+            self.read = now;
         }
         Ok(())
     }
