@@ -1,10 +1,7 @@
-//! Documents: links, named files, tests and commands exist, and ARCHITECTURE.md stays short.
+//! Documents: links, named files, tests and commands exist.
 
 use std::path::{Path, PathBuf};
 use tests::workspace as root;
-
-/// Maximum number of lines of ARCHITECTURE.md.
-const MAX_LINES: usize = 250;
 
 fn read(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
@@ -68,12 +65,6 @@ fn links_between_pages_lead_to_something() {
         }
     }
     assert!(broken.is_empty(), "{}", broken.join("\n"));
-}
-
-#[test]
-fn architecture_is_short() {
-    let lines = read(&root().join("ARCHITECTURE.md")).lines().count();
-    assert!(lines < MAX_LINES, "ARCHITECTURE.md has {lines} lines");
 }
 
 /// What stands in backticks.

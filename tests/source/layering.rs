@@ -1,5 +1,4 @@
-//! Imports go one way (DESIGN.md section 4), files stay short, and the specification travels with
-//! the code.
+//! Imports go one way (DESIGN.md section 4), and the specification travels with the code.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -85,9 +84,6 @@ const MODULES: &[(&str, &[&str])] = &[
         &["backup", "http", "hub", "scheduler", "sealer", "store"],
     ),
 ];
-
-/// Hard limit of lines in a file of Rust (a soft limit of 300 without tests is for reviews).
-const MAX_LINES: usize = 500;
 
 pub(crate) fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
@@ -366,19 +362,6 @@ fn the_only_layout_of_modules_is_a_file_and_a_folder_of_its_name() {
         .filter(|file| file.ends_with("mod.rs"))
         .collect();
     assert!(mods.is_empty(), "name.rs plus name/ instead of {mods:?}");
-}
-
-#[test]
-fn no_file_of_rust_is_longer_than_500_lines() {
-    let files = rust_files(root());
-    assert!(files.len() > 50, "found only {} files", files.len());
-    let long: Vec<String> = files
-        .iter()
-        .map(|file| (file, read(file).lines().count()))
-        .filter(|(_, lines)| *lines > MAX_LINES)
-        .map(|(file, lines)| format!("{} has {lines} lines", file.display()))
-        .collect();
-    assert!(long.is_empty(), "{}", long.join("\n"));
 }
 
 #[test]

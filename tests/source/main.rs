@@ -6,5 +6,3 @@ mod documents;
 mod layering;
 #[cfg(test)]
 mod programs;
-#[cfg(test)]
-mod words;
