@@ -202,13 +202,13 @@ mod tests {
         if let Some(key) = std::env::var_os(KEY) {
             return try_to_read(Path::new(&key));
         }
-        let key = std::env::temp_dir().join(format!("manyhands-confined-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let key = scratch.path().join("confined");
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap().to_string();
         std::fs::write(&key, address).unwrap();
         let test = "a_confined_process_reads_no_key_and_connects_to_nobody";
         let ran = run_in_another_process(test, &key);
-        std::fs::remove_file(&key).unwrap();
         assert_passed(ran);
     }
 

@@ -129,9 +129,7 @@ fn unpack(archive: File) -> io::Result<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use platform::entropy::random_bytes;
     use shared::guest::module_check::MANIFEST_SECTION;
-    use shared::ids::to_hex;
     use std::fs;
 
     /// A module with this manifest inside.
@@ -146,8 +144,8 @@ mod tests {
 
     #[test]
     fn a_program_that_another_release_has_made_is_not_used() {
-        let name = format!("manyhands-python-{}", to_hex(&random_bytes::<8>()));
-        let data = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let data = scratch.path().join("python");
         fs::create_dir(&data).unwrap();
         let current = str::from_utf8(MANIFEST).unwrap();
         let earlier = current.replace(r#""version": ""#, r#""version": "9"#);
@@ -161,6 +159,5 @@ mod tests {
         fs::write(data.join(KEPT), module(&earlier)).unwrap();
         let refused = kept(&data).unwrap_err().to_string();
         assert!(refused.contains("of another release"), "{refused}");
-        fs::remove_dir_all(data).unwrap();
     }
 }

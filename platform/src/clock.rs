@@ -4,10 +4,11 @@ mod trusted;
 
 pub use trusted::TrustedTime;
 
-use shared::ids::UnixMs;
+use shared::ids::{DAY_MS, UnixMs};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
+use time::{Duration, UtcDateTime};
 
 /// A source of Unix time that can be cloned into every part.
 #[derive(Debug, Clone)]
@@ -82,32 +83,11 @@ impl Clock {
 
 /// Formats a time for people, in UTC: `2026-11-21 05:40`.
 pub fn in_words(at: UnixMs) -> String {
-    let minutes = at.0 / 60_000;
-    let (day, minute) = (minutes / 1440, minutes % 1440);
-    let (year, month, day) = civil(day);
-    format!(
-        "{year:04}-{month:02}-{day:02} {:02}:{:02}",
-        minute / 60,
-        minute % 60
-    )
-}
-
-/// Year, month and day of a day counted from 1970-01-01 (Howard Hinnant, "chrono-compatible
-/// low-level date algorithms", `civil_from_days`, for days that are not before 1970).
-fn civil(days: u64) -> (u64, u64, u64) {
-    let shifted = days.saturating_add(719_468);
-    let era = shifted / 146_097;
-    let day_of_era = shifted % 146_097;
-    let year_of_era =
-        (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let shifted_month = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * shifted_month + 2) / 5 + 1;
-    let month = if shifted_month < 10 {
-        shifted_month + 3
-    } else {
-        shifted_month - 9
-    };
-    let year = year_of_era + era * 400 + u64::from(month <= 2);
-    (year, month, day)
+    // `time` ends with the year 9999 (`Date::MAX`), but a peer may name any time. The calendar
+    // repeats after 400 years.
+    const CYCLE_MS: u64 = 146_097 * DAY_MS;
+    let utc = UtcDateTime::UNIX_EPOCH + Duration::milliseconds((at.0 % CYCLE_MS).cast_signed());
+    let year = u64::from(utc.year().cast_unsigned()) + at.0 / CYCLE_MS * 400;
+    let (month, day, hour, minute) = (u8::from(utc.month()), utc.day(), utc.hour(), utc.minute());
+    format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}")
 }

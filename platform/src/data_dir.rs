@@ -120,15 +120,10 @@ mod tests {
     use super::*;
     use std::os::unix::fs::PermissionsExt as _;
 
-    fn scratch(name: &str) -> PathBuf {
-        let path = std::env::temp_dir().join(format!("manyhands-{name}-{}", std::process::id()));
-        let _ = std::fs::remove_dir_all(&path);
-        path
-    }
-
     #[test]
     fn a_key_is_made_once_and_only_its_owner_may_read_it() {
-        let path = scratch("key");
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("data");
         let dir = DataDir::open(&path).unwrap();
         let key = dir.key("leader.key", KeyRole::Leader).unwrap();
         assert_eq!(
@@ -141,12 +136,12 @@ mod tests {
             .mode();
         assert_eq!(mode & 0o777, 0o600);
         assert!(dir.key("leader.key", KeyRole::Node).is_err());
-        std::fs::remove_dir_all(path).unwrap();
     }
 
     #[test]
     fn a_second_process_is_told_that_the_directory_is_in_use() {
-        let path = scratch("lock");
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("data");
         let held = DataDir::open(&path).unwrap();
         let error = DataDir::open(&path).unwrap_err();
         assert!(
@@ -155,6 +150,5 @@ mod tests {
         );
         drop(held);
         DataDir::open(&path).unwrap();
-        std::fs::remove_dir_all(path).unwrap();
     }
 }

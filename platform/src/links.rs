@@ -44,8 +44,8 @@ mod tests {
 
     #[test]
     fn links_are_followed_to_what_is_there_or_will_be() {
-        let name = format!("manyhands-links-{}", std::process::id());
-        let folder = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("links");
         fs::create_dir_all(folder.join("deep")).unwrap();
         symlink("deep/second", folder.join("first")).unwrap();
         symlink(folder.join("target"), folder.join("deep/second")).unwrap();
@@ -57,6 +57,5 @@ mod tests {
         let plain = folder.join("plain");
         assert_eq!(follow(&plain).unwrap(), plain);
         assert!(follow(&folder.join("circle")).is_err());
-        fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -1,19 +1,17 @@
 //! Private files: only their owner may read them, and they are written completely or not at all.
 
-use crate::entropy::random_bytes;
 use crate::links::{self, folder_of};
-use shared::ids::to_hex;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use tempfile::{Builder, NamedTempFile, TempPath};
 
 /// Writes `bytes` to `path`, in place of an existing file. Creates missing folders. If `path` is a
 /// link, its target is replaced.
 pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let path = &links::follow(path)?;
-    let temporary = write_beside(path, bytes)?;
-    fs::rename(&temporary, path).inspect_err(|_| remove(&temporary))?;
+    write_beside(path, bytes)?.persist(path)?;
     sync_folder(folder_of(path))
 }
 
@@ -29,7 +27,6 @@ pub fn create(path: &Path, bytes: &[u8]) -> io::Result<bool> {
         // error for that.
         Err(_) => rename_unless_exists(&temporary, path),
     };
-    remove(&temporary);
     match created {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(false),
         created => created.map(|()| true),
@@ -41,7 +38,7 @@ pub fn create(path: &Path, bytes: &[u8]) -> io::Result<bool> {
 pub fn rename_unless_exists(from: &Path, to: &Path) -> io::Result<()> {
     drop(open_new(to)?);
     // The file is our own, and still empty.
-    fs::rename(from, to).inspect_err(|_| remove(to))?;
+    fs::rename(from, to).inspect_err(|_| drop(fs::remove_file(to)))?;
     sync_folder(folder_of(to))
 }
 
@@ -98,10 +95,7 @@ pub fn open_lock(path: &Path) -> io::Result<File> {
 
 /// Creates a file without a name, which only this process can use. It disappears with the process.
 pub fn nameless(directory: &Path) -> io::Result<File> {
-    let path = directory.join(format!("unnamed-{}.tmp", to_hex(&random_bytes::<8>())));
-    let file = open_new(&path)?;
-    fs::remove_file(&path)?;
-    Ok(file)
+    temporary_beside(&directory.join("unnamed")).map(NamedTempFile::into_file)
 }
 
 /// Whether every user of the machine can read the file.
@@ -138,24 +132,26 @@ pub fn make_folder(folder: &Path) -> io::Result<()> {
     made.create(folder)
 }
 
-fn write_beside(path: &Path, bytes: &[u8]) -> io::Result<PathBuf> {
-    let directory = folder_of(path);
-    make_folder(directory)?;
-    let name = path
+/// Creates `PATH.RANDOM.tmp`, which only its owner may read. It is removed on drop.
+pub fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
+    let mut prefix = path
         .file_name()
-        .ok_or(io::Error::from(io::ErrorKind::InvalidInput))?;
-    let mut temporary = name.to_owned();
-    temporary.push(format!(".{}.tmp", to_hex(&random_bytes::<8>())));
-    let temporary = directory.join(temporary);
-    let mut file = open_new(&temporary)?;
-    let written = file.write_all(bytes).and_then(|()| sync(&file));
-    written.inspect_err(|_| remove(&temporary))?;
-    Ok(temporary)
+        .ok_or(io::ErrorKind::InvalidInput)?
+        .to_owned();
+    prefix.push(".");
+    // `tempfile_in` would add the random name to errors and hide their code (its `error.rs`).
+    Builder::new()
+        .prefix(&prefix)
+        .suffix(".tmp")
+        .make_in(folder_of(path), open_new)
 }
 
-fn remove(path: &Path) {
-    // This is our own temporary file. If there was an error, the caller reports that one.
-    let _ = fs::remove_file(path);
+fn write_beside(path: &Path, bytes: &[u8]) -> io::Result<TempPath> {
+    make_folder(folder_of(path))?;
+    let (mut file, temporary) = temporary_beside(path)?.into_parts();
+    file.write_all(bytes)?;
+    sync(&file)?;
+    Ok(temporary)
 }
 
 #[cfg(test)]
@@ -164,16 +160,14 @@ mod tests {
 
     #[test]
     fn without_hard_links_a_file_is_made_once_too() {
-        let name = format!("manyhands-unlinked-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("unlinked");
         for (bytes, is_new) in [(b"first", true), (b"other", false)] {
             let temporary = write_beside(&path, bytes).unwrap();
             let renamed = rename_unless_exists(&temporary, &path);
-            remove(&temporary);
             assert_eq!(renamed.is_ok(), is_new);
             assert_eq!(fs::read(&path).unwrap(), b"first");
         }
-        fs::remove_file(path).unwrap();
     }
 
     #[test]
@@ -198,21 +192,20 @@ mod tests {
 
     #[test]
     fn a_lock_file_is_open_for_writing_also_when_it_exists() {
-        let name = format!("manyhands-lock-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name).join("lock");
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("lock").join("lock");
         for _ in 0..2 {
             let lock = open_lock(&path).unwrap();
             lock.lock().unwrap();
             // Fails for a file that is open for reading only.
             lock.set_len(0).unwrap();
         }
-        fs::remove_dir_all(path.parent().unwrap()).unwrap();
     }
 
     #[test]
     fn a_file_is_made_once_and_only_its_owner_may_read_it() {
-        let name = format!("manyhands-file-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name).join("deep").join("file");
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("file").join("deep").join("file");
         assert!(create(&path, b"first").unwrap());
         assert!(!create(&path, b"second").unwrap());
         assert_eq!(fs::read(&path).unwrap(), b"first");
@@ -235,6 +228,5 @@ mod tests {
             1,
             "no temporary file is left"
         );
-        fs::remove_dir_all(directory.parent().unwrap()).unwrap();
     }
 }

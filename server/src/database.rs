@@ -116,17 +116,10 @@ impl Probe {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use platform::entropy::random_bytes;
-    use shared::ids::to_hex;
     use sqlx::sqlite::SqliteConnectOptions;
     use sqlx::{ConnectOptions as _, SqliteConnection};
     use std::os::unix::fs::PermissionsExt;
     use std::path::PathBuf;
-
-    fn new_path() -> PathBuf {
-        let name = format!("manyhands-database-{}", to_hex(&random_bytes::<8>()));
-        std::env::temp_dir().join(name)
-    }
 
     async fn run(connection: &mut SqliteConnection, sql: &'static str) -> Result<(), sqlx::Error> {
         sqlx::query(sql).execute(connection).await.map(|_| ())
@@ -171,7 +164,8 @@ mod tests {
 
     #[test]
     fn files_that_everybody_can_read_are_closed_and_those_for_a_group_stay() {
-        let path = new_path();
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("database");
         let log = PathBuf::from(format!("{}-wal", path.display()));
         let mode = |path: &Path| std::fs::metadata(path).unwrap().permissions().mode() & 0o777;
         keep_private(&path).unwrap();
@@ -184,7 +178,5 @@ mod tests {
             keep_private(&path).unwrap();
             assert_eq!((mode(&path), mode(&log)), (after, after));
         }
-        std::fs::remove_file(path).unwrap();
-        std::fs::remove_file(log).unwrap();
     }
 }

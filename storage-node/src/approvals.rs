@@ -72,13 +72,11 @@ fn read(path: &Path) -> io::Result<BTreeSet<Digest>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use platform::entropy::random_bytes;
-    use shared::ids::to_hex;
 
     #[test]
     fn approval_counts_at_once_and_stays() {
-        let name = format!("manyhands-approvals-{}", to_hex(&random_bytes::<8>()));
-        let directory = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let directory = scratch.path().join("approvals");
         let approvals = Approvals::of_operator(&directory);
         let [first, second] = [Digest::of(b"1"), Digest::of(b"2")];
         assert!(!approvals.has(first));
@@ -89,6 +87,5 @@ mod tests {
         std::fs::write(directory.join(APPROVED_POLICIES), "not a hash\n").unwrap();
         assert!(!approvals.has(first));
         assert!(Approvals::Automatic.has(first));
-        std::fs::remove_dir_all(directory).unwrap();
     }
 }

@@ -266,8 +266,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_transaction_is_on_disk_when_it_returns() {
-        let name = format!("manyhands-storage-db-{}", std::process::id());
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("storage-db");
         let db = Db::open(&path).await.unwrap();
         for (pragma, expected) in [
             ("PRAGMA synchronous", "2"),
@@ -281,13 +281,12 @@ mod tests {
             assert_eq!(found, expected, "{pragma}");
         }
         db.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 
     #[tokio::test]
     async fn after_a_write_for_which_there_was_no_room_everything_goes_on() {
-        let name = format!("manyhands-storage-full-{}", std::process::id());
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("storage-full");
         let db = Db::open(&path).await.unwrap();
         let limit = sqlx::query("PRAGMA max_page_count = 1");
         limit.execute(&db.writer).await.unwrap();
@@ -302,13 +301,12 @@ mod tests {
         tx.quarantine("filler", &bytes, now).await.unwrap();
         tx.commit().await.unwrap();
         db.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 
     #[tokio::test]
     async fn a_transaction_whose_owner_went_away_holds_up_nobody() {
-        let name = format!("manyhands-storage-cancelled-{}", std::process::id());
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("storage-cancelled");
         let db = Db::open(&path).await.unwrap();
         for pause in 0..200 {
             let writing = async {
@@ -325,6 +323,5 @@ mod tests {
         tx.commit().await.unwrap();
         assert_eq!(db.meta("count").await.unwrap().unwrap(), [255]);
         db.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 }

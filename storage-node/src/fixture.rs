@@ -3,36 +3,11 @@
 #![expect(clippy::unwrap_used, reason = "a test that cannot set up fails")]
 
 use crate::{Link, RemoteNode, RemoteSettings};
-use platform::entropy::random_bytes;
 use platform::remote::address::Address;
-use shared::ids::{AckKey, ChainId, to_hex};
+use shared::ids::{AckKey, ChainId};
 use shared::ledger::fixture::{self, ORIGIN};
-use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::net::TcpListener;
-
-/// A temporary folder, deleted on drop.
-#[derive(Debug)]
-pub struct Folder(pub PathBuf);
-
-impl Folder {
-    pub fn new() -> Self {
-        let name = format!("manyhands-storage-{}", to_hex(&random_bytes::<8>()));
-        Self(std::env::temp_dir().join(name))
-    }
-}
-
-impl Default for Folder {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
-    }
-}
 
 /// Connections wait in the listener's queue as long as the listener lives.
 pub async fn hanging(ack_key: AckKey) -> (TcpListener, Link) {

@@ -44,41 +44,38 @@ mod tests {
     use super::*;
     use shared::crypto::key_file::KeyRole;
 
-    fn data() -> DataDir {
-        let name = format!("manyhands-name-{}", to_hex(&random_bytes::<8>()));
-        DataDir::open(&std::env::temp_dir().join(name)).unwrap()
+    fn data<const N: usize>() -> (tempfile::TempDir, [DataDir; N]) {
+        let scratch = tempfile::tempdir().unwrap();
+        let open = |n: usize| DataDir::open(&scratch.path().join(n.to_string())).unwrap();
+        let nodes = std::array::from_fn(open);
+        (scratch, nodes)
     }
 
     #[test]
     fn new_nodes_have_different_names_and_keep_them() {
-        let nodes = [data(), data()];
+        let (_scratch, nodes) = data::<2>();
         let names = || nodes.each_ref().map(|node| resolve(node, None).unwrap());
         let first = names();
         assert_ne!(first[0], first[1]);
         assert_eq!(names(), first);
-        for node in nodes {
-            std::fs::remove_dir_all(node.path()).unwrap();
-        }
     }
 
     #[test]
     fn a_node_that_the_first_release_started_without_a_name_keeps_its_default() {
-        let [complete, without_keys] = [data(), data()];
+        let (_scratch, [complete, without_keys]) = data();
         complete.key(ACK_KEY, KeyRole::Ack).unwrap();
         std::fs::write(without_keys.join(DATABASE), "").unwrap();
         for node in [complete, without_keys] {
             assert_eq!(resolve(&node, None).unwrap(), "s1");
-            std::fs::remove_dir_all(node.path()).unwrap();
         }
     }
 
     #[test]
     fn a_given_name_counts_and_need_not_be_given_again() {
-        let node = data();
+        let (_scratch, [node]) = data();
         for name in ["s7", "s8"] {
             assert_eq!(resolve(&node, Some(name.to_owned())).unwrap(), name);
             assert_eq!(resolve(&node, None).unwrap(), name);
         }
-        std::fs::remove_dir_all(node.path()).unwrap();
     }
 }

@@ -93,8 +93,8 @@ mod tests {
     /// Write-ahead log of a new database after single inserts. It is restarted before each round
     /// but the first.
     async fn log_of(name: &str, rows: usize, rounds: usize) -> Vec<u8> {
-        let file = format!("manyhands-log-{name}-{}", std::process::id());
-        let path = std::env::temp_dir().join(file);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join(name);
         let options = SqliteConnectOptions::new()
             .filename(&path)
             .create_if_missing(true)
@@ -114,7 +114,6 @@ mod tests {
         }
         let log = std::fs::read(format!("{}-wal", path.display())).unwrap();
         connection.close().await.unwrap();
-        std::fs::remove_file(path).unwrap();
         log
     }
 

@@ -319,10 +319,8 @@ fn the_program_removes_no_folder_with_all_that_is_in_it() {
     for folder in native {
         let source = root().join(folder).join("src");
         for file in rust_files(&source) {
-            // It removes a folder that it has made itself, under a random name.
-            let is_exempt = file.ends_with("backup/restoring.rs");
             let inside = file.strip_prefix(&source).expect("below the source folder");
-            if is_exempt || is_test(inside) {
+            if is_test(inside) {
                 continue;
             }
             if without_comments(without_tests(&read(&file))).contains("remove_dir_all") {

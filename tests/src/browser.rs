@@ -21,7 +21,7 @@ pub use page::Tab;
 pub use submitter::Draft;
 pub use watch::Request;
 
-use crate::temp_dir::TempDir;
+use crate::temp_dir::{TempDir, temp_dir};
 use driver::Driver;
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -31,8 +31,14 @@ use std::process::Command;
 use std::sync::Arc;
 
 /// A browser profile: keys, settings, caches. A clone is the same profile.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub struct Profile(Arc<TempDir>);
+
+impl Default for Profile {
+    fn default() -> Self {
+        Self(Arc::new(temp_dir()))
+    }
+}
 
 impl Profile {
     /// Where downloads go.

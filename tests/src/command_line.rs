@@ -1,7 +1,7 @@
 //! Runs the real binary `manyhands` with an empty home directory.
 
 use crate::running::Running;
-use crate::temp_dir::TempDir;
+use crate::temp_dir::{TempDir, temp_dir};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::fs::File;
@@ -26,7 +26,7 @@ pub fn manyhands() -> &'static Path {
 }
 
 /// A user with an empty home directory.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct CommandLine {
     home: TempDir,
     binary: Option<PathBuf>,
@@ -59,6 +59,15 @@ impl Ran {
     pub fn ended(self, code: i32) -> Self {
         assert_eq!(self.code, code, "{}", self.stderr);
         self
+    }
+}
+
+impl Default for CommandLine {
+    fn default() -> Self {
+        Self {
+            home: temp_dir(),
+            binary: None,
+        }
     }
 }
 

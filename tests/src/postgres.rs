@@ -5,7 +5,7 @@
 //! the files.
 
 use crate::ports::free_address;
-use crate::temp_dir::{self, TempDir};
+use crate::temp_dir::{TempDir, in_memory, temp_dir};
 use anyhow::{Context as _, bail, ensure};
 use std::ffi::OsString;
 use std::io::{BufRead as _, BufReader};
@@ -62,7 +62,7 @@ pub struct TlsServer {
 impl TlsServer {
     /// Starts it.
     pub fn start() -> Self {
-        let files = TempDir::new();
+        let files = temp_dir();
         let made = rcgen::generate_simple_self_signed(vec!["localhost".into()]);
         let made = made.expect("the name is a name");
         let (certificate, key) = (files.path().join("cert.pem"), files.path().join("key.pem"));
@@ -181,7 +181,7 @@ impl Server {
     fn start() -> anyhow::Result<Self> {
         let programs = programs()?;
         // Not `TMPDIR`: the server's user may have no access to it.
-        let folder = temp_dir::in_memory().unwrap_or(Path::new("/tmp"));
+        let folder = in_memory().unwrap_or(Path::new("/tmp"));
         let (shell, socket_dir) = begin(SCRIPT, &programs, &[folder.into()])?;
         Ok(Self {
             programs,

@@ -4,7 +4,7 @@ use crate::asked::Who;
 use crate::peer::Peer;
 use crate::playing_sealer;
 use crate::postgres;
-use crate::temp_dir::TempDir;
+use crate::temp_dir::{TempDir, temp_dir};
 use crate::user::TestUser;
 use coordinator::http::{self, Api, ApiConfig, Hosts, Ledger, OwnToken, TrustedProxy};
 use coordinator::hub::{Hub, HubConfig};
@@ -250,7 +250,7 @@ impl TestServerBuilder {
     pub async fn start(self) -> TestServer {
         // Another test of this process may have done it already.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let dir = TempDir::new();
+        let dir = temp_dir();
         let (store, postgres) = self.new_store(&dir).await;
         let own_token = admin_token(&store, &self.clock).await;
         let leader_key = SecretKey::from_seed(&random_bytes());

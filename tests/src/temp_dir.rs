@@ -6,9 +6,7 @@ mod memory_folder;
 use memory_folder::MEMORY;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
-use std::sync::atomic::{AtomicU32, Ordering};
-
-static COUNT: AtomicU32 = AtomicU32::new(0);
+pub use tempfile::TempDir;
 
 /// Where the directories are made. Tests prefer memory. Benchmarks, which are optimised builds,
 /// must measure the disk.
@@ -23,34 +21,7 @@ pub(crate) fn in_memory() -> Option<&'static Path> {
 }
 
 /// A new, empty directory: in memory if there is room and `TMPDIR` names no other place.
-#[derive(Debug)]
-pub struct TempDir(PathBuf);
-
-impl TempDir {
-    /// Makes the directory.
-    pub fn new() -> Self {
-        let n = COUNT.fetch_add(1, Ordering::SeqCst);
-        let name = format!("manyhands-test-{}-{n}", std::process::id());
-        let path = ROOT.join(name);
-        std::fs::create_dir_all(&path).expect("the directory for temporary files is writable");
-        Self(path)
-    }
-
-    /// Its path.
-    pub fn path(&self) -> &Path {
-        &self.0
-    }
-}
-
-impl Default for TempDir {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
-impl Drop for TempDir {
-    fn drop(&mut self) {
-        // The system deletes the rest some day. A test must not fail because of it.
-        let _ = std::fs::remove_dir_all(&self.0);
-    }
+pub fn temp_dir() -> TempDir {
+    TempDir::with_prefix_in("manyhands-test-", &*ROOT)
+        .expect("the directory for temporary files is writable")
 }

@@ -141,16 +141,6 @@ impl Spool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use platform::entropy::random_bytes;
-    use shared::ids::to_hex;
-
-    /// An empty folder.
-    fn folder() -> PathBuf {
-        let name = format!("manyhands-outputs-{}", to_hex(&random_bytes::<8>()));
-        let folder = std::env::temp_dir().join(name);
-        std::fs::create_dir(&folder).unwrap();
-        folder
-    }
 
     fn large(byte: u8, more: usize) -> Vec<u8> {
         vec![byte; MEMORY_BYTES + more]
@@ -158,7 +148,8 @@ mod tests {
 
     #[test]
     fn a_large_output_goes_to_a_file_and_comes_back_until_it_is_forgotten() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().to_owned();
         let mut outputs = Outputs::new(folder.clone());
         let all = [vec![1; 10], large(2, 1), large(3, 5)];
         for output in &all {
@@ -187,7 +178,8 @@ mod tests {
 
     #[test]
     fn the_room_of_a_forgotten_output_is_used_again() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().to_owned();
         let mut outputs = Outputs::new(folder.clone());
         let all = [large(1, 9), large(2, 1), large(3, 5), large(4, 7)];
         for output in &all[..2] {

@@ -17,6 +17,7 @@ use shared::volunteer::protocol::{
 };
 use shared::vote::Vote;
 use shared::vote::outcome::Outcome;
+use tempfile::TempDir;
 use tokio::task::JoinHandle;
 
 mod coordinator;
@@ -52,15 +53,14 @@ const LIMITS: NodeLimits = NodeLimits {
 struct Running {
     shutdown: CancellationToken,
     ended: JoinHandle<Result<()>>,
-    data: PathBuf,
+    _data: TempDir,
 }
 
-fn config(coordinator: &Coordinator, name: &str) -> VolunteerConfig {
-    let data = std::env::temp_dir().join(format!("manyhands-vol-{name}-{}", std::process::id()));
-    let _ = std::fs::remove_dir_all(&data);
+/// [`start`] sets the data directory.
+fn config(coordinator: &Coordinator) -> VolunteerConfig {
     VolunteerConfig {
         url: coordinator.url.parse().unwrap(),
-        data,
+        data: PathBuf::new(),
         slots: 1,
         bind: None,
         name: None,
@@ -74,36 +74,38 @@ fn config(coordinator: &Coordinator, name: &str) -> VolunteerConfig {
 }
 
 fn start(config: VolunteerConfig) -> Running {
+    start_in(tempfile::tempdir().unwrap(), config)
+}
+
+fn start_in(data: TempDir, mut config: VolunteerConfig) -> Running {
     let shutdown = CancellationToken::new();
-    let data = config.data.clone();
+    data.path().clone_into(&mut config.data);
     let ended = tokio::spawn(run(config, shutdown.clone()));
     Running {
         shutdown,
         ended,
-        data,
+        _data: data,
     }
 }
 
 impl Running {
     async fn stop(self) -> Result<()> {
         self.shutdown.cancel();
-        let result = self.ended.await.unwrap();
-        std::fs::remove_dir_all(self.data).unwrap();
-        result
+        self.ended.await.unwrap()
     }
 }
 
 #[tokio::test]
 async fn a_folder_of_the_users_in_the_data_directory_is_left_alone() {
     let mut coordinator = Coordinator::start().await;
-    let config = config(&coordinator, "folder");
-    let outputs = config.data.join("outputs");
+    let data = tempfile::tempdir().unwrap();
+    let outputs = data.path().join("outputs");
     let theirs = [outputs.join("thesis.txt"), outputs.join("0".repeat(64))];
     std::fs::create_dir_all(&outputs).unwrap();
     for file in &theirs {
         std::fs::write(file, "years of work").unwrap();
     }
-    let running = start(config);
+    let running = start_in(data, config(&coordinator));
     let _node = coordinator.welcome(LIMITS).await;
     for file in &theirs {
         assert!(file.exists(), "{}", file.display());
@@ -167,7 +169,7 @@ async fn a_task_is_fetched_run_and_voted_on_with_a_signature_that_verifies() {
     let owner = SecretKey::from_seed(&[8; 32]);
     let running = start(VolunteerConfig {
         owner_keys: vec![owner.clone()],
-        ..config(&coordinator, "vote")
+        ..config(&coordinator)
     });
     let mut node = coordinator.welcome(LIMITS).await;
     assert_eq!(node.capabilities.slots, 1);
@@ -206,7 +208,7 @@ async fn a_node_that_has_joined_signs_its_name_until_the_coordinator_takes_it() 
     let mut coordinator = Coordinator::start().await;
     let running = start(VolunteerConfig {
         name: Some("Ana".into()),
-        ..config(&coordinator, "name")
+        ..config(&coordinator)
     });
     let node = coordinator.welcome(LIMITS).await;
     // The first is answered by 503.
@@ -239,7 +241,7 @@ async fn a_name_is_refused_with_the_reason_of_the_coordinator() {
 async fn an_unsettled_vote_is_sent_again_after_the_coordinator_was_away() {
     let mut coordinator = Coordinator::start().await;
     let module = wasm(&coordinator, ECHO);
-    let running = start(config(&coordinator, "resend"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     // One after the other, so that each vote has a message of its own.
     let task = |n| vec![assignment(n, module, AssignedInput::Inline(vec![n]))];
@@ -267,7 +269,7 @@ async fn a_large_output_is_sent_in_pieces_when_it_is_needed() {
     let module = wasm(&coordinator, ECHO);
     let large: Vec<u8> = (0..600_000_u32).map(|n| n.to_le_bytes()[0]).collect();
     let sha256 = coordinator.put(&large);
-    let running = start(config(&coordinator, "large"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let len = large.len() as u64;
     let input = AssignedInput::Fetch { sha256, len };
@@ -297,7 +299,7 @@ async fn a_large_output_is_sent_in_pieces_when_it_is_needed() {
 async fn a_cancelled_guest_that_never_ends_makes_room_for_the_next() {
     let mut coordinator = Coordinator::start().await;
     let (endless, echo) = (wasm(&coordinator, ENDLESS), wasm(&coordinator, ECHO));
-    let running = start(config(&coordinator, "cancel"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let inline = || AssignedInput::Inline(b"x".to_vec());
     let tasks = vec![
@@ -318,7 +320,7 @@ async fn a_cancelled_guest_that_never_ends_makes_room_for_the_next() {
 async fn a_guest_over_its_wall_clock_limit_is_given_back() {
     let mut coordinator = Coordinator::start().await;
     let endless = wasm(&coordinator, ENDLESS);
-    let running = start(config(&coordinator, "wall"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let mut task = assignment(1, endless, AssignedInput::Inline(Vec::new()));
     task.limits.wall_ms = 20;
@@ -334,7 +336,7 @@ async fn what_cannot_be_fetched_or_compiled_is_given_back_with_the_reason() {
     let (echo, no_module) = (wasm(&coordinator, ECHO), coordinator.put(b"not wasm"));
     let changed = Digest([4; 32]);
     coordinator.put_as(changed, b"other bytes");
-    let running = start(config(&coordinator, "unable"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let inline = || AssignedInput::Inline(Vec::new());
     let fetch = |sha256, len| AssignedInput::Fetch { sha256, len };
@@ -357,7 +359,7 @@ async fn what_cannot_be_fetched_or_compiled_is_given_back_with_the_reason() {
 #[tokio::test]
 async fn a_volunteer_that_is_stopped_says_goodbye_and_closes() {
     let mut coordinator = Coordinator::start().await;
-    let running = start(config(&coordinator, "goodbye"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let joined = |message| matches!(message, ToCoordinator::Slots { free: 4 }).then_some(());
     node.next(joined).await;
@@ -370,7 +372,7 @@ async fn a_volunteer_that_is_stopped_says_goodbye_and_closes() {
 #[tokio::test]
 async fn a_volunteer_whose_key_is_used_elsewhere_ends_and_says_why() {
     let mut coordinator = Coordinator::start().await;
-    let running = start(config(&coordinator, "taken-over"));
+    let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let reason = RefuseReason::TakenOver;
     node.send(&ToNode::Refuse { reason }).await;
@@ -379,7 +381,6 @@ async fn a_volunteer_whose_key_is_used_elsewhere_ends_and_says_why() {
         error.to_string().contains("only one program may use a key"),
         "{error}"
     );
-    std::fs::remove_dir_all(running.data).unwrap();
 }
 
 #[tokio::test]
@@ -387,7 +388,7 @@ async fn it_connects_from_the_address_that_it_is_bound_to_and_keeps_its_key() {
     let mut coordinator = Coordinator::start().await;
     let bound = VolunteerConfig {
         bind: Some("127.0.2.1".parse().unwrap()),
-        ..config(&coordinator, "bind")
+        ..config(&coordinator)
     };
     let running = start(bound.clone());
     let node = coordinator.welcome(LIMITS).await;
@@ -414,10 +415,11 @@ async fn it_joins_over_tls_when_it_is_given_the_certificate_and_only_then() {
     let tls = RustlsConfig::from_config(Arc::new(server));
     let mut coordinator = Coordinator::start_tls(tls);
     let module = wasm(&coordinator, ECHO);
-    let mut trusting = config(&coordinator, "tls");
-    let ca = trusting.data.with_extension("pem");
+    let mut trusting = config(&coordinator);
+    let scratch = tempfile::tempdir().unwrap();
+    let ca = scratch.path().join("ca.pem");
     std::fs::write(&ca, signed.cert.pem()).unwrap();
-    let distrusting = start(config(&coordinator, "no-ca"));
+    let distrusting = start(config(&coordinator));
     trusting.ca = Some(ca.clone());
     let running = start(trusting);
     let mut node = coordinator.welcome(LIMITS).await;
@@ -427,5 +429,4 @@ async fn it_joins_over_tls_when_it_is_given_the_certificate_and_only_then() {
     running.stop().await.unwrap();
     assert!(coordinator.is_quiet());
     distrusting.stop().await.unwrap();
-    std::fs::remove_file(ca).unwrap();
 }

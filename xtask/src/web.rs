@@ -292,7 +292,8 @@ mod tests {
 
     #[test]
     fn the_size_of_a_page_includes_all_files_of_its_part_and_the_texts_of_a_language() {
-        let folder = std::env::temp_dir().join(format!("manyhands-size-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("size");
         let check = |job_bytes: usize| {
             let mut assets = Assets::new(0);
             let shared = "shared.wasm".to_owned();

@@ -4,7 +4,7 @@
 use super::job::Job;
 use super::{Language, NOTHING, Way, programs};
 use ::tests::command_line::manyhands;
-use ::tests::temp_dir::TempDir;
+use ::tests::temp_dir::{TempDir, temp_dir};
 use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{BufRead as _, BufReader};
@@ -72,7 +72,7 @@ impl Native {
         let cores = cores.expect("Linux names the cores").trim();
         let first = cores.split(['-', ',']).next().unwrap_or_default();
         Self {
-            folder: TempDir::new(),
+            folder: temp_dir(),
             core: first.to_owned(),
         }
     }

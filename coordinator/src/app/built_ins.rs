@@ -155,7 +155,7 @@ mod tests {
     use crate::store::StoreTarget;
     use platform::data_dir::DataDir;
     use shared::ledger::fixture::{self, BEGAN};
-    use storage_node::fixture::Folder;
+    use tempfile::TempDir;
 
     /// No modules, because nothing here may rewrite or run them.
     const MODULE: &[u8] = b"as its author built it";
@@ -177,10 +177,10 @@ mod tests {
     }
 
     /// A new database, and the leader's lease on it.
-    async fn begin(folder: &Folder) -> (Store, Lease) {
+    async fn begin(folder: &TempDir) -> (Store, Lease) {
         // Makes the folder.
-        DataDir::open(&folder.0).unwrap();
-        let target = StoreTarget::Sqlite(folder.0.join("store.sqlite"));
+        DataDir::open(folder.path()).unwrap();
+        let target = StoreTarget::Sqlite(folder.path().join("store.sqlite"));
         let store = Store::open(&target).await.unwrap();
         let lease = store.lease_take("leader", "test", BEGAN, 60_000).await;
         (store, lease.unwrap().unwrap())
@@ -188,7 +188,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_program_is_published_as_the_build_has_rewritten_it() {
-        let folder = Folder::new();
+        let folder = tempfile::tempdir().unwrap();
         let (store, lease) = begin(&folder).await;
         let publisher = Publisher {
             store: &store,
@@ -214,7 +214,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_program_whose_name_is_taken_is_skipped_and_the_next_one_is_published() {
-        let folder = Folder::new();
+        let folder = tempfile::tempdir().unwrap();
         let (store, lease) = begin(&folder).await;
         let (somebody, leader) = (fixture::submitter(), fixture::leader());
         let checks = Checks::default();

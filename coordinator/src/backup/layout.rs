@@ -132,7 +132,8 @@ mod tests {
 
     #[test]
     fn everything_that_a_new_directory_needs_is_copied_and_nothing_of_a_moment() {
-        let data = std::env::temp_dir().join(format!("manyhands-layout-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let data = scratch.path().join("layout");
         let wanted = [
             "admin.token",
             "coordinator.id",
@@ -172,6 +173,5 @@ mod tests {
         let layout = Layout::of(&data, None).unwrap();
         assert!(!names(&layout.files).contains(&"coordinator.id".to_owned()));
         assert!(Layout::of(&data.join("ledgers"), None).is_err());
-        fs::remove_dir_all(data).unwrap();
     }
 }

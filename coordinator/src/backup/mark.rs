@@ -118,7 +118,8 @@ mod tests {
 
     #[test]
     fn a_folder_that_was_copied_is_noticed_and_one_that_was_renamed_is_not() {
-        let base = std::env::temp_dir().join(format!("manyhands-place-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let base = scratch.path().join("place");
         let (first, renamed, copied) = (base.join("a"), base.join("b"), base.join("c"));
         fs::create_dir_all(&first).unwrap();
         fs::create_dir_all(&copied).unwrap();
@@ -131,6 +132,5 @@ mod tests {
         assert!(was_copied(&copied).unwrap());
         settle(&copied).unwrap();
         assert!(!was_copied(&copied).unwrap());
-        fs::remove_dir_all(base).unwrap();
     }
 }

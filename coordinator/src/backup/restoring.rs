@@ -11,7 +11,6 @@ use crate::store::{Permission, PermissionKind};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use platform::clock::Clock;
 use platform::data_dir::DataDir;
-use platform::entropy::random_bytes;
 use platform::private_file;
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _, params_from_iter};
 use shared::crypto::codec::Canonical as _;
@@ -19,12 +18,13 @@ use shared::ids::{UnixMs, to_hex};
 use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use std::collections::BTreeMap;
-use std::fs::{self, DirBuilder, File};
+use std::fs::{self, File};
 use std::io::{self, BufReader, Read, Write as _};
-use std::os::unix::fs::DirBuilderExt as _;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Component, Path, PathBuf};
 use storage_node::{distrust_copy, policy_of_copy};
 use tar::Archive;
+use tempfile::{Builder, TempPath};
 use tokio_util::sync::CancellationToken;
 
 /// Prefix of the folder in which a backup is unpacked. The rest of its name is random, so that it
@@ -81,12 +81,17 @@ pub async fn restore(
     check_empty(directory)?;
     let had_lock = directory.join("lock").exists();
     let data = DataDir::open(directory)?;
-    let lock = NewLock((!had_lock).then(|| data.join("lock")));
-    let name = format!("{UNPACKING}{}", to_hex(&random_bytes::<8>()));
-    let unpacked = Unpacked::new(data.join(&name))?;
-    let about = tokio::task::block_in_place(|| unpack(file, &unpacked.0, stop, progress));
+    // A new lock file is removed, unless the restore succeeds.
+    let mut lock = TempPath::try_from_path(data.join("lock"))?;
+    lock.disable_cleanup(had_lock);
+    let unpacked = Builder::new()
+        .prefix(UNPACKING)
+        .permissions(fs::Permissions::from_mode(0o700))
+        .tempdir_in(directory)
+        .with_context(|| format!("cannot make a folder in {}", directory.display()))?;
+    let about = tokio::task::block_in_place(|| unpack(file, unpacked.path(), stop, progress));
     let about = about.with_context(|| format!("cannot restore {}", backup.display()))?;
-    let next = prepare(&unpacked.0).await?;
+    let next = prepare(unpacked.path()).await?;
     if matches!(next, Next::GoOnFromCopy { .. }) {
         let made_at_ms = Some(about.made_at_ms);
         let went_on = None;
@@ -94,11 +99,11 @@ pub async fn restore(
             made_at_ms,
             went_on,
         }
-        .save(&unpacked.0)?;
+        .save(unpacked.path())?;
     }
-    let permissions = permissions_of(&unpacked.0.join(DATABASE), Clock::System.now())?;
-    unpacked.put_into(directory)?;
-    lock.keep();
+    let permissions = permissions_of(&unpacked.path().join(DATABASE), Clock::System.now())?;
+    move_contents(unpacked.path(), directory)?;
+    lock.disable_cleanup(true);
     Ok(Restored {
         made_at_ms: about.made_at_ms,
         next,
@@ -141,57 +146,19 @@ pub struct NotEmpty {
     found: PathBuf,
 }
 
-/// Lock file of a directory that had none. It is removed on drop, unless the restore succeeds.
-struct NewLock(Option<PathBuf>);
-
-impl NewLock {
-    fn keep(mut self) {
-        self.0 = None;
+fn move_contents(from: &Path, directory: &Path) -> Result<()> {
+    let mut names = Vec::new();
+    for entry in fs::read_dir(from)? {
+        names.push(entry?.file_name());
     }
-}
-
-impl Drop for NewLock {
-    fn drop(&mut self) {
-        if let Some(path) = &self.0 {
-            // If it stays, an empty lock file does no harm.
-            let _ = fs::remove_file(path);
-        }
+    // The folder `keys` comes first.
+    names.sort_by_key(|name| (name != "keys", name.clone()));
+    for name in names {
+        fs::rename(from.join(&name), directory.join(&name))
+            .with_context(|| format!("cannot write to {}", directory.display()))?;
     }
-}
-
-/// The folder in which a backup is unpacked. It is removed on drop.
-struct Unpacked(PathBuf);
-
-impl Unpacked {
-    fn new(folder: PathBuf) -> Result<Self> {
-        let made = DirBuilder::new().mode(0o700).create(&folder);
-        made.with_context(|| format!("cannot make the folder {}", folder.display()))?;
-        Ok(Self(folder))
-    }
-
-    fn put_into(&self, directory: &Path) -> Result<()> {
-        let mut names = Vec::new();
-        for entry in fs::read_dir(&self.0)? {
-            names.push(entry?.file_name());
-        }
-        // The folder `keys` comes first.
-        names.sort_by_key(|name| (name != "keys", name.clone()));
-        for name in names {
-            fs::rename(self.0.join(&name), directory.join(&name))
-                .with_context(|| format!("cannot write to {}", directory.display()))?;
-        }
-        private_file::sync_folder(directory)?;
-        Ok(())
-    }
-}
-
-impl Drop for Unpacked {
-    fn drop(&mut self) {
-        // This process has created the folder, under a random name.
-        if let Err(error) = fs::remove_dir_all(&self.0) {
-            tracing::warn!(%error, folder = %self.0.display(), "an unfinished copy is left");
-        }
-    }
+    private_file::sync_folder(directory)?;
+    Ok(())
 }
 
 /// Unpacks all files and compares them with their hashes.

@@ -120,8 +120,8 @@ mod tests {
     /// nor more than one row behind.
     #[test]
     fn copies_are_of_one_moment_while_a_program_writes() {
-        let folder =
-            std::env::temp_dir().join(format!("manyhands-snapshot-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("snapshot");
         std::fs::create_dir_all(&folder).unwrap();
         let parts = ["one", "two"].map(|name| Part {
             path: folder.join(name),
@@ -174,6 +174,5 @@ mod tests {
             is_over.store(true, Ordering::Relaxed);
             writing.join().unwrap();
         });
-        std::fs::remove_dir_all(folder).unwrap();
     }
 }

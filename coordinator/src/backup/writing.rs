@@ -6,12 +6,11 @@ use super::archive::{ABOUT, About, FORMAT, HashingStream, SUMS};
 use super::layout::Layout;
 use super::snapshot::{self, Snapshot};
 use anyhow::{Context as _, Result, bail};
-use platform::entropy::random_bytes;
 use platform::private_file;
-use shared::ids::{UnixMs, to_hex};
+use shared::ids::UnixMs;
 use std::fs::{self, File};
 use std::io::{BufWriter, ErrorKind, Read, Write as _};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use tar::{Builder, Header};
 use tokio_util::sync::CancellationToken;
 
@@ -47,9 +46,9 @@ pub fn write(
         files,
         snapshots,
     } = freeze(data, database)?;
-    let archive = Temporary::beside(to);
     let failed = || format!("cannot write {}", to.display());
-    let file = private_file::open_new(&archive.0).with_context(failed)?;
+    let archive = private_file::temporary_beside(to).with_context(failed)?;
+    let (file, archive) = archive.into_parts();
     let writing = Writing {
         builder: Builder::new(BufWriter::new(file)),
         sums: String::new(),
@@ -69,7 +68,7 @@ pub fn write(
     let bytes = writing
         .write_archive(files, snapshots, to)
         .with_context(failed)?;
-    private_file::rename_unless_exists(&archive.0, to).map_err(|error| {
+    private_file::rename_unless_exists(&archive, to).map_err(|error| {
         let is_taken = error.kind() == ErrorKind::AlreadyExists;
         let words = if is_taken { exists() } else { failed() };
         anyhow::Error::new(error).context(words)
@@ -118,28 +117,6 @@ fn read_files(layout: &Layout) -> Result<Vec<(String, Vec<u8>)>> {
     files.collect()
 }
 
-/// A temporary file. It is removed on drop, unless it was renamed.
-struct Temporary(PathBuf);
-
-impl Temporary {
-    fn beside(to: &Path) -> Self {
-        let mut name = to.as_os_str().to_owned();
-        name.push(format!(".{}.tmp", to_hex(&random_bytes::<8>())));
-        Self(name.into())
-    }
-}
-
-impl Drop for Temporary {
-    fn drop(&mut self) {
-        match fs::remove_file(&self.0) {
-            Err(error) if error.kind() != ErrorKind::NotFound => {
-                tracing::warn!(%error, path = %self.0.display(), "a temporary file is left");
-            }
-            _ => {}
-        }
-    }
-}
-
 struct Writing<'a> {
     builder: Builder<BufWriter<File>>,
     sums: String,
@@ -168,13 +145,12 @@ impl Writing<'_> {
             self.add(&name, bytes.len() as u64, bytes.as_slice())?;
         }
         for snapshot in snapshots {
-            let copy = Temporary::beside(to);
             // Create the file before SQLite does, so that only its owner can read it.
-            drop(private_file::open_new(&copy.0)?);
+            let copy = private_file::temporary_beside(to)?.into_temp_path();
             let (progress, done, all) = (self.progress, self.done, self.all);
-            snapshot.copy_to(&copy.0, self.stop, |bytes| progress(done + bytes, all))?;
+            snapshot.copy_to(&copy, self.stop, |bytes| progress(done + bytes, all))?;
             self.done += snapshot.bytes;
-            let file = File::open(&copy.0)?;
+            let file = File::open(&copy)?;
             let len = file.metadata()?.len();
             self.add(&snapshot.name, len, ProgressReader::new(&self, file))?;
             self.done += snapshot.bytes;
@@ -264,7 +240,8 @@ mod tests {
 
     #[test]
     fn a_backup_during_the_first_start_has_the_keys_of_all_its_databases() {
-        let folder = std::env::temp_dir().join(format!("manyhands-writing-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("writing");
         let (data, to) = (folder.join("data"), folder.join("backup.tar"));
         let coordinator = make_database(&data.join("manyhands.sqlite"));
         let first = make_database(&data.join("storage/s1/storage.sqlite"));
@@ -291,6 +268,5 @@ mod tests {
             databases.map(|one| one.to_owned() + ".sqlite")
         );
         assert_eq!(written.files, 2, "a key for each storage node");
-        fs::remove_dir_all(folder).unwrap();
     }
 }

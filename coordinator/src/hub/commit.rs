@@ -329,8 +329,8 @@ mod tests {
 
     #[tokio::test]
     async fn what_a_node_did_that_left_long_ago_is_written_beside_what_it_has_earned() {
-        let name = format!("manyhands-absent-{}.sqlite", std::process::id());
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("absent");
         let target = StoreTarget::Sqlite(path.clone());
         let store = Store::open(&target).await.unwrap();
         let (banned, wrong) = (NodeKey([7; 32]), NodeKey([8; 32]));
@@ -355,6 +355,5 @@ mod tests {
         assert_eq!(wrong.votes(), (0, 2));
         assert!(wrong.rests_until() > now);
         store.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 }

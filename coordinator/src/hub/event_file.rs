@@ -105,20 +105,17 @@ impl EventFile {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use platform::entropy::random_bytes;
-    use shared::ids::to_hex;
 
     #[test]
     fn each_start_has_a_file_of_its_own_and_none_is_overwritten() {
-        let name = format!("manyhands-events-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("events");
         for number in 1..=3_u8 {
             create(&path).unwrap().write_all(&[number]).unwrap();
         }
         for number in 1..=3_u8 {
             let file = numbered(&path, number.into());
             assert_eq!(std::fs::read(&file).unwrap(), [number]);
-            std::fs::remove_file(file).unwrap();
         }
     }
 

@@ -262,16 +262,15 @@ mod tests {
     use crate::store::{Store, StoreTarget};
     use server::database;
 
-    async fn store(name: &str) -> (Store, std::path::PathBuf) {
-        let name = format!("manyhands-{name}-{}.sqlite", std::process::id());
-        let path = std::env::temp_dir().join(name);
-        let store = Store::open(&StoreTarget::Sqlite(path.clone())).await;
-        (store.unwrap(), path)
+    async fn store() -> (Store, tempfile::TempDir) {
+        let scratch = tempfile::tempdir().unwrap();
+        let store = Store::open(&StoreTarget::Sqlite(scratch.path().join("store"))).await;
+        (store.unwrap(), scratch)
     }
 
     #[tokio::test]
     async fn after_a_write_for_which_there_was_no_room_everything_goes_on() {
-        let (store, path) = store("store-full").await;
+        let (store, _scratch) = store().await;
         let limit = sqlx::query("PRAGMA max_page_count = 1");
         limit.execute(&store.writer).await.unwrap();
         let full = store.meta_claim("filler", &"x".repeat(1 << 20)).await;
@@ -280,18 +279,16 @@ mod tests {
         room.execute(&store.writer).await.unwrap();
         store.meta_claim("filler", "x").await.unwrap();
         store.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 
     #[tokio::test]
     async fn a_statement_that_fails_behind_its_first_row_has_failed() {
-        let (store, path) = store("returning").await;
+        let (store, _scratch) = store().await;
         // SQLite reports the missing upload only at the end of the statement.
         let orphan =
             "INSERT INTO blob_pieces (upload_id, n, body) VALUES (x'00', 0, x'00') RETURNING n";
         let inserted = sqlx::query(orphan).fetch_one(&store.writer).await;
         assert!(inserted.is_err());
         store.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 }

@@ -5,19 +5,18 @@ use shared::ids::{Digest, JobId, SourceId, SubmitterKey, UnixMs};
 use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::ledger::fixture::{self, BEGAN};
 use shared::source::{Source, bytes_of};
-use storage_node::fixture::Folder;
+use tempfile::TempDir;
 
 pub(crate) struct TestStore {
     pub(crate) store: Store,
     pub(crate) lease: Lease,
-    _folder: Folder,
+    _folder: TempDir,
 }
 
 impl TestStore {
     pub(crate) async fn new() -> Self {
-        let folder = Folder::new();
-        std::fs::create_dir_all(&folder.0).unwrap();
-        let target = StoreTarget::Sqlite(folder.0.join("store.sqlite"));
+        let folder = tempfile::tempdir().unwrap();
+        let target = StoreTarget::Sqlite(folder.path().join("store.sqlite"));
         let store = Store::open(&target).await.unwrap();
         let lease = store.lease_take("leader", "test", BEGAN, 60_000).await;
         Self {

@@ -208,8 +208,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_commit_is_on_disk_when_it_returns() {
-        let name = format!("manyhands-store-{}.sqlite", std::process::id());
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("store");
         let store = Store::open(&StoreTarget::Sqlite(path.clone()))
             .await
             .unwrap();
@@ -220,7 +220,6 @@ mod tests {
         let fullfsync: i64 = fullfsync.await.unwrap().get(0);
         assert_eq!(fullfsync, 1, "also on macOS");
         store.close().await;
-        std::fs::remove_file(path).unwrap();
     }
 
     #[test]

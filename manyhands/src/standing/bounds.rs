@@ -12,6 +12,7 @@ use shared::source::Source;
 use shared::submitter::job_request::duration_ms;
 use std::str::FromStr;
 use submitter::orders::Bounds;
+use time::{Date, Month};
 
 const DEFAULT_UNTIL: Until = Until::After(30 * DAY_MS);
 const DEFAULT_RUNS: u32 = 1000;
@@ -112,18 +113,12 @@ impl FromStr for Until {
 
 /// The beginning of a day such as 2027-06-30, in UTC.
 fn beginning_of(text: &str) -> Option<UnixMs> {
-    let mut parts = text.splitn(3, '-').map(|part| part.parse::<u64>().ok());
-    let (year, month, day) = (parts.next()??, parts.next()??, parts.next()??);
-    if !(1970..=9999).contains(&year) || !(1..=12).contains(&month) || !(1..=31).contains(&day) {
-        return None;
-    }
-    // Howard Hinnant, "chrono-compatible low-level date algorithms", `days_from_civil`: years begin
-    // in March, so that the leap day is the last one.
-    let year = if month < 3 { year - 1 } else { year };
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let days = year * 365 + year / 4 - year / 100 + year / 400 + day_of_year;
-    let beginning = UnixMs(days.checked_sub(719_468)?.checked_mul(DAY_MS)?);
-    // There is no 30 February.
+    let (year, rest) = text.split_once('-')?;
+    let (month, day) = rest.split_once('-')?;
+    let month = Month::try_from(month.parse::<u8>().ok()?).ok()?;
+    let date = Date::from_calendar_date(year.parse().ok()?, month, day.parse().ok()?).ok()?;
+    let beginning = UnixMs(u64::try_from(date.midnight().as_utc().unix_timestamp()).ok()? * 1000);
+    // Refuse other spellings, such as 2027-6-30.
     (time(beginning) == format!("{text} 00:00")).then_some(beginning)
 }
 
@@ -147,6 +142,7 @@ mod tests {
             "2027-01-00",
             "2027-06-30T10:00",
             "1969-12-31",
+            "10000-01-01",
             "soon",
         ] {
             assert!(bad.parse::<Until>().is_err(), "{bad}");

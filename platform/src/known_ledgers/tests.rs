@@ -1,18 +1,11 @@
 //! Files of earlier versions, and directories that commands and a volunteer share.
 
 use super::*;
-use crate::entropy::random_bytes;
-use shared::ids::to_hex;
 
 const URL: &str = "http://127.0.0.1:25001";
 const ORIGIN: &str = "manyhands.local/5b5e561adde3ef1a";
 /// `ledgers.json` as a volunteer of the first release wrote it.
 const RELEASED: &str = "{\n  \"http://127.0.0.1:25001\": \"manyhands.local/5b5e561adde3ef1a\"\n}\n";
-
-fn fresh() -> LedgersFile {
-    let name = format!("manyhands-ledgers-{}", to_hex(&random_bytes::<8>()));
-    LedgersFile::new(std::env::temp_dir().join(name))
-}
 
 fn joined(file: &LedgersFile, server: &str) -> Option<String> {
     file.joined(server).unwrap()
@@ -20,7 +13,8 @@ fn joined(file: &LedgersFile, server: &str) -> Option<String> {
 
 #[test]
 fn ledgers_that_a_volunteer_of_the_first_release_has_joined_are_still_known() {
-    let file = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let file = LedgersFile::new(scratch.path().join("data"));
     let old = file.data.join(OLD_JOINED);
     private_file::replace(&old, RELEASED.as_bytes()).unwrap();
     assert_eq!(joined(&file, URL).as_deref(), Some(ORIGIN));
@@ -39,12 +33,12 @@ fn ledgers_that_a_volunteer_of_the_first_release_has_joined_are_still_known() {
     file.set_joined("http://b", "three".to_owned()).unwrap();
     let all = [URL, "http://a", "http://b"].map(|server| joined(&file, server).unwrap());
     assert_eq!(all, [ORIGIN, "two", "three"]);
-    std::fs::remove_dir_all(&file.data).unwrap();
 }
 
 #[test]
 fn a_ledger_that_the_volunteer_joins_is_not_accepted_for_commands() {
-    let file = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let file = LedgersFile::new(scratch.path().join("data"));
     let [one, two] = ["one", "two"].map(|origin| ServerLedger {
         origin: origin.to_owned(),
         chain_id: ChainId::of_origin(origin),
@@ -58,12 +52,12 @@ fn a_ledger_that_the_volunteer_joins_is_not_accepted_for_commands() {
     file.accept(URL, &two, true).unwrap();
     file.accept(URL, &two, false).unwrap();
     assert_eq!(joined(&file, URL), Some(two.origin));
-    std::fs::remove_dir_all(&file.data).unwrap();
 }
 
 #[test]
 fn a_damaged_file_of_the_first_release_is_named() {
-    let file = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let file = LedgersFile::new(scratch.path().join("data"));
     let old = file.data.join(OLD_JOINED);
     private_file::replace(&old, b"{").unwrap();
     assert_eq!(file.joined(URL).unwrap_err().path, old);
@@ -73,5 +67,4 @@ fn a_damaged_file_of_the_first_release_is_named() {
     );
     // Commands do not need it.
     file.read().unwrap();
-    std::fs::remove_dir_all(&file.data).unwrap();
 }

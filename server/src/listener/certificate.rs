@@ -173,17 +173,13 @@ async fn watch(in_use: Option<(TlsFiles, Tls)>, reload: Arc<Notify>, clock: Cloc
 mod tests {
     use super::super::certificate_end::make_certificate;
     use super::*;
-    use platform::entropy::random_bytes;
-    use shared::ids::to_hex;
     use std::fs;
 
     /// Files in a new folder.
-    fn files() -> (PathBuf, TlsFiles) {
+    fn files() -> (tempfile::TempDir, TlsFiles) {
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let name = format!("manyhands-cert-{}", to_hex(&random_bytes::<8>()));
-        let folder = std::env::temp_dir().join(name);
-        fs::create_dir(&folder).unwrap();
-        let [cert, key] = ["cert.pem", "key.pem"].map(|name| folder.join(name));
+        let folder = tempfile::tempdir().unwrap();
+        let [cert, key] = ["cert.pem", "key.pem"].map(|name| folder.path().join(name));
         (folder, TlsFiles { cert, key })
     }
 
@@ -196,18 +192,17 @@ mod tests {
 
     #[tokio::test]
     async fn a_file_without_a_certificate_is_named() {
-        let (folder, files) = files();
+        let (_folder, files) = files();
         renew(&files, 2030);
         fs::write(&files.cert, "no certificate\n").unwrap();
         let refused = Certificate::open(Some(files), Arc::default(), Clock::System).await;
-        fs::remove_dir_all(&folder).unwrap();
         let refused = format!("{:#}", refused.unwrap_err());
         assert!(refused.contains("no certificate in PEM form"), "{refused}");
     }
 
     #[tokio::test]
     async fn the_end_is_that_of_the_certificate_in_use() {
-        let (folder, files) = files();
+        let (_folder, files) = files();
         renew(&files, 2030);
         let tls = Tls::open(&files).await.unwrap();
         assert_eq!(tls.end.unix_seconds(), Some(1_893_456_000));
@@ -217,6 +212,5 @@ mod tests {
         fs::write(&files.cert, "no certificate\n").unwrap();
         assert!(tls.reload(&files).await.is_err());
         assert_eq!(tls.end.unix_seconds(), Some(2_840_140_800));
-        fs::remove_dir_all(&folder).unwrap();
     }
 }

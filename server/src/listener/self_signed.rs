@@ -207,16 +207,9 @@ fn read_or_make_key(file: &Path) -> Result<KeyPair> {
 mod tests {
     use super::super::certificate_end::make_certificate;
     use super::*;
-    use shared::ids::to_hex;
-    use std::path::PathBuf;
 
     /// 15 January 2027.
     const NOW: UnixMs = UnixMs(1_800_000_000_000);
-
-    fn folder() -> PathBuf {
-        let name = format!("manyhands-self-signed-{}", to_hex(&random_bytes::<8>()));
-        std::env::temp_dir().join(name)
-    }
 
     /// Opens the certificate of a machine that is reached by `used` and also has `further` names.
     fn open_on(folder: &Path, used: &[&str], further: &[&str], now: UnixMs) -> SelfSigned {
@@ -231,7 +224,8 @@ mod tests {
 
     #[test]
     fn a_certificate_is_kept_until_it_ends_soon_or_lacks_a_name() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("tls");
         let names = ["localhost", "192.0.2.2"];
         let first = open(&folder, &names, NOW);
         assert_eq!(first.fingerprint.len(), 32 * 3 - 1);
@@ -239,12 +233,12 @@ mod tests {
         assert_eq!(kept, first);
         let renewed = open(&folder, &names, NOW.plus(367 * DAY_MS));
         assert_ne!(renewed.fingerprint, first.fingerprint);
-        fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]
     fn networks_of_containers_come_and_go_without_a_new_certificate() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("tls");
         let (house, containers) = (["192.0.2.2"], ["172.17.0.1"]);
         let first = open_on(&folder, &house, &["localhost"], NOW);
         let more = open_on(&folder, &house, &["localhost", "172.17.0.1"], NOW);
@@ -253,12 +247,12 @@ mod tests {
         // A new certificate is valid there too.
         let both = open_on(&folder, &house, &containers, NOW);
         assert_eq!(open(&folder, &containers, NOW), both);
-        fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]
     fn a_laptop_that_returns_to_a_network_needs_no_new_certificate() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("tls");
         let (school, home) = (["192.0.2.2"], ["198.51.100.7"]);
         let first = open(&folder, &school, NOW);
         let number = |made: &SelfSigned| {
@@ -273,12 +267,12 @@ mod tests {
         for place in [school, home] {
             assert_eq!(open(&folder, &place, NOW), second);
         }
-        fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]
     fn keys_and_certificates_of_the_operator_are_not_replaced() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("tls");
         let [certificate, key] = make_certificate(2030);
         let files = open(&folder, &["localhost"], NOW).files;
         for name in ["192.0.2.2", "192.0.2.3"] {
@@ -291,7 +285,6 @@ mod tests {
         let refused = SelfSigned::open_for(&folder, &names, Vec::new(), NOW).unwrap_err();
         assert!(refused.to_string().contains("--tls-cert"), "{refused}");
         assert_eq!(fs::read_to_string(&files.cert).unwrap(), certificate);
-        fs::remove_dir_all(&folder).unwrap();
     }
 
     #[test]
@@ -304,24 +297,22 @@ mod tests {
 
     #[test]
     fn a_certificate_without_its_key_is_replaced() {
-        let (folder, other) = (folder(), folder());
+        let scratch = tempfile::tempdir().unwrap();
+        let [folder, other] = ["tls", "other"].map(|name| scratch.path().join(name));
         let first = open(&folder, &["localhost"], NOW);
         let foreign = open(&other, &["localhost"], NOW);
         fs::copy(&foreign.files.key, &first.files.key).unwrap();
         let second = open(&folder, &["localhost"], NOW);
         assert_ne!(second.fingerprint, first.fingerprint);
         assert_eq!(open(&folder, &["localhost"], NOW), second);
-        for folder in [folder, other] {
-            fs::remove_dir_all(folder).unwrap();
-        }
     }
 
     #[test]
     fn a_machine_may_have_a_name_that_no_certificate_can_have() {
-        let folder = folder();
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("tls");
         let names = ["localhost", "Ana's laptop", ""];
         let made = open(&folder, &names, NOW);
         assert_eq!(open(&folder, &names, NOW), made);
-        fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -109,7 +109,7 @@ async fn a_committed_block_is_never_replaced() {
     assert!(rule.starts_with("rule committed:"), "{rule}");
     // The database itself refuses it too.
     let delete = sqlx::query("DELETE FROM blocks WHERE height = 1");
-    let file = world.folder.0.join("s1/storage.sqlite");
+    let file = world.folder.path().join("s1/storage.sqlite");
     let pool = sqlx::SqlitePool::connect(&format!("sqlite:{}", file.display()))
         .await
         .unwrap();

@@ -19,7 +19,7 @@ pub(super) async fn change(world: &World, sql: &'static str) -> u64 {
 }
 
 pub(super) async fn change_of(world: &World, node: usize, sql: &'static str) -> u64 {
-    let directory = world.folder.0.join(format!("s{}", node + 1));
+    let directory = world.folder.path().join(format!("s{}", node + 1));
     let file = directory.join("storage.sqlite");
     let options = sqlx::sqlite::SqliteConnectOptions::new().filename(file);
     let mut connection = options.connect().await.unwrap();
@@ -81,7 +81,7 @@ async fn keys_without_a_database_mean_that_the_node_was_wiped_and_counts_for_nob
     let key = world.first().ack_key();
     world.nodes.clear();
     for file in ["storage.sqlite", "storage.sqlite-wal", "storage.sqlite-shm"] {
-        let _ = std::fs::remove_file(world.folder.0.join("s1").join(file));
+        let _ = std::fs::remove_file(world.folder.path().join("s1").join(file));
     }
     let node = open(settings(&world.folder, 1), &world.clock).await;
     let identity = node.identity();
@@ -136,7 +136,7 @@ async fn a_new_node_whose_first_start_broke_off_is_not_taken_for_a_wiped_one() {
 async fn a_database_without_its_keys_is_refused_with_what_to_do() {
     let world = World::begun(1).await;
     world.first().close().await;
-    let directory = world.folder.0.join("s1");
+    let directory = world.folder.path().join("s1");
     std::fs::remove_file(directory.join("keys/ack.key")).unwrap();
     let settings = settings(&world.folder, 1);
     let clock = world.clock.clone();
@@ -149,7 +149,7 @@ async fn a_database_without_its_keys_is_refused_with_what_to_do() {
 #[tokio::test]
 async fn one_process_holds_a_node() {
     let world = World::new(1).await;
-    let error = DataDir::open(&world.folder.0.join("s1")).unwrap_err();
+    let error = DataDir::open(&world.folder.path().join("s1")).unwrap_err();
     assert!(
         error.to_string().contains("another manyhands process"),
         "{error}"

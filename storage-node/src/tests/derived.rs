@@ -112,7 +112,7 @@ async fn a_node_that_reads_a_damaged_list_of_inputs_has_it_fetched_again_and_goe
 async fn a_node_takes_no_other_history_than_the_one_that_it_had() {
     let (world, node) = given_up(ENDED).await;
     // As if the others had cosigned another block at the height of this node's last one.
-    let last = world.folder.0.join("s3/storage.sqlite.last-block");
+    let last = world.folder.path().join("s3/storage.sqlite.last-block");
     let text = std::fs::read_to_string(&last).unwrap();
     let (height, _) = text.split_once(' ').unwrap();
     std::fs::write(&last, format!("{height} {}\n", Digest([7; 32]))).unwrap();

@@ -13,7 +13,7 @@ use std::time::Duration;
 const FILES: [&str; 3] = ["storage.sqlite", "storage.sqlite-wal", "storage.sqlite-shm"];
 
 fn file(world: &World, name: &str) -> PathBuf {
-    world.folder.0.join("s3").join(name)
+    world.folder.path().join("s3").join(name)
 }
 
 /// Replaces the third node's database with these bytes and opens the node.

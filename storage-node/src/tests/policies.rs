@@ -1,6 +1,6 @@
 //! Policies: approval, Policy 0, and a change of the policy.
 
-use super::world::{Folder, World, cert, chain, open, policy_of, proof_of, settings};
+use super::world::{World, cert, chain, open, policy_of, proof_of, settings};
 use crate::wire::{
     Append, AppendAnswer, CommitProof, Committed, Heartbeat, HeartbeatAnswer, Prepare, Refusal,
 };
@@ -20,7 +20,7 @@ fn refusal<T: std::fmt::Debug>(result: Result<T, StorageError>) -> Refusal {
 
 #[tokio::test]
 async fn a_new_node_takes_the_policy_that_its_operator_has_approved() {
-    let folder = Folder::new();
+    let folder = tempfile::tempdir().unwrap();
     let settings = settings(&folder, 1);
     let settings = NodeSettings {
         approvals: Approvals::of_operator(&settings.directory),
@@ -50,7 +50,7 @@ async fn a_new_node_takes_the_policy_that_its_operator_has_approved() {
 
 #[tokio::test]
 async fn a_policy_zero_that_breaks_a_rule_is_refused() {
-    let folder = Folder::new();
+    let folder = tempfile::tempdir().unwrap();
     let clock = Clock::manual(BEGAN);
     let node = open(settings(&folder, 1), &clock).await;
     let good = policy_of(std::slice::from_ref(&node), 0);
@@ -114,7 +114,7 @@ async fn a_changed_policy_is_certified_by_the_old_one_and_counts_from_the_next_b
 async fn a_policy_that_is_not_approved_is_not_taken_into_a_block() {
     let mut world = World::begun(1).await;
     let settings = NodeSettings {
-        approvals: Approvals::of_operator(&world.folder.0.join("s1")),
+        approvals: Approvals::of_operator(&world.folder.path().join("s1")),
         ..settings(&world.folder, 1)
     };
     world.first().close().await;
@@ -138,7 +138,7 @@ async fn a_policy_that_is_not_approved_is_not_taken_into_a_block() {
 async fn a_policy_that_a_quorum_has_committed_needs_no_approval() {
     let mut world = World::begun(3).await;
     let settings = NodeSettings {
-        approvals: Approvals::of_operator(&world.folder.0.join("s3")),
+        approvals: Approvals::of_operator(&world.folder.path().join("s3")),
         ..settings(&world.folder, 3)
     };
     world.nodes[2].close().await;

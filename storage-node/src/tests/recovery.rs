@@ -50,7 +50,7 @@ impl World {
     /// Deletes a node's database but keeps its keys.
     pub(super) async fn wipe(&mut self, node: usize) {
         self.nodes[node].close().await;
-        let directory = self.folder.0.join(format!("s{}", node + 1));
+        let directory = self.folder.path().join(format!("s{}", node + 1));
         for file in ["storage.sqlite", "storage.sqlite-wal", "storage.sqlite-shm"] {
             let _ = std::fs::remove_file(directory.join(file));
         }

@@ -1,6 +1,5 @@
 //! Test fixture: a small ledger on storage nodes in a temporary folder. The test acts as leader.
 
-pub(super) use crate::fixture::Folder;
 use crate::wire::{Append, AppendAnswer, CommitProof, Committed, LeafList, Prepare, PrepareAnswer};
 use crate::{Approvals, NodeSettings, StorageNode};
 use platform::clock::Clock;
@@ -19,6 +18,7 @@ use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::{SignatureKind, VKey};
 use shared::ledger::log::policy_text::{QuorumPolicy, Witness};
 use std::sync::Arc;
+use tempfile::TempDir;
 
 /// A block that the leader has made.
 #[derive(Debug, Clone)]
@@ -32,7 +32,7 @@ pub(super) struct Made {
 /// Storage nodes and the leader's view of their ledger.
 #[derive(Debug)]
 pub(super) struct World {
-    pub(super) folder: Folder,
+    pub(super) folder: TempDir,
     pub(super) clock: Clock,
     pub(super) nodes: Vec<Arc<StorageNode>>,
     pub(super) policy: PolicyEntry,
@@ -42,9 +42,9 @@ pub(super) struct World {
     pub(super) leaf_lists: Vec<LeafList>,
 }
 
-pub(super) fn settings(folder: &Folder, number: usize) -> NodeSettings {
+pub(super) fn settings(folder: &TempDir, number: usize) -> NodeSettings {
     NodeSettings {
-        directory: folder.0.join(format!("s{number}")),
+        directory: folder.path().join(format!("s{number}")),
         name: format!("s{number}"),
         approvals: Approvals::Automatic,
         max_blob_bytes: 1 << 20,
@@ -91,7 +91,7 @@ pub(super) fn policy_of(nodes: &[Arc<StorageNode>], version: u32) -> PolicyEntry
 impl World {
     /// New nodes without a ledger.
     pub(super) async fn new(count: usize) -> Self {
-        let folder = Folder::new();
+        let folder = tempfile::tempdir().unwrap();
         let clock = Clock::manual(BEGAN);
         let mut nodes = Vec::new();
         for number in 1..=count {

@@ -46,12 +46,11 @@ pub fn store_new(path: &Path, key: &SecretKey) -> Result<bool, ClientError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::ids::to_hex;
 
     #[test]
     fn a_key_is_made_once_and_then_read_back() {
-        let name = format!("manyhands-key-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let path = scratch.path().join("key");
         let (made, is_new) = read_or_make(&path).unwrap();
         assert!(is_new);
         let (read_back, is_new) = read_or_make(&path).unwrap();
@@ -59,6 +58,5 @@ mod tests {
         assert_eq!(made.seed(), read_back.seed());
         std::fs::write(&path, key_file::write(KeyRole::Node, &made)).unwrap();
         assert!(read(&path).unwrap_err().to_string().contains("submitter"));
-        std::fs::remove_file(&path).unwrap();
     }
 }

@@ -1,14 +1,14 @@
 //! Writes a result to a file, a device, a pipe or stdout, or only computes its hash. A file is
 //! written completely or not at all.
 
-use platform::entropy::random_bytes;
 use platform::links::{self, folder_of};
 use platform::private_file;
 use sha2::{Digest as _, Sha256};
-use shared::ids::{Digest, to_hex};
+use shared::ids::Digest;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
+use tempfile::{Builder, TempPath};
 
 /// Paths that mean stdout. They are not opened, because that would empty the file to which a shell
 /// has redirected stdout.
@@ -82,7 +82,7 @@ impl Output {
         };
         match Place::of(path)? {
             Place::File { path, before } => match create_draft(&path) {
-                Ok((_, draft)) => fs::remove_file(draft),
+                Ok((_, draft)) => draft.close(),
                 Err(error) if is_closed(&error) && before.is_some() => open(&path, false).map(drop),
                 Err(error) => Err(error),
             },
@@ -145,11 +145,13 @@ fn is_stdout(path: &Path) -> bool {
 }
 
 /// Creates a temporary file in the folder of `path`.
-fn create_draft(path: &Path) -> io::Result<(File, PathBuf)> {
+fn create_draft(path: &Path) -> io::Result<(File, TempPath)> {
     // The name is not derived from the file's name, which may already have the greatest length.
-    let name = format!(".manyhands-{}.part", to_hex(&random_bytes::<8>()));
-    let draft = folder_of(path).join(name);
-    Ok((File::create_new(&draft)?, draft))
+    let draft = Builder::new()
+        .prefix(".manyhands-")
+        .suffix(".part")
+        .make_in(folder_of(path), |draft| File::create_new(draft))?;
+    Ok(draft.into_parts())
 }
 
 /// Opens an existing file. `is_continued` appends to it.
@@ -185,21 +187,15 @@ fn write_file(
         }
         created => created?,
     };
-    let finish = || {
-        let written = count(BufWriter::new(&file), write)?;
-        if let Some(permissions) = before {
-            file.set_permissions(permissions)?;
-        }
-        private_file::sync(&file)?;
-        put_in_place(&draft, path)?;
-        Ok(Written {
-            replaced,
-            ..written
-        })
-    };
-    finish().inspect_err(|_| {
-        // Remove the temporary file. The first error is the one to report.
-        let _ = fs::remove_file(&draft);
+    let written = count(BufWriter::new(&file), write)?;
+    if let Some(permissions) = before {
+        file.set_permissions(permissions)?;
+    }
+    private_file::sync(&file)?;
+    put_in_place(&draft, path)?;
+    Ok(Written {
+        replaced,
+        ..written
     })
 }
 

@@ -3,10 +3,9 @@
 
 use crate::collection::Host;
 use crate::error::ClientError;
-use platform::entropy::random_bytes;
 use platform::private_file;
 use shared::api::jobs::TaskResult;
-use shared::ids::{Digest, to_hex};
+use shared::ids::Digest;
 use shared::submitter::folding::joining::{Joining, Part, is_open_text};
 use shared::submitter::verified_job::{Verdict, VerifiedJob, VerifyError};
 use std::fs::File;
@@ -51,15 +50,9 @@ const COPY_BYTES: u64 = 1 << 20;
 impl Spool {
     /// Makes an empty spool in `directory`, which is created if needed.
     pub fn new(directory: &Path) -> Result<Self, ClientError> {
-        let make = || -> io::Result<File> {
-            std::fs::create_dir_all(directory)?;
-            let path = directory.join(format!("spool-{}", to_hex(&random_bytes::<8>())));
-            let file = private_file::open_new(&path)?;
-            // Without a name, nothing is left however the process ends.
-            std::fs::remove_file(&path)?;
-            Ok(file)
-        };
-        let file = make().map_err(|error| ClientError::file(directory, error))?;
+        let file = std::fs::create_dir_all(directory)
+            .and_then(|()| private_file::nameless(directory))
+            .map_err(|error| ClientError::file(directory, error))?;
         let directory = directory.to_owned();
         Ok(Self {
             file,
@@ -207,8 +200,8 @@ mod tests {
 
     #[test]
     fn pieces_are_read_back_in_any_order_and_nothing_is_left() {
-        let directory =
-            std::env::temp_dir().join(format!("manyhands-spool-{}", to_hex(&random_bytes::<8>())));
+        let scratch = tempfile::tempdir().unwrap();
+        let directory = scratch.path().join("spool");
         let mut spool = Spool::new(&directory).unwrap();
         let big = vec![7; 3_000_000];
         let first = spool.append(b"one").unwrap();

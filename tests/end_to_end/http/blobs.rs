@@ -8,7 +8,7 @@ use shared::ids::Digest;
 use tests::programs;
 use tests::server::TestServer;
 use tests::small_disk::SmallDisk;
-use tests::temp_dir::TempDir;
+use tests::temp_dir::temp_dir;
 use tests::user::JobBuilder;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
@@ -172,7 +172,7 @@ async fn a_key_that_leaves_much_lying_about_still_uploads_what_its_jobs_wait_for
 
 #[tokio::test]
 async fn inputs_are_refused_while_the_disk_is_nearly_full() {
-    let directory = TempDir::new();
+    let directory = temp_dir();
     let Some(disk) = SmallDisk::mount(directory.path()) else {
         return;
     };

@@ -25,7 +25,7 @@ use submitter::program_of::JobProgram;
 use submitter::spool::Spool;
 use tests::programs::{self, Program};
 use tests::server::TestServer;
-use tests::temp_dir::TempDir;
+use tests::temp_dir::temp_dir;
 use tests::user::{TestUser, VersionBuilder};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -287,7 +287,7 @@ async fn whatever_is_edited_a_job_that_takes_earlier_results_gives_what_program_
     };
     let server = TestServer::start().await;
     let user = server.submitter();
-    let folder = TempDir::new();
+    let folder = temp_dir();
     let _volunteers = start_volunteers(&server, folder.path());
     let mut computations = Vec::new();
     for program in [wordcount, echo()] {

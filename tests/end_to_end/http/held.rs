@@ -15,7 +15,7 @@ use shared::ledger::fixture::{self, ORIGIN};
 use shared::vote::outcome::Outcome;
 use std::time::Duration;
 use tests::playing_sealer;
-use tests::temp_dir::TempDir;
+use tests::temp_dir::temp_dir;
 use tokio_util::sync::CancellationToken;
 
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -102,7 +102,7 @@ async fn until_held(hub: &Hub, job: JobId, held: bool) {
 
 #[tokio::test]
 async fn beyond_10_000_unsealed_tasks_no_new_one_is_begun_until_a_block_is_stored() {
-    let dir = TempDir::new();
+    let dir = temp_dir();
     let clock = Clock::System;
     let target = StoreTarget::Sqlite(dir.path().join("store.sqlite"));
     let store = Store::open(&target).await.unwrap();

@@ -10,7 +10,7 @@ use shared::program::Prog;
 use shared::vote::outcome::Outcome;
 use tests::playing_sealer;
 use tests::postgres;
-use tests::temp_dir::TempDir;
+use tests::temp_dir::{TempDir, temp_dir};
 use tokio::sync::OnceCell;
 
 pub(crate) const NOW: UnixMs = UnixMs(1_800_000_000_000);
@@ -51,7 +51,7 @@ pub(crate) struct Database {
 
 impl Database {
     pub(crate) async fn sqlite() -> Self {
-        let dir = TempDir::new();
+        let dir = temp_dir();
         Self::open(
             StoreTarget::Sqlite(dir.path().join("manyhands.sqlite")),
             dir,
@@ -63,7 +63,7 @@ impl Database {
         let url = tokio::task::spawn_blocking(postgres::new_database)
             .await
             .unwrap();
-        Self::open(StoreTarget::Postgres(url.parse().unwrap()), TempDir::new()).await
+        Self::open(StoreTarget::Postgres(url.parse().unwrap()), temp_dir()).await
     }
 
     async fn open(target: StoreTarget, dir: TempDir) -> Self {

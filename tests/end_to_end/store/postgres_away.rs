@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tests::postgres::{self, TlsServer};
-use tests::temp_dir::TempDir;
+use tests::temp_dir::{TempDir, temp_dir};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{UnixListener, UnixStream};
 
@@ -40,7 +40,7 @@ impl Between {
         let database = database.unwrap();
         let (url, server) = database.split_once("?host=").unwrap();
         let server = PathBuf::from(server).join(".s.PGSQL.5432");
-        let dir = TempDir::new();
+        let dir = temp_dir();
         let listener = UnixListener::bind(dir.path().join(".s.PGSQL.5432")).unwrap();
         let url = format!("{url}?host={}", dir.path().display());
         let next = Next::default();
@@ -60,7 +60,7 @@ impl Between {
 
     async fn open(&self, patience: Patience) -> Database {
         let store = Store::open_with(&self.target, patience).await.unwrap();
-        Database::of(store, self.target.clone(), TempDir::new())
+        Database::of(store, self.target.clone(), temp_dir())
     }
 
     fn when_it_says(&self, word: &'static [u8], fate: Fate) {
@@ -191,7 +191,7 @@ async fn a_server_that_is_gone_without_a_word_holds_nothing_up_for_long() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_server_that_never_answers_does_not_hold_up_the_start() {
-    let dir = TempDir::new();
+    let dir = temp_dir();
     // Nothing accepts connections here, so they wait.
     let _listener = UnixListener::bind(dir.path().join(".s.PGSQL.5432")).unwrap();
     let url = format!("postgres://test@localhost/x?host={}", dir.path().display());

@@ -8,7 +8,7 @@ async fn lie(coordinator: &mut Coordinator, kind: &str, limits: NodeLimits) -> (
     let module = wasm(coordinator, ECHO);
     let running = start(VolunteerConfig {
         misbehave: Some(kind.parse().unwrap()),
-        ..config(coordinator, kind)
+        ..config(coordinator)
     });
     let mut node = coordinator.welcome(limits).await;
     let input = AssignedInput::Inline(b"x".to_vec());

@@ -82,7 +82,8 @@ mod tests {
 
     #[test]
     fn sources_are_joined_by_package_and_path_whatever_their_order_and_cut_at_the_size() {
-        let root = std::env::temp_dir().join(format!("xtask-corpus-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let root = scratch.path().join("corpus");
         let packages = [
             package(&root.join("z"), "b-1.0", &[("src/lib.rs", "3")]),
             package(&root.join("a"), "c-1.0", &[("src/lib.rs", "45")]),
@@ -97,7 +98,6 @@ mod tests {
         let written = write_first(4, &packages[..3], &output);
         let text = std::fs::read_to_string(&output).unwrap();
         let short = write_first(6, &packages[..3], &output);
-        std::fs::remove_dir_all(&root).unwrap();
         written.unwrap();
         assert_eq!(text, "1234");
         assert!(short.unwrap_err().to_string().contains("lack 1 bytes"));

@@ -174,12 +174,6 @@ mod tests {
     use super::*;
     use nix::errno::Errno;
 
-    fn folder(name: &str) -> PathBuf {
-        let folder = std::env::temp_dir().join(format!("xtask-{name}-{}", std::process::id()));
-        std::fs::create_dir_all(&folder).unwrap();
-        folder
-    }
-
     fn shell(script: &str) -> Command {
         let mut command = Command::new("sh");
         command.args(["-c", script]);
@@ -188,7 +182,8 @@ mod tests {
 
     #[test]
     fn processes_are_ended_when_the_demo_ends() {
-        let folder = folder("ended");
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().to_owned();
         let mut processes = Processes::new();
         processes
             .start("waits", shell("exec sleep 600"), &folder)
@@ -197,12 +192,12 @@ mod tests {
         assert_eq!(kill(id, None), Ok(()));
         drop(processes);
         assert_eq!(kill(id, None), Err(Errno::ESRCH));
-        std::fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]
     fn a_process_that_ends_too_early_is_named_with_its_last_words() {
-        let folder = folder("early");
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().to_owned();
         let mut processes = Processes::new();
         processes
             .start("coordinator", shell("echo port taken >&2; exit 3"), &folder)
@@ -216,12 +211,12 @@ mod tests {
             "{error}"
         );
         assert!(error.contains("port taken"), "{error}");
-        std::fs::remove_dir_all(folder).unwrap();
     }
 
     #[test]
     fn a_process_that_may_end_does_not_end_the_demo() {
-        let folder = folder("banned");
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().to_owned();
         let mut processes = Processes::new();
         processes.start("liar", shell("exit 1"), &folder).unwrap();
         processes.may_end("liar");
@@ -231,6 +226,5 @@ mod tests {
         let flags = nix::sys::wait::WaitPidFlag::WEXITED | nix::sys::wait::WaitPidFlag::WNOWAIT;
         nix::sys::wait::waitid(id, flags).unwrap();
         processes.check_all_running().unwrap();
-        std::fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -295,7 +295,8 @@ mod tests {
 
     #[test]
     fn a_text_stands_once_with_all_packages_that_have_it() {
-        let folder = std::env::temp_dir().join(format!("manyhands-notices-{}", std::process::id()));
+        let scratch = tempfile::tempdir().unwrap();
+        let folder = scratch.path().join("notices");
         for (file, text) in [
             ("a/LICENSE", "The words of a and b.  \r\n"),
             ("b/third_party/COPYING.txt", "The words of a and b.\n"),
@@ -319,6 +320,5 @@ mod tests {
         for other in ["no notice", "The Manyhands authors"] {
             assert!(!text.contains(other), "{other}");
         }
-        fs::remove_dir_all(folder).unwrap();
     }
 }

@@ -44,7 +44,7 @@ pub(super) async fn rebuilding(world: &World, store: &Store) -> Rebuilding {
 }
 
 async fn new_store(world: &World, name: &str) -> Store {
-    let target = StoreTarget::Sqlite(world.folder.0.join(name));
+    let target = StoreTarget::Sqlite(world.folder.path().join(name));
     Store::open(&target).await.unwrap()
 }
 

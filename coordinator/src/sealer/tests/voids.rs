@@ -136,7 +136,7 @@ async fn a_task_is_decided_anew_before_and_after_its_jobs_end_and_a_lost_store_l
     let blocks = world.blocks().await;
     assert_eq!(blocks.len(), 9, "the storage nodes took everything");
 
-    let target = StoreTarget::Sqlite(world.folder.0.join("rebuilt.sqlite"));
+    let target = StoreTarget::Sqlite(world.folder.path().join("rebuilt.sqlite"));
     let rebuilt = Store::open(&target).await.unwrap();
     assert_eq!(rebuild(&world, &rebuilt).await.blocks, 9);
     for (task, cert) in [(0, &truth), (1, &anew)] {

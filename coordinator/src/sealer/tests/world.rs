@@ -17,8 +17,8 @@ use shared::program::Prog;
 use shared::vote::Vote;
 use std::sync::Arc;
 use std::time::Duration;
-use storage_node::fixture::Folder;
 use storage_node::{Approvals, Link, NodeSettings, StorageNode};
+use tempfile::TempDir;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -36,7 +36,7 @@ pub(super) struct World {
     pub(super) lease: Lease,
     pub(super) nodes: Vec<Arc<StorageNode>>,
     approved: watch::Sender<Option<Digest>>,
-    pub(super) folder: Folder,
+    pub(super) folder: TempDir,
 }
 
 /// A running sealer, which stops when this is dropped.
@@ -48,10 +48,10 @@ pub(super) struct Sealing {
 impl World {
     /// Starts three storage nodes and queues Policy 0.
     pub(super) async fn new() -> Self {
-        let folder = Folder::new();
+        let folder = tempfile::tempdir().unwrap();
         let clock = Clock::manual(BEGAN);
-        let _data = DataDir::open(&folder.0).unwrap();
-        let target = StoreTarget::Sqlite(folder.0.join("store.sqlite"));
+        let _data = DataDir::open(folder.path()).unwrap();
+        let target = StoreTarget::Sqlite(folder.path().join("store.sqlite"));
         let store = Store::open(&target).await.unwrap();
         let lease = store.lease_take("leader", "test", BEGAN, 60_000).await;
         let lease = lease.unwrap().unwrap();
@@ -224,9 +224,9 @@ pub(super) fn keys() -> LedgerKeys {
 }
 
 /// A storage node that approves every policy.
-pub(super) async fn open_node(folder: &Folder, clock: &Clock, name: &str) -> Arc<StorageNode> {
+pub(super) async fn open_node(folder: &TempDir, clock: &Clock, name: &str) -> Arc<StorageNode> {
     let settings = NodeSettings {
-        directory: folder.0.join(name),
+        directory: folder.path().join(name),
         name: name.to_owned(),
         approvals: Approvals::Automatic,
         max_blob_bytes: 64 << 20,

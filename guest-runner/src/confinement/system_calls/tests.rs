@@ -25,7 +25,8 @@ fn assert_refused<T: std::fmt::Debug>(result: Result<T, impl Into<io::Error>>) {
 #[test]
 fn the_filter_alone_keeps_a_file_as_it_is() {
     const FCHMODAT2: libc::c_long = 452;
-    let key = std::env::temp_dir().join(format!("manyhands-filtered-{}", std::process::id()));
+    let scratch = tempfile::tempdir().unwrap();
+    let key = scratch.path().join("filtered");
     let other = key.with_extension("other");
     fs::write(&key, "secret").unwrap();
     on_another_thread(|| {
@@ -57,7 +58,6 @@ fn the_filter_alone_keeps_a_file_as_it_is() {
         }
     });
     assert_eq!(fs::read(&key).unwrap(), b"secret");
-    fs::remove_file(key).unwrap();
 }
 
 #[test]

@@ -2,12 +2,11 @@
 
 use super::*;
 use crate::collection::Received;
-use platform::entropy::random_bytes;
 use shared::api::jobs::TaskResult;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::guest::rewrite::rewrite;
-use shared::ids::{ChainId, Digest, JobNonce, JobSeed, UnixMs, to_hex};
+use shared::ids::{ChainId, Digest, JobNonce, JobSeed, UnixMs};
 use shared::job::leaf::{RangeInput, input_root, range_line};
 use shared::job::{ArgvMode, Input, Limits, Policy, Reuse};
 use shared::ledger::fixture;
@@ -15,7 +14,6 @@ use shared::program::manifest::Reduce;
 use shared::submitter::verified_job::VerifiedJob;
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::{Outcome, Status};
-use std::path::PathBuf;
 
 /// Copies stdin to stdout, 64 KiB at a time: as a reduce stage it joins.
 const JOIN: &str = r#"(module
@@ -43,13 +41,7 @@ fn chain() -> ChainId {
 struct Sample {
     job: Arc<VerifiedJob>,
     module: Vec<u8>,
-    directory: PathBuf,
-}
-
-impl Drop for Sample {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.directory);
-    }
+    directory: tempfile::TempDir,
 }
 
 impl Sample {
@@ -82,16 +74,15 @@ impl Sample {
         };
         let signed = job.sign(chain(), &key).unwrap();
         let job = VerifiedJob::new(chain(), signed.id(), &signed.encode(), &[]).unwrap();
-        let name = format!("manyhands-reduce-{}", to_hex(&random_bytes::<8>()));
         Self {
             job: Arc::new(job),
             module,
-            directory: std::env::temp_dir().join(name),
+            directory: tempfile::tempdir().unwrap(),
         }
     }
 
     fn collection(&self) -> SpooledCollection {
-        let spool = Spool::new(&self.directory).unwrap();
+        let spool = Spool::new(self.directory.path()).unwrap();
         Collection::on(spool, Arc::clone(&self.job))
     }
 

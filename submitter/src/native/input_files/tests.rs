@@ -1,32 +1,21 @@
 //! Directories, pipes and compressed files as inputs.
 
 use super::*;
-use platform::entropy::random_bytes;
-use shared::ids::to_hex;
 use std::io::Write as _;
 
-/// A temporary directory that is removed when dropped.
-struct Scratch(PathBuf);
+/// Writes the input files of a test.
+struct Scratch(tempfile::TempDir);
 
 impl Scratch {
     fn new() -> Self {
-        let name = format!("manyhands-input-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name);
-        std::fs::create_dir_all(&path).unwrap();
-        Self(path)
+        Self(tempfile::tempdir().unwrap())
     }
 
     fn file(&self, name: &str, bytes: impl AsRef<[u8]>) -> PathBuf {
-        let path = self.0.join(name);
+        let path = self.0.path().join(name);
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(&path, bytes).unwrap();
         path
-    }
-}
-
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
     }
 }
 
@@ -59,7 +48,7 @@ fn a_directory_is_its_files_in_the_order_of_their_paths() {
     for (name, text) in [("b/z", "1"), ("a", "2"), ("c", "3")] {
         dir.file(name, text);
     }
-    let files = open(&dir.0, SplitSpec::Files);
+    let files = open(dir.0.path(), SplitSpec::Files);
     assert_eq!(files.total_bytes(), 3);
     assert_eq!(chunks(&files).unwrap(), ["2", "1", "3"]);
     assert_eq!(files.notes(), [""; 0]);
@@ -75,8 +64,8 @@ fn files_of_the_system_and_links_in_a_directory_are_left_out_and_named() {
     dir.file(".git/HEAD", "x");
     let hidden = dir.file(".DS_Store", "x\n");
     dir.file("._one.txt", "x");
-    std::os::unix::fs::symlink(&dir.0, dir.0.join("loop")).unwrap();
-    let files = open(&dir.0, LINES);
+    std::os::unix::fs::symlink(dir.0.path(), dir.0.path().join("loop")).unwrap();
+    let files = open(dir.0.path(), LINES);
     assert_eq!(chunks(&files).unwrap(), ["blue\n", "red\n"]);
     let [note] = files.notes().try_into().unwrap();
     for part in [
@@ -93,7 +82,7 @@ fn files_of_the_system_and_links_in_a_directory_are_left_out_and_named() {
 #[test]
 fn a_missing_or_empty_input_is_named() {
     let dir = Scratch::new();
-    let missing = InputFiles::open(&[dir.0.join("none")], LINES, 100).unwrap_err();
+    let missing = InputFiles::open(&[dir.0.path().join("none")], LINES, 100).unwrap_err();
     assert!(
         matches!(missing, InputError::File { missing: true, .. }),
         "{missing}"
@@ -105,7 +94,7 @@ fn a_missing_or_empty_input_is_named() {
 #[test]
 fn a_named_pipe_is_read_as_often_as_needed() {
     let dir = Scratch::new();
-    let path = dir.0.join("pipe");
+    let path = dir.0.path().join("pipe");
     let made = std::process::Command::new("mkfifo").arg(&path).status();
     assert!(made.unwrap().success());
     let files = open(&path, LINES);
@@ -138,7 +127,7 @@ fn text_files_that_one_task_reads_do_not_run_together() {
     dir.file("a", "10\r\n20");
     dir.file("b", "30\n");
     dir.file("c", "40");
-    let whole = |split| open(&dir.0, split).read_whole().unwrap();
+    let whole = |split| open(dir.0.path(), split).read_whole().unwrap();
     assert_eq!(whole(LINES), b"10\n20\n30\n40");
     assert_eq!(whole(SplitSpec::Files), b"10\r\n2030\n40");
 }
@@ -148,7 +137,7 @@ fn tables_that_one_task_reads_have_one_header() {
     let dir = Scratch::new();
     dir.file("a", "age,kg\n30,70");
     dir.file("b", "age,kg\n40,80\n");
-    let whole = || open(&dir.0, "csv:9".parse().unwrap()).read_whole();
+    let whole = || open(dir.0.path(), "csv:9".parse().unwrap()).read_whole();
     assert_eq!(whole().unwrap(), b"age,kg\n30,70\n40,80\n");
     dir.file("c", "kg,age\n90,50\n");
     let error = whole().unwrap_err().to_string();

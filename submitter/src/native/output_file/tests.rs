@@ -4,24 +4,15 @@ use super::*;
 use std::os::unix::fs::{FileTypeExt as _, PermissionsExt as _, symlink};
 use std::process::Command;
 
-struct Folder(PathBuf);
-
-impl Drop for Folder {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
+struct Folder(tempfile::TempDir);
 
 impl Folder {
     fn new() -> Self {
-        let name = format!("manyhands-out-{}", to_hex(&random_bytes::<8>()));
-        let folder = std::env::temp_dir().join(name);
-        fs::create_dir_all(&folder).unwrap();
-        Self(folder)
+        Self(tempfile::tempdir().unwrap())
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.0.join(name)
+        self.0.path().join(name)
     }
 
     fn write(&self, name: &str, bytes: &[u8]) -> io::Result<Written> {
@@ -31,7 +22,7 @@ impl Folder {
     }
 
     fn count(&self) -> usize {
-        fs::read_dir(&self.0).unwrap().count()
+        fs::read_dir(self.0.path()).unwrap().count()
     }
 }
 

@@ -58,13 +58,12 @@ impl JobOutputs {
 mod tests {
     use super::*;
     use crate::collection::Host as _;
-    use platform::entropy::random_bytes;
-    use shared::ids::{Digest, to_hex};
+    use shared::ids::Digest;
 
     #[test]
     fn outputs_are_not_hashed_again() {
-        let name = format!("manyhands-outputs-{}", to_hex(&random_bytes::<8>()));
-        let directory = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let directory = scratch.path().join("outputs");
         let mut spool = Spool::new(&directory).unwrap();
         // Not the hash of the bytes, so the test shows that they are not hashed again.
         let sha256 = Digest::of(b"verified");

@@ -6,34 +6,15 @@ use super::spares::Spares;
 use super::version_writer::VersionWriter;
 use crate::input_files::InputFiles;
 use crate::submission::Progress;
-use platform::entropy::random_bytes;
-use shared::ids::{Digest, to_hex};
+use shared::ids::Digest;
 use shared::job::leaf::Leaf;
 use shared::job::split::{SplitSpec, Splitter};
 use shared::source::assembly::Assembly;
 use std::collections::BTreeSet;
 use std::fs::{self, OpenOptions};
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-
-/// A folder for one test.
-struct Scratch(PathBuf);
-
-impl Scratch {
-    fn new() -> Self {
-        let name = format!("manyhands-version-{}", to_hex(&random_bytes::<8>()));
-        let path = std::env::temp_dir().join(name);
-        fs::create_dir(&path).unwrap();
-        Self(path)
-    }
-}
-
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
+use tempfile::TempDir;
 
 /// A version that is cut from these files.
 struct Version {
@@ -63,18 +44,18 @@ impl Version {
         self.chunks.iter().map(leaf).collect()
     }
 
-    fn files(&self, scratch: &Scratch) -> Files {
-        Files::of_version(&scratch.0, Assembly::new(&self.split).is_some())
+    fn files(&self, scratch: &TempDir) -> Files {
+        Files::of_version(scratch.path(), Assembly::new(&self.split).is_some())
     }
 
-    fn writer(&self, scratch: &Scratch) -> VersionWriter {
-        let list = scratch.0.join("list");
+    fn writer(&self, scratch: &TempDir) -> VersionWriter {
+        let list = scratch.path().join("list");
         let assembly = Assembly::new(&self.split);
         VersionWriter::open(self.files(scratch), &list, assembly, &self.leaves()).unwrap()
     }
 
     /// Writes the chunks that are not there yet, until `end`.
-    fn write(&self, scratch: &Scratch, end: usize) {
+    fn write(&self, scratch: &TempDir, end: usize) {
         let mut writer = self.writer(scratch);
         for chunk in &self.chunks[writer.written()..end] {
             writer.append(Digest::of(chunk), chunk).unwrap();
@@ -83,19 +64,19 @@ impl Version {
     }
 
     /// Writes all chunks, and returns their records.
-    fn write_all(&self, scratch: &Scratch) -> Vec<Record> {
+    fn write_all(&self, scratch: &TempDir) -> Vec<Record> {
         self.write(scratch, self.chunks.len());
-        Record::read_all(&fs::read(scratch.0.join("list")).unwrap()).collect()
+        Record::read_all(&fs::read(scratch.path().join("list")).unwrap()).collect()
     }
 
     /// The spares for a version that needs all these chunks.
-    fn spares(&self, scratch: &Scratch) -> Spares {
+    fn spares(&self, scratch: &TempDir) -> Spares {
         let wanted: BTreeSet<Digest> = self.chunks.iter().map(|chunk| Digest::of(chunk)).collect();
-        Spares::open(scratch.0.join("spares"), wanted).unwrap()
+        Spares::open(scratch.path().join("spares"), wanted).unwrap()
     }
 
     /// Fails unless each chunk is a spare, and the files are gone.
-    fn check_spares(&self, scratch: &Scratch, spares: &Spares) {
+    fn check_spares(&self, scratch: &TempDir, spares: &Spares) {
         for (number, chunk) in (0..).zip(&self.chunks) {
             assert_eq!(spares.read(Digest::of(chunk)).as_ref(), Some(chunk));
             assert!(!self.files(scratch).path(number).exists());
@@ -103,8 +84,8 @@ impl Version {
     }
 
     /// Fails unless each chunk is found by its hash.
-    fn check(&self, scratch: &Scratch) {
-        let list = fs::read(scratch.0.join("list")).unwrap();
+    fn check(&self, scratch: &TempDir) {
+        let list = fs::read(scratch.path().join("list")).unwrap();
         let found = ChunkFiles::new(self.files(scratch), Record::read_all(&list));
         for chunk in &self.chunks {
             assert_eq!(found.read(Digest::of(chunk)).as_ref(), Some(chunk));
@@ -126,7 +107,7 @@ fn versions() -> [Version; 5] {
 #[test]
 fn every_chunk_is_found_where_it_was_written() {
     for version in versions() {
-        let scratch = Scratch::new();
+        let scratch = tempfile::tempdir().unwrap();
         version.write(&scratch, version.chunks.len());
         version.check(&scratch);
     }
@@ -135,14 +116,14 @@ fn every_chunk_is_found_where_it_was_written() {
 #[test]
 fn writing_goes_on_after_the_last_whole_chunk() {
     for version in versions() {
-        let whole = Scratch::new();
+        let whole = tempfile::tempdir().unwrap();
         version.write(&whole, version.chunks.len());
         for end in 1..version.chunks.len() {
-            let scratch = Scratch::new();
+            let scratch = tempfile::tempdir().unwrap();
             version.write(&scratch, end);
             // The process was killed while it wrote the next chunk and its record.
             let next = version.files(&scratch).path(u32::try_from(end).unwrap());
-            for torn in [next, scratch.0.join("list")] {
+            for torn in [next, scratch.path().join("list")] {
                 let mut options = OpenOptions::new();
                 let mut file = options.append(true).create(true).open(torn).unwrap();
                 std::io::Write::write_all(&mut file, b"torn").unwrap();
@@ -162,7 +143,7 @@ fn writing_goes_on_after_the_last_whole_chunk() {
 #[test]
 fn a_chunk_that_has_changed_is_not_taken() {
     let version = Version::cut("lines:4", &["a\nb\nc\nd\n"]);
-    let scratch = Scratch::new();
+    let scratch = tempfile::tempdir().unwrap();
     version.write(&scratch, 2);
     fs::write(version.files(&scratch).path(0), "a\nx\nc\nd\n").unwrap();
     assert_eq!(version.writer(&scratch).written(), 0);
@@ -171,7 +152,7 @@ fn a_chunk_that_has_changed_is_not_taken() {
 #[test]
 fn a_file_with_other_or_more_bytes_counts_as_changed() {
     for version in versions() {
-        let scratch = Scratch::new();
+        let scratch = tempfile::tempdir().unwrap();
         let (records, files) = (version.write_all(&scratch), version.files(&scratch));
         let all = files.unchanged(&records);
         assert_eq!(all.first(), Some(&0));
@@ -186,9 +167,9 @@ fn a_file_with_other_or_more_bytes_counts_as_changed() {
 #[test]
 fn a_version_becomes_spares_and_a_hard_link_keeps_its_bytes() {
     for version in versions() {
-        let scratch = Scratch::new();
+        let scratch = tempfile::tempdir().unwrap();
         let (records, files) = (version.write_all(&scratch), version.files(&scratch));
-        let link = scratch.0.join("link");
+        let link = scratch.path().join("link");
         fs::hard_link(files.path(0), &link).unwrap();
         let before = fs::read(&link).unwrap();
         let mut spares = version.spares(&scratch);
@@ -201,22 +182,22 @@ fn a_version_becomes_spares_and_a_hard_link_keeps_its_bytes() {
 #[test]
 fn taking_a_file_apart_needs_no_more_room_and_goes_on_after_any_chunk() {
     for version in &versions()[..3] {
-        let scratch = Scratch::new();
+        let scratch = tempfile::tempdir().unwrap();
         let records = version.write_all(&scratch);
         let most = version
             .chunks
             .iter()
             .map(|chunk| chunk.len() + 1)
             .sum::<usize>();
-        let (data, mut spares) = (scratch.0.join("data"), version.spares(&scratch));
+        let (data, mut spares) = (scratch.path().join("data"), version.spares(&scratch));
         let from_the_end = records.iter().rev().copied().inspect(|_| {
             // This copy is what a kill at this moment leaves.
-            let killed = Scratch::new();
-            fs::create_dir(killed.0.join("spares")).unwrap();
-            let mut size = fs::copy(&data, killed.0.join("data")).unwrap();
-            for spare in fs::read_dir(scratch.0.join("spares")).unwrap() {
+            let killed = tempfile::tempdir().unwrap();
+            fs::create_dir(killed.path().join("spares")).unwrap();
+            let mut size = fs::copy(&data, killed.path().join("data")).unwrap();
+            for spare in fs::read_dir(scratch.path().join("spares")).unwrap() {
                 let spare = spare.unwrap();
-                let copy = killed.0.join("spares").join(spare.file_name());
+                let copy = killed.path().join("spares").join(spare.file_name());
                 size += fs::copy(spare.path(), copy).unwrap();
             }
             assert!(size <= most as u64, "{size} of {most}");
@@ -249,8 +230,8 @@ impl Progress for ReadBytes {
 async fn a_file_is_read_once_to_know_its_chunks_and_where_they_are() {
     let text = "id\n1\n2\n3\n4\n";
     let version = Version::cut("csv:8", &[text]);
-    let scratch = Scratch::new();
-    let path = scratch.0.join("table");
+    let scratch = tempfile::tempdir().unwrap();
+    let path = scratch.path().join("table");
     fs::write(&path, text).unwrap();
     let split = version.split.clone();
     let files = InputFiles::open(std::slice::from_ref(&path), split, 1000).unwrap();

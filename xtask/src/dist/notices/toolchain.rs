@@ -88,8 +88,8 @@ mod tests {
 
     #[test]
     fn the_standard_library_and_wasi_libc_are_named_also_without_the_toolchains_texts() {
-        let name = format!("manyhands-toolchain-{}", std::process::id());
-        let documents = std::env::temp_dir().join(name);
+        let scratch = tempfile::tempdir().unwrap();
+        let documents = scratch.path().join("toolchain");
         let copied = documents.join(LIBRARY_COPY);
         let listed = || compose(notices(&documents, "1.95.0").unwrap()).unwrap();
         let names = ["\nRust standard library 1.95.0: ", "\nwasi-libc: MIT, "];
@@ -109,6 +109,5 @@ mod tests {
         assert!(with.contains(LIBRARY_COPY));
         copy_library_list(&documents, &documents).unwrap();
         assert_eq!(fs::read_to_string(copied).unwrap(), "the packages");
-        fs::remove_dir_all(documents).unwrap();
     }
 }

@@ -1,9 +1,8 @@
 //! What is kept when several commands run at once, and files of earlier versions.
 
 use super::*;
-use platform::entropy::random_bytes;
 use shared::crypto::SecretKey;
-use shared::ids::{Digest, UnixMs, to_hex};
+use shared::ids::{Digest, UnixMs};
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::pinned::PinnedPolicy;
 
@@ -32,14 +31,10 @@ fn ledger(policy: &str, size: u64) -> PinnedLedger {
 
 const URL: &str = "http://127.0.0.1:8080";
 
-fn fresh() -> KnownLedgers {
-    let name = format!("manyhands-known-{}", to_hex(&random_bytes::<8>()));
-    KnownLedgers::new(std::env::temp_dir().join(name))
-}
-
 #[test]
 fn a_server_whose_ledger_changed_is_refused_until_the_change_is_accepted() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     let [first, second] = ["one", "two"].map(ChainId::of_origin);
     let check = |url, origin, chain, accept| known.check_server(url, origin, chain, accept);
     check(URL, "one", first, false).unwrap();
@@ -53,12 +48,12 @@ fn a_server_whose_ledger_changed_is_refused_until_the_change_is_accepted() {
     check("http://127.0.0.1:8081", "two", second, false).unwrap();
     check(URL, "two", second, true).unwrap();
     check(URL, "two", second, false).unwrap();
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
 
 #[test]
 fn servers_that_are_met_at_the_same_time_are_all_kept() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     let urls: Vec<String> = (0..16).map(|port| format!("http://host:{port}")).collect();
     std::thread::scope(|scope| {
         for url in &urls {
@@ -74,12 +69,12 @@ fn servers_that_are_met_at_the_same_time_are_all_kept() {
         let other = known.check_server(url, "other", ChainId::of_origin("other"), false);
         assert!(other.is_err(), "{url} was forgotten");
     }
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
 
 #[test]
 fn servers_that_the_first_release_has_met_are_still_known() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     let first = ChainId::of_origin("one");
     let old = known.file.data().join("known_servers.json");
     let text = format!(r#"{{"{URL}": {{"origin": "one", "chain_id": "{first}"}}}}"#);
@@ -93,23 +88,23 @@ fn servers_that_the_first_release_has_met_are_still_known() {
     assert!(!old.exists());
     let refused = known.check_server(URL, "two", other, false).unwrap_err();
     assert!(refused.to_string().contains("but it was one"), "{refused}");
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
 
 #[test]
 fn a_damaged_file_is_named() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     for name in ["known_servers.json", "known_ledgers.json"] {
         private_file::replace(&known.file.data().join(name), b"{").unwrap();
         let error = known.check_server(URL, "one", ChainId([1; 32]), false);
         assert!(error.unwrap_err().to_string().contains(name));
     }
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
 
 #[test]
 fn of_two_first_visits_only_one_is_kept_and_the_other_learns_of_it() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     let chain = ChainId::of_origin(ORIGIN);
     // Both have begun before anything was kept, and the server may have shown them two histories.
     let (first, second) = (ledger("first", 100), ledger("first", 200));
@@ -126,12 +121,12 @@ fn of_two_first_visits_only_one_is_kept_and_the_other_learns_of_it() {
     let restored = ledger("first", 50);
     known.replace(chain, &restored).unwrap();
     assert_eq!(known.ledger(chain).unwrap(), Some(restored));
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
 
 #[test]
 fn what_several_pin_at_the_same_time_is_all_kept_and_the_first_policy_stays() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     let chains: Vec<ChainId> = (0..16).map(|number| ChainId([number; 32])).collect();
     std::thread::scope(|scope| {
         for chain in &chains {
@@ -150,12 +145,12 @@ fn what_several_pin_at_the_same_time_is_all_kept_and_the_first_policy_stays() {
         }
         assert_eq!(known.ledger(*chain).unwrap(), Some(ledger("first", 2)));
     }
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
 
 #[test]
 fn what_the_first_release_has_pinned_is_kept_in_the_form_that_it_reads() {
-    let known = fresh();
+    let scratch = tempfile::tempdir().unwrap();
+    let known = KnownLedgers::new(scratch.path().join("data"));
     let chain = ChainId::of_origin(ORIGIN);
     let file = |size| {
         let PinnedLedger { certificate, .. } = ledger("first", size);
@@ -180,5 +175,4 @@ fn what_the_first_release_has_pinned_is_kept_in_the_form_that_it_reads() {
     let stored = &mut written["ledgers"][chain.to_string()];
     stored.as_object_mut().unwrap().remove("restored");
     assert_eq!(written, file(9));
-    std::fs::remove_dir_all(known.file.data()).unwrap();
 }
