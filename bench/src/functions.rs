@@ -123,7 +123,8 @@ fn javascript() -> PathBuf {
 
 /// The module of the program `python`.
 fn python() -> Result<&'static Path> {
-    python_program().context("there is no program python: `cargo xtask bench` makes it")
+    let made = std::env::var_os("MANYHANDS_EXAMPLES").map(|_| python_program());
+    made.context("there is no program python: `cargo xtask bench` makes it")
 }
 
 /// Measures one way after the other.

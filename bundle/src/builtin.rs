@@ -54,9 +54,16 @@ mod tests {
     use shared::program::notes::Notes;
     use std::collections::BTreeSet;
 
+    fn programs() -> Vec<BuiltIn> {
+        let programs = built_ins();
+        assert!(!programs.is_empty(), "{MISSING}");
+        programs
+    }
+
     #[test]
+    #[ignore = "needs the built-in programs: cargo xtask test"]
     fn every_built_in_program_runs_as_the_rewriter_makes_it_and_has_a_manifest_of_its_name() {
-        for program in built_ins() {
+        for program in programs() {
             let name = program.name;
             let module = program.module.into_owned();
             let local = LocalProgram::new(module, Some(program.manifest.into_owned())).unwrap();
@@ -72,8 +79,9 @@ mod tests {
 
     /// Otherwise Chinese pages mix two languages, and forms show names such as `gap-extend`.
     #[test]
+    #[ignore = "needs the built-in programs: cargo xtask test"]
     fn every_built_in_program_is_described_in_chinese_and_each_of_its_args_has_a_label() {
-        for program in built_ins() {
+        for program in programs() {
             let manifest = Manifest::parse(&program.manifest).unwrap();
             let notes = Notes::parse(&program.notes.unwrap()).unwrap();
             let chinese = &notes.translations["zh-CN"];
@@ -90,9 +98,10 @@ mod tests {
 
     /// Otherwise users could not post one without knowing which limit to lower.
     #[test]
+    #[ignore = "needs the built-in programs: cargo xtask test"]
     fn every_built_in_program_asks_for_no_more_than_a_coordinator_offers_by_default() {
         let offered = ServerLimits::default();
-        for program in built_ins() {
+        for program in programs() {
             let limits = Manifest::parse(&program.manifest).unwrap().limits;
             assert!(
                 limits.output_bytes <= offered.output_bytes,

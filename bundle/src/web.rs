@@ -191,6 +191,8 @@ mod tests {
     use axum::http::Request;
     use tower::ServiceExt as _;
 
+    const NO_PAGES: &str = "this test needs the pages: `cargo xtask web` builds them";
+
     async fn ask(method: Method, path: &str) -> Response {
         ask_behind(method, path, Behind::Coordinator).await
     }
@@ -202,10 +204,9 @@ mod tests {
     }
 
     #[tokio::test]
+    #[ignore = "needs the pages: cargo xtask test"]
     async fn only_the_pages_of_a_storage_node_have_its_mark() {
-        if Web::get("index.html").is_none() {
-            return; // built by plain cargo, without the pages
-        }
+        assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
         for (behind, is_marked) in [(Behind::Coordinator, false), (Behind::StorageNode, true)] {
             let response = ask_behind(Method::GET, "/ledger", behind).await;
             assert_eq!(policy(&response), POLICY);
@@ -270,7 +271,9 @@ mod tests {
     }
 
     #[tokio::test]
+    #[ignore = "needs the pages: cargo xtask test"]
     async fn files_keep_their_names_for_ever_and_the_sandbox_has_a_policy_of_its_own() {
+        assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
         for name in Web::iter().filter_map(|path| path.strip_prefix("assets/").map(str::to_owned)) {
             let response = ask(Method::GET, &format!("/assets/{name}")).await;
             assert_eq!(response.headers()[header::CACHE_CONTROL], IMMUTABLE);
@@ -289,14 +292,13 @@ mod tests {
     }
 
     #[tokio::test]
+    #[ignore = "needs the pages: cargo xtask test"]
     async fn each_form_of_a_file_has_its_own_tag_and_is_sent_once() {
         let compressed = Web::iter().find_map(|path| {
             let name = path.strip_prefix("assets/")?.strip_suffix(".br")?;
             Some(name.to_owned())
         });
-        let Some(name) = compressed else {
-            return; // built by plain cargo, without the pages
-        };
+        let name = compressed.expect(NO_PAGES);
         let ask = async |headers: &[(HeaderName, &str)]| {
             let mut request = Request::builder().uri(format!("/assets/{name}"));
             for (name, value) in headers {

@@ -264,6 +264,21 @@ mod tests {
         assert!(engine.take_warning().is_some());
     }
 
+    #[test]
+    #[ignore = "needs Landlock"]
+    fn landlock_alone_keeps_a_thread_from_files_and_programs() {
+        let program = std::env::current_exe().unwrap();
+        // Landlock covers only the thread that asks for it.
+        let confined = std::thread::spawn(move || {
+            std::fs::File::open(&program).unwrap();
+            assert!(apply_landlock().unwrap(), "this kernel has no Landlock");
+            let refused = std::fs::File::open(&program).unwrap_err();
+            assert_eq!(refused.kind(), ErrorKind::PermissionDenied);
+            assert!(Command::new(program).arg("--list").status().is_err());
+        });
+        confined.join().unwrap();
+    }
+
     /// The key's file has the address of a listener, so that both can be tried.
     fn try_to_read(key: &Path) {
         let read = || std::fs::read_to_string(key).map_err(|error| error.kind());
@@ -274,11 +289,6 @@ mod tests {
         assert!(Path::new(&name).exists());
         close_inherited_files();
         assert!(!Path::new(&name).exists());
-        if apply_landlock().unwrap() {
-            assert_eq!(read(), Err(ErrorKind::PermissionDenied));
-            let program = std::env::current_exe().unwrap();
-            assert!(Command::new(program).arg("--list").status().is_err());
-        }
         #[cfg(target_os = "linux")]
         nix::sys::personality::get().unwrap();
         enter(|| Ok(())).unwrap();

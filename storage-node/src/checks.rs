@@ -153,7 +153,7 @@ impl Checks {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use bundle::builtin::BuiltIn;
+    use bundle::builtin::{BuiltIn, MISSING};
     use shared::crypto::codec::Canonical as _;
     use shared::ledger::fixture::{TestLedger, cert, chain, job};
 
@@ -171,9 +171,12 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs the built-in programs: cargo xtask test"]
     fn a_built_in_program_is_known_as_the_rewriter_makes_it() {
         let (checks, fresh) = (Checks::with_built_ins(), Checks::default());
-        for BuiltIn { name, module, .. } in built_ins() {
+        let programs = built_ins();
+        assert!(!programs.is_empty(), "{MISSING}");
+        for BuiltIn { name, module, .. } in programs {
             let known = checks.known_rewritten(REWRITER, Digest::of(&module));
             assert_eq!(known, Some(fresh.rewritten(REWRITER, &module)), "{name}");
         }

@@ -3,7 +3,6 @@
 
 use serde_json::json;
 use shared::ids::Digest;
-use std::path::Path;
 use tests::browser::{Browser, Engine, Settings};
 use tests::cluster::Cluster;
 use tests::python_program::python_program;
@@ -92,9 +91,7 @@ fn a_function_in_javascript_gives_the_same_bytes_in_browsers_and_on_native_volun
 
 #[test]
 fn a_function_in_python_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
-    let Some(program) = python_program().and_then(Path::to_str) else {
-        return;
-    };
+    let program = python_program().to_str().expect("UTF-8");
     let cluster = Cluster::start(&[]);
     let _ = cluster.run(&["program", "add", program]).ended(0);
     let script = "

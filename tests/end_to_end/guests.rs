@@ -82,10 +82,7 @@ fn every_call_of_wasi_answers_alike_in_every_engine() {
 #[test]
 fn real_programs_use_the_same_fuel_in_every_engine() {
     let built_in = programs::built_in_cases();
-    if built_in.is_empty() {
-        eprintln!("skipped: {MISSING}");
-        return;
-    }
+    assert!(!built_in.is_empty(), "{MISSING}");
     let kernels = programs::kernel_cases();
     assert_eq!(
         kernels.len(),

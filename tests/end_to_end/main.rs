@@ -1,7 +1,7 @@
 //! End-to-end tests with real processes, databases and browsers. They are one program, because
 //! linking each test binary takes long.
 //!
-//! `cargo test --workspace --test end_to_end cli::` runs one folder.
+//! `cargo xtask test cli::` runs one folder.
 
 // Clippy lets tests unwrap and index, and takes for a test what stands below `cfg(test)`.
 #[cfg(test)]

@@ -39,19 +39,16 @@ struct Example {
 }
 
 impl Example {
-    /// The example with this heading. Outside of `cargo xtask test`, prints why there is none.
-    fn titled(heading: &'static str) -> Option<Self> {
-        let Some(folder) = std::env::var_os("MANYHANDS_EXAMPLES") else {
-            eprintln!("skipped: `cargo xtask test` runs it, with the compilers that it needs");
-            return None;
-        };
+    /// The example with this heading.
+    fn titled(heading: &'static str) -> Self {
+        let folder = tests::prepared("MANYHANDS_EXAMPLES");
         let folder = PathBuf::from(folder).join(guide::folder_name(heading));
         fs::create_dir_all(&folder).expect("a folder for the example");
-        Some(Self {
+        Self {
             heading,
             folder,
             environment: Vec::new(),
-        })
+        }
     }
 
     /// Starts a coordinator with three volunteers, which the commands then use.
@@ -113,85 +110,59 @@ impl Example {
 
 #[test]
 fn the_rust_example_goes_from_nothing_to_a_job_that_three_volunteers_computed() {
-    let Some(mut example) = Example::titled(RUST) else {
-        return;
-    };
+    let mut example = Example::titled(RUST);
     let _cluster = example.starts_volunteers();
     example.does_what_is_shown();
 }
 
 #[test]
 fn a_function_in_javascript_is_tried_here_and_computed_by_volunteers() {
-    let Some(mut example) = Example::titled(JAVASCRIPT) else {
-        return;
-    };
+    let mut example = Example::titled(JAVASCRIPT);
     let _cluster = example.starts_volunteers();
     example.does_what_is_shown();
 }
 
 #[test]
 fn a_function_in_python_is_tried_here_and_computed_by_volunteers() {
-    let Some(mut example) = Example::titled(PYTHON) else {
-        return;
-    };
+    let mut example = Example::titled(PYTHON);
     let _cluster = example.starts_volunteers();
     example.does_what_is_shown();
 }
 
 #[test]
 fn functions_over_a_table_give_what_is_shown() {
-    let Some(example) = Example::titled(TABLE) else {
-        return;
-    };
-    example.does_what_is_shown();
+    Example::titled(TABLE).does_what_is_shown();
 }
 
 #[test]
 fn the_c_example_is_built_and_run() {
-    let Some(example) = Example::titled(C) else {
-        return;
-    };
-    example.does_what_is_shown();
+    Example::titled(C).does_what_is_shown();
 }
 
 #[test]
 fn a_rust_tool_that_others_wrote_runs_as_it_is() {
-    let Some(example) = Example::titled(RUST_TOOL) else {
-        return;
-    };
-    example.does_what_is_shown();
+    Example::titled(RUST_TOOL).does_what_is_shown();
 }
 
 #[test]
 fn a_c_tool_that_others_wrote_runs_as_it_is() {
-    let Some(example) = Example::titled(C_TOOL) else {
-        return;
-    };
-    example.does_what_is_shown();
+    Example::titled(C_TOOL).does_what_is_shown();
 }
 
 #[test]
 fn a_go_tool_that_others_wrote_runs_as_it_is() {
-    let Some(example) = Example::titled(GO_TOOL) else {
-        return;
-    };
-    example.does_what_is_shown();
+    Example::titled(GO_TOOL).does_what_is_shown();
 }
 
 #[test]
 fn a_tool_whose_exit_code_is_the_answer_gives_its_output() {
-    let Some(example) = Example::titled(ANSWERING_TOOL) else {
-        return;
-    };
-    example.does_what_is_shown();
+    Example::titled(ANSWERING_TOOL).does_what_is_shown();
 }
 
 /// What C programs ask of a directory and of `freopen` is answered.
 #[test]
 fn a_c_program_finds_the_common_file_in_its_directory_and_reads_it_as_standard_input() {
-    let Some(example) = Example::titled("Files in C") else {
-        return;
-    };
+    let example = Example::titled("Files in C");
     let source = r#"
         #include <dirent.h>
         #include <stdio.h>

@@ -95,6 +95,10 @@ impl Cluster {
             volunteers: Vec::new(),
         };
         cluster.start_server();
+        assert!(
+            !cluster.log().contains("without its built-in programs"),
+            "this test needs the built-in programs: `cargo xtask programs` builds them"
+        );
         cluster
     }
 

@@ -33,10 +33,32 @@ pub mod user;
 pub mod verifier;
 pub mod web_proxy;
 
+use std::ffi::OsString;
 use std::path::Path;
 
 /// The folder of the workspace.
 pub fn workspace() -> &'static Path {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
     tests.parent().expect("the crate lies in the workspace")
+}
+
+/// Value of a variable in which `cargo xtask test` names what it has prepared. Fails without it.
+pub fn prepared(variable: &str) -> OsString {
+    std::env::var_os(variable).unwrap_or_else(|| {
+        let thread = std::thread::current();
+        let test = thread.name().unwrap_or_default();
+        panic!(
+            "{variable} is not set: run `cargo xtask test {test}`, which prepares what \
+             xtask/src/test/needs.rs lists for this test"
+        )
+    })
+}
+
+/// Seed of a random test: the same as that of the property tests. Prints it, so a failure shows it.
+pub fn seed() -> u64 {
+    let seed = std::env::var_os("PROPTEST_RNG_SEED").unwrap_or_else(|| "1".into());
+    println!("PROPTEST_RNG_SEED={}", seed.display());
+    seed.to_string_lossy()
+        .parse()
+        .expect("the seed is a number")
 }

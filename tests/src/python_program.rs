@@ -3,16 +3,13 @@
 use crate::command_line::manyhands;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
-/// The file with its module and manifest. `None`, with a message, unless `cargo xtask` has
-/// installed npm and named a folder in `MANYHANDS_EXAMPLES`.
-pub fn python_program() -> Option<&'static Path> {
-    static FILE: LazyLock<Option<PathBuf>> = LazyLock::new(|| {
-        let Some(folder) = std::env::var_os("MANYHANDS_EXAMPLES") else {
-            eprintln!("skipped: `cargo xtask test` runs it, with npm");
-            return None;
-        };
+/// The file with its module and manifest. Needs npm.
+pub fn python_program() -> &'static Path {
+    static FILE: OnceLock<PathBuf> = OnceLock::new();
+    FILE.get_or_init(|| {
+        let folder = crate::prepared("MANYHANDS_EXAMPLES");
         let data = PathBuf::from(folder).join("python-program");
         // The environment stays as it is, because npm's settings may be there.
         let mut command = Command::new(manyhands());
@@ -20,7 +17,6 @@ pub fn python_program() -> Option<&'static Path> {
         let ran = command.arg(&data).output().expect("manyhands starts");
         let errors = String::from_utf8_lossy(&ran.stderr);
         assert!(ran.status.success(), "{errors}");
-        Some(data.join("python.wasm"))
-    });
-    FILE.as_deref()
+        data.join("python.wasm")
+    })
 }

@@ -5,8 +5,6 @@ use sha2::{Digest as _, Sha256};
 use shared::guest::module_check::check_module;
 use wasm_smith::{Config, MemoryOffsetChoices, Module};
 
-/// Seed of the random bytes. A failure names it with the module's number.
-pub const SEED: &str = "manyhands random modules 1";
 /// Memory limit, pages.
 pub const MAX_PAGES: u32 = 10;
 
@@ -66,15 +64,16 @@ pub struct RandomModule {
 /// The modules, an endless sequence.
 pub fn random_modules() -> impl Iterator<Item = RandomModule> {
     let exports = wat::parse_str(EXPORTS).expect("the exports are WebAssembly");
+    let seed = crate::seed();
     (0..).filter_map(move |number| {
-        let bytes = random_module(&exports, number)?;
+        let bytes = random_module(&exports, seed, number)?;
         check_module(&bytes).ok()?;
         Some(RandomModule { number, bytes })
     })
 }
 
-fn random_module(exports: &[u8], number: u32) -> Option<Vec<u8>> {
-    let bytes = random_bytes(number);
+fn random_module(exports: &[u8], seed: u64, number: u32) -> Option<Vec<u8>> {
+    let bytes = random_bytes(seed, number);
     let mut random = arbitrary::Unstructured::new(&bytes);
     let mut module = Module::new(config(exports.to_vec(), number), &mut random).ok()?;
     module.ensure_termination(TERMINATION).ok()?;
@@ -111,14 +110,15 @@ fn config(exports: Vec<u8>, number: u32) -> Config {
     }
 }
 
-fn random_bytes(number: u32) -> Vec<u8> {
+fn random_bytes(seed: u64, number: u32) -> Vec<u8> {
+    let seed = format!("manyhands random modules {seed}");
     let mut bytes = Vec::with_capacity(BYTES);
     for block in 0_u32.. {
         if bytes.len() >= BYTES {
             break;
         }
         let mut hasher = Sha256::new();
-        hasher.update(SEED);
+        hasher.update(&seed);
         hasher.update(number.to_be_bytes());
         hasher.update(block.to_be_bytes());
         bytes.extend_from_slice(&hasher.finalize());

@@ -10,17 +10,17 @@ use std::process::Command;
 pub struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Mounts it at an existing directory. `None` if this user may not mount anything.
-    pub fn mount(at: &Path) -> Option<Self> {
+    /// Mounts it at an existing directory.
+    /// Mark the test with `#[ignore = "needs the right to mount"]`.
+    pub fn mount(at: &Path) -> Self {
         let mounted = Command::new("mount")
             .args(["-t", "tmpfs", "-o", "size=64m", "tmpfs"])
             .arg(at)
-            .output();
-        let is_mounted = mounted.is_ok_and(|mounted| mounted.status.success());
-        if !is_mounted {
-            eprintln!("SKIPPED: only root can mount a small disk");
-        }
-        is_mounted.then(|| Self(at.to_owned()))
+            .output()
+            .expect("mount starts");
+        let errors = String::from_utf8_lossy(&mounted.stderr);
+        assert!(mounted.status.success(), "run this test as root: {errors}");
+        Self(at.to_owned())
     }
 
     /// Writes a file until there is no room for one more byte.

@@ -12,7 +12,7 @@ const ARGS: &[&str] = &[
 ];
 
 #[test]
-#[ignore = "it is started by other tests, as a process of its own"]
+#[ignore = "not a test: other tests start it as a process"]
 fn the_guest_process() {
     run_orders().unwrap();
 }

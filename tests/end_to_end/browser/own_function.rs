@@ -1,7 +1,6 @@
 //! A function that a person types into the submit page.
 
 use serde_json::json;
-use std::path::Path;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 use tests::python_program::python_program;
@@ -118,9 +117,7 @@ fn each_example_works_at_once_and_the_own_function_comes_back_after_it() {
 
 #[test]
 fn each_example_works_in_python_too() {
-    let Some(program) = python_program().and_then(Path::to_str) else {
-        return;
-    };
+    let program = python_program().to_str().expect("UTF-8");
     let cluster = Cluster::start(&[]);
     let _ = cluster.run(&["program", "add", program]).ended(0);
     let browser = Browser::start();

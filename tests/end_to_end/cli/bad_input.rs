@@ -1,6 +1,5 @@
 //! Mistakes of users: each gets one clear line and the right exit code, without a coordinator.
 
-use bundle::builtin::built_in;
 use tests::command_line::CommandLine;
 
 /// Asserts that a command ends with `code` and says `words` in one line.
@@ -100,16 +99,14 @@ fn a_program_without_an_input_says_which_it_takes() {
     let words = "give --input FILE, or --range START..END";
     refused(&user, &["program", "run", "primes"], 2, words);
     refused(&user, &["job", "submit", "--program", "primes"], 2, words);
-    if built_in("primes").is_some() {
-        let args = ["program", "run", "primes", "--input", "text"];
-        let words = "primes computes a range: give --range START..END instead of --input";
-        refused(&user, &args, 2, words);
-        let args = [
-            "program", "run", "nqueens", "--arg", "n=6", "--range", "0..217",
-        ];
-        let words = "with these arguments the numbers are 0..216 (n × n × n)";
-        refused(&user, &args, 2, words);
-    }
+    let args = ["program", "run", "primes", "--input", "text"];
+    let words = "primes computes a range: give --range START..END instead of --input";
+    refused(&user, &args, 2, words);
+    let args = [
+        "program", "run", "nqueens", "--arg", "n=6", "--range", "0..217",
+    ];
+    let words = "with these arguments the numbers are 0..216 (n × n × n)";
+    refused(&user, &args, 2, words);
 }
 
 #[test]

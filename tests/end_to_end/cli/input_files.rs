@@ -1,7 +1,6 @@
 //! Input files as people save them, given to `program run`: the right words are counted, and
 //! changes to the files are reported.
 
-use bundle::builtin::{MISSING, built_in};
 use std::io::Write as _;
 use std::process::Stdio;
 use tests::command_line::{CommandLine, Ran};
@@ -11,14 +10,6 @@ const GZIP: &[u8] = b"\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x03\xcb\xcf\x4b\xe5\x
     \xe3\x0a\x00\x00\x00\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x03\x2b\x29\xcf\xe7\xe5\x02\x00\x79\x32\x68\
     \x2a\x05\x00\x00\x00";
 
-fn is_built() -> bool {
-    let built = built_in("wordcount").is_some();
-    if !built {
-        eprintln!("skipped: {MISSING}");
-    }
-    built
-}
-
 fn count(user: &CommandLine, input: &str, more: &[&str]) -> Ran {
     let args = ["program", "run", "wordcount", "--input", input];
     user.run(&[&args, more].concat())
@@ -26,9 +17,6 @@ fn count(user: &CommandLine, input: &str, more: &[&str]) -> Ran {
 
 #[test]
 fn words_are_counted_alike_however_the_text_was_saved() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     let utf16 = "\u{feff}one\r\ntwo two\r\n".encode_utf16();
     let utf16: Vec<u8> = utf16.flat_map(u16::to_le_bytes).collect();
@@ -59,9 +47,6 @@ fn words_are_counted_alike_however_the_text_was_saved() {
 
 #[test]
 fn a_folder_from_a_mac_has_only_the_users_files() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     std::fs::create_dir(user.home().join("notes")).unwrap();
     for (name, text) in [
@@ -89,9 +74,6 @@ fn a_folder_from_a_mac_has_only_the_users_files() {
 
 #[test]
 fn standard_input_and_pipes_are_inputs() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     for input in ["-", "/dev/stdin"] {
         let mut command = user.command(&["program", "run", "wordcount", "--input", input]);
@@ -112,9 +94,6 @@ fn standard_input_and_pipes_are_inputs() {
 
 #[test]
 fn what_is_no_text_or_too_long_a_line_is_refused_with_a_way_out() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file("book.docx", "PK\u{3}\u{4}word/document.xml");
     let ran = count(&user, "book.docx", &[]).ended(2);
@@ -131,9 +110,6 @@ fn what_is_no_text_or_too_long_a_line_is_refused_with_a_way_out() {
 
 #[test]
 fn fasta_comments_are_no_sequence() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file(
         "one.fa",

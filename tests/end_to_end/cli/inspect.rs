@@ -1,7 +1,7 @@
 //! `program inspect`: what a module consists of, what was changed, what may fail, and why one is
 //! refused.
 
-use bundle::builtin::{MISSING, built_in, built_ins};
+use bundle::builtin::built_ins;
 use serde_json::json;
 use shared::guest::rewrite::{REWRITER, rewrite};
 use shared::ids::Digest;
@@ -90,10 +90,6 @@ fn a_file_and_a_published_program_are_told_alike_with_what_was_changed_and_what_
 
 #[test]
 fn a_built_in_program_is_told_without_a_coordinator_and_with_an_example_that_runs() {
-    if built_in("nqueens").is_none() {
-        eprintln!("skipped: {MISSING}");
-        return;
-    }
     let user = CommandLine::default();
     let shown = user.run(&["program", "inspect", "nqueens", "--built-in"]);
     let shown = shown.ended(0);

@@ -24,7 +24,7 @@ const NOTICES: &str = "share/doc/manyhands/THIRD-PARTY-LICENSES";
 
 /// The package with this ending of its name, in the folder that `cargo xtask test` names.
 fn package(ending: &str) -> PathBuf {
-    let folder = std::env::var_os("MANYHANDS_PACKAGES").expect("MANYHANDS_PACKAGES is set");
+    let folder = tests::prepared("MANYHANDS_PACKAGES");
     let files = std::fs::read_dir(folder).expect("the packages are there");
     let mut files = files.map(|file| file.expect("a readable folder").path());
     let package = files.find(|file| file.to_string_lossy().ends_with(ending));
@@ -90,7 +90,7 @@ fn run_job(mut user: CommandLine, prefix: &Path, files: &[&str]) {
 }
 
 #[test]
-#[ignore = "needs the packages that cargo xtask test makes"]
+#[ignore = "needs the packages: cargo xtask test"]
 fn a_job_runs_with_what_the_tarball_installs() {
     let user = CommandLine::default();
     let prefix = user.home().join("local");
@@ -106,7 +106,7 @@ fn a_job_runs_with_what_the_tarball_installs() {
 }
 
 #[test]
-#[ignore = "needs the packages that cargo xtask test makes"]
+#[ignore = "needs the packages: cargo xtask test"]
 fn a_job_runs_with_what_the_debian_package_installs() {
     let user = CommandLine::default();
     let root = user.home().join("root");

@@ -1,7 +1,5 @@
 //! `--function`: the user's own function in JavaScript, on this machine and on volunteers.
 
-use bundle::builtin::{MISSING, built_in};
-use shared::program::JAVASCRIPT;
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 use tests::python_program::python_program;
@@ -9,14 +7,6 @@ use tests::python_program::python_program;
 const UPPER: &str = "function map(line) {\n  return line.toUpperCase();\n}\n";
 /// Compiling QuickJS or CPython takes far longer than these functions run.
 const INTERPRETED: [&str; 2] = ["--engine", "wasmi"];
-
-fn is_built() -> bool {
-    let built = built_in(JAVASCRIPT).is_some();
-    if !built {
-        eprintln!("skipped: {MISSING}");
-    }
-    built
-}
 
 fn jobs(cluster: &Cluster) -> usize {
     let listed = cluster.run(&["job", "list"]).ended(0).json();
@@ -63,9 +53,6 @@ fn a_file_that_is_no_function_is_refused_before_anything_is_sent() {
 
 #[test]
 fn a_function_is_called_for_each_line_however_its_file_was_saved() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file("text", "one\ntwo\n");
     let utf16 = format!("\u{feff}{UPPER}");
@@ -81,9 +68,6 @@ fn a_function_is_called_for_each_line_however_its_file_was_saved() {
 
 #[test]
 fn an_error_names_the_line_of_the_input_and_that_of_the_function() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file("people", "{\"home\": {\"city\": \"Ulm\"}}\n{}\n");
     let script = "function map(line) {\n  return JSON.parse(line).home.city;\n}\n";
@@ -99,9 +83,6 @@ fn an_error_names_the_line_of_the_input_and_that_of_the_function() {
 
 #[test]
 fn a_function_that_fails_on_the_first_lines_is_not_posted_and_a_slow_one_is() {
-    if !is_built() {
-        return;
-    }
     let cluster = Cluster::start(&[]);
     cluster.user.file("text", "one\ntwo\n");
     let submit = |script: &str| {
@@ -128,9 +109,6 @@ fn a_function_that_fails_on_the_first_lines_is_not_posted_and_a_slow_one_is() {
 
 #[test]
 fn a_function_that_needs_all_lines_of_a_task_is_posted() {
-    if !is_built() {
-        return;
-    }
     let cluster = Cluster::start(&[]);
     // Longer than the beginning on which functions are tried.
     let document = format!("[\n{}0\n]\n", "1,\n".repeat(10_000));
@@ -143,9 +121,6 @@ fn a_function_that_needs_all_lines_of_a_task_is_posted() {
 
 #[test]
 fn volunteers_give_what_this_machine_gives() {
-    if !is_built() {
-        return;
-    }
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     cluster.text_file(3_000);
@@ -179,9 +154,7 @@ fn a_function_in_python_runs_here_once_cpython_was_fetched() {
     let ran = user.run(&run).ended(3);
     let advice = "manyhands program add-python --local";
     assert!(ran.stderr.contains(advice), "{}", ran.stderr);
-    let Some(program) = python_program() else {
-        return;
-    };
+    let program = python_program();
     std::fs::create_dir_all(user.data()).expect("a data directory");
     std::fs::copy(program, user.data().join("python.wasm")).expect("the program is copied");
     assert_eq!(user.run(&run).ended(0).text(), "ONE\n");

@@ -1,6 +1,5 @@
 //! `program run`: a whole job on one machine, compared with a plain count.
 
-use bundle::builtin::{MISSING, built_in};
 use std::collections::BTreeMap;
 use tests::command_line::CommandLine;
 
@@ -21,20 +20,8 @@ fn plain(text: &str) -> String {
     lines.concat()
 }
 
-/// Prints that a test is skipped, because the programs are not built in this clone.
-fn is_built() -> bool {
-    let built = built_in("wordcount").is_some();
-    if !built {
-        eprintln!("skipped: {MISSING}");
-    }
-    built
-}
-
 #[test]
 fn words_are_counted_alike_however_the_input_is_split() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     let text = TEXT.repeat(100);
     user.file("text", &text);
@@ -52,9 +39,6 @@ fn words_are_counted_alike_however_the_input_is_split() {
 
 #[test]
 fn every_engine_gives_the_same_result() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file("text", TEXT);
     for engine in ["auto", "wasmi", "jit"] {
@@ -66,9 +50,6 @@ fn every_engine_gives_the_same_result() {
 
 #[test]
 fn a_result_in_a_file_is_described_in_json() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file("text", TEXT);
     let args = [
@@ -168,9 +149,6 @@ fn a_plain_tool_gets_its_args_as_they_are_and_a_range_as_lines() {
 
 #[test]
 fn whoever_gives_a_wrong_arg_is_told_all_args_of_the_program_with_their_ranges() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     for wrong in ["widht=3", "width=0", "width=wide"] {
         let args = [
@@ -196,9 +174,6 @@ fn whoever_gives_a_wrong_arg_is_told_all_args_of_the_program_with_their_ranges()
 
 #[test]
 fn a_task_without_enough_fuel_says_so_with_its_limit() {
-    if !is_built() {
-        return;
-    }
     let user = CommandLine::default();
     user.file("text", TEXT);
     let limit = |limit| {

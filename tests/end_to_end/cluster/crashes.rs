@@ -1,7 +1,6 @@
 //! The coordinator is killed, or loses its database or disk, at random moments. The job finishes
 //! with the same result.
 
-use platform::entropy::random_bytes;
 use shared::ids::Digest;
 use tests::cluster::Cluster;
 use tests::postgres::{self, OwnServer};
@@ -9,8 +8,12 @@ use tests::small_disk::SmallDisk;
 
 const KILLS: u32 = 10;
 const OUTAGES: u32 = 3;
-/// Chooses the moments of outages.
-const SEED: &str = "manyhands outages 1";
+
+/// A random number that chooses the moment of the outage or kill with this number.
+fn moment(number: u32) -> u32 {
+    let seed = format!("manyhands outages {} {number}", tests::seed());
+    Digest::of(seed.as_bytes()).0[0].into()
+}
 
 /// Kills the coordinator ten times in one job: each time after a random number of further tasks.
 fn survives_ten_kills(serve_args: &[&str]) {
@@ -20,8 +23,7 @@ fn survives_ten_kills(serve_args: &[&str]) {
     let job = cluster.count_words("lines:512", &[]);
     let tasks = cluster.job(&job).task_count;
     for kill in 0..KILLS {
-        let [random] = random_bytes::<1>();
-        let more = u32::from(random) % (tasks / (2 * KILLS));
+        let more = moment(kill) % (tasks / (2 * KILLS));
         println!("kill {kill}: after {more} more tasks");
         let before = cluster.decided(&job);
         // On a busy machine all tasks may be done before the last kill.
@@ -73,8 +75,7 @@ fn survives_outages(cluster: &mut Cluster, words: &str, begin: impl Fn(u32), end
         let client = cluster
             .user
             .start(&results, &format!("client-{outage}.log"));
-        let random = Digest::of(format!("{SEED} {outage}").as_bytes()).0[0];
-        let wanted = u32::from(random) % (cluster.job(&job).task_count / 2);
+        let wanted = moment(outage) % (cluster.job(&job).task_count / 2);
         cluster.until("some tasks are accepted", |cluster| {
             (cluster.decided(&job) >= wanted).then_some(())
         });
@@ -125,12 +126,11 @@ fn jobs_survive_restarts_and_crashes_of_postgresql() {
 }
 
 #[test]
+#[ignore = "needs the right to mount"]
 fn jobs_survive_a_disk_that_fills_up_while_they_run() {
     let mut cluster = Cluster::start(&[]);
     cluster.kill_server();
-    let Some(disk) = SmallDisk::mount(&cluster.coordinator.directory()) else {
-        return;
-    };
+    let disk = SmallDisk::mount(&cluster.coordinator.directory());
     cluster.start_server();
     survives_outages(
         &mut cluster,

@@ -5,8 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 use shared::guest::rewrite::{RunnableModule, rewrite};
-use std::io::Write as _;
-use tests::random_modules::{LOOKER, MAX_PAGES, RandomModule, SEED, SEEN_BYTES, random_modules};
+use tests::random_modules::{LOOKER, MAX_PAGES, RandomModule, SEEN_BYTES, random_modules};
 use tests::trace::{PLENTY, Trace};
 
 /// Modules that are compared with their originals.
@@ -14,15 +13,8 @@ const MODULES: usize = 2_000;
 /// Modules that are run in browsers.
 const IN_BROWSERS: usize = 200;
 
-/// Prints the seed of the modules, also if the test does not fail.
-fn tell(what: &str) {
-    // `eprintln!` would not do: the test harness hides its output.
-    let _ = writeln!(std::io::stderr(), "{what} of the seed {SEED:?}");
-}
-
 #[test]
 fn random_modules_mean_the_same_when_they_are_rewritten() {
-    tell(&format!("{MODULES} modules"));
     let (mut compared, mut trapped) = (0, 0);
     for RandomModule { number, bytes } in random_modules() {
         let Some(before) = Trace::of(&bytes, None) else {
@@ -32,11 +24,7 @@ fn random_modules_mean_the_same_when_they_are_rewritten() {
         let runnable = RunnableModule::read(&rewritten.module).expect("it can be run");
         let after = Trace::of(&rewritten.module, Some(&runnable)).expect("its segments fit");
         trapped += usize::from(before.came_back == 0);
-        assert_eq!(
-            before.meaning(),
-            after.meaning(),
-            "module {number} of {SEED:?}"
-        );
+        assert_eq!(before.meaning(), after.meaning(), "module {number}");
         compared += 1;
         if compared == MODULES {
             break;
@@ -100,7 +88,6 @@ fn words(trace: &Trace) -> String {
 
 #[test]
 fn random_modules_leave_the_same_behind_in_every_engine() {
-    tell(&format!("{IN_BROWSERS} modules in browsers"));
     let mut cases = Vec::new();
     for RandomModule { number, bytes } in random_modules() {
         let module = rewrite(&bytes).expect("it may be a program").module;
@@ -112,7 +99,7 @@ fn random_modules_leave_the_same_behind_in_every_engine() {
         assert_eq!(
             compiled.as_ref(),
             Some(&trace),
-            "module {number} of {SEED:?} as machine code"
+            "module {number} as machine code"
         );
         cases.push((
             number,
@@ -137,12 +124,7 @@ fn random_modules_leave_the_same_behind_in_every_engine() {
         let traces = traces.as_array().expect("a list of traces");
         assert_eq!(traces.len(), cases.len());
         for ((number, _, expected), found) in cases.iter().zip(traces) {
-            assert_eq!(
-                found,
-                expected,
-                "module {number} of {SEED:?} in {}",
-                engine.name()
-            );
+            assert_eq!(found, expected, "module {number} in {}", engine.name());
         }
     });
 }

@@ -1,12 +1,9 @@
 //! Tests of `guest-abi` and `shared`, built for wasm32-wasip1 and run as guests. So the rules and
 //! vectors hold in wasm too, and large programs run in our sandbox.
-//!
-//! They run only in `cargo xtask test`, which builds the programs and names them in
-//! `MANYHANDS_WASM_TESTS`.
 
 use guest_runner::{Engine, EngineChoice, RunEnd, RunSpec};
 use shared::guest::rewrite::rewrite;
-use shared::ids::JobSeed;
+use shared::ids::{Digest, JobSeed};
 use shared::job::{Limits, MAX_FUEL};
 use shared::vote::outcome::Outcome;
 
@@ -29,7 +26,9 @@ fn run(module: &[u8], args: &[&str]) -> (Outcome, String) {
         wall_ms: 600_000,
         ..Limits::default()
     };
-    let spec = RunSpec::task(words, Vec::new(), JobSeed([7; 32]), 0, &limits);
+    // In wasm, proptest reads no variables (its `contextualize_config`) and asks WASI for a seed.
+    let seed = JobSeed(Digest::of(&tests::seed().to_be_bytes()).0);
+    let spec = RunSpec::task(words, Vec::new(), seed, 0, &limits);
     match engine.run(&program, spec) {
         RunEnd::Finished {
             outcome,
@@ -45,10 +44,7 @@ fn run(module: &[u8], args: &[&str]) -> (Outcome, String) {
 
 #[test]
 fn the_tests_of_the_rules_pass_in_wasm_under_our_own_wasi() {
-    let Some(modules) = std::env::var_os("MANYHANDS_WASM_TESTS") else {
-        eprintln!("skipped: `cargo xtask test` runs it, and builds the tests for it");
-        return;
-    };
+    let modules = tests::prepared("MANYHANDS_WASM_TESTS");
     let mut said = String::new();
     for module in std::env::split_paths(&modules) {
         let module = std::fs::read(module).expect("the program that cargo built");

@@ -171,11 +171,10 @@ async fn a_key_that_leaves_much_lying_about_still_uploads_what_its_jobs_wait_for
 }
 
 #[tokio::test]
+#[ignore = "needs the right to mount"]
 async fn inputs_are_refused_while_the_disk_is_nearly_full() {
     let directory = temp_dir();
-    let Some(disk) = SmallDisk::mount(directory.path()) else {
-        return;
-    };
+    let disk = SmallDisk::mount(directory.path());
     let server = TestServer::builder().disk(directory.path()).start().await;
     let user = server.submitter();
     user.upload(b"before").await;

@@ -260,15 +260,15 @@ fn start_volunteers(server: &TestServer, data: &Path) -> JoinSet<anyhow::Result<
 }
 
 /// Counts words, and has a reduce stage.
-fn wordcount() -> Option<Program> {
-    let program = built_in("wordcount")?;
+fn wordcount() -> Program {
+    let program = built_in("wordcount").expect(MISSING);
     let manifest = Manifest::parse(&program.manifest).unwrap();
-    Some(Program {
+    Program {
         name: manifest.name,
         version: manifest.version,
         module: program.module.into_owned(),
         manifest: program.manifest.into_owned(),
-    })
+    }
 }
 
 /// Copies its input and adds random numbers.
@@ -281,20 +281,16 @@ fn echo() -> Program {
 
 #[tokio::test]
 async fn whatever_is_edited_a_job_that_takes_earlier_results_gives_what_program_run_gives() {
-    let Some(wordcount) = wordcount() else {
-        eprintln!("skipped: {MISSING}");
-        return;
-    };
     let server = TestServer::start().await;
     let user = server.submitter();
     let folder = temp_dir();
     let _volunteers = start_volunteers(&server, folder.path());
     let mut computations = Vec::new();
-    for program in [wordcount, echo()] {
+    for program in [wordcount(), echo()] {
         computations.push(Computation::publish(&user, program).await);
     }
 
-    let seed = u64::from_be_bytes(random_bytes());
+    let seed = tests::seed();
     let mut text = Text::new(seed);
     let mut version = VersionBuilder::first("text", &slices(&text.chunks()))
         .with(|source| source.split = SPLIT.to_owned());

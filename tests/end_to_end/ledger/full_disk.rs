@@ -6,13 +6,12 @@ use tests::cluster::Cluster;
 use tests::small_disk::SmallDisk;
 
 #[test]
+#[ignore = "needs the right to mount"]
 fn after_a_full_disk_everything_goes_on_by_itself() {
     let mut cluster = Cluster::start(&[]);
     cluster.kill_server();
     let directory = cluster.coordinator.directory();
-    let Some(disk) = SmallDisk::mount(&directory) else {
-        return;
-    };
+    let disk = SmallDisk::mount(&directory);
     cluster.start_server();
     cluster.add_volunteers(&["ann", "bob", "eve"]);
     cluster.text_file(400_000);
@@ -58,13 +57,12 @@ fn after_a_full_disk_everything_goes_on_by_itself() {
 }
 
 #[test]
+#[ignore = "needs the right to mount"]
 fn a_storage_node_that_starts_on_a_full_disk_says_so_and_waits() {
     let cluster = Cluster::start(&[]);
     let home = cluster.user.home();
     std::fs::create_dir(home.join("s4")).expect("a folder");
-    let Some(disk) = SmallDisk::mount(&home.join("s4")) else {
-        return;
-    };
+    let disk = SmallDisk::mount(&home.join("s4"));
     let storage = ["storage", "--data", "s4", "--listen", "127.0.0.1:0"];
     let until_logged = |words: &str| {
         cluster.until(words, |_| {

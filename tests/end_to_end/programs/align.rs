@@ -60,9 +60,7 @@ fn fasta(records: &[(String, Vec<u8>)]) -> Vec<u8> {
 #[test]
 fn the_best_records_have_the_textbooks_scores_however_the_input_is_split() {
     let database = database();
-    let Some(job) = Job::of("align", &[("top", "5")]) else {
-        return;
-    };
+    let job = Job::of("align", &[("top", "5")]);
     let job = job.with_common(&[b">query\n", &query()[..], b"\n"].concat());
     let mut expected: Vec<_> = database
         .iter()
@@ -87,9 +85,7 @@ fn the_best_records_have_the_textbooks_scores_however_the_input_is_split() {
 
 #[test]
 fn the_place_and_the_gaps_of_the_best_alignment_are_told() {
-    let Some(job) = Job::of("align", &[("query", "AAAAAACCCCCC"), ("top", "1")]) else {
-        return;
-    };
+    let job = Job::of("align", &[("query", "AAAAAACCCCCC"), ("top", "1")]);
     let found = job.text(b">far\nGGGG\n>near\nTTAAAAAAGTGCCCCCC\n", "fasta:20");
     assert_eq!(found, "13\tnear\t1\t12\t3\t17\t12\t15\t6=3D6=\n");
 }
@@ -110,9 +106,7 @@ fn a_query_that_is_missing_or_bad_and_records_that_were_cut_are_refused() {
             "was cut; align needs whole records",
         ),
     ] {
-        let Some(mut job) = Job::of("align", &[]) else {
-            return;
-        };
+        let mut job = Job::of("align", &[]);
         if let Some(common) = common {
             job = job.with_common(common.as_bytes());
         }

@@ -12,9 +12,7 @@ fn table() -> String {
 
 #[test]
 fn the_sums_are_exact_however_the_table_is_split() {
-    let Some(job) = Job::of("csv-stats", &[]) else {
-        return;
-    };
+    let job = Job::of("csv-stats", &[]);
     let expected = "column\tnumbers\ttexts\tempty\tminimum\tmaximum\tsum\tmean\n\
         n\t1000\t0\t0\t1\t1000\t500500\t500.5\n\
         tenths\t1000\t0\t0\t0.1\t100\t50050\t50.05\n\

@@ -1,13 +1,15 @@
 //! The example jobs of the manifests.
 
 use crate::programs::job::Job;
-use bundle::builtin::built_ins;
+use bundle::builtin::{MISSING, built_ins};
 use shared::program::manifest::{DefaultSplit, ExampleInput, Manifest, MediaType};
 use tests::programs::example_args;
 
 #[test]
 fn every_built_in_program_computes_its_example_and_writes_what_its_manifest_says() {
-    for program in built_ins() {
+    let programs = built_ins();
+    assert!(!programs.is_empty(), "{MISSING}");
+    for program in programs {
         let name = &program.name;
         let manifest = Manifest::parse(&program.manifest).expect("a valid manifest");
         let args = example_args(&manifest);
@@ -15,7 +17,7 @@ fn every_built_in_program_computes_its_example_and_writes_what_its_manifest_says
             .iter()
             .map(|(name, value)| (name.as_str(), value.as_str()))
             .collect();
-        let job = Job::of(name, &args).expect("it is built in");
+        let job = Job::of(name, &args);
         let result = match (&manifest.example.input, &manifest.splits.default) {
             (ExampleInput::Range(range), _) => job.run_range(range.start, range.end, range.chunk),
             (ExampleInput::Text(text), DefaultSplit::Data(split)) => {

@@ -12,9 +12,7 @@ const ARGS: [(&str, &str); 5] = [
 
 #[test]
 fn the_picture_is_the_same_whatever_the_chunk() {
-    let Some(job) = Job::of("fractal", &ARGS) else {
-        return;
-    };
+    let job = Job::of("fractal", &ARGS);
     let whole = job.run_range(0, 16, 16).unwrap();
     assert!(
         whole.starts_with(b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x3c\0\0\0\x28\x08\x02"),
@@ -27,9 +25,7 @@ fn the_picture_is_the_same_whatever_the_chunk() {
 
 #[test]
 fn map_writes_each_tiles_number_and_its_pixels_and_those_of_the_set_are_black() {
-    let Some(mut job) = Job::of("fractal", &ARGS) else {
-        return;
-    };
+    let mut job = Job::of("fractal", &ARGS);
     job.local.reduce = shared::program::manifest::Reduce::None;
     let tiles = job.run_range(3, 16, 5).unwrap();
     // Each has 15 × 10 pixels.
@@ -75,9 +71,7 @@ fn stays((c_x, c_y): (f64, f64)) -> bool {
 
 #[test]
 fn tiles_that_are_not_in_the_picture_are_refused() {
-    let Some(job) = Job::of("fractal", &ARGS) else {
-        return;
-    };
+    let job = Job::of("fractal", &ARGS);
     let refused = job.run_range(11, 17, 6);
     assert_refused(
         refused,

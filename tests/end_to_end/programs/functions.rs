@@ -11,7 +11,7 @@ const NUMBERS: &str = "1\n2\n3\n4\n";
 /// Jobs of the same function in both languages, over a table.
 fn table_jobs(in_javascript: &str, in_python: &str) -> impl Iterator<Item = Job> {
     let jobs = javascript::jobs(in_javascript).into_iter();
-    jobs.chain(python::job(in_python)).map(|mut job| {
+    jobs.chain([python::job(in_python)]).map(|mut job| {
         job.local.args = vec![b"table=true".to_vec()];
         job
     })
@@ -224,9 +224,7 @@ async def map(line):
     yield {'all': map(int, line), 'seen': {line}}
 def reduce(lines): return [*lines, total]
 ";
-    let Some(job) = python::job(script) else {
-        return;
-    };
+    let job = python::job(script);
     let (result, notes) = run(&job, &["12\n"]);
     assert_eq!(result, "24\n{\"all\": [1, 2], \"seen\": [\"12\"]}\n0\n");
     for said in ["reads sys.stdin", "changes the variable total"] {
@@ -244,9 +242,7 @@ fn every_generator_of_python_follows_the_line_and_both_seeds() {
                 random.seed()
                 yield random.random()"
         );
-        let Some(mut job) = python::job(script) else {
-            return;
-        };
+        let mut job = python::job(script);
         job.local.args = vec![arg.into()];
         numbers.extend(job.text(b"1\n2\n1\n", "files").lines().map(str::to_owned));
     }

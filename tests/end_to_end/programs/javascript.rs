@@ -1,5 +1,5 @@
-//! javascript: functions as people write them. They run in the module that the binary carries and,
-//! in `cargo xtask test`, in the one that this machine's clang makes of the same source.
+//! javascript: functions as people write them. They run in the module that the binary carries, and
+//! in the one that this machine's clang makes of the same source.
 
 use crate::programs::job::{Job, assert_refused};
 use bundle::builtin::{MISSING, built_in};
@@ -7,7 +7,7 @@ use guest_runner::local_run::{LocalJob, RunOver};
 use guest_runner::{CompiledProgram, Engine, EngineChoice};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
 /// A module of the program, ready to run.
 struct Build {
@@ -16,16 +16,13 @@ struct Build {
     manifest: Manifest,
 }
 
-/// None in a clone where the programs are not built yet.
-static BUILDS: LazyLock<Vec<Build>> = LazyLock::new(|| {
-    let Some(built_in) = built_in("javascript") else {
-        eprintln!("skipped: {MISSING}");
-        return Vec::new();
-    };
-    let mut modules = vec![built_in.module.to_vec()];
-    if let Some(path) = std::env::var_os("MANYHANDS_JAVASCRIPT") {
-        modules.push(std::fs::read(path).expect("the module that cargo built"));
-    }
+static BUILDS: OnceLock<Vec<Build>> = OnceLock::new();
+
+fn builds() -> Vec<Build> {
+    let built_in = built_in("javascript").expect(MISSING);
+    let rebuilt = std::fs::read(tests::prepared("MANYHANDS_JAVASCRIPT"));
+    let rebuilt = rebuilt.expect("the module that cargo built");
+    let mut modules = vec![built_in.module.to_vec(), rebuilt];
     modules.dedup();
     let engine = Engine::with(EngineChoice::Interpreter).expect("it needs nothing");
     let build = |module| {
@@ -39,7 +36,7 @@ static BUILDS: LazyLock<Vec<Build>> = LazyLock::new(|| {
         }
     };
     modules.into_iter().map(build).collect()
-});
+}
 
 /// A job with this script for each module.
 pub(super) fn jobs(script: &str) -> Vec<Job> {
@@ -49,7 +46,7 @@ pub(super) fn jobs(script: &str) -> Vec<Job> {
         let local = LocalJob::new(engine, program, &build.manifest, args);
         Job { local }.with_common(script.as_bytes())
     };
-    BUILDS.iter().map(job).collect()
+    BUILDS.get_or_init(builds).iter().map(job).collect()
 }
 
 fn assert_gives(script: &str, input: &str, expected: &str) {

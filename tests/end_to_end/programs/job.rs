@@ -13,12 +13,8 @@ pub(crate) struct Job {
 }
 
 impl Job {
-    /// `None`, with a message, if the programs are not built in this clone.
-    pub(crate) fn of(name: &str, args: &[(&str, &str)]) -> Option<Self> {
-        let Some(program) = built_in(name) else {
-            eprintln!("skipped: {MISSING}");
-            return None;
-        };
+    pub(crate) fn of(name: &str, args: &[(&str, &str)]) -> Self {
+        let program = built_in(name).expect(MISSING);
         let manifest = Manifest::parse(&program.manifest).expect("a valid manifest");
         let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
         let named: Vec<_> = args.iter().map(own).collect();
@@ -27,7 +23,7 @@ impl Job {
         let compiled = engine.compile(&program.rewritten);
         let compiled = compiled.expect("a module that runs");
         let local = LocalJob::new(engine, compiled, &manifest, args);
-        Some(Self { local })
+        Self { local }
     }
 
     pub(crate) fn with_common(mut self, common: &[u8]) -> Self {

@@ -33,9 +33,7 @@ fn plain(genome: &str, k: usize) -> String {
 fn the_whole_genomes_kmers_are_those_of_a_plain_count_however_it_is_split() {
     let genome = genome();
     for k in [1, 4, 21, 32] {
-        let Some(job) = Job::of("kmers", &[("k", &k.to_string())]) else {
-            return;
-        };
+        let job = Job::of("kmers", &[("k", &k.to_string())]);
         let expected = plain(&genome, k);
         for (split, tasks) in [
             ("files".to_owned(), 1),
@@ -51,9 +49,7 @@ fn the_whole_genomes_kmers_are_those_of_a_plain_count_however_it_is_split() {
 
 #[test]
 fn an_overlap_that_does_not_fit_is_refused_with_the_one_that_does() {
-    let Some(job) = Job::of("kmers", &[("k", "11")]) else {
-        return;
-    };
+    let job = Job::of("kmers", &[("k", "11")]);
     let (_, refused) = job.run(genome().as_bytes(), "fasta:10000:overlap=20");
     assert_refused(refused, "use the split fasta:SIZE:overlap=10");
 }

@@ -6,9 +6,7 @@ const ARGS: [(&str, &str); 3] = [("width", "60"), ("height", "40"), ("iterations
 
 #[test]
 fn the_picture_is_the_same_whatever_the_chunk() {
-    let Some(job) = Job::of("mandelbrot", &ARGS) else {
-        return;
-    };
+    let job = Job::of("mandelbrot", &ARGS);
     let whole = job.run_range(0, 40, 40).unwrap();
     assert!(
         whole.starts_with(b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR\0\0\0\x3c\0\0\0\x28\x08\x02"),
@@ -21,9 +19,7 @@ fn the_picture_is_the_same_whatever_the_chunk() {
 
 #[test]
 fn map_writes_each_rows_number_and_its_pixels_and_those_of_the_set_are_black() {
-    let Some(mut job) = Job::of("mandelbrot", &ARGS) else {
-        return;
-    };
+    let mut job = Job::of("mandelbrot", &ARGS);
     job.local.reduce = shared::program::manifest::Reduce::None;
     let rows = job.run_range(3, 40, 5).unwrap();
     for (row, bytes) in (3_u32..40).zip(rows.chunks(4 + 60 * 3)) {
@@ -55,9 +51,7 @@ fn stays((c_x, c_y): (f64, f64)) -> bool {
 
 #[test]
 fn rows_that_are_not_in_the_picture_are_refused() {
-    let Some(job) = Job::of("mandelbrot", &ARGS) else {
-        return;
-    };
+    let job = Job::of("mandelbrot", &ARGS);
     let refused = job.run_range(35, 41, 6);
     assert_refused(
         refused,

@@ -11,9 +11,7 @@ const PUT: f64 = 5.573_526_022_256_971;
 #[test]
 fn the_confidence_interval_contains_the_price_of_the_formula() {
     for (kind, exact) in [("call", CALL), ("put", PUT)] {
-        let Some(job) = Job::of("montecarlo", &[("kind", kind)]) else {
-            return;
-        };
+        let job = Job::of("montecarlo", &[("kind", kind)]);
         let result = job.run_range(0, 30, 10).unwrap();
         let json: serde_json::Value = serde_json::from_slice(&result).unwrap();
         let bound = |at: usize| json["confidence_95"][at].as_f64().unwrap();
@@ -25,9 +23,7 @@ fn the_confidence_interval_contains_the_price_of_the_formula() {
 
 #[test]
 fn the_result_is_the_same_bytes_whatever_the_chunk_and_another_with_another_seed() {
-    let Some(mut job) = Job::of("montecarlo", &[]) else {
-        return;
-    };
+    let mut job = Job::of("montecarlo", &[]);
     let whole = job.run_range(5, 17, 12).unwrap();
     for chunk in [1, 5] {
         assert_eq!(job.run_range(5, 17, chunk).unwrap(), whole, "{chunk}");
@@ -35,16 +31,12 @@ fn the_result_is_the_same_bytes_whatever_the_chunk_and_another_with_another_seed
     // The program does not use the seed of `random_get`, only its arg.
     job.local.seed = shared::ids::JobSeed([7; 32]);
     assert_eq!(job.run_range(5, 17, 4).unwrap(), whole);
-    let Some(other) = Job::of("montecarlo", &[("seed", "2")]) else {
-        return;
-    };
+    let other = Job::of("montecarlo", &[("seed", "2")]);
     assert_ne!(other.run_range(5, 17, 12).unwrap(), whole);
 }
 
 #[test]
 fn negative_batches_are_refused() {
-    let Some(job) = Job::of("montecarlo", &[]) else {
-        return;
-    };
+    let job = Job::of("montecarlo", &[]);
     assert_refused(job.run_range(-1, 1, 2), "the batch -1 is negative");
 }

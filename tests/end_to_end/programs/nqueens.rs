@@ -9,9 +9,7 @@ fn the_known_numbers_of_ways_come_out_whatever_the_chunk() {
         ("10", 724, &[1000, 64]),
         ("12", 14_200, &[200]),
     ] {
-        let Some(job) = Job::of("nqueens", &[("n", n)]) else {
-            return;
-        };
+        let job = Job::of("nqueens", &[("n", n)]);
         let places = n.parse::<i64>().unwrap().pow(3);
         let expected =
             format!("{{\"n\":{n},\"solutions\":{ways},\"places\":{places},\"of\":{places}}}\n");
@@ -24,8 +22,6 @@ fn the_known_numbers_of_ways_come_out_whatever_the_chunk() {
 
 #[test]
 fn a_range_that_leaves_the_board_is_refused() {
-    let Some(job) = Job::of("nqueens", &[("n", "8")]) else {
-        return;
-    };
+    let job = Job::of("nqueens", &[("n", "8")]);
     assert_refused(job.run_range(500, 600, 100), "for n=8 the range is 0..512");
 }

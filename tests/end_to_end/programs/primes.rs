@@ -4,9 +4,7 @@ use crate::programs::job::{Job, assert_refused};
 
 #[test]
 fn the_known_numbers_of_primes_and_twins_come_out_whatever_the_chunk() {
-    let Some(job) = Job::of("primes", &[]) else {
-        return;
-    };
+    let job = Job::of("primes", &[]);
     let million = "{\"count\":78498,\"largest\":999983,\"twin_pairs\":8169}\n";
     for chunk in [1_000_000, 250_000, 99_991, 10_007] {
         let result = job.run_range(0, 1_000_000, chunk).unwrap();
@@ -19,9 +17,7 @@ fn the_known_numbers_of_primes_and_twins_come_out_whatever_the_chunk() {
 
 #[test]
 fn a_twin_belongs_to_the_task_of_the_smaller_prime() {
-    let Some(job) = Job::of("primes", &[]) else {
-        return;
-    };
+    let job = Job::of("primes", &[]);
     let count = |start, end| String::from_utf8(job.run_range(start, end, 100).unwrap()).unwrap();
     assert_eq!(
         count(11, 12),
@@ -35,9 +31,7 @@ fn a_twin_belongs_to_the_task_of_the_smaller_prime() {
 
 #[test]
 fn a_range_that_is_too_far_out_is_refused() {
-    let Some(job) = Job::of("primes", &[]) else {
-        return;
-    };
+    let job = Job::of("primes", &[]);
     let end = 100_000_000_000_001;
     assert_refused(
         job.run_range(end - 10, end, 10),

@@ -6,7 +6,7 @@ use guest_runner::local_run::{LocalJob, RunOver};
 use guest_runner::{CompiledProgram, Engine, EngineChoice};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 use tests::python_program::python_program;
 
 struct Build {
@@ -15,40 +15,39 @@ struct Build {
     manifest: Manifest,
 }
 
-static BUILD: LazyLock<Option<Build>> = LazyLock::new(|| {
-    let module = std::fs::read(python_program()?).expect("the program");
+static BUILD: OnceLock<Build> = OnceLock::new();
+
+fn build() -> Build {
+    let module = std::fs::read(python_program()).expect("the program");
     let local = LocalProgram::new(module, None).expect("a valid program");
     let engine = Engine::with(EngineChoice::Interpreter).expect("it needs nothing");
     let program = engine.compile(&local.module).expect("a module that runs");
-    Some(Build {
+    Build {
         engine,
         program,
         manifest: local.manifest,
-    })
-});
+    }
+}
 
-/// A job with this script. `None` where the program is not made.
-pub(super) fn job(script: impl AsRef<[u8]>) -> Option<Job> {
-    let build = BUILD.as_ref()?;
+/// A job with this script.
+pub(super) fn job(script: impl AsRef<[u8]>) -> Job {
+    let build = BUILD.get_or_init(build);
     let args = build.manifest.args_from_named(&[]).expect("defaults");
     let (engine, program) = (build.engine.clone(), build.program.clone());
     let local = LocalJob::new(engine, program, &build.manifest, args);
-    Some(Job { local }.with_common(script.as_ref()))
+    Job { local }.with_common(script.as_ref())
 }
 
 fn assert_gives(script: &str, input: &str, expected: &str) {
-    if let Some(job) = job(script) {
-        assert_eq!(job.text(input.as_bytes(), "files"), expected, "{script}");
-    }
+    let result = job(script).text(input.as_bytes(), "files");
+    assert_eq!(result, expected, "{script}");
 }
 
 /// Checks that the script fails over the input and says all of this.
 fn assert_fails(script: impl AsRef<[u8]>, input: &str, said: &[&str]) {
-    if let Some(job) = job(script) {
-        let failed = job.run(input.as_bytes(), "files").1;
-        for part in said {
-            assert_refused(failed.clone(), part);
-        }
+    let failed = job(script).run(input.as_bytes(), "files").1;
+    for part in said {
+        assert_refused(failed.clone(), part);
     }
 }
 
@@ -121,7 +120,7 @@ def reduce(lines):
         counts[name] += int(count)
     return [f'{name}: {count}' for name, count in sorted(counts.items())]
 ";
-    let Some(job) = job(script) else { return };
+    let job = job(script);
     for split in ["files", "lines:10"] {
         let result = job.text(b"fig\npear\nfig\nkiwi\nfig\n", split);
         assert_eq!(result, "fig: 3\nkiwi: 1\npear: 1\n", "{split}");
@@ -240,7 +239,7 @@ fn a_script_that_never_ends_or_wants_too_much_is_ended_by_the_limit_that_it_brea
             "wanted more memory than the job allows",
         ),
     ] {
-        let Some(mut job) = job(script) else { return };
+        let mut job = job(script);
         job.local.limits.fuel = 2_000_000_000;
         job.local.limits.memory_pages = 1024;
         job.local.limits.output_bytes = 1000;
@@ -265,7 +264,7 @@ def map(line):
         *set(words), *sorted(words), str(hash(line)),
     ])
 ";
-    let Some(job) = job(script) else { return };
+    let job = job(script);
     let input = "ann bob eve\nzoe ann bob eve kim\nann bob eve\n";
     let whole = job.text(input.as_bytes(), "files");
     let lines: Vec<&str> = whole.lines().collect();
@@ -280,9 +279,7 @@ def map(line):
 
 #[test]
 fn what_a_function_prints_is_a_note_and_not_the_result() {
-    let Some(job) = job("def map(line): print('seen', line, [1, None])") else {
-        return;
-    };
+    let job = job("def map(line): print('seen', line, [1, None])");
     let (mut result, mut notes) = (Vec::new(), Vec::new());
     let ran = job
         .local
@@ -296,9 +293,7 @@ fn what_a_function_prints_is_a_note_and_not_the_result() {
 
 #[test]
 fn lines_are_the_same_however_the_file_was_saved_and_other_bytes_are_replaced() {
-    let Some(job) = job("lambda line: ascii(line)") else {
-        return;
-    };
+    let job = job("lambda line: ascii(line)");
     let input = b"\xef\xbb\xbfone\r\ncaf\xe9\r\na\x0cb\nlast";
     let expected = "'one'\n'caf\\ufffd'\n'a\\x0cb'\n'last'\n";
     assert_eq!(job.text(input, "files"), expected);
@@ -306,9 +301,7 @@ fn lines_are_the_same_however_the_file_was_saved_and_other_bytes_are_replaced() 
 
 #[test]
 fn the_example_of_the_manifest_needs_no_common_file() {
-    let (Some(build), Some(mut job)) = (BUILD.as_ref(), job("")) else {
-        return;
-    };
+    let (build, mut job) = (BUILD.get_or_init(build), job(""));
     let args = &build.manifest.example.args;
     job.local.args = build.manifest.args_from_named(args).expect("valid args");
     job.local.common = None;

@@ -43,9 +43,7 @@ fn plain(text: &[u8]) -> String {
 
 #[test]
 fn however_the_text_is_split_the_words_are_those_of_a_plain_count() {
-    let Some(job) = Job::of("wordcount", &[]) else {
-        return;
-    };
+    let job = Job::of("wordcount", &[]);
     let (text, expected) = (text(), plain(&text()));
     for (split, several) in [
         ("files", false),
@@ -61,9 +59,7 @@ fn however_the_text_is_split_the_words_are_those_of_a_plain_count() {
 
 #[test]
 fn the_number_of_bad_bytes_is_told_on_stderr_and_is_no_failure() {
-    let Some(Job { local: job }) = Job::of("wordcount", &[]) else {
-        return;
-    };
+    let Job { local: job } = Job::of("wordcount", &[]);
     let argv = argv(ArgvMode::Staged, Stage::Map, &[]);
     let input = b"a\xff b \xe2\x82".to_vec();
     let spec = RunSpec::task(argv, input, JobSeed([0; 32]), 0, &Limits::default());
@@ -87,9 +83,7 @@ fn the_number_of_bad_bytes_is_told_on_stderr_and_is_no_failure() {
 
 #[test]
 fn an_unknown_stage_and_an_output_that_no_map_wrote_end_with_an_exit_code() {
-    let Some(Job { local: mut job }) = Job::of("wordcount", &[]) else {
-        return;
-    };
+    let Job { local: mut job } = Job::of("wordcount", &[]);
     let unknown = vec![b"program".to_vec(), b"sort".to_vec()];
     let spec = RunSpec::task(unknown, Vec::new(), JobSeed([0; 32]), 0, &Limits::default());
     let end = job.engine.run(&job.program, spec);

@@ -12,7 +12,7 @@ use tests::storage_nodes::StorageNodes;
 
 fn released() -> PathBuf {
     let named = std::env::var_os("MANYHANDS_RELEASED");
-    named.expect("MANYHANDS_RELEASED names it").into()
+    named.expect("`cargo xtask compat` names the binary").into()
 }
 
 fn released_user() -> CommandLine {
@@ -157,7 +157,7 @@ fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade() {
 fn the_released_binary_prints_the_recorded_fields_of_json() {
     let format = std::env::var_os("MANYHANDS_RELEASED_FORMAT");
     let format = format.and_then(|format| format.to_str()?.parse().ok());
-    let format = format.expect("MANYHANDS_RELEASED_FORMAT has its number");
+    let format = format.expect("`cargo xtask compat` names the format");
     let missing = super::json_fields::missing_fields(released_user(), format);
     assert!(missing.is_empty(), "{missing:#?}");
 }

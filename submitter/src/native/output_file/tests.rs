@@ -96,22 +96,20 @@ fn a_pipe_stays_a_pipe_and_its_reader_has_the_result() {
     assert!(about.file_type().is_fifo());
 }
 
-/// Device nodes like /dev/null and /dev/full (null(4), full(4)). Only root can make them.
+/// Device nodes like /dev/null and /dev/full (null(4), full(4)).
 #[test]
+#[ignore = "needs the right to make devices"]
 fn devices_stay_devices_and_a_full_one_is_an_error() {
-    let folder = Folder::new();
+    // Folders for temporary files are often mounted with `nodev`.
+    let program = std::env::current_exe().unwrap();
+    let folder = Folder(tempfile::tempdir_in(program.parent().unwrap()).unwrap());
     for (name, minor, is_full) in [("null", "3", false), ("full", "7", true)] {
         let node = folder.path(name);
         let mut making = Command::new("mknod");
-        let made = making.arg(&node).args(["c", "1", minor]).output();
-        if !made.is_ok_and(|made| made.status.success()) {
-            eprintln!("skipped: only root can make devices");
-            return;
-        }
+        let made = making.arg(&node).args(["c", "1", minor]).status();
+        assert!(made.unwrap().success(), "run this test as root");
         match folder.write(name, b"result") {
             Ok(written) => assert!(!is_full && written.bytes == 6),
-            // A container may forbid opening devices.
-            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {}
             Err(error) => {
                 assert!(is_full, "{name}: {error}");
                 assert_eq!(error.kind(), io::ErrorKind::StorageFull);
