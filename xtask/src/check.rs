@@ -23,26 +23,30 @@ const SLOW: [&str; 6] = [
 
 /// Runs all steps.
 pub(crate) fn run() -> Result<()> {
+    let seed = test::seed()?;
     step("format", format)?;
     step("lints", || {
         let what = ["clippy", "--workspace", "--lib", "--bins", "--locked"];
         cargo::run(&[&what[..], &["--", "--deny", "warnings"]].concat())
     })?;
-    step("unit tests, and rules for the files", || {
-        let what = [
-            "test",
-            "--workspace",
-            "--lib",
-            "--test",
-            "source",
-            "--locked",
-        ];
-        harness::run_all(&harness::build(cargo::command(&what))?, |tests| {
-            tests.env("PROPTEST_CASES", CASES).arg("--quiet");
-            test::prepare(tests);
-            tests.args(SLOW.iter().flat_map(|name| ["--skip", name]));
-        })
-    })
+    step(
+        &format!("unit tests and rules for the files, {seed}"),
+        || {
+            let what = [
+                "test",
+                "--workspace",
+                "--lib",
+                "--test",
+                "source",
+                "--locked",
+            ];
+            harness::run_all(&harness::build(cargo::command(&what))?, |tests| {
+                tests.env("PROPTEST_CASES", CASES).arg("--quiet");
+                test::prepare(tests);
+                tests.args(SLOW.iter().flat_map(|name| ["--skip", name]));
+            })
+        },
+    )
 }
 
 /// Whether all files are formatted.

@@ -72,14 +72,24 @@ pub(crate) fn run_all(harnesses: &[Harness], prepare: impl Fn(&mut Command) + Sy
 }
 
 impl Harness {
-    fn run(&self, prepare: impl Fn(&mut Command)) -> Result<()> {
-        let name = &self.target.name;
-        let package = self.manifest_path.parent();
+    /// Name of its crate, such as `shared` or `end_to_end`.
+    pub(crate) fn name(&self) -> &str {
+        &self.target.name
+    }
+
+    /// Starts it as cargo does (cargo-test(1), "Working directory of tests").
+    pub(crate) fn command(&self) -> Command {
+        let package = self.manifest_path.parent().expect("a file is in a folder");
         let mut command = Command::new(&self.executable);
-        // As cargo does (cargo-test(1), "Working directory of tests").
-        command.current_dir(package.context("a manifest lies in no folder")?);
+        command.current_dir(package).stdin(Stdio::null());
+        command.env("CARGO_MANIFEST_DIR", package);
+        command
+    }
+
+    fn run(&self, prepare: impl Fn(&mut Command)) -> Result<()> {
+        let (name, mut command) = (self.name(), self.command());
         prepare(&mut command);
-        let output = command.stdin(Stdio::null()).output();
+        let output = command.output();
         let output = output.with_context(|| format!("cannot start the tests of {name}"))?;
         let mut stdout = std::io::stdout().lock();
         writeln!(stdout, "tests of {name}:")?;
@@ -92,10 +102,10 @@ impl Harness {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::{Harness, Profile, Target, run_all};
 
-    fn harness(name: &str, executable: &str) -> Harness {
+    pub(crate) fn harness(name: &str, executable: &str) -> Harness {
         Harness {
             executable: executable.into(),
             manifest_path: "/Cargo.toml".into(),

@@ -31,7 +31,7 @@ pub(crate) fn build_module() -> Result<PathBuf> {
     Ok(module)
 }
 
-/// Checks its source with clippy. This compiles the engine too, for a build that follows.
+/// Checks its source with clippy. It shares the compiled engine with the build.
 pub(crate) fn lint() -> Result<()> {
     run("clippy", &["--", "--deny", "warnings"])
 }

@@ -54,7 +54,7 @@ enum Task {
     /// Build a tarball and a Debian package of `manyhands`, with completions, manual pages and a
     /// systemd unit.
     Dist(dist::DistArgs),
-    /// Check everything: format, lints, guest programs, all tests.
+    /// Check everything: format, lints, guest programs, all tests. With a filter, only some tests.
     Test(test::TestArgs),
     /// Test that processes of the released versions work with those of this one.
     Compat(compat::CompatArgs),
@@ -75,7 +75,7 @@ fn main() -> ExitCode {
         Task::Check => check::run(),
         Task::Embed { folder } => build::embed(&folder),
         Task::Dist(args) => dist::run(&args),
-        Task::Test(args) => test::everything(&args),
+        Task::Test(args) => test::run(&args),
         Task::Compat(args) => compat::run(&args),
         Task::Demo(args) => demo::run(&args),
         Task::Bench(bench) => bench::run(&bench),

@@ -246,7 +246,8 @@ fn apt_get(args: &[&str]) -> Result<()> {
     Ok(())
 }
 
-fn runs(program: &str, args: &[&str]) -> bool {
+/// Whether this command starts and succeeds.
+pub(crate) fn runs(program: &str, args: &[&str]) -> bool {
     let mut command = Command::new(program);
     command
         .args(args)

@@ -1,4 +1,6 @@
-//! Reads what `cargo test` prints: how many tests passed, and why the others failed.
+//! Reads what test programs print: how many tests passed, and why the others did not.
+
+use std::collections::BTreeMap;
 
 /// Lines of a panic's message that are repeated at the end, where a long log is read first.
 const MESSAGE_LINES: usize = 6;
@@ -9,6 +11,8 @@ const LINE_LENGTH: usize = 400;
 #[derive(Debug, Default)]
 pub(super) struct Report {
     passed: u64,
+    /// Number of skipped tests for each reason.
+    skipped: BTreeMap<String, u64>,
     panics: Vec<String>,
     /// Lines of the current panic that are still wanted.
     wanted: usize,
@@ -27,6 +31,22 @@ impl Report {
             self.wanted -= 1;
             self.panics.push(line.chars().take(LINE_LENGTH).collect());
         }
+    }
+
+    /// Counts a test that cannot run here.
+    pub(super) fn skip(&mut self, reason: &str) {
+        *self.skipped.entry(reason.to_owned()).or_default() += 1;
+    }
+
+    /// The last line of a run in which no test failed.
+    pub(super) fn summary(&self) -> String {
+        let (passed, skipped) = (self.passed, self.skipped.values().sum::<u64>());
+        let mut parts = vec![format!(
+            "tests: {passed} passed, 0 failed, {skipped} skipped"
+        )];
+        let reasons = self.skipped.iter();
+        parts.extend(reasons.map(|(reason, count)| format!("({count}: {reason})")));
+        parts.join(" ")
     }
 
     /// Number of tests that passed.
@@ -58,12 +78,17 @@ mod tests {
 
     #[test]
     fn the_closing_line_of_each_harness_tells_how_many_tests_passed() {
-        let report = report_of(
+        let mut report = report_of(
             "test a_test ... ok\n\
              test result: ok. 12 passed; 0 failed; 0 ignored; 0 measured; 3 filtered out\n\
              test result: ok. 1 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out",
         );
         assert_eq!((report.passed(), report.panics().as_str()), (13, ""));
+        for reason in ["needs b", "needs a", "needs b"] {
+            report.skip(reason);
+        }
+        let summary = "tests: 13 passed, 0 failed, 3 skipped (1: needs a) (2: needs b)";
+        assert_eq!(report.summary(), summary);
     }
 
     #[test]
