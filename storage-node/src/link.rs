@@ -154,7 +154,7 @@ impl Link {
     pub async fn which_missing(&self, question: &WhichMissing) -> Result<Missing> {
         match self {
             Self::Embedded(node) => {
-                let blobs = inside(node, node.missing_blobs(&question.blobs).await)?;
+                let blobs = inside(node, node.blobs.missing(&question.blobs).await)?;
                 Ok(Missing { blobs })
             }
             Self::Remote(node) => node.ask("missing", question).await,
@@ -166,7 +166,7 @@ impl Link {
         match self {
             Self::Embedded(node) => {
                 let bytes = Box::pin(stream::once(async { Ok(bytes) }));
-                inside(node, node.blob_put(sha256, bytes).await)
+                inside(node, node.blobs.put(sha256, bytes).await)
             }
             Self::Remote(node) => node.put_blob(sha256, bytes).await,
         }
@@ -175,7 +175,7 @@ impl Link {
     /// Reads a blob and checks its hash. `None` when the node does not have it.
     pub async fn read_blob(&self, sha256: Digest) -> Result<Option<Vec<u8>>> {
         match self {
-            Self::Embedded(node) => inside(node, node.blob_bytes(sha256).await),
+            Self::Embedded(node) => inside(node, node.blobs.read(sha256).await),
             Self::Remote(node) => node.read_blob(sha256).await,
         }
     }
@@ -183,7 +183,7 @@ impl Link {
     /// Certificate of a block that holds a Policy, from a public route. It is not verified.
     pub async fn certificate(&self, height: u64) -> Result<Option<String>> {
         match self {
-            Self::Embedded(node) => inside(node, node.certificate(height).await),
+            Self::Embedded(node) => inside(node, node.certificates.of_policy(height).await),
             Self::Remote(node) => public_text(node, &format!("certificates/{height}")).await,
         }
     }
@@ -191,7 +191,7 @@ impl Link {
     /// The newest checkpoint, from a public route. It is not verified.
     pub async fn checkpoint(&self) -> Result<Option<String>> {
         match self {
-            Self::Embedded(node) => inside(node, node.checkpoint().await),
+            Self::Embedded(node) => inside(node, node.log.checkpoint().await),
             Self::Remote(node) => public_text(node, "checkpoint").await,
         }
     }
@@ -200,7 +200,7 @@ impl Link {
     /// releases do not know this request.
     pub async fn note_restored(&self, signed: &[Vec<u8>]) -> Result<()> {
         match self {
-            Self::Embedded(node) => inside(node, node.note_restored(signed).await),
+            Self::Embedded(node) => inside(node, node.notices.keep(signed).await),
             Self::Remote(node) => node.ask("restored", &signed).await,
         }
     }
@@ -208,7 +208,7 @@ impl Link {
     /// Reads committed blocks in order.
     pub async fn read_blocks(&self, question: &ReadBlocks) -> Result<Blocks> {
         match self {
-            Self::Embedded(node) => inside(node, node.blocks(question.from).await),
+            Self::Embedded(node) => inside(node, node.log.blocks(question.from).await),
             Self::Remote(node) => node.ask("blocks", question).await,
         }
     }

@@ -87,7 +87,7 @@ impl MaintenanceIntervals {
         loop {
             tokio::select! {
                 () = tokio::time::sleep(wait) => {}
-                () = node.wait_for_damaged_record() => {}
+                () = node.damage.wait_for_record() => {}
             }
             match node.scrub(&peers.links(node), self.scrub_pause).await {
                 Ok(scrubbed) => {

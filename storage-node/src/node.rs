@@ -9,44 +9,60 @@ mod clean;
 mod commit;
 mod damage;
 mod evidence;
-mod health;
 mod jobs;
+mod log;
 mod prepare;
-mod read;
 mod recover;
 mod restored;
 mod reuse;
 mod scrub;
-mod source_chunks;
 mod state;
 
-use super::approvals::Approvals;
-use super::checks::Checks;
-use super::db::Db;
-use super::error::{Result, StorageError};
-use super::keys::Keys;
-use super::opening;
-use super::quorum::Quorum;
-use super::rebuild::is_block;
-use super::wire::{AcceptedBlock, Identity, LeafList, Place, Refusal};
+use crate::approvals::Approvals;
+use crate::checks::Checks;
+use crate::db::Db;
+use crate::error::{Result, StorageError};
+use crate::keys::Keys;
+use crate::link::Link;
+use crate::opening;
+use crate::quorum::Quorum;
+use crate::rebuild::is_block;
+use crate::wire::{AcceptedBlock, Identity, Place, Refusal};
 pub use blobs::BlobStream;
+use blobs::Blobs;
+use bundle::Bundles;
 pub use bundle::{BundleRequest, BundleText};
+use catch_up::CatchUp;
+use certificates::Certificates;
 pub use clean::CleanReport;
+use clean::Cleanup;
+use damage::Damage;
+use evidence::EvidenceStore;
+use jobs::Jobs;
 pub(super) use jobs::StoredJob;
+use log::Log;
 use platform::clock::{Clock, TrustedTime};
 use platform::data_dir::DataDir;
+use platform::entropy::random_bytes;
+use recover::Recovery;
+use restored::RestoreNotices;
 pub use restored::{ballot_after_copy, distrust_copy, policy_of_copy};
+use reuse::ReuseCheck;
+use scrub::Scrub;
 pub use scrub::ScrubReport;
 use server::database::Probe;
 use server::places::Places;
 use shared::ids::{AckKey, ChainId, Digest, LeaderKey};
-use shared::ledger::entry::{Entry, kind_of};
 pub(super) use state::State;
-use std::net::IpAddr;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex as StdMutex, PoisonError, RwLock};
+use std::sync::{Arc, Mutex as StdMutex, RwLock};
+use std::time::Duration;
 use tokio::sync::{Mutex, MutexGuard, Notify};
-use tokio_util::sync::CancellationToken;
+
+/// Meta entry that the write check changes.
+const PROBE: &str = "probe";
+/// Meta entry with the record of the trusted time.
+const TIME: &str = "time";
 
 #[derive(Debug, Clone)]
 pub struct NodeSettings {
@@ -62,8 +78,18 @@ pub struct NodeSettings {
     pub goes_on_from_copies: bool,
 }
 
+/// Answers the leader's PREPARE, APPEND and COMMIT. Its parts work without the lock of the state.
 #[derive(Debug)]
 pub struct StorageNode {
+    pub log: Arc<Log>,
+    pub blobs: Arc<Blobs>,
+    pub damage: Arc<Damage>,
+    pub(crate) bundles: Bundles,
+    pub(crate) certificates: Certificates,
+    pub(crate) evidence: EvidenceStore,
+    pub(crate) jobs: Jobs,
+    pub(crate) notices: RestoreNotices,
+    reuse: ReuseCheck,
     db: Db,
     keys: Keys,
     settings: NodeSettings,
@@ -74,20 +100,11 @@ pub struct StorageNode {
     checks: Arc<Checks>,
     /// Locked while the node promises, accepts or commits.
     state: Mutex<State>,
-    /// Copy of the state for reads, which do not wait for a block.
-    view: RwLock<Arc<View>>,
     /// Policy 0 that a leader has offered to the wiped node.
     offered: StdMutex<Option<Vec<u8>>>,
     was_offered: Notify,
-    /// Starts the next scrub early.
-    found_damage: Notify,
-    scrub_counts: StdMutex<damage::ScrubCounts>,
-    /// Cancelled when the database is damaged and only opening the node again helps.
-    given_up: CancellationToken,
     /// Height and header hash of the last block before the database was set aside, if known.
     last_block: Option<(u64, Digest)>,
-    /// Limits the bundles that are made at once.
-    bundles: Arc<Places<IpAddr>>,
     /// Keeps the directory locked while the node is open.
     data: Arc<DataDir>,
 }
@@ -144,9 +161,51 @@ impl StorageNode {
     ) -> anyhow::Result<Arc<Self>> {
         let (db, keys, state) = opening::open(&data, &settings.name, clock.now()).await?;
         let last_block = opening::last_block(&data)?;
-        let time = health::trusted_time(&db, &state, clock.clone()).await?;
-        let view = RwLock::new(Arc::new(state.view()));
+        let time = trusted_time(&db, &state, clock.clone()).await?;
+        let damage = Arc::new(Damage::new(settings.name.clone(), data.clone()));
+        let log = Arc::new(Log {
+            db: db.clone(),
+            damage: damage.clone(),
+            view: RwLock::new(Arc::new(state.view())),
+        });
+        let blobs = Arc::new(Blobs {
+            db: db.clone(),
+            clock: clock.clone(),
+            checks: checks.clone(),
+            damage: damage.clone(),
+            max_bytes: settings.max_blob_bytes,
+        });
         Ok(Arc::new(Self {
+            bundles: Bundles {
+                db: db.clone(),
+                log: log.clone(),
+                blobs: blobs.clone(),
+                places: Places::new(bundle::MAX_AT_ONCE, bundle::MAX_OF_ADDRESS),
+            },
+            certificates: Certificates {
+                db: db.clone(),
+                log: log.clone(),
+            },
+            evidence: EvidenceStore {
+                db: db.clone(),
+                clock: clock.clone(),
+            },
+            jobs: Jobs {
+                db: db.clone(),
+                log: log.clone(),
+            },
+            notices: RestoreNotices {
+                db: db.clone(),
+                log: log.clone(),
+            },
+            reuse: ReuseCheck {
+                db: db.clone(),
+                log: log.clone(),
+                blobs: blobs.clone(),
+            },
+            log,
+            blobs,
+            damage,
             db,
             keys,
             settings,
@@ -155,14 +214,9 @@ impl StorageNode {
             probe: Probe::default(),
             checks,
             state: Mutex::new(state),
-            view,
             offered: StdMutex::default(),
             was_offered: Notify::new(),
-            found_damage: Notify::new(),
-            scrub_counts: StdMutex::default(),
-            given_up: CancellationToken::new(),
             last_block,
-            bundles: Places::new(bundle::MAX_AT_ONCE, bundle::MAX_OF_ADDRESS),
             data,
         }))
     }
@@ -199,8 +253,7 @@ impl StorageNode {
     }
 
     pub(super) fn view(&self) -> Arc<View> {
-        let view = self.view.read().unwrap_or_else(PoisonError::into_inner);
-        view.clone()
+        self.log.view()
     }
 
     pub(super) const fn db(&self) -> &Db {
@@ -245,7 +298,7 @@ impl StorageNode {
             });
         }
         let header = entries.pop().unwrap_or_default();
-        let leaf_lists = self.leaf_lists(chain, &entries).await?;
+        let leaf_lists = self.log.leaf_lists(chain, &entries).await?;
         Ok(Some(AcceptedBlock {
             ballot: row.ballot,
             header,
@@ -254,27 +307,47 @@ impl StorageNode {
         }))
     }
 
-    /// Leaf lists of the jobs and sources in `entries`, as far as they are known here.
-    pub(super) async fn leaf_lists(
-        &self,
-        chain: ChainId,
-        entries: &[Vec<u8>],
-    ) -> Result<Vec<LeafList>> {
-        let mut lists = Vec::new();
-        for entry in entries {
-            if !matches!(kind_of(entry), Some("Job" | "Run" | "Source" | "Publ")) {
-                continue;
-            }
-            let input_root = match Entry::decode(chain, entry) {
-                Ok(Entry::Job(signed)) => signed.job().input_root,
-                Ok(Entry::Source(source)) => source.root,
-                _ => continue,
-            };
-            if let Some(sha256) = self.db.leaf_list(input_root).await? {
-                lists.push(LeafList { input_root, sha256 });
-            }
-        }
-        Ok(lists)
+    /// Checks that the database takes writes, without which the node acknowledges nothing. The
+    /// error says why not. Each check writes another value, as SQLite does not write a row that
+    /// stays the same.
+    pub async fn check_writable(&self) -> Result<(), &'static str> {
+        let value = random_bytes::<8>();
+        self.probe.ask(self.db().keep_meta(PROBE, &value)).await
+    }
+
+    /// Saves the trusted time for the next start.
+    pub async fn save_time(&self) -> Result<()> {
+        let record = self.time.record();
+        self.db().keep_meta(TIME, record.as_bytes()).await
+    }
+
+    pub async fn database_bytes(&self) -> Result<u64> {
+        self.db().size_bytes().await
+    }
+
+    /// Takes missed blocks and the chunks of sources from the other nodes, and returns the new end
+    /// of the log. Nodes that do not answer or send wrong blocks are logged and skipped.
+    pub async fn catch_up(&self, others: &[Link]) -> Result<Place> {
+        CatchUp { node: self, others }.run().await
+    }
+
+    /// Recovers a wiped node that knows its ledger: it catches up and asks `others` what it may
+    /// have forgotten. Returns whether the node takes part again. If too few of them answer, try
+    /// again later.
+    pub async fn recover(&self, others: &[Link]) -> Result<bool> {
+        Recovery { node: self, others }.run().await
+    }
+
+    /// Compares every record with its hash and repairs damaged ones. Sleeps for `pause` after each
+    /// record, so that other work is not delayed.
+    pub async fn scrub(&self, others: &[Link], pause: Duration) -> Result<ScrubReport> {
+        Scrub { node: self, others }.run(pause).await
+    }
+
+    /// Expires the outputs of jobs that ended more than `keep_days` ago, and deletes blobs that
+    /// nothing names.
+    pub async fn clean(&self, keep_days: u32) -> Result<CleanReport> {
+        Cleanup { node: self }.run(keep_days).await
     }
 }
 
@@ -298,12 +371,15 @@ impl Locked<'_> {
     /// Ends the change: the state in memory matches the database again.
     fn done(mut self) {
         self.state.end_change();
-        let view = Arc::new(self.state.view());
-        let mut shown = self
-            .node
-            .view
-            .write()
-            .unwrap_or_else(PoisonError::into_inner);
-        *shown = view;
+        self.node.log.set_view(self.state.view());
     }
+}
+
+/// Restores the trusted time from its record or, without one, from the time of the last block.
+async fn trusted_time(db: &Db, state: &State, clock: Clock) -> Result<TrustedTime> {
+    let record = db.meta(TIME).await?;
+    let record = record.and_then(|record| String::from_utf8(record).ok());
+    let head = state.ledger.as_ref().and_then(|ledger| ledger.tip.head);
+    let newest = head.map(|head| head.time_ms);
+    Ok(TrustedTime::resume(clock, record.as_deref(), newest))
 }

@@ -146,7 +146,7 @@ impl LedgerReads {
         // database is damaged will be wiped.
         let whole = embedded
             .iter()
-            .filter(|node| !node.view().wiped && !node.has_damaged_database());
+            .filter(|node| !node.view().wiped && !node.damage.affects_database());
         let whole: Vec<Arc<StorageNode>> = whole.cloned().collect();
         if !whole.is_empty() {
             return ReadFrom::Nodes(whole);

@@ -120,7 +120,7 @@ pub async fn run_storage(
         () = stop.cancelled() => Ok(()),
         ended = server.ended() => ended,
         () = rounds.maintain(&node, &peers, config.keep_days) => Ok(()),
-        () = node.wait_for_damaged_database() => Err(anyhow!(
+        () = node.damage.wait_for_database() => Err(anyhow!(
             "the storage node's database is damaged; start it again: it then recovers from the other storage nodes"
         )),
     };

@@ -61,7 +61,7 @@ impl StorageNodes {
             async move {
                 tokio::select! {
                     () = Box::pin(rounds.maintain(node, &peers, keep_days)) => {}
-                    () = node.wait_for_damaged_database() => pause.cancel(),
+                    () = node.damage.wait_for_database() => pause.cancel(),
                 }
             }
         });
@@ -183,7 +183,7 @@ impl Opening<'_> {
         for node in nodes
             .embedded
             .iter_mut()
-            .filter(|node| node.has_damaged_database())
+            .filter(|node| node.damage.affects_database())
         {
             let opened = node.reopen_node().await;
             *node = opened.with_context(|| format!("the storage node {}", node.name()))?;

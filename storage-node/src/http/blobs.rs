@@ -38,7 +38,7 @@ pub(super) async fn put(
     claim.verify(&parts, sha256)?;
     let caller = claim.use_once(&api, &api.blob_nonces)?;
     let put = match check_chain(&api, caller.chain) {
-        Ok(()) => api.node.blob_put(sha256, pieces(body)).await,
+        Ok(()) => api.node.blobs.put(sha256, pieces(body)).await,
         Err(refusal) => Err(refusal.into()),
     };
     if let Err(StorageError::BrokenOff(error)) = &put {

@@ -159,7 +159,7 @@ pub(super) async fn results(
     let Some(first) = first else {
         return Ok(Json(page));
     };
-    let (tasks, has_more) = api.node.stored_tasks(id, first, MAX_PAGE).await?;
+    let (tasks, has_more) = api.node.jobs.tasks(id, first, MAX_PAGE).await?;
     page.more = has_more;
     let chain = api.node.view().chain.ok_or_else(no_ledger)?;
     let mut room = MAX_INLINE_BYTES;
@@ -175,7 +175,7 @@ pub(super) async fn results(
         }
         room = room.saturating_sub(len);
         let output = match &cert {
-            Some(cert) => api.node.blob_bytes(cert.outcome.output_sha256).await?,
+            Some(cert) => api.node.blobs.read(cert.outcome.output_sha256).await?,
             None => None,
         };
         page.last_task = Some(task.task);
@@ -238,13 +238,14 @@ pub(super) async fn program(
     let (name, version) = program.split_once('@').ok_or_else(missing)?;
     let found = api.node.db().find_program(name, version).await?;
     let (index, withdrawn) = found.ok_or_else(missing)?;
-    let (Some(chain), Some(entries)) = (api.node.view().chain, api.node.entries(index, 1).await?)
+    let (Some(chain), Some(entries)) =
+        (api.node.view().chain, api.node.log.entries(index, 1).await?)
     else {
         return Err(missing());
     };
     let signed = entries.into_iter().next().unwrap_or_default();
     let (prog, _) = Prog::decode_signed(chain, &signed).map_err(ApiError::internal)?;
-    let manifest = api.node.blob_bytes(prog.manifest_sha256).await?;
+    let manifest = api.node.blobs.read(prog.manifest_sha256).await?;
     let module_bytes = api.node.db().blob_len(prog.module_sha256).await?;
     let view = ProgramView {
         name: prog.name,
@@ -258,7 +259,7 @@ pub(super) async fn program(
         manifest: manifest.ok_or_else(missing)?,
         prog: signed,
         index: Some(index),
-        created_at_ms: api.node.time_of(index).await?,
+        created_at_ms: api.node.jobs.time_of(index).await?,
         withdrawn: withdrawn.then(|| "the ledger says why".to_owned()),
         speed: None,
         notes: None,
@@ -292,7 +293,7 @@ async fn stream(api: &StorageApi, sha256: Digest, caching: &str) -> Result<Respo
 async fn own_job(api: &StorageApi, id: JobId, parts: &Parts) -> Result<StoredJob, ApiError> {
     let chain = api.node.view().chain.ok_or_else(no_ledger)?;
     let credentials = signer(api, chain, parts)?;
-    let job = api.node.stored_job(id).await?;
+    let job = api.node.jobs.get(id).await?;
     let job = job.filter(|job| job.signed.job().submitter_key == credentials.key);
     let job = job.ok_or_else(|| ApiError::not_found("job"))?;
     // Remember the nonce only now: anyone can make a key and sign, and strangers must not fill the

@@ -130,7 +130,7 @@ pub(super) async fn missing(State(api): Api, request: Request) -> Answered {
     let (caller, asked): (_, WhichMissing) =
         question(&api, request, AllowedCaller::LeaderOrPeer).await?;
     let missing = match check_chain(&api, caller.chain) {
-        Ok(()) => api.node.missing_blobs(&asked.blobs).await,
+        Ok(()) => api.node.blobs.missing(&asked.blobs).await,
         Err(refusal) => Err(StorageError::from(refusal)),
     };
     let missing = missing.map(|blobs| Missing { blobs });
@@ -141,7 +141,7 @@ pub(super) async fn blocks(State(api): Api, request: Request) -> Answered {
     let (caller, asked): (_, ReadBlocks) =
         question(&api, request, AllowedCaller::LeaderOrPeer).await?;
     let blocks = match check_chain(&api, caller.chain) {
-        Ok(()) => api.node.blocks(asked.from).await,
+        Ok(()) => api.node.log.blocks(asked.from).await,
         Err(refusal) => Err(refusal.into()),
     };
     signed(&api, &caller, blocks, always_ok)
@@ -151,7 +151,7 @@ pub(super) async fn restored(State(api): Api, request: Request) -> Answered {
     let (caller, notices): (_, Vec<Vec<u8>>) =
         question(&api, request, AllowedCaller::Leader).await?;
     let kept = match check_chain(&api, caller.chain) {
-        Ok(()) => api.node.note_restored(&notices).await,
+        Ok(()) => api.node.notices.keep(&notices).await,
         Err(refusal) => Err(refusal.into()),
     };
     signed(&api, &caller, kept, always_ok)

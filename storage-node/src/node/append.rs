@@ -1,15 +1,15 @@
 //! APPEND: checks a block in the order of LEDGER.md section 5, stores it in one synced transaction
 //! and signs an Ack.
 
-use super::super::body;
-use super::super::check::{self, Broken, Checked};
-use super::super::db::NewAccepted;
-use super::super::error::{Result, StorageError};
-use super::super::wire::{Append, AppendAnswer, CommitProof};
 use super::StorageNode;
 use super::blobs::{BlobCheck, InlineBlobs};
 use super::prepare::check_ballot;
 use super::state::{Accepted, Ledger, State};
+use crate::body;
+use crate::check::{self, Broken, Checked};
+use crate::db::NewAccepted;
+use crate::error::{Result, StorageError};
+use crate::wire::{Append, AppendAnswer, CommitProof};
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::{Digest, LeaderKey};
 use shared::ledger::ack::Ack;
@@ -29,13 +29,13 @@ impl StorageNode {
         check_ballot(append.ballot)?;
         let mut locked = self.lock().await?;
         let appended = self.append_locked(&mut locked.state, append).await;
-        let appended = self.report_damage(appended)?;
+        let appended = self.damage.report(appended)?;
         locked.done();
         Ok(appended)
     }
 
     async fn append_locked(&self, state: &mut State, append: Arc<Append>) -> Result<AppendAnswer> {
-        self.compare_header(state, &append.header).await?;
+        self.evidence.compare_header(state, &append.header).await?;
         if append.ballot < state.promised {
             let promised = state.promised;
             return Ok(AppendAnswer::StaleBallot { promised });
@@ -151,7 +151,7 @@ impl StorageNode {
     /// millisecond later than the previous header always passes, so a clock that was set back does
     /// not stop the ledger.
     fn check_clock(&self, ledger: &Ledger, header: &Header) -> Option<AppendAnswer> {
-        let node_ms = self.clock().now();
+        let node_ms = self.clock.now();
         let earliest = ledger.tip.head.map(|head| head.time_ms.plus(1));
         let is_ahead =
             header.time_ms.since(node_ms) > MAX_AHEAD_MS && Some(header.time_ms) > earliest;
@@ -179,7 +179,9 @@ impl StorageNode {
         if let Err(refused) = self.check_policy(ledger, &decoded, approval) {
             return Ok(Err(refused));
         }
-        let noting = self.note_leaf_lists(&decoded, &append.leaf_lists, inline);
+        let noting = self
+            .blobs
+            .note_leaf_lists(&decoded, &append.leaf_lists, inline);
         let leaf_lists = match noting.await? {
             BlobCheck::Fine(leaf_lists) => leaf_lists,
             refused => return Ok(Err(refused.into_refusal())),
@@ -194,7 +196,8 @@ impl StorageNode {
         );
         let checked = checking.await;
         if approval == Approval::Given {
-            self.compare_with_quorum(ledger, append, &checked);
+            self.damage
+                .compare_with_quorum(ledger, self.view().wiped, append, &checked);
         }
         let mut checked = match checked? {
             Ok(checked) => checked,
@@ -205,12 +208,12 @@ impl StorageNode {
             Approval::Needed => &[],
         };
         let (entries, leaf_lists) = (&checked.block.entries, &checked.leaf_lists);
-        let present = self.check_blobs(entries, leaf_lists, inline, may_lack);
+        let present = self.blobs.check(entries, leaf_lists, inline, may_lack);
         checked.gone = match present.await? {
             BlobCheck::Fine(gone) => gone,
             refused => return Ok(Err(refused.into_refusal())),
         };
-        let reuse = self.check_reuse(&checked, inline, approval).await?;
+        let reuse = self.reuse.check(&checked, inline, approval).await?;
         Ok(reuse.map_or(Ok(checked), |refusal| Err(broken(refusal))))
     }
 
@@ -251,7 +254,7 @@ impl StorageNode {
         let header = &checked.block.header;
         let (height, header_hash) = (header.height, checked.block.header_hash);
         let body = body::encode(&append.entries, &append.header);
-        let now = self.clock().now();
+        let now = self.clock.now();
         let (promised, ballot) = match ballot {
             Ballot::Leader(ballot) => (ballot.max(state.promised), ballot),
             Ballot::Others(ballot) => (state.promised, ballot),
@@ -361,7 +364,7 @@ impl StorageNode {
         let header = entries.pop().unwrap_or_default();
         let append = Arc::new(Append {
             ballot: accepted.ballot,
-            leaf_lists: self.leaf_lists(ledger.chain, &entries).await?,
+            leaf_lists: self.log.leaf_lists(ledger.chain, &entries).await?,
             header,
             entries,
             blobs: Vec::new(),

@@ -1,13 +1,16 @@
 //! Blobs of a block: all that the block names must be stored, each with the right hash.
 
-use super::super::check::{Broken, blobs_of};
-use super::super::db::leaf_bytes;
-use super::super::error::{Result, StorageError};
-use super::super::wire::{AppendAnswer, LeafList, MAX_DIGESTS, Refusal};
-use super::StorageNode;
 use super::append::LeafListMap;
+use super::damage::Damage;
+use crate::check::{Broken, blobs_of};
+use crate::checks::Checks;
+use crate::db::{Db, leaf_bytes};
+use crate::error::{Result, StorageError};
+use crate::link::Link;
+use crate::wire::{AppendAnswer, LeafList, MAX_DIGESTS, Refusal};
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _};
+use platform::clock::Clock;
 use shared::crypto::merkle::TreeHasher;
 use shared::guest::rewrite::{FIRST_REWRITER, REWRITER, RewriteError};
 use shared::ids::Digest;
@@ -15,8 +18,9 @@ use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::ledger::entry::Entry;
 use shared::program::Prog;
 use shared::source::{Source, bytes_of};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::pin::Pin;
+use std::sync::Arc;
 
 /// A request for a blob is recorded again after this time, ms. It must be well below the day after
 /// which unused blobs are deleted.
@@ -73,11 +77,21 @@ impl<'a> InlineBlobs<'a> {
     }
 }
 
-impl StorageNode {
+/// The blobs that a node stores.
+#[derive(Debug)]
+pub struct Blobs {
+    pub(super) db: Db,
+    pub(super) clock: Clock,
+    pub(super) checks: Arc<Checks>,
+    pub(super) damage: Arc<Damage>,
+    pub(super) max_bytes: u64,
+}
+
+impl Blobs {
     /// Stores a blob once all of it has come and its hash is `sha256`.
-    pub async fn blob_put(&self, sha256: Digest, mut bytes: BlobStream) -> Result<()> {
-        let max = self.settings.max_blob_bytes;
-        let mut writer = self.db().blob_writer(max, self.clock().now());
+    pub async fn put(&self, sha256: Digest, mut bytes: BlobStream) -> Result<()> {
+        let max = self.max_bytes;
+        let mut writer = self.db.blob_writer(max, self.clock.now());
         while let Some(piece) = bytes.next().await {
             writer
                 .push(&piece.map_err(StorageError::BrokenOff)?)
@@ -88,39 +102,39 @@ impl StorageNode {
     }
 
     /// Reads a blob and checks its hash. `None` when it is not stored.
-    pub async fn blob_bytes(&self, sha256: Digest) -> Result<Option<Vec<u8>>> {
-        if self.db().blob_len(sha256).await?.is_none() {
+    pub async fn read(&self, sha256: Digest) -> Result<Option<Vec<u8>>> {
+        if self.db.blob_len(sha256).await?.is_none() {
             return Ok(None);
         }
-        let bytes = self.db().blob_bytes(sha256).await?;
+        let bytes = self.db.blob_bytes(sha256).await?;
         if Digest::of(&bytes) == sha256 {
             return Ok(Some(bytes));
         }
-        self.report_damage(Err(StorageError::Damaged {
+        self.damage.report(Err(StorageError::Damaged {
             what: format!("blob {sha256}"),
         }))
     }
 
     /// Returns those of these blobs that are not stored. The others are kept for at least a day, as
     /// a block will soon name them.
-    pub async fn missing_blobs(&self, blobs: &[Digest]) -> Result<Vec<Digest>> {
+    pub async fn missing(&self, blobs: &[Digest]) -> Result<Vec<Digest>> {
         if blobs.len() > MAX_DIGESTS {
             let words = format!("at most {MAX_DIGESTS} blobs in one question");
             return Err(Refusal::Limit(words).into());
         }
         let wanted = blobs.iter().copied().collect();
-        let mut found = self.db().blobs(&wanted).await?;
-        let now = self.clock().now();
+        let mut found = self.db.blobs(&wanted).await?;
+        let now = self.clock.now();
         let old = found
             .iter()
             .filter(|(_, info)| now.since(info.asked_at_ms) >= ASKED_AGAIN_MS);
         let old: Vec<Digest> = old.map(|(sha256, _)| *sha256).collect();
         if !old.is_empty() {
-            let mut tx = self.db().tx("keep_blobs").await?;
+            let mut tx = self.db.tx("keep_blobs").await?;
             tx.keep_blobs(&old, now).await?;
             tx.commit().await?;
             // One of them may have been deleted just before.
-            found = self.db().blobs(&wanted).await?;
+            found = self.db.blobs(&wanted).await?;
         }
         let missing = blobs.iter().filter(|blob| !found.contains_key(blob));
         Ok(missing.copied().collect())
@@ -139,7 +153,7 @@ impl StorageNode {
             let Some(leaves) = Leaves::of(entry) else {
                 continue;
             };
-            if let Some(sha256) = self.db().leaf_list(leaves.root).await? {
+            if let Some(sha256) = self.db.leaf_list(leaves.root).await? {
                 lists.insert(leaves.root, sha256);
                 continue;
             }
@@ -175,7 +189,7 @@ impl StorageNode {
         let came = inline.0.get(&sha256).copied();
         let len = match came {
             Some(bytes) => Some(bytes.len() as u64),
-            None => self.db().blob_len(sha256).await?,
+            None => self.db.blob_len(sha256).await?,
         };
         let Some(len) = len else {
             return Ok(BlobCheck::Missing(BTreeSet::from([sha256])));
@@ -188,7 +202,7 @@ impl StorageNode {
         if let Some(bytes) = came {
             root.push(bytes);
         } else {
-            let mut pieces = std::pin::pin!(self.db().blob_read(sha256));
+            let mut pieces = std::pin::pin!(self.db.blob_read(sha256));
             while let Some(piece) = pieces.next().await {
                 root.push(&piece?);
             }
@@ -201,9 +215,9 @@ impl StorageNode {
             );
             return Ok(BlobCheck::Broken(Broken::new(0, words)));
         }
-        let mut tx = self.db().tx("note_leaf_list").await?;
+        let mut tx = self.db.tx("note_leaf_list").await?;
         if let Some(bytes) = came {
-            tx.put_blobs(&[(sha256, bytes)], self.clock().now()).await?;
+            tx.put_blobs(&[(sha256, bytes)], self.clock.now()).await?;
         }
         tx.put_leaf_list(root, sha256).await?;
         tx.commit().await?;
@@ -213,7 +227,7 @@ impl StorageNode {
     /// Checks that outputs, modules, manifests and leaf lists are stored or came with the block
     /// (step 6 of APPEND). Outputs in `may_lack` may be missing; those that are missing are
     /// returned.
-    pub(super) async fn check_blobs(
+    pub(super) async fn check(
         &self,
         entries: &[Entry],
         leaf_lists: &LeafListMap,
@@ -225,7 +239,7 @@ impl StorageNode {
             .flat_map(|entry| blobs_of(entry, leaf_lists))
             .filter(|sha256| !inline.0.contains_key(sha256))
             .collect::<BTreeSet<_>>();
-        let stored = self.db().blobs(&named).await?;
+        let stored = self.db.blobs(&named).await?;
         let may_lack: BTreeSet<&Digest> = may_lack.iter().collect();
         let mut missing = named;
         missing.retain(|sha256| !stored.contains_key(sha256));
@@ -287,7 +301,7 @@ impl StorageNode {
     ) -> Result<Vec<Leaf>> {
         let list = match inline.0.get(&sha256) {
             Some(bytes) => bytes.to_vec(),
-            None => self.db().blob_bytes(sha256).await?,
+            None => self.db.blob_bytes(sha256).await?,
         };
         decode_chunk_list(&list).map_err(|_| StorageError::BlobGone(sha256))
     }
@@ -322,11 +336,45 @@ impl StorageNode {
     ) -> Result<Result<Digest, RewriteError>> {
         let original = match inline.0.get(&original) {
             Some(bytes) => bytes.to_vec(),
-            None => self.db().blob_bytes(original).await?,
+            None => self.db.blob_bytes(original).await?,
         };
         let checks = self.checks.clone();
         let rewriting = tokio::task::spawn_blocking(move || checks.rewritten(version, &original));
         Ok(rewriting.await?)
+    }
+
+    /// Fetches a blob from the first node that has it. Returns whether one had it.
+    pub(super) async fn fetch(&self, sha256: Digest, others: &[Link]) -> Result<bool> {
+        for other in others {
+            match other.read_blob(sha256).await {
+                Ok(Some(bytes)) => {
+                    let bytes = bytes::Bytes::from(bytes);
+                    let bytes = Box::pin(futures_util::stream::once(async { Ok(bytes) }));
+                    self.put(sha256, bytes).await?;
+                    return Ok(true);
+                }
+                Ok(None) => {}
+                Err(error) => tracing::debug!(%error, "fetching a blob"),
+            }
+        }
+        Ok(false)
+    }
+
+    /// Adds the chunks in the list with this root.
+    pub(super) async fn chunks_of(&self, root: Digest, live: &mut HashSet<Digest>) -> Result<()> {
+        let Some(list) = self.db.leaf_list(root).await? else {
+            return Ok(());
+        };
+        let mut pieces = std::pin::pin!(self.db.blob_read(list));
+        let mut rest: Vec<u8> = Vec::new();
+        while let Some(piece) = pieces.next().await {
+            rest.extend_from_slice(&piece?);
+            let leaves = rest.chunks_exact(Leaf::CHUNK_LEN);
+            let remainder = leaves.remainder().to_vec();
+            live.extend(leaves.filter_map(|leaf| Digest::from_slice(leaf.get(..32)?)));
+            rest = remainder;
+        }
+        Ok(())
     }
 }
 

@@ -1,18 +1,21 @@
 //! Proof bundle of a job (LEDGER.md section 3). Only the indexes of its entries are in memory,
 //! eight bytes each. The text is made piece by piece, so a job may have a million tasks.
+//!
+//! Taken results in a proof bundle. A Same covers many tasks, and readers check all of it. So a
+//! bundle of some tasks also has the entries that are needed to check the Same's other tasks.
 
 mod hashes;
 mod indexes;
-mod taken;
 mod text;
 
-use super::super::db::{BlockRow, JobPlace, PolicyPlace};
-use super::super::error::{Result, StorageError};
-use super::super::wire::Refusal;
-use super::StorageNode;
+use super::blobs::Blobs;
+use super::log::Log;
+use crate::db::{BlockRow, Db, JobPlace, PolicyPlace};
+use crate::error::{Result, StorageError};
+use crate::wire::Refusal;
 use hashes::Hashes;
 use indexes::BundleIndexes;
-use server::places::Full;
+use server::places::{Full, Places};
 use server::rate::network;
 use shared::ids::{ChainId, Digest, JobId};
 use shared::job::leaf::decode_subset_list;
@@ -32,6 +35,9 @@ pub(super) const MAX_AT_ONCE: usize = 24;
 pub(super) const MAX_OF_ADDRESS: usize = 3;
 /// Decisions that are read in one query.
 const PAGE: u32 = 4096;
+
+/// Decisions that are read in one query. Usually the first one settles the matter.
+const OUTCOME_PAGE: u32 = 64;
 
 /// Which bundle a reader asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,17 +79,26 @@ struct Head {
     checkpoint: Note,
 }
 
-impl StorageNode {
+/// Makes proof bundles, a limited number at once.
+#[derive(Debug)]
+pub(crate) struct Bundles {
+    pub(super) db: Db,
+    pub(super) log: Arc<Log>,
+    pub(super) blobs: Arc<Blobs>,
+    pub(super) places: Arc<Places<IpAddr>>,
+}
+
+impl Bundles {
     /// The bundle of a job under the newest certified checkpoint. `None` when the job is not under
     /// it. [`StorageError::Later`] when too many bundles are being made or a policy's certificate
     /// is missing.
-    pub async fn bundle(self: &Arc<Self>, wish: &BundleRequest) -> Result<Option<BundleText>> {
-        let place = self.bundles.take(wish.reader.map(network));
+    pub(crate) async fn make(&self, wish: &BundleRequest) -> Result<Option<BundleText>> {
+        let place = self.places.take(wish.reader.map(network));
         let place = place.map_err(|full| match full {
             Full::Total => StorageError::Later("too many bundles are being made here"),
             Full::Holder => StorageError::Later("your address is reading three bundles already"),
         })?;
-        let (Some(chain), Some(head)) = (self.view().chain, self.newest_head().await?) else {
+        let (Some(chain), Some(head)) = (self.log.view().chain, self.newest_head().await?) else {
             return Ok(None);
         };
         let Some(own) = self.parent_place(wish.job).await? else {
@@ -92,7 +107,7 @@ impl StorageNode {
         if own.index >= head.row.size {
             return Ok(None);
         }
-        let job = self.db().job(chain, own.id, own.index).await?;
+        let job = self.db.job(chain, own.id, own.index).await?;
         let all = 0..job.task_count;
         let empty = BundleIndexes::new(head.row.size, wish.tasks(job.task_count));
         let (mut gathered, mut leaves) = self.gather_all(chain, &own, &job, empty).await?;
@@ -101,7 +116,7 @@ impl StorageNode {
             (gathered, leaves) = self.gather_all(chain, &own, &job, empty).await?;
         }
         let is_whole = *gathered.tasks() == all;
-        let policies = self.db().policy_places(head.row.height).await?;
+        let policies = self.db.policy_places(head.row.height).await?;
         let after = find_pinned(&policies, wish.policy)?;
         let changes: Vec<&PolicyPlace> = policies.range(after + 1..).map(|(_, one)| one).collect();
         gathered.add_policies(&policies, after);
@@ -117,7 +132,7 @@ impl StorageNode {
             partial: !is_whole || !gathered.is_complete(),
             changes: certified,
             head: Certification {
-                record: self.record(header, head.row.size, &mut hashes).await?,
+                record: hashes.record(&self.log, header, head.row.size).await?,
                 checkpoint: head.checkpoint,
             },
             leaves,
@@ -128,7 +143,7 @@ impl StorageNode {
         })?;
         let indexes = gathered.into_indexes();
         Ok(Some(BundleText::new(
-            self.clone(),
+            self.log.clone(),
             head.row.size,
             opening.to_string(),
             indexes,
@@ -138,7 +153,7 @@ impl StorageNode {
     }
 
     async fn newest_head(&self) -> Result<Option<Head>> {
-        let Some(row) = self.db().certified().await? else {
+        let Some(row) = self.db.certified().await? else {
             return Ok(None);
         };
         let note = row.certificate.as_deref().map(read_note).transpose()?;
@@ -147,9 +162,9 @@ impl StorageNode {
 
     /// The job, or the parent of a subset job.
     async fn parent_place(&self, id: JobId) -> Result<Option<JobPlace>> {
-        let asked = self.db().job_place(id).await?;
+        let asked = self.db.job_place(id).await?;
         match asked.and_then(|job| job.parent) {
-            Some(parent) => self.db().job_place(parent).await,
+            Some(parent) => self.db.job_place(parent).await,
             None => Ok(asked),
         }
     }
@@ -184,10 +199,7 @@ impl StorageNode {
         gathered.add([Some(job.index), job.done].into_iter().flatten());
         let mut next = tasks.start;
         loop {
-            let page = self
-                .db()
-                .decision_places(job, next, tasks.end, PAGE)
-                .await?;
+            let page = self.db.decision_places(job, next, tasks.end, PAGE).await?;
             let Some(last) = page.last() else { break };
             next = last.task.saturating_add(1);
             for decision in page {
@@ -198,7 +210,7 @@ impl StorageNode {
         }
         // Read after the decisions: a certificate that was replaced meanwhile is found only by its
         // Void.
-        for void in self.db().void_places(job).await? {
+        for void in self.db.void_places(job).await? {
             if let Some(task) = of_parent(void.task) {
                 gathered.add_void(task, &void);
             }
@@ -214,11 +226,11 @@ impl StorageNode {
         gathered: &mut BundleIndexes,
     ) -> Result<BTreeMap<JobId, Vec<u8>>> {
         let mut leaves = BTreeMap::new();
-        for subset in self.db().subset_places(own.id).await? {
+        for subset in self.db.subset_places(own.id).await? {
             if subset.index >= gathered.size() {
                 continue;
             }
-            let job = self.db().job(chain, subset.id, subset.index).await?;
+            let job = self.db.job(chain, subset.id, subset.index).await?;
             let list = self.list_of(&job).await?;
             let tasks = decode_subset_list(&list).map_err(|_| StorageError::Damaged {
                 what: format!("the leaf list of job {}", subset.id),
@@ -235,9 +247,9 @@ impl StorageNode {
     }
 
     async fn list_of(&self, job: &Job) -> Result<Vec<u8>> {
-        let sha256 = self.db().leaf_list(job.input_root).await?;
+        let sha256 = self.db.leaf_list(job.input_root).await?;
         let sha256 = sha256.ok_or(StorageError::Corrupt("leaf_lists"))?;
-        let bytes = self.blob_bytes(sha256).await?;
+        let bytes = self.blobs.read(sha256).await?;
         bytes.ok_or(StorageError::BlobGone(sha256))
     }
 
@@ -252,9 +264,59 @@ impl StorageNode {
             "the certificate of a policy is missing",
         ))?;
         Ok(Certification {
-            record: self.record(policy.index, policy.size, hashes).await?,
+            record: hashes.record(&self.log, policy.index, policy.size).await?,
             checkpoint: read_note(certificate)?,
         })
+    }
+
+    /// Adds results that tasks took before they were decided again, and everything about tasks that
+    /// were decided more than once, or whose earlier task was. Without these entries, readers would
+    /// find the tasks of a Same decided twice, or that it takes a result which is void.
+    async fn gather_taken(&self, own: &JobPlace, gathered: &mut BundleIndexes) -> Result<()> {
+        for decision in self.db.revised_decisions(own).await? {
+            gathered.add_task(decision.task);
+            gathered.add_decision(decision.task, &decision);
+        }
+        // Read after the decisions, as they may be replaced meanwhile.
+        for decision in self.db.replaced_results(own).await? {
+            gathered.add_decision(decision.task, &decision);
+        }
+        for void in self.db.void_places(own).await? {
+            gathered.add_void(void.task, &void);
+        }
+        Ok(())
+    }
+
+    /// Whether a bundle of some tasks proves an outcome for `all` of them. This happens if the
+    /// others read the same inputs and took the same Certs.
+    async fn has_all_outcomes(
+        &self,
+        own: &JobPlace,
+        all: &Range<u32>,
+        gathered: &mut BundleIndexes,
+    ) -> Result<bool> {
+        if !gathered.is_complete() {
+            return Ok(false);
+        }
+        gathered.sort();
+        let requested = gathered.tasks().clone();
+        for others in [all.start..requested.start, requested.end..all.end] {
+            let mut next = others.start;
+            while next < others.end {
+                let page = self.db.decision_places(own, next, others.end, OUTCOME_PAGE);
+                let page = page.await?;
+                if page.is_empty() {
+                    return Ok(false);
+                }
+                for decision in page {
+                    if decision.task != next || !gathered.has_outcome(&decision) {
+                        return Ok(false);
+                    }
+                    next = next.saturating_add(1);
+                }
+            }
+        }
+        Ok(true)
     }
 }
 

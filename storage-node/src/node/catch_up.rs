@@ -1,23 +1,30 @@
 //! Catching up: takes missed blocks from other storage nodes. Every rule is checked, and acks of a
 //! quorum must show that each block was committed.
+//!
+//! Fetches chunks of sources from other storage nodes. The leader brings them to a quorum, and to
+//! the others only if they are not much slower.
 
-use super::super::error::Result;
-use super::super::gone::gone;
-use super::super::link::Link;
-use super::super::wire::{Append, AppendAnswer, CommittedBlock, Place, ReadBlocks};
 use super::append::{Approval, Ballot};
 use super::blobs::InlineBlobs;
 use super::state::State;
 use super::{StorageNode, Wiped};
+use crate::error::Result;
+use crate::gone::gone;
+use crate::link::Link;
+use crate::wire::{Append, AppendAnswer, CommittedBlock, Place, ReadBlocks, WhichMissing};
 use shared::ids::Digest;
 use shared::ledger::ack::Ack;
 use shared::ledger::entry::header::Header;
 use shared::ledger::rules::LedgerRule;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 /// How often a block is tried, with missing blobs fetched in between. Other blobs may be known only
 /// after its leaf lists are here.
 const TRIES: usize = 4;
+
+/// Chunks that are fetched before the node takes new blocks again.
+const AT_ONCE: usize = 256;
 
 /// Result of taking a block from another node.
 enum TakeResult {
@@ -26,31 +33,35 @@ enum TakeResult {
     Refused(String),
 }
 
-impl StorageNode {
-    /// Takes missed blocks and the chunks of sources from the other nodes, and returns the new end
-    /// of the log. Nodes that do not answer or send wrong blocks are logged and skipped.
-    pub async fn catch_up(&self, others: &[Link]) -> Result<Place> {
-        self.catch_up_as(others, Wiped::Refused).await?;
-        self.fetch_chunks(others).await?;
-        Ok(self.view().place())
+/// One attempt to reach the state of the other nodes.
+pub(super) struct CatchUp<'a> {
+    pub(super) node: &'a StorageNode,
+    pub(super) others: &'a [Link],
+}
+
+impl CatchUp<'_> {
+    pub(super) async fn run(&self) -> Result<Place> {
+        self.catch_up_as(Wiped::Refused).await?;
+        self.fetch_chunks().await?;
+        Ok(self.node.view().place())
     }
 
     /// Takes all but the chunks of sources: those may be many, and a wiped node counts again only
     /// after this.
-    pub(super) async fn catch_up_as(&self, others: &[Link], wiped: Wiped) -> Result<()> {
-        self.take_new_blocks(others, wiped).await?;
-        self.fetch_certificates(others).await?;
-        self.certify_head(others).await?;
-        self.fetch_common_files(others).await
+    pub(super) async fn catch_up_as(&self, wiped: Wiped) -> Result<()> {
+        self.take_new_blocks(wiped).await?;
+        self.node.certificates.fetch_missing(self.others).await?;
+        self.node.certificates.certify_head(self.others).await?;
+        self.fetch_common_files().await
     }
 
-    pub(super) async fn take_new_blocks(&self, others: &[Link], wiped: Wiped) -> Result<()> {
-        for other in others {
+    async fn take_new_blocks(&self, wiped: Wiped) -> Result<()> {
+        for other in self.others {
             while let Some(blocks) = self.read_missing(other).await {
-                let before = self.view().place();
+                let before = self.node.view().place();
                 // Without progress, a node that repeats old blocks would be asked without end.
-                let taken = self.take_all(blocks, other, others, wiped).await?;
-                if !taken || self.view().place() == before {
+                let taken = self.take_all(blocks, other, wiped).await?;
+                if !taken || self.node.view().place() == before {
                     break;
                 }
             }
@@ -60,7 +71,7 @@ impl StorageNode {
 
     /// Asks another node for the next blocks. `None` when it has none or does not answer.
     async fn read_missing(&self, other: &Link) -> Option<Vec<CommittedBlock>> {
-        let from = self.view().place().next_height;
+        let from = self.node.view().place().next_height;
         match other.read_blocks(&ReadBlocks { from }).await {
             Ok(answer) => Some(answer.blocks).filter(|blocks| !blocks.is_empty()),
             Err(error) => {
@@ -75,11 +86,10 @@ impl StorageNode {
         &self,
         blocks: Vec<CommittedBlock>,
         giver: &Link,
-        others: &[Link],
         wiped: Wiped,
     ) -> Result<bool> {
         for block in blocks {
-            if let Err(words) = self.take(block, giver, others, wiped).await? {
+            if let Err(words) = self.take(block, giver, wiped).await? {
                 tracing::warn!(
                     reason = words,
                     "a block from another storage node is refused"
@@ -94,7 +104,6 @@ impl StorageNode {
         &self,
         block: CommittedBlock,
         giver: &Link,
-        others: &[Link],
         wiped: Wiped,
     ) -> Result<Result<(), String>> {
         let mut append = Arc::new(Append {
@@ -108,16 +117,16 @@ impl StorageNode {
             gone: Vec::new(),
         });
         for _ in 0..TRIES {
-            let mut locked = self.lock_as(wiped).await?;
+            let mut locked = self.node.lock_as(wiped).await?;
             let taken = self.take_locked(&mut locked.state, append.clone()).await?;
             locked.done();
             match taken {
                 TakeResult::Done => return Ok(Ok(())),
                 TakeResult::Refused(words) => return Ok(Err(words)),
                 TakeResult::Missing(missing) => {
-                    let gone = gone(&missing, giver, others).await;
+                    let gone = gone(&missing, giver, self.others).await;
                     for sha256 in missing.iter().filter(|blob| !gone.contains(blob)) {
-                        self.fetch_blob(*sha256, others).await?;
+                        self.node.blobs.fetch(*sha256, self.others).await?;
                     }
                     Arc::make_mut(&mut append).gone.extend(gone);
                 }
@@ -154,6 +163,7 @@ impl StorageNode {
         }
         let inline = InlineBlobs::default();
         let checked = match self
+            .node
             .check(ledger, &append, &inline, Approval::Given)
             .await?
         {
@@ -171,39 +181,94 @@ impl StorageNode {
             .first()
             .map(|ack| Ack::decode_signed(ledger.chain, ack));
         let ballot = first.and_then(Result::ok).map_or(0, |ack| ack.ballot);
-        self.accept(state, &append, checked, &inline, Ballot::Others(ballot))
+        self.node
+            .accept(state, &append, checked, &inline, Ballot::Others(ballot))
             .await?;
-        let line = self.cosign(&note, self.clock().now())?;
-        self.commit_accepted(state, proof, &line).await?;
+        let line = self.node.cosign(&note, self.node.clock.now())?;
+        self.node.commit_accepted(state, proof, &line).await?;
         Ok(TakeResult::Done)
     }
 
     /// Fetches common files of jobs. The leader copies them only to a quorum, and blocks are
     /// accepted without them.
-    async fn fetch_common_files(&self, others: &[Link]) -> Result<()> {
-        let wanted = self.db().common_files(self.time.now()).await?;
+    async fn fetch_common_files(&self) -> Result<()> {
+        let wanted = self.node.db.common_files(self.node.time.now()).await?;
         let wanted = wanted.into_iter().collect();
-        let here = self.db().blobs(&wanted).await?;
+        let here = self.node.db.blobs(&wanted).await?;
         for sha256 in wanted.iter().filter(|common| !here.contains_key(common)) {
-            self.fetch_blob(*sha256, others).await?;
+            self.node.blobs.fetch(*sha256, self.others).await?;
         }
         Ok(())
     }
 
-    /// Fetches a blob from the first node that has it. Returns whether one had it.
-    pub(super) async fn fetch_blob(&self, sha256: Digest, others: &[Link]) -> Result<bool> {
-        for other in others {
-            match other.read_blob(sha256).await {
-                Ok(Some(bytes)) => {
-                    let bytes = bytes::Bytes::from(bytes);
-                    let bytes = Box::pin(futures_util::stream::once(async { Ok(bytes) }));
-                    self.blob_put(sha256, bytes).await?;
-                    return Ok(true);
+    /// Fetches the chunks of kept versions that this node lacks. Those that no other node has are
+    /// looked for again at the next call.
+    async fn fetch_chunks(&self) -> Result<()> {
+        let mut answering = self.others.to_vec();
+        for (id, root) in self.node.db.incomplete_versions().await? {
+            let missing = self.missing_chunks(root).await?;
+            let mut is_whole = true;
+            for chunks in missing.chunks(AT_ONCE) {
+                let mut left: BTreeSet<Digest> = chunks.iter().copied().collect();
+                // A node that does not answer is not asked again, because each time may cost a
+                // timeout.
+                for other in std::mem::take(&mut answering) {
+                    if self.fetch_from(&other, &mut left).await? {
+                        answering.push(other);
+                    }
                 }
-                Ok(None) => {}
-                Err(error) => tracing::debug!(%error, "fetching a blob"),
+                if answering.is_empty() {
+                    return Ok(());
+                }
+                is_whole &= left.is_empty();
+                CatchUp {
+                    node: self.node,
+                    others: &answering,
+                }
+                .take_new_blocks(Wiped::Refused)
+                .await?;
+            }
+            if is_whole {
+                let mut tx = self.node.db.tx("put_whole").await?;
+                tx.put_whole(id).await?;
+                tx.commit().await?;
             }
         }
-        Ok(false)
+        Ok(())
+    }
+
+    /// Chunks in the list with this root that are not stored here.
+    async fn missing_chunks(&self, root: Digest) -> Result<Vec<Digest>> {
+        let mut chunks = HashSet::new();
+        self.node.blobs.chunks_of(root, &mut chunks).await?;
+        let wanted: BTreeSet<Digest> = chunks.into_iter().collect();
+        let here = self.node.db.blobs(&wanted).await?;
+        let missing = wanted.iter().filter(|chunk| !here.contains_key(chunk));
+        Ok(missing.copied().collect())
+    }
+
+    /// Fetches those of the `missing` chunks that another node has, and removes them from the set.
+    /// Returns whether the node answers.
+    async fn fetch_from(&self, other: &Link, missing: &mut BTreeSet<Digest>) -> Result<bool> {
+        if missing.is_empty() {
+            return Ok(true);
+        }
+        let question = WhichMissing {
+            blobs: missing.iter().copied().collect(),
+        };
+        let lacking: HashSet<Digest> = match other.which_missing(&question).await {
+            Ok(answer) => answer.blobs.into_iter().collect(),
+            Err(error) => {
+                tracing::debug!(%error, "fetching chunks");
+                return Ok(false);
+            }
+        };
+        let other = std::slice::from_ref(other);
+        for sha256 in question.blobs {
+            if !lacking.contains(&sha256) && self.node.blobs.fetch(sha256, other).await? {
+                missing.remove(&sha256);
+            }
+        }
+        Ok(true)
     }
 }

@@ -2,23 +2,32 @@
 //! are kept for good, as a new Policy counts only with the old one's signatures. The head's is
 //! collected from other nodes when no leader brings it.
 
-use super::super::error::{Result, StorageError};
-use super::super::link::Link;
-use super::super::wire::{Certificate, Committed};
-use super::StorageNode;
+use super::log::Log;
+use crate::db::Db;
+use crate::error::{Result, StorageError};
+use crate::link::Link;
+use crate::wire::{Certificate, Committed};
 use shared::ledger::log::note::Note;
+use std::sync::Arc;
 
-impl StorageNode {
+/// The certificates that a node keeps.
+#[derive(Debug)]
+pub(crate) struct Certificates {
+    pub(super) db: Db,
+    pub(super) log: Arc<Log>,
+}
+
+impl Certificates {
     /// Certificate of a block that holds a Policy. `None` when there is no such block, or its
     /// certificate is not stored yet.
-    pub async fn certificate(&self, height: u64) -> Result<Option<String>> {
-        self.db().policy_certificate(height).await
+    pub(crate) async fn of_policy(&self, height: u64) -> Result<Option<String>> {
+        self.db.policy_certificate(height).await
     }
 
     /// Stores certificates that are missing for committed policies. They are verified, so it does
     /// not matter which node sends them.
-    pub(super) async fn keep_certificates(&self, certificates: &[Certificate]) -> Result<()> {
-        let missing = self.db().uncertified_policies().await?;
+    pub(super) async fn keep_missing(&self, certificates: &[Certificate]) -> Result<()> {
+        let missing = self.db.uncertified_policies().await?;
         for certificate in certificates {
             if missing.contains(&certificate.height) {
                 self.keep_certificate(certificate).await?;
@@ -37,7 +46,7 @@ impl StorageNode {
             );
             return Ok(());
         }
-        let mut tx = self.db().tx("keep_certificate").await?;
+        let mut tx = self.db.tx("keep_certificate").await?;
         tx.put_certificate(*height, note).await?;
         tx.commit().await
     }
@@ -45,11 +54,11 @@ impl StorageNode {
     /// Checks that this is the checkpoint of the stored block, with cosignatures of a quorum of the
     /// policy that certifies it. The inner error says why not.
     async fn check_certificate(&self, certificate: &Certificate) -> Result<Result<(), String>> {
-        let Some(row) = self.db().block(certificate.height).await? else {
+        let Some(row) = self.db.block(certificate.height).await? else {
             return Ok(Err("the block is not here".to_owned()));
         };
-        let quorum = self.quorum_of(&row).await?;
-        let root = self.root(row.size).await?;
+        let quorum = self.log.quorum_of(&row).await?;
+        let root = self.log.root(row.size).await?;
         let note = match quorum.check_note(&certificate.note, row.size, root) {
             Ok(note) => note,
             Err(words) => return Ok(Err(words)),
@@ -61,8 +70,8 @@ impl StorageNode {
     }
 
     /// Fetches missing certificates of policies from the other nodes.
-    pub(super) async fn fetch_certificates(&self, others: &[Link]) -> Result<()> {
-        for height in self.db().uncertified_policies().await? {
+    pub(super) async fn fetch_missing(&self, others: &[Link]) -> Result<()> {
+        for height in self.db.uncertified_policies().await? {
             for other in others {
                 match other.certificate(height).await {
                     Ok(Some(note)) => {
@@ -72,7 +81,7 @@ impl StorageNode {
                     Ok(None) => {}
                     Err(error) => tracing::debug!(%error, "fetching the certificate of a policy"),
                 }
-                if self.certificate(height).await?.is_some() {
+                if self.of_policy(height).await?.is_some() {
                     break;
                 }
             }
@@ -83,7 +92,7 @@ impl StorageNode {
     /// Certifies the head with the cosignatures of other nodes, as the leader may have stopped
     /// before it sent the certificate.
     pub(super) async fn certify_head(&self, others: &[Link]) -> Result<()> {
-        let head = self.db().head().await?;
+        let head = self.db.head().await?;
         let Some(row) = head.filter(|row| row.certificate.is_none()) else {
             return Ok(());
         };
@@ -94,7 +103,7 @@ impl StorageNode {
         let Ok(mut note) = Note::parse(ours.as_bytes()) else {
             return Err(StorageError::Corrupt("cosignature"));
         };
-        let quorum = self.quorum_of(&row).await?;
+        let quorum = self.log.quorum_of(&row).await?;
         for other in others {
             match other.commit(proof).await {
                 Ok(Committed::Cosigned(line)) => {
@@ -110,7 +119,7 @@ impl StorageNode {
             }
         }
         if quorum.text.certify(&note).is_ok() {
-            let mut tx = self.db().tx("certify_head").await?;
+            let mut tx = self.db.tx("certify_head").await?;
             tx.put_certificate(row.height, &note.to_string()).await?;
             tx.commit().await?;
         }

@@ -2,15 +2,13 @@
 //! files some days later, chunks of sources whose versions are no longer kept, and blobs that no
 //! entry names. Entries, modules, manifests and leaf lists are never deleted.
 
-use super::super::check::blobs_of;
-use super::super::db::ExpiringJob;
-use super::super::error::Result;
 use super::StorageNode;
 use super::append::LeafListMap;
-use futures_util::StreamExt as _;
+use crate::check::blobs_of;
+use crate::db::ExpiringJob;
+use crate::error::Result;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, DAY_MS, Digest, JobId, UnixMs};
-use shared::job::leaf::Leaf;
 use shared::job::{Input, Job};
 use shared::ledger::entry::{Entry, kind_of};
 use shared::vote::cert::Cert;
@@ -33,26 +31,29 @@ pub struct CleanReport {
     pub blobs: u64,
 }
 
-impl StorageNode {
-    /// Expires the outputs of jobs that ended more than `keep_days` ago, and deletes blobs that
-    /// nothing names.
-    pub async fn clean(&self, keep_days: u32) -> Result<CleanReport> {
+/// One pass that deletes what a node need not keep.
+pub(super) struct Cleanup<'a> {
+    pub(super) node: &'a StorageNode,
+}
+
+impl Cleanup<'_> {
+    pub(super) async fn run(&self, keep_days: u32) -> Result<CleanReport> {
         let mut cleaned = CleanReport::default();
-        let view = self.view();
+        let view = self.node.view();
         let Some(chain) = view.chain.filter(|_| !view.wiped) else {
             return Ok(cleaned);
         };
         cleaned.expired_tasks = self.expire(chain, keep_days).await?;
-        let now = self.time.now();
+        let now = self.node.time.now();
         let before = UnixMs(now.0.saturating_sub(UNUSED_MS));
-        let unused = self.db().unused_blobs(before).await?;
+        let unused = self.node.db.unused_blobs(before).await?;
         if unused.is_empty() {
             return Ok(cleaned);
         }
         let mut live = self.live_inputs(chain).await?;
-        live.extend(self.db().common_files(now).await?);
-        for root in self.db().kept_lists().await? {
-            self.chunks_of(root, &mut live).await?;
+        live.extend(self.node.db.common_files(now).await?);
+        for root in self.node.db.kept_lists().await? {
+            self.node.blobs.chunks_of(root, &mut live).await?;
         }
         let unused: Vec<Digest> = unused
             .into_iter()
@@ -66,10 +67,10 @@ impl StorageNode {
 
     async fn expire(&self, chain: ChainId, keep_days: u32) -> Result<u64> {
         let kept_ms = u64::from(keep_days) * DAY_MS;
-        let before = UnixMs(self.time.now().0.saturating_sub(kept_ms));
+        let before = UnixMs(self.node.time.now().0.saturating_sub(kept_ms));
         let mut expired = 0;
-        while let Some(job) = self.db().next_expiring(before).await? {
-            let tasks = self.db().decided_tasks(&job, TASKS).await?;
+        while let Some(job) = self.node.db.next_expiring(before).await? {
+            let tasks = self.node.db.decided_tasks(&job, TASKS).await?;
             let mut uses: BTreeMap<Digest, u64> = BTreeMap::new();
             for output in self.outputs(&tasks).await? {
                 *uses.entry(output).or_default() += 1;
@@ -96,16 +97,16 @@ impl StorageNode {
         uses: &BTreeMap<Digest, u64>,
     ) -> Result<bool> {
         // The lock keeps new blocks out.
-        let locked = self.lock().await?;
-        let accepted = self.accepted_block(chain).await?;
+        let locked = self.node.lock().await?;
+        let accepted = self.node.accepted_block(chain).await?;
         let takes_results = accepted.is_some_and(|block| {
             let mut entries = block.entries.iter();
             entries.any(|entry| kind_of(entry) == Some("Same"))
         });
-        let next = self.db().next_expiring(before).await?;
+        let next = self.node.db.next_expiring(before).await?;
         let is_free = !takes_results && next.as_ref() == Some(job);
         if is_free {
-            let mut tx = self.db().tx("expire").await?;
+            let mut tx = self.node.db.tx("expire").await?;
             tx.expire(job, to, uses).await?;
             tx.commit().await?;
         }
@@ -118,8 +119,8 @@ impl StorageNode {
     async fn outputs(&self, tasks: &[(u32, u64)]) -> Result<Vec<Digest>> {
         let indexes = tasks.iter().map(|(_, index)| *index).collect();
         let mut outputs = Vec::new();
-        for (block, indexes) in self.blocks_with(indexes).await? {
-            let entries = self.db().entries(block.height).await?;
+        for (block, indexes) in self.node.log.blocks_with(indexes).await? {
+            let entries = self.node.db.entries(block.height).await?;
             for index in indexes {
                 let place = usize::try_from(index - block.first_index).unwrap_or(usize::MAX);
                 let entry = entries.get(place).map(Vec::as_slice).unwrap_or_default();
@@ -136,8 +137,8 @@ impl StorageNode {
     /// Inputs and common files of jobs that have not ended.
     async fn live_inputs(&self, chain: ChainId) -> Result<HashSet<Digest>> {
         let mut live = HashSet::new();
-        for (id, index) in self.db().live_jobs().await? {
-            let job = self.db().job(chain, id, index).await?;
+        for (id, index) in self.node.db.live_jobs().await? {
+            let job = self.node.db.job(chain, id, index).await?;
             live.insert(job.common_sha256);
             self.inputs_of(&job, &mut live).await?;
             if let Input::Subset { parent } = job.input {
@@ -153,34 +154,17 @@ impl StorageNode {
         parent: JobId,
         live: &mut HashSet<Digest>,
     ) -> Result<()> {
-        let found = self.db().find_job(Digest(parent.0)).await?;
+        let found = self.node.db.find_job(Digest(parent.0)).await?;
         let Some((index, _)) = found else {
             return Ok(());
         };
-        let job = self.db().job(chain, parent, index).await?;
+        let job = self.node.db.job(chain, parent, index).await?;
         self.inputs_of(&job, live).await
     }
 
     async fn inputs_of(&self, job: &Job, live: &mut HashSet<Digest>) -> Result<()> {
         if job.input.is_chunks() {
-            self.chunks_of(job.input_root, live).await?;
-        }
-        Ok(())
-    }
-
-    /// Adds the chunks in the list with this root.
-    pub(super) async fn chunks_of(&self, root: Digest, live: &mut HashSet<Digest>) -> Result<()> {
-        let Some(list) = self.db().leaf_list(root).await? else {
-            return Ok(());
-        };
-        let mut pieces = std::pin::pin!(self.db().blob_read(list));
-        let mut rest: Vec<u8> = Vec::new();
-        while let Some(piece) = pieces.next().await {
-            rest.extend_from_slice(&piece?);
-            let leaves = rest.chunks_exact(Leaf::CHUNK_LEN);
-            let remainder = leaves.remainder().to_vec();
-            live.extend(leaves.filter_map(|leaf| Digest::from_slice(leaf.get(..32)?)));
-            rest = remainder;
+            self.node.blobs.chunks_of(job.input_root, live).await?;
         }
         Ok(())
     }
@@ -188,11 +172,11 @@ impl StorageNode {
     /// Deletes blobs. The lock keeps new blocks out meanwhile, and blobs of the accepted block
     /// stay.
     async fn delete(&self, chain: ChainId, blobs: &[Digest], before: UnixMs) -> Result<u64> {
-        let locked = self.lock().await?;
+        let locked = self.node.lock().await?;
         let named = self.named_by_accepted(chain).await?;
         let blobs = blobs.iter().filter(|blob| !named.contains(blob));
         let blobs: Vec<Digest> = blobs.copied().collect();
-        let mut tx = self.db().tx("delete_unused").await?;
+        let mut tx = self.node.db.tx("delete_unused").await?;
         let deleted = tx.delete_unused(&blobs, before).await?;
         tx.commit().await?;
         locked.done();
@@ -200,7 +184,7 @@ impl StorageNode {
     }
 
     async fn named_by_accepted(&self, chain: ChainId) -> Result<BTreeSet<Digest>> {
-        let Some(block) = self.accepted_block(chain).await? else {
+        let Some(block) = self.node.accepted_block(chain).await? else {
             return Ok(BTreeSet::new());
         };
         let lists = block.leaf_lists.iter();

@@ -1,20 +1,18 @@
 //! COMMIT and heartbeat. With acks of a quorum, the node commits the accepted block and cosigns its
 //! checkpoint. A heartbeat has it cosign the newest checkpoint again.
 
-use super::super::check::Checked;
-use super::super::db::{BlockRow, NewCommitted};
-use super::super::error::{Result, StorageError};
-use super::super::quorum::Quorum;
-use super::super::wire::{
-    Append, AppendAnswer, CommitProof, Committed, Heartbeat, HeartbeatAnswer, Refusal,
-};
 use super::StorageNode;
 use super::state::State;
-use shared::crypto::merkle::Plan;
-use shared::ids::{Digest, UnixMs};
+use crate::check::Checked;
+use crate::db::NewCommitted;
+use crate::error::{Result, StorageError};
+use crate::quorum::Quorum;
+use crate::wire::{
+    Append, AppendAnswer, CommitProof, Committed, Heartbeat, HeartbeatAnswer, Refusal,
+};
+use shared::ids::UnixMs;
 use shared::ledger::log::cosignature::cosign;
 use shared::ledger::log::note::Note;
-use std::sync::Arc;
 
 impl StorageNode {
     /// Commits the accepted block and cosigns its checkpoint. A repeated request gets the stored
@@ -22,7 +20,7 @@ impl StorageNode {
     pub async fn commit(&self, proof: &CommitProof) -> Result<Committed> {
         let mut locked = self.lock().await?;
         let committed = self.commit_locked(&mut locked.state, proof).await;
-        let committed = self.report_damage(committed)?;
+        let committed = self.damage.report(committed)?;
         locked.done();
         Ok(committed)
     }
@@ -89,7 +87,7 @@ impl StorageNode {
                 return Ok(Committed::Invalid(words));
             }
         };
-        let line = self.cosign(&note, self.clock().now())?;
+        let line = self.cosign(&note, self.clock.now())?;
         self.write_commit(state, checked, proof, &line).await?;
         Ok(Committed::Cosigned(line))
     }
@@ -126,7 +124,7 @@ impl StorageNode {
         } = checked;
         let mut edge = ledger.edge.clone();
         let tiles = edge.append(&block.leaf_hashes);
-        let mut tx = self.db().tx("commit").await?;
+        let mut tx = self.db.tx("commit").await?;
         let new = NewCommitted {
             height: block.header.height,
             acks: &proof.acks,
@@ -151,7 +149,7 @@ impl StorageNode {
         let damaged = || StorageError::Damaged {
             what: format!("block {}", proof.height),
         };
-        let row = self.db().block(proof.height).await?.ok_or_else(damaged)?;
+        let row = self.db.block(proof.height).await?.ok_or_else(damaged)?;
         if row.header_hash != proof.header_hash {
             tracing::error!(
                 height = proof.height,
@@ -170,19 +168,19 @@ impl StorageNode {
         }
         // The block was committed without a cosignature, which is added now.
         let ledger = state.ledger()?;
-        let policy = self.db().policy_of(row.height).await?;
+        let policy = self.db.policy_of(row.height).await?;
         let quorum = policy.map(Quorum::of).and_then(Result::ok);
         let quorum = quorum.ok_or(StorageError::Corrupt("policies"))?;
         if let Err(words) = quorum.check_acks(ledger.chain, proof) {
             return Ok(Committed::Invalid(words));
         }
-        let root = self.root(row.size).await?;
+        let root = self.log.root(row.size).await?;
         let note = match quorum.check_note(&proof.log_note, row.size, root) {
             Ok(note) => note,
             Err(words) => return Ok(Committed::Invalid(words)),
         };
-        let line = self.cosign(&note, self.clock().now())?;
-        let mut tx = self.db().tx("cosign").await?;
+        let line = self.cosign(&note, self.clock.now())?;
+        let mut tx = self.db.tx("cosign").await?;
         tx.put_cosignature(row.height, &proof.log_note, &line)
             .await?;
         tx.commit().await?;
@@ -192,7 +190,7 @@ impl StorageNode {
     /// Cosigns the head again. Stores its certificate if that has a quorum, and those of policies.
     pub async fn heartbeat(&self, heartbeat: &Heartbeat) -> Result<HeartbeatAnswer> {
         let locked = self.lock().await?;
-        self.keep_certificates(&heartbeat.policies).await?;
+        self.certificates.keep_missing(&heartbeat.policies).await?;
         let beaten = self.heartbeat_locked(&locked.state, heartbeat).await?;
         locked.done();
         Ok(beaten)
@@ -204,10 +202,10 @@ impl StorageNode {
         heartbeat: &Heartbeat,
     ) -> Result<HeartbeatAnswer> {
         let ledger = state.ledger()?;
-        let Some(row) = self.db().head().await? else {
+        let Some(row) = self.db.head().await? else {
             return Ok(HeartbeatAnswer::NotHead(ledger.place()));
         };
-        let quorum = self.quorum_of(&row).await?;
+        let quorum = self.log.quorum_of(&row).await?;
         let note = match Note::parse(heartbeat.certificate.as_bytes()) {
             Ok(note) => note,
             Err(error) => {
@@ -240,7 +238,8 @@ impl StorageNode {
                 .and_then(|proof| Note::parse(proof.log_note.as_bytes()).ok());
             if let Some(ours) = ours {
                 let notes = [&ours, &note];
-                self.keep_checkpoints(ledger.chain, &quorum.text, row.size, notes)
+                self.evidence
+                    .keep_checkpoints(ledger.chain, &quorum.text, row.size, notes)
                     .await?;
             }
             let words = format!(
@@ -249,9 +248,9 @@ impl StorageNode {
             );
             return Ok(HeartbeatAnswer::Invalid(words));
         }
-        let line = self.cosign(&note, self.clock().now())?;
+        let line = self.cosign(&note, self.clock.now())?;
         let is_certified = quorum.text.certify(&note).is_ok();
-        let mut tx = self.db().tx("heartbeat").await?;
+        let mut tx = self.db.tx("heartbeat").await?;
         if is_certified {
             tx.put_certificate(row.height, &heartbeat.certificate)
                 .await?;
@@ -262,30 +261,11 @@ impl StorageNode {
         Ok(HeartbeatAnswer::Cosigned(line))
     }
 
-    /// The policy that certifies a committed block.
-    pub(super) async fn quorum_of(&self, row: &BlockRow) -> Result<Arc<Quorum>> {
-        let policy = self.db().policy_of(row.height).await?;
-        let quorum = policy.map(Quorum::of).and_then(Result::ok);
-        quorum
-            .map(Arc::new)
-            .ok_or(StorageError::Corrupt("policies"))
-    }
-
     /// The node's cosignature line for a checkpoint, with its line feed.
     pub(super) fn cosign(&self, note: &Note, now: UnixMs) -> Result<String> {
         let keys = self.keys();
         let line = cosign(keys.vkey.name(), &keys.cosign, note.text(), now.0 / 1000);
         let line = line.map_err(|error| Refusal::Limit(error.to_string()))?;
         Ok(format!("{line}\n"))
-    }
-
-    /// Root of the committed log when it had `size` entries.
-    pub(super) async fn root(&self, size: u64) -> Result<Digest> {
-        let plan = Plan::root(size);
-        let hashes = self.hashes(&plan).await?;
-        hashes
-            .into_iter()
-            .next()
-            .ok_or(StorageError::Corrupt("tiles"))
     }
 }

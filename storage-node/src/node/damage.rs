@@ -2,20 +2,22 @@
 //! cannot be relied on is marked: when the node is opened again, the files are set aside and the
 //! node recovers from the others.
 
-use super::super::check::{Broken, Checked};
-use super::super::error::{Result, StorageError};
-use super::super::opening;
-use super::super::wire::Append;
-use super::StorageNode;
 use super::state::Ledger;
+use crate::check::{Broken, Checked};
+use crate::error::{Result, StorageError};
+use crate::opening;
+use crate::wire::Append;
+use platform::data_dir::DataDir;
 use shared::crypto::merkle::tree_hash;
 use shared::ids::Digest;
 use shared::ledger::entry::header::Header;
-use std::sync::{MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
 
 /// Scrubs, numbered from 1.
 #[derive(Debug, Default)]
-pub(super) struct ScrubCounts {
+struct ScrubCounts {
     begun: u64,
     /// The last one that finished.
     ended: u64,
@@ -24,10 +26,32 @@ pub(super) struct ScrubCounts {
     doubted: Option<u64>,
 }
 
-impl StorageNode {
+/// What a node knows about damage to its database.
+#[derive(Debug)]
+pub struct Damage {
+    name: String,
+    data: Arc<DataDir>,
+    /// Starts the next scrub early.
+    found_damage: Notify,
+    scrub_counts: Mutex<ScrubCounts>,
+    /// Cancelled when the database is damaged and only opening the node again helps.
+    given_up: CancellationToken,
+}
+
+impl Damage {
+    pub(super) fn new(name: String, data: Arc<DataDir>) -> Self {
+        Self {
+            name,
+            data,
+            found_damage: Notify::new(),
+            scrub_counts: Mutex::default(),
+            given_up: CancellationToken::new(),
+        }
+    }
+
     /// Returns `result` unchanged. A damaged record starts a scrub soon, as the node may need the
     /// record to accept blocks. A malformed database is marked as damaged.
-    pub(super) fn report_damage<T>(&self, result: Result<T>) -> Result<T> {
+    pub(super) fn report<T>(&self, result: Result<T>) -> Result<T> {
         match &result {
             Err(StorageError::Damaged { .. }) => self.found_damage.notify_one(),
             Err(error) if error.is_malformed() => {
@@ -42,7 +66,7 @@ impl StorageNode {
     /// hash of its last committed block, if they can be relied on.
     pub(super) fn mark_database_damaged(&self, why: &str, last: Option<(u64, Digest)>) {
         tracing::error!(
-            storage.node = self.name(),
+            storage.node = self.name,
             why,
             "the database is damaged; the next start sets it aside"
         );
@@ -59,6 +83,7 @@ impl StorageNode {
     pub(super) fn compare_with_quorum(
         &self,
         ledger: &Ledger,
+        is_wiped: bool,
         append: &Append,
         checked: &Result<Result<Checked, Broken>>,
     ) {
@@ -68,11 +93,12 @@ impl StorageNode {
             Ok(Ok(_)) => return self.scrub_counts().doubted = None,
             Err(_) => return,
         };
-        // The sender may have changed the entries. A wiped node has just derived its tables again.
+        // The sender may have changed the entries.
         let header = Header::decode_signed(ledger.chain, &append.header);
         let is_committed =
             header.is_ok_and(|header| header.body_root == tree_hash(&append.entries));
-        if !is_committed || self.view().wiped {
+        // A wiped node has just derived its tables again.
+        if !is_committed || is_wiped {
             return;
         }
         if self.has_scrubbed_since_refusal() {
@@ -110,17 +136,17 @@ impl StorageNode {
     }
 
     /// Waits until the database is damaged and only opening the node again helps.
-    pub async fn wait_for_damaged_database(&self) {
+    pub async fn wait_for_database(&self) {
         self.given_up.cancelled().await;
     }
 
     /// Whether the database is damaged and only opening the node again helps.
-    pub fn has_damaged_database(&self) -> bool {
+    pub fn affects_database(&self) -> bool {
         self.given_up.is_cancelled()
     }
 
     /// Waits until a request finds a damaged record, or a reason to look for one.
-    pub async fn wait_for_damaged_record(&self) {
+    pub async fn wait_for_record(&self) {
         self.found_damage.notified().await;
     }
 }

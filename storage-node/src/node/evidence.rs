@@ -2,9 +2,10 @@
 //! checkpoints of one size. An honest leader never does, as an epoch is promised once. The node
 //! keeps both for anyone to check.
 
-use super::super::error::Result;
-use super::StorageNode;
 use super::state::State;
+use crate::db::Db;
+use crate::error::Result;
+use platform::clock::Clock;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, UnixMs};
 use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
@@ -15,7 +16,14 @@ use shared::ledger::log::policy_text::QuorumPolicy;
 /// Maximum number of items in one answer.
 const MAX_SHOWN: u32 = 100;
 
-impl StorageNode {
+/// The evidence that a node has found.
+#[derive(Debug)]
+pub(crate) struct EvidenceStore {
+    pub(super) db: Db,
+    pub(super) clock: Clock,
+}
+
+impl EvidenceStore {
     /// Compares a leader's header with the known one of the same height, and stores evidence if
     /// both were signed for one epoch.
     pub(super) async fn compare_header(&self, state: &State, signed: &[u8]) -> Result<()> {
@@ -24,7 +32,7 @@ impl StorageNode {
         };
         let ledger = state.ledger()?;
         let known = if height < ledger.place().next_height {
-            self.db().block(height).await?.map(|row| row.header)
+            self.db.block(height).await?.map(|row| row.header)
         } else {
             let accepted = state.accepted.as_ref();
             let accepted = accepted.filter(|block| block.height == height);
@@ -74,8 +82,8 @@ impl StorageNode {
             first,
             second,
         };
-        let mut tx = self.db().tx("evidence").await?;
-        let now = self.clock().now();
+        let mut tx = self.db.tx("evidence").await?;
+        let now = self.clock.now();
         let is_new = tx
             .put_evidence(kind, place, now, &evidence.encode(chain))
             .await?;
@@ -91,8 +99,8 @@ impl StorageNode {
     }
 
     /// Evidence against the leader, oldest first: when it was found, and the Evid entry.
-    pub async fn evidence(&self) -> Result<Vec<(UnixMs, Vec<u8>)>> {
-        self.db().evidence(MAX_SHOWN).await
+    pub(crate) async fn list(&self) -> Result<Vec<(UnixMs, Vec<u8>)>> {
+        self.db.evidence(MAX_SHOWN).await
     }
 }
 

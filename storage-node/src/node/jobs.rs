@@ -1,10 +1,9 @@
 //! A job as its submitter reads it from a storage node: its description, end and results.
 
-use super::super::db::DecisionPlace;
-use super::super::error::Result;
-use super::super::wire::Refusal;
-use super::StorageNode;
-use super::read::damaged;
+use super::log::{Log, damaged};
+use crate::db::{Db, DecisionPlace};
+use crate::error::Result;
+use crate::wire::Refusal;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, UnixMs};
 use shared::job::{Job, Reuse, SignedJob};
@@ -14,42 +13,50 @@ use std::sync::Arc;
 
 /// A job of the committed log.
 #[derive(Debug)]
-pub(in super::super) struct StoredJob {
-    pub(in super::super) signed: SignedJob,
+pub(crate) struct StoredJob {
+    pub(crate) signed: SignedJob,
     /// `NAME@VERSION`.
-    pub(in super::super) program: String,
-    pub(in super::super) leaves_sha256: Option<Digest>,
-    pub(in super::super) recorded_at: UnixMs,
-    pub(in super::super) deadline_ms: UnixMs,
+    pub(crate) program: String,
+    pub(crate) leaves_sha256: Option<Digest>,
+    pub(crate) recorded_at: UnixMs,
+    pub(crate) deadline_ms: UnixMs,
     /// The Done entry and the time of its block.
-    pub(in super::super) done: Option<(Done, UnixMs)>,
-    pub(in super::super) accepted: u32,
-    pub(in super::super) failed: u32,
-    pub(in super::super) parent: Option<JobId>,
+    pub(crate) done: Option<(Done, UnixMs)>,
+    pub(crate) accepted: u32,
+    pub(crate) failed: u32,
+    pub(crate) parent: Option<JobId>,
     /// Subset jobs, which run tasks of this one again, oldest first.
-    pub(in super::super) subsets: Vec<JobId>,
+    pub(crate) subsets: Vec<JobId>,
     /// When the job and all its subset jobs had ended. Outputs are kept for some days after that.
-    pub(in super::super) last_end: Option<UnixMs>,
+    pub(crate) last_end: Option<UnixMs>,
     /// Whether the outputs have expired.
-    pub(in super::super) expired: bool,
+    pub(crate) expired: bool,
 }
 
 /// A decided task.
 #[derive(Debug)]
-pub(in super::super) struct StoredTask {
-    pub(in super::super) task: u32,
+pub(crate) struct StoredTask {
+    pub(crate) task: u32,
     /// Index of the Cert or Fail, or of the Same with which the result was taken.
-    pub(in super::super) index: u64,
+    pub(crate) index: u64,
     /// The Cert or Fail. That of a taken result is about the earlier job.
-    pub(in super::super) entry: Vec<u8>,
+    pub(crate) entry: Vec<u8>,
     /// The job from which the result was taken.
-    pub(in super::super) earlier_job: Option<Arc<Job>>,
+    pub(crate) earlier_job: Option<Arc<Job>>,
 }
 
-impl StorageNode {
+/// The jobs of the committed log.
+#[derive(Debug)]
+pub(crate) struct Jobs {
+    pub(super) db: Db,
+    pub(super) log: Arc<Log>,
+}
+
+impl Jobs {
     /// The job with this id, if it is committed.
-    pub(in super::super) async fn stored_job(&self, id: JobId) -> Result<Option<StoredJob>> {
-        let (Some(chain), Some(place)) = (self.view().chain, self.db().job_place(id).await?) else {
+    pub(crate) async fn get(&self, id: JobId) -> Result<Option<StoredJob>> {
+        let (Some(chain), Some(place)) = (self.log.view().chain, self.db.job_place(id).await?)
+        else {
             return Ok(None);
         };
         let (entry, recorded_at) = self.entry_and_time(place.index).await?;
@@ -61,10 +68,10 @@ impl StorageNode {
             done = Some((end, ended_at));
         }
         let job = signed.job();
-        let program = self.db().program_of(job.module_sha256, job.manifest_sha256);
-        let subsets = self.db().subset_places(id).await?;
+        let program = self.db.program_of(job.module_sha256, job.manifest_sha256);
+        let subsets = self.db.subset_places(id).await?;
         let lost = match job.reuse {
-            Reuse::Full => self.db().lost_results(&place).await?,
+            Reuse::Full => self.db.lost_results(&place).await?,
             Reuse::Never | Reuse::Fresh => 0,
         };
         // `None` while the job or one of its subset jobs is running.
@@ -72,7 +79,7 @@ impl StorageNode {
         let last_end = ends.fold(place.done_at_ms, |last, end| Some(last?.max(end?)));
         Ok(Some(StoredJob {
             program: program.await?.unwrap_or_default(),
-            leaves_sha256: self.db().leaf_list(job.input_root).await?,
+            leaves_sha256: self.db.leaf_list(job.input_root).await?,
             signed,
             recorded_at,
             deadline_ms: place.deadline_ms,
@@ -88,29 +95,29 @@ impl StorageNode {
 
     /// The first `limit` decided tasks of a job from `first` on, and whether there may be more. A
     /// task whose certificate is void counts as open and is left out.
-    pub(in super::super) async fn stored_tasks(
+    pub(crate) async fn tasks(
         &self,
         job: JobId,
         first: u32,
         limit: u32,
     ) -> Result<(Vec<StoredTask>, bool)> {
-        let (Some(chain), Some(place)) = (self.view().chain, self.db().job_place(job).await?)
+        let (Some(chain), Some(place)) = (self.log.view().chain, self.db.job_place(job).await?)
         else {
             return Ok((Vec::new(), false));
         };
-        let decisions = self.db().decision_places(&place, first, u32::MAX, limit);
+        let decisions = self.db.decision_places(&place, first, u32::MAX, limit);
         let mut decisions = decisions.await?;
         let has_more = u32::try_from(decisions.len()) == Ok(limit);
         decisions.retain(|decision| !decision.void);
         let indexes = decisions.iter().map(DecisionPlace::entry_index).collect();
-        let entries = self.entries_at(indexes).await?;
+        let entries = self.log.entries_at(indexes).await?;
         let mut tasks = Vec::with_capacity(decisions.len());
         for decision in decisions {
             let index = decision.entry_index();
             // Tasks with equal inputs can have taken the same Cert.
             let entry = entries.get(&index).cloned();
             let earlier_job = match decision.taken {
-                Some(taken) => Some(self.db().job(chain, taken.job, taken.job_index).await?),
+                Some(taken) => Some(self.db.job(chain, taken.job, taken.job_index).await?),
                 None => None,
             };
             tasks.push(StoredTask {
@@ -124,16 +131,16 @@ impl StorageNode {
     }
 
     /// Time of the block that holds this entry.
-    pub(in super::super) async fn time_of(&self, index: u64) -> Result<UnixMs> {
-        let chain = self.view().chain.ok_or(Refusal::NoLedger)?;
-        let block = self.block_with(index).await?;
+    pub(crate) async fn time_of(&self, index: u64) -> Result<UnixMs> {
+        let chain = self.log.view().chain.ok_or(Refusal::NoLedger)?;
+        let block = self.log.block_with(index).await?;
         let header = Header::decode_signed(chain, &block.header).map_err(|_| damaged(index))?;
         Ok(header.time_ms)
     }
 
     /// An entry, and the time of its block.
     async fn entry_and_time(&self, index: u64) -> Result<(Vec<u8>, UnixMs)> {
-        let entries = self.entries(index, 1).await?;
+        let entries = self.log.entries(index, 1).await?;
         let entry = entries.and_then(|entries| entries.into_iter().next());
         Ok((
             entry.ok_or_else(|| damaged(index))?,

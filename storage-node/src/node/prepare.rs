@@ -1,14 +1,15 @@
 //! PREPARE: the promise to accept nothing at a lower ballot. It is on disk before it is given.
 
-use super::super::db::read_policy;
-use super::super::error::Result;
-use super::super::quorum::Quorum;
-use super::super::wire::{Head, MAX_BALLOT, Prepare, PrepareAnswer, Refusal};
-use super::StorageNode;
 use super::state::{Ledger, META_FIRST_POLICY};
+use super::{StorageNode, Wiped};
+use crate::db::read_policy;
+use crate::error::Result;
+use crate::quorum::Quorum;
+use crate::wire::{Head, MAX_BALLOT, Prepare, PrepareAnswer, Refusal};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::ChainId;
 use shared::ledger::entry::policy::PolicyEntry;
+use std::sync::PoisonError;
 
 impl StorageNode {
     /// Promises the ballot if it is the highest so far. Returns what the node has committed and
@@ -58,7 +59,7 @@ impl StorageNode {
     }
 
     /// What the node has committed and accepted.
-    pub(super) async fn prepared(&self, promised: u64, chain: ChainId) -> Result<PrepareAnswer> {
+    async fn prepared(&self, promised: u64, chain: ChainId) -> Result<PrepareAnswer> {
         let committed = self.db.head().await?.map(|row| Head {
             height: row.height,
             size: row.size,
@@ -74,7 +75,7 @@ impl StorageNode {
     }
 
     /// Checks Policy 0 of a ledger that the node is asked to keep.
-    pub(super) fn first_policy(&self, bytes: &[u8]) -> Result<(ChainId, Quorum)> {
+    fn first_policy(&self, bytes: &[u8]) -> Result<(ChainId, Quorum)> {
         let refused = |words: String| Refusal::PolicyRefused(words);
         let (chain, entry) =
             PolicyEntry::decode(bytes).map_err(|error| refused(error.to_string()))?;
@@ -93,6 +94,57 @@ impl StorageNode {
         }
         // The node need not be a member of Policy 0: a later policy may add it.
         Ok((chain, quorum))
+    }
+
+    /// What the node has promised and accepted, for a wiped node that recovers. Unlike PREPARE,
+    /// this promises nothing.
+    pub async fn promised(&self) -> Result<PrepareAnswer> {
+        // Copies answer each other if the operator has declared that the ledger continues from
+        // them.
+        let goes_on = self.settings.goes_on_from_copies && self.view().is_copy;
+        let wiped = if goes_on {
+            Wiped::Allowed
+        } else {
+            Wiped::Refused
+        };
+        let locked = self.lock_as(wiped).await?;
+        let chain = locked.state.ledger()?.chain;
+        let promised = locked.state.promised;
+        let prepared = self.prepared(promised, chain).await?;
+        locked.done();
+        Ok(prepared)
+    }
+
+    /// Policy 0 that a leader has offered to the wiped node and that its operator has approved.
+    pub(crate) fn offered_policy(&self) -> Option<Vec<u8>> {
+        let offered = self.offered.lock().unwrap_or_else(PoisonError::into_inner);
+        offered.clone()
+    }
+
+    fn note_offer(&self, policy: &[u8]) {
+        let mut offered = self.offered.lock().unwrap_or_else(PoisonError::into_inner);
+        *offered = Some(policy.to_vec());
+        self.was_offered.notify_one();
+    }
+
+    /// Waits until a leader offers Policy 0 to the wiped node.
+    pub(crate) async fn wait_for_policy_offer(&self) {
+        self.was_offered.notified().await;
+    }
+
+    /// Gives a wiped node its ledger and members from Policy 0, which must be approved. Does
+    /// nothing on a node that has a ledger.
+    pub async fn begin_again(&self, policy_zero: &[u8]) -> Result<()> {
+        let mut locked = self.lock_as(Wiped::Allowed).await?;
+        if locked.state.ledger.is_none() {
+            let (chain, quorum) = self.first_policy(policy_zero)?;
+            let mut tx = self.db.tx("begin_again").await?;
+            tx.put_meta(META_FIRST_POLICY, policy_zero).await?;
+            tx.commit().await?;
+            locked.state.ledger = Some(Ledger::new(chain, quorum));
+        }
+        locked.done();
+        Ok(())
     }
 }
 

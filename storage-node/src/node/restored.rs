@@ -1,30 +1,38 @@
 //! Ledgers that continue from a copy: stores the operator's notices for readers, and prepares
 //! copies of a storage node's database.
 
-use super::super::error::{Result, StorageError};
-use super::super::keys::{META_WIPED, WIPED_AS_COPY};
-use super::super::wire::{self, MAX_BALLOT, Refusal};
-use super::StorageNode;
+use super::log::Log;
 use super::state::META_FIRST_POLICY;
 use crate::db::{Db, read_policy};
+use crate::error::{Result, StorageError};
+use crate::keys::{META_WIPED, WIPED_AS_COPY};
+use crate::wire::{self, MAX_BALLOT, Refusal};
 use shared::ids::UnixMs;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::restore_notice::{MAX_NOTICES, RestoreNotice};
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::Arc;
 
 /// Meta entry with the notices.
 const META_NOTICES: &str = "restore_notices";
 /// More terms than there can be between making a copy and using it.
 const TERMS_AHEAD: u64 = 1 << 32;
 
-impl StorageNode {
+/// The notices that a node keeps for readers.
+#[derive(Debug)]
+pub(crate) struct RestoreNotices {
+    pub(super) db: Db,
+    pub(super) log: Arc<Log>,
+}
+
+impl RestoreNotices {
     /// Stores the notices that the log's key has signed, for readers.
-    pub async fn note_restored(&self, signed: &[Vec<u8>]) -> Result<()> {
-        let view = self.view();
+    pub(crate) async fn keep(&self, signed: &[Vec<u8>]) -> Result<()> {
+        let view = self.log.view();
         let quorum = view.quorum.as_ref().ok_or(Refusal::NoLedger)?;
         let log = quorum.text.log();
-        let known = self.restore_notices().await?;
+        let known = self.list().await?;
         let all = known.iter().chain(signed.iter().take(MAX_NOTICES));
         let by_epoch: BTreeMap<u64, &Vec<u8>> = all
             .filter_map(|bytes| {
@@ -37,14 +45,14 @@ impl StorageNode {
         if kept.iter().copied().eq(&known) {
             return Ok(());
         }
-        let mut tx = self.db().tx("restore_notices").await?;
+        let mut tx = self.db.tx("restore_notices").await?;
         tx.put_meta(META_NOTICES, &wire::encode(&kept)).await?;
         tx.commit().await
     }
 
     /// The signed notices, oldest first.
-    pub async fn restore_notices(&self) -> Result<Vec<Vec<u8>>> {
-        let Some(kept) = self.db().meta(META_NOTICES).await? else {
+    pub(crate) async fn list(&self) -> Result<Vec<Vec<u8>>> {
+        let Some(kept) = self.db.meta(META_NOTICES).await? else {
             return Ok(Vec::new());
         };
         wire::decode(&kept).map_err(|_| StorageError::Corrupt(META_NOTICES))

@@ -2,14 +2,13 @@
 //! Taken outputs must still be here. What is published for a standing job must be the outputs of
 //! its run.
 
-use super::super::check::{Broken, Checked};
-use super::super::db::DecisionPlace;
-use super::super::error::{Result, StorageError};
-use super::super::taken::TakenCerts;
-use super::StorageNode;
 use super::append::Approval;
-use super::blobs::InlineBlobs;
-use super::read::damaged;
+use super::blobs::{Blobs, InlineBlobs};
+use super::log::{Log, damaged};
+use crate::check::{Broken, Checked};
+use crate::db::{Db, DecisionPlace};
+use crate::error::{Result, StorageError};
+use crate::taken::TakenCerts;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::leaf::Leaf;
@@ -20,14 +19,23 @@ use shared::source::{SignedSource, empty_chunk};
 use shared::vote::cert::Cert;
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Tasks whose outputs are compared at once.
 const PAGE: u32 = 4096;
 
-impl StorageNode {
+/// Compares reused results with what the node stores.
+#[derive(Debug)]
+pub(crate) struct ReuseCheck {
+    pub(super) db: Db,
+    pub(super) log: Arc<Log>,
+    pub(super) blobs: Arc<Blobs>,
+}
+
+impl ReuseCheck {
     /// Returns the first entry of a checked block that breaks one of these rules. Taken outputs may
     /// have expired if a quorum has committed the block.
-    pub(super) async fn check_reuse(
+    pub(super) async fn check(
         &self,
         checked: &Checked,
         inline: &InlineBlobs<'_>,
@@ -49,7 +57,7 @@ impl StorageNode {
     async fn check_kept(&self, same: &Same) -> Result<Option<String>> {
         let job = same.of_job;
         let words = || format!("rule same_kept: the outputs of job {job} have expired");
-        Ok(self.db().has_expired(job).await?.then(words))
+        Ok(self.db.has_expired(job).await?.then(words))
     }
 
     /// Compares the chunks of a version that is published for a standing job with the outputs of
@@ -67,7 +75,7 @@ impl StorageNode {
         };
         let list = checked.leaf_lists.get(&source.root);
         let list = *list.ok_or(StorageError::Corrupt("leaf_lists"))?;
-        let mut chunks = self.chunk_list(list, inline).await?;
+        let mut chunks = self.blobs.chunk_list(list, inline).await?;
         // An empty version says that all outputs are empty.
         if chunks == [empty_chunk()] {
             chunks.clear();
@@ -108,10 +116,10 @@ impl StorageNode {
     /// Indexes of the committed Certs behind the results of a job's tasks from `first` up to but
     /// not including `end`.
     async fn stored_certs(&self, job: JobId, first: u32, end: u32) -> Result<BTreeMap<u32, u64>> {
-        let Some(place) = self.db().job_place(job).await? else {
+        let Some(place) = self.db.job_place(job).await? else {
             return Ok(BTreeMap::new());
         };
-        let decisions = self.db().decision_places(&place, first, end, PAGE).await?;
+        let decisions = self.db.decision_places(&place, first, end, PAGE).await?;
         let results = decisions.iter().filter(|task| task.accepted && !task.void);
         let cert = |result: &DecisionPlace| (result.task, result.entry_index());
         Ok(results.map(cert).collect())
@@ -123,7 +131,7 @@ impl StorageNode {
         let (new, stored): (Vec<u64>, Vec<u64>) =
             indexes.into_iter().partition(|index| *index >= first_index);
         let mut outcomes = BTreeMap::new();
-        for (index, entry) in self.entries_at(stored).await? {
+        for (index, entry) in self.log.entries_at(stored).await? {
             let (_, cert) = Cert::decode(&entry).map_err(|_| damaged(index))?;
             outcomes.insert(index, cert.outcome);
         }

@@ -1,13 +1,13 @@
 //! Scrub: compares all records with their hashes. Damaged ones are fetched from other storage nodes
 //! or computed again. Until then they are not served, and the records behind them stay usable.
 
-use super::super::body;
-use super::super::db::BlockRow;
-use super::super::error::{Result, StorageError};
-use super::super::link::Link;
-use super::super::rebuild::{self, is_block};
-use super::super::wire::ReadBlocks;
 use super::{StorageNode, Wiped};
+use crate::body;
+use crate::db::BlockRow;
+use crate::error::{Result, StorageError};
+use crate::link::Link;
+use crate::rebuild::{self, is_block};
+use crate::wire::ReadBlocks;
 use futures_util::StreamExt as _;
 use sha2::{Digest as _, Sha256};
 use shared::ids::{ChainId, Digest};
@@ -39,40 +39,46 @@ impl ScrubReport {
     }
 }
 
-impl StorageNode {
-    /// Compares every record with its hash and repairs damaged ones. Sleeps for `pause` after each
-    /// record, so that other work is not delayed.
-    pub async fn scrub(&self, others: &[Link], pause: Duration) -> Result<ScrubReport> {
-        let number = self.begin_scrub();
-        let scrubbed = self.walk(others, pause).await;
+/// One pass over all records of a node.
+pub(super) struct Scrub<'a> {
+    pub(super) node: &'a StorageNode,
+    pub(super) others: &'a [Link],
+}
+
+impl Scrub<'_> {
+    pub(super) async fn run(&self, pause: Duration) -> Result<ScrubReport> {
+        let number = self.node.damage.begin_scrub();
+        let scrubbed = self.walk(pause).await;
         match &scrubbed {
-            Ok(_) => self.end_scrub(number),
+            Ok(_) => self.node.damage.end_scrub(number),
             Err(error @ StorageError::Corrupt(_)) => {
-                self.mark_database_damaged(&error.to_string(), None);
+                self.node
+                    .damage
+                    .mark_database_damaged(&error.to_string(), None);
             }
             Err(_) => {}
         }
-        self.report_damage(scrubbed)
+        self.node.damage.report(scrubbed)
     }
 
-    async fn walk(&self, others: &[Link], pause: Duration) -> Result<ScrubReport> {
+    async fn walk(&self, pause: Duration) -> Result<ScrubReport> {
         let mut scrubbed = ScrubReport::default();
-        let Some(chain) = self.view().chain else {
+        let Some(chain) = self.node.view().chain else {
             return Ok(scrubbed);
         };
         let mut height = 0;
-        while let Some(row) = self.db().block(height).await? {
-            scrubbed.count(self.scrub_block(chain, &row, others).await?);
+        while let Some(row) = self.node.db.block(height).await? {
+            scrubbed.count(self.scrub_block(chain, &row).await?);
             height += 1;
             tokio::time::sleep(pause).await;
         }
         self.scrub_tiles(chain, &mut scrubbed).await?;
         let mut after = 0;
         loop {
-            let blobs = self.db().blobs_after(after, BLOBS).await?;
+            let blobs = self.node.db.blobs_after(after, BLOBS).await?;
             for (num, sha256) in &blobs {
                 after = *num;
-                scrubbed.count(self.scrub_blob(*sha256, others).await?);
+                scrubbed.count(self.scrub_blob(*sha256).await?);
                 tokio::time::sleep(pause).await;
             }
             if blobs.is_empty() {
@@ -80,20 +86,15 @@ impl StorageNode {
             }
         }
         // A node that was away when this one caught up may still have these outputs.
-        for sha256 in self.db().gone_blobs().await? {
-            self.fetch_blob(sha256, others).await?;
+        for sha256 in self.node.db.gone_blobs().await? {
+            self.node.blobs.fetch(sha256, self.others).await?;
         }
         Ok(scrubbed)
     }
 
     /// `None` when the block matches its header, otherwise whether it was repaired.
-    async fn scrub_block(
-        &self,
-        chain: ChainId,
-        row: &BlockRow,
-        others: &[Link],
-    ) -> Result<Option<bool>> {
-        let stored = match self.db().entries(row.height).await {
+    async fn scrub_block(&self, chain: ChainId, row: &BlockRow) -> Result<Option<bool>> {
+        let stored = match self.node.db.entries(row.height).await {
             Ok(entries) => entries,
             Err(StorageError::Damaged { .. }) => Vec::new(),
             Err(error) => return Err(error),
@@ -103,7 +104,7 @@ impl StorageNode {
         }
         tracing::error!(height = row.height, "a stored block is damaged");
         let from = row.height;
-        for other in others {
+        for other in self.others {
             let answer = match other.read_blocks(&ReadBlocks { from }).await {
                 Ok(answer) => answer,
                 Err(error) => {
@@ -127,9 +128,9 @@ impl StorageNode {
     }
 
     async fn repair_body(&self, height: u64, body: &[u8]) -> Result<()> {
-        let now = self.clock().now();
-        let damaged = self.db().body(height).await?.unwrap_or_default();
-        let mut tx = self.db().tx("repair_body").await?;
+        let now = self.node.clock.now();
+        let damaged = self.node.db.body(height).await?.unwrap_or_default();
+        let mut tx = self.node.db.tx("repair_body").await?;
         tx.quarantine(&format!("block {height}"), &damaged, now)
             .await?;
         tx.repair_body(height, body).await?;
@@ -140,7 +141,7 @@ impl StorageNode {
 
     /// Computes every tile again from the level below.
     async fn scrub_tiles(&self, chain: ChainId, scrubbed: &mut ScrubReport) -> Result<()> {
-        let size = self.view().place().size;
+        let size = self.node.view().place().size;
         for level in 0..8 {
             let mut n = 0;
             loop {
@@ -157,11 +158,11 @@ impl StorageNode {
     }
 
     async fn scrub_tile(&self, chain: ChainId, id: TileId, width: u16) -> Result<Option<bool>> {
-        let Some(expected) = rebuild::tile(self.db(), chain, id, width).await? else {
+        let Some(expected) = rebuild::tile(&self.node.db, chain, id, width).await? else {
             // The level below is damaged and could not be repaired.
             return Ok(None);
         };
-        let stored = match self.db().tile(id).await {
+        let stored = match self.node.db.tile(id).await {
             Ok(stored) => stored,
             Err(StorageError::Corrupt(_)) => None,
             Err(error) => return Err(error),
@@ -173,7 +174,7 @@ impl StorageNode {
             return Ok(None);
         }
         tracing::error!(level = id.level, n = id.n, "a stored tile is damaged");
-        let locked = self.lock_as(Wiped::Allowed).await?;
+        let locked = self.node.lock_as(Wiped::Allowed).await?;
         // If the tile has grown meanwhile, `expected` lacks hashes: leave it to the next scrub.
         let is_same = id.width_at(locked.state.ledger()?.tip.size()) == width;
         if is_same {
@@ -181,7 +182,7 @@ impl StorageNode {
                 id,
                 hashes: expected,
             };
-            let mut tx = self.db().tx("repair_tile").await?;
+            let mut tx = self.node.db.tx("repair_tile").await?;
             tx.put_tiles(&[tile]).await?;
             tx.commit().await?;
         }
@@ -189,24 +190,25 @@ impl StorageNode {
         Ok(Some(is_same))
     }
 
-    async fn scrub_blob(&self, sha256: Digest, others: &[Link]) -> Result<Option<bool>> {
+    async fn scrub_blob(&self, sha256: Digest) -> Result<Option<bool>> {
         let damaged = match self.hash_of_blob(sha256).await {
             Ok(found) if found == sha256 => return Ok(None),
-            Ok(_) => self.db().blob_bytes(sha256).await.unwrap_or_default(),
+            Ok(_) => self.node.db.blob_bytes(sha256).await.unwrap_or_default(),
             // The blob was deleted meanwhile. If it still has a row, one of its pieces is missing.
-            Err(StorageError::BlobGone(_)) if self.db().blob_len(sha256).await?.is_none() => {
+            Err(StorageError::BlobGone(_)) if self.node.db.blob_len(sha256).await?.is_none() => {
                 return Ok(None);
             }
             Err(StorageError::BlobGone(_)) => Vec::new(),
             Err(error) => return Err(error),
         };
         tracing::error!(%sha256, "a stored blob is damaged");
-        for other in others {
+        for other in self.others {
             match other.read_blob(sha256).await {
                 Ok(Some(bytes)) if Digest::of(&bytes) == sha256 => {
                     let what = format!("blob {sha256}");
-                    let mut tx = self.db().tx("repair_blob").await?;
-                    tx.quarantine(&what, &damaged, self.clock().now()).await?;
+                    let mut tx = self.node.db.tx("repair_blob").await?;
+                    tx.quarantine(&what, &damaged, self.node.clock.now())
+                        .await?;
                     tx.repair_blob(&bytes).await?;
                     tx.commit().await?;
                     return Ok(Some(true));
@@ -221,7 +223,7 @@ impl StorageNode {
     /// Hashes a blob piece by piece, so that a large one does not delay other work.
     async fn hash_of_blob(&self, sha256: Digest) -> Result<Digest> {
         let mut hasher = Sha256::new();
-        let mut pieces = std::pin::pin!(self.db().blob_read(sha256));
+        let mut pieces = std::pin::pin!(self.node.db.blob_read(sha256));
         while let Some(piece) = pieces.next().await {
             hasher.update(&piece?);
         }

@@ -1,14 +1,14 @@
 //! State of a storage node: what it has promised, accepted and committed. The database holds all of
 //! it; a start reads only the last block and the right edge of the tiles.
 
-use super::super::check::Checked;
-use super::super::db::{BlockRow, Db, read_policy};
-use super::super::error::{Result, StorageError};
-use super::super::keys::{META_WIPED, WIPED_AS_COPY};
-use super::super::quorum::Quorum;
-use super::super::rebuild;
-use super::super::wire::{Place, Refusal};
 use super::View;
+use crate::check::Checked;
+use crate::db::{BlockRow, Db, read_policy};
+use crate::error::{Result, StorageError};
+use crate::keys::{META_WIPED, WIPED_AS_COPY};
+use crate::quorum::Quorum;
+use crate::rebuild;
+use crate::wire::{Place, Refusal};
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::{ChainId, Digest, LeaderKey};
@@ -24,7 +24,7 @@ use std::sync::Arc;
 pub(super) const META_FIRST_POLICY: &str = "first_policy";
 
 #[derive(Debug)]
-pub(in super::super) struct State {
+pub(crate) struct State {
     /// The database was lost, so the node may have forgotten promises.
     pub(super) wiped: bool,
     /// The database is a copy: only promises made after it was copied may be forgotten.
@@ -64,7 +64,7 @@ pub(super) struct Accepted {
 
 impl State {
     /// Loads the state from the database.
-    pub(in super::super) async fn load(db: &Db) -> Result<Self> {
+    pub(crate) async fn load(db: &Db) -> Result<Self> {
         let ledger = match db.meta(META_FIRST_POLICY).await? {
             Some(first) => Some(Ledger::load(db, &first).await?),
             None => None,

@@ -71,7 +71,8 @@ pub(super) async fn one(
 }
 
 async fn content(node: &StorageNode, height: u64) -> Result<Option<BlockContent>, ApiError> {
-    let (Some(chain), Some((row, mut entries))) = (node.view().chain, node.block(height).await?)
+    let (Some(chain), Some((row, mut entries))) =
+        (node.view().chain, node.log.block(height).await?)
     else {
         return Ok(None);
     };

@@ -38,7 +38,7 @@ pub(super) async fn entry(
             if is_raw {
                 return Ok((VARY_BY_FORM, bytes(RAW, FOR_EVER, entry)).into_response());
             }
-            let block = node.block_with(index).await?;
+            let block = node.log.block_with(index).await?;
             let view = EntryView {
                 index,
                 height: block.height,
@@ -52,7 +52,7 @@ pub(super) async fn entry(
 }
 
 async fn find(node: &StorageNode, index: u64) -> Result<Option<Vec<u8>>, ApiError> {
-    let entries = node.entries(index, 1).await?;
+    let entries = node.log.entries(index, 1).await?;
     Ok(entries.and_then(|entries| entries.into_iter().next()))
 }
 
@@ -69,7 +69,7 @@ pub(super) async fn proof(
     let index = number(&index, "an index")?;
     reads
         .answer(&uri, None, move |node| async move {
-            let proof = node.proof(index).await?;
+            let proof = node.log.proof(index).await?;
             let proof = proof.ok_or_else(|| ApiError::not_found("entry with a quorum"))?;
             Ok(text(FRESH, proof.to_string()))
         })

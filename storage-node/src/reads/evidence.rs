@@ -14,7 +14,7 @@ use shared::api::ledger::{EvidenceList, EvidenceView};
 pub(super) async fn list(State(reads): State<LedgerReads>, uri: Uri) -> Result<Response, ApiError> {
     reads
         .answer(&uri, None, move |node| async move {
-            let found = node.evidence().await?.into_iter();
+            let found = node.evidence.list().await?.into_iter();
             let evidence = found.map(|(found_at_ms, entry)| EvidenceView { found_at_ms, entry });
             Ok(json(
                 FRESH,

@@ -44,7 +44,7 @@ pub(super) async fn find(
                 return Ok(json(FRESH, Found::default()));
             };
             let before = wanted.before.unwrap_or(u64::MAX);
-            let found = node.find(hash, before, MAX_PAGE).await?;
+            let found = node.log.find(hash, before, MAX_PAGE).await?;
             let (what, indexes) = found.map_or((None, Vec::new()), |(what, indexes)| {
                 (Some(what.to_owned()), indexes)
             });

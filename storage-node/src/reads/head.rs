@@ -21,7 +21,7 @@ pub(super) async fn checkpoint(
         return Ok(text(FRESH, newest));
     }
     let answer = reads.answer(&uri, None, move |node| async move {
-        let checkpoint = node.checkpoint().await?;
+        let checkpoint = node.log.checkpoint().await?;
         let checkpoint = checkpoint.ok_or_else(|| ApiError::not_found("checkpoint"))?;
         Ok(text(FRESH, checkpoint))
     });
@@ -41,7 +41,7 @@ pub(super) async fn policy(
     uri: Uri,
 ) -> Result<Response, ApiError> {
     let answer = reads.answer(&uri, None, move |node| async move {
-        let policy = node.policy_of_checkpoint().await?;
+        let policy = node.log.policy_of_checkpoint().await?;
         let policy = policy.ok_or_else(|| ApiError::not_found("policy"))?;
         Ok(text(FRESH, policy))
     });
@@ -62,7 +62,7 @@ pub(super) async fn certificate(
     let height = number(&height, "a height")?;
     reads
         .answer(&uri, None, move |node| async move {
-            let certificate = node.certificate(height).await?;
+            let certificate = node.certificates.of_policy(height).await?;
             let missing = || ApiError::not_found("certificate of a block that holds a Policy");
             Ok(text(FOR_EVER, certificate.ok_or_else(missing)?))
         })

@@ -56,7 +56,7 @@ impl LedgerReads {
             ReadFrom::Nodes(nodes) => {
                 let mut without = Without::default();
                 for node in &nodes {
-                    let text = node.bundle(wish).await.map_err(ApiError::from);
+                    let text = node.bundles.make(wish).await.map_err(ApiError::from);
                     let missing = || ApiError::not_found("job under a certified checkpoint");
                     let text = text.and_then(|text| text.ok_or_else(missing));
                     if let Some(text) = without.unless_missing(node, text) {

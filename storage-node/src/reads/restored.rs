@@ -19,7 +19,7 @@ const SIGNATURE_BYTES: usize = 64;
 pub(super) async fn list(State(reads): State<LedgerReads>, uri: Uri) -> Result<Response, ApiError> {
     reads
         .answer(&uri, None, move |node| async move {
-            let notices = node.restore_notices().await?.into_iter();
+            let notices = node.notices.list().await?.into_iter();
             let notices = notices.filter_map(view).collect();
             Ok(json(FRESH, RestoredList { notices }))
         })

@@ -54,7 +54,7 @@ async fn answer(
 ) -> Result<Response, ApiError> {
     let found = match path {
         TilePath::Hashes { tile, width } => {
-            let found = node.tile(tile, width).await?;
+            let found = node.log.tile(tile, width).await?;
             found.ok_or_else(|| ApiError::not_found("tile"))?
         }
         TilePath::Entries {
@@ -91,6 +91,6 @@ async fn full_bundle(
 async fn read_bundle(node: &StorageNode, n: u64, width: u16) -> Result<Vec<u8>, ApiError> {
     let missing = || ApiError::not_found("tile");
     let first = n.checked_mul(FULL_WIDTH.into()).ok_or_else(missing)?;
-    let entries = node.entries(first, width).await?.ok_or_else(missing)?;
+    let entries = node.log.entries(first, width).await?.ok_or_else(missing)?;
     encode_bundle(&entries).map_err(ApiError::internal)
 }

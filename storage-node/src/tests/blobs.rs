@@ -32,15 +32,16 @@ async fn blobs_that_are_not_here_are_named_until_they_are_put() {
     let manifest = Digest::of(b"manifest");
     world
         .first()
-        .blob_put(manifest, stream_of(&[b"mani", b"fest"]))
+        .blobs
+        .put(manifest, stream_of(&[b"mani", b"fest"]))
         .await
         .unwrap();
     world.blobs = vec![b"original".to_vec()];
     let appended = world.append(0, 1, &made).await;
     assert!(matches!(appended, AppendAnswer::Ack(_)), "{appended:?}");
-    assert_eq!(world.first().missing_blobs(&[manifest]).await.unwrap(), []);
+    assert_eq!(world.first().blobs.missing(&[manifest]).await.unwrap(), []);
     world.restart(0).await;
-    let read = world.first().blob_bytes(Digest::of(b"original")).await;
+    let read = world.first().blobs.read(Digest::of(b"original")).await;
     assert_eq!(read.unwrap().unwrap(), b"original");
 }
 
@@ -52,7 +53,7 @@ async fn blobs_that_no_entry_names_are_not_kept() {
     world.acks(&[0], 1, &made).await;
     let ballast = [Digest::of(b"ballast")];
     assert_eq!(
-        world.first().missing_blobs(&ballast).await.unwrap(),
+        world.first().blobs.missing(&ballast).await.unwrap(),
         ballast
     );
 }
@@ -64,7 +65,8 @@ async fn a_blob_is_there_only_when_all_of_it_came_with_its_hash() {
     let large: Vec<u8> = (0..600_000_u32).map(|i| i.to_le_bytes()[0]).collect();
     let sha256 = Digest::of(&large);
     let error = node
-        .blob_put(sha256, stream_of(&[&large[1..]]))
+        .blobs
+        .put(sha256, stream_of(&[&large[1..]]))
         .await
         .unwrap_err();
     assert!(
@@ -76,21 +78,23 @@ async fn a_blob_is_there_only_when_all_of_it_came_with_its_hash() {
         Err(broken),
     ]));
     assert!(matches!(
-        node.blob_put(sha256, broken).await,
+        node.blobs.put(sha256, broken).await,
         Err(StorageError::BrokenOff(_))
     ));
-    assert_eq!(node.missing_blobs(&[sha256]).await.unwrap(), [sha256]);
-    assert_eq!(node.blob_bytes(sha256).await.unwrap(), None);
-    node.blob_put(sha256, stream_of(&[&large[..7], &large[7..]]))
+    assert_eq!(node.blobs.missing(&[sha256]).await.unwrap(), [sha256]);
+    assert_eq!(node.blobs.read(sha256).await.unwrap(), None);
+    node.blobs
+        .put(sha256, stream_of(&[&large[..7], &large[7..]]))
         .await
         .unwrap();
-    assert_eq!(node.blob_bytes(sha256).await.unwrap().unwrap(), large);
+    assert_eq!(node.blobs.read(sha256).await.unwrap().unwrap(), large);
     // The same blob can be stored again.
-    node.blob_put(sha256, stream_of(&[&large])).await.unwrap();
-    assert_eq!(node.blob_bytes(sha256).await.unwrap().unwrap(), large);
+    node.blobs.put(sha256, stream_of(&[&large])).await.unwrap();
+    assert_eq!(node.blobs.read(sha256).await.unwrap().unwrap(), large);
     let too_large = vec![0; (1 << 20) + 1];
     let error = node
-        .blob_put(Digest::of(&too_large), stream_of(&[&too_large]))
+        .blobs
+        .put(Digest::of(&too_large), stream_of(&[&too_large]))
         .await;
     assert!(matches!(
         error,
@@ -179,7 +183,7 @@ async fn a_job_over_chunks_needs_its_list_of_leaves_and_its_certificates_their_i
         .add(1, &[with_input(1, b"two"), with_input(2, b"three")])
         .await;
     // Nodes that missed the block get the list with it.
-    let blocks = world.first().blocks(2).await.unwrap().blocks;
+    let blocks = world.first().log.blocks(2).await.unwrap().blocks;
     assert_eq!(blocks[0].leaf_lists, [name]);
     assert_eq!(blocks[0].entries, [fixture::job_entry(&job)]);
 }

@@ -173,11 +173,11 @@ async fn one_address_cannot_take_the_places_of_others() {
     };
     let (greedy, other) = (wish("192.0.2.1"), wish("192.0.2.2"));
     let mut begun = Vec::new();
-    while let Ok(text) = world.nodes[0].bundle(&greedy).await {
+    while let Ok(text) = world.nodes[0].bundles.make(&greedy).await {
         begun.push(text);
     }
     assert_eq!(begun.len(), 3);
-    assert!(world.nodes[0].bundle(&other).await.is_ok());
+    assert!(world.nodes[0].bundles.make(&other).await.is_ok());
 }
 
 #[tokio::test]
@@ -185,7 +185,7 @@ async fn who_reads_a_bundle_too_slowly_makes_room_for_others() {
     let world = finished(1).await;
     let wish = BundleRequest::whole(id_of(&job()));
     let mut begun = Vec::new();
-    while let Ok(text) = world.nodes[0].bundle(&wish).await {
+    while let Ok(text) = world.nodes[0].bundles.make(&wish).await {
         begun.push(text.expect("the job has ended"));
     }
     let slow = begun
@@ -196,7 +196,7 @@ async fn who_reads_a_bundle_too_slowly_makes_room_for_others() {
     let mut others = Vec::new();
     while others.len() < slow.len() {
         assert!(tokio::time::Instant::now() < deadline, "they made no room");
-        others.extend(world.nodes[0].bundle(&wish).await.ok());
+        others.extend(world.nodes[0].bundles.make(&wish).await.ok());
         tokio::task::yield_now().await;
     }
     // The reader gets an error, which does not look like the end of the text.

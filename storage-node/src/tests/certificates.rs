@@ -37,7 +37,11 @@ impl World {
     }
 
     async fn kept(&self, node: usize, height: u64) -> Option<String> {
-        self.nodes[node].certificate(height).await.unwrap()
+        self.nodes[node]
+            .certificates
+            .of_policy(height)
+            .await
+            .unwrap()
     }
 }
 
@@ -95,7 +99,7 @@ async fn only_what_verifies_is_kept_and_only_of_blocks_that_hold_a_policy() {
 #[tokio::test]
 async fn storage_nodes_certify_the_head_with_each_others_lines_when_the_leader_is_gone() {
     let (world, ..) = world().await;
-    let checkpoint = async || world.nodes[0].checkpoint().await.unwrap();
+    let checkpoint = async || world.nodes[0].log.checkpoint().await.unwrap();
     assert_eq!(checkpoint().await, None);
     let other = Link::Embedded(world.nodes[1].clone());
     world.nodes[0].catch_up(&[other]).await.unwrap();

@@ -28,13 +28,13 @@ pub(super) async fn put(world: &World, bytes: &'static [u8]) -> Digest {
     let stream = Box::pin(futures_util::stream::once(async {
         Ok(Bytes::from_static(bytes))
     }));
-    world.first().blob_put(sha256, stream).await.unwrap();
+    world.first().blobs.put(sha256, stream).await.unwrap();
     sha256
 }
 
 /// Whether the job's submitter is told that the outputs have expired.
 async fn has_expired(world: &World) -> bool {
-    let stored = world.first().stored_job(fixture::id_of(&job())).await;
+    let stored = world.first().jobs.get(fixture::id_of(&job())).await;
     stored.unwrap().unwrap().expired
 }
 
@@ -43,7 +43,7 @@ async fn has(world: &World, sha256: Digest) -> bool {
 }
 
 async fn has_at(world: &World, node: usize, sha256: Digest) -> bool {
-    let missing = world.nodes[node].missing_blobs(&[sha256]).await;
+    let missing = world.nodes[node].blobs.missing(&[sha256]).await;
     missing.unwrap().is_empty()
 }
 

@@ -39,12 +39,12 @@ async fn a_flipped_byte_in_a_committed_block_is_never_handed_out() {
     world.add(1, &[cert(1)]).await;
     let first = world.tip.size() - 4;
     let node = world.first();
-    assert!(node.entries(first, 1).await.unwrap().is_some());
+    assert!(node.log.entries(first, 1).await.unwrap().is_some());
     damage_rows(&world, FLIP_BLOCK_3).await;
     for damaged in [
-        node.entries(first, 1).await.map(|_| ()),
-        node.block(3).await.map(|_| ()),
-        node.blocks(3).await.map(|_| ()),
+        node.log.entries(first, 1).await.map(|_| ()),
+        node.log.block(3).await.map(|_| ()),
+        node.log.blocks(3).await.map(|_| ()),
     ] {
         assert!(
             matches!(damaged, Err(StorageError::Damaged { .. })),
@@ -52,7 +52,7 @@ async fn a_flipped_byte_in_a_committed_block_is_never_handed_out() {
         );
     }
     // Everything else goes on.
-    assert!(node.block(4).await.unwrap().is_some());
+    assert!(node.log.block(4).await.unwrap().is_some());
     world.restart(0).await;
     world.add(1, &[cert(2)]).await;
 }
@@ -61,13 +61,13 @@ async fn a_flipped_byte_in_a_committed_block_is_never_handed_out() {
 async fn a_damaged_blob_is_not_handed_out() {
     let world = World::with_program(1).await;
     let module = super::world::prog().module_sha256;
-    assert!(world.first().blob_bytes(module).await.unwrap().is_some());
+    assert!(world.first().blobs.read(module).await.unwrap().is_some());
     damage_rows(
         &world,
         "UPDATE blobs SET body = CAST('originaX' AS BLOB) WHERE body = CAST('original' AS BLOB)",
     )
     .await;
-    let read = world.first().blob_bytes(module).await;
+    let read = world.first().blobs.read(module).await;
     assert!(
         matches!(read, Err(StorageError::Damaged { .. })),
         "{read:?}"
@@ -180,7 +180,8 @@ async fn a_block_that_cannot_be_written_whole_leaves_no_trace() {
     assert_eq!(
         world
             .first()
-            .missing_blobs(&[Digest::of(&[0])])
+            .blobs
+            .missing(&[Digest::of(&[0])])
             .await
             .unwrap()
             .len(),

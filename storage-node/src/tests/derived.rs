@@ -41,7 +41,7 @@ async fn refuses(
     // database by lying.
     for message in [alone, changed] {
         let _ = node.append(message.into()).await;
-        assert!(!node.has_damaged_database(), "{damage}");
+        assert!(!node.damage.affects_database(), "{damage}");
     }
     let committed = Arc::new(committed);
     let answer = node.append(committed.clone()).await;
@@ -55,7 +55,7 @@ async fn given_up(damage: &'static str) -> (World, Arc<StorageNode>) {
     let (node, committed) = refuses(&mut world, cert(0), damage).await;
     for has_compared in [false, true] {
         let _ = node.append(committed.clone()).await;
-        assert_eq!(node.has_damaged_database(), has_compared, "{damage}");
+        assert_eq!(node.damage.affects_database(), has_compared, "{damage}");
         let compared = node.scrub(&world.links(&[0, 1]), Duration::ZERO).await;
         assert_eq!(compared.unwrap().damaged, 0);
     }
@@ -105,7 +105,7 @@ async fn a_node_that_reads_a_damaged_list_of_inputs_has_it_fetched_again_and_goe
     assert!(compared.unwrap().repaired > 0);
     let answer = node.append(committed).await.unwrap();
     assert!(matches!(answer, AppendAnswer::Ack(_)), "{answer:?}");
-    assert!(!node.has_damaged_database());
+    assert!(!node.damage.affects_database());
 }
 
 #[tokio::test]

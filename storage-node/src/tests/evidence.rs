@@ -6,7 +6,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
 
 async fn found(world: &World) -> Vec<Evidence> {
-    let kept = world.first().evidence().await.unwrap();
+    let kept = world.first().evidence.list().await.unwrap();
     let read = kept.iter().map(|(_, entry)| Evidence::decode(entry));
     read.map(|read| read.unwrap().1).collect()
 }

@@ -72,10 +72,11 @@ async fn takes_part(world: &World) -> Result<(), String> {
     }
     for height in 0..4 {
         let ours = node
+            .log
             .block(height)
             .await
             .map_err(|error| error.to_string())?;
-        let theirs = world.first().block(height).await.unwrap();
+        let theirs = world.first().log.block(height).await.unwrap();
         if ours.map(|(_, entries)| entries) != theirs.map(|(_, entries)| entries) {
             return Err(format!("block {height} is another one"));
         }

@@ -33,7 +33,7 @@ fn ours() -> Follower {
 async fn blocks() -> (World, Vec<CommittedBlock>) {
     let mut world = World::with_job(3).await;
     world.add(1, &[cert(0), cert(1), cert(2)]).await;
-    let blocks = world.first().blocks(0).await.unwrap().blocks;
+    let blocks = world.first().log.blocks(0).await.unwrap().blocks;
     (world, blocks)
 }
 
@@ -115,7 +115,7 @@ async fn a_certificate_that_is_declared_void_is_asked_for_by_its_place() {
     world
         .add(1, &[fixture::void(&lie, index).encode(chain())])
         .await;
-    let void = world.first().blocks(4).await.unwrap().blocks.remove(0);
+    let void = world.first().log.blocks(4).await.unwrap().blocks.remove(0);
     for is_known in [true, false] {
         let mut follower = ours();
         for block in &before {

@@ -33,7 +33,7 @@ async fn long_ago(gave_up: &[usize]) -> World {
 }
 
 async fn has(world: &World, node: usize, blob: Digest) -> bool {
-    let missing = world.nodes[node].missing_blobs(&[blob]).await;
+    let missing = world.nodes[node].blobs.missing(&[blob]).await;
     missing.unwrap().is_empty()
 }
 
@@ -99,7 +99,7 @@ async fn a_leader_brings_old_blocks_without_their_outputs_and_new_ones_never() {
     let mut world = long_ago(&[0, 1]).await;
     let others = world.links(&[0, 1]);
     // All but the last two blocks, which the leader brings.
-    let blocks = world.nodes[0].blocks(3).await.unwrap().blocks;
+    let blocks = world.nodes[0].log.blocks(3).await.unwrap().blocks;
     let hide = "UPDATE blocks SET acks = NULL WHERE height = 3";
     for node in [0, 1] {
         assert_eq!(change_of(&world, node, hide).await, 1);

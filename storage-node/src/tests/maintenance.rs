@@ -93,7 +93,7 @@ async fn a_node_takes_blocks_and_catches_up_while_its_scrub_waits_for_a_damaged_
     }
     let module = Digest::of(b"original");
     assert!(
-        node.blob_bytes(module).await.is_err(),
+        node.blobs.read(module).await.is_err(),
         "it is still damaged"
     );
 }

@@ -215,7 +215,7 @@ async fn the_head_is_cosigned_again_and_its_certificate_is_kept() {
         };
         certificate += &line;
     }
-    assert_eq!(world.first().checkpoint().await.unwrap(), None);
+    assert_eq!(world.first().log.checkpoint().await.unwrap(), None);
     world.clock.advance(60_000);
     let beat = |certificate: String| {
         let node = world.nodes[0].clone();
@@ -234,7 +234,7 @@ async fn the_head_is_cosigned_again_and_its_certificate_is_kept() {
     let cosigned = quorum.text.cosigned(&note).unwrap();
     assert_eq!(cosigned[0].time_s, world.clock.now().0 / 1000);
     assert_eq!(
-        world.first().checkpoint().await.unwrap(),
+        world.first().log.checkpoint().await.unwrap(),
         Some(certificate.clone())
     );
     // Checkpoints of another root or size, and one that the log has not signed.

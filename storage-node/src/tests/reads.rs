@@ -262,7 +262,7 @@ fn coordinator(links: Vec<Link>) -> Router {
 #[tokio::test]
 async fn what_never_changes_may_be_kept_and_what_has_two_forms_says_so() {
     let (world, direct) = world().await;
-    let first = world.first().blocks(0).await.unwrap().blocks.remove(0);
+    let first = world.first().log.blocks(0).await.unwrap().blocks.remove(0);
     let note = world.certificate(&first.proof.unwrap(), &[0]).await;
     world.tell_policy(0, 0, &note).await;
     let address = super::over_http::serve(world.nodes[0].clone()).await;

@@ -91,7 +91,7 @@ async fn a_node_that_was_away_catches_up_with_blobs_and_leaf_lists() {
     let prepared = world.prepare(2, 1).await;
     assert_eq!((prepared.promised, prepared.accepted), (1, None));
     world.add(1, &[cert(2)]).await;
-    let block = world.nodes[2].blocks(4).await.unwrap().blocks.remove(0);
+    let block = world.nodes[2].log.blocks(4).await.unwrap().blocks.remove(0);
     assert!(block.proof.is_some(), "it can bring others up to date");
 }
 
@@ -157,7 +157,7 @@ async fn a_block_that_another_proof_goes_with_is_not_taken_and_repairs_nothing()
     world.add_at(&[0, 1], 1, &[cert(0)]).await;
     // A block 4 that is not committed, with its signed checkpoint but the acks of block 3.
     let other = world.make(1, &[cert(1)]);
-    let mut block = world.first().blocks(3).await.unwrap().blocks.remove(0);
+    let mut block = world.first().log.blocks(3).await.unwrap().blocks.remove(0);
     let good = block.clone();
     block.header = other.header.clone();
     block.entries = other.entries.clone();
@@ -321,7 +321,7 @@ async fn a_scrub_finds_damaged_records_and_fetches_them_again() {
         assert_eq!((again.repaired, again.damaged), (0, 0), "{damage}");
     }
     for height in 0..4 {
-        assert!(world.first().block(height).await.unwrap().is_some());
+        assert!(world.first().log.block(height).await.unwrap().is_some());
     }
     // Without other nodes, a damaged block is not repaired. It is not served, and everything else
     // goes on.
@@ -332,8 +332,8 @@ async fn a_scrub_finds_damaged_records_and_fetches_them_again() {
     .await;
     let ScrubReport { damaged, .. } = scrub(&[]).await;
     assert_eq!(damaged, 1);
-    assert!(world.first().block(2).await.is_err());
-    assert!(world.first().block(3).await.unwrap().is_some());
+    assert!(world.first().log.block(2).await.is_err());
+    assert!(world.first().log.block(3).await.unwrap().is_some());
     let kept = change(&world, "DELETE FROM quarantine").await;
     assert_eq!(kept, 3, "what was damaged is kept apart");
     world.add(1, &[cert(2)]).await;
@@ -358,7 +358,10 @@ async fn a_torn_last_block_or_tile_does_not_keep_a_node_from_starting() {
         assert_eq!(scrubbed.unwrap().damaged, 0, "{tear}");
         world.add(1, &[cert(0)]).await;
         world.restart(0).await;
-        assert!(world.first().block(2).await.unwrap().is_some(), "{tear}");
+        assert!(
+            world.first().log.block(2).await.unwrap().is_some(),
+            "{tear}"
+        );
     }
 }
 

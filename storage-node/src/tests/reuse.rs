@@ -157,7 +157,8 @@ async fn ten_thousand_results_are_taken_at_once() {
 
     let (tasks, has_more) = world
         .first()
-        .stored_tasks(id_of(&taker), 9_950, 500)
+        .jobs
+        .tasks(id_of(&taker), 9_950, 500)
         .await
         .unwrap();
     assert!(!has_more);
@@ -171,7 +172,7 @@ async fn ten_thousand_results_are_taken_at_once() {
 }
 
 async fn has_output(world: &World) -> bool {
-    let missing = world.first().missing_blobs(&[Digest::of(&[0])]).await;
+    let missing = world.first().blobs.missing(&[Digest::of(&[0])]).await;
     missing.unwrap().is_empty()
 }
 
@@ -240,7 +241,7 @@ async fn expired_outputs_are_taken_only_if_a_quorum_still_has_them() {
     assert!(matches!(taken, AppendAnswer::Ack(_)), "{taken:?}");
     for (node, has_expired) in [(0, true), (1, false)] {
         world.commit(node, &proof).await;
-        let job = world.nodes[node].stored_job(id_of(&taker())).await;
+        let job = world.nodes[node].jobs.get(id_of(&taker())).await;
         assert_eq!(job.unwrap().unwrap().expired, has_expired);
     }
 }

@@ -36,7 +36,7 @@ async fn put(world: &World, number: u64) -> Digest {
     let bytes = Bytes::copy_from_slice(&number.to_be_bytes());
     let sha256 = Digest::of(&bytes);
     let stream = Box::pin(futures_util::stream::once(async { Ok(bytes) }));
-    world.first().blob_put(sha256, stream).await.unwrap();
+    world.first().blobs.put(sha256, stream).await.unwrap();
     sha256
 }
 
@@ -77,7 +77,7 @@ async fn chunks_stay_as_long_as_a_version_that_is_kept_has_them() {
     world.add(1, &[source_entry(&newest_only)]).await;
     world.clock.advance(2 * DAY_MS);
     assert_eq!(world.first().clean(7).await.unwrap().blobs, 1);
-    let missing = world.first().missing_blobs(&all).await.unwrap();
+    let missing = world.first().blobs.missing(&all).await.unwrap();
     assert_eq!(missing, all[..1]);
 }
 
@@ -85,7 +85,7 @@ async fn chunks_stay_as_long_as_a_version_that_is_kept_has_them() {
 async fn a_node_fetches_chunks_that_only_others_have() {
     let world = with_source(2).await;
     let all = put_chunks(&world).await;
-    let missing = async || world.nodes[1].missing_blobs(&all).await.unwrap().len();
+    let missing = async || world.nodes[1].blobs.missing(&all).await.unwrap().len();
     assert_eq!(missing().await, 3);
     world.nodes[1].catch_up(&world.links(&[0])).await.unwrap();
     assert_eq!(missing().await, 0);
@@ -119,7 +119,7 @@ async fn a_node_fetches_all_chunks_at_once_but_those_that_nobody_has() {
     }
     world.nodes[1].catch_up(&world.links(&[0])).await.unwrap();
     let all: Vec<Digest> = by_hash.into_keys().collect();
-    let missing = world.nodes[1].missing_blobs(&all).await.unwrap();
+    let missing = world.nodes[1].blobs.missing(&all).await.unwrap();
     assert_eq!(missing, all[..half]);
 }
 

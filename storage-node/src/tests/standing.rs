@@ -186,7 +186,7 @@ async fn the_common_file_of_a_standing_job_stays_until_it_ends() {
     };
     world.add(1, &[end.encode(chain())]).await;
     assert_eq!(world.first().clean(7).await.unwrap().blobs, 1);
-    assert_eq!(world.first().missing_blobs(&[over]).await.unwrap(), []);
+    assert_eq!(world.first().blobs.missing(&[over]).await.unwrap(), []);
     world.clock.advance(10 * DAY_MS);
     assert_eq!(world.first().clean(7).await.unwrap().blobs, 1);
 }

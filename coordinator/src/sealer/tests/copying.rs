@@ -94,7 +94,7 @@ async fn begins_when_a_quorum_holds_inputs(role: BlobRole) {
     let inputs = CHUNKS.map(Digest::of);
     let mut holders = 0;
     for node in &world.nodes {
-        let missing = node.missing_blobs(&inputs).await.unwrap();
+        let missing = node.blobs.missing(&inputs).await.unwrap();
         holders += usize::from(missing.is_empty());
     }
     assert!(holders >= 2, "{holders} storage nodes have the inputs");

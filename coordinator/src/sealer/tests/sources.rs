@@ -63,7 +63,7 @@ async fn a_version_is_published_when_a_quorum_holds_its_chunks() {
     let chunks = texts().map(|text| Digest::of(&text));
     let mut holders = 0;
     for node in &world.nodes {
-        let missing = node.missing_blobs(&chunks).await.unwrap();
+        let missing = node.blobs.missing(&chunks).await.unwrap();
         holders += usize::from(missing.is_empty());
     }
     assert!(holders >= 2, "{holders} storage nodes have the chunks");

@@ -170,7 +170,7 @@ impl World {
         let node = self.nodes.iter().max_by_key(newest).unwrap();
         let mut all = Vec::new();
         loop {
-            let next = node.blocks(all.len() as u64).await.unwrap().blocks;
+            let next = node.log.blocks(all.len() as u64).await.unwrap().blocks;
             if next.is_empty() {
                 return all;
             }

@@ -1,6 +1,6 @@
 //! Indexes of a bundle's entries, and which of its tasks have an outcome.
 
-use super::super::super::db::{DecisionPlace, PolicyPlace, TakenPlace, VoidPlace};
+use crate::db::{DecisionPlace, PolicyPlace, TakenPlace, VoidPlace};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

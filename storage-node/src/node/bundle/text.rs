@@ -1,13 +1,11 @@
 //! Text of a proof bundle, made record by record.
 
-use super::super::super::error::{Result, StorageError};
-use super::super::StorageNode;
-use super::super::read::damaged;
 use super::hashes::Hashes;
+use crate::error::{Result, StorageError};
+use crate::node::log::{Log, damaged};
 use bytes::Bytes;
 use futures_util::stream::{self, Stream, StreamExt as _};
 use server::places::Place;
-use shared::crypto::merkle::{Plan, leaf_hash};
 use shared::ledger::bundle::Record;
 use std::fmt::Write as _;
 use std::net::IpAddr;
@@ -25,7 +23,7 @@ const SLOWEST: u32 = 64 * 1024;
 /// A bundle whose text is made while it is read.
 #[derive(Debug)]
 pub struct BundleText {
-    node: Arc<StorageNode>,
+    log: Arc<Log>,
     size: u64,
     /// Text before the records. `None` after it was returned.
     opening: Option<String>,
@@ -51,7 +49,7 @@ impl OpenBlock {
 
 impl BundleText {
     pub(super) fn new(
-        node: Arc<StorageNode>,
+        log: Arc<Log>,
         size: u64,
         opening: String,
         indexes: Vec<u64>,
@@ -59,7 +57,7 @@ impl BundleText {
         place: Place<IpAddr>,
     ) -> Self {
         Self {
-            node,
+            log,
             size,
             opening: Some(opening),
             indexes: indexes.into_iter(),
@@ -102,18 +100,16 @@ impl BundleText {
         let entry = if let Some(entry) = open {
             entry.clone()
         } else {
-            let row = self.node.block_with(index).await?;
+            let row = self.log.block_with(index).await?;
             let block = OpenBlock {
                 first_index: row.first_index,
-                entries: self.node.db().entries(row.height).await?,
+                entries: self.log.db.entries(row.height).await?,
             };
             let entry = block.entry(index).cloned();
             self.block = Some(block);
             entry.ok_or_else(|| damaged(index))?
         };
-        self.node
-            .proven(index, entry, self.size, &mut self.hashes)
-            .await
+        self.hashes.prove(&self.log, index, entry, self.size).await
     }
 }
 
@@ -154,36 +150,6 @@ fn paced(
             )),
         }
     })
-}
-
-impl StorageNode {
-    /// An entry with its audit path in the tree of the first `size` entries.
-    pub(super) async fn record(
-        &self,
-        index: u64,
-        size: u64,
-        hashes: &mut Hashes,
-    ) -> Result<Record> {
-        let entry = self.entries(index, 1).await?;
-        let entry = entry.and_then(|entry| entry.into_iter().next());
-        let entry = entry.ok_or_else(|| damaged(index))?;
-        self.proven(index, entry, size, hashes).await
-    }
-
-    async fn proven(
-        &self,
-        index: u64,
-        entry: Vec<u8>,
-        size: u64,
-        hashes: &mut Hashes,
-    ) -> Result<Record> {
-        if hashes.leaf(self, index).await? != Some(leaf_hash(&entry)) {
-            return Err(damaged(index));
-        }
-        let plan = Plan::inclusion(index, size).map_err(|_| damaged(index))?;
-        let path = hashes.of(self, &plan).await?;
-        Ok(Record { index, entry, path })
-    }
 }
 
 #[cfg(test)]

@@ -1,28 +1,50 @@
 //! Reads the committed log. Records are compared with the cosigned hashes before they are returned.
 
-use super::super::db::BlockRow;
-use super::super::error::{Result, StorageError};
-use super::super::wire::{Blocks, CommittedBlock};
-use super::StorageNode;
+use super::View;
+use super::damage::Damage;
+use crate::db::{BlockRow, Db};
+use crate::error::{Result, StorageError};
+use crate::quorum::Quorum;
+use crate::wire::{Blocks, CommittedBlock, LeafList};
 use shared::crypto::merkle::{NodeId, Plan, leaf_hash};
-use shared::ids::Digest;
+use shared::ids::{ChainId, Digest};
+use shared::ledger::entry::{Entry, kind_of};
 use shared::ledger::log::note::Note;
 use shared::ledger::log::proof::TlogProof;
 use shared::ledger::log::tiles::{Tile, TileId};
 use std::collections::BTreeMap;
+use std::sync::{Arc, PoisonError, RwLock};
 
-/// Maximum number of entries in one answer of [`StorageNode::blocks`]. A larger first block is sent
+/// Maximum number of entries in one answer of [`Log::blocks`]. A larger first block is sent
 /// whole.
 const PACKAGE_ENTRIES: usize = 256;
 
-impl StorageNode {
+/// The committed log.
+#[derive(Debug)]
+pub struct Log {
+    pub(super) db: Db,
+    pub(super) damage: Arc<Damage>,
+    /// Copy of the node's state for reads, which do not wait for a block.
+    pub(super) view: RwLock<Arc<View>>,
+}
+
+impl Log {
+    pub(super) fn view(&self) -> Arc<View> {
+        let view = self.view.read().unwrap_or_else(PoisonError::into_inner);
+        view.clone()
+    }
+
+    pub(super) fn set_view(&self, view: View) {
+        *self.view.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(view);
+    }
+
     /// Computes the hashes of a proof plan from the tiles.
-    pub(in super::super) async fn hashes(&self, plan: &Plan) -> Result<Vec<Digest>> {
+    pub(crate) async fn hashes(&self, plan: &Plan) -> Result<Vec<Digest>> {
         let mut tiles: BTreeMap<TileId, Tile> = BTreeMap::new();
         for node in plan.needs() {
             let id = TileId::of_node(node);
             if !tiles.contains_key(&id)
-                && let Some(tile) = self.db().tile(id).await?
+                && let Some(tile) = self.db.tile(id).await?
             {
                 tiles.insert(id, tile);
             }
@@ -34,11 +56,11 @@ impl StorageNode {
     }
 
     /// The first `width` hashes of a tile; `None` when the committed log has fewer.
-    pub(in super::super) async fn tile(&self, tile: TileId, width: u16) -> Result<Option<Vec<u8>>> {
+    pub(crate) async fn tile(&self, tile: TileId, width: u16) -> Result<Option<Vec<u8>>> {
         if width > tile.width_at(self.view().place().size) {
             return Ok(None);
         }
-        let found = self.db().tile(tile).await?;
+        let found = self.db.tile(tile).await?;
         let cut = found.and_then(|mut tile| {
             let width = usize::from(width);
             let is_there = tile.hashes.len() >= width;
@@ -52,12 +74,8 @@ impl StorageNode {
 
     /// Reads `count` entries from `first` on and checks their leaf hashes. `None` when the log is
     /// shorter.
-    pub(in super::super) async fn entries(
-        &self,
-        first: u64,
-        count: u16,
-    ) -> Result<Option<Vec<Vec<u8>>>> {
-        self.report_damage(self.read_entries(first, count).await)
+    pub(crate) async fn entries(&self, first: u64, count: u16) -> Result<Option<Vec<Vec<u8>>>> {
+        self.damage.report(self.read_entries(first, count).await)
     }
 
     async fn read_entries(&self, first: u64, count: u16) -> Result<Option<Vec<Vec<u8>>>> {
@@ -70,7 +88,7 @@ impl StorageNode {
             let at = first + entries.len() as u64;
             let block = self.block_with(at).await?;
             let skip = usize::try_from(at - block.first_index).unwrap_or(usize::MAX);
-            let of_block = self.db().entries(block.height).await?;
+            let of_block = self.db.entries(block.height).await?;
             let left = usize::from(count) - entries.len();
             let before = entries.len();
             entries.extend(of_block.into_iter().skip(skip).take(left));
@@ -83,8 +101,8 @@ impl StorageNode {
     }
 
     /// The committed block that holds the entry.
-    pub(in super::super) async fn block_with(&self, index: u64) -> Result<BlockRow> {
-        let block = self.db().block_of(index).await?;
+    pub(crate) async fn block_with(&self, index: u64) -> Result<BlockRow> {
+        let block = self.db.block_of(index).await?;
         block.ok_or_else(|| damaged(index))
     }
 
@@ -126,7 +144,7 @@ impl StorageNode {
             let node = NodeId { level: 0, index };
             let id = TileId::of_node(node);
             if open.as_ref().is_none_or(|tile| tile.id != id) {
-                open = self.db().tile(id).await?;
+                open = self.db.tile(id).await?;
             }
             let hash = open.as_ref().and_then(|tile| tile.node(node));
             if hash != Some(leaf_hash(entry)) {
@@ -137,18 +155,15 @@ impl StorageNode {
     }
 
     /// A committed block with its entries, the header last; `None` above the head.
-    pub(in super::super) async fn block(
-        &self,
-        height: u64,
-    ) -> Result<Option<(BlockRow, Vec<Vec<u8>>)>> {
-        self.report_damage(self.read_block(height).await)
+    pub(crate) async fn block(&self, height: u64) -> Result<Option<(BlockRow, Vec<Vec<u8>>)>> {
+        self.damage.report(self.read_block(height).await)
     }
 
     async fn read_block(&self, height: u64) -> Result<Option<(BlockRow, Vec<Vec<u8>>)>> {
-        let Some(row) = self.db().block(height).await? else {
+        let Some(row) = self.db.block(height).await? else {
             return Ok(None);
         };
-        let entries = self.db().entries(height).await?;
+        let entries = self.db.entries(height).await?;
         if entries.len() as u64 != row.size - row.first_index {
             return Err(damaged(row.first_index));
         }
@@ -185,17 +200,17 @@ impl StorageNode {
 
     /// The newest checkpoint with the cosignatures of a quorum. `None` before there is one: readers
     /// would take any other for a broken rule.
-    pub(in super::super) async fn checkpoint(&self) -> Result<Option<String>> {
-        let certified = self.db().certified().await?;
+    pub(crate) async fn checkpoint(&self) -> Result<Option<String>> {
+        let certified = self.db.certified().await?;
         Ok(certified.and_then(|row| row.certificate))
     }
 
     /// Text of the policy that certifies [`checkpoint`](Self::checkpoint). If the newest block
     /// holds a new Policy, this is still the old one.
-    pub(in super::super) async fn policy_of_checkpoint(&self) -> Result<Option<String>> {
-        let certified = self.db().certified().await?;
+    pub(crate) async fn policy_of_checkpoint(&self) -> Result<Option<String>> {
+        let certified = self.db.certified().await?;
         let policy = if let Some(row) = certified {
-            self.db().policy_of(row.height).await?
+            self.db.policy_of(row.height).await?
         } else {
             let view = self.view();
             view.quorum.as_ref().map(|quorum| quorum.policy.clone())
@@ -205,8 +220,8 @@ impl StorageNode {
 
     /// Proof that an entry is in the log of the newest certified checkpoint. It contains the entry.
     /// `None` when the entry is not in that log.
-    pub(in super::super) async fn proof(&self, index: u64) -> Result<Option<TlogProof>> {
-        let Some(row) = self.db().certified().await? else {
+    pub(crate) async fn proof(&self, index: u64) -> Result<Option<TlogProof>> {
+        let Some(row) = self.db.certified().await? else {
             return Ok(None);
         };
         let checkpoint = row
@@ -228,26 +243,68 @@ impl StorageNode {
 
     /// Looks up a hash. Returns its kind and the indexes below `before` of entries that name it,
     /// newest first.
-    pub(in super::super) async fn find(
+    pub(crate) async fn find(
         &self,
         hash: Digest,
         before: u64,
         limit: u32,
     ) -> Result<Option<(&'static str, Vec<u64>)>> {
-        if let Some((index, done)) = self.db().find_job(hash).await? {
+        if let Some((index, done)) = self.db.find_job(hash).await? {
             let indexes = done.into_iter().chain([index]);
             let indexes = indexes.filter(|index| *index < before).collect();
             return Ok(Some(("job", indexes)));
         }
-        if let Some(row) = self.db().block_by_hash(hash).await? {
+        if let Some(row) = self.db.block_by_hash(hash).await? {
             return Ok(Some(("block", vec![row.size.saturating_sub(1)])));
         }
-        let indexes = self.db().find_module(hash, before, limit).await?;
+        let indexes = self.db.find_module(hash, before, limit).await?;
         if !indexes.is_empty() {
             return Ok(Some(("module", indexes)));
         }
-        let indexes = self.db().find_node(hash, before, limit).await?;
+        let indexes = self.db.find_node(hash, before, limit).await?;
         Ok((!indexes.is_empty()).then_some(("node", indexes)))
+    }
+
+    /// The policy that certifies a committed block.
+    pub(super) async fn quorum_of(&self, row: &BlockRow) -> Result<Arc<Quorum>> {
+        let policy = self.db.policy_of(row.height).await?;
+        let quorum = policy.map(Quorum::of).and_then(Result::ok);
+        quorum
+            .map(Arc::new)
+            .ok_or(StorageError::Corrupt("policies"))
+    }
+
+    /// Root of the committed log when it had `size` entries.
+    pub(super) async fn root(&self, size: u64) -> Result<Digest> {
+        let plan = Plan::root(size);
+        let hashes = self.hashes(&plan).await?;
+        hashes
+            .into_iter()
+            .next()
+            .ok_or(StorageError::Corrupt("tiles"))
+    }
+
+    /// Leaf lists of the jobs and sources in `entries`, as far as they are known here.
+    pub(super) async fn leaf_lists(
+        &self,
+        chain: ChainId,
+        entries: &[Vec<u8>],
+    ) -> Result<Vec<LeafList>> {
+        let mut lists = Vec::new();
+        for entry in entries {
+            if !matches!(kind_of(entry), Some("Job" | "Run" | "Source" | "Publ")) {
+                continue;
+            }
+            let input_root = match Entry::decode(chain, entry) {
+                Ok(Entry::Job(signed)) => signed.job().input_root,
+                Ok(Entry::Source(source)) => source.root,
+                _ => continue,
+            };
+            if let Some(sha256) = self.db.leaf_list(input_root).await? {
+                lists.push(LeafList { input_root, sha256 });
+            }
+        }
+        Ok(lists)
     }
 }
 
