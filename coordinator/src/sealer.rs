@@ -16,7 +16,6 @@ mod health;
 mod heartbeats;
 mod keys;
 mod leading;
-mod left_over;
 mod rebuilding;
 mod replicator;
 mod round;

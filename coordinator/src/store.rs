@@ -40,15 +40,13 @@ mod token;
 
 pub use approved_key::ApprovedKeyRecord;
 pub use audit::AuditRecord;
-pub use blob::owner::Usage;
 pub use blob::upload::{BlobError, BlobWriter, PIECE_BYTES};
-pub use blob::{BlobInfo, INLINE_BYTES};
+pub use blob::{BlobInfo, INLINE_BYTES, Usage};
 pub use commit::{Commit, Committed, Decided, NewDecision, NewEvent, OutputPlace, TaskLogRecord};
 pub use connection::Patience;
+use connection::{Conn, Pool};
 pub use contradiction::ContradictionRecord;
-pub use decision::DecisionRecord;
-pub use decision::task_end::TaskEnd;
-pub use decision::task_output::TaskOutput;
+pub use decision::{DecisionRecord, TaskEnd, TaskOutput};
 pub use event::EventRecord;
 pub use figures::StoreMetrics;
 pub use gc::GcReport;
@@ -67,22 +65,20 @@ pub use page::Page;
 pub use permission::{Permission, PermissionKind};
 pub use program::{ProgramAdded, ProgramRecord};
 pub use reuse::KeptResult;
+use server::database;
+use server::outage::Outage;
+use shared::ids::Digest;
 pub use source::{
     CopyRecord, DifferentCopy, GrantAdded, NewVersion, SourceAdded, SourceEventBatch,
     SourceEventRecord, SourceJobRecord, SourceRecord, VersionRecord, WhichSource,
 };
-pub use target::StoreTarget;
-pub use token::{NewToken, TokenRecord};
-
-use connection::{Conn, Pool};
-use server::database;
-use server::outage::Outage;
-use shared::ids::Digest;
 use sqlx::any::AnyConnectOptions;
 use sqlx::{Any, AnyConnection, Connection as _};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 use target::Dialect;
+pub use target::StoreTarget;
+pub use token::{NewToken, TokenRecord};
 use tokio::sync::{Notify, watch};
 use tracing::Span;
 

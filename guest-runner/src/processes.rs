@@ -3,25 +3,26 @@
 //! A process runs one guest at a time, and only guests of one program. So a guest that breaks out
 //! of the engine can falsify no other program's results. Idle processes are kept, because they have
 //! their program loaded.
+//!
+//! A program is compiled once for all of them. This process keeps that code and never runs it.
 
 mod guest_process;
-mod machine_code;
 mod messages;
 mod serving;
 
-pub use serving::run_orders;
-
-use super::confinement::Sandbox;
-use super::jit::LazyJit;
-use super::watch::RunWatchdog;
-use super::{EngineChoice, GuestError, RunEnd, RunSpec};
+use crate::confinement::Sandbox;
+use crate::jit::LazyJit;
+use crate::watch::RunWatchdog;
+use crate::{EngineChoice, GuestError, RunEnd, RunSpec};
 use guest_process::{GuestProcess, ProcessError};
-use machine_code::MachineCode;
+pub use serving::run_orders;
 use shared::guest::argv::Stage;
 use shared::ids::Digest;
 use shared::volunteer::protocol::UnableReason;
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::thread::Builder;
 
 /// So many idle processes are always kept, for machines that run tasks of several programs in turn.
 const MIN_IDLE: usize = 4;
@@ -164,6 +165,55 @@ impl Program {
         process.load(self, watch)?;
         Ok(process)
     }
+
+    /// The machine code, if it is ready.
+    pub(crate) fn machine_code(&self) -> Option<&[u8]> {
+        self.code.bytes.get().map(Vec::as_slice)
+    }
+
+    /// Compiles the program and waits for that.
+    fn compile_now(&self) -> Result<(), ProcessError> {
+        self.code.is_begun.store(true, Ordering::Relaxed);
+        self.compilation()()
+    }
+
+    /// Begins to compile the program, unless that has happened before. If it fails, the program
+    /// stays interpreted.
+    fn compile_meanwhile(&self) {
+        if self.code.is_begun.swap(true, Ordering::Relaxed) {
+            return;
+        }
+        let (compile, jit) = (self.compilation(), Arc::clone(&self.processes.jit));
+        let thread = Builder::new().name("guest compiler".to_owned());
+        let started = thread.spawn(move || match compile() {
+            Ok(()) => {}
+            Err(ProcessError::Refused(why)) => jit.note(why),
+            Err(ProcessError::Lost(error)) => jit.note(format!("the compiler has ended: {error}")),
+        });
+        if let Err(error) = started {
+            let why = format!("no thread can be started: {error}");
+            self.processes.jit.note(why);
+        }
+    }
+
+    /// The work of compiling. It does not keep the program alive.
+    fn compilation(&self) -> impl FnOnce() -> Result<(), ProcessError> + use<> {
+        let (args, module) = (self.processes.args, Arc::clone(&self.module));
+        let watch = RunWatchdog::start(Arc::clone(&self.code.is_dropped), None);
+        let bytes = Arc::clone(&self.code.bytes);
+        move || {
+            let compile = || GuestProcess::compile(args, &module, &watch);
+            let code = match compile() {
+                // Nobody needs the program any longer.
+                Err(_) if watch.ended().is_some() => return Ok(()),
+                // The kernel may have killed the compiler to get memory for something else.
+                Err(ProcessError::Lost(_)) => compile(),
+                compiled => compiled,
+            }?;
+            bytes.get_or_init(|| code);
+            Ok(())
+        }
+    }
 }
 
 /// The end of a run whose process is given up.
@@ -181,5 +231,19 @@ impl From<ProcessError> for GuestError {
             ProcessError::Refused(why) => Self::Engine(why),
             ProcessError::Lost(error) => Self::Process(error.to_string()),
         }
+    }
+}
+
+/// Dropping this ends the compiler.
+#[derive(Default)]
+struct MachineCode {
+    is_begun: AtomicBool,
+    is_dropped: Arc<AtomicBool>,
+    bytes: Arc<OnceLock<Vec<u8>>>,
+}
+
+impl Drop for MachineCode {
+    fn drop(&mut self) {
+        self.is_dropped.store(true, Ordering::Relaxed);
     }
 }

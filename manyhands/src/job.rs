@@ -7,7 +7,6 @@ mod export;
 mod face;
 mod failures;
 mod hide;
-mod limits;
 mod list;
 mod log;
 mod odds;

@@ -1,6 +1,9 @@
 //! Public routes of the ledger (LEDGER.md section 3). A storage node in this process answers them,
 //! or they are forwarded to a remote one. Readers check hashes and cosignatures, so any node may
 //! answer.
+//!
+//! Readers get the newest certified checkpoint of all nodes. A node that was away or wiped has an
+//! older one for a while, which readers would take for a rollback.
 
 mod blocks;
 mod compressed;
@@ -9,17 +12,16 @@ mod evidence;
 mod find;
 mod forward;
 mod head;
-mod newest;
 mod proof;
 mod restored;
 mod tiles;
 
-use super::error::StorageError;
-use super::link::Link;
-use super::links::Links;
-use super::node::StorageNode;
-use super::remote::FormHeader;
-use super::wire::Refusal;
+use crate::error::StorageError;
+use crate::link::Link;
+use crate::links::Links;
+use crate::node::StorageNode;
+use crate::remote::FormHeader;
+use crate::wire::Refusal;
 use axum::body::Bytes;
 use axum::extract::FromRef;
 use axum::http::Uri;
@@ -27,11 +29,14 @@ use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::get;
 use compressed::CompressedBundles;
+use futures_util::StreamExt as _;
+use futures_util::stream::FuturesUnordered;
 pub use proof::BundleQuery;
 pub(super) use proof::proof;
 use server::problem::ApiError;
 use shared::api::problem::ProblemCode;
 use std::sync::Arc;
+use std::time::Duration;
 use utoipa::OpenApi as _;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -40,6 +45,9 @@ use utoipa_axum::routes;
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
 /// Caching of what changes as the log grows.
 const FRESH: &str = "no-cache";
+
+/// How long to wait for the other nodes after the first answer.
+const OTHERS: Duration = Duration::from_millis(500);
 
 /// Where the ledger is read; cheap to clone.
 #[derive(Debug, Clone)]
@@ -155,6 +163,40 @@ impl LedgerReads {
             return ReadFrom::Elsewhere(links);
         }
         ReadFrom::Nodes(embedded)
+    }
+
+    /// `None` when the ledger is read from one storage node alone, or no node gives a certified
+    /// checkpoint.
+    async fn newest(&self) -> Option<String> {
+        let Source::OfPolicy(known) = &self.source else {
+            return None;
+        };
+        let links = match self.read_from() {
+            ReadFrom::Nodes(nodes) => nodes.into_iter().take(1).map(Link::Embedded).collect(),
+            ReadFrom::Elsewhere(links) => links,
+        };
+        let mut asked: FuturesUnordered<_> = links.iter().map(Link::checkpoint).collect();
+        let mut has_answer = false;
+        loop {
+            let answer = if has_answer {
+                tokio::time::timeout(OTHERS, asked.next())
+                    .await
+                    .ok()
+                    .flatten()
+            } else {
+                asked.next().await
+            };
+            match answer {
+                Some(Ok(Some(checkpoint))) => {
+                    known.remember_checkpoint(checkpoint);
+                    has_answer = true;
+                }
+                Some(Ok(None)) => {}
+                Some(Err(error)) => tracing::debug!(%error, "asking for the newest checkpoint"),
+                None => break,
+            }
+        }
+        known.newest().filter(|_| has_answer)
     }
 }
 

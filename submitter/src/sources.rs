@@ -1,18 +1,13 @@
 //! Shared data: reads sources, verifies what their owners have signed, publishes versions, and lets
 //! keys read (docs/spec/SOURCES.md).
+//!
+//! Its owner or an admin can take a source down. Everybody can read the reason.
 
 mod events;
-mod finding;
 mod public_versions;
 mod publishing;
-mod taking_down;
 #[cfg(test)]
 mod tests;
-mod until_published;
-
-pub use events::SourceEvents;
-pub(crate) use public_versions::PublicVersions;
-pub use publishing::SourceUpload;
 
 use crate::call::{Call, Caller};
 use crate::client::Client;
@@ -21,18 +16,32 @@ use crate::routes::MAX_LIST;
 use crate::transport::Transport;
 use crate::upload::SubmitError;
 use bytes::Bytes;
+pub use events::SourceEvents;
 use form_urlencoded::{Serializer, byte_serialize};
 use http::Method;
+pub(crate) use public_versions::PublicVersions;
+pub use publishing::SourceUpload;
 use shared::api::problem::ProblemCode;
 use shared::api::sources::{
-    AllowReaders, AskToRead, Readers, SourceAccess, SourceJob, SourceView, VersionView, WishView,
+    AllowReaders, AskToRead, Readers, SourceAccess, SourceJob, SourcePublished, SourceView,
+    TakeDownSource, VersionView, WishView,
 };
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, SourceId, SubmitterKey, UnixMs};
 use shared::job::leaf::Leaf;
 use shared::program::manifest::Manifest;
+use shared::source::next_version::Earlier;
 use shared::source::{Grant, Reach, SignedSource, Source};
 use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// Wait this long before telling the user. Long enough to restart storage nodes.
+const PATIENCE: Duration = Duration::from_mins(10);
+const FIRST_PAUSE: Duration = Duration::from_millis(100);
+const LONGEST_PAUSE: Duration = Duration::from_secs(5);
+/// Post the version again after this time, and then each time after twice as long. The list of its
+/// chunks, which is sent with it, may have megabytes.
+const FIRST_REPEAT: Duration = Duration::from_secs(30);
 
 /// A version whose signature was verified.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -288,5 +297,139 @@ impl<T: Transport> Client<T> {
     pub async fn source_wishes(&self, name: &str) -> Result<Vec<WishView>, ClientError> {
         let path = format!("{}/wishes", path_of(name));
         self.list(Caller::Key, &path).await
+    }
+
+    /// The version that `wanted` names: `NAME` for the newest one, `NAME@VERSION`, or the id of a
+    /// version. Verifies its signature. Fails if the coordinator gives another version.
+    pub async fn find_version(
+        &self,
+        wanted: &str,
+    ) -> Result<(SourceView, VerifiedSource), ClientError> {
+        let view = self.source(wanted).await?;
+        let version = self.verified_source(&view.version.source)?;
+        let label = version.source.label();
+        let names = [
+            version.source.name.clone(),
+            label.clone(),
+            version.id.to_string(),
+        ];
+        if names.iter().any(|name| name.eq_ignore_ascii_case(wanted)) {
+            return Ok((view, version));
+        }
+        Err(self.not_understood(format!("it returned {label} instead of {wanted}")))
+    }
+
+    /// What this key has published under a name. `None` if the name is free. Fails if it belongs to
+    /// another key.
+    pub async fn own_source(
+        &self,
+        name: &str,
+    ) -> Result<Option<(SourceView, Earlier)>, SubmitError> {
+        let own_key = self.submitter_key().ok_or(SubmitError::NoKey)?;
+        let (view, newest) = match self.find_version(name).await {
+            Err(error) if error.code() == Some(ProblemCode::NotFound) => return Ok(None),
+            found => found?,
+        };
+        if view.owner_key != own_key {
+            return Err(SubmitError::NameTaken {
+                name: name.to_owned(),
+                owner: view.owner_key,
+            });
+        }
+        let with_data = if newest.source.takes_down() {
+            let versions = self.source_versions(name).await?;
+            let last = versions.iter().find(|version| version.chunk_count > 0);
+            let last = last.map(|version| self.verified_source(&version.source));
+            last.transpose()?.map(|version| version.source)
+        } else {
+            Some(newest.source.clone())
+        };
+        let copied = with_data.as_ref().and_then(|source| source.copy_of);
+        let original = match copied {
+            Some(id) => self.may_read(id).await?.then_some(id),
+            None => None,
+        };
+        let earlier = Earlier {
+            newest: newest.source,
+            newest_id: newest.id,
+            with_data,
+            original,
+        };
+        Ok(Some((view, earlier)))
+    }
+
+    /// Whether this key may read the source of a version now.
+    async fn may_read(&self, id: SourceId) -> Result<bool, ClientError> {
+        let (_, version) = match self.find_version(&id.to_string()).await {
+            Err(error) if error.code() == Some(ProblemCode::NotFound) => return Ok(false),
+            found => found?,
+        };
+        let access = self.source_access(&version.source.name).await?;
+        Ok(access.may_read)
+    }
+
+    /// Takes a source of this key down, and waits until that is on the ledger. `newest` is its
+    /// newest version.
+    pub async fn take_down_own_source(
+        &self,
+        newest: VerifiedSource,
+        reason: &str,
+    ) -> Result<SourceView, SubmitError> {
+        let last = newest.source.taken_down(newest.id, reason);
+        let upload = SourceUpload::sign(self, &last, Vec::new()).await?;
+        upload.publish(self).await?;
+        self.until_published(upload.id(), Some(&upload)).await
+    }
+
+    /// Takes a source down as an admin.
+    pub async fn take_down_source(
+        &self,
+        name: &str,
+        reason: &str,
+    ) -> Result<SourcePublished, ClientError> {
+        let wish = TakeDownSource {
+            reason: reason.to_owned(),
+        };
+        let path = format!("{}/take-down", path_of(name));
+        let call = Call::with_json(Method::POST, Caller::Admin, &path, &wish);
+        self.json(&call).await
+    }
+
+    /// Waits until a version is on the ledger. With `upload`, finds out if the storage nodes have
+    /// refused it.
+    pub async fn until_published(
+        &self,
+        id: SourceId,
+        upload: Option<&SourceUpload>,
+    ) -> Result<SourceView, SubmitError> {
+        let (transport, id) = (self.transport(), id.to_string());
+        let began = transport.elapsed();
+        let (mut pause, mut repeat_at) = (FIRST_PAUSE, FIRST_REPEAT);
+        loop {
+            let problem = match self.source(&id).await {
+                Err(error) if error.code() == Some(ProblemCode::NotFound) => {
+                    SubmitError::VersionWaits
+                }
+                Err(error) if error.is_temporary() => error.into(),
+                found => return Ok(found?),
+            };
+            let waited = transport.elapsed().saturating_sub(began);
+            if waited > PATIENCE {
+                return Err(problem);
+            }
+            if let Some(upload) = upload.filter(|_| waited >= repeat_at) {
+                repeat_at *= 2;
+                // The coordinator forgets a refused version, and then asks for its chunks again.
+                match upload.publish(self).await {
+                    Ok(published) if published.missing_total > 0 => {
+                        return Err(SubmitError::VersionRefused);
+                    }
+                    Err(error) if !error.is_temporary() => return Err(error.into()),
+                    _ => {}
+                }
+            }
+            transport.wait(pause).await;
+            pause = (pause * 2).min(LONGEST_PAUSE);
+        }
     }
 }

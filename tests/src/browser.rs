@@ -6,7 +6,6 @@
 
 mod driver;
 mod engine;
-mod job;
 mod keyboard;
 mod page;
 mod rules;

@@ -2,11 +2,8 @@
 
 mod client;
 mod input;
-mod last_words;
-mod standing;
 mod template;
 mod volunteers;
-mod votes;
 
 use crate::between::{Deed, before};
 use crate::command_line::{CommandLine, Ran};
@@ -18,10 +15,12 @@ use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 use shared::api::jobs::{JobView, WaitingReason};
 use shared::api::ledger::EntryView;
 use shared::api::nodes::NodeView;
+use shared::api::orders::OrderView;
 use shared::api::status::Status;
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::key_file;
 use shared::ids::NodeKey;
+use shared::ledger::feature;
 use shared::vote::cert::Cert;
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
@@ -394,6 +393,64 @@ impl Cluster {
     pub fn get(&self, path: &str) -> Option<(u16, Vec<u8>)> {
         get(self.address(), path)
     }
+
+    /// Waits until the coordinator knows that all storage nodes can share results between jobs.
+    /// Before that, the command line posts jobs that share none.
+    pub fn until_results_are_shared(&self) {
+        self.until("jobs can share results", |cluster| {
+            let features = cluster.status()?.ledger_features;
+            let mut features = features.iter();
+            features.find(|name| *name == feature::REUSE).map(|_| ())
+        });
+    }
+
+    /// Signs a standing job and returns its id.
+    pub fn submit_standing(&self, args: &[&str]) -> String {
+        let submit = ["job", "submit", "--standing"];
+        let told = self.run(&[&submit[..], args].concat()).ended(0).json();
+        told.get("order_id")
+            .and_then(|id| id.as_str())
+            .expect("the id of a standing job")
+            .to_owned()
+    }
+
+    /// A standing job as everybody sees it; `None` while the coordinator does not answer.
+    pub fn standing_job(&self, id: &str) -> Option<OrderView> {
+        let (code, body) = self.get(&format!("/api/v1/orders/{id}"))?;
+        (code == 200).then(|| serde_json::from_slice(&body).expect("a standing job"))
+    }
+
+    /// Number of seats that were opened early since the coordinator's start, at the end of jobs.
+    fn early_seats(&self) -> u64 {
+        let (_, metrics) = get(self.address(), "/metrics").expect("an answer");
+        let metrics = String::from_utf8(metrics).expect("metrics are text");
+        let mut lines = metrics.lines();
+        let count = lines.find_map(|line| line.strip_prefix("manyhands_early_assignments_total "));
+        let count = count.and_then(|count| count.parse().ok());
+        count.expect("early seats are counted")
+    }
+
+    /// Checks a job at trust 3 without liars: two volunteers voted on each task, and more only
+    /// where a seat was opened early.
+    pub fn two_votes_were_enough(&self, job: &str) {
+        let view = self.job(job);
+        assert_eq!(view.dissent, 0);
+        let beyond = view.votes.checked_sub(u64::from(view.task_count) * 2);
+        let beyond = beyond.expect("two votes on each task");
+        // Metrics are up to a second old.
+        self.until(&format!("{beyond} more votes had early seats"), |cluster| {
+            (beyond <= cluster.early_seats()).then_some(())
+        });
+    }
+
+    /// Prints the last lines of every log.
+    fn tell_what_was_logged(&self) {
+        eprintln!("{}", last_lines("coordinator", &self.log(), 80));
+        for Volunteer { name, .. } in &self.volunteers {
+            let log = std::fs::read_to_string(self.user.home().join(format!("{name}.log")));
+            eprintln!("{}", last_lines(name, &log.unwrap_or_default(), 10));
+        }
+    }
 }
 
 /// Sends a `GET` request without an HTTP library or TLS; `None` while nobody answers.
@@ -432,4 +489,12 @@ impl Drop for Cluster {
             let _ = volunteer.process.wait();
         }
     }
+}
+
+/// The last `count` lines of a log, below the name of its process.
+fn last_lines(name: &str, log: &str, count: usize) -> String {
+    let lines: Vec<&str> = log.lines().collect();
+    let last = lines.iter().skip(lines.len().saturating_sub(count));
+    let last: Vec<&str> = last.copied().collect();
+    format!("--- {name}\n{}", last.join("\n"))
 }

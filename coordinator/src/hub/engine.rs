@@ -4,20 +4,17 @@
 //! New decisions collect in a batch while the previous batch is being committed. Volunteers and
 //! submitters hear of a decision only after its commit.
 
-mod contradictions;
-mod disputes;
 mod effects;
-mod facts;
 mod jobs;
 mod nodes;
 mod pace;
 mod referee_questions;
 mod requests;
-mod standings;
 mod stored;
 #[cfg(test)]
 mod tests;
 
+use super::commit::{Batch, CommitDone};
 use super::connection::{AssignedSeat, Outgoing};
 use super::contradiction::Refuted;
 use super::event_file::EventFile;
@@ -28,16 +25,15 @@ use super::program_speed::Speeds;
 use super::referee_run::Judged;
 use super::verify::Verified;
 use super::{HubContext, Totals};
-use crate::hub::commit::{Batch, CommitDone};
 use crate::scheduler::{
     CaseId, Effect, Event, Network, NodeFact, NodeId, Scheduler, Standing, bug,
 };
 use crate::store::Voided;
-use contradictions::Contradictions;
 use jobs::RunningJob;
+use nodes::NewBan;
+use referee_questions::Contradictions;
 use shared::ids::{JobId, NodeKey};
 use shared::volunteer::protocol::RefuseReason;
-use standings::NewBan;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;

@@ -6,11 +6,8 @@
 
 mod inputs;
 mod lists;
-mod orders;
 mod replay;
 mod sources;
-mod versions;
-mod voids;
 
 use crate::store::{Lease, NodeRow, Store, StoreError};
 use platform::clock::Clock;

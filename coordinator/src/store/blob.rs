@@ -1,20 +1,42 @@
 //! Blobs: inputs, modules, leaf lists and outputs, addressed by SHA-256 and read in pieces.
 //!
 //! Small outputs are in the rows of their decisions. These functions find them there too.
+//!
+//! A job may use only blobs that its submitter has uploaded, or those of a source. `waits_for` is
+//! the smallest blob that a job or version lacks. Uploads of other blobs cost it nothing, and over
+//! all uploads each blob is checked once or twice.
 
-pub(super) mod missing;
-pub(super) mod owner;
 pub(super) mod upload;
 
 use super::column::{Columns as _, at, big};
 use super::{Result, Store, StoreError, Tx};
 use bytes::Bytes;
 use futures_util::stream::{self, Stream};
-use shared::ids::{Digest, SubmitterKey, UnixMs};
+use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
 
 /// Largest blob that is stored as one row. Larger ones are cut into pieces of
 /// [`PIECE_BYTES`](super::PIECE_BYTES).
 pub const INLINE_BYTES: usize = 64 * 1024;
+
+/// Uploading known bytes again renews their age. A source uses an upload only if that is as long as
+/// the version says.
+const OWN: &str = "INSERT INTO blob_owners (owner, sha256, len, uploaded_at_ms, referenced) VALUES ($1, $2, $3, $4, \
+     CASE WHEN EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
+     WHERE b.sha256 = $2 AND j.submitter_key = $1) THEN 1 WHEN EXISTS (SELECT 1 FROM orders o \
+     WHERE o.common_sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended') THEN 1 \
+     WHEN EXISTS (SELECT 1 FROM source_chunks c \
+     JOIN sources s ON s.num = c.source WHERE c.sha256 = $2 AND c.len = $3 AND c.waiting = 1 AND s.owner_key = $1) \
+     THEN 2 ELSE 0 END) \
+     ON CONFLICT (owner, sha256) DO UPDATE SET uploaded_at_ms = excluded.uploaded_at_ms";
+/// Jobs do not say how long their inputs are. The number is the largest BIGINT.
+const AWAITED: &str = "SELECT 9223372036854775807 AS len FROM job_blobs b JOIN jobs j ON j.num = b.job \
+     WHERE b.sha256 = $2 AND j.submitter_key = $1 UNION ALL SELECT 9223372036854775807 AS len FROM orders o \
+     WHERE o.common_sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended' UNION ALL SELECT c.len AS len FROM source_chunks c \
+     JOIN sources s ON s.num = c.source WHERE c.sha256 = $2 AND c.waiting = 1 AND s.owner_key = $1 \
+     ORDER BY len DESC LIMIT 1";
+const OWNED: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 AND sha256 = $2";
+const USAGE: &str = "SELECT COUNT(*) AS count, CAST(COALESCE(SUM(len), 0) AS BIGINT) AS bytes \
+     FROM blob_owners WHERE owner = $1 AND referenced = 0";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BlobInfo {
@@ -142,6 +164,126 @@ impl Store {
         let row = query.fetch_optional(&self.reader).await?;
         row.map(|row| row.bytes("body")).transpose()
     }
+
+    /// Missing blobs in byte order, beginning with the digest `from`.
+    pub(in crate::store) async fn missing_from(
+        &self,
+        blobs: &MissingBlobs,
+        id: [u8; 32],
+        from: Vec<u8>,
+        limit: i64,
+    ) -> Result<Vec<Digest>> {
+        let query = sqlx::query(blobs.missing)
+            .bind(id.to_vec())
+            .bind(from)
+            .bind(limit);
+        let rows = query.fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.digest("sha256")).collect()
+    }
+
+    pub(in crate::store) async fn missing_total(
+        &self,
+        blobs: &MissingBlobs,
+        id: [u8; 32],
+    ) -> Result<u64> {
+        let query = sqlx::query(blobs.total).bind(id.to_vec());
+        query.fetch_one(&self.reader).await?.number("total")
+    }
+
+    /// Finds the first missing blob, beginning with the digest `from`, and makes the job or version
+    /// wait for it. Returns `true` if none is missing.
+    pub(in crate::store) async fn has_all_from(
+        &self,
+        blobs: &MissingBlobs,
+        id: [u8; 32],
+        from: Vec<u8>,
+    ) -> Result<bool> {
+        let mut next = self.missing_from(blobs, id, from, 1).await?;
+        while let Some(&missing) = next.first() {
+            let from = missing.0.to_vec();
+            let wait = sqlx::query(blobs.wait_for)
+                .bind(id.to_vec())
+                .bind(from.clone());
+            wait.execute(&self.writer).await?;
+            // It may have been uploaded before the statement above was committed: check again.
+            next = self.missing_from(blobs, id, from, 1).await?;
+            if next.first() == Some(&missing) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Ids of the jobs or versions of `owner` that waited for `sha256` and have everything now.
+    ///
+    /// An upload is committed before this looks for jobs and versions. These are committed before
+    /// their uploads are looked for. The later of the two sees the other, so nothing waits for a
+    /// blob that is there.
+    pub(in crate::store) async fn completed_by(
+        &self,
+        blobs: &MissingBlobs,
+        owner: SubmitterKey,
+        sha256: Digest,
+    ) -> Result<Vec<[u8; 32]>> {
+        let query = sqlx::query(blobs.waiting_for)
+            .bind(&owner.0[..])
+            .bind(&sha256.0[..]);
+        let mut complete = Vec::new();
+        for row in query.fetch_all(&self.reader).await? {
+            let id = row.array("id")?;
+            // The upload may not count: a version says how long its chunks are.
+            if self.has_all_from(blobs, id, sha256.0.to_vec()).await? {
+                complete.push(id);
+            }
+        }
+        Ok(complete)
+    }
+
+    /// Records that `owner` has uploaded the whole blob. Returns the jobs whose inputs are complete
+    /// now.
+    pub async fn blob_own(
+        &self,
+        owner: SubmitterKey,
+        sha256: Digest,
+        len: u64,
+        now: UnixMs,
+    ) -> Result<Vec<JobId>> {
+        let own = sqlx::query(OWN)
+            .bind(&owner.0[..])
+            .bind(&sha256.0[..])
+            .bind(big(len))
+            .bind(at(now));
+        own.execute(&self.writer).await?;
+        self.jobs_completed_by(owner, sha256).await
+    }
+
+    pub async fn blob_is_owned(&self, owner: SubmitterKey, sha256: Digest) -> Result<bool> {
+        let query = sqlx::query(OWNED).bind(&owner.0[..]).bind(&sha256.0[..]);
+        Ok(query.fetch_optional(&self.reader).await?.is_some())
+    }
+
+    /// How many bytes the blob may have that a job, a standing job or a waiting source of `owner`
+    /// uses, uploaded or not. `None` if none of them uses it. Such a blob does not count towards
+    /// the quota.
+    pub async fn blob_awaited_bytes(
+        &self,
+        owner: SubmitterKey,
+        sha256: Digest,
+    ) -> Result<Option<u64>> {
+        let query = sqlx::query(AWAITED).bind(&owner.0[..]).bind(&sha256.0[..]);
+        let row = query.fetch_optional(&self.reader).await?;
+        row.map(|row| row.number("len")).transpose()
+    }
+
+    /// Uploads of a key that none of its jobs and sources uses. The quota limits these.
+    pub async fn blob_unreferenced_usage(&self, owner: SubmitterKey) -> Result<Usage> {
+        let query = sqlx::query(USAGE).bind(&owner.0[..]);
+        let row = query.fetch_one(&self.reader).await?;
+        Ok(Usage {
+            count: row.number("count")?,
+            bytes: row.number("bytes")?,
+        })
+    }
 }
 
 /// Position of a read.
@@ -211,6 +353,25 @@ pub(super) async fn put_inline(
 pub(super) async fn renew(tx: &mut Tx, sha256: Digest, now: UnixMs) -> Result<bool> {
     let renew = sqlx::query(RENEW).bind(&sha256.0[..]).bind(at(now));
     Ok(renew.execute(tx.conn()).await?.rows_affected() == 1)
+}
+
+/// Statements about jobs or about versions of sources, for the functions below.
+pub(in crate::store) struct MissingBlobs {
+    /// Missing blobs of the one with the id `$1`, from `$2` on, in byte order, at most `$3`.
+    pub(in crate::store) missing: &'static str,
+    /// Number of missing blobs of the one with the id `$1`.
+    pub(in crate::store) total: &'static str,
+    /// Makes the one with the id `$1` wait for the blob `$2`.
+    pub(in crate::store) wait_for: &'static str,
+    /// Ids of those of the key `$1` that wait for the blob `$2`.
+    pub(in crate::store) waiting_for: &'static str,
+}
+
+/// Blobs that a key has uploaded and that none of its jobs and sources uses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Usage {
+    pub count: u64,
+    pub bytes: u64,
 }
 
 #[cfg(test)]

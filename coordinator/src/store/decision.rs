@@ -1,18 +1,48 @@
 //! Reads decided tasks, with their certificates, outputs and logs.
 
-pub(super) mod task_end;
-pub(super) mod task_log;
-pub(super) mod task_output;
-
-use super::column::Columns as _;
+use super::column::{Columns as _, big};
 use super::commit::TaskLogRecord;
 use super::page::{Page, one_more};
 use super::{Result, Store, StoreError};
 use futures_util::TryStreamExt as _;
 use shared::crypto::codec::Reader;
-use shared::ids::{JobId, UnixMs};
+use shared::ids::{Digest, JobId, UnixMs};
 use shared::vote::outcome::{Outcome, Status};
 use sqlx::any::AnyRow;
+
+/// A taken result has its certificate in the row of the earlier task. A copy would take about a
+/// kilobyte for each task of each run of a standing job, and no row is ever deleted.
+macro_rules! select_decisions {
+    ($output:literal, $tail:literal) => {
+        concat!(
+            "SELECT task, seq, kind, attempt, status, code, fuel, relaxed, failure, output_len, output_sha256, \
+             decided_at_ms, idx, CASE WHEN of_job IS NULL THEN entry ELSE (SELECT e.entry FROM decisions e \
+             WHERE e.job = decisions.of_job AND e.task = decisions.of_task) END AS entry, \
+             (SELECT o.id FROM jobs o WHERE o.num = decisions.of_job) AS of_job, ",
+            $output,
+            " FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) ",
+            $tail
+        )
+    };
+}
+
+const AFTER: &str = "SELECT task, seq, kind, status, code, idx FROM decisions \
+     WHERE job = $1 AND seq > $2 ORDER BY seq LIMIT $3";
+/// The first condition lets SQLite use the index on failed tasks.
+const EXIT_CODES: &str = "SELECT code, COUNT(*) AS tasks FROM decisions \
+     WHERE job = $1 AND (kind = 1 OR status <> 0) AND kind = 0 AND status = 1 GROUP BY code";
+const HAS_OUTPUT: &str = "SELECT 1 AS yes FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) \
+     AND output_sha256 = $2 AND output_len > 65536 LIMIT 1";
+
+/// Maximum number of logs that are read as examples. Each has at most 4 KiB.
+const FIRST_LOGS: i64 = 512;
+const COUNT: &str = "SELECT COUNT(*) AS tasks FROM (SELECT task FROM task_logs \
+     WHERE job = (SELECT num FROM jobs WHERE id = $1) GROUP BY task HAVING COUNT(*) >= $2) AS logged";
+const FIRST: &str = "SELECT task, stderr FROM task_logs \
+     WHERE job = (SELECT num FROM jobs WHERE id = $1) ORDER BY task, node_key LIMIT $2";
+
+const OUTPUTS_AFTER: &str = "SELECT seq, idx, output_len, output_sha256, output FROM decisions \
+     WHERE job = $1 AND seq > $2 ORDER BY seq LIMIT 1000";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DecisionRecord {
@@ -42,21 +72,6 @@ pub struct DecisionRecord {
 /// A page ends once its entries and outputs reach this size.
 const PAGE_BYTES: usize = 4 << 20;
 
-/// A taken result has its certificate in the row of the earlier task. A copy would take about a
-/// kilobyte for each task of each run of a standing job, and no row is ever deleted.
-macro_rules! select_decisions {
-    ($output:literal, $tail:literal) => {
-        concat!(
-            "SELECT task, seq, kind, attempt, status, code, fuel, relaxed, failure, output_len, output_sha256, \
-             decided_at_ms, idx, CASE WHEN of_job IS NULL THEN entry ELSE (SELECT e.entry FROM decisions e \
-             WHERE e.job = decisions.of_job AND e.task = decisions.of_task) END AS entry, \
-             (SELECT o.id FROM jobs o WHERE o.num = decisions.of_job) AS of_job, ",
-            $output,
-            " FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) ",
-            $tail
-        )
-    };
-}
 const PAGE: &str = select_decisions!("NULL AS output", "AND task > $2 ORDER BY task LIMIT $3");
 const PAGE_WITH_OUTPUT: &str = select_decisions!("output", "AND task > $2 ORDER BY task LIMIT $3");
 const GET: &str = select_decisions!("output", "AND task = $2");
@@ -147,6 +162,91 @@ impl Store {
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(log).collect()
     }
+
+    /// Stored decisions after number `seq`, in the order of their numbers. `job` is the job's
+    /// `num`.
+    ///
+    /// The ledger stores decisions in this order, so the list ends before the first one that is
+    /// not stored. The next call finds it.
+    pub async fn task_ends(&self, job: i64, seq: u64, limit: u32) -> Result<Page<TaskEnd, u64>> {
+        let query = sqlx::query(AFTER)
+            .bind(job)
+            .bind(big(seq))
+            .bind(one_more(limit));
+        let mut rows = query.fetch(&self.reader);
+        let mut ends = Vec::new();
+        while let Some(row) = rows.try_next().await? {
+            if row.signed_or_null("idx")?.is_none() {
+                break;
+            }
+            ends.push(end(&row)?);
+        }
+        Ok(Page::cut(ends, limit, |last: &TaskEnd| last.seq))
+    }
+
+    /// Exit codes other than 0, each with the number of tasks that ended with it. `job` is the
+    /// job's `num`.
+    pub async fn exit_codes(&self, job: i64) -> Result<Vec<(u32, u32)>> {
+        let query = sqlx::query(EXIT_CODES).bind(job);
+        let rows = query.fetch_all(&self.reader).await?;
+        let codes = rows
+            .iter()
+            .map(|row| Ok((row.number("code")?, row.number("tasks")?)));
+        codes.collect()
+    }
+
+    /// Whether a task of the job has this output, which is larger than
+    /// [`crate::store::INLINE_BYTES`].
+    pub async fn job_has_large_output(&self, job: JobId, sha256: Digest) -> Result<bool> {
+        let query = sqlx::query(HAS_OUTPUT).bind(&job.0[..]).bind(&sha256.0[..]);
+        Ok(query.fetch_optional(&self.reader).await?.is_some())
+    }
+
+    /// Number of decided tasks with logs of at least `volunteers` volunteers.
+    pub async fn tasks_with_logs(&self, job: JobId, volunteers: u8) -> Result<u32> {
+        let query = sqlx::query(COUNT)
+            .bind(&job.0[..])
+            .bind(i64::from(volunteers));
+        query.fetch_one(&self.reader).await?.number("tasks")
+    }
+
+    /// Logs of the first tasks that have any, each with its task.
+    pub async fn first_logs(&self, job: JobId) -> Result<Vec<(u32, Vec<u8>)>> {
+        let query = sqlx::query(FIRST).bind(&job.0[..]).bind(FIRST_LOGS);
+        let rows = query.fetch_all(&self.reader).await?;
+        let logs = rows
+            .iter()
+            .map(|row| Ok((row.number("task")?, row.bytes("stderr")?)));
+        logs.collect()
+    }
+
+    /// Outputs of stored decisions after number `seq`, in the order of their numbers. `job` is the
+    /// job's `num`. The list ends with the output that reaches `room` bytes, and after 1,000.
+    ///
+    /// As in [`Store::task_ends`], it ends before the first decision that is not stored.
+    pub async fn task_outputs(&self, job: i64, seq: u64, room: u64) -> Result<Vec<TaskOutput>> {
+        let query = sqlx::query(OUTPUTS_AFTER).bind(job).bind(big(seq));
+        let mut rows = query.fetch(&self.reader);
+        let mut outputs = Vec::new();
+        let mut total = 0_u64;
+        while total < room {
+            let Some(row) = rows.try_next().await? else {
+                break;
+            };
+            if row.signed_or_null("idx")?.is_none() {
+                break;
+            }
+            let len = row.number("output_len")?;
+            total = total.saturating_add(len);
+            outputs.push(TaskOutput {
+                seq: row.number("seq")?,
+                len,
+                sha256: row.digest("output_sha256")?,
+                bytes: row.bytes_or_null("output")?,
+            });
+        }
+        Ok(outputs)
+    }
 }
 
 fn record(row: &AnyRow) -> Result<DecisionRecord> {
@@ -191,4 +291,40 @@ fn log(row: &AnyRow) -> Result<TaskLogRecord> {
             .map_err(|_| StoreError::Corrupt("task_logs.outcome"))?,
         stderr: row.bytes("stderr")?,
     })
+}
+
+/// How a task ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TaskEnd {
+    pub task: u32,
+    /// Number of the decision's event within the job.
+    pub seq: u64,
+    /// Status of the accepted outcome; `None` if there is no certificate.
+    pub status: Option<Status>,
+    /// The exit code, if that is the status.
+    pub code: u32,
+}
+
+fn end(row: &AnyRow) -> Result<TaskEnd> {
+    let status = Status::from_number(row.number("status")?);
+    let status = status.ok_or(StoreError::Corrupt("decisions.status"))?;
+    let failed = row.flag("kind")?;
+    Ok(TaskEnd {
+        task: row.number("task")?,
+        seq: row.number("seq")?,
+        status: (!failed).then_some(status),
+        code: row.number("code")?,
+    })
+}
+
+/// The output of a decided task.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TaskOutput {
+    /// Number of the decision's event within the job.
+    pub seq: u64,
+    /// Length in bytes.
+    pub len: u64,
+    pub sha256: Digest,
+    /// The bytes if they are few and still kept. Larger outputs are blobs.
+    pub bytes: Option<Vec<u8>>,
 }

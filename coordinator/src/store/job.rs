@@ -1,28 +1,92 @@
 //! Jobs and their stages. A recorded job is never deleted.
+//!
+//! A job has ended once its Done is stored on the ledger.
 
-mod begin;
 pub(super) mod blobs;
-mod close;
 pub(super) mod face;
 pub(super) mod helpers;
 pub(super) mod link;
 mod read;
 mod stage;
-mod subsets;
-
-pub use close::{JobClosed, JobEnd};
-pub use stage::JobStage;
-pub use subsets::SubsetRecord;
 
 use super::column::{Columns as _, at, big, text};
-use super::{Result, Store, StoreError, Tx, event};
+use super::ledger::{self, EntryKind};
+use super::source::readers::{join_grant, may_read};
+use super::{Lease, Result, Store, StoreError, Tx, event};
 use blobs::{BlobRole, BlobUse};
+pub use read::SubsetRecord;
 use shared::api::events::JobEvent;
 use shared::api::jobs::{JobState, ReuseView, TaskCounts};
 use shared::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
 use shared::job::{order_of, read_job};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
+pub use stage::JobStage;
+
+/// Whether the submitter may read the job's source, and the version is kept. A job that runs tasks
+/// of an earlier one has the chunks of that, so its version need not be kept, but the source must
+/// not be taken down.
+macro_rules! may_read_source {
+    () => {
+        concat!(
+            "(jobs.source IS NULL OR EXISTS (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source",
+            join_grant!("jobs.submitter_key"),
+            "WHERE v.id = jobs.source \
+             AND (v.version >= s.first_kept OR (jobs.parent IS NOT NULL AND s.first_kept <= s.version)) AND ",
+            may_read!("jobs.submitter_key", "$2"),
+            "))"
+        )
+    };
+}
+
+/// Adds the columns that [`record_job_state`] needs to an UPDATE of a job's state.
+macro_rules! returning_job_state {
+    ($($sql:tt)*) => {
+        concat!(
+            $($sql)*,
+            " RETURNING num, id, state, last_seq, task_count, accepted, stored, failed, reason"
+        )
+    };
+}
+pub(super) use returning_job_state;
+
+/// Storage nodes refuse a Job whose deadline has passed, whose submitter may not read its source,
+/// or whose program is withdrawn and not offered under another name.
+const BEGIN: &str = returning_job_state!(
+    "UPDATE jobs SET state = 'recording', waits_for = NULL, last_seq = last_seq + 1 \
+     WHERE id = $1 AND state = 'uploading' AND deadline_ms > $2 AND ",
+    may_read_source!(),
+    " AND NOT EXISTS \
+     (SELECT 1 FROM programs p WHERE p.name || '@' || p.version = jobs.program AND p.withdrawn IS NOT NULL \
+     AND NOT EXISTS (SELECT 1 FROM programs o WHERE o.module_sha256 = p.module_sha256 \
+     AND o.manifest_sha256 = p.manifest_sha256 AND o.refused IS NULL AND o.withdrawn IS NULL))"
+);
+const TOO_LATE: &str = returning_job_state!(
+    "UPDATE jobs SET state = 'expired', reason = 'its deadline passed before its inputs were there', \
+     ended_at_ms = $2, waits_for = NULL, last_seq = last_seq + 1 \
+     WHERE id = $1 AND state = 'uploading' AND deadline_ms <= $2"
+);
+const UNREADABLE: &str = returning_job_state!(
+    "UPDATE jobs SET state = 'stopped', reason = 'its submitter may not read its data any longer', \
+     ended_at_ms = $2, waits_for = NULL, last_seq = last_seq + 1 WHERE id = $1 AND state = 'uploading' AND NOT ",
+    may_read_source!()
+);
+const WITHDRAWN: &str = returning_job_state!(
+    "UPDATE jobs SET state = 'stopped', reason = 'its program was withdrawn before its inputs were there', \
+     ended_at_ms = $2, waits_for = NULL, last_seq = last_seq + 1 WHERE id = $1 AND state = 'uploading'"
+);
+
+/// A job is not complete while a task with a void certificate has no new decision. One that shares
+/// results may also have lost some that it took.
+const CLOSE: &str = "UPDATE jobs SET state = 'closing', reason = $2, end_reason = $3, cancel = $4 \
+     WHERE id = $1 AND state IN ('recording', 'running') AND ($3 <> 0 OR (NOT EXISTS \
+     (SELECT 1 FROM void_certificates v WHERE v.job = jobs.num AND NOT EXISTS \
+     (SELECT 1 FROM decisions d WHERE d.job = v.job AND d.task = v.task)) \
+     AND (computation IS NULL OR accepted + failed = task_count))) RETURNING num, done_idx";
+const END: &str = returning_job_state!(
+    "UPDATE jobs SET state = $2, reason = $3, ended_at_ms = $4, waits_for = NULL, last_seq = last_seq + 1 \
+     WHERE id = $1 AND state = 'uploading'"
+);
 
 /// A job to be recorded.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -220,18 +284,73 @@ impl Store {
             }
         }
     }
-}
 
-/// Adds the columns that [`record_job_state`] needs to an UPDATE of a job's state.
-macro_rules! returning_job_state {
-    ($($sql:tt)*) => {
-        concat!(
-            $($sql)*,
-            " RETURNING num, id, state, last_seq, task_count, accepted, stored, failed, reason"
-        )
-    };
+    /// Queues the Job of an uploading job whose inputs are complete. The job runs once that is
+    /// stored. It ends instead if its deadline has passed, its program was withdrawn, or its
+    /// submitter may not read its source. So `now` must come from [`platform::clock::TrustedTime`].
+    ///
+    /// Returns the number of its `job.state` event, or `None` if the job is not uploading.
+    pub async fn job_begin(&self, lease: &Lease, id: JobId, now: UnixMs) -> Result<Option<u64>> {
+        let mut tx = self.tx("job_begin").await?;
+        lease.check(&mut tx).await?;
+        let begin = sqlx::query(BEGIN).bind(&id.0[..]).bind(at(now));
+        let mut changed = begin.fetch_optional(tx.conn()).await?;
+        if let Some(row) = &changed {
+            ledger::queue::add_of_job(&mut tx, EntryKind::Job, row.signed("num")?).await?;
+        }
+        for end in [TOO_LATE, UNREADABLE, WITHDRAWN] {
+            if changed.is_none() {
+                let end = sqlx::query(end).bind(&id.0[..]).bind(at(now));
+                changed = end.fetch_optional(tx.conn()).await?;
+            }
+        }
+        let Some(row) = changed else {
+            return Ok(None);
+        };
+        let seq = record_job_state(&mut tx, &row, now).await?;
+        self.commit_queued(tx).await?;
+        Ok(Some(seq))
+    }
+
+    /// Queues the Done of a job. No decisions on its tasks are committed afterwards.
+    ///
+    /// A job that is still uploading ends at once. So does a job that ran again after its Done, if
+    /// all its entries are stored. Returns `None` if the job has ended or is ending, does not
+    /// exist, or cannot be complete because a void certificate or result has no successor.
+    pub async fn job_close(
+        &self,
+        lease: &Lease,
+        id: JobId,
+        end: &JobEnd,
+        reason: Option<&str>,
+        now: UnixMs,
+    ) -> Result<Option<JobClosed>> {
+        let mut tx = self.tx("job_close").await?;
+        lease.check(&mut tx).await?;
+        let cancel = Some(end.cancel()).filter(|cancel| !cancel.is_empty());
+        let close = sqlx::query(CLOSE)
+            .bind(&id.0[..])
+            .bind(reason.map(text))
+            .bind(i64::from(end.reason().number()))
+            .bind(cancel);
+        if let Some(row) = close.fetch_optional(tx.conn()).await? {
+            let num = row.signed("num")?;
+            if row.signed_or_null("done_idx")?.is_some() {
+                // The ledger has its Done already, and a job has only one.
+                let ended = ledger::void::end_again(&mut tx, num, now).await?;
+                tx.commit().await?;
+                let closed = ended.map_or(JobClosed::Closing, |(_, seq)| JobClosed::Ended(seq));
+                return Ok(Some(closed));
+            }
+            ledger::queue::add_of_job(&mut tx, EntryKind::Done, num).await?;
+            self.commit_queued(tx).await?;
+            return Ok(Some(JobClosed::Closing));
+        }
+        let closed = end_unrecorded(&mut tx, id, end, reason, now).await?;
+        tx.commit().await?;
+        Ok(closed.map(JobClosed::Ended))
+    }
 }
-pub(super) use returning_job_state;
 
 /// Writes the `job.state` event for an UPDATE made with `returning_moved!`. Returns the event's
 /// number.
@@ -260,4 +379,103 @@ pub(super) async fn record_job_state(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> 
     };
     event::insert(tx, &[(num, seq, &event)], now).await?;
     Ok(seq)
+}
+
+/// Why a job ends: the reasons of a Done in LEDGER.md.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum JobEnd {
+    /// Every task is decided.
+    Complete,
+    /// By the submitter.
+    Cancelled {
+        /// The signed cancel statement.
+        cancel: Vec<u8>,
+    },
+    /// The deadline passed.
+    Expired,
+    /// By the operator.
+    Stopped,
+}
+
+/// Result of [`Store::job_close`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum JobClosed {
+    /// The Done is queued.
+    Closing,
+    /// The job has ended at once. This is the number of its `job.state` event.
+    Ended(u64),
+}
+
+impl JobEnd {
+    pub const fn reason(&self) -> DoneReason {
+        match self {
+            Self::Complete => DoneReason::Complete,
+            Self::Cancelled { .. } => DoneReason::Cancelled,
+            Self::Expired => DoneReason::Expired,
+            Self::Stopped => DoneReason::Stopped,
+        }
+    }
+
+    pub const fn stage(&self) -> JobStage {
+        match self {
+            Self::Complete => JobStage::Complete,
+            Self::Cancelled { .. } => JobStage::Cancelled,
+            Self::Expired => JobStage::Expired,
+            Self::Stopped => JobStage::Stopped,
+        }
+    }
+
+    /// The signed cancel statement; empty unless the submitter ended the job.
+    pub fn cancel(&self) -> &[u8] {
+        match self {
+            Self::Cancelled { cancel } => cancel,
+            _ => &[],
+        }
+    }
+
+    pub(in crate::store) fn from_columns(reason: u8, cancel: Option<Vec<u8>>) -> Result<Self> {
+        match (DoneReason::from_number(reason), cancel) {
+            (Some(DoneReason::Complete), None) => Ok(Self::Complete),
+            (Some(DoneReason::Cancelled), Some(cancel)) => Ok(Self::Cancelled { cancel }),
+            (Some(DoneReason::Expired), None) => Ok(Self::Expired),
+            (Some(DoneReason::Stopped), None) => Ok(Self::Stopped),
+            _ => Err(StoreError::Corrupt("jobs.end_reason")),
+        }
+    }
+}
+
+/// Ends a job that has no entry in the ledger's queue.
+async fn end_unrecorded(
+    tx: &mut Tx,
+    id: JobId,
+    end: &JobEnd,
+    reason: Option<&str>,
+    now: UnixMs,
+) -> Result<Option<u64>> {
+    let query = sqlx::query(END)
+        .bind(&id.0[..])
+        .bind(end.stage().word())
+        .bind(reason.map(text))
+        .bind(at(now));
+    match query.fetch_optional(tx.conn()).await? {
+        Some(row) => Ok(Some(record_job_state(tx, &row, now).await?)),
+        None => Ok(None),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{TOO_LATE, UNREADABLE, WITHDRAWN};
+    use shared::api::jobs::JobReason;
+
+    #[test]
+    fn a_job_that_cannot_begin_has_a_reason_that_pages_know() {
+        for (end, reason) in [
+            (TOO_LATE, JobReason::LateInputs),
+            (UNREADABLE, JobReason::UnreadableSource),
+            (WITHDRAWN, JobReason::WithdrawnProgram),
+        ] {
+            assert!(end.contains(reason.words()), "{end}");
+        }
+    }
 }

@@ -5,7 +5,6 @@
 //! holder of the lease writes here, one transaction after the other.
 
 mod block;
-mod next;
 mod policy;
 pub(super) mod queue;
 mod read;
@@ -16,8 +15,7 @@ mod taken;
 mod unsealed;
 pub(super) mod void;
 
-pub use block::{BlockRecord, CutEntry, NewBlock};
-pub use next::{InputsOf, NextBlock};
+pub use block::{BlockRecord, CutEntry, InputsOf, NewBlock, NextBlock};
 pub use policy::PolicyRecord;
 pub use read::{NamedBlob, Queued, QueuedFact};
 pub use refused::Dropped;

@@ -1,7 +1,7 @@
 //! Volunteer nodes: their counters, their standing, and the reasons of bans.
-
-pub(super) mod idle;
-pub(super) mod name;
+//!
+//! Idle nodes that have earned nothing are deleted: anyone can make any number of keys, and each
+//! one that joins gets a row.
 
 use super::batch::Batch;
 use super::column::{Columns as _, at, big, text};
@@ -10,9 +10,28 @@ use super::hour::hour_of;
 use super::page::{Page, one_more};
 use super::{Result, Store, Tx};
 use shared::api::nodes::NodeRecord;
-use shared::ids::{NodeKey, UnixMs};
+use shared::ids::{DAY_MS, NodeKey, UnixMs};
 use sqlx::any::AnyRow;
 use std::sync::LazyLock;
+
+/// Time since the node was last seen, in ms.
+const FORGOTTEN_MS: u64 = 30 * DAY_MS;
+/// Rows deleted in one transaction. Few, so that commits of certificates do not wait for long.
+const AT_ONCE: i64 = 500;
+/// `standing` holds what admins have decided about a node and its misbehaviour, so such a node
+/// stays.
+const FORGET: &str = "DELETE FROM nodes WHERE node_key IN \
+     (SELECT n.node_key FROM nodes n WHERE n.last_seen_ms < $1 AND n.accepted = 0 AND n.standing IS NULL \
+     AND NOT EXISTS (SELECT 1 FROM pool_members p WHERE p.node_key = n.node_key) LIMIT $2)";
+
+const SET: &str = "INSERT INTO node_names (node_key, name, at_ms) VALUES ($1, $2, $3) \
+     ON CONFLICT (node_key) DO UPDATE SET name = excluded.name, at_ms = excluded.at_ms \
+     WHERE node_names.at_ms <= excluded.at_ms";
+const HIDE: &str = "INSERT INTO node_names (node_key, name, at_ms, hidden) VALUES ($1, '', 0, $2) \
+     ON CONFLICT (node_key) DO UPDATE SET hidden = excluded.hidden";
+/// What an operator has hidden stays hidden when the node returns.
+const FORGET_NAME: &str = "DELETE FROM node_names WHERE hidden = 0 \
+     AND NOT EXISTS (SELECT 1 FROM nodes n WHERE n.node_key = node_names.node_key)";
 
 /// Changes to a node's record since the last commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -132,6 +151,44 @@ impl Store {
         let rows = query.fetch_all(&self.reader).await?;
         let nodes = rows.iter().map(record).collect::<Result<_>>()?;
         Ok(Page::cut(nodes, limit, |last: &NodeRow| last.node_key))
+    }
+
+    /// Deletes nodes that never had a vote accepted and were not seen for 30 days, and their names.
+    pub(in crate::store) async fn forget_idle_nodes(&self, now: UnixMs) -> Result<()> {
+        let seen_before = UnixMs(now.0.saturating_sub(FORGOTTEN_MS));
+        loop {
+            let forget = sqlx::query(FORGET).bind(at(seen_before)).bind(AT_ONCE);
+            if forget.execute(&self.writer).await?.rows_affected() == 0 {
+                return self.forget_node_names().await;
+            }
+        }
+    }
+
+    /// Names a node; an empty name takes the last one back. Returns `false` if it has a later one.
+    pub async fn node_name_set(
+        &self,
+        node: NodeKey,
+        name: &str,
+        signed_at: UnixMs,
+    ) -> Result<bool> {
+        let set = sqlx::query(SET)
+            .bind(&node.0[..])
+            .bind(text(name))
+            .bind(at(signed_at));
+        Ok(set.execute(&self.writer).await?.rows_affected() == 1)
+    }
+
+    /// Hides the name of a node and all later ones, or shows it again.
+    pub async fn node_name_hide(&self, node: NodeKey, hidden: bool) -> Result<()> {
+        let hide = sqlx::query(HIDE).bind(&node.0[..]).bind(i64::from(hidden));
+        hide.execute(&self.writer).await?;
+        Ok(())
+    }
+
+    /// Deletes the names of nodes that were forgotten.
+    pub(in crate::store) async fn forget_node_names(&self) -> Result<()> {
+        sqlx::query(FORGET_NAME).execute(&self.writer).await?;
+        Ok(())
     }
 }
 

@@ -29,8 +29,8 @@ use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::api::programs::ProgramView;
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::SuccessCodes;
-use shared::ids::{Digest, JobId, JobSeed, UnixMs};
-use shared::job::{MIN_TRUST, Policy};
+use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
+use shared::job::{MAX_LASTS_MS, MIN_TRUST, Policy};
 use shared::program::function::FunctionNeeds;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
@@ -466,6 +466,33 @@ impl SubmitArgs {
             counted(prepared.task_count(), "task")
         ));
         Ok(prepared)
+    }
+
+    pub(super) fn check_limits(&self, server: &ServerLimits) -> Result<()> {
+        let refuse = |option: &str, most: String| {
+            Err(usage(format!(
+                "{option} is too high: this coordinator takes at most {most}"
+            )))
+        };
+        if self.deadline.is_some_and(|ms| ms > MAX_LASTS_MS) {
+            return refuse("--deadline", format!("{} days", MAX_LASTS_MS / DAY_MS));
+        }
+        // The last value of a limit counts.
+        let (mut wall_ms, mut output_bytes) = (0, 0);
+        for limit in &self.limits {
+            match *limit {
+                LimitArg::WallMs(ms) => wall_ms = ms,
+                LimitArg::OutputBytes(bytes) => output_bytes = bytes,
+                LimitArg::Fuel(_) | LimitArg::MemoryPages(_) => {}
+            }
+        }
+        if wall_ms > server.wall_ms {
+            return refuse("--limit wall", format!("{} seconds", server.wall_ms / 1000));
+        }
+        if output_bytes > server.output_bytes {
+            return refuse("--limit output", size(server.output_bytes.into()));
+        }
+        Ok(())
     }
 }
 

@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 use submitter::error::ClientError;
-use submitter::ledger::verified_source::VerifiedAt;
+use submitter::ledger::known::VerifiedAt;
 use submitter::source_data::{FolderEvent, KeptVersion, SourceFolder, room_for};
 use submitter::sources::{SourceEvents, VerifiedSource};
 use tokio::process::Command;

@@ -1,28 +1,32 @@
 //! Proof bundle (LEDGER.md section 3): proves offline which outcomes of a job count. The reader
 //! needs only a pinned policy.
+//!
+//! Verifies a bundle under a pinned policy: first the policies, then the newest checkpoint and its
+//! header, then the records in log order.
 
 mod fault;
 mod parse;
 mod policies;
 mod reading;
-mod taken;
 mod used;
 mod verified;
-mod verify;
 
-pub use fault::{BundleFault, BundlePlace};
-pub use parse::BundleTextError;
-pub use used::{UsedEntries, VOID_CERT_RULE};
-pub use verified::{BundleJob, CountedTask, VerifiedBundle, VoidedCert};
-
-use super::entry::MAX_ENTRY_BYTES;
+use super::entry::{Entry, MAX_ENTRY_BYTES};
+use super::facts::{self, Facts};
 use super::log::note::Note;
+use super::log::policy_text::{CertifiedCheckpoint, QuorumPolicy};
 use super::log::text::to_base64;
-use crate::ids::{Digest, JobId};
+use crate::ids::{ChainId, Digest, JobId};
 use crate::job::leaf::Leaf;
 use crate::job::{Job, MAX_TASKS, Reuse};
+pub use fault::{BundleFault, BundlePlace};
+pub use parse::BundleTextError;
+use policies::{Policies, check_inclusion};
+use reading::{RecordReader, lenders};
 use std::collections::BTreeMap;
 use std::fmt;
+pub use used::{UsedEntries, VOID_CERT_RULE};
+pub use verified::{BundleJob, CountedTask, VerifiedBundle, VoidedCert};
 
 /// Largest bundle accepted, bytes. A job of 1,048,576 tasks with short certificates fits.
 pub const MAX_BUNDLE_BYTES: usize = 2_000_000_000;
@@ -151,6 +155,64 @@ impl ProofBundle {
     /// Text of the newest checkpoint, not yet verified.
     pub fn checkpoint_text(&self) -> &str {
         self.head.checkpoint.text()
+    }
+
+    /// Checks everything that the bundle says under the policy `pinned`. `leaves` are leaf lists
+    /// that the reader has itself, by job; with them the inputs of tasks are checked too.
+    pub fn verify(
+        &self,
+        pinned: &QuorumPolicy,
+        leaves: &BTreeMap<JobId, Vec<u8>>,
+    ) -> Result<VerifiedBundle, BundleFault> {
+        let chain = ChainId::of_origin(pinned.origin());
+        let mut policies = Policies::new(chain, pinned);
+        for change in &self.changes {
+            policies.change(change)?;
+        }
+        let (checkpoint, header) = policies.head(&self.head)?;
+        let entries = self.included(chain, &checkpoint)?;
+        for (index, entry) in &entries {
+            if let Entry::Policy(policy) = entry {
+                policies.known.insert(*index, policy.as_ref().clone());
+            }
+        }
+        let policy = policies.in_force(&header)?;
+        let voided = facts::indexes(entries.iter().map(|(_, entry)| entry));
+        let lenders = lenders(&entries, self.job_id);
+        let mut facts = Facts::new(chain, false);
+        facts.is_partial = true;
+        let known = policies.known;
+        let mut reading = RecordReader::new(self, leaves, facts, header, known, voided, lenders);
+        for ((index, entry), record) in entries.iter().zip(&self.records) {
+            reading.record(*index, entry, &record.entry)?;
+        }
+        let tasks = reading.counted()?;
+        Ok(VerifiedBundle {
+            checkpoint,
+            header,
+            policy,
+            job_id: self.job_id,
+            jobs: reading.jobs,
+            tasks,
+            taken: reading.taken_certs,
+            voids: reading.voids,
+            partial: self.partial,
+        })
+    }
+
+    /// Decodes the records and checks that each is in the tree of the checkpoint.
+    fn included(
+        &self,
+        chain: ChainId,
+        checkpoint: &CertifiedCheckpoint,
+    ) -> Result<Vec<(u64, Entry)>, BundleFault> {
+        let entries = self.records.iter().map(|record| {
+            let place = BundlePlace::Record(record.index);
+            check_inclusion(place, record, checkpoint)?;
+            let entry = place.of(Entry::decode(chain, &record.entry))?;
+            Ok((record.index, entry))
+        });
+        entries.collect()
     }
 }
 

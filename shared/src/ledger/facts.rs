@@ -1,16 +1,9 @@
 //! Ledger facts: what must be known to check the next block. The caller loads them from a database
 //! or keeps them in memory, and the rules do no I/O.
 
-mod orders;
-mod reused;
-mod sources;
-
-pub use orders::OrderFact;
-pub use reused::ReusedRange;
-pub use sources::{SourceFact, SourceReads, VersionFact};
-
 use super::cut::Tip;
 use super::entry::Entry;
+use super::entry::ban::Ban;
 use super::entry::evidence::EvidenceKind;
 use super::entry::policy::PolicyEntry;
 use super::entry::same::SameRange;
@@ -18,9 +11,11 @@ use crate::crypto::codec::Canonical as _;
 use crate::ids::{ChainId, Digest, JobId, NodeKey, OrderId, SourceId, SubmitterKey, UnixMs};
 use crate::job::leaf::Leaf;
 use crate::job::{Input, Job};
-use crate::ledger::entry::ban::Ban;
+use crate::order::Run;
+use crate::source::{Reach, Source};
 use crate::vote::Vote;
 use crate::vote::cert::Cert;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The newest block.
@@ -231,6 +226,145 @@ impl Facts {
         }
         None
     }
+
+    /// Takes it as known that a run keeps within the bounds of its standing job. For readers that
+    /// have only a part of the ledger. `trust_source` makes its version known.
+    pub(in crate::ledger) fn trust_order(&mut self, run: &Run) {
+        let order = OrderFact {
+            index: 0,
+            submitter_key: run.order.order().submitter_key(),
+            until_ms: UnixMs(u64::MAX),
+            source: String::new(),
+            runs: 0,
+            version: 0,
+            published: None,
+            done: None,
+        };
+        self.orders.insert(run.order.id(), order);
+    }
+
+    /// The newest decision about a task: a Cert, a Fail, or a Same.
+    pub fn decision(&self, job_id: JobId, task: u32) -> Option<TaskFact> {
+        if let Some(fact) = self.tasks.get(&(job_id, task)) {
+            return Some(*fact);
+        }
+        let ((of, first), range) = self.reused.range(..=(job_id, task)).next_back()?;
+        let at = task.checked_sub(*first)?;
+        (*of == job_id && at < range.count).then(|| TaskFact {
+            index: range.index,
+            accepted: true,
+            void: false,
+            of: Some((range.of_job, range.of_task.saturating_add(at))),
+        })
+    }
+
+    /// Whether a decision no longer holds, so that the task may be decided again: its Cert is void,
+    /// or the Cert whose result it took.
+    pub fn is_void(&self, fact: &TaskFact) -> bool {
+        let Some(of) = fact.of else {
+            return fact.void;
+        };
+        match self.tasks.get(&of) {
+            // A later decision of that task means that the Cert became void.
+            Some(lender) => lender.void || lender.index > fact.index,
+            None => !self.is_partial,
+        }
+    }
+
+    /// Tasks whose results were taken by tasks that the check reads. Load them into
+    /// [`Facts::tasks`], after the rest of `needs`.
+    pub fn missing_lenders(&self, needs: &Needs) -> BTreeSet<(JobId, u32)> {
+        let ranges = needs.task_ranges.iter();
+        let in_ranges =
+            ranges.flat_map(|(id, first, end)| (*first..*end).map(move |task| (*id, task)));
+        let tasks = needs.tasks.iter().copied().chain(in_ranges);
+        let of = tasks.filter_map(|(job_id, task)| self.decision(job_id, task)?.of);
+        of.filter(|of| !self.tasks.contains_key(of)).collect()
+    }
+
+    /// What the check of `entries` looks up about the sources that they read. Call this after jobs
+    /// and their parents are loaded, load the versions, and call it again: only then it knows the
+    /// names.
+    pub fn source_reads(&self, entries: &[Entry]) -> SourceReads {
+        let new = entries.iter().filter_map(|entry| match entry {
+            Entry::Source(source) => Some((source.id(self.chain), source.name.as_str())),
+            _ => None,
+        });
+        let new: BTreeMap<SourceId, &str> = new.collect();
+        let mut reads = SourceReads::default();
+        for (id, key) in entries
+            .iter()
+            .filter_map(|entry| self.read_by(entry, entries))
+        {
+            let known = self.versions.get(&id).map(|version| version.name.as_str());
+            match known.or_else(|| new.get(&id).copied()) {
+                Some(name) => {
+                    reads.readers.insert((name.to_owned(), key));
+                }
+                None => {
+                    reads.versions.insert(id);
+                }
+            }
+        }
+        reads
+    }
+
+    /// The version that an entry reads, and the key that must be allowed to.
+    fn read_by(&self, entry: &Entry, entries: &[Entry]) -> Option<(SourceId, SubmitterKey)> {
+        match entry {
+            Entry::Source(source) => Some((source.copy_of?, source.owner_key)),
+            Entry::Order(signed) => {
+                let order = signed.order();
+                Some((order.first_version()?, order.submitter_key()))
+            }
+            Entry::Job(signed) => {
+                let job = signed.job();
+                let input = match job.input {
+                    Input::Subset { parent } => self.job_of(parent, entries)?.input,
+                    own => own,
+                };
+                match input {
+                    Input::Source { source } => Some((source, job.submitter_key)),
+                    Input::Chunks | Input::Range(_) | Input::Subset { .. } => None,
+                }
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether `key` may read a source at `time`. Nobody may read one that is taken down.
+    pub fn may_read(&self, name: &str, key: SubmitterKey, time: UnixMs) -> bool {
+        let Some(source) = self.sources.get(name) else {
+            return false;
+        };
+        let grant = self.grants.get(&(name.to_owned(), key));
+        let is_granted = grant.is_some_and(|until| until.is_none_or(|until| until > time));
+        source.first_kept <= source.version
+            && (source.reach == Reach::Everybody || source.owner_key == key || is_granted)
+    }
+
+    /// Takes it as known that the submitter of `job` may read its source and that the job has the
+    /// input of that version. For readers that have only a part of the ledger.
+    pub(in crate::ledger) fn trust_source(&mut self, id: SourceId, job: &Job) {
+        let name = String::new();
+        let fact = SourceFact {
+            owner_key: job.submitter_key,
+            version: 1,
+            id,
+            reach: Reach::Everybody,
+            first_kept: 1,
+            last_grant: 0,
+        };
+        self.sources.insert(name.clone(), fact);
+        let version = VersionFact {
+            index: 0,
+            name,
+            version: 1,
+            chunk_count: job.task_count,
+            root: job.input_root,
+        };
+        self.versions.insert(id, version);
+    }
 }
 
 /// Tasks whose inputs the check of an entry compares.
@@ -387,4 +521,86 @@ impl Needs {
         let end = first.saturating_add(count);
         self.task_ranges.insert((job_id, first, end));
     }
+}
+
+/// A standing job.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderFact {
+    /// Index of the Order.
+    pub index: u64,
+    pub submitter_key: SubmitterKey,
+    /// No run begins at this time or later.
+    pub until_ms: UnixMs,
+    /// Name of the source that it reads.
+    pub source: String,
+    /// Number of runs so far.
+    pub runs: u32,
+    /// Number of the newest version that was run. Before the first run, the number of the version
+    /// before the one with which the runs begin.
+    pub version: u64,
+    /// Index of the newest run whose outputs were published, and the root of that version.
+    pub published: Option<(u64, Digest)>,
+    /// Index of the Done that ended it.
+    pub done: Option<u64>,
+}
+
+/// Tasks in a row that took results in a row and had no decision before.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReusedRange {
+    /// Index of the Same.
+    pub index: u64,
+    /// Number of tasks.
+    pub count: u32,
+    pub of_job: JobId,
+    /// First task of that job.
+    pub of_task: u32,
+}
+
+/// A source, as its newest version says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SourceFact {
+    /// Key of version 1, to which the name belongs.
+    pub owner_key: SubmitterKey,
+    /// Number of the newest version.
+    pub version: u64,
+    /// Id of the newest version.
+    pub id: SourceId,
+    pub reach: Reach,
+    /// First version that is still kept. Above `version` while the source is taken down.
+    pub first_kept: u64,
+    /// Number of its newest Grant; 0 without one.
+    pub last_grant: u64,
+}
+
+/// A version of a source.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VersionFact {
+    /// Index of the Source entry.
+    pub index: u64,
+    /// Name of the source.
+    pub name: String,
+    pub version: u64,
+    pub chunk_count: u32,
+    pub root: Digest,
+}
+
+impl VersionFact {
+    pub fn new(index: u64, source: &Source) -> Self {
+        Self {
+            index,
+            name: source.name.clone(),
+            version: source.version,
+            chunk_count: source.chunk_count,
+            root: source.root,
+        }
+    }
+}
+
+/// What the check of a block looks up about sources that it reads: by jobs, reruns and copies.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct SourceReads {
+    /// For [`Facts::versions`]. Those that are loaded already are left out.
+    pub versions: BTreeSet<SourceId>,
+    /// Names and the keys that read them, for [`Facts::sources`] and [`Facts::grants`].
+    pub readers: BTreeSet<(String, SubmitterKey)>,
 }

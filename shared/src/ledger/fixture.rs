@@ -4,25 +4,23 @@ pub mod broken;
 mod orders;
 mod referee;
 mod reuse;
-mod served;
 mod shown;
 mod sources;
 pub mod statements;
 
-pub use orders::{order, order_entry, outputs, publication, run, run_entry, signed_order};
-pub use referee::{referee_says, refereed, void};
-pub use reuse::{same_entry, sharing};
-pub use shown::ShownLedger;
-pub use sources::{chunks, grant, grant_entry, job_over, owner, source, source_entry, taken_down};
-
+use super::bundle::{BundleFormat, BundleParts, Certification, Record};
 use super::cut::Tip;
 use super::entry::Entry;
 use super::entry::policy::{AckMember, PolicyEntry};
 use super::facts::Facts;
-use super::log::note::{SignatureKind, VKey};
+use super::log::checkpoint::Checkpoint;
+use super::log::cosignature::cosign;
+use super::log::note::{Note, SignatureKind, VKey};
 use super::log::policy_text::{QuorumPolicy, Witness};
+use super::log::tiles::{FULL_WIDTH, RightEdge, TilePath, encode_bundle};
 use super::rules::{self, Block, Refusal};
 use crate::crypto::codec::Canonical as _;
+use crate::crypto::merkle::{Plan, TreeHasher, leaf_hash, tree_hash};
 use crate::crypto::{SecretKey, Strict};
 use crate::ids::{AckKey, ChainId, Digest, JobId, JobNonce, JobSeed, SeatNonce, UnixMs};
 use crate::job::leaf::{RangeInput, input_root};
@@ -32,6 +30,12 @@ use crate::vote::cert::{Cert, Relaxed};
 use crate::vote::counted::{Decided, Dissent, SeatVote, chosen_seats};
 use crate::vote::fail::{Fail, FailReason};
 use crate::vote::outcome::Outcome;
+pub use orders::{order, order_entry, outputs, publication, run, run_entry, signed_order};
+pub use referee::{referee_says, refereed, void};
+pub use reuse::{same_entry, sharing};
+pub use shown::ShownLedger;
+pub use sources::{chunks, grant, grant_entry, job_over, owner, source, source_entry, taken_down};
+use std::collections::BTreeMap;
 
 pub const ORIGIN: &str = "test.example/ledger";
 /// Time of block 0. Each further block is one second later.
@@ -42,6 +46,9 @@ pub const RANGE: RangeInput = RangeInput {
     end: 10,
     chunk: 4,
 };
+
+/// When storage nodes cosign, Unix seconds.
+const COSIGNED_S: u64 = 1_800_000_100;
 
 pub fn chain() -> ChainId {
     ChainId::of_origin(ORIGIN)
@@ -365,6 +372,115 @@ impl TestLedger {
     pub fn entries(&self) -> Vec<Entry> {
         let decoded = self.log.iter().map(|bytes| Entry::decode(chain(), bytes));
         decoded.map(|entry| entry.expect("it was added")).collect()
+    }
+
+    /// Number of entries in the log.
+    pub fn size(&self) -> u64 {
+        self.log.len() as u64
+    }
+
+    fn first(&self, size: u64) -> &[Vec<u8>] {
+        let size = usize::try_from(size).ok();
+        size.and_then(|size| self.log.get(..size))
+            .expect("the log has so many entries")
+    }
+
+    /// The checkpoint of the first `size` entries, signed by the log and these storage nodes.
+    pub fn cosigned(&self, size: u64, storage_nodes: &[u8]) -> Note {
+        let root = tree_hash(self.first(size));
+        let origin = ORIGIN.to_owned();
+        let checkpoint = Checkpoint { origin, size, root };
+        let mut note = checkpoint
+            .sign(&log_key())
+            .expect("the origin is a key name");
+        for &number in storage_nodes {
+            let name = format!("{ORIGIN}/s{number}");
+            let line = cosign(&name, &cosign_key(number), note.text(), COSIGNED_S);
+            note.push(line.expect("the name is a key name"));
+        }
+        note
+    }
+
+    /// The same, cosigned by a quorum.
+    pub fn certified(&self, size: u64) -> Note {
+        self.cosigned(size, &[1, 3])
+    }
+
+    /// The entry at `index` with its audit path in the tree of `size` entries.
+    pub fn record(&self, index: u64, size: u64) -> Record {
+        let hashes: Vec<Digest> = self
+            .first(size)
+            .iter()
+            .map(|entry| leaf_hash(entry))
+            .collect();
+        let plan = Plan::inclusion(index, size).expect("the entry is in the tree");
+        let path = plan.build(|node| {
+            let from = usize::try_from(node.index << node.level).ok()?;
+            let leaves = hashes.get(from..from + (1 << node.level))?;
+            let mut tree = TreeHasher::new();
+            for leaf in leaves {
+                tree.push_hash(*leaf);
+            }
+            Some(tree.root())
+        });
+        let at = usize::try_from(index).ok();
+        let entry = at.and_then(|at| self.log.get(at)).cloned();
+        Record {
+            index,
+            entry: entry.expect("the log has the entry"),
+            path: path.expect("every node of the tree is there"),
+        }
+    }
+
+    /// The entry at `index` with a certified checkpoint of `size` entries.
+    pub fn certification(&self, index: u64, size: u64) -> Certification {
+        Certification {
+            record: self.record(index, size),
+            checkpoint: self.certified(size),
+        }
+    }
+
+    /// A bundle of the range job with these entries, all under the newest checkpoint.
+    pub fn bundle(&self, indexes: &[u64]) -> BundleParts {
+        let size = self.size();
+        let records = indexes.iter().map(|index| self.record(*index, size));
+        BundleParts {
+            format: BundleFormat::V1,
+            job_id: id_of(&job()),
+            partial: false,
+            changes: Vec::new(),
+            head: self.certification(size.saturating_sub(1), size),
+            leaves: BTreeMap::new(),
+            records: records.collect(),
+        }
+    }
+
+    /// Every file below `/api/v1/ledger` that readers of the log need, by path. `policy_ends` gives
+    /// the height and the log's size for blocks with a Policy, whose certificates are included.
+    pub fn files(&self, policy_ends: &[(u64, u64)]) -> BTreeMap<String, Vec<u8>> {
+        let mut files = BTreeMap::new();
+        let checkpoint = self.certified(self.size()).to_string();
+        files.insert("checkpoint".to_owned(), checkpoint.into_bytes());
+        let policy = self.facts.policy.as_ref();
+        let text = policy.map_or_else(
+            || quorum_policy().to_string(),
+            |policy| policy.entry.text.clone(),
+        );
+        files.insert("policy".to_owned(), text.into_bytes());
+        for (height, size) in policy_ends {
+            let certificate = self.certified(*size).to_string();
+            files.insert(format!("certificates/{height}"), certificate.into_bytes());
+        }
+        let leaves: Vec<Digest> = self.log.iter().map(|entry| leaf_hash(entry)).collect();
+        for tile in RightEdge::new().append(&leaves) {
+            files.insert(tile.path().to_string(), tile.to_bytes());
+        }
+        for (n, entries) in (0..).zip(self.log.chunks(usize::from(FULL_WIDTH))) {
+            let width = u16::try_from(entries.len()).unwrap_or(FULL_WIDTH);
+            let bundle = encode_bundle(entries).expect("entries are shorter than 64 KiB");
+            files.insert(TilePath::Entries { n, width }.to_string(), bundle);
+        }
+        files
     }
 }
 

@@ -3,23 +3,18 @@
 //!
 //! It checks every certificate it is given and every rule except those that need leaf lists, which
 //! are not public.
+//!
+//! Outputs are deleted some days after a job's end, so a missing output is no fault then.
 
-mod ended;
 mod history;
 mod state;
 #[cfg(test)]
 mod tests;
 
-pub use history::{
-    CheckpointRelation, Contradiction, ContradictionKind, NewerCheckpoint, TilesMismatch,
-    compare_checkpoints,
-};
-pub use state::StateError;
-
 use super::bundle::Record;
-use super::entry::MAX_ENTRY_BYTES;
 use super::entry::header::Header;
 use super::entry::policy::PolicyEntry;
+use super::entry::{Entry, MAX_ENTRY_BYTES};
 use super::facts::{self, Facts, Head, PolicyInForce, SourceFact};
 use super::log::note::Note;
 use super::log::policy_text::{CertifiedCheckpoint, QuorumPolicy};
@@ -27,8 +22,14 @@ use super::rules::{self, Block, LedgerRule, MAX_BLOCK_ENTRIES, Refusal, broken};
 use crate::crypto::Signatures;
 use crate::crypto::codec::Canonical as _;
 use crate::crypto::merkle::{leaf_hash, verify_inclusion};
-use crate::ids::{ChainId, Digest};
-use std::collections::BTreeSet;
+use crate::ids::{ChainId, Digest, JobId, UnixMs};
+use crate::job::Input;
+pub use history::{
+    CheckpointRelation, Contradiction, ContradictionKind, NewerCheckpoint, TilesMismatch,
+    compare_checkpoints,
+};
+pub use state::StateError;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A broken rule and the entry that breaks it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -63,7 +64,7 @@ pub struct LedgerVerifier {
     /// previous one.
     awaits_certificate: bool,
     certificate: Option<Note>,
-    ended: ended::Ended,
+    ended: Ended,
 }
 
 impl LedgerVerifier {
@@ -75,7 +76,7 @@ impl LedgerVerifier {
             certifier: None,
             awaits_certificate: false,
             certificate: None,
-            ended: ended::Ended::new(),
+            ended: Ended::new(),
         }
     }
 
@@ -199,7 +200,7 @@ impl LedgerVerifier {
         let before = self.facts.policy.clone();
         let block = rules::check_block(&mut self.facts, header, entries, decoded, signatures)
             .map_err(refused)?;
-        ended::note(&mut self.ended, &block);
+        note(&mut self.ended, &block);
         self.pending.clear();
         self.facts.earlier.clear();
         self.awaits_certificate = before.is_some() && before != self.facts.policy;
@@ -243,8 +244,46 @@ impl LedgerVerifier {
     pub fn certifier_text(&self) -> Option<QuorumPolicy> {
         QuorumPolicy::parse(&self.certifier()?.text).ok()
     }
+
+    /// Number of jobs that ended before `time` together with all subset jobs that repeat their
+    /// tasks, and all jobs that took their results. Outputs are kept as long as those of the last
+    /// of these jobs.
+    pub fn jobs_ended_before(&self, time: UnixMs) -> usize {
+        let has_ended = |id: &JobId| self.ended.get(id).is_some_and(|at| *at < time);
+        let jobs = self.facts.jobs.iter();
+        let mut ended: BTreeMap<JobId, bool> =
+            jobs.clone().map(|(id, _)| (*id, has_ended(id))).collect();
+        let subsets = jobs.filter_map(|(id, fact)| match fact.job.input {
+            Input::Subset { parent } => Some((*id, parent)),
+            Input::Chunks | Input::Range(_) | Input::Source { .. } => None,
+        });
+        let ranges = self.facts.reused.iter();
+        let ranges = ranges.map(|((id, _), range)| (*id, range.of_job));
+        let tasks = self.facts.tasks.iter();
+        let tasks = tasks.filter_map(|((id, _), fact)| Some((*id, fact.of?.0)));
+        for (id, of) in subsets.chain(ranges).chain(tasks) {
+            if !has_ended(&id)
+                && let Some(of) = ended.get_mut(&of)
+            {
+                *of = false;
+            }
+        }
+        ended.values().filter(|ended| **ended).count()
+    }
 }
 
 fn with_index<T>(index: u64, checked: Result<T, LedgerRule>) -> Result<T, LedgerFault> {
     checked.map_err(|rule| LedgerFault { index, rule })
+}
+
+/// Time of the block that holds a job's Done.
+type Ended = BTreeMap<JobId, UnixMs>;
+
+/// Records the jobs that a block ends.
+fn note(ended: &mut Ended, block: &Block) {
+    let done = block.entries.iter().filter_map(|entry| match entry {
+        Entry::Done(done) => Some((done.job_id, block.header.time_ms)),
+        _ => None,
+    });
+    ended.extend(done);
 }

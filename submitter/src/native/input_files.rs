@@ -1,7 +1,6 @@
 //! Input files of a job. They are read as a stream and cut into chunks.
 
 mod collecting;
-mod overlap;
 mod pipe;
 #[cfg(test)]
 mod tests;
@@ -11,10 +10,12 @@ use pipe::Pipe;
 use shared::job::input::{ChunkPlace, InputCutter, InputNotes, InputProblem};
 use shared::job::split::{SplitError, SplitSpec, Splitter};
 use shared::source::assembly::Assembly;
-use std::fs::File;
+use std::collections::BTreeSet;
+use std::fs::{self, File};
 use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::os::unix::ffi::OsStrExt as _;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -247,6 +248,47 @@ impl InputFiles {
         notes.append(&self.left_out);
         *self.notes.lock().unwrap_or_else(PoisonError::into_inner) = notes;
     }
+
+    /// Leaves out files of folders that the input has already. A file that is named twice stays
+    /// twice, as for `cat`.
+    fn leave_out_repeats(&mut self) {
+        let real = |file: &InputFile| fs::canonicalize(&file.path).ok();
+        let named = self
+            .files
+            .iter()
+            .filter(|file| file.is_named && file.pipe.is_none());
+        let mut seen: BTreeSet<_> = named.filter_map(real).collect();
+        let mut repeats = self.files.extract_if(.., |file| {
+            !file.is_named && real(file).is_some_and(|path| !seen.insert(path))
+        });
+        let Some(first) = repeats.next() else { return };
+        let words = match repeats.count() {
+            0 => first.name(),
+            more => format!("{} and {more} more", first.name()),
+        };
+        self.overlaps
+            .push(format!("Input: given twice and read once: {words}"));
+    }
+
+    /// Leaves out the file that a result goes to, if it is in an input folder. Otherwise each run
+    /// would read the result of the run before. If it is named as an input, it gets a warning.
+    pub fn leave_out_result(&mut self, result: &Path) {
+        let Some(result) = identity(result) else {
+            return;
+        };
+        self.files.retain(|file| {
+            if file.pipe.is_some() || identity(&file.path) != Some(result) {
+                return true;
+            }
+            let name = file.name();
+            self.overlaps.push(if file.is_named {
+                format!("Warning: the result replaces a file of the input: {name}")
+            } else {
+                format!("Input: left out, because the result is written to it: {name}")
+            });
+            file.is_named
+        });
+    }
 }
 
 impl InputFile {
@@ -314,4 +356,10 @@ fn unreadable(path: &Path, error: &io::Error) -> InputError {
         missing: error.kind() == io::ErrorKind::NotFound,
         reason: error.to_string(),
     }
+}
+
+/// Device and inode of a regular file.
+fn identity(path: &Path) -> Option<(u64, u64)> {
+    let about = fs::metadata(path).ok().filter(fs::Metadata::is_file)?;
+    Some((about.dev(), about.ino()))
 }

@@ -7,7 +7,6 @@ pub mod known;
 pub mod pinned_source;
 pub mod pinning;
 pub mod source;
-pub mod verified_source;
 pub mod verifying;
 
 pub use crate::log::{error, reader};

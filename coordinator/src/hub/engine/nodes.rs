@@ -1,14 +1,30 @@
-//! Connected nodes: they join, leave, vote and are told what concerns them.
+//! Nodes: they join, leave, vote and are told what concerns them. What the scheduler reports about
+//! a node is added to its record. Bans and two votes on one assignment also go onto the ledger.
 
 use super::{Engine, NewNode, Node, Outgoing};
-use crate::hub::node_kinds;
+use crate::hub::job_context::Seat;
 use crate::hub::verify::Verified;
-use crate::scheduler::{Event, NodeId, NodeInfo};
-use crate::store::TaskLogRecord;
+use crate::hub::{AdminDecision, node_kinds};
+use crate::scheduler::{DoubleVote, Event, NodeFact, NodeId, NodeInfo, Standing, bug};
+use crate::store::{NodeDelta, TaskLogRecord};
+use shared::crypto::codec::Canonical as _;
+use shared::ids::{NodeKey, Signature, UnixMs};
+use shared::ledger::entry::ban::Ban;
+use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
 use shared::volunteer::protocol::{RefuseReason, Settlement};
+use shared::vote::outcome::Outcome;
+use tokio::sync::oneshot;
 
 /// Number of invalid votes after which a node is disconnected.
 const MAX_INVALID_VOTES: u8 = 3;
+
+/// Maximum number of double votes of one job that are put on the ledger, so that liars cannot fill
+/// it.
+const MAX_ACCUSED: usize = 1000;
+
+/// Reasons of bans, as recorded on the ledger.
+const TWO_VOTES: &str = "it signed two different votes on one assignment";
+pub(super) const REFUTED: &str = "its vote is refuted by the referee and by other volunteers";
 
 impl Engine {
     pub(super) fn on_joined(&mut self, new: NewNode) {
@@ -160,4 +176,133 @@ impl Engine {
             }
         }
     }
+
+    /// Queues both votes as evidence for the ledger, once for each assignment.
+    pub(super) fn queue_double_vote(&mut self, node_key: NodeKey, votes: &DoubleVote) {
+        let seat = votes.seat;
+        let Some(running) = self.jobs.get_mut(&seat.job) else {
+            return; // the job has ended, and its votes no longer matter
+        };
+        let Some(input_sha256) = running.context.input_sha256(seat.task) else {
+            return bug("a seat is of a task that its job does not have");
+        };
+        if running.accused.len() >= MAX_ACCUSED || !running.accused.insert(seat.nonce) {
+            return;
+        }
+        let lent = Seat::from(seat);
+        let chain = self.hub.config.chain;
+        let statement = |(outcome, signature): (Outcome, Signature)| {
+            let vote = running.context.vote(lent, input_sha256, outcome, node_key);
+            let mut bytes = vote.encode(chain);
+            bytes.extend_from_slice(&signature.0);
+            bytes
+        };
+        let evidence = Evidence {
+            kind: EvidenceKind::DoubleVote,
+            first: statement(votes.first),
+            second: statement(votes.second),
+        };
+        self.batch.evidence(evidence.encode(chain));
+    }
+
+    /// Queues a changed standing. A connected node that is banned by it has signed two votes,
+    /// unless the next effect reports a refuted vote and replaces the reason.
+    pub(super) fn on_standing(&mut self, key: NodeKey, standing: Standing) {
+        if standing.is_banned(self.hub.clock.now()) && self.by_key.contains_key(&key) {
+            let until = standing.banned_until();
+            let reason = TWO_VOTES;
+            self.bans.insert(key, NewBan { until, reason });
+        }
+        self.batch.standing(key, standing);
+    }
+
+    /// Puts new bans on the ledger, after their evidence, and disconnects the nodes.
+    pub(super) fn apply_bans(&mut self) {
+        for (node_key, NewBan { until, reason }) in std::mem::take(&mut self.bans) {
+            tracing::warn!(node.id = %node_key, reason, "a node is banned");
+            if self.scheduler.standing(&node_key).is_none() {
+                // The scheduler no longer knows the node: only the store has its standing.
+                self.batch.ban_forgotten_node(node_key, until);
+            }
+            self.ban_on_ledger(node_key, Some(until), reason.to_owned());
+            self.disconnect_banned(node_key);
+        }
+    }
+
+    fn ban_on_ledger(&mut self, node_key: NodeKey, until: Option<UnixMs>, reason: String) {
+        self.batch.node(node_key).ban_reason = Some(reason.clone());
+        let ban = Ban {
+            node_key,
+            banned: until.is_some(),
+            // The highest time means that the ban never ends.
+            until_ms: until.filter(|until| *until != UnixMs(u64::MAX)),
+            evidence_index: None,
+            reason,
+        };
+        self.batch.ban(ban.encode(self.hub.config.chain));
+    }
+
+    fn disconnect_banned(&mut self, key: NodeKey) {
+        if let Some(node) = self.by_key.get(&key).copied() {
+            self.dismiss(node, RefuseReason::Banned);
+        }
+    }
+
+    /// Applies an admin's decision to a node. `stored` is its standing in the store, for a node
+    /// that the scheduler does not know. `answer` is notified once the decision is committed.
+    pub(super) fn on_admin_word(
+        &mut self,
+        key: NodeKey,
+        stored: Standing,
+        word: AdminDecision,
+        answer: oneshot::Sender<()>,
+    ) {
+        let known = self.scheduler.standing(&key).cloned();
+        let mut standing = known.unwrap_or(stored);
+        match word {
+            AdminDecision::Trust(trusted) => standing.set_trusted(trusted),
+            AdminDecision::Ban { until, reason } => {
+                standing.ban_until(until);
+                self.ban_on_ledger(key, Some(until), reason);
+            }
+            AdminDecision::Unban { reason } => {
+                standing.ban_until(UnixMs(0));
+                self.ban_on_ledger(key, None, reason);
+            }
+        }
+        self.batch.standing(key, standing.clone());
+        self.batch.notify_when_committed(answer);
+        let is_banned = standing.is_banned(self.hub.clock.now());
+        self.event(Event::Stand { key, standing });
+        if is_banned {
+            self.disconnect_banned(key);
+        }
+    }
+}
+
+/// Adds one fact to the pending changes of a node's record.
+pub(super) fn add(node: &mut NodeDelta, fact: &NodeFact) {
+    let record = &mut node.add;
+    match fact {
+        NodeFact::Assigned => record.assigned += 1,
+        NodeFact::Accepted { credit } => {
+            record.accepted += 1;
+            record.credit = record.credit.saturating_add(*credit);
+        }
+        NodeFact::Outvoted => record.outvoted += 1,
+        NodeFact::Invalid => record.invalid += 1,
+        NodeFact::Superseded => record.superseded += 1,
+        NodeFact::DoubleVote(_) => record.double_votes += 1,
+        NodeFact::Replayed => record.replays += 1,
+        NodeFact::Unable(_) => record.unable += 1,
+        NodeFact::Returned => record.returned += 1,
+        NodeFact::Expired => record.expired += 1,
+    }
+}
+
+/// A ban that is not applied yet.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct NewBan {
+    pub(super) until: UnixMs,
+    pub(super) reason: &'static str,
 }

@@ -1,6 +1,6 @@
 //! Requests of the [`Hub`] handle. The engine answers them from memory.
 
-use super::contradictions::MAX_WAITING as MAX_CONTRADICTIONS;
+use super::referee_questions::MAX_WAITING as MAX_CONTRADICTIONS;
 use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, standing_record};
 use crate::scheduler::{Event, NodeId, Scheduler};

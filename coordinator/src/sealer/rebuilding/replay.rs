@@ -1,27 +1,37 @@
 //! Writes a block into the store with the leader's own transactions: records the facts, cuts them
 //! into the block, and records that it is stored.
+//!
+//! Runs of standing jobs are jobs like any other. Chunks of sources are fetched after the last
+//! block. The follower needs a certificate to check the block that declares it void.
 
 use super::lists::Lists;
 use super::{RebuildError, Rebuilding};
 use crate::sealer::block::new_block;
 use crate::sealer::waiting::in_queue;
 use crate::store::{
-    Commit, Committed, EntryKind, INLINE_BYTES, JobAdded, JobEnd, NewDecision, NewJob, NodeDelta,
-    OutputPlace, ProgramAdded, ProgramRecord, QueuedFact,
+    Commit, Committed, Contradicted, EntryKind, GrantAdded, INLINE_BYTES, JobAdded, JobEnd,
+    NewDecision, NewJob, NewOrder, NewVersion, NodeDelta, OutputPlace, ProgramAdded, ProgramRecord,
+    PublishedRun, QueuedFact, SourceAdded, StoreError, Voided, WhichSource,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::JobReason;
 use shared::api::nodes::NodeRecord;
-use shared::ids::{Digest, LeaderKey, UnixMs};
+use shared::api::orders::OrderEnd;
+use shared::ids::{Digest, LeaderKey, SourceId, UnixMs};
+use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{DEFAULT_DEADLINE_MS, Input, Job, SignedJob};
 use shared::ledger::entry::Entry;
 use shared::ledger::entry::ban::Ban;
 use shared::ledger::entry::done::{Done, DoneReason};
 use shared::ledger::entry::same::Same;
+use shared::ledger::entry::void::Void;
 use shared::ledger::entry::withdraw::SignedWithdraw;
+use shared::order::{Publication, SignedOrder};
 use shared::program::Prog;
+use shared::source::difference::added;
+use shared::source::{SignedGrant, SignedSource};
 use shared::vote::cert::Cert;
-use storage_node::{VerifiedBlock, VoidPlace};
+use storage_node::{Proven, VerifiedBlock, VoidPlace};
 
 /// Outputs that are fetched at the same time.
 const FETCHES_AT_ONCE: usize = 16;
@@ -401,5 +411,256 @@ impl Rebuilding {
             return self.sources.certificate(followed, proof).await;
         }
         proof.log_note.clone()
+    }
+
+    pub(super) async fn write_order(
+        &self,
+        signed: &SignedOrder,
+        bytes: &[u8],
+        at: &BlockContext<'_>,
+    ) -> Result<(), RebuildError> {
+        let (id, order) = (signed.id(), signed.order());
+        let first = match order.first_version() {
+            Some(first) => self.store.source_find(WhichSource::Id(first)).await?,
+            None => None,
+        };
+        let first = first.ok_or_else(|| {
+            at.does_not_fit(format!(
+                "it has not the source that standing job {id} reads"
+            ))
+        })?;
+        let publishes = order.publishes.as_ref();
+        let new = NewOrder {
+            id,
+            submitter_key: order.submitter_key(),
+            signed: bytes.to_vec(),
+            // The ledger has no titles.
+            title: String::new(),
+            program: self.program_of(&order.job, at).await?,
+            reads: first.source.name,
+            publishes: publishes.map(|published| published.name.clone()),
+            version: first.source.version.saturating_sub(1),
+            created_at_ms: at.time,
+        };
+        Ok(self.store.order_add_again(&self.lease, &new).await?)
+    }
+
+    /// Ends a standing job, as its submitter or the operator did.
+    pub(super) async fn write_order_done(
+        &self,
+        done: &Done,
+        bytes: &[u8],
+        at: &BlockContext<'_>,
+    ) -> Result<(), RebuildError> {
+        let id = done.order_id();
+        let end = match done.reason {
+            DoneReason::Cancelled => OrderEnd::Cancelled,
+            DoneReason::Complete | DoneReason::Expired | DoneReason::Stopped => OrderEnd::Stopped,
+        };
+        let ending = self.store.order_end(&self.lease, id, end, Some(bytes));
+        if ending.await? {
+            return Ok(());
+        }
+        Err(at.does_not_fit(format!("standing job {id} has ended otherwise")))
+    }
+
+    /// Records that the outputs of a run were published.
+    pub(super) async fn write_publication(
+        &self,
+        publication: &Publication,
+    ) -> Result<(), RebuildError> {
+        let job = publication.made_by;
+        let run = self.store.job_get(job).await?;
+        let published = PublishedRun {
+            job,
+            version: publication.version,
+            root: publication.root,
+            taken_back: run.map_or(0, |run| run.taken_back),
+        };
+        let id = publication.order.id();
+        let publishing = self.store.order_published(&self.lease, id, published);
+        Ok(publishing.await?)
+    }
+
+    /// Fetches the common files of standing jobs that have not ended.
+    pub(super) async fn fetch_common_files(&self) -> Result<(), RebuildError> {
+        for record in self.store.orders_open().await? {
+            let order = record.order;
+            let signed = SignedOrder::read(&order.signed);
+            let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
+            let sha256 = signed.order().job.common_sha256;
+            if !sha256.is_none() {
+                self.fetch_common_file(&order, sha256).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn fetch_common_file(
+        &self,
+        order: &NewOrder,
+        sha256: Digest,
+    ) -> Result<(), RebuildError> {
+        let owner = order.submitter_key;
+        if self.store.blob_is_owned(owner, sha256).await? {
+            return Ok(());
+        }
+        let Some(file) = self.fetch(sha256).await? else {
+            tracing::error!(
+                order.id = %order.id,
+                "no storage node has the common file of this standing job: its runs wait until its submitter uploads it \
+                 again"
+            );
+            return Ok(());
+        };
+        let now = self.clock.now();
+        self.store.blob_own(owner, sha256, file.len, now).await?;
+        Ok(())
+    }
+
+    pub(super) async fn write_source(
+        &mut self,
+        source: &SignedSource,
+        bytes: &[u8],
+        at: &BlockContext<'_>,
+    ) -> Result<(), RebuildError> {
+        let (mut chunks, mut leaves_sha256) = (Vec::new(), None);
+        if let Some(list) = at.lists.get(&source.root) {
+            chunks = decode_chunk_list(list).unwrap_or_default();
+            leaves_sha256 = Some(self.store.blob_put(list, self.clock.now()).await?.sha256);
+        }
+        let before = self.chunks_of(source.before).await?;
+        let new = NewVersion {
+            id: source.id(self.chain),
+            source,
+            signed: bytes,
+            chunks: &chunks,
+            leaves_sha256,
+            added: added(&before, &chunks),
+            is_by_leader: source.owner_key.0 == at.leader_key.0,
+        };
+        let added = self.add_version(&new, at).await?;
+        // It exists if it was queued here before, also by an interrupted rebuilding.
+        if !matches!(added, SourceAdded::New | SourceAdded::Existing) {
+            let (name, version) = (&source.name, source.version);
+            return Err(at.does_not_fit(format!("it cannot add {name}@{version}: {added:?}")));
+        }
+        // This does not wait for the chunks, because the storage nodes have them.
+        self.store.source_begin(&self.lease, new.id).await?;
+        self.rebuilt.sources += 1;
+        match source.publication() {
+            Some(publication) => self.write_publication(publication).await,
+            None => Ok(()),
+        }
+    }
+
+    /// The chunks of an earlier version. Empty if it takes its source down.
+    async fn chunks_of(&self, version: Option<SourceId>) -> Result<Vec<Leaf>, RebuildError> {
+        let Some(id) = version else {
+            return Ok(Vec::new());
+        };
+        let record = self.store.source_find(WhichSource::Id(id)).await?;
+        let Some(sha256) = record.and_then(|record| record.leaves_sha256) else {
+            return Ok(Vec::new());
+        };
+        let list = self.stored_list(sha256).await?;
+        Ok(decode_chunk_list(&list).unwrap_or_default())
+    }
+
+    async fn add_version(
+        &self,
+        new: &NewVersion<'_>,
+        at: &BlockContext<'_>,
+    ) -> Result<SourceAdded, RebuildError> {
+        let add = || self.store.source_add(&self.lease, new, None, at.time);
+        let added = add().await?;
+        if !matches!(added, SourceAdded::Busy | SourceAdded::NameTaken(_)) {
+            return Ok(added);
+        }
+        // An older copy of the database may have queued a version that was refused later.
+        self.drop_versions(&new.source.name, at).await?;
+        Ok(add().await?)
+    }
+
+    /// Drops what is queued of a source.
+    async fn drop_versions(&self, name: &str, at: &BlockContext<'_>) -> Result<(), RebuildError> {
+        for queued in self.store.ledger_uncut(u32::MAX, u64::MAX).await? {
+            if !matches!(queued.fact, QueuedFact::Source { .. }) {
+                continue;
+            }
+            let source = SignedSource::decode(self.chain, &queued.body);
+            if source.is_ok_and(|source| source.name == name) {
+                let rule = "the ledger has another version of this source";
+                self.store
+                    .ledger_drop(&self.lease, queued.num, rule, at.time)
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn write_grant(
+        &self,
+        signed: &SignedGrant,
+        bytes: &[u8],
+        at: &BlockContext<'_>,
+    ) -> Result<(), RebuildError> {
+        let grant = &signed.grant;
+        match self.store.source_grant(&self.lease, grant, bytes).await? {
+            GrantAdded::New => Ok(()),
+            // It is still queued from before. If that is another one, the block cannot be sealed.
+            GrantAdded::NotNext(next) if next > grant.number => Ok(()),
+            other => {
+                let (name, number) = (&grant.name, grant.number);
+                Err(at.does_not_fit(format!("it cannot add Grant {number} of {name}: {other:?}")))
+            }
+        }
+    }
+
+    /// Gives the follower the earlier certificates that the block declares void. Returns their
+    /// places.
+    pub(super) async fn know_void(
+        &mut self,
+        proven: &Proven,
+    ) -> Result<Vec<VoidPlace>, RebuildError> {
+        let places = self.follower.declared_void(proven);
+        for VoidPlace { job, task, index } in &places {
+            let cert = self.store.certificate_at(*job, *task, *index).await?;
+            if let Some(cert) = cert {
+                self.follower.know(*index, cert);
+            }
+        }
+        Ok(places)
+    }
+
+    /// Declares a certificate void, as the leader did.
+    pub(super) async fn write_void(
+        &self,
+        void: &Void,
+        bytes: &[u8],
+        at: &BlockContext<'_>,
+    ) -> Result<(), RebuildError> {
+        let index = void.cert_index;
+        let place = at.void.iter().find(|place| place.index == index);
+        let Some(VoidPlace { job, task, .. }) = place.copied() else {
+            let words = format!("the certificate {index} is declared void in its own block");
+            return Err(at.does_not_fit(words));
+        };
+        let cert = self.store.certificate_at(job, task, index).await?;
+        let contradicted = Contradicted {
+            job,
+            task,
+            cert: &cert.unwrap_or_default(),
+        };
+        let voiding =
+            self.store
+                .certificate_void(&self.lease, contradicted, |_| bytes.to_vec(), at.time);
+        match voiding.await? {
+            Voided::Declared { .. } => Ok(()),
+            other => {
+                let words = format!("the certificate {index} cannot be declared void: {other:?}");
+                Err(at.does_not_fit(words))
+            }
+        }
     }
 }

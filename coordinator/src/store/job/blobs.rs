@@ -1,6 +1,6 @@
 //! Blobs that a job uses, and whether its submitter has uploaded all inputs.
 
-use crate::store::blob::missing::MissingBlobs;
+use crate::store::blob::MissingBlobs;
 use crate::store::column::{Columns as _, big, concat, with_digests};
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, Tx};

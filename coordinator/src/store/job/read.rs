@@ -1,11 +1,11 @@
 //! Reads jobs: one, all unfinished ones, or page by page.
 
-use super::super::column::{Columns as _, big, concat, with_digests};
-use super::super::page::{Page, one_more};
-use super::super::{Result, Store, StoreError};
 use super::{JobRecord, JobStage, NewJob};
+use crate::store::column::{Columns as _, big, concat, with_digests};
+use crate::store::page::{Page, one_more};
+use crate::store::{Result, Store, StoreError};
 use shared::api::jobs::JobState;
-use shared::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey};
+use shared::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
 use std::collections::BTreeMap;
@@ -41,6 +41,11 @@ const STORED: &str =
 
 const OPEN_OF: &str = "SELECT COUNT(*) AS total FROM jobs WHERE submitter_key = $1 \
      AND state IN ('uploading', 'recording', 'running', 'closing')";
+
+const SUBSETS: &str = with_digests!(
+    "SELECT j.parent, j.id, j.ended_at_ms FROM jobs j WHERE j.parent IS NOT NULL \
+     AND j.parent IN (SELECT d.sha256 FROM digests d) AND j.state <> 'receiving' ORDER BY j.num"
+);
 
 impl Store {
     /// Number of a key's jobs that have not ended.
@@ -111,6 +116,32 @@ impl Store {
         let rows = sqlx::query(UNFINISHED).fetch_all(&self.reader).await?;
         rows.iter().map(record).collect()
     }
+
+    /// Subset jobs of these jobs by parent, oldest first. Parents without subset jobs are left out.
+    pub async fn job_subsets(
+        &self,
+        parents: &[JobId],
+    ) -> Result<BTreeMap<JobId, Vec<SubsetRecord>>> {
+        let mut subsets: BTreeMap<JobId, Vec<SubsetRecord>> = BTreeMap::new();
+        if parents.is_empty() {
+            return Ok(subsets);
+        }
+        let ids: Vec<Digest> = parents.iter().map(|parent| Digest(parent.0)).collect();
+        let query = sqlx::query(SUBSETS)
+            .bind(concat(&ids))
+            .bind(big(ids.len() as u64));
+        for row in query.fetch_all(&self.reader).await? {
+            let subset = SubsetRecord {
+                id: row.job_id("id")?,
+                ended_at_ms: row.time_or_null("ended_at_ms")?,
+            };
+            subsets
+                .entry(row.job_id("parent")?)
+                .or_default()
+                .push(subset);
+        }
+        Ok(subsets)
+    }
 }
 
 fn record(row: &AnyRow) -> Result<JobRecord> {
@@ -153,4 +184,47 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
         reuse: row.json_or_null("reuse")?,
         order: row.array_or_null("order_id")?.map(OrderId),
     })
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SubsetRecord {
+    pub id: JobId,
+    pub ended_at_ms: Option<UnixMs>,
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::store::fixture::{TestStore, job};
+    use crate::store::{JobAdded, NewJob};
+    use shared::ids::JobId;
+
+    #[tokio::test]
+    async fn subset_jobs_of_several_jobs_are_listed_by_parent() {
+        let db = TestStore::new().await;
+        let add = async |number, parent| {
+            let new = NewJob {
+                parent,
+                ..job(number)
+            };
+            assert_eq!(db.store.job_add(&new, &[]).await.unwrap(), JobAdded::New);
+            new.id
+        };
+        let first = add(1, None).await;
+        let second = add(2, None).await;
+        let without = add(3, None).await;
+        let again = [
+            add(9, Some(first)).await,
+            add(5, Some(second)).await,
+            add(4, Some(first)).await,
+        ];
+        let found = db.store.job_subsets(&[first, second, without]).await;
+        let found = found.unwrap().into_iter().map(|(parent, subsets)| {
+            let ids: Vec<JobId> = subsets.iter().map(|subset| subset.id).collect();
+            (parent, ids)
+        });
+        let found: Vec<_> = found.collect();
+        let expected = [(first, vec![again[0], again[2]]), (second, vec![again[1]])];
+        assert_eq!(found, expected);
+        assert!(db.store.job_subsets(&[]).await.unwrap().is_empty());
+    }
 }

@@ -4,7 +4,7 @@
 use super::{EntryKind, same, void};
 use crate::store::column::{Columns as _, at, text};
 use crate::store::job::{record_job_state, returning_job_state};
-use crate::store::reuse::forgetting::forget;
+use crate::store::reuse::forget;
 use crate::store::{Lease, Result, Store, StoreError, Tx, event, order, source};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;

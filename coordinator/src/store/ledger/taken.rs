@@ -7,7 +7,7 @@
 use super::refused::drop_newer;
 use super::void::reopen;
 use crate::store::column::{Columns as _, at, big};
-use crate::store::reuse::forgetting::mark_void;
+use crate::store::reuse::mark_void;
 use crate::store::{Result, Tx, event};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;

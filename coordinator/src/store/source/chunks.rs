@@ -1,6 +1,6 @@
 //! Chunks of sources: what a version waits for, what storage nodes must hold, and what readers get.
 
-use crate::store::blob::missing::MissingBlobs;
+use crate::store::blob::MissingBlobs;
 use crate::store::column::Columns as _;
 use crate::store::job::blobs::right_after;
 use crate::store::page::{Page, one_more};

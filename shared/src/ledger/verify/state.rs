@@ -1,8 +1,7 @@
 //! Saved state of a verifier: what the rules must know of the verified blocks, and the certificate
 //! of these blocks. The state is trusted, so load only one that this reader has saved.
 
-use super::LedgerVerifier;
-use super::ended::Ended;
+use super::{Ended, LedgerVerifier};
 use crate::crypto::codec::{Canonical, DecodeError};
 use crate::crypto::merkle::{FrontierError, TreeHasher};
 use crate::ids::{ChainId, Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
