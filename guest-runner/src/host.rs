@@ -57,7 +57,7 @@ pub(crate) fn answer(
 }
 
 impl<Handles> RunState<Handles> {
-    fn call(
+    pub(crate) fn call(
         &mut self,
         bytes: &mut [u8],
         fuel: &mut Fuel,

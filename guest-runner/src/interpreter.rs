@@ -3,8 +3,6 @@
 mod instance;
 
 pub(crate) use instance::InterpretedInstance;
-#[cfg(test)]
-pub(crate) use instance::thread_time;
 
 use super::GuestError;
 use super::tiers::Tiers;

@@ -1,8 +1,10 @@
 //! Runs hand-written modules that end in every possible way, on both engines.
 
 use super::*;
-use crate::interpreter::thread_time;
+use crate::host::{RunEnded, RunState};
+use cpu_watch::CpuWatch;
 use shared::guest::rewrite::rewrite;
+use shared::guest::wasi::{Fuel, Wasi, WasiConfig, WasiFunction};
 use shared::ids::{Digest, JobSeed};
 use shared::job::Limits;
 use shared::vote::outcome::{Outcome, Status};
@@ -10,7 +12,8 @@ use std::sync::LazyLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-mod processes;
+pub(crate) mod cpu_watch;
+pub(crate) mod processes;
 mod tiers;
 
 static ENGINES: LazyLock<[Engine; 2]> = LazyLock::new(|| {
@@ -392,39 +395,29 @@ fn an_endless_loop_ends_at_its_wall_clock_limit() {
     assert!(began.elapsed() >= Duration::from_millis(50));
 }
 
-/// Runs a guest on another thread and sets the stop flag. Returns the time from then until the run
-/// has ended, and the CPU time of the run on that thread.
-fn stop_run(engine: &Engine, start: &'static str, pages: u32) -> (Duration, Duration) {
-    let stop = Arc::new(AtomicBool::new(false));
-    let spec = RunSpec {
-        stop: stop.clone(),
-        memory_pages: pages,
+/// Stops a guest while it computes.
+fn assert_stops(engine: &Engine, start: &str) {
+    let (engine, program) = (engine.clone(), program(engine, "1", start, ""));
+    // After a first run, the engine has nothing left to prepare.
+    let _ = engine.run(&program, RunSpec { fuel: 1, ..spec() });
+    let process = engine.processes.as_ref().map(|all| all.idle_ids()[0]);
+    let endless = RunSpec {
         wall: None,
         ..spec()
     };
-    let (running, runs) = std::sync::mpsc::sync_channel(1);
-    let engine = engine.clone();
-    let guest = std::thread::spawn(move || {
-        let program = program(&engine, &pages.to_string(), start, "");
-        running.send(()).unwrap();
-        let began = thread_time();
-        let end = engine.run(&program, spec);
-        (end, thread_time().saturating_sub(began))
-    });
-    runs.recv().unwrap();
-    let stopped = Instant::now();
+    let stop = Arc::clone(&endless.stop);
+    let (thread, run) = CpuWatch::spawn(move || engine.run(&program, endless));
+    let guest = process.map_or(thread, CpuWatch::of_process);
+    guest.until_computing();
     stop.store(true, Ordering::Relaxed);
-    let (end, cpu) = guest.join().unwrap();
-    assert_eq!(end, RunEnd::Unable(UnableReason::Stopped));
-    (stopped.elapsed(), cpu)
-}
-
-fn assert_stops(engine: &Engine, start: &'static str) {
-    let (took, _) = stop_run(engine, start, 1);
-    assert!(took < Duration::from_secs(2), "{start}: {took:?}");
+    assert_eq!(
+        guest.until_stopped(run),
+        RunEnd::Unable(UnableReason::Stopped)
+    );
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn a_guest_that_never_ends_stops_when_told() {
     let calls = "(loop $again (call $write (i32.const 2) (i32.const 9)) (br $again))";
     for engine in &*ENGINES {
@@ -435,16 +428,38 @@ fn a_guest_that_never_ends_stops_when_told() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn one_endless_call_stops_when_told() {
-    let start =
-        "(loop $again (drop (call $random_get (i32.const 0) (i32.const 0x10000000))) (br $again))";
-    for engine in &*ENGINES {
-        // In CPU time, the whole call takes two seconds. Making the memory takes some tenths of a
-        // second, and on a busy machine seconds by the clock.
-        let [(_, with_call), (_, without)] = [start, ENDLESS].map(|it| stop_run(engine, it, 4096));
-        let took = with_call.saturating_sub(without);
-        assert!(took < Duration::from_secs(1), "{took:?}");
-    }
+    let stop = Arc::new(AtomicBool::new(false));
+    let mut state = RunState::<()> {
+        wasi: Wasi::new(WasiConfig {
+            argv: Vec::new(),
+            stdin: Vec::new().into(),
+            common: None,
+            seed: [1; 32],
+            random_task: 0,
+            output_limit: 0,
+        }),
+        watch: RunWatchdog::start(Arc::clone(&stop), None),
+        handles: None,
+        end: None,
+    };
+    let (thread, call) = CpuWatch::spawn(move || {
+        let (mut memory, mut fuel) = (vec![0; 1 << 30], Fuel(i64::MAX));
+        let end = state.call(
+            &mut memory,
+            &mut fuel,
+            WasiFunction::RandomGet,
+            &[0, 1 << 30],
+        );
+        (end, memory)
+    });
+    thread.until_computing();
+    stop.store(true, Ordering::Relaxed);
+    let (end, memory) = thread.until_stopped(call);
+    assert_eq!(end, Err(RunEnded));
+    assert!(!memory.starts_with(&[0; 32]), "the call has not begun");
+    assert!(memory.ends_with(&[0; 32]), "the call ran to its end");
 }
 
 #[test]

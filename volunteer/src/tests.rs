@@ -302,17 +302,18 @@ async fn a_cancelled_guest_that_never_ends_makes_room_for_the_next() {
     let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
     let inline = || AssignedInput::Inline(b"x".to_vec());
-    let tasks = vec![
-        assignment(1, endless, inline()),
-        assignment(2, echo, inline()),
-    ];
-    assign(&mut node, tasks).await;
-    node.send(&ToNode::Cancel {
-        assignment: nonce(1),
-    })
-    .await;
-    let votes = next_votes(&mut node).await;
-    assert_eq!(votes.first().unwrap().assignment, nonce(2));
+    let mut tasks = [1, 2].map(|number| assignment(number, endless, inline()));
+    tasks[0].limits.wall_ms = 20;
+    assign(&mut node, tasks.into()).await;
+    // The second guest gets the only slot when the first one ends.
+    assert_eq!(
+        next_unable(&mut node).await,
+        (nonce(1), UnableReason::WallClock)
+    );
+    assign(&mut node, vec![assignment(3, echo, inline())]).await;
+    let assignment = nonce(2);
+    node.send(&ToNode::Cancel { assignment }).await;
+    assert_eq!(next_votes(&mut node).await[0].assignment, nonce(3));
     running.stop().await.unwrap();
 }
 

@@ -116,7 +116,7 @@ impl InterpretedInstance {
 
 /// Computing time of this thread. On a busy machine a thread waits for most of the time, and what
 /// has hardly run is not worth compiling.
-pub(crate) fn thread_time() -> Duration {
+fn thread_time() -> Duration {
     let time = clock_gettime(ClockId::ThreadCPUTime);
     Duration::try_from(time).unwrap_or_default()
 }

@@ -3,6 +3,8 @@
 mod random_numbers;
 
 use super::*;
+use crate::tests::cpu_watch::CpuWatch;
+use crate::tests::processes::{idle, interpreter};
 use shared::guest::rewrite::rewrite;
 use std::convert::Infallible;
 use std::sync::atomic::AtomicU32;
@@ -44,7 +46,10 @@ fn job(reduce: Reduce) -> LocalJob {
 }
 
 fn job_of(module: &str, reduce: Reduce) -> LocalJob {
-    let engine = Engine::new();
+    job_on(Engine::new(), module, reduce)
+}
+
+fn job_on(engine: Engine, module: &str, reduce: Reduce) -> LocalJob {
     let program = engine
         .compile(&rewrite(&wat::parse_str(module).unwrap()).unwrap().module)
         .unwrap();
@@ -185,18 +190,16 @@ fn a_trial_fails_with_the_program_and_not_when_its_fuel_is_used_up() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn a_run_that_is_told_to_stop_ends_its_guests() {
-    let job = job(Reduce::None);
+    let mut job = job_on(interpreter(), COPY, Reduce::None);
+    job.slots = NonZero::<usize>::MIN;
+    let guest = CpuWatch::of_process(idle(&job.engine)[0]);
     let stop = Arc::clone(&job.stop);
-    let result = job.run(
-        |feed: Feed<'_>| {
-            feed(b"a".to_vec())?;
-            feed(b"?".to_vec())
-        },
-        &mut Vec::new(),
-        &mut |done| stop.store(done.task == 0, Ordering::Relaxed),
-    );
-    let error: LocalRunError<RunOver> = result.unwrap_err();
+    let running = std::thread::spawn(move || run(&job, &["a", "?"]));
+    guest.until_computing();
+    stop.store(true, Ordering::Relaxed);
+    let error = guest.until_stopped(running).unwrap_err();
     assert_eq!(error.to_string(), "task 1 was stopped");
 }
 
