@@ -308,15 +308,14 @@ mod tests {
         let scratch = tempfile::tempdir().unwrap();
         let path = scratch.path().join("storage-cancelled");
         let db = Db::open(&path).await.unwrap();
-        for pause in 0..200 {
+        // Cancel the transaction at each point at which it waits.
+        for polls in (0..20).cycle().take(200) {
             let writing = async {
                 let mut tx = db.tx("cancelled").await?;
-                tx.put_meta("count", &[pause]).await?;
+                tx.put_meta("count", &[polls]).await?;
                 tx.commit().await
             };
-            // Cancel the transaction at many different moments.
-            let limit = Duration::from_micros(u64::from(pause) * 20);
-            let _ = tokio::time::timeout(limit, writing).await;
+            crate::tests::damage::poll_some(polls.into(), writing).await;
         }
         let mut tx = db.tx("as_before").await.unwrap();
         tx.put_meta("count", &[255]).await.unwrap();

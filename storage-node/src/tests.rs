@@ -6,7 +6,7 @@ mod bundles;
 mod certificates;
 mod cleaning;
 mod compressed;
-mod damage;
+pub(crate) mod damage;
 mod derived;
 mod evidence;
 mod flips;

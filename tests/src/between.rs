@@ -23,6 +23,8 @@ pub enum Deed {
     Preceded(&'static str),
     /// Closes the connection without an answer.
     Withheld,
+    /// Keeps the connection open, and never answers.
+    Stalled,
     /// Answers with this body, without asking the coordinator.
     Instead(&'static [u8]),
     /// Answers with 404, without asking the coordinator.
@@ -127,10 +129,9 @@ fn serve(
         body,
         is_socket,
     } = asked;
-    if deed == Deed::Withheld {
-        return Ok(());
-    }
     let own = match deed {
+        Deed::Withheld => return Ok(()),
+        Deed::Stalled => return browser.read_to_end(&mut Vec::new()).map(drop),
         Deed::Instead(body) => Some(("200 OK", body)),
         Deed::Missing => Some(("404 Not Found", NOT_FOUND)),
         _ => None,

@@ -225,7 +225,7 @@ async fn whoever_goes_away_in_the_middle_of_a_commit_leaves_the_node_in_order() 
 }
 
 /// Polls a future this many times and then drops it.
-async fn poll_some<T>(polls: usize, doing: impl Future<Output = T>) -> Option<T> {
+pub(crate) async fn poll_some<T>(polls: usize, doing: impl Future<Output = T>) -> Option<T> {
     let mut doing = Box::pin(doing);
     let mut left = polls;
     std::future::poll_fn(|context| {

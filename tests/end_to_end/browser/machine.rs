@@ -1,5 +1,6 @@
 //! Effects of the browser and the machine on a node, and what the user is told.
 
+use super::stopping::{LONGEST_WALL, endless_job, until_guest_runs};
 use serde_json::json;
 use std::time::{Duration, Instant};
 use tests::browser::Browser;
@@ -76,30 +77,18 @@ fn a_page_that_goes_away_returns_its_seats_at_once() {
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
     cluster.volunteer("ann", &[]);
-    cluster.user.file(
-        "slow.wasm",
-        wat::parse_str(SLOW).expect("the test's own module is valid"),
-    );
-    cluster.user.file("line.txt", "one line\n");
-    let _ = cluster.submit(&[
-        "--program",
-        "slow.wasm",
-        "--input",
-        "line.txt",
-        "--limit",
-        "wall=120",
-    ]);
-    browser.until("it computes", |browser| {
-        (browser.phase() == "computing").then_some(())
-    });
+    let _ = endless_job(&cluster, LONGEST_WALL);
+    until_guest_runs(&browser);
     let key = browser.node_key();
-    let seats = |cluster: &Cluster| cluster.node_of_key(key).map(|node| node.running);
-    assert_eq!(seats(&cluster), Some(1));
+    let node = cluster.node_of_key(key).expect("the node is known");
+    assert_eq!((node.running, node.record.returned), (1, 0));
     browser.go("about:blank");
-    // The lease lasts longer than this test waits.
-    cluster.until("it has returned its seat", |cluster| {
-        (seats(cluster) == Some(0)).then_some(())
+    // The end of the guest's time would count as `unable`, and that of the lease as `expired`.
+    let record = cluster.until("it has returned its seat", |cluster| {
+        let node = cluster.node_of_key(key)?;
+        (node.running == 0 && node.record.returned > 0).then_some(node.record)
     });
+    assert_eq!((record.returned, record.unable, record.expired), (1, 0, 0));
     cluster.volunteer("bob", &[]);
     cluster.until("somebody else has its seat", |cluster| {
         let bob = cluster.node("bob").expect("bob is known");
@@ -164,7 +153,3 @@ fn outside_the_chosen_hours_and_over_the_data_of_the_day_the_node_pauses() {
     browser.choose("#data-cap", "500");
     browser.until_connected();
 }
-
-/// A guest that runs for as long as it may.
-const SLOW: &str =
-    "(module (memory (export \"memory\") 1) (func (export \"_start\") (loop $again (br $again))))";

@@ -1,27 +1,33 @@
 //! Stop ends all computing, and a guest that never ends does no harm.
 
 use serde_json::json;
+use shared::api::jobs::JobState;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 /// The longest limit that a coordinator takes by default, s.
-const LONGEST_WALL: &str = "120";
+pub(super) const LONGEST_WALL: &str = "120";
 
 /// Text of the page after the limit has ended a guest.
 const TOO_LONG: &str = "longer than its job allows";
 
-/// Turns that the page's loop must make at least beside a guest that runs for five seconds; an idle
-/// machine makes 250.
-const ANSWERS: u64 = 20;
+/// Finds an element while a guest runs. Only then the page has no reason.
+const GUEST_RUNS: &str = "#node-status[data-phase=computing]:not([data-reason])";
 
-/// Counts the turns of the page's event loop while a guest runs. Only then the page has no reason.
-const COUNTS_TURNS: &str = "window.testTurns = 0;
-    setInterval(() => {
-        if (document.querySelector('#node-status[data-phase=computing]:not([data-reason])')) testTurns += 1;
-    }, 20)";
+pub(super) fn until_guest_runs(browser: &Browser) {
+    browser.until("its guest runs", |browser| {
+        browser.has(GUEST_RUNS).then_some(())
+    });
+}
+
+/// Posts a job with more tasks than a test can see the end of.
+fn long_job(cluster: &Cluster) -> String {
+    let range = "--range=0..500000000000";
+    cluster.submit(&["--program=primes", range, "--chunk=50000000"])
+}
 
 /// Posts a job of a guest that never ends.
-fn endless_job(cluster: &Cluster, wall_seconds: &str) -> String {
+pub(super) fn endless_job(cluster: &Cluster, wall_seconds: &str) -> String {
     let module = "(module (memory (export \"memory\") 1) (func (export \"_start\") (loop $again (br $again))))";
     cluster.user.file(
         "endless.wasm",
@@ -56,8 +62,7 @@ fn stop_ends_every_worker_while_there_is_work_left() {
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
     assert!(!browser.workers().is_empty());
-    cluster.text_file(360_000);
-    let _ = cluster.count_words("lines:2KiB", &[]);
+    let job = long_job(&cluster);
     browser.until("it has computed", |browser| {
         (browser.verified() > 0).then_some(())
     });
@@ -65,6 +70,7 @@ fn stop_ends_every_worker_while_there_is_work_left() {
     cluster.until("the node is gone", |cluster| {
         (cluster.status()?.nodes.connected == 1).then_some(())
     });
+    assert!(cluster.decided(&job) < cluster.job(&job).task_count);
 }
 
 #[test]
@@ -88,7 +94,7 @@ fn a_start_right_after_stop_is_not_ended_by_that_stop() {
 }
 
 #[test]
-fn stop_ends_a_guest_that_never_ends() {
+fn the_page_answers_while_a_guest_never_ends_and_stop_ends_that_guest() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
     let browser = Browser::start();
@@ -96,11 +102,10 @@ fn stop_ends_a_guest_that_never_ends() {
     // A job needs a second volunteer. A paused one takes its seat and computes nothing.
     cluster.while_paused(&["ann"], |cluster| {
         let _ = endless_job(cluster, LONGEST_WALL);
-        browser.until("its guest runs", |browser| {
-            browser
-                .has("#node-status[data-phase=computing]:not([data-reason])")
-                .then_some(())
-        });
+        until_guest_runs(&browser);
+        let twenty_turns = "let turns = 0; setInterval(() => ++turns == 20 && arguments[0](), 20)";
+        let _ = browser.script_async(twenty_turns, &json!([]));
+        assert!(browser.has(GUEST_RUNS), "the page waited for the guest");
         stops(&browser);
     });
     let body = browser.script("return document.body.textContent", &json!([]));
@@ -109,23 +114,18 @@ fn stop_ends_a_guest_that_never_ends() {
 }
 
 #[test]
-fn the_page_answers_while_a_guest_never_ends_which_is_killed_and_told() {
+fn a_guest_that_never_ends_is_killed_at_its_limit_and_the_page_says_so() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
-    let _ = browser.script(COUNTS_TURNS, &json!([]));
     cluster.while_paused(&["ann"], |cluster| {
-        let _ = endless_job(cluster, "5");
+        let _ = endless_job(cluster, "1");
         let told = "return document.querySelector('#last-unable')?.textContent ?? ''";
         browser.until("the guest's end is told", |browser| {
             browser.string(told).contains(TOO_LONG).then_some(())
         });
     });
-    // There are none if the page waited for the guest.
-    let turns = browser.script("return testTurns", &json!([]));
-    let turns = turns.as_u64().expect("a number");
-    assert!(turns > ANSWERS, "the page answered only {turns} times");
     browser.until_connected();
 }
 
@@ -138,8 +138,10 @@ fn pause_takes_nothing_start_goes_on_and_finish_ends_with_the_last_task() {
     browser.click("#pause");
     browser.until_reason("paused.user");
     browser.assert_state_is_in_order("home-paused");
-    cluster.text_file(250_000);
-    let _ = cluster.count_words("lines:2KiB", &[]);
+    let job = long_job(&cluster);
+    cluster.until("the job runs", |cluster| {
+        (cluster.job(&job).state == JobState::Running).then_some(())
+    });
     assert_eq!(browser.verified(), 0, "nothing is taken while it is paused");
     browser.click("#start");
     browser.until("it computes again", |browser| {
@@ -161,15 +163,7 @@ fn who_pauses_finishes_and_reloads_again_and_again_goes_on_with_the_same_job() {
     cluster.volunteer("ann", &[]);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
-    // More tasks than the test can see the end of.
-    let job = cluster.submit(&[
-        "--program",
-        "primes",
-        "--range",
-        "0..500000000000",
-        "--chunk",
-        "50000000",
-    ]);
+    let job = long_job(&cluster);
     let computes = |more: &str| {
         let before = browser.verified();
         browser.until(&format!("it computes {more}"), |browser| {

@@ -1,6 +1,6 @@
 //! Jobs that are posted, followed, verified and reduced in a browser.
 
-use super::volunteers::{LIES_ON_HALF, expects_restart, until_tied};
+use super::volunteers::{LIES_ON_HALF, expects_restart, kill_browser_with_seat, until_tied};
 use tests::browser::{Browser, Draft, Settings};
 use tests::cluster::Cluster;
 
@@ -71,12 +71,7 @@ fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disa
     let job = post(&cluster, &submitter);
     // The others come later, so these two have voted however slow they are.
     until_tied(&cluster, 2);
-    let leaves = Browser::start();
-    leaves.volunteers(&cluster.url());
-    cluster.until("it has decided a task", |cluster| {
-        (cluster.node("eve")?.record.outvoted > 0).then_some(())
-    });
-    leaves.kill();
+    kill_browser_with_seat(&cluster);
     cluster.volunteer("ann", &[]);
     let expected = cluster.local("wordcount", "input.txt");
     assert!(

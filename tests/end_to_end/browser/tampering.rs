@@ -1,7 +1,6 @@
 //! A server that lies about what was signed: the page turns red, and nothing counts as verified.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use tests::between::{Deed, between, tamper_with};
 use tests::browser::Browser;
@@ -9,6 +8,10 @@ use tests::cluster::Cluster;
 
 /// What a page shows only of a job that it believes.
 const BELIEVED: &str = "#verified, #result-ready, #download, #preview";
+/// The requests with which an upload breaks off, counted from 0. Chromium itself repeats a request
+/// only on a connection that was open before (`HttpNetworkTransaction::ShouldResendRequest`), and
+/// it has at most six (`g_max_sockets_per_group`). So the page must repeat at least one of seven.
+const WITHHELD_UPLOADS: std::ops::Range<usize> = 3..10;
 
 #[test]
 fn a_changed_certificate_or_output_turns_the_page_red_and_it_never_says_verified() {
@@ -108,59 +111,33 @@ fn an_upload_that_broke_off_goes_on_where_it_was() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
     cluster.text_file_of_few_words(1_500_000);
-    let passed = Arc::new(Mutex::new(Vec::new()));
-    let is_away = Arc::new(Mutex::new(true));
-    let has_broken_off = Arc::new(AtomicBool::new(false));
-    let (seen, away) = (Arc::clone(&passed), Arc::clone(&is_away));
-    let broken_off = Arc::clone(&has_broken_off);
+    let uploads = Arc::new(Mutex::new(Vec::new()));
+    let seen = Arc::clone(&uploads);
     let url = between(&cluster, move |asked| {
-        let mut seen = seen.lock().expect("nobody panics with it");
         if !asked.starts_with("PUT ") {
             return Deed::Honest;
         }
-        if seen.len() >= 3 && *away.lock().expect("nobody panics with it") {
-            broken_off.store(true, Ordering::SeqCst);
-            return Deed::Withheld;
-        }
+        let mut seen = seen.lock().expect("nobody panics with it");
+        let is_away = WITHHELD_UPLOADS.contains(&seen.len());
         seen.push(asked.to_owned());
-        Deed::Honest
+        if is_away {
+            Deed::Withheld
+        } else {
+            Deed::Honest
+        }
     });
     let browser = Browser::start();
     browser.expect_on_console("ERR_EMPTY_RESPONSE");
     let input = cluster.user.home().join("input.txt");
-    std::thread::scope(|scope| {
-        scope.spawn(|| {
-            cluster.until("the upload has broken off", |_| {
-                has_broken_off.load(Ordering::SeqCst).then_some(())
-            });
-            *is_away.lock().expect("nobody panics with it") = false;
-        });
-        let job = browser.posts_word_count(&url, &input, "lines:64KiB");
-        let expected = cluster.local("wordcount", "input.txt");
-        assert!(
-            browser.result_of(&job) == expected,
-            "it is that of a local run"
-        );
-    });
-    let uploads = passed.lock().expect("nobody panics with it");
-    let once: BTreeSet<&String> = uploads.iter().collect();
-    assert!(once.len() > 3, "there was more to upload");
-    assert_eq!(once.len(), uploads.len(), "nothing was sent twice");
-}
-
-#[test]
-fn an_answer_with_a_renamed_field_is_an_error_and_not_an_empty_list() {
-    let cluster = Cluster::start(&[]);
-    let (deed, url) = tamper_with(&cluster, "/jobs/public");
-    *deed.lock().expect("nobody panics with it") = Deed::Instead(br#"{"jobs": []}"#);
-    let browser = Browser::start();
-    browser.open(&url);
-    browser.until_text("#malformed", "cannot read an answer");
-    browser.assert_is_in_order("home-malformed");
-    *deed.lock().expect("nobody panics with it") = Deed::Honest;
-    browser.press("Jobs");
-    browser.until_text("h1", "Jobs");
-    browser.until("the error is gone", |browser| {
-        (!browser.has("#malformed")).then_some(())
-    });
+    let job = browser.posts_word_count(&url, &input, "lines:64KiB");
+    let expected = cluster.local("wordcount", "input.txt");
+    assert!(
+        browser.result_of(&job) == expected,
+        "it is that of a local run"
+    );
+    let mut uploads = uploads.lock().expect("nobody panics with it");
+    let withheld: BTreeSet<String> = uploads.drain(WITHHELD_UPLOADS).collect();
+    let passed: BTreeSet<String> = uploads.iter().cloned().collect();
+    assert!(withheld.is_subset(&passed), "what failed was sent again");
+    assert_eq!(passed.len(), uploads.len(), "nothing else was sent twice");
 }

@@ -1,6 +1,8 @@
 //! Jobs on browsers, some of which lie, leave or are killed. The result equals that of a local run.
 
+use crate::cluster::staged::store_all_but_first_task;
 use shared::api::jobs::WaitingReason;
+use tests::between::{Deed, between};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -25,6 +27,28 @@ pub(super) fn expects_restart(browser: &Browser) {
     for part in ["ERR_", "WebSocket connection to", "status of 503"] {
         browser.expect_on_console(part);
     }
+}
+
+/// Lets a new browser volunteer, and kills it while it has a seat. It never gets the program, so it
+/// cannot answer before.
+pub(super) fn kill_browser_with_seat(cluster: &Cluster) {
+    let url = between(cluster, |asked| {
+        if asked.contains("/programs/") && asked.contains(".wasm") {
+            Deed::Stalled
+        } else {
+            Deed::Honest
+        }
+    });
+    let browser = Browser::start();
+    browser.volunteers(&url);
+    let key = browser.node_key();
+    cluster.until("the browser has a seat", |cluster| {
+        (cluster.node_of_key(key)?.running > 0).then_some(())
+    });
+    browser.kill();
+    cluster.until("its seat is taken back", |cluster| {
+        (cluster.node_of_key(key)?.record.returned > 0).then_some(())
+    });
 }
 
 /// As many browsers, each with a profile of its own, that have pressed Start.
@@ -101,14 +125,13 @@ fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
 
 #[test]
 fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
-    let cluster = Cluster::start(&[]);
-    let [first, second, third] = browsers(&cluster);
-    cluster.text_file(190_000);
+    let mut cluster = Cluster::start_with_volunteers(&[], 20_000);
+    let [first] = browsers(&cluster);
     let job = cluster.count_words("lines:2KiB", &[]);
-    cluster.until("some tasks are accepted", |cluster| {
-        (cluster.decided(&job) > 3).then_some(())
-    });
-    third.kill();
+    store_all_but_first_task(&mut cluster, "sue", &job);
+    cluster.kill_volunteer("sue");
+    kill_browser_with_seat(&cluster);
+    let [second] = browsers(&cluster);
     assert_eq!(
         cluster.result(&job),
         cluster.local("wordcount", "input.txt")

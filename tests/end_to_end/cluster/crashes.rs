@@ -1,6 +1,7 @@
 //! The coordinator is killed, or loses its database or disk, at random moments. The job finishes
 //! with the same result.
 
+use super::staged::hold_first_task;
 use shared::ids::Digest;
 use tests::cluster::Cluster;
 use tests::postgres::{self, OwnServer};
@@ -15,33 +16,37 @@ fn moment(number: u32) -> u32 {
     Digest::of(seed.as_bytes()).0[0].into()
 }
 
-/// Kills the coordinator ten times in one job: each time after a random number of further tasks.
+/// Kills the coordinator ten times while a job runs: each time after a random number of further
+/// tasks.
 fn survives_ten_kills(serve_args: &[&str]) {
     let mut cluster = Cluster::start(serve_args);
     cluster.add_volunteers(&["ann", "bob", "eve"]);
     cluster.text_file(80_000);
-    let job = cluster.count_words("lines:512", &[]);
+    let expected = cluster.local("wordcount", "input.txt");
+    let mut job = cluster.count_words("lines:512", &[]);
     let tasks = cluster.job(&job).task_count;
-    for kill in 0..KILLS {
+    let mut kill = 0;
+    while kill < KILLS {
         let more = moment(kill) % (tasks / (2 * KILLS));
         println!("kill {kill}: after {more} more tasks");
         let before = cluster.decided(&job);
-        // On a busy machine all tasks may be done before the last kill.
         let wanted = (before + more).min(tasks);
         cluster.until("further tasks are accepted", |cluster| {
             (cluster.decided(&job) >= wanted).then_some(())
         });
         cluster.kill_server();
         cluster.start_server();
-        assert!(
-            cluster.decided(&job) >= before,
-            "nothing that was told is lost"
-        );
+        let after = cluster.decided(&job);
+        assert!(after >= before, "nothing that was told is lost");
+        if after < tasks {
+            kill += 1;
+        } else {
+            // This kill may have come too late, so it does not count.
+            assert_eq!(cluster.result(&job), expected);
+            job = cluster.count_words("lines:512", &["--fresh"]);
+        }
     }
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    assert_eq!(cluster.result(&job), expected);
     assert_eq!(cluster.job(&job).tasks.stored, tasks);
 }
 
@@ -57,18 +62,20 @@ fn a_job_survives_ten_kills_of_the_coordinator_on_postgresql() {
 }
 
 /// Runs one job for each outage, which `begin` causes after a random number of tasks. In the last
-/// outage the coordinator is also killed and started. No other process may end.
+/// outage the coordinator is also killed and started. No process may end by itself.
 fn survives_outages(cluster: &mut Cluster, words: &str, begin: impl Fn(u32), end: impl Fn()) {
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
+    cluster.add_volunteers(&["ann", "bob"]);
     cluster.text_file(12_000);
     let url = cluster.url();
     let failures = |cluster: &Cluster| {
         let log = cluster.log();
         log.matches("cannot be sealed").count() + log.matches("cannot be renewed").count()
     };
-    let mut waiting = Vec::new();
+    let expected = cluster.local("wordcount", "input.txt");
     for outage in 0..OUTAGES {
-        let job = cluster.count_words("lines:512", &["--fresh"]);
+        // Three must agree, so the job cannot end before the outage.
+        let job = cluster.count_words("lines:512", &["--fresh", "--trust", "5"]);
+        hold_first_task(cluster, "sue", &job);
         let results = [
             "job", "results", &job, "--wait", "--url", &url, "--output", &job,
         ];
@@ -101,16 +108,16 @@ fn survives_outages(cluster: &mut Cluster, words: &str, begin: impl Fn(u32), end
         }
         end();
         cluster.until_ready();
-        waiting.push((job, client));
-    }
-    let expected = cluster.local("wordcount", "input.txt");
-    for (job, client) in waiting {
+        assert!(!cluster.job(&job).state.has_ended());
+        cluster.kill_volunteer("sue");
+        cluster.volunteer("eve", &[]);
         client.until_done();
         let result = std::fs::read(cluster.user.home().join(job));
         assert_eq!(result.expect("it was written"), expected);
+        cluster.kill_volunteer("eve");
     }
-    cluster.until("all volunteers are there", |cluster| {
-        (cluster.status()?.nodes.connected == 3).then_some(())
+    cluster.until("ann and bob are there", |cluster| {
+        (cluster.status()?.nodes.connected == 2).then_some(())
     });
     let _ = cluster.run(&["ledger", "verify"]).ended(0);
 }

@@ -42,8 +42,13 @@ async fn no_run_begins_if_the_time_ends_while_the_newest_version_is_looked_up() 
     let run = nth_run(&bob, id, 1).await;
     ann.publish_version(&first.next(&ann, &[b"three"])).await;
     decide(&server, &bob, run, &[b"one", b"two"]).await;
-    let mut sources = TableLock::take(&server, "sources").await;
+    // The run ends between two rounds of the engine. So the engine's next query of `sources` is for
+    // the newest version, and not for an event.
+    let mut next_round = TableLock::take(&server, "orders").await;
+    next_round.until_waited_for().await;
     end(&server, run).await;
+    let mut sources = TableLock::take(&server, "sources").await;
+    next_round.release().await;
     sources.until_waited_for().await;
     server.clock.advance(60_000);
     sources.release().await;

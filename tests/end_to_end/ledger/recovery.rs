@@ -112,18 +112,21 @@ fn a_rebuilding_that_is_killed_goes_on_where_it_was() {
     cluster.kill_server();
     delete_database(&cluster);
     cluster.set_serve_args(&["--recover-from", "embedded"]);
-    for _ in 0..3 {
+    let is_rebuilt = |log: &str| log.contains("the database has everything");
+    let interrupts = |_: &u32| {
         cluster.spawn_server();
-        cluster.until("it has begun", |cluster| {
+        cluster.until("it has written a block", |cluster| {
             let log = cluster.log();
-            let signs = [
-                "rebuilding the database block",
-                "the database has everything",
-            ];
-            signs.iter().any(|sign| log.contains(sign)).then_some(())
+            (log.contains("rebuilding the database block") || is_rebuilt(&log)).then_some(())
         });
         cluster.kill_server();
-    }
+        let is_too_late = is_rebuilt(&cluster.log());
+        if is_too_late {
+            delete_database(&cluster);
+        }
+        !is_too_late
+    };
+    assert_eq!((0..30).filter(interrupts).take(3).count(), 3);
     start_again(&mut cluster);
     are_right(&cluster, &jobs);
 }

@@ -11,9 +11,12 @@ use shared::job::{MIN_TRUST, Policy, Reuse};
 use shared::program::manifest::Manifest;
 use shared::source::{Grant, Reach, Source};
 use shared::submitter::job_request::{JobRequest, Tasks};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use submitter::error::ClientError;
 use submitter::key_store;
 use submitter::upload::{JobUpload, SubmitError};
+use tests::between::{Deed, before};
 use tests::cluster::Cluster;
 
 const NAME: &str = "words";
@@ -170,32 +173,44 @@ fn is_there_again(cluster: &Cluster, shared: &Shared) {
 }
 
 #[test]
-fn shared_data_comes_back_from_storage_nodes_elsewhere() {
-    let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
+fn shared_data_comes_back_from_embedded_storage_nodes() {
+    let mut cluster = Cluster::start(&[]);
     let shared = share(&mut cluster);
     cluster.kill_server();
     delete_database(&cluster);
-    cluster.set_serve_args(&["--recover-from", &nodes.url("s2")]);
+    cluster.set_serve_args(&["--recover-from", "embedded"]);
     cluster.start_server();
     is_there_again(&cluster, &shared);
 }
 
 #[test]
 fn shared_data_comes_back_when_the_rebuilding_is_killed_in_between() {
-    let mut cluster = Cluster::start(&[]);
+    let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     let shared = share(&mut cluster);
     cluster.kill_server();
     delete_database(&cluster);
-    cluster.set_serve_args(&["--recover-from", "embedded"]);
-    for sign in ["rebuilding the database block", "fetching shared data"] {
+    let texts = chunks(&input(&cluster));
+    let last_chunk = texts.iter().map(|text| Digest::of(text.as_bytes())).max();
+    // The first blob is needed for a block. Chunks follow all blocks, in the order of their hashes.
+    for blob in [String::new(), last_chunk.unwrap().to_string()] {
+        let is_waiting = Arc::new(AtomicBool::new(false));
+        let waits = Arc::clone(&is_waiting);
+        let url = before(nodes.address("s2"), move |asked| {
+            if !asked.contains(&format!("/storage/blobs/{blob}")) {
+                return Deed::Honest;
+            }
+            waits.store(true, Ordering::SeqCst);
+            Deed::Stalled
+        });
+        cluster.set_serve_args(&["--recover-from", &url]);
         cluster.spawn_server();
-        cluster.until("it has begun", |cluster| {
-            let log = cluster.log();
-            let signs = [sign, "the database has everything"];
-            signs.iter().any(|sign| log.contains(sign)).then_some(())
+        cluster.until("it waits for the blob", |_| {
+            is_waiting.load(Ordering::SeqCst).then_some(())
         });
         cluster.kill_server();
+        assert!(!cluster.log().contains("the database has everything"));
     }
+    cluster.set_serve_args(&["--recover-from", &nodes.url("s2")]);
     cluster.start_server();
     is_there_again(&cluster, &shared);
 }
