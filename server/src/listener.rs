@@ -206,7 +206,8 @@ mod tests {
             let mut stream = TcpStream::connect(address).await.unwrap();
             stream.write_all(words.as_bytes()).await.unwrap();
             let mut answer = String::new();
-            stream.read_to_string(&mut answer).await.unwrap();
+            // After a stall the server may close before it has read, which resets the connection.
+            let _ = stream.read_to_string(&mut answer).await;
             answer
         };
         let whole = "GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";

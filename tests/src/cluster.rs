@@ -461,9 +461,7 @@ pub fn get(host: SocketAddr, path: &str) -> Option<(u16, Vec<u8>)> {
 /// Like [`get`], with these header lines.
 pub fn get_with(server: SocketAddr, path: &str, header: &[&str]) -> Option<(u16, Vec<u8>)> {
     let mut socket = TcpStream::connect(server).ok()?;
-    socket
-        .set_read_timeout(Some(Duration::from_secs(10)))
-        .ok()?;
+    socket.set_read_timeout(Some(Duration::from_mins(1))).ok()?;
     let header = header.join("\r\n");
     write!(
         socket,

@@ -90,6 +90,14 @@ pub struct VolunteerConfig {
 /// and ends with `Ok`. Fails if the settings or the data directory are unusable, or if the
 /// coordinator refuses the node for good.
 pub async fn run(config: VolunteerConfig, shutdown: CancellationToken) -> Result<()> {
+    run_with(config, Clock::System, shutdown).await
+}
+
+async fn run_with(
+    config: VolunteerConfig,
+    clock: Clock,
+    shutdown: CancellationToken,
+) -> Result<()> {
     ensure!(
         (1..=MAX_SLOTS).contains(&config.slots),
         "the number of slots must be 1 to {MAX_SLOTS}, not {}",
@@ -127,7 +135,7 @@ pub async fn run(config: VolunteerConfig, shutdown: CancellationToken) -> Result
     let introduction = config.name.map(|name| Introduction {
         name,
         key: key.clone(),
-        clock: Clock::System,
+        clock: clock.clone(),
         fetcher: fetcher.clone(),
         console: console.clone(),
     });
@@ -135,7 +143,7 @@ pub async fn run(config: VolunteerConfig, shutdown: CancellationToken) -> Result
         volunteer,
         introduction,
         engine: config.engine,
-        clock: Clock::System,
+        clock,
         liar: config.misbehave.map(|how| Liar::new(how, key.clone())),
         key,
         owners: config.owner_keys,

@@ -74,13 +74,13 @@ fn config(coordinator: &Coordinator) -> VolunteerConfig {
 }
 
 fn start(config: VolunteerConfig) -> Running {
-    start_in(tempfile::tempdir().unwrap(), config)
+    start_with(Clock::System, tempfile::tempdir().unwrap(), config)
 }
 
-fn start_in(data: TempDir, mut config: VolunteerConfig) -> Running {
+fn start_with(clock: Clock, data: TempDir, mut config: VolunteerConfig) -> Running {
     let shutdown = CancellationToken::new();
     data.path().clone_into(&mut config.data);
-    let ended = tokio::spawn(run(config, shutdown.clone()));
+    let ended = tokio::spawn(run_with(config, clock, shutdown.clone()));
     Running {
         shutdown,
         ended,
@@ -105,7 +105,7 @@ async fn a_folder_of_the_users_in_the_data_directory_is_left_alone() {
     for file in &theirs {
         std::fs::write(file, "years of work").unwrap();
     }
-    let running = start_in(data, config(&coordinator));
+    let running = start_with(Clock::System, data, config(&coordinator));
     let _node = coordinator.welcome(LIMITS).await;
     for file in &theirs {
         assert!(file.exists(), "{}", file.display());

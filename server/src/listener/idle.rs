@@ -209,33 +209,30 @@ mod tests {
     use super::*;
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, duplex};
 
-    const SHORT: IdleLimits = IdleLimits {
-        head: Duration::from_millis(200),
-        idle: Duration::from_secs(1),
-    };
+    const LIMITS: IdleLimits = IdleLimits::DEFAULT;
 
     /// Writes a byte now and then until the other side is gone.
     async fn trickle(mut stream: impl AsyncWrite + Unpin) {
-        let mut now_and_then = tokio::time::interval(Duration::from_millis(50));
+        let mut now_and_then = tokio::time::interval(Duration::from_secs(7));
         while stream.write_all(b"x").await.is_ok() {
             now_and_then.tick().await;
         }
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_connection_that_says_nothing_ends() {
         let (_silent, ours) = duplex(64);
         let began = Instant::now();
-        let mut ours = IdleTimeout::new(ours, SHORT, ());
+        let mut ours = IdleTimeout::new(ours, LIMITS, ());
         let error = ours.read_u8().await.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
-        assert!(began.elapsed() >= SHORT.head);
+        assert_eq!(began.elapsed(), LIMITS.head);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_connection_whose_request_never_gets_whole_ends() {
         let (slow, ours) = duplex(64);
-        let mut ours = IdleTimeout::new(ours, SHORT, ());
+        let mut ours = IdleTimeout::new(ours, LIMITS, ());
         let sending = tokio::spawn(trickle(slow));
         let error = loop {
             if let Err(error) = ours.read_u8().await {
@@ -247,26 +244,25 @@ mod tests {
         sending.await.unwrap();
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_closing_connection_reads_an_endless_body_only_for_a_while() {
         let (client, ours) = duplex(64);
-        let mut ours = IdleTimeout::new(ours, SHORT, ());
+        let mut ours = IdleTimeout::new(ours, LIMITS, ());
         let began = Instant::now();
-        ours.closed = Some(began + SHORT.head - LINGER);
+        ours.closed = Some(began);
         let sending = tokio::spawn(trickle(client));
         ours.shutdown().await.unwrap();
-        assert!(began.elapsed() >= SHORT.head);
+        assert_eq!(began.elapsed(), LINGER);
         drop(ours);
         sending.await.unwrap();
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn after_a_request_a_connection_lives_as_long_as_somebody_speaks() {
         let (mut client, ours) = duplex(64);
-        let mut ours = IdleTimeout::new(ours, SHORT, ());
+        let mut ours = IdleTimeout::new(ours, LIMITS, ());
         ours.watch(()).has_request.store(true, Ordering::Relaxed);
-        // Each byte is there before it is read, so a stalled test does not look like silence.
-        let mut now_and_then = tokio::time::interval(SHORT.idle / 2);
+        let mut now_and_then = tokio::time::interval(LIMITS.idle / 2);
         let mut spoke = Instant::now();
         for _ in 0..4 {
             now_and_then.tick().await;
@@ -276,9 +272,6 @@ mod tests {
         }
         let error = ours.read_u8().await.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
-        assert!(
-            spoke.elapsed() >= SHORT.idle,
-            "it counts from the last byte"
-        );
+        assert_eq!(spoke.elapsed(), LIMITS.idle, "it counts from the last byte");
     }
 }

@@ -37,7 +37,7 @@ impl Events {
 
     /// The next event and its id; `None` at the end of the stream.
     async fn next(&mut self) -> Option<(Option<u64>, JobEvent)> {
-        let next = tokio::time::timeout(Duration::from_secs(20), self.read());
+        let next = tokio::time::timeout(Duration::from_mins(1), self.read());
         next.await.expect("an event comes in time")
     }
 

@@ -4,13 +4,15 @@ use super::order_runs::{run_once, users};
 use super::orders::{order, published_as};
 use platform::clock::Clock;
 use reqwest::Method;
+use rustix::time::{ClockId, clock_gettime};
 use serde_json::{Value, json};
 use shared::api::orders::OrderView;
 use shared::api::tokens::Scope;
 use shared::ids::UnixMs;
 use shared::job::Shown;
 use sqlx::{AnyConnection, AssertSqlSafe, Column as _, Connection as _, Row as _};
-use std::time::{Duration, Instant};
+use std::collections::BTreeMap;
+use std::time::Duration;
 use tests::server::{TestServer, TestServerBuilder};
 use tests::user::TestUser;
 
@@ -18,8 +20,8 @@ use tests::user::TestUser;
 /// shows.
 const SHORT: u32 = 60;
 const LONG: u32 = 10_000;
-/// How much longer a page of a long list may take. The fastest of several requests counts, so other
-/// work on the machine does not.
+/// How much more CPU time a page of a long list may take. The cheapest of several requests counts,
+/// so the background work of the server does not.
 const MAX_RATIO: f64 = 2.5;
 const MAX_ROUNDS: u32 = 60;
 
@@ -96,6 +98,7 @@ const LISTS: [(&str, &str); 19] = [
 
 struct Filled {
     server: TestServer,
+    db: AnyConnection,
     admin: TestUser,
     submitter: TestUser,
     owner: String,
@@ -126,8 +129,8 @@ impl Filled {
         let node = server.volunteer(1).await.key.node_key();
         server.store.pool_add(node, "lab").await.unwrap();
         server.until_stored().await;
-        copy_rows(&server, rows).await;
         Self {
+            db: copy_rows(&server, rows).await,
             server,
             admin,
             submitter: bob,
@@ -136,8 +139,26 @@ impl Filled {
         }
     }
 
-    /// The time of a first page.
-    async fn time(&self, path: &str, filter: &str) -> Duration {
+    /// CPU time of each process of PostgreSQL that works for the server, ns. It is the first number
+    /// in `schedstat` (`Documentation/scheduler/sched-stats.rst` of Linux).
+    async fn backend_times(&mut self) -> BTreeMap<i32, u64> {
+        if self.server.postgres.is_none() {
+            return BTreeMap::new();
+        }
+        let backends = "SELECT pid FROM pg_stat_activity \
+             WHERE datname = current_database() AND pid <> pg_backend_pid()";
+        let ids = sqlx::query_scalar(backends).fetch_all(&mut self.db).await;
+        let time = |id: i32| {
+            let stat = std::fs::read_to_string(format!("/proc/{id}/schedstat")).ok()?;
+            Some((id, stat.split(' ').next()?.parse().ok()?))
+        };
+        let times: BTreeMap<i32, u64> = ids.unwrap().into_iter().filter_map(time).collect();
+        assert!(times.values().any(|ns| *ns > 0), "Linux tells no CPU time");
+        times
+    }
+
+    /// The CPU time of a first page: by this clock, and in PostgreSQL.
+    async fn time(&mut self, clock: ClockId, path: &str, filter: &str) -> Duration {
         // The public list is kept for a second.
         self.server.clock.advance(1_000);
         let name = if path.ends_with("versions") {
@@ -149,11 +170,15 @@ impl Filled {
         let target = target
             .replace("{name}", name)
             .replace("{owner}", &self.owner);
+        let before = self.backend_times().await;
         let is_own = path == "orders" || filter.contains("state");
         let user = if is_own { &self.submitter } else { &self.admin };
-        let began = Instant::now();
+        let began = clock_gettime(clock);
         let answer = user.ask(Method::GET, &target).begin().await;
-        let time = began.elapsed();
+        let mut time = Duration::try_from(clock_gettime(clock) - began).unwrap();
+        for (id, ns) in self.backend_times().await {
+            time += Duration::from_nanos(ns - before.get(&id).unwrap_or(&0));
+        }
         assert_eq!(answer.status(), 200, "{target}");
         let page: Value = serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap();
         assert!(
@@ -166,7 +191,7 @@ impl Filled {
     }
 }
 
-async fn copy_rows(server: &TestServer, rows: u32) {
+async fn copy_rows(server: &TestServer, rows: u32) -> AnyConnection {
     let mut db = AnyConnection::connect(&server.database_url())
         .await
         .unwrap();
@@ -207,17 +232,18 @@ async fn copy_rows(server: &TestServer, rows: u32) {
         // As autovacuum does while tables grow.
         sqlx::query("ANALYZE").execute(&mut db).await.unwrap();
     }
+    db
 }
 
-async fn compare(builder: fn() -> TestServerBuilder) {
-    let short = Filled::with(builder(), SHORT).await;
-    let long = Filled::with(builder(), LONG).await;
+async fn compare(builder: fn() -> TestServerBuilder, clock: ClockId) {
+    let mut short = Filled::with(builder(), SHORT).await;
+    let mut long = Filled::with(builder(), LONG).await;
     let mut growing = Vec::new();
     for (path, filter) in LISTS {
         let (mut of_short, mut of_long) = (Duration::MAX, Duration::MAX);
         for round in 1..=MAX_ROUNDS {
-            of_short = of_short.min(short.time(path, filter).await);
-            of_long = of_long.min(long.time(path, filter).await);
+            of_short = of_short.min(short.time(clock, path, filter).await);
+            of_long = of_long.min(long.time(clock, path, filter).await);
             if round >= 5 && of_long.div_duration_f64(of_short) < MAX_RATIO {
                 break;
             }
@@ -233,12 +259,23 @@ async fn compare(builder: fn() -> TestServerBuilder) {
 
 #[tokio::test]
 async fn a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite() {
-    compare(TestServer::builder).await;
+    // SQLite works on threads of its own, so the test needs a process without other tests.
+    let name = "http::long_lists::a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite";
+    let alone = ["--exact", name, "--nocapture"];
+    if std::env::args().skip(1).eq(alone) {
+        return compare(TestServer::builder, ClockId::ProcessCPUTime).await;
+    }
+    let mut tests = std::process::Command::new(std::env::current_exe().unwrap());
+    let ran = tests.args(alone).output().unwrap();
+    let said = String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap();
+    assert!(said.contains("ok. 1 passed"), "{said}");
 }
 
 #[tokio::test]
 async fn a_page_takes_no_longer_with_ten_thousand_rows_in_postgres() {
-    compare(|| TestServer::builder().on_postgres()).await;
+    // The server runs on the thread of the test.
+    let builder = || TestServer::builder().on_postgres();
+    compare(builder, ClockId::ThreadCPUTime).await;
 }
 
 #[test]

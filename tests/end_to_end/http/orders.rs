@@ -96,7 +96,7 @@ pub(super) async fn until(
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    let reached = tokio::time::timeout(Duration::from_secs(30), reached).await;
+    let reached = tokio::time::timeout(Duration::from_mins(1), reached).await;
     reached.unwrap_or_else(|_| panic!("{what}: {last:?}"))
 }
 

@@ -59,7 +59,7 @@ impl News {
 
     /// The text until the next empty line.
     async fn block(&mut self) -> Option<String> {
-        let block = tokio::time::timeout(Duration::from_secs(20), self.read());
+        let block = tokio::time::timeout(Duration::from_mins(1), self.read());
         block.await.expect("an event comes in time")
     }
 

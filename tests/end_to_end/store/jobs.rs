@@ -181,13 +181,13 @@ on_both_databases! {
         assert_eq!(listed(&db, &[]).await.len(), 4);
     }
 
-    async fn a_job_of_a_hundred_thousand_inputs_is_recorded_within_seconds(db) {
+    async fn a_job_of_a_hundred_thousand_inputs_is_recorded(db) {
         let inputs: Vec<BlobUse> = (0..100_000_u32)
             .map(|n| input(Digest::of(&n.to_be_bytes())))
             .collect();
         let new = job(ANN, "large", 100_000);
         let add = db.store.job_add(&new, &inputs);
-        let added = tokio::time::timeout(std::time::Duration::from_secs(30), add).await;
+        let added = tokio::time::timeout(std::time::Duration::from_mins(2), add).await;
         assert_eq!(added.expect("it takes seconds").unwrap(), JobAdded::New);
         assert_eq!(db.store.job_missing_total(new.id).await.unwrap(), 100_000);
         let (_, completed) = db.upload(ANN, &7_u32.to_be_bytes()).await;

@@ -67,6 +67,12 @@ impl Between {
         *self.next.lock().unwrap() = Some((word, fate));
     }
 
+    async fn until_happened(&self) {
+        while !self.has_happened() {
+            tokio::task::yield_now().await;
+        }
+    }
+
     fn has_happened(&self) -> bool {
         self.next.lock().unwrap().is_none()
     }
@@ -170,20 +176,26 @@ async fn a_commit_that_the_server_never_heard_is_an_error_and_can_be_done_again(
     is_counted_once(&db).await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test]
 async fn a_server_that_is_gone_without_a_word_holds_nothing_up_for_long() {
     let between = Between::start().await;
     let patience = Patience {
-        statement: Duration::from_secs(5),
+        statement: Duration::from_mins(1),
         ping: Duration::from_millis(500),
     };
     let db = between.open(patience).await;
     db.running_job("job", 1).await;
     for word in [&b"INTO decisions"[..], b"COMMIT\0", b"BEGIN"] {
         between.when_it_says(word, Fate::Silence);
-        let deciding = tokio::time::timeout(Duration::from_mins(1), decide(&db));
-        let lost = deciding.await.expect("it has a time limit");
-        assert!(between.has_happened() && lost.is_err(), "{lost:?}");
+        let silence = async {
+            between.until_happened().await;
+            tokio::time::pause();
+            tokio::time::advance(patience.statement).await;
+            tokio::time::resume();
+        };
+        let deciding = async { tokio::join!(decide(&db), silence).0 };
+        let lost = tokio::time::timeout(Duration::from_mins(3), deciding).await;
+        lost.expect("it has a time limit").unwrap_err();
     }
     decide(&db).await.unwrap();
     is_counted_once(&db).await;
@@ -221,9 +233,7 @@ async fn another_coordinator_takes_over_from_one_that_freezes_in_a_transaction()
     let other = db.open_again().await.unwrap();
     between.when_it_says(b"INTO decisions", Fate::Frozen);
     let taking_over = async {
-        while !between.has_happened() {
-            tokio::task::yield_now().await;
-        }
+        between.until_happened().await;
         let expired = NOW.plus(60_001);
         other.lease_take("leader", "other", expired, 60_000).await
     };

@@ -4,12 +4,12 @@ use super::*;
 use hyper_util::client::legacy::connect::dns::Name;
 use std::convert::Infallible;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::time::Instant;
 use tokio::io::{
     AsyncBufReadExt as _, AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, BufReader,
 };
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::task::JoinHandle;
+use tokio::time::{Instant, advance, timeout};
 
 /// No test listens here, so it can be reached only through a proxy.
 const ELSEWHERE: &str = "http://127.0.9.9:9";
@@ -129,7 +129,7 @@ async fn what_no_proxy_names_is_reached_without_one() {
 
 /// The queue of connections is full, so the system drops further ones, like a network that drops
 /// IPv6.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_silent_ipv6_address_does_not_keep_from_the_ipv4_one() {
     let silent = TcpSocket::new_v6().unwrap();
     let any_port = SocketAddr::from((Ipv6Addr::LOCALHOST, 0));
@@ -144,10 +144,15 @@ async fn a_silent_ipv6_address_does_not_keep_from_the_ipv4_one() {
         );
     let begun = Instant::now();
     let target = Uri::from_static("http://two.test/");
-    let line = tcp(resolver, None).oneshot(target).await.unwrap();
-    let took = begun.elapsed();
-    let reached = line.inner().peer_addr().unwrap();
+    let mut connecting = std::pin::pin!(tcp(resolver, None).oneshot(target));
+    let early = timeout(OTHER_FAMILY_AFTER / 2, &mut connecting).await;
+    assert!(early.is_err(), "it was not silent");
+    // Paused time would jump to the next timer while the socket connects. A blocking task prevents
+    // that (`tokio::time::pause`, "Preventing auto-advance").
+    let (_test_runs, test_ends) = std::sync::mpsc::sync_channel::<()>(0);
+    tokio::task::spawn_blocking(move || test_ends.recv_timeout(Duration::from_mins(1)));
+    advance(OTHER_FAMILY_AFTER / 2).await;
+    let reached = connecting.await.unwrap().inner().peer_addr().unwrap();
     assert_eq!(reached.ip(), Ipv4Addr::LOCALHOST);
-    assert!(took >= OTHER_FAMILY_AFTER, "it was not silent: {took:?}");
-    assert!(took < CONNECT_TIMEOUT, "{took:?}");
+    assert_eq!(begun.elapsed(), OTHER_FAMILY_AFTER);
 }

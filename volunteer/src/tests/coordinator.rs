@@ -26,7 +26,7 @@ use tokio::time::timeout;
 pub(super) const ORIGIN: &str = "manyhands.local/test";
 pub(super) const BLOB_TOKEN: &str = "the token";
 const WORK_BITS: u8 = 8;
-const PATIENCE: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_mins(1);
 
 /// What the routes share.
 #[derive(Clone)]

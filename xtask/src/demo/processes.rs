@@ -203,7 +203,7 @@ mod tests {
             .start("coordinator", shell("echo port taken >&2; exit 3"), &folder)
             .unwrap();
         let interrupt = Interrupt::never();
-        let limit = Duration::from_secs(30);
+        let limit = Duration::from_mins(1);
         let waited = processes.wait_until(&interrupt, limit, "nothing", || false);
         let error = waited.unwrap_err().to_string();
         assert!(

@@ -308,6 +308,7 @@ fn nodes_live(
 mod tests {
     use super::*;
     use crate::scheduler::{Network, NodeInfo, SchedulerConfig, Standing};
+    use rustix::time::{ClockId, clock_gettime};
     use shared::ids::UnixMs;
     use tokio::sync::mpsc;
 
@@ -358,14 +359,14 @@ mod tests {
             connected
         }
 
-        /// Time of ten answers about one node.
+        /// CPU time of ten answers about one node.
         fn time_answers(&self) -> Duration {
-            let began = std::time::Instant::now();
+            let began = clock_gettime(ClockId::ThreadCPUTime);
             for _ in 0..10 {
                 let live = nodes_live(&[key(7)], &self.by_key, &self.nodes, &self.scheduler);
                 assert_eq!(live.len(), 1);
             }
-            began.elapsed()
+            Duration::try_from(clock_gettime(ClockId::ThreadCPUTime) - began).unwrap()
         }
     }
 
@@ -384,7 +385,7 @@ mod tests {
     fn an_answer_about_one_node_costs_no_more_among_many() {
         let (few, many) = (Connected::new(10), Connected::new(10_000));
         let (mut of_few, mut of_many) = (Duration::MAX, Duration::MAX);
-        // The fastest of many tries counts, because a busy machine slows only some of them down.
+        // The cheapest of many tries counts, because other programs empty the caches for some.
         for _ in 0..500 {
             of_few = of_few.min(few.time_answers());
             of_many = of_many.min(many.time_answers());

@@ -169,28 +169,25 @@ mod tests {
         stream::iter(0..PIECES).map(piece)
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_reader_who_takes_what_is_there_gets_all_of_it() {
         let read = paced(pieces(Arc::default()), Duration::ZERO);
         let read: Vec<Bytes> = read.try_collect().await.unwrap();
         assert_eq!(read.len(), PIECES);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_reader_who_stops_loses_the_place_and_is_told_why() {
         let made = Arc::new(());
         let mut read = Box::pin(paced(pieces(made.clone()), Duration::ZERO));
         assert!(read.next().await.unwrap().is_ok());
-        let deadline = Instant::now() + Duration::from_mins(1);
-        while Arc::strong_count(&made) > 1 {
-            assert!(Instant::now() < deadline, "the place is still held");
-            tokio::task::yield_now().await;
-        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        assert_eq!(Arc::strong_count(&made), 1, "the place is still held");
         let error = read.try_collect::<Vec<_>>().await.unwrap_err();
         assert!(error.to_string().contains("too slowly"), "{error}");
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_pauses_of_a_reader_add_up() {
         let pieces = stream::repeat_with(|| Ok(Bytes::from_static(b"x")));
         let mut read = pin!(paced(pieces.take(PIECES), Duration::from_millis(100)));

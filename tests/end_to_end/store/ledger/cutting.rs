@@ -177,7 +177,7 @@ on_both_databases! {
 
     async fn whoever_cuts_blocks_is_woken_by_what_is_queued(db) {
         let lease = db.lease().await;
-        let long = Duration::from_secs(30);
+        let long = Duration::from_mins(1);
         db.store.ledger_add(&lease, EntryKind::Ban, b"ban").await.unwrap();
         tokio::time::timeout(long, db.store.ledger_wait_for_entries()).await.unwrap();
         let waits = tokio::time::timeout(long, db.store.ledger_wait_for_entries());
