@@ -25,7 +25,6 @@ mod nodes;
 mod reputation;
 mod seats;
 mod settling;
-mod slab;
 #[cfg(test)]
 mod tests;
 mod verdicts;

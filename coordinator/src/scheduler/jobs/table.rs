@@ -7,13 +7,14 @@ use super::job::Job;
 use super::plan::JobPlan;
 use super::task::Task;
 use super::turns::{Turn, Turns};
-use crate::scheduler::slab::Slab;
 use shared::ids::JobId;
+use slab::Slab;
 use std::collections::HashMap;
 
 #[derive(Debug, Default)]
 pub(crate) struct Jobs {
     slab: Slab<Job>,
+    places: usize,
     by_id: HashMap<JobId, usize>,
     turns: Turns,
     /// Where the next round of [`Jobs::next_round`] begins.
@@ -26,13 +27,14 @@ impl Jobs {
         let id = plan.id;
         let submitter = self.turns.register(plan.submitter_key);
         let at = self.slab.insert(Job::new(plan, submitter));
+        self.places = self.places.max(at + 1);
         self.by_id.insert(id, at);
         at
     }
 
     pub(crate) fn remove(&mut self, id: JobId) -> Option<Job> {
         let at = self.by_id.remove(&id)?;
-        let job = self.slab.remove(at)?;
+        let job = self.slab.try_remove(at)?;
         self.turns.forget(job.submitter, at);
         Some(job)
     }
@@ -76,7 +78,7 @@ impl Jobs {
 
     /// One more than the highest index ever used. Some indexes below it have no job.
     pub(crate) fn places(&self) -> usize {
-        self.slab.places()
+        self.places
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Job> {

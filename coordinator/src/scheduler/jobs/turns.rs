@@ -3,8 +3,8 @@
 //! A submitter with a thousand jobs gets as many turns as one with a single job.
 
 use crate::scheduler::bugs::bug;
-use crate::scheduler::slab::Slab;
 use shared::ids::SubmitterKey;
+use slab::Slab;
 use std::collections::HashMap;
 
 /// Jobs that have nothing for a node before its search ends.

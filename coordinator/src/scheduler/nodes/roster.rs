@@ -7,9 +7,9 @@ use super::speed::Speeds;
 use crate::scheduler::bugs::bug;
 use crate::scheduler::event::{Network, NodeId, NodeInfo};
 use crate::scheduler::reputation::Rank;
-use crate::scheduler::slab::Slab;
 use rustc_hash::FxHashMap;
 use shared::ids::{NodeKey, SeatNonce, SubmitterKey, UnixMs};
+use slab::Slab;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, VecDeque};
 
@@ -30,6 +30,7 @@ struct Crowd {
 #[derive(Debug, Default)]
 pub(crate) struct Roster {
     nodes: Slab<Node>,
+    places: usize,
     by_id: FxHashMap<NodeId, usize>,
     by_key: HashMap<NodeKey, usize>,
     free: Free,
@@ -69,6 +70,7 @@ impl Roster {
         }
         *self.memory.entry(info.memory_pages).or_default() += 1;
         let (id, key, pools) = (info.id, info.key, info.pools.clone());
+        self.places = self.places.max(self.nodes.vacant_key() + 1);
         let at = self.nodes.insert(Node {
             id,
             key,
@@ -127,7 +129,7 @@ impl Roster {
 
     pub(crate) fn leave(&mut self, at: usize) -> Option<Node> {
         self.told_free(at, 0);
-        let node = self.nodes.remove(at)?;
+        let node = self.nodes.try_remove(at)?;
         self.by_id.remove(&node.id);
         if self.by_key.get(&node.key) == Some(&at) {
             self.by_key.remove(&node.key);
@@ -187,7 +189,7 @@ impl Roster {
 
     /// One more than the highest index of a node.
     pub(crate) fn places(&self) -> usize {
-        self.nodes.places()
+        self.places
     }
 
     pub(crate) fn len(&self) -> usize {
