@@ -127,7 +127,7 @@ pub(super) fn measure(attack: Attack, volunteers: u32, tasks: u32, seed: u64) ->
         wrong_later: course.wrong_from(LEARNING),
         voided: course.count(Fate::Voided),
         failed: course.count(Fate::Failed),
-        wrong_undefended: trust_odds::wrong(TRUST, attack.share),
+        wrong_undefended: trust_odds::wrong(TRUST, attack.share) * attack.kind.common_lies(),
         runs: course.runs_each(tasks),
         refereed: course.refereed,
         attackers,

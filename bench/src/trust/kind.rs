@@ -72,6 +72,15 @@ impl Kind {
         }
     }
 
+    /// Highest share of the tasks on which volunteers of this kind tell the same lie.
+    pub(super) fn common_lies(self) -> f64 {
+        match self {
+            Self::Copying | Self::Lying | Self::Traitor => 1.0,
+            Self::LyingAtTimes => 1.0 / f64::from(LIES_EACH),
+            _ => 0.0,
+        }
+    }
+
     /// Whether it leaves from time to time.
     pub(super) const fn is_restless(self) -> bool {
         matches!(self, Self::Churning | Self::Vanishing)
