@@ -4,10 +4,10 @@
 //! kept only here. What must survive a crash is stored before any node is told.
 //!
 //! The files follow the road of a task. A node gets a seat (`seats`) and votes (`votes`). The votes
-//! are tallied (`verdicts`), and votes that differ may go to the referee (`disputes`). After the
-//! commit the voters are told (`settling`), which changes what they may do next (`reputation`). The
-//! parts in the folders own their state and return what follows. Only the head file of each folder
-//! applies it to the [`Scheduler`].
+//! are tallied (`verdicts`), one more node may check them (`shadows`), and votes that differ may go
+//! to the referee (`disputes`). After the commit the voters are told (`settling`), which changes
+//! what they may do next (`reputation`). The parts in the folders own their state and return what
+//! follows. Only the head file of each folder applies it to the [`Scheduler`].
 //!
 //! Maps by our own nonces and numbers use `FxHashMap`, which is fast. Outsiders choose the keys of
 //! nodes, submitters and jobs: these stay in the standard maps, which resist chosen collisions.
@@ -25,6 +25,7 @@ mod nodes;
 mod reputation;
 mod seats;
 mod settling;
+mod shadows;
 #[cfg(test)]
 mod tests;
 mod verdicts;
@@ -46,8 +47,9 @@ use jobs::{Jobs, Recounts};
 use nodes::Roster;
 use reputation::{Conduct, Reputation};
 use seats::{Lendings, Pauses, ReturnReason};
+use shadows::HeldBack;
 use shared::ids::{NodeKey, UnixMs};
-use verdicts::{HeldBack, OutputRequests};
+use verdicts::OutputRequests;
 use votes::Vote;
 
 /// The same seed and events always give the same effects.

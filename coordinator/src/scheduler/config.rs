@@ -23,8 +23,8 @@ pub struct Defences {
     /// Whether votes change a node's standing, which sets its quota, rests and bans
     /// ([`super::Effect::Standing`]).
     pub reputation: bool,
-    /// How many of 1000 decided tasks one more node runs before they are committed. Twice as many
-    /// while most nodes are unproven.
+    /// How many of 1000 tasks one more node runs before they are committed. Twice as many while
+    /// most nodes are unproven.
     pub shadows: u16,
     /// How many of 1000 decided tasks a proven node of another network runs again before they are
     /// committed.
@@ -74,6 +74,10 @@ pub struct SchedulerConfig {
     /// Whether idle nodes get the remaining seats of a job's last tasks early (TRUST.md section 2).
     /// Jobs then end sooner when a node is slow, but some tasks run more often than necessary.
     pub tail: bool,
+    /// Whether every shadow seat comes after the votes, as up to version 0.2.0. Only the replay of
+    /// their event logs needs it.
+    #[serde(skip)]
+    pub only_late_shadows: bool,
 }
 
 /// Default of `slow_start_from` in a deployment: two proven nodes are a majority at trust 3.
@@ -110,6 +114,7 @@ impl Default for SchedulerConfig {
             defences: Defences::default(),
             slow_start_from: 0,
             tail: false,
+            only_late_shadows: false,
         }
     }
 }

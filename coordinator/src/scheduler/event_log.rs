@@ -13,8 +13,8 @@ const MARK_EVERY: u64 = 1000;
 
 #[derive(Debug, Serialize, Deserialize)]
 enum Frame {
-    /// Always the first frame.
-    Begin {
+    /// The first frame up to version 0.2.0.
+    BeginWithLateShadows {
         config: SchedulerConfig,
         seed: [u8; 32],
     },
@@ -23,6 +23,11 @@ enum Frame {
         event: Event,
     },
     Mark(Wanted),
+    /// The first frame.
+    Begin {
+        config: SchedulerConfig,
+        seed: [u8; 32],
+    },
 }
 
 /// Makes the frames of one scheduler's log. The caller writes them.
@@ -129,6 +134,10 @@ impl Replay {
         }
         match (frame, &mut self.scheduler) {
             (Frame::Begin { config, seed }, None) => {
+                self.scheduler = Some(Scheduler::new(config, seed));
+            }
+            (Frame::BeginWithLateShadows { mut config, seed }, None) => {
+                config.only_late_shadows = true;
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::Event { now, event }, Some(scheduler)) => {

@@ -13,6 +13,7 @@ mod waiting;
 pub(super) use census::Recounts;
 pub(super) use job::{Depth, Job, SearchOrder, SearchResult};
 pub use plan::{JobPlan, TaskSet};
+pub(super) use pool::Wants;
 pub(super) use table::Jobs;
 pub(super) use task::{OutputWait, Phase, Seat, SeatState, Task};
 pub(super) use turns::Turn;

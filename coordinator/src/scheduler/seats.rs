@@ -92,7 +92,7 @@ impl Scheduler {
             match found {
                 SearchResult::Task(task) => Turn::Taken((job_at, task)),
                 SearchResult::NotForThisNode => Turn::NotForThisNode,
-                // Another node may still take the shadow seat of a held-back task.
+                // Another node may still take a shadow seat.
                 SearchResult::NoWork if !job.shadows.is_empty() => Turn::NotForThisNode,
                 SearchResult::NoWork => Turn::NoWork,
             }
@@ -223,6 +223,7 @@ impl Scheduler {
         let Some(task) = job.task_mut(number) else {
             return bug("a seat is lent without a task");
         };
+        let wants = task.wants();
         let Some((place, seat)) = task
             .wanted()
             .and_then(|place| Some((place, task.seats.get_mut(place)?)))
@@ -241,6 +242,7 @@ impl Scheduler {
         };
         job.refile(number);
         self.assign(at, job_at, holder, seat);
+        self.copy_seat(job_at, seat, wants);
         if waited {
             self.say_waiting(job_at);
         }
@@ -304,15 +306,19 @@ impl Scheduler {
             given_at: lease.given_at,
             may_return: why.may_return(),
         };
-        if lending.seat.is_shadow {
-            self.pauses.begin(self.now, job, number, loss);
-            return self.shadow_returned(job_at, number);
-        }
         let (id, trust) = (job.id, job.trust);
         let Some(task) = job.task_mut(number) else {
             return bug("a seat comes back whose task is not open");
         };
-        task.vacate(usize::from(lending.seat.seat));
+        if !lending.seat.is_shadow {
+            task.vacate(usize::from(lending.seat.seat));
+        } else if task.shadow.as_ref().is_some_and(|one| one.has_held_task) {
+            self.pauses.begin(self.now, job, number, loss);
+            return self.shadow_returned(job_at, number);
+        } else {
+            // The task gets another with its next seat, or after the votes.
+            task.shadow = None;
+        }
         self.effects.push(Effect::Attempt {
             job: id,
             task: number,

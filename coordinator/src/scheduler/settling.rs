@@ -36,7 +36,7 @@ impl Scheduler {
         for ballot in task.ballots() {
             self.settle_counted(job_at, &submitter, ballot, verdict);
         }
-        self.settle_shadow(&task, verdict);
+        self.settle_shadow(&task, &submitter, verdict);
         if let Some(outcome) = verdict {
             self.certified((id, number), &task, outcome);
             self.reputation.pairs.count(task.ballots(), &outcome);
@@ -75,13 +75,19 @@ impl Scheduler {
 
     /// Settles the vote of a shadow seat like any other. A vote that differs costs nothing unless
     /// the referee has refuted it.
-    fn settle_shadow(&mut self, task: &Task, verdict: Option<Outcome>) {
+    fn settle_shadow(&mut self, task: &Task, submitter: &SubmitterKey, verdict: Option<Outcome>) {
         let (Some(shadow), Some(ballot)) = (&task.shadow, task.shadow_ballot()) else {
             return; // it had none, or that has not voted
         };
         let key = &ballot.holder.key;
         if let Some(outcome) = verdict.filter(|outcome| *outcome == ballot.outcome) {
-            self.judge(key, Conduct::Right(Source::Canary));
+            // A test that the node may have recognised proves no more than a normal vote.
+            let source = if shadow.is_copy() || self.config.only_late_shadows {
+                Source::Canary
+            } else {
+                Source::Submitter(submitter)
+            };
+            self.judge(key, Conduct::Right(source));
             let credit = outcome.fuel;
             self.settle(ballot, ACCEPTED, Some(NodeFact::Accepted { credit }));
         } else if shadow.is_lie {

@@ -2,18 +2,16 @@
 //! task. Before an outcome is accepted, its bytes must be in hand, and one more node may check it.
 
 mod output;
-mod shadow;
 
 pub(super) use output::OutputRequests;
-pub(super) use shadow::{HeldBack, Shadow};
 
 use super::Scheduler;
 use super::bugs::bug;
 use super::effect::{Decision, Effect, Failed, NodeFact};
-use super::event::{NodeId, SeatRef};
+use super::event::NodeId;
 use super::jobs::{OutputWait, Phase, SeatState, Task};
 use super::seats::{Cancelled, Loss};
-use super::votes::{Ballot, Holder, Vote};
+use super::votes::Holder;
 use output::{HadItsTime, OutputRequest, Search};
 use shared::api::jobs::AttemptReason;
 use shared::ids::{Digest, JobId};
@@ -71,6 +69,9 @@ impl Scheduler {
             attempt,
             reason,
         }));
+        if task.wanted().is_some() {
+            job.withdraw_copy(number);
+        }
         job.refile(number);
         self.offer(job_at, number);
     }
@@ -168,10 +169,12 @@ impl Scheduler {
 
     /// Cancels the runs that can no longer change the verdict of a task.
     pub(super) fn call_back(&mut self, job_at: usize, number: u32, verdict: Option<Outcome>) {
-        let job = self.jobs.get_mut(job_at);
-        let Some((submitter, task)) =
-            job.and_then(|job| Some((job.submitter_key, job.task_mut(number)?)))
-        else {
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("runs are cancelled without a job");
+        };
+        job.withdraw_copy(number);
+        let submitter = job.submitter_key;
+        let Some(task) = job.task_mut(number) else {
             return bug("runs of a task are cancelled that is not open");
         };
         let until = self.now.plus(self.config.late_credit_ms);
@@ -328,147 +331,6 @@ impl Scheduler {
             && task.end_request(self.now, request, had_its_time)
         {
             self.ask_next_voter(job_at, request.task);
-        }
-    }
-
-    /// Holds a decided task back at random, until one more node has run it. Returns whether it did.
-    fn hold_back(&mut self, job_at: usize, number: u32, outcome: Outcome) -> bool {
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a task is held back without a job");
-        };
-        let Some(task) = job.task(number) else {
-            return bug("a task is held back that is not open");
-        };
-        let (defences, diversity) = (self.config.defences, self.config.diversity);
-        let world = (&self.roster, &mut self.draw, &self.reputation);
-        let Some(is_audit) = Shadow::draw(self.now, defences, world, (job, task)) else {
-            return false;
-        };
-        let world = (&self.roster, &mut self.draw, diversity);
-        if !job.hold_back(number, (outcome, is_audit), world) {
-            return false;
-        }
-        self.held_back.add(self.now, job.id, number);
-        self.offer_shadow(job_at, number);
-        true
-    }
-
-    /// Lends the shadow seat to a free node. If there is none, a node that asks for work gets it
-    /// later.
-    fn offer_shadow(&mut self, job_at: usize, number: u32) {
-        let rules = self.rules();
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a shadow seat is offered without a job");
-        };
-        job.shadows.push_back(number);
-        let Some(task) = job.task(number) else {
-            return bug("a shadow seat is offered without a task");
-        };
-        let world = (&self.roster, &mut self.draw, rules);
-        if let Some(at) = job.find_for_shadow(task, world) {
-            self.lend_shadow(at, job_at, number);
-        }
-        self.jobs.enlist(job_at);
-    }
-
-    pub(super) fn lend_shadow(&mut self, at: usize, job_at: usize, number: u32) -> bool {
-        let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get_mut(job_at)) else {
-            return bug("a shadow seat is lent without a node or job");
-        };
-        let id = job.id;
-        job.shadows.retain(|other| *other != number);
-        let shadow = job.task_mut(number).and_then(|task| task.shadow.as_mut());
-        let Some(shadow) = shadow else {
-            return bug("a shadow seat is lent that does not exist");
-        };
-        let holder = Holder::new(node, self.draw.nonce());
-        shadow.state = SeatState::Lent(holder);
-        let seat = SeatRef {
-            nonce: holder.nonce,
-            job: id,
-            task: number,
-            attempt: shadow.attempt,
-            seat: shadow.seat,
-            is_shadow: true,
-        };
-        job.refile(number);
-        self.counters.shadow_runs += 1;
-        self.assign(at, job_at, holder, seat);
-        true
-    }
-
-    /// Records the vote of the shadow seat. If it differs, the referee is asked.
-    pub(super) fn shadow_voted(&mut self, job_at: usize, number: u32, vote: Vote) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a shadow seat votes without a job");
-        };
-        let Some(task) = job.task_mut(number) else {
-            return bug("a shadow seat votes without a task");
-        };
-        let held = match task.phase {
-            Phase::Held(outcome) => Some(outcome),
-            _ => None,
-        };
-        let Some(shadow) = &mut task.shadow else {
-            return bug("a shadow seat votes that does not exist");
-        };
-        let SeatState::Lent(holder) = shadow.state else {
-            return bug("a shadow seat votes that is not lent");
-        };
-        shadow.state = SeatState::Voted(Box::new(Ballot::new(holder, vote)));
-        job.refile(number);
-        let Some(held) = held else {
-            return; // the task went on without it
-        };
-        if vote.outcome == held || !self.ask_about_shadow(job_at, number) {
-            self.release(job_at, number);
-        }
-    }
-
-    /// Lends a shadow seat that came back to another node, if its task is still held back.
-    pub(super) fn shadow_returned(&mut self, job_at: usize, number: u32) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a shadow seat comes back without a job");
-        };
-        let Some(task) = job.task_mut(number) else {
-            return bug("a shadow seat comes back without a task");
-        };
-        if let Some(shadow) = &mut task.shadow {
-            shadow.state = SeatState::Wanted;
-        }
-        let is_held = matches!(task.phase, Phase::Held(_));
-        job.refile(number);
-        if is_held {
-            self.offer_shadow(job_at, number);
-        }
-    }
-
-    /// Stops holding a task back and lets its votes decide.
-    pub(super) fn release(&mut self, job_at: usize, number: u32) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a task is released without a job");
-        };
-        job.shadows.retain(|other| *other != number);
-        let Some(task) = job.task_mut(number) else {
-            return bug("a task is released that is not open");
-        };
-        task.phase = Phase::Voting;
-        self.tally_votes(job_at, number);
-    }
-
-    /// Releases tasks whose shadow seat has not voted in time.
-    pub(super) fn expire_held_back(&mut self) {
-        while let Some((id, number)) = self.held_back.next_expired(self.now) {
-            let Some(job_at) = self.jobs.find(id) else {
-                continue; // the job has ended
-            };
-            let task = self.jobs.task(job_at, number);
-            let is_without_vote = |task: &Task| {
-                matches!(task.phase, Phase::Held(_)) && task.shadow_ballot().is_none()
-            };
-            if task.is_some_and(is_without_vote) {
-                self.release(job_at, number);
-            }
         }
     }
 }

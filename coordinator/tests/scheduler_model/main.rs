@@ -26,13 +26,13 @@ use world::World;
 const KEPT: &[u64] = &[449];
 /// Number of further seeds in each run of the test.
 const SEEDS: u64 = 100;
-/// Hash of the schedules of the first seeds. Replace it only if a change is meant to schedule
-/// differently.
+/// Hash of the schedules of the first seeds in version 0.2.0. If it changes, the event logs of that
+/// version no longer replay.
 const SCHEDULES: &str = "9c5326327bba5a518865af8d921a292cac323f6e610db303a3adf6708f15b819";
 
-fn run(seed: u64) -> World {
+fn run(seed: u64, only_late_shadows: bool) -> World {
     println!("seed {seed}");
-    let mut world = World::new(seed);
+    let mut world = World::new(seed, only_late_shadows);
     for _ in 0..400 {
         world.step();
     }
@@ -40,9 +40,9 @@ fn run(seed: u64) -> World {
     world
 }
 
-fn run_few(seed: u64) -> World {
+fn run_few(seed: u64, only_late_shadows: bool) -> World {
     println!("seed {seed}");
-    let mut world = World::of_few(seed);
+    let mut world = World::of_few(seed, only_late_shadows);
     for _ in 0..200 {
         world.bad_day();
     }
@@ -54,7 +54,7 @@ fn run_few(seed: u64) -> World {
 fn whatever_happens_every_verdict_follows_from_the_votes_and_every_task_is_decided_in_the_end() {
     let mut seen = BTreeSet::new();
     for seed in KEPT.iter().copied().chain(0..SEEDS) {
-        seen.extend(run(seed).seen);
+        seen.extend(run(seed, false).seen);
     }
     assert_eq!(
         seen,
@@ -64,8 +64,8 @@ fn whatever_happens_every_verdict_follows_from_the_votes_and_every_task_is_decid
 }
 
 #[test]
-fn the_same_seeds_give_the_same_schedules_as_before() {
-    let schedules = (0..20).flat_map(|seed| [run(seed), run_few(seed)]);
+fn the_same_seeds_give_the_schedules_of_the_release() {
+    let schedules = (0..20).flat_map(|seed| [run(seed, true), run_few(seed, true)]);
     let schedules: Vec<u8> = schedules.flat_map(|world| world.schedule()).collect();
     assert_eq!(Digest::of(&schedules).to_string(), SCHEDULES);
 }
@@ -73,14 +73,14 @@ fn the_same_seeds_give_the_same_schedules_as_before() {
 #[test]
 fn a_job_ends_whatever_leaves_and_returns_while_a_majority_of_honest_volunteers_is_there() {
     for seed in 0..3 * SEEDS {
-        run_few(seed);
+        run_few(seed, false);
     }
 }
 
 #[test]
 fn all_ways_of_diversity_the_tail_and_the_defences_are_part_of_the_model() {
     let configs: Vec<_> = (0..SEEDS)
-        .map(|seed| World::new(seed).config().clone())
+        .map(|seed| World::new(seed, false).config().clone())
         .collect();
     for diversity in [Diversity::Strict, Diversity::Auto, Diversity::Off] {
         assert!(configs.iter().any(|config| config.diversity == diversity));

@@ -215,7 +215,11 @@ impl Reference {
                 other.seat.is_shadow || seat.is_shadow || other.seat.seat != seat.seat,
                 "one seat was lent to two nodes"
             );
-            assert_ne!(other.to.key, node.key, "one node has two seats of a task");
+            let follows_shadow = other.seat.is_shadow && other.vote.is_some() && !seat.is_shadow;
+            assert!(
+                other.to.key != node.key || follows_shadow,
+                "one node has two seats of a task"
+            );
         }
         let (to, vote) = (node.clone(), None);
         let lent = Lent {

@@ -61,7 +61,7 @@ fn is_large(task: u32) -> bool {
 }
 
 impl World {
-    pub(crate) fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64, only_late_shadows: bool) -> Self {
         let mut chance = Chance::new(seed);
         let diversity = [
             Diversity::Strict,
@@ -79,6 +79,7 @@ impl World {
                 referee: chance.percent(60),
             },
             max_open_tasks: chance.pick(&[4, 20, 1000]).unwrap(),
+            only_late_shadows,
             ..SchedulerConfig::default()
         };
         let (log, _) = EventLog::begin(&config, bytes(seed));

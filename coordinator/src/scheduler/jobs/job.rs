@@ -44,7 +44,7 @@ pub(crate) struct Job {
     pool: Pool,
     /// Open tasks with seats to lend that no connected node may take.
     stuck: BTreeSet<u32>,
-    /// Tasks that are held back and whose shadow seat is not lent.
+    /// Tasks whose shadow seat waits for a node.
     pub(crate) shadows: VecDeque<u32>,
     /// Whether the referee may settle its tasks.
     pub(crate) may_referee: bool,

@@ -5,7 +5,7 @@ use crate::scheduler::bugs::bug;
 use crate::scheduler::disputes::{Answer, TieBreak};
 use crate::scheduler::event::SeatRef;
 use crate::scheduler::seats::Former;
-use crate::scheduler::verdicts::Shadow;
+use crate::scheduler::shadows::Shadow;
 use crate::scheduler::votes::{Ballot, Holder};
 use shared::ids::{Digest, NodeKey, SeatNonce, UnixMs};
 use shared::vote::outcome::Outcome;
@@ -30,7 +30,8 @@ pub(crate) struct Task {
     unable: u8,
     /// When a node first failed to fetch the program or input.
     pub(crate) unfetched_since: Option<UnixMs>,
-    /// The extra run while the task is held back. Kept afterwards.
+    /// The random number below 1000 that decides whether it gets a shadow seat.
+    pub(crate) shadow_draw: Option<usize>,
     pub(crate) shadow: Option<Box<Shadow>>,
     /// Whether the referee was asked because no majority was possible.
     pub(crate) was_refereed: bool,
@@ -115,6 +116,7 @@ impl Task {
             outputs: Vec::new(),
             unable: 0,
             unfetched_since: None,
+            shadow_draw: None,
             shadow: None,
             was_refereed: false,
             answer: None,
@@ -273,13 +275,16 @@ impl Task {
         }
     }
 
-    /// Whether this node holds a seat or has voted, also on the shadow seat.
+    /// Whether this node holds a seat or has voted, also on the shadow seat. A vote on the copy of
+    /// a seat is the exception: among three nodes, only that node can break a tie.
     pub(crate) fn is_held_by(&self, key: &NodeKey) -> bool {
-        self.states().any(|state| match state {
-            SeatState::Voted(ballot) => ballot.holder.key == *key,
+        let has_shadow = |shadow: &Shadow| match &shadow.state {
+            SeatState::Voted(ballot) => !shadow.is_copy() && ballot.holder.key == *key,
             SeatState::Lent(holder) => holder.key == *key,
             SeatState::Empty | SeatState::Wanted => false,
-        })
+        };
+        self.holders().any(|holder| holder.key == *key)
+            || self.shadow.as_deref().is_some_and(has_shadow)
     }
 
     /// Empties a seat. `former` says whether its node may have another.

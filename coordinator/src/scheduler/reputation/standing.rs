@@ -44,7 +44,7 @@ const LEFT_AFTER_A_DAY: u64 = 997_925;
 pub enum Source<'a> {
     /// A task of this submitter.
     Submitter(&'a SubmitterKey),
-    /// A task whose outcome was known: a shadow seat or an audit.
+    /// A shadow seat that the node could not tell from a real one.
     Canary,
 }
 

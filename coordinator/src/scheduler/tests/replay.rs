@@ -100,6 +100,7 @@ fn the_log_of_a_released_coordinator_can_be_read() {
     }
     assert_eq!(replay.counts().0, 105);
     assert_eq!(replay.scheduler().unwrap().nodes(), 6);
+    assert!(replay.scheduler().unwrap().config.only_late_shadows);
 }
 
 #[test]

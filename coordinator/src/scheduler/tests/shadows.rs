@@ -1,12 +1,13 @@
-//! Shadow seats: which decided tasks are run once more before the commit, and by which node.
+//! Shadow seats: which tasks are run once more before the commit, and by which node.
 
-use super::world::{JOB, World, accepted, job, node, truth};
+use super::world::{JOB, World, accepted, job, key, lie, node, truth};
 use crate::scheduler::{
     Defences, Effect, JobPlan, Network, NodeFact, NodeId, NodeInfo, SchedulerConfig, SeatRef,
-    Standing,
+    Source, Standing,
 };
 use shared::job::Policy;
 use shared::volunteer::protocol::Settlement;
+use std::collections::{BTreeMap, BTreeSet};
 
 fn with(defences: Defences) -> World {
     World::with(SchedulerConfig {
@@ -43,7 +44,7 @@ fn held(world: &mut World) -> (NodeId, SeatRef) {
     shadows(world)[0]
 }
 
-/// Nodes 1 and 2 run all of six tasks. Node 3 is idle.
+/// Nodes 1 and 2 run all of six tasks. Node 3 is idle: it came too late for a copy of their seats.
 fn six_tasks(mut world: World) -> World {
     let busy = (1..=2).map(|number| NodeInfo {
         slots: 6,
@@ -209,7 +210,7 @@ fn an_audit_is_for_proven_nodes_of_other_networks() {
 }
 
 #[test]
-fn no_node_has_a_seat_and_the_shadow_seat_of_one_task() {
+fn no_node_runs_a_task_twice_while_the_votes_agree() {
     let mut world = shadowed();
     world.join(
         (1..=5).map(|number| NodeInfo {
@@ -219,7 +220,7 @@ fn no_node_has_a_seat_and_the_shadow_seat_of_one_task() {
         4,
     );
     world.submit(job(60));
-    let mut seen = std::collections::BTreeSet::new();
+    let mut seen = BTreeSet::new();
     while let Some(at) = world.running.first().copied() {
         assert!(seen.insert((at.0, at.1.task)));
         world.vote(at, truth());
@@ -228,4 +229,140 @@ fn no_node_has_a_seat_and_the_shadow_seat_of_one_task() {
     assert_eq!(world.decisions().len(), 60);
     assert!(world.scheduler.counters().shadow_runs > 50);
     assert_eq!(world.scheduler.job_counts(JOB).unwrap().voted, 60);
+}
+
+const ALWAYS: Defences = Defences {
+    shadows: 1000,
+    audits: 0,
+    ..Defences::FULL
+};
+
+/// Three nodes run task 0 of six. Returns its two real seats and its shadow seat.
+fn copied() -> (World, [(NodeId, SeatRef); 3]) {
+    let mut world = World::with(SchedulerConfig {
+        defences: ALWAYS,
+        max_open_tasks: 1,
+        ..SchedulerConfig::default()
+    });
+    world.join((1..=3).map(node), 1);
+    world.submit(job(6));
+    let seats: [_; 3] = world.running.clone().try_into().unwrap();
+    let told = seats.map(|(_, seat)| (seat.seat, seat.is_shadow));
+    assert_eq!(told, [(0, false), (1, false), (1, true)]);
+    (world, seats)
+}
+
+#[test]
+fn a_lie_on_the_copy_of_a_seat_is_found_whether_it_comes_before_the_votes_or_after_them() {
+    for turn in 0..3 {
+        let (mut world, mut seats) = copied();
+        let liar = seats[2].0;
+        seats.rotate_left(turn);
+        for seat in seats {
+            world.vote(seat, if seat.0 == liar { lie(0) } else { truth() });
+        }
+        assert!(world.decisions().is_empty());
+        world.referee(Some(truth()));
+        assert_eq!(world.liars(), [key(liar.0)]);
+        assert_eq!(accepted(&world.decisions()).dissent, []);
+    }
+}
+
+#[test]
+fn among_three_nodes_the_one_that_ran_the_copy_breaks_the_tie() {
+    let (mut world, [first, second, copy]) = copied();
+    world.vote(first, truth());
+    world.vote(second, lie(0));
+    world.slots(copy.0, 1);
+    world.later(1000);
+    assert_eq!(world.running, [copy]);
+    world.work(|_, _| truth());
+    let accepted = accepted(&world.decisions());
+    assert_eq!((accepted.agree.len(), accepted.dissent.len()), (2, 1));
+    assert!(accepted.agree.iter().all(|vote| vote.nonce != copy.1.nonce));
+}
+
+#[test]
+fn a_copy_that_comes_back_is_run_after_the_votes_and_then_counts_as_no_canary() {
+    let submitter = job(6).submitter_key;
+    for (comes_back, source) in [
+        (false, Source::Canary),
+        (true, Source::Submitter(&submitter)),
+    ] {
+        let (mut world, [_, _, (mut tested, _)]) = copied();
+        if comes_back {
+            world.leave(tested.0);
+            world.join([node(9)], 1);
+            tested = NodeId(9);
+        }
+        world.work(|_, _| truth());
+        world.commit(0);
+        let mut standing = Standing::trusted();
+        standing.accepted(world.now, source, 3);
+        let key = key(tested.0);
+        let effects = world.take();
+        assert!(
+            effects.contains(&Effect::Standing {
+                key,
+                standing: standing.into()
+            }),
+            "{effects:?}"
+        );
+    }
+}
+
+/// Sorts the assignments of a long job by what their nodes can see: the seat's number, whether
+/// progress showed the task before, and how far the task is behind the newest. Returns the share of
+/// the shadow seats, in percent, that are in a class which consists mostly of shadow seats.
+fn recognised_shadows(nodes: u64, proven: u64, only_late_shadows: bool) -> usize {
+    let mut world = World::with(SchedulerConfig {
+        defences: Defences {
+            shadows: 50,
+            ..Defences::default()
+        },
+        only_late_shadows,
+        ..SchedulerConfig::default()
+    });
+    world.join((0..proven).map(node), 1);
+    let newcomer = |number| NodeInfo {
+        standing: Standing::default(),
+        ..node(number)
+    };
+    world.join((proven..nodes).map(newcomer), 1);
+    world.submit(job(1500));
+    let mut classes = BTreeMap::<_, [usize; 2]>::new();
+    let mut begun = BTreeSet::new();
+    while let Some(next) = world.running.first().copied() {
+        for effect in world.take() {
+            if let Effect::Assign { node, seat } = effect {
+                let newest: u32 = begun.last().copied().unwrap_or(0);
+                let behind = newest.saturating_sub(seat.task).checked_ilog2();
+                let seen = (
+                    node.0 < proven,
+                    seat.seat,
+                    begun.contains(&seat.task),
+                    behind,
+                );
+                classes.entry(seen).or_default()[usize::from(seat.is_shadow)] += 1;
+            }
+        }
+        begun.extend(world.running.iter().map(|(_, seat)| seat.task));
+        world.vote(next, truth());
+        world.slots(next.0, 1);
+        world.later(10);
+    }
+    let all: usize = classes.values().map(|[_, shadows]| shadows).sum();
+    assert!(all > 50, "{classes:?}");
+    let telling = classes.values().filter(|[real, shadows]| shadows > real);
+    telling.map(|[_, shadows]| shadows).sum::<usize>() * 100 / all
+}
+
+#[test]
+fn seat_task_and_progress_do_not_tell_a_node_that_it_has_a_shadow_seat() {
+    let networks = [(3, 0), (30, 0), (30, 3), (30, 15), (30, 30)];
+    let shares = |late| networks.map(|(nodes, proven)| recognised_shadows(nodes, proven, late));
+    let (copies, late) = (shares(false), shares(true));
+    println!("recognised: {copies:?} %, and {late:?} % if all come after the votes");
+    assert!(copies.iter().all(|share| *share <= 3));
+    assert!(late.iter().all(|share| *share >= 30));
 }

@@ -1,44 +1,51 @@
-//! Shadow seats and audits: one more node runs some decided tasks before they are committed
-//! (TRUST.md section 5).
-//!
-//! The task is held back meanwhile. The run looks like a seat that is lent again (ADR 15).
+//! The shadow seat of a task: whether it gets one, and which nodes may run it.
 
 use crate::scheduler::bugs::bug;
 use crate::scheduler::config::{Defences, Diversity};
 use crate::scheduler::draw::Draw;
 use crate::scheduler::event::SeatRef;
-use crate::scheduler::jobs::{Job, Phase, SeatState, Task};
+use crate::scheduler::jobs::{Job, SeatState, Task, Wants};
 use crate::scheduler::nodes::{Load, Node, Roster};
 use crate::scheduler::reputation::Reputation;
-use crate::scheduler::seats::{Rules, keeps_networks_apart, sample};
+use crate::scheduler::seats::{Rules, keeps_networks_apart, limits_newcomers, sample};
 use crate::scheduler::votes::{Holder, SeatedVote};
 use shared::ids::{JobId, UnixMs};
 use shared::job::Policy;
-use shared::vote::outcome::Outcome;
 use std::collections::{BTreeSet, VecDeque};
 
 /// Longest time for which a task is held back.
 const HELD_MS: u64 = 30_000;
 /// Number of a job's last tasks, which are never held back.
 const LAST_TASKS: u32 = 5;
-/// Held-back tasks examined for a node that asks for work.
+/// Shadow seats examined for a node that asks for work.
 const SHADOWS_TRIED: usize = 8;
 /// Up to this many nodes, all are checked for one that can run the shadow seat.
 const ALL_LOOKED_AT: usize = 64;
-/// How much likelier a task is held back if a node of a voter's network was banned in the last day.
+/// How much likelier a shadow seat is if a node of a voter's network was banned in the last day.
 const WATCHED: usize = 4;
 
 /// An extra run of a task, which no certificate counts.
 #[derive(Debug)]
 pub(crate) struct Shadow {
-    /// Whether only proven nodes of other networks may run it.
-    is_audit: bool,
-    /// The node is told this attempt and seat, which belong to a real vote.
+    pub(super) kind: ShadowKind,
+    /// Whether the task was held back for it. That happens once.
+    pub(crate) has_held_task: bool,
+    /// The node is told this attempt and seat, which belong to a real seat.
     pub(super) attempt: u16,
     pub(super) seat: u8,
     pub(crate) state: SeatState,
     /// Whether the referee has refuted its vote.
     pub(crate) is_lie: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ShadowKind {
+    /// Assigned with a real seat, to one of the nodes that could have had that seat.
+    Copy(Wants),
+    /// Assigned after the votes, because no node took a copy. Its node may guess what it is.
+    Late,
+    /// Assigned after the votes, to a proven node of another network.
+    Audit,
 }
 
 impl Task {
@@ -79,19 +86,42 @@ impl HeldBack {
 }
 
 impl Shadow {
-    /// Decides at random whether a decided task gets a shadow seat. `Some(true)` means for an
-    /// audit.
-    pub(super) fn draw(
+    pub(super) const fn new(kind: ShadowKind, (attempt, seat): (u16, u8)) -> Self {
+        Self {
+            kind,
+            has_held_task: false,
+            attempt,
+            seat,
+            state: SeatState::Wanted,
+            is_lie: false,
+        }
+    }
+
+    pub(crate) const fn is_copy(&self) -> bool {
+        matches!(self.kind, ShadowKind::Copy(_))
+    }
+}
+
+impl Job {
+    pub(super) fn may_hold_back(&self) -> bool {
+        self.undecided() > LAST_TASKS
+    }
+
+    /// Decides at random whether a task without a shadow seat gets one, or an audit. The random
+    /// number stays with the task, so a node cannot draw again by giving a seat back.
+    pub(super) fn draw_shadow(
+        &mut self,
+        number: u32,
         now: UnixMs,
         defences: Defences,
         (roster, draw, reputation): (&Roster, &mut Draw, &Reputation),
-        (job, task): (&Job, &Task),
-    ) -> Option<bool> {
+    ) -> Option<ShadowKind> {
         let (audits, shadows) = (usize::from(defences.audits), usize::from(defences.shadows));
-        if task.shadow.is_some() || audits + shadows == 0 || job.undecided() <= LAST_TASKS {
+        if audits + shadows == 0 || !self.may_hold_back() {
             return None;
         }
-        let drawn = draw.below(1000);
+        let task = self.task_mut(number).filter(|task| task.shadow.is_none())?;
+        let drawn = *task.shadow_draw.get_or_insert_with(|| draw.below(1000));
         let mostly_unproven = roster.proven() * 2 < roster.len();
         let is_watched = |holder: &Holder| reputation.is_watched(holder.network, now);
         let times = if task.holders().any(is_watched) {
@@ -101,46 +131,44 @@ impl Shadow {
         };
         let times = if mostly_unproven { times * 2 } else { times };
         if drawn < audits {
-            Some(true)
+            Some(ShadowKind::Audit)
         } else {
-            (drawn < audits + shadows * times).then_some(false)
+            (drawn < audits + shadows * times).then_some(ShadowKind::Late)
         }
     }
-}
 
-impl Job {
-    /// Holds a decided task back for its shadow seat. Returns false if no node could run that.
-    pub(super) fn hold_back(
+    /// Gives a task its shadow seat, unless no node could run that. Returns whether it did.
+    pub(super) fn add_shadow(
         &mut self,
         number: u32,
-        (outcome, is_audit): (Outcome, bool),
-        (roster, draw, diversity): (&Roster, &mut Draw, Diversity),
+        shadow: Shadow,
+        roster: &Roster,
+        diversity: Diversity,
     ) -> bool {
         let Some(task) = self.task_mut(number) else {
-            return bug("a decided task is not open");
+            return bug("a task gets a shadow seat that is not open");
         };
-        let agreeing = task.agreeing(&outcome);
-        let Some((attempt, seat)) = agreeing.get(draw.below(agreeing.len())).copied() else {
-            return bug("an outcome is accepted for which no seat voted");
-        };
-        task.shadow = Some(Box::new(Shadow {
-            is_audit,
-            attempt,
-            seat,
-            state: SeatState::Wanted,
-            is_lie: false,
-        }));
-        task.phase = Phase::Held(outcome);
+        task.shadow = Some(Box::new(shadow));
         let is_possible = could_be_shadowed(Rules::lasting(diversity), roster, self, number);
-        if is_possible {
-            self.refile(number);
-        } else if let Some(task) = self.task_mut(number) {
-            (task.shadow, task.phase) = (None, Phase::Voting);
+        if !is_possible && let Some(task) = self.task_mut(number) {
+            task.shadow = None;
         }
         is_possible
     }
 
-    /// A free node for the shadow seat of a task that is held back.
+    /// Removes the copy of a seat if no node has taken it yet.
+    pub(crate) fn withdraw_copy(&mut self, number: u32) {
+        if let Some(task) = self.task_mut(number)
+            && let Some(shadow) = &task.shadow
+            && shadow.is_copy()
+            && matches!(shadow.state, SeatState::Wanted)
+        {
+            task.shadow = None;
+            self.shadows.retain(|other| *other != number);
+        }
+    }
+
+    /// A free node for the shadow seat of a task.
     pub(super) fn find_for_shadow(
         &self,
         task: &Task,
@@ -156,7 +184,7 @@ impl Job {
         })
     }
 
-    /// Finds a held-back task whose shadow seat this node may have.
+    /// Finds a task whose shadow seat this node may have.
     pub(crate) fn find_shadow(&self, rules: Rules, node: &Node) -> Option<u32> {
         let mut tried = self.shadows.iter().take(SHADOWS_TRIED);
         let may = |number: &&u32| {
@@ -171,7 +199,7 @@ impl Job {
 /// to which the node must belong is large.
 fn could_be_shadowed(rules: Rules, roster: &Roster, job: &Job, number: u32) -> bool {
     let Some(task) = job.task(number) else {
-        return bug("a task is held back that is not open");
+        return bug("a task gets a shadow seat that is not open");
     };
     let may = |at: usize| {
         let node = roster.get(at).filter(|node| node.may_work());
@@ -179,7 +207,10 @@ fn could_be_shadowed(rules: Rules, roster: &Roster, job: &Job, number: u32) -> b
     };
     let has_one =
         |group: &BTreeSet<usize>| group.len() > ALL_LOOKED_AT || group.iter().any(|at| may(*at));
-    let is_audit = task.shadow.as_ref().is_some_and(|shadow| shadow.is_audit);
+    let is_audit = task
+        .shadow
+        .as_ref()
+        .is_some_and(|shadow| shadow.kind == ShadowKind::Audit);
     if (is_audit || job.policy == Policy::Proven) && !has_one(roster.proven_nodes()) {
         return false;
     }
@@ -198,12 +229,21 @@ fn may_shadow(rules: Rules, node: &Node, job: &Job, task: &Task) -> bool {
         let mut others = task.holders();
         others.all(|other| other.network != node.network)
     };
-    let must_be_apart = shadow.is_audit || keeps_networks_apart(rules.diversity, job, task.chosen);
+    let is_audit = shadow.kind == ShadowKind::Audit;
+    let is_excluded = if node.proven {
+        // The task still has seats that only proven nodes may take.
+        shadow.is_copy() && task.wanted().is_some()
+    } else {
+        is_audit
+            || rules.share.is_exceeded_by(&node.lately)
+            || (shadow.kind == ShadowKind::Copy(Wants::Proven)
+                && limits_newcomers(rules.diversity, job, task.chosen))
+    };
+    let must_be_apart = is_audit || keeps_networks_apart(rules.diversity, job, task.chosen);
     matches!(shadow.state, SeatState::Wanted)
-        && matches!(task.phase, Phase::Held(_))
         && rules.admit(node, job)
         && !task.is_held_by(&node.key)
         && !task.former.has(&node.key)
-        && (node.proven || !(shadow.is_audit || rules.share.is_exceeded_by(&node.lately)))
+        && !is_excluded
         && (!must_be_apart || is_apart())
 }
