@@ -44,7 +44,7 @@ pub(crate) struct Figures {
     pub(crate) certificates_per_second: f64,
     /// User and system time of the coordinator's process for each vote, microseconds.
     pub(crate) coordinator_cpu_us_per_vote: f64,
-    /// Median time from an assignment's arrival to the news of its certificate, milliseconds.
+    /// Median time from an assignment's arrival to the report of its certificate, milliseconds.
     pub(crate) assignment_to_certificate_p50_ms: f64,
     /// 99th percentile of the same, milliseconds.
     pub(crate) assignment_to_certificate_p99_ms: f64,

@@ -11,7 +11,7 @@ use shared::api::programs::ProgramView;
 use shared::crypto::SecretKey;
 use shared::ids::{Digest, JobId, JobSeed, UnixMs};
 use shared::job::leaf::RangeInput;
-use shared::job::{ArgvMode, Limits, Policy, Reuse};
+use shared::job::{ArgvMode, Limits, Policy, ReuseMode};
 use shared::program::local::LocalProgram;
 use shared::submitter::job_request::JobRequest;
 use std::fmt::{self, Display, Formatter};
@@ -27,7 +27,7 @@ use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
 /// Pause between two checks of the job. It is long enough to cost the coordinator almost nothing.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Time for which a request is repeated while nobody answers.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The smallest program: a memory, and a `_start` that returns.
 const MODULE: &[u8] = b"\0asm\x01\0\0\0\
@@ -96,7 +96,7 @@ pub(super) async fn connect(
         token: None,
         token_for_all: false,
         token_looked_in: folder.join("token"),
-        patience: PATIENCE,
+        retry_time: TIMEOUT,
         notice: Arc::new(|_| {}),
     };
     let known = KnownLedgers::new(folder.to_owned());
@@ -121,8 +121,8 @@ pub(super) async fn submit(
         end: tasks.into(),
         chunk: 1,
     };
-    let wish = request(program, trust, Reuse::Never);
-    post(client, wish, SubmissionInput::Range(range)).await
+    let request = request(program, trust, ReuseMode::Never);
+    post(client, request, SubmissionInput::Range(range)).await
 }
 
 /// Submits a job over a version of a source: one chunk for each task.
@@ -130,7 +130,7 @@ pub(super) async fn submit_over(
     client: &ApiClient,
     program: &ProgramView,
     version: &VerifiedSource,
-    (trust, reuse): (u8, Reuse),
+    (trust, reuse): (u8, ReuseMode),
 ) -> Result<JobId> {
     let input = SubmissionInput::Source {
         id: version.id,
@@ -139,7 +139,7 @@ pub(super) async fn submit_over(
     post(client, request(program, trust, reuse), input).await
 }
 
-fn request(program: &ProgramView, trust: u8, reuse: Reuse) -> JobRequest {
+fn request(program: &ProgramView, trust: u8, reuse: ReuseMode) -> JobRequest {
     JobRequest {
         module_sha256: program.module_sha256,
         manifest_sha256: program.manifest_sha256,
@@ -156,9 +156,9 @@ fn request(program: &ProgramView, trust: u8, reuse: Reuse) -> JobRequest {
     }
 }
 
-async fn post(client: &ApiClient, wish: JobRequest, input: SubmissionInput) -> Result<JobId> {
+async fn post(client: &ApiClient, request: JobRequest, input: SubmissionInput) -> Result<JobId> {
     let submission = Submission {
-        wish,
+        request,
         common: None,
         input,
         title: "measured".into(),

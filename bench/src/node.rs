@@ -20,7 +20,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 /// Timeout for an answer of the coordinator in the handshake.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// Slots that a node reports.
 const SLOTS: u16 = 4;
 /// Nodes of one network.
@@ -46,13 +46,13 @@ struct Node {
 pub(super) struct Done {
     pub(super) assignments: u32,
     pub(super) votes: u32,
-    /// Time from an assignment to the news of its certificate.
+    /// Time from an assignment to the report of its certificate.
     pub(super) certified: Latencies,
-    /// Time from then to the news of its place on the ledger.
+    /// Time from then to the report of its place on the ledger.
     pub(super) stored: Latencies,
 }
 
-/// Last news of a vote, and its time.
+/// Last report of a vote, and its time.
 #[derive(Debug, Clone, Copy)]
 enum Vote {
     Cast(Instant),
@@ -116,13 +116,13 @@ impl Idlers {
     /// work.
     pub(super) async fn start(server: SocketAddr, count: u32) -> Result<Self> {
         let mut nodes = JoinSet::new();
-        let (told, mut news) = mpsc::channel(usize::try_from(count)?.max(1));
+        let (told, mut events) = mpsc::channel(usize::try_from(count)?.max(1));
         let idle = |node: Node| {
             nodes.spawn(node.idle(told.clone()));
         };
         join_all(server, count, idle).await?;
         for _ in 0..count {
-            if timeout(PATIENCE, news.recv()).await.is_err() {
+            if timeout(TIMEOUT, events.recv()).await.is_err() {
                 while let Some(ended) = nodes.try_join_next() {
                     ended??;
                 }
@@ -164,7 +164,7 @@ impl Node {
     /// Connects and joins.
     async fn join(server: SocketAddr, network: Network, number: u32) -> Result<Self> {
         let joining = Self::join_now(server, network);
-        timeout(PATIENCE, joining)
+        timeout(TIMEOUT, joining)
             .await
             .ok()
             .with_context(|| format!("volunteer {number} did not join in time"))?

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 /// Pause between two checks whether a process is ready.
 const ASK_EVERY: Duration = Duration::from_millis(5);
 /// Timeout for a process to be ready, and to end properly.
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// Ticks of `/proc/PID/stat` in a second. This is the same for all programs on Linux.
 const TICKS_PER_SECOND: u64 = 100;
 
@@ -73,8 +73,8 @@ impl Server {
             if let Some(status) = process.try_wait()? {
                 bail!("it ended at its start: {status}; see {}", log.display());
             }
-            if began.elapsed() > PATIENCE {
-                bail!("it is not ready after {PATIENCE:?}; see {}", log.display());
+            if began.elapsed() > TIMEOUT {
+                bail!("it is not ready after {TIMEOUT:?}; see {}", log.display());
             }
             tokio::time::sleep(ASK_EVERY).await;
         }
@@ -132,7 +132,7 @@ impl Server {
     /// Stops the process properly.
     pub(super) async fn stop(mut self) -> Result<()> {
         self.signal(Signal::SIGTERM)?;
-        let ended = timeout(PATIENCE, self.process.wait()).await;
+        let ended = timeout(TIMEOUT, self.process.wait()).await;
         let status = ended.context("it does not end")??;
         ensure!(
             status.success(),

@@ -3,8 +3,8 @@
 //! events are measured in wall-clock time, so run it on an idle machine.
 
 use coordinator::scheduler::{
-    Decision, Defences, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Refereed, Scheduler,
-    SchedulerConfig, SeatRef, Standing, TaskSet,
+    Decision, Defences, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Refereed, Reputation,
+    Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::Policy;
@@ -152,10 +152,10 @@ impl World {
             engines: 1,
             machine: 0,
             pools: Vec::new(),
-            standing: if self.size.are_known && number.is_multiple_of(2) {
-                Standing::trusted()
+            reputation: if self.size.are_known && number.is_multiple_of(2) {
+                Reputation::trusted()
             } else {
-                Standing::default()
+                Reputation::default()
             },
         };
         self.tell(&mut costs.joins, Event::NodeJoined(info));

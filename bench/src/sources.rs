@@ -14,7 +14,7 @@ use serde::Serialize;
 use shared::api::programs::ProgramView;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
-use shared::job::Reuse;
+use shared::job::ReuseMode;
 use shared::job::split::SplitSpec;
 use shared::ledger::entry::done::Done;
 use shared::source::next_version::{Changes, next_version};
@@ -36,7 +36,7 @@ const TRUST: u8 = 3;
 /// Length of a line, bytes. Each line is a chunk.
 const LINE_BYTES: u64 = 64;
 /// Timeout for the entry that ends a complete job to be under the newest checkpoint.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 /// Pause between two looks at the checkpoint.
 const PAUSE: Duration = Duration::from_millis(50);
 
@@ -139,12 +139,12 @@ pub(crate) async fn run(options: &Options) -> Result<Figures> {
     };
     let first = lines(chunks, 0);
     let first = Box::pin(publish(&measurement.client, &folder, &first)).await?;
-    measurement.compute(&first, Reuse::Full).await?;
+    measurement.compute(&first, ReuseMode::Full).await?;
     let second = lines(chunks, new);
     let second = Box::pin(publish(&measurement.client, &folder, &second)).await?;
-    let reused = measurement.compute(&second, Reuse::Full).await?;
+    let reused = measurement.compute(&second, ReuseMode::Full).await?;
     ensure!(reused.taken > 0, "no result was used again");
-    let fresh = measurement.compute(&second, Reuse::Fresh).await?;
+    let fresh = measurement.compute(&second, ReuseMode::Fresh).await?;
     measurement.server.stop().await?;
     Ok(Figures {
         options: *options,
@@ -165,7 +165,7 @@ struct Measurement {
 
 impl Measurement {
     /// Runs a job over a version, with new volunteers.
-    async fn compute(&mut self, version: &VerifiedSource, reuse: Reuse) -> Result<Run> {
+    async fn compute(&mut self, version: &VerifiedSource, reuse: ReuseMode) -> Result<Run> {
         let Options {
             volunteers,
             task_ms,
@@ -178,7 +178,7 @@ impl Measurement {
         job::wait(&self.client, job).await?;
         let seconds = began.elapsed().as_secs_f64();
         let runs = volunteers.stop().await?.assignments;
-        let added = timeout(PATIENCE, self.new_entries(job)).await;
+        let added = timeout(TIMEOUT, self.new_entries(job)).await;
         let added = added.context("the end of the job is not on the ledger")??;
         let view = self.client.job(job).await?;
         Ok(Run {

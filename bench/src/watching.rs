@@ -13,9 +13,9 @@ use crate::table::{row, write_rows};
 use anyhow::{Context as _, Result, ensure};
 use platform::remote::address::Address;
 use serde::Serialize;
-use shared::api::public::SetFace;
+use shared::api::public::SetListing;
 use shared::ids::JobId;
-use shared::job::{Face, Shown};
+use shared::job::{Listing, Shown};
 use std::cell::Cell;
 use std::fmt::{self, Display, Formatter};
 use std::path::{Path, PathBuf};
@@ -172,7 +172,7 @@ impl Computing {
 
 /// Shows the job and its result to everybody.
 async fn show(client: &ApiClient, job_id: JobId) -> Result<()> {
-    let face = Face {
+    let listing = Listing {
         job_id,
         time_ms: client.now(),
         shown: Shown::Result,
@@ -181,8 +181,8 @@ async fn show(client: &ApiClient, job_id: JobId) -> Result<()> {
         purpose: String::new(),
     };
     let key = client.key().context("the submitter has no key")?;
-    let face = face.sign(client.chain(), key)?;
-    client.set_face(job_id, &SetFace { face }).await?;
+    let listing = listing.sign(client.chain(), key)?;
+    client.set_listing(job_id, &SetListing { listing }).await?;
     Ok(())
 }
 

@@ -3,10 +3,10 @@
 
 mod block;
 mod entry;
+mod error;
 mod fetch;
 mod head;
 mod restored;
-mod trouble;
 mod verified;
 pub mod whole;
 
@@ -31,7 +31,7 @@ pub async fn answer(question: Question, kept: Option<PinnedLedger>) -> Answer {
             head,
             before,
             limit,
-        } => block::read_listing(&head, before, limit)
+        } => block::read_block_page(&head, before, limit)
             .await
             .map(Found::Blocks),
         Question::Block { head, height } => {
@@ -41,11 +41,11 @@ pub async fn answer(question: Question, kept: Option<PinnedLedger>) -> Answer {
         Question::Entry { view, before } => match kept {
             Some(kept) => {
                 let mut check = entry::EntryCheck::new(*view, kept, before);
-                let (steps, trouble) = check.run().await;
+                let (steps, error) = check.run().await;
                 keeps = check.keeps().map(Box::new);
-                Ok(Found::Entry(steps, trouble))
+                Ok(Found::Entry(steps, error))
             }
-            None => trouble::broken(
+            None => error::broken(
                 "policy_text",
                 "this browser keeps nothing, so nothing is pinned",
             ),

@@ -8,7 +8,7 @@ mod counter;
 mod guest_view;
 mod run;
 
-use crate::order::{FullOrder, FullReport, Report};
+use crate::run_request::{FullReport, FullRequest, Report};
 use counter::Counter;
 use guest_view::GuestView;
 use js_sys::Uint8Array;
@@ -47,15 +47,15 @@ thread_local! {
     static INSIDE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Handles orders from the worker that started this one.
+/// Handles requests from the worker that started this one.
 pub fn start() {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else {
         return; // only a worker can be a sandbox
     };
     let port = scope.clone();
     let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
-        let report = match FullOrder::read(&event.data()) {
-            Some((bridge, order)) => run::run(&bridge, order),
+        let report = match FullRequest::read(&event.data()) {
+            Some((bridge, request)) => run::run(&bridge, request),
             None => unable(UnableReason::Engine),
         };
         let posted = report

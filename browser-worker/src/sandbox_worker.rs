@@ -1,9 +1,9 @@
-//! Starts and controls a sandbox worker. It runs one order at a time and can be ended at any
+//! Starts and controls a sandbox worker. It runs one request at a time and can be ended at any
 //! instruction.
 
 use crate::fetch::{self, FetchError};
-use crate::order::{FullOrder, FullReport};
 use crate::program::{ProgramError, compile};
+use crate::run_request::{FullReport, FullRequest};
 use crate::wasi_bridge;
 use crate::worker_files::address;
 use shared::guest::module_check::MAX_MODULE_BYTES;
@@ -69,14 +69,14 @@ impl SandboxWorker {
     /// Starts a sandbox. `on_news` is called with each of its messages.
     pub fn start(
         kit: &SandboxKit,
-        on_news: impl Fn(FromSandbox) + 'static,
+        on_event: impl Fn(FromSandbox) + 'static,
     ) -> Result<Self, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         options.set_name("sandbox");
         let worker = Worker::new_with_options(&kit.script, &options)?;
-        let on_news = Rc::new(on_news);
-        let on_report = Rc::clone(&on_news);
+        let on_event = Rc::new(on_event);
+        let on_report = Rc::clone(&on_event);
         let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
             on_report(match FullReport::read(&event.data()) {
                 Some(report) => FromSandbox::Report(report),
@@ -87,7 +87,7 @@ impl SandboxWorker {
             event.prevent_default();
             // A script that fails sends an `ErrorEvent`. One that did not load sends a plain
             // `Event`.
-            on_news(match event.dyn_into::<ErrorEvent>() {
+            on_event(match event.dyn_into::<ErrorEvent>() {
                 Ok(error) => FromSandbox::Broken(error.message()),
                 Err(_) => FromSandbox::NotLoaded,
             });
@@ -103,9 +103,9 @@ impl SandboxWorker {
         })
     }
 
-    /// Sends an order. Exactly one message follows, unless the sandbox is dropped first.
-    pub fn run(&self, order: &FullOrder) -> Result<(), JsValue> {
-        let (message, moved) = order
+    /// Sends a request. Exactly one message follows, unless the sandbox is dropped first.
+    pub fn run(&self, request: &FullRequest) -> Result<(), JsValue> {
+        let (message, moved) = request
             .message(&self.bridge)
             .ok_or("the order cannot be written")?;
         self.worker.post_message_with_transfer(&message, &moved)

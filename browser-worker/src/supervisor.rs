@@ -22,14 +22,14 @@ mod work;
 use crate::keys::{KeyError, ProfileKey};
 use crate::sandbox_worker::{FromSandbox, KitError, SandboxKit};
 use input_cache::Prepared;
-use lock::LockNews;
+use lock::LockEvent;
 use port::Port;
 use shared::ids::{Digest, SeatNonce};
 use shared::page::volunteer::{FromSupervisor, NameState, TabCommand, ToSupervisor};
 use shared::volunteer::Event;
 use shared::volunteer::protocol::UnableReason;
 use shell::Shell;
-use socket::SocketNews;
+use socket::SocketEvent;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -49,13 +49,13 @@ enum Fact {
     Jobs(bool),
     /// The submitter's key of this profile has changed.
     OwnerChanged,
-    Lock(LockNews),
+    Lock(LockEvent),
     /// The key was loaded, with the origin of the ledger that was joined last.
     Key(Result<(ProfileKey, Option<String>), KeyError>),
     /// The files of the sandbox were loaded.
     Kit(Result<SandboxKit, KitError>),
     /// An event of the socket with this number.
-    Socket(u32, SocketNews),
+    Socket(u32, SocketEvent),
     /// An event for the state machine.
     Machine(Event),
     /// An assignment is ready to run, or could not be prepared.

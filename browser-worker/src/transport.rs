@@ -12,12 +12,12 @@ use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::http_auth::{Credentials, Http};
 use shared::ids::{ChainId, Signature, SubmitterKey, UnixMs};
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use std::cell::Cell;
 use std::time::Duration;
 use submitter::call::{Call, Caller};
 use submitter::error::ClientError;
-use submitter::transport::{Answer, Broken, Header, Patience, Transport, signed_headers};
+use submitter::transport::{Answer, Broken, Header, RetryLimit, Transport, signed_headers};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -166,7 +166,7 @@ impl Transport for FetchTransport {
         };
         match key.sign(message).await {
             Ok(signature) => Ok(Some(signature)),
-            Err(error) => Err(Trouble::new(TroubleCode::Key, error.to_string()).into()),
+            Err(error) => Err(PageError::new(ErrorCode::Key, error.to_string()).into()),
         }
     }
 
@@ -178,8 +178,8 @@ impl Transport for FetchTransport {
         "the address of this page".to_owned()
     }
 
-    fn patience(&self) -> Patience {
-        Patience {
+    fn retry_limit(&self) -> RetryLimit {
+        RetryLimit {
             time: Duration::ZERO,
             tries: TRIES,
         }
@@ -201,7 +201,7 @@ impl Transport for FetchTransport {
     }
 
     fn random_bytes<const N: usize>(&self) -> Result<[u8; N], ClientError> {
-        let none = || Trouble::new(TroubleCode::Browser, "there is no randomness");
+        let none = || PageError::new(ErrorCode::Browser, "there is no randomness");
         Ok(random_bytes().ok_or_else(none)?)
     }
 }
@@ -233,7 +233,7 @@ impl Drop for FetchAnswer {
 }
 
 fn no_key() -> ClientError {
-    Trouble::new(TroubleCode::NoKey, "there is no submitter key").into()
+    PageError::new(ErrorCode::NoKey, "there is no submitter key").into()
 }
 
 /// Browsers do not say whether the coordinator has received the request.

@@ -8,17 +8,17 @@ use shared::ids::Signature;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-/// Handles orders one after another. Each answer has the names of the good signatures.
+/// Handles batches one after another. Each answer has the names of the good signatures.
 pub fn start() {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else {
         return; // only a worker can be a verifier
     };
     let port = scope.clone();
     let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
-        let order = event.data().dyn_into::<Uint8Array>();
-        let order = order.map_or_else(|_| Vec::new(), |order| order.to_vec());
+        let batch = event.data().dyn_into::<Uint8Array>();
+        let batch = batch.map_or_else(|_| Vec::new(), |batch| batch.to_vec());
         // Posting bytes does not fail.
-        let _ = port.post_message(&Uint8Array::from(good_names(&order).as_slice()));
+        let _ = port.post_message(&Uint8Array::from(good_names(&batch).as_slice()));
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     on_message.forget(); // it lives as long as the worker
@@ -28,23 +28,23 @@ pub fn start() {
 
 /// Encodes signatures to verify: each as key, signature, length of the message in four bytes, and
 /// message.
-pub fn order(signed: &[Signed]) -> Vec<u8> {
-    let mut order = Vec::new();
+pub fn batch(signed: &[Signed]) -> Vec<u8> {
+    let mut batch = Vec::new();
     for one in signed {
         let length = u32::try_from(one.message.len()).unwrap_or(u32::MAX);
-        order.extend_from_slice(&one.key);
-        order.extend_from_slice(&one.signature.0);
-        order.extend_from_slice(&length.to_be_bytes());
-        order.extend_from_slice(&one.message);
+        batch.extend_from_slice(&one.key);
+        batch.extend_from_slice(&one.signature.0);
+        batch.extend_from_slice(&length.to_be_bytes());
+        batch.extend_from_slice(&one.message);
     }
-    order
+    batch
 }
 
-/// Names of the good signatures in an order, one after another.
-fn good_names(mut order: &[u8]) -> Vec<u8> {
+/// Names of the good signatures in a batch, one after another.
+fn good_names(mut batch: &[u8]) -> Vec<u8> {
     let mut names = Vec::new();
-    while let Some((one, rest)) = first(order) {
-        order = rest;
+    while let Some((one, rest)) = first(batch) {
+        batch = rest;
         if Strict.verify(&one.key, &one.message, &one.signature) {
             names.extend_from_slice(&signature_name(&one.key, &one.message, &one.signature).0);
         }
@@ -52,9 +52,9 @@ fn good_names(mut order: &[u8]) -> Vec<u8> {
     names
 }
 
-/// Decodes the first signature of an order. Returns it with the rest.
-fn first(order: &[u8]) -> Option<(Signed, &[u8])> {
-    let (key, rest) = order.split_first_chunk()?;
+/// Decodes the first signature of a batch. Returns it with the rest.
+fn first(batch: &[u8]) -> Option<(Signed, &[u8])> {
+    let (key, rest) = batch.split_first_chunk()?;
     let (signature, rest) = rest.split_first_chunk()?;
     let (length, rest) = rest.split_first_chunk()?;
     let length = usize::try_from(u32::from_be_bytes(*length)).ok()?;
@@ -86,10 +86,10 @@ mod tests {
         let mut all: Vec<Signed> = (0..5).map(signed).collect();
         all[1].message[3] ^= 1;
         all[3].signature.0[40] ^= 1;
-        let names = good_names(&order(&all));
+        let names = good_names(&batch(&all));
         let name = |one: &Signed| signature_name(&one.key, &one.message, &one.signature);
         let good: Vec<u8> = [0, 2, 4].iter().flat_map(|at| name(&all[*at]).0).collect();
         assert_eq!(names, good);
-        assert!(good_names(&order(&all)[..70]).is_empty(), "half an order");
+        assert!(good_names(&batch(&all)[..70]).is_empty(), "half an order");
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::checker::READY;
 use crate::fetch::{self, FetchError};
-use crate::verifier::order;
+use crate::verifier::batch;
 use crate::worker_files::address;
 use js_sys::{Array, Function, Promise, Uint8Array};
 use shared::crypto::Signed;
@@ -56,7 +56,7 @@ impl Verifiers {
         all.map(Self).map_err(|_| VerifiersError::Browser)
     }
 
-    /// Number of orders that keep all workers busy.
+    /// Number of batches that keep all workers busy.
     pub const fn window(&self) -> usize {
         self.0.len().saturating_mul(2).saturating_add(1)
     }
@@ -64,13 +64,17 @@ impl Verifiers {
     /// Names of the good signatures. If a worker fails, names are missing, so callers must verify
     /// those signatures themselves.
     pub async fn good_names(&self, signed: &[Signed]) -> Vec<Digest> {
-        let idlest = self.0.iter().min_by_key(|verifier| verifier.orders.get());
+        let idlest = self.0.iter().min_by_key(|verifier| verifier.batches.get());
         let Some(verifier) = idlest.filter(|_| !signed.is_empty()) else {
             return Vec::new();
         };
-        verifier.orders.set(verifier.orders.get().saturating_add(1));
-        let names = verifier.ask(&order(signed)).await;
-        verifier.orders.set(verifier.orders.get().saturating_sub(1));
+        verifier
+            .batches
+            .set(verifier.batches.get().saturating_add(1));
+        let names = verifier.ask(&batch(signed)).await;
+        verifier
+            .batches
+            .set(verifier.batches.get().saturating_sub(1));
         let (names, _) = names.as_chunks::<32>();
         names.iter().copied().map(Digest).collect()
     }
@@ -85,8 +89,8 @@ struct Verifier {
     /// Resolves when the worker listens, or has failed.
     ready: Promise,
     waiting: Waiting,
-    /// Orders that were sent to the worker or will be.
-    orders: Cell<usize>,
+    /// Batches that were sent to the worker or will be.
+    batches: Cell<usize>,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(Event)>,
 }
@@ -138,14 +142,14 @@ impl Verifier {
             worker,
             ready,
             waiting,
-            orders: Cell::new(0),
+            batches: Cell::new(0),
             _on_message: on_message,
             _on_error: on_error,
         })
     }
 
-    /// Sends an order and returns the answer. It is empty if the worker has failed.
-    async fn ask(&self, order: &[u8]) -> Vec<u8> {
+    /// Sends a batch and returns the answer. It is empty if the worker has failed.
+    async fn ask(&self, batch: &[u8]) -> Vec<u8> {
         // Neither promise is ever rejected.
         let _ = JsFuture::from(self.ready.clone()).await;
         let answer = Promise::new(
@@ -156,11 +160,11 @@ impl Verifier {
                 }
             },
         );
-        let order = Uint8Array::from(order);
+        let batch = Uint8Array::from(batch);
         // Posting bytes does not fail.
         let _ = self
             .worker
-            .post_message_with_transfer(&order, &Array::of1(&order.buffer()));
+            .post_message_with_transfer(&batch, &Array::of1(&batch.buffer()));
         let answer = JsFuture::from(answer).await.ok();
         let answer = answer.and_then(|answer| answer.dyn_into::<Uint8Array>().ok());
         answer.map_or_else(Vec::new, |names| names.to_vec())

@@ -160,7 +160,7 @@ impl Leader {
             () = tasks.ended() => Ok(()),
             () = clean(store, &time, self.config.limits.keep_days) => Ok(()),
             () = copies::compare(store, lease, &time, self.config.copy_grace) => Ok(()),
-            () = crate::http::run_orders(api) => Ok(()),
+            () = crate::http::run_standing_jobs(api) => Ok(()),
             () = keep_time(store, &time) => Ok(()),
         };
         server.stop_taking_requests();

@@ -17,7 +17,6 @@ mod ledger_features;
 mod metrics;
 mod nodes;
 mod openapi;
-mod orders;
 mod origin;
 mod page;
 mod posted;
@@ -31,6 +30,7 @@ mod recent;
 mod respond;
 mod shares;
 mod sources;
+mod standing_jobs;
 mod start_job;
 mod status;
 mod token;
@@ -43,19 +43,19 @@ use jobs::progress::FollowedJob;
 use jobs::proof::BundleKey;
 use jobs::results::ResultsKey;
 pub use openapi::document;
-pub use orders::intake::run_orders;
 pub use posting::approval_code;
 use programs::RewriteQueue;
 use recent::RecentAnswers;
 pub use server::hosts::Hosts;
 pub use server::trusted_proxy::TrustedProxy;
 use shares::PublicShares;
+pub use standing_jobs::intake::run_standing_jobs;
 pub use storage_node::reads::{HasLedgerReads, LedgerReads};
 pub use token::{OwnToken, mint as mint_token};
 
 use crate::hub::Hub;
 use crate::sealer::StorageMembership;
-use crate::standing_jobs::events::OrderNews;
+use crate::standing_jobs::events::Notifier;
 use crate::store::{Lease, Store, StoreError};
 use axum::Router;
 use axum::middleware::from_fn_with_state;
@@ -63,10 +63,10 @@ use bundle::web::Behind;
 use platform::clock::Clock;
 use server::forwarded::{self, TrustedProxies};
 use server::nonces::Nonces;
-use server::places::Places;
 use server::problem;
 use server::rate::RateLimit;
 use server::request_body::BodyMemory;
+use server::slots::Slots;
 use shared::api::Page;
 use shared::api::problem::ProblemCode;
 use shared::api::public::PublicJob;
@@ -87,7 +87,7 @@ const MAX_STREAMS: usize = 4096;
 const MAX_STREAMS_PER_CALLER: usize = 64;
 /// Memory for jobs whose progress somebody follows, bytes.
 const FOLLOWED_BYTES: u64 = 256 << 20;
-/// Jobs whose face and link are kept.
+/// Jobs whose listing and link are kept.
 const MAX_AUDIENCES: u64 = 256;
 /// Memory for pages of results that visitors share, bytes, and the same for their proof bundles.
 /// That is room for some 40,000 small results.
@@ -161,7 +161,7 @@ pub struct Api {
     rate: RateLimit,
     /// Done once a request has come through a proxy that does not say so.
     silent_proxy: Once,
-    streams: Arc<Places<String>>,
+    streams: Arc<Slots<String>>,
     bodies: BodyMemory,
     rewriting: RewriteQueue,
     followed: RecentAnswers<JobId, FollowedJob>,
@@ -172,7 +172,7 @@ pub struct Api {
     public_jobs: RecentAnswers<String, Option<Page<PublicJob>>>,
     last_day: RecentAnswers<(), DayCounts>,
     shares: PublicShares,
-    order_news: OrderNews,
+    standing_events: Notifier,
 }
 
 impl Api {
@@ -201,7 +201,7 @@ impl Api {
             nonces: Nonces::of_submitters(),
             rate: RateLimit::default(),
             silent_proxy: Once::new(),
-            streams: Places::new(MAX_STREAMS, MAX_STREAMS_PER_CALLER),
+            streams: Slots::new(MAX_STREAMS, MAX_STREAMS_PER_CALLER),
             bodies: BodyMemory::new(PROVEN_BODIES_MIB, UNPROVEN_BODIES_MIB),
             rewriting: RewriteQueue::default(),
             followed: RecentAnswers::new(FOLLOWED_BYTES),
@@ -212,7 +212,7 @@ impl Api {
             public_jobs: RecentAnswers::new(MAX_PUBLIC_PAGES),
             last_day: RecentAnswers::new(1),
             shares: PublicShares::default(),
-            order_news: OrderNews::default(),
+            standing_events: Notifier::default(),
         })
     }
 
@@ -304,7 +304,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(jobs::failures::failures))
         .routes(routes!(jobs::events::events))
         .routes(routes!(jobs::cancel::cancel))
-        .routes(routes!(jobs::face::set))
+        .routes(routes!(jobs::listing::set))
         .routes(routes!(jobs::link::get, jobs::link::set))
         // Shared data: everyone, readers and owners
         .routes(routes!(sources::list::list, sources::publish::publish))
@@ -316,13 +316,19 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(sources::access::access))
         .routes(routes!(sources::events::events))
         .routes(routes!(sources::grants::allow))
-        .routes(routes!(sources::wishes::list, sources::wishes::ask))
-        .routes(routes!(sources::wishes::decline))
+        .routes(routes!(
+            sources::access_requests::list,
+            sources::access_requests::ask
+        ))
+        .routes(routes!(sources::access_requests::decline))
         .routes(routes!(sources::take_down::take_down))
         // Standing jobs
-        .routes(routes!(orders::list::list, orders::post::post))
-        .routes(routes!(orders::one::one))
-        .routes(routes!(orders::cancel::cancel))
+        .routes(routes!(
+            standing_jobs::list::list,
+            standing_jobs::post::post
+        ))
+        .routes(routes!(standing_jobs::one::one))
+        .routes(routes!(standing_jobs::cancel::cancel))
         // Admins
         .routes(routes!(admin::tokens::list, admin::tokens::create))
         .routes(routes!(admin::tokens::revoke))

@@ -25,14 +25,14 @@ mod node_kinds;
 mod outputs;
 mod program_speed;
 mod referee_run;
+mod reputation_record;
 mod reuse;
 mod route;
-mod standing_record;
 mod tasks;
 mod verify;
 mod void_certificate;
 
-pub use standing_record::{node_standing, with_ban};
+pub use reputation_record::{node_reputation, with_ban};
 pub use tasks::HubTasks;
 
 use crate::scheduler::{Network, NodeId, Scheduler, SchedulerConfig};

@@ -54,20 +54,20 @@ pub fn warn_of(problem: &str) {
 
 /// Runs the task in another process, for at most the time `most`. Dropping the future kills that
 /// process.
-pub async fn ask(order: &RefereeTask, most: Duration) -> Result<RefereeResult> {
-    let order = postcard::to_extend(order, Vec::new())?;
-    let report = exchange(start()?, &order, most).await?;
+pub async fn ask(request: &RefereeTask, most: Duration) -> Result<RefereeResult> {
+    let request = postcard::to_extend(request, Vec::new())?;
+    let report = exchange(start()?, &request, most).await?;
     Ok(postcard::from_bytes(&report)?)
 }
 
-/// Gives the process its order and reads its report.
-async fn exchange(mut child: Child, order: &[u8], most: Duration) -> Result<Vec<u8>> {
+/// Gives the process its request and reads its report.
+async fn exchange(mut child: Child, request: &[u8], most: Duration) -> Result<Vec<u8>> {
     let mut stdin = child.stdin.take().context("its input is ours")?;
     let mut stdout = child.stdout.take().context("its output is ours")?;
     let mut report = Vec::new();
     let run = async {
-        // This cannot block both sides: the process reads the whole order before it writes.
-        let written = stdin.write_all(order).await;
+        // This cannot block both sides: the process reads the whole request before it writes.
+        let written = stdin.write_all(request).await;
         drop(stdin);
         stdout.read_to_end(&mut report).await?;
         Ok::<_, io::Error>((child.wait().await?, written))
@@ -97,15 +97,15 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_process_that_ends_before_it_has_read_its_order_is_named_by_its_exit_status() {
+    async fn a_process_that_ends_before_it_has_read_its_request_is_named_by_its_exit_status() {
         let ends = Command::new("sh")
             .args(["-c", "exit 3"])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn();
         // More than a pipe holds.
-        let order = vec![0; 8 << 20];
-        let error = exchange(ends.unwrap(), &order, Duration::from_mins(1)).await;
+        let request = vec![0; 8 << 20];
+        let error = exchange(ends.unwrap(), &request, Duration::from_mins(1)).await;
         let error = error.unwrap_err().to_string();
         assert!(error.contains("exit status: 3"), "{error}");
     }

@@ -38,15 +38,15 @@ pub use effect::{Accepted, Contradicted, Decision, DoubleVote, Effect, Failed, L
 pub use event::{CaseId, Event, Network, NodeId, NodeInfo, Refereed, SeatRef};
 pub use event_log::{EventLog, Replay, ReplayError};
 pub use jobs::{JobPlan, TaskSet};
-pub use reputation::{Source, Standing};
+pub use reputation::{Reputation, Source};
 pub use view::Counters;
 
 use disputes::{Disputes, TieBreaks};
 use draw::Draw;
 use jobs::{Jobs, Recounts};
 use nodes::Roster;
-use reputation::{Conduct, Reputation};
-use seats::{Lendings, Pauses, ReturnReason};
+use reputation::{Conduct, Reputations};
+use seats::{Assignments, Pauses, ReturnReason};
 use shadows::HeldBack;
 use shared::ids::{NodeKey, UnixMs};
 use verdicts::OutputRequests;
@@ -66,21 +66,21 @@ pub struct Scheduler {
     ranks_changed: bool,
     jobs: Jobs,
     recounts: Recounts,
-    lendings: Lendings,
+    assignments: Assignments,
     pauses: Pauses,
     outputs: OutputRequests,
     held_back: HeldBack,
     disputes: Disputes,
     tie_breaks: TieBreaks,
-    reputation: Reputation,
+    reputations: Reputations,
     counters: Counters,
     /// While true, no new task starts: too many decided ones wait for the storage quorum.
     held: bool,
     /// Time of the last [`Event::StoreFailed`].
     store_failed_at: Option<UnixMs>,
-    /// Seats that the current event may still lend to nodes that did not ask for work. Bounds the
+    /// Seats that the current event may still assign to nodes that did not ask for work. Bounds the
     /// time that one event takes.
-    may_lend: usize,
+    may_assign: usize,
 }
 
 impl Scheduler {
@@ -94,17 +94,17 @@ impl Scheduler {
             ranks_changed: false,
             jobs: Jobs::default(),
             recounts: Recounts::default(),
-            lendings: Lendings::default(),
+            assignments: Assignments::default(),
             pauses: Pauses::default(),
             outputs: OutputRequests::default(),
             held_back: HeldBack::default(),
             disputes: Disputes::default(),
             tie_breaks: TieBreaks::default(),
-            reputation: Reputation::new(config.defences.reputation),
+            reputations: Reputations::new(config.defences.reputation),
             counters: Counters::default(),
             held: false,
             store_failed_at: None,
-            may_lend: 0,
+            may_assign: 0,
             config,
         }
     }
@@ -112,7 +112,7 @@ impl Scheduler {
     /// Handles an event. `now` must never go back.
     pub fn on_event(&mut self, now: UnixMs, event: Event) {
         self.now = now;
-        self.may_lend = seats::LENT_AT_ONCE;
+        self.may_assign = seats::ASSIGNED_AT_ONCE;
         match event {
             Event::JobAdded(plan) => self.job_added(plan),
             Event::JobEnded { job } => self.job_ended(job),
@@ -146,7 +146,7 @@ impl Scheduler {
                 nonce,
                 reason,
             } => {
-                if self.is_lent_to(nonce, node) {
+                if self.is_assigned_to(nonce, node) {
                     self.take_back(nonce, ReturnReason::Unable(reason));
                 }
             }
@@ -156,7 +156,7 @@ impl Scheduler {
             Event::Committed { job, task } => self.committed(job, task),
             Event::Refereed { case, result, .. } => self.refereed(case, result),
             Event::Voided { job, task } => self.voided(job, task),
-            Event::Stand { key, standing } => self.replace_standing(&key, standing),
+            Event::Stand { key, reputation } => self.replace_reputation(&key, reputation),
             Event::Pools { key, pools } => self.regroup(&key, pools),
             Event::Held(held) => self.set_held(held),
             Event::StoreFailed => self.store_failed_at = Some(now),
@@ -182,7 +182,7 @@ impl Scheduler {
         self.expire_held_back();
         self.expire_tie_breaks();
         self.end_pauses();
-        self.lendings.forget_cancelled(self.now);
+        self.assignments.forget_cancelled(self.now);
         self.expire_rests();
         self.check_jobs();
         self.run_tail();

@@ -28,7 +28,7 @@ pub use features::Without;
 pub use founding::{Change, LedgerPolicy, LinkedPolicy, NewMember, Seat};
 pub use health::{NodeHealth, StorageHealth};
 pub use keys::LedgerKeys;
-pub use rebuilding::{RebuildError, Rebuilding, Rebuilt, StandingWithBan};
+pub use rebuilding::{RebuildError, Rebuilding, Rebuilt, ReputationWithBan};
 
 use crate::store::{Dropped, Lease, Store, StoreError, Stored};
 use block::Block;
@@ -52,7 +52,7 @@ use tokio_util::sync::CancellationToken;
 /// Jobs are told that they wait for the storage nodes after this time.
 const LATE: Duration = Duration::from_secs(3);
 /// Answers of storage nodes that may wait for the sealer.
-const NEWS: usize = 1024;
+const MAX_ANSWERS: usize = 1024;
 
 #[derive(Debug, Clone)]
 pub struct SealerConfig {
@@ -174,7 +174,7 @@ pub struct Sealer {
     /// Certificates of all blocks that hold a Policy. Every heartbeat carries them.
     policy_certificates: Vec<Certificate>,
     replicators: Vec<Replicator>,
-    news: mpsc::Receiver<NodeAnswer>,
+    answers: mpsc::Receiver<NodeAnswer>,
     copying: InputCopier,
     /// Time since which entries wait for the next block.
     pending_since: Option<Instant>,
@@ -206,7 +206,7 @@ impl Sealer {
             members,
         } = founding;
         keys.check(&policy)?;
-        let (tell, news) = mpsc::channel(NEWS);
+        let (tell, answers) = mpsc::channel(MAX_ANSWERS);
         let replicators = members
             .iter()
             .map(|member| {
@@ -241,7 +241,7 @@ impl Sealer {
             last_proof: None,
             policy_certificates: Vec::new(),
             replicators,
-            news,
+            answers,
             copying,
             pending_since: None,
             heartbeats,

@@ -7,8 +7,8 @@ mod publishing;
 pub(crate) mod writer;
 
 use crate::hub::Hub;
-use crate::store::{BlobInfo, JobRecord, JobStage, Lease, OrderRecord, Store, WhichSource};
-use events::OrderNews;
+use crate::store::{BlobInfo, JobRecord, JobStage, Lease, StandingJobRecord, Store, WhichSource};
+use events::Notifier;
 use platform::clock::Clock;
 use server::problem::ApiError;
 use shared::ids::{ChainId, JobId, SourceId, SubmitterKey};
@@ -23,20 +23,20 @@ pub(crate) struct Context<'a, I> {
     pub(crate) lease: &'a Lease,
     pub(crate) clock: &'a Clock,
     pub(crate) chain: ChainId,
-    pub(crate) events: &'a OrderNews,
+    pub(crate) events: &'a Notifier,
     pub(crate) intake: &'a I,
 }
 
 /// Admits runs and versions by the same rules as those that a submitter posts.
 pub(crate) trait Intake {
     /// Queues a standing job for the ledger if its common file is there.
-    async fn begin_order(&self, order: &OrderRecord) -> Result<(), ApiError>;
+    async fn begin_standing(&self, standing: &StandingJobRecord) -> Result<(), ApiError>;
     async fn may_read(&self, source: &str, key: SubmitterKey) -> Result<bool, ApiError>;
     /// Checks and records a run over this version.
     async fn record_run(
         &self,
         run: &SignedJob,
-        of: &OrderRecord,
+        of: &StandingJobRecord,
         version: SourceId,
     ) -> Result<(), ApiError>;
     /// Queues a recorded run for the ledger.
@@ -58,11 +58,11 @@ pub(crate) trait Intake {
 
 /// Whether the run is complete, and what was published for the standing job does not have its
 /// outputs. They change when a result was wrong and its task is decided again.
-pub(crate) fn is_unpublished(order: &OrderRecord, run: &JobRecord) -> bool {
-    let is_published = order.published.is_some_and(|published| {
+pub(crate) fn is_unpublished(standing: &StandingJobRecord, run: &JobRecord) -> bool {
+    let is_published = standing.published.is_some_and(|published| {
         (published.job, published.taken_back) == (run.job.id, run.taken_back)
     });
-    run.stage == JobStage::Complete && order.order.publishes.is_some() && !is_published
+    run.stage == JobStage::Complete && standing.posted.publishes.is_some() && !is_published
 }
 
 /// Number of the version that a run reads.

@@ -28,13 +28,13 @@ mod ledger;
 mod meta;
 mod node;
 mod nonce;
-mod order;
 mod page;
 mod permission;
 mod pool;
 mod program;
 mod reuse;
 mod source;
+mod standing_job;
 mod target;
 mod token;
 
@@ -43,7 +43,7 @@ pub use audit::AuditRecord;
 pub use blob::upload::{BlobError, BlobWriter, PIECE_BYTES};
 pub use blob::{BlobInfo, INLINE_BYTES, Usage};
 pub use commit::{Commit, Committed, Decided, NewDecision, NewEvent, OutputPlace, TaskLogRecord};
-pub use connection::Patience;
+pub use connection::Timeouts;
 use connection::{Conn, Pool};
 pub use contradiction::ContradictionRecord;
 pub use decision::{DecisionRecord, TaskEnd, TaskOutput};
@@ -51,8 +51,8 @@ pub use event::EventRecord;
 pub use figures::StoreMetrics;
 pub use gc::GcReport;
 pub use job::blobs::{BlobRole, BlobUse};
-pub use job::face::{FaceRecord, PublicFilter};
 pub use job::helpers::Helpers;
+pub use job::listing::{ListingRecord, PublicFilter};
 pub use job::{JobAdded, JobClosed, JobEnd, JobRecord, JobStage, NewJob, SubsetRecord};
 pub use lease::Lease;
 pub use ledger::{
@@ -60,7 +60,6 @@ pub use ledger::{
     NextBlock, PolicyRecord, Queued, QueuedFact, Stored, StoredTask, Voided,
 };
 pub use node::{NodeDelta, NodeRow};
-pub use order::{NewOrder, OrderRecord, OrderStage, PublishedRun, WhichOrders};
 pub use page::Page;
 pub use permission::{Permission, PermissionKind};
 pub use program::{ProgramAdded, ProgramRecord};
@@ -74,6 +73,9 @@ pub use source::{
 };
 use sqlx::any::AnyConnectOptions;
 use sqlx::{Any, AnyConnection, Connection as _};
+pub use standing_job::{
+    NewStandingJob, PublishedRun, StandingJobRecord, StandingJobStage, WhichStandingJobs,
+};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 use target::Dialect;
@@ -151,12 +153,12 @@ pub struct Store {
     /// Wakes the sealer when entries are queued.
     queue_grew: Arc<Notify>,
     /// Wakes those who follow sources.
-    source_news: Arc<watch::Sender<()>>,
+    source_changes: Arc<watch::Sender<()>>,
     /// Changes when somebody asks to read a source.
-    request_news: Arc<watch::Sender<()>>,
+    request_changes: Arc<watch::Sender<()>>,
     /// Wakes those who follow jobs when a program was published or withdrawn.
-    program_news: Arc<watch::Sender<()>>,
-    /// Number of writes to the faces and links of jobs.
+    program_status: Arc<watch::Sender<()>>,
+    /// Number of writes to the listings and links of jobs.
     audience_changes: Arc<AtomicU64>,
 }
 
@@ -214,13 +216,13 @@ const POSTGRES_RESERVED: u32 = 2;
 impl Store {
     /// Opens the database and migrates its tables. Creates the file of SQLite if it does not exist.
     pub async fn open(target: &StoreTarget) -> Result<Self> {
-        Self::open_with(target, Patience::default()).await
+        Self::open_with(target, Timeouts::default()).await
     }
 
     /// As [`Store::open`], with other timeouts.
-    pub async fn open_with(target: &StoreTarget, patience: Patience) -> Result<Self> {
+    pub async fn open_with(target: &StoreTarget, timeouts: Timeouts) -> Result<Self> {
         sqlx::any::install_default_drivers();
-        Self::connect(target, patience)
+        Self::connect(target, timeouts)
             .await
             .map_err(|reason| StoreError::Open {
                 target: target.to_string(),
@@ -229,7 +231,7 @@ impl Store {
             })
     }
 
-    async fn connect(target: &StoreTarget, patience: Patience) -> Result<Self, anyhow::Error> {
+    async fn connect(target: &StoreTarget, timeouts: Timeouts) -> Result<Self, anyhow::Error> {
         if let StoreTarget::Sqlite(path) = target {
             database::keep_private(path)?;
         }
@@ -237,7 +239,7 @@ impl Store {
         let dialect = target.dialect();
         let limit = match dialect {
             Dialect::Sqlite => None,
-            Dialect::Postgres => Some(patience.statement),
+            Dialect::Postgres => Some(timeouts.statement),
         };
         // A pool would retry until its timeout. A single connection reports at once what is wrong.
         let first = async {
@@ -267,7 +269,7 @@ impl Store {
                 (writer, readers(SQLITE_READERS), reserve)
             }
             Dialect::Postgres => {
-                let pool_of = |count| Pool::postgres(options.clone(), count, patience);
+                let pool_of = |count| Pool::postgres(options.clone(), count, timeouts);
                 let pool = pool_of(POSTGRES_CONNECTIONS);
                 target::POSTGRES_MIGRATIONS
                     .run(pool.inner())
@@ -290,9 +292,9 @@ impl Store {
             probe: Arc::default(),
             abandoned: Arc::default(),
             queue_grew: Arc::default(),
-            source_news: Arc::default(),
-            request_news: Arc::default(),
-            program_news: Arc::default(),
+            source_changes: Arc::default(),
+            request_changes: Arc::default(),
+            program_status: Arc::default(),
             audience_changes: Arc::default(),
         })
     }

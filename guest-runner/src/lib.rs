@@ -20,7 +20,7 @@ mod watch;
 mod tests;
 
 pub use jit::{Interruption, config as jit_config};
-pub use processes::run_orders;
+pub use processes::serve_requests;
 pub use run::{RunEnd, RunSpec};
 
 use interpreter::InterpretedInstance;
@@ -36,7 +36,7 @@ use threads::Threads;
 use tiers::Tiers;
 use watch::RunWatchdog;
 
-/// Command of this binary that calls [`run_orders`].
+/// Command of this binary that calls [`serve_requests`].
 const GUEST_COMMAND: &str = "guest";
 
 /// What runs programs.
@@ -140,7 +140,7 @@ impl Engine {
 
     /// An engine that runs guests of one stage in confined processes of this program, one for each
     /// guest that runs at the same time. `slots` is how many of them there usually are. Only for a
-    /// binary whose command `guest` calls [`run_orders`].
+    /// binary whose command `guest` calls [`serve_requests`].
     pub fn in_processes(
         choice: EngineChoice,
         stage: Stage,

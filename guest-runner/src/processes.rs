@@ -15,7 +15,7 @@ use crate::jit::LazyJit;
 use crate::watch::RunWatchdog;
 use crate::{EngineChoice, GuestError, RunEnd, RunSpec};
 use guest_process::{GuestProcess, ProcessError};
-pub use serving::run_orders;
+pub use serving::serve_requests;
 use shared::guest::argv::Stage;
 use shared::ids::Digest;
 use shared::volunteer::protocol::UnableReason;
@@ -30,7 +30,7 @@ const MIN_IDLE: usize = 4;
 /// The processes of an engine.
 #[derive(Debug)]
 pub(crate) struct Processes {
-    /// Arguments that make this program call [`run_orders`].
+    /// Arguments that make this program call [`serve_requests`].
     args: &'static [&'static str],
     choice: EngineChoice,
     is_memory_limited: bool,
@@ -106,7 +106,11 @@ impl Processes {
     /// Makes the newest idle process send machine code unasked, as one that a guest controls could.
     #[cfg(test)]
     pub(crate) fn provoke_machine_code(&self, module: &[u8]) {
-        self.idle().last_mut().unwrap().order_code(module).unwrap();
+        self.idle()
+            .last_mut()
+            .unwrap()
+            .request_code(module)
+            .unwrap();
     }
 
     /// Ids of the idle processes.

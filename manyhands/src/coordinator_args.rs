@@ -21,7 +21,7 @@ const ADMIN_TOKEN: &str = "admin.token";
 /// File with the submitter key in the data directory.
 const SUBMITTER_KEY: &str = "submitter.key";
 /// Retry an unreachable coordinator this long when a user waits for a quick answer.
-pub(super) const SHORT_PATIENCE: Duration = Duration::from_secs(2);
+pub(super) const SHORT_RETRY_TIME: Duration = Duration::from_secs(2);
 
 /// Options of every command that talks to a coordinator.
 #[derive(Debug, Clone, Args)]
@@ -78,11 +78,11 @@ pub(super) struct Session {
 }
 
 impl Session {
-    /// Makes calls retry for `patience`, so that they survive a restart of the coordinator. Has no
-    /// effect once the client is shared.
-    pub(super) fn retry_for(&mut self, patience: Duration) {
+    /// Makes calls retry for `retry_time`, so that they survive a restart of the coordinator. Has
+    /// no effect once the client is shared.
+    pub(super) fn retry_for(&mut self, retry_time: Duration) {
         if let Some(client) = Arc::get_mut(&mut self.client) {
-            client.set_patience(patience);
+            client.set_retry_time(retry_time);
         }
     }
 }
@@ -152,7 +152,7 @@ impl CoordinatorArgs {
 
     /// Connects without the submitter key.
     pub(super) async fn connect(&self, console: &Console) -> Result<Session> {
-        self.connect_with(None, SHORT_PATIENCE, console).await
+        self.connect_with(None, SHORT_RETRY_TIME, console).await
     }
 
     /// Connects to read what may be public: with the submitter key only if there is one.
@@ -162,37 +162,37 @@ impl CoordinatorArgs {
         } else {
             None
         };
-        self.connect_with(key, SHORT_PATIENCE, console).await
+        self.connect_with(key, SHORT_RETRY_TIME, console).await
     }
 
     /// Connects with the submitter key, created on first use, to post something signed.
     pub(super) async fn connect_to_post(&self, console: &Console) -> Result<Session> {
-        self.connect_with(Some(self.own_key()?), SHORT_PATIENCE, console)
+        self.connect_with(Some(self.own_key()?), SHORT_RETRY_TIME, console)
             .await
     }
 
     /// Connects to use existing jobs: with the submitter key, or with a token if there is no key.
     pub(super) async fn connect_as_submitter(&self, console: &Console) -> Result<Session> {
-        self.connect_with(self.key_to_read()?, SHORT_PATIENCE, console)
+        self.connect_with(self.key_to_read()?, SHORT_RETRY_TIME, console)
             .await
     }
 
-    /// Like [`connect_as_submitter`](Self::connect_as_submitter), but retries for `patience`, to
+    /// Like [`connect_as_submitter`](Self::connect_as_submitter), but retries for `retry_time`, to
     /// survive a restart of the coordinator.
     pub(super) async fn connect_with_retries(
         &self,
-        patience: Duration,
+        retry_time: Duration,
         console: &Console,
     ) -> Result<Session> {
-        self.connect_with(self.key_to_read()?, patience, console)
+        self.connect_with(self.key_to_read()?, retry_time, console)
             .await
     }
 
-    /// Connects to the server of a link, with that link instead of a key. Retries for `patience`.
+    /// Connects to the server of a link, with that link instead of a key. Retries for `retry_time`.
     pub(super) async fn connect_by_link(
         &self,
         shared: &SharedPage,
-        patience: Duration,
+        retry_time: Duration,
         console: &Console,
     ) -> Result<Session> {
         let settings = Settings {
@@ -202,7 +202,7 @@ impl CoordinatorArgs {
             token: Some(shared.link.clone()),
             token_for_all: true,
             token_looked_in: PathBuf::new(),
-            patience,
+            retry_time,
             notice: console.notice(),
         };
         self.open(settings, console).await
@@ -211,7 +211,7 @@ impl CoordinatorArgs {
     async fn connect_with(
         &self,
         key: Option<SecretKey>,
-        patience: Duration,
+        retry_time: Duration,
         console: &Console,
     ) -> Result<Session> {
         let token_file = match &self.token_file {
@@ -233,7 +233,7 @@ impl CoordinatorArgs {
             token,
             token_for_all: self.token_file.is_some(),
             token_looked_in: self.data.directory()?.join(ADMIN_TOKEN),
-            patience,
+            retry_time,
             notice: console.notice(),
         };
         self.open(settings, console).await

@@ -9,11 +9,11 @@ use clap::Args;
 pub(super) const EXAMPLES: &str =
     "Examples:\n  manyhands guest    (a volunteer does this by itself)";
 
-/// No arguments: orders come over the socket that is stdin.
+/// No arguments: requests come over the socket that is stdin.
 #[derive(Debug, Args)]
 pub(super) struct GuestArgs {}
 
 /// Main function of a guest process. The process must have no other thread.
 pub(super) fn run() -> Result<()> {
-    guest_runner::run_orders().context("cannot run programs for another process")
+    guest_runner::serve_requests().context("cannot run programs for another process")
 }

@@ -153,11 +153,11 @@ fn export(args: &ExportArgs) -> Result<()> {
 
 async fn approve(args: &ApproveArgs, console: &Console) -> Result<()> {
     let session = args.coordinator.connect(console).await?;
-    let wish = ApproveKey {
+    let request = ApproveKey {
         key: args.public_key,
         note: args.note.clone(),
     };
-    let approved = session.client.approve_key(&wish).await?;
+    let approved = session.client.approve_key(&request).await?;
     session
         .print
         .show(&approved, || format!("key {} may post jobs", approved.key))

@@ -7,7 +7,7 @@ use super::short_id::{IdArg, IdColumn};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use shared::api::nodes::{
-    BanNode, ChangePool, NodePair, NodeStanding, NodeState, NodeView, PoolMember,
+    BanNode, ChangePool, NodePair, NodeReputation, NodeState, NodeView, PoolMember,
 };
 use shared::api::public::Hide;
 use shared::ids::{NodeKey, UnixMs};
@@ -217,7 +217,7 @@ fn describe(node: &NodeView) -> String {
     add("slots", &node.slots);
     add("engine", &plain(&node.engine));
     add("agent", &plain(&node.agent));
-    let NodeStanding {
+    let NodeReputation {
         streak,
         trusted,
         rests_until_ms,
@@ -226,7 +226,7 @@ fn describe(node: &NodeView) -> String {
         missing,
         quota,
         ..
-    } = &node.standing;
+    } = &node.reputation;
     let proven = match (node.proven, trusted) {
         (true, true) => "yes, marked by an admin".to_owned(),
         (true, false) => "yes".to_owned(),
@@ -304,14 +304,14 @@ async fn ban(args: &UnbanArgs, banned: bool, days: Option<u32>, console: &Consol
         .resolve(&args.node.coordinator, console)
         .await?;
     let session = args.node.coordinator.connect(console).await?;
-    let wish = BanNode {
+    let request = BanNode {
         banned,
         days,
         reason: args.reason.clone(),
     };
-    let node = session.client.ban_node(key, &wish).await?;
+    let node = session.client.ban_node(key, &request).await?;
     session.print.show(&node, || {
-        let words = node.standing.banned_until_ms.map_or_else(
+        let words = node.reputation.banned_until_ms.map_or_else(
             || "is not banned".to_owned(),
             |until| format!("is banned until {}", until_words(until)),
         );
@@ -365,11 +365,11 @@ async fn pool(args: &PoolArgs, member: bool, console: &Console) -> Result<()> {
         }
     };
     let session = args.coordinator.connect(console).await?;
-    let wish = ChangePool {
+    let request = ChangePool {
         pool: args.pool.clone(),
         member,
     };
-    let node = session.client.change_pool(key, &wish).await?;
+    let node = session.client.change_pool(key, &request).await?;
     session.print.show(&node, || {
         let (key, pool) = (node.node_key, plain(&args.pool));
         let all = match node.pools.as_slice() {

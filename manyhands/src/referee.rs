@@ -26,9 +26,9 @@ pub(super) struct RefereeArgs {}
 /// thread, because confinement does not cover threads that exist already.
 pub(super) fn run() -> Result<()> {
     let engine = confine().context("cannot confine the referee")?;
-    let mut order = Vec::new();
-    io::stdin().lock().read_to_end(&mut order)?;
-    let report = run_task(&engine, postcard::from_bytes(&order)?)?;
+    let mut request = Vec::new();
+    io::stdin().lock().read_to_end(&mut request)?;
+    let report = run_task(&engine, postcard::from_bytes(&request)?)?;
     let report = postcard::to_extend(&report, Vec::new())?;
     Ok(io::stdout().lock().write_all(&report)?)
 }
@@ -56,17 +56,17 @@ fn confine() -> io::Result<Engine> {
     Ok(engine)
 }
 
-fn run_task(engine: &Engine, order: RefereeTask) -> Result<RefereeResult> {
-    let program = engine.compile(&order.module)?;
-    let argv = argv(order.argv_mode, Stage::Map, &order.args);
+fn run_task(engine: &Engine, request: RefereeTask) -> Result<RefereeResult> {
+    let program = engine.compile(&request.module)?;
+    let argv = argv(request.argv_mode, Stage::Map, &request.args);
     let mut spec = RunSpec::task(
         argv,
-        order.input,
-        order.seed,
-        order.random_task,
-        &order.limits,
+        request.input,
+        request.seed,
+        request.random_task,
+        &request.limits,
     );
-    spec.common = order.common.map(Into::into);
+    spec.common = request.common.map(Into::into);
     spec.wall = None;
     match engine.run(&program, spec) {
         RunEnd::Finished {

@@ -5,7 +5,7 @@ use super::console::Console;
 use super::coordinator_args::CoordinatorArgs;
 use super::failure::{Exit, usage, with_exit};
 use anyhow::Result;
-use shared::ids::{JobId, NodeKey, OrderId, SubmitterKey};
+use shared::ids::{JobId, NodeKey, StandingJobId, SubmitterKey};
 use std::fmt::Display;
 use std::io::IsTerminal as _;
 use std::str::FromStr;
@@ -49,15 +49,18 @@ impl ListedId for JobId {
     }
 }
 
-impl ListedId for OrderId {
+impl ListedId for StandingJobId {
     const WHAT: &'static str = "standing job";
     const A_WHAT: &'static str = "a standing job";
     const LIST: &'static str = "manyhands standing list";
     const IS_OWN: bool = true;
 
     async fn all(client: &ApiClient) -> Result<Vec<Self>, ClientError> {
-        let orders = client.orders(None).await?;
-        Ok(orders.into_iter().map(|order| order.order_id).collect())
+        let standing_jobs = client.standing_jobs(None).await?;
+        Ok(standing_jobs
+            .into_iter()
+            .map(|standing| standing.standing_id)
+            .collect())
     }
 }
 

@@ -90,12 +90,12 @@ async fn create(args: &CreateArgs, console: &Console) -> Result<()> {
         return Err(with_exit(Exit::Usage, words));
     }
     let session = args.coordinator.connect(console).await?;
-    let wish = CreateToken {
+    let request = CreateToken {
         name: args.name.clone(),
         scopes: args.scopes.clone(),
         expires_in_days: args.expires,
     };
-    let created = session.client.create_token(&wish).await?;
+    let created = session.client.create_token(&request).await?;
     let written = private_file::create(&args.output, format!("{}\n", created.secret).as_bytes());
     let is_new = written.with_context(|| {
         let (path, id) = (args.output.display(), &created.token.id);

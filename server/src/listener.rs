@@ -73,14 +73,14 @@ impl Server {
         http.timer(TokioTimer::new())
             .header_read_timeout(KEEP_ALIVE);
         let router = router.layer(from_fn(unread_body::watch));
-        let patience = limits.patience;
+        let idle_limits = limits.idle_limits;
         let connections = Connections::new(limits);
         let task = match tls {
             None => {
                 let acceptor = Acceptor {
                     inner: DefaultAcceptor::new(),
                     connections,
-                    patience,
+                    idle_limits,
                     is_plain: true,
                 };
                 let service = router.into_make_service_with_connect_info::<SocketAddr>();
@@ -90,7 +90,7 @@ impl Server {
                 let acceptor = Acceptor {
                     inner: RustlsAcceptor::new(config),
                     connections,
-                    patience,
+                    idle_limits,
                     is_plain: false,
                 };
                 let mut router = router.layer(Extension(end));
@@ -162,7 +162,7 @@ mod tests {
             total: 2,
             of_address: 2,
             proxies: Vec::new(),
-            patience: IdleLimits::DEFAULT,
+            idle_limits: IdleLimits::DEFAULT,
         };
         let router = Router::new()
             .route("/read", post(async |body: String| body))
@@ -195,7 +195,7 @@ mod tests {
             total: 2,
             of_address: 2,
             proxies: Vec::new(),
-            patience: IdleLimits {
+            idle_limits: IdleLimits {
                 head: Duration::from_secs(1),
                 idle: Duration::from_mins(1),
             },

@@ -49,6 +49,10 @@ pub fn from_hex<const N: usize>(text: &str) -> Option<[u8; N]> {
 
 macro_rules! byte_id {
     ($(#[$doc:meta])* $name:ident, $len:literal) => {
+        byte_id!($(#[$doc])* $name as $name, $len);
+    };
+    // `$shown` is its name in the OpenAPI document and in errors.
+    ($(#[$doc:meta])* $name:ident as $shown:ident, $len:literal) => {
         $(#[$doc])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub struct $name(pub [u8; $len]);
@@ -84,7 +88,7 @@ macro_rules! byte_id {
 
             fn from_str(text: &str) -> Result<Self, ParseIdError> {
                 from_hex(text).map(Self).ok_or_else(|| ParseIdError {
-                    what: stringify!($name),
+                    what: stringify!($shown),
                     expected_digits: $len * 2,
                     found: text.chars().take(80).collect(),
                 })
@@ -102,7 +106,11 @@ macro_rules! byte_id {
         }
 
         #[cfg(feature = "openapi")]
-        impl utoipa::ToSchema for $name {}
+        impl utoipa::ToSchema for $name {
+            fn name() -> std::borrow::Cow<'static, str> {
+                stringify!($shown).into()
+            }
+        }
 
         impl Serialize for $name {
             fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -171,8 +179,8 @@ byte_id!(
     SourceId, 32
 );
 byte_id!(
-    /// SHA-256 of an Order without its signature (LEDGER.md section 2, Order).
-    OrderId, 32
+    /// SHA-256 of a standing job without its signature (LEDGER.md section 2, StandingJob).
+    StandingJobId as OrderId, 32
 );
 byte_id!(
     /// Ed25519 public key of a volunteer node.

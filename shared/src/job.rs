@@ -2,19 +2,19 @@
 //! section 2, Job).
 
 mod cancel;
-mod face;
 pub mod input;
 pub mod leaf;
+mod listing;
 mod policy;
 mod reuse;
 mod signed;
 pub mod split;
 
 pub use cancel::Cancel;
-pub use face::{Face, MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
+pub use listing::{Listing, MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
 pub use policy::Policy;
-pub use reuse::{NotReused, Reuse, seed_for_input};
-pub use signed::{SignedError, SignedJob, order_of, read_job};
+pub use reuse::{NotReused, ReuseMode, seed_for_input};
+pub use signed::{SignedError, SignedJob, read_job, standing_job_of};
 pub(crate) use signed::{check_size, read_signed, sign_structure, split_signature};
 
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8, put_var16};
@@ -136,7 +136,7 @@ pub struct Job {
     /// Whether the referee may settle disputes.
     pub referee_allowed: bool,
     /// Whether results are shared with other jobs of the submitter.
-    pub reuse: Reuse,
+    pub reuse: ReuseMode,
     pub limits: Limits,
     /// Seed of `random_get`.
     pub seed: JobSeed,
@@ -219,7 +219,7 @@ impl Canonical for Job {
         let trust = reader.u8("trust")?;
         let policy = Policy::from_parts(reader.u8("policy")?, reader.text8("pool")?)?;
         let flags = reader.u16("flags")?;
-        if flags & !(FLAG_REFEREE | Reuse::FLAGS) != 0 {
+        if flags & !(FLAG_REFEREE | ReuseMode::FLAGS) != 0 {
             let rule = "only bits 0 to 2 are known";
             return Err(DecodeError::value("flags", flags, rule));
         }
@@ -237,7 +237,7 @@ impl Canonical for Job {
             trust,
             policy,
             referee_allowed: flags & FLAG_REFEREE != 0,
-            reuse: Reuse::from_flags(flags)?,
+            reuse: ReuseMode::from_flags(flags)?,
             limits: Limits {
                 fuel: reader.u64("fuel")?,
                 memory_pages: reader.u32("memory_pages")?,
@@ -410,7 +410,7 @@ pub(crate) mod tests {
             trust: 3,
             policy: Policy::Balanced,
             referee_allowed: true,
-            reuse: Reuse::Never,
+            reuse: ReuseMode::Never,
             limits: Limits::default(),
             seed: JobSeed([4; 32]),
             deadline_ms: UnixMs(0),

@@ -280,7 +280,7 @@ job("takes", flags=7)
 cancel = b"manyhands/cncl/1" + CHAIN + JOB + u64(1_700_000_000_456)
 put("cancel", cancel + SUBMITTER.sign(cancel))
 
-# Face and Name
+# Listing and Name
 face = b"manyhands/face/1" + CHAIN + JOB + u64(1_700_000_000_789) + u8(3) + var16("Gr\u00fc\u00dfe".encode())
 face += var8(b"Ana") + var16(b"For class 5b.\nThank you!")
 put("face", face + SUBMITTER.sign(face))

@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_block_is_checked_once_for_all_who_know_the_same_and_again_for_whoever_does_not() {
+    fn a_block_is_checked_once_for_all_who_know_the_same_and_again_for_each_other_node() {
         let book = TestLedger::with_job();
         let entry = cert(&job(), 0, &[0, 0, 0]).encode(chain());
         let (ours, theirs) = (

@@ -11,11 +11,11 @@ mod find;
 mod job_entries;
 mod leaves;
 mod meta;
-mod orders;
 mod policy;
 mod record;
 mod repair;
 mod sources;
+mod standing_jobs;
 mod tile;
 mod upload;
 

@@ -67,7 +67,7 @@ impl Link {
     }
 
     /// Why the node cannot do its work although it answers, in a few words.
-    pub async fn trouble(&self) -> Option<String> {
+    pub async fn error(&self) -> Option<String> {
         match self {
             Self::Embedded(node) => node.check_writable().await.err().map(str::to_owned),
             Self::Remote(node) => {

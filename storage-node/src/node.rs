@@ -27,7 +27,7 @@ use crate::link::Link;
 use crate::opening;
 use crate::quorum::Quorum;
 use crate::rebuild::is_block;
-use crate::wire::{AcceptedBlock, Identity, Place, Refusal};
+use crate::wire::{AcceptedBlock, Identity, LogEnd, Refusal};
 pub use blobs::BlobStream;
 use blobs::Blobs;
 use bundle::Bundles;
@@ -51,7 +51,7 @@ use reuse::ReuseCheck;
 use scrub::Scrub;
 pub use scrub::ScrubReport;
 use server::database::Probe;
-use server::places::Places;
+use server::slots::Slots;
 use shared::ids::{AckKey, ChainId, Digest, LeaderKey};
 pub(super) use state::State;
 use std::path::PathBuf;
@@ -116,7 +116,7 @@ pub(super) struct View {
     pub(super) wiped: bool,
     /// The node counts as wiped because its database is a copy, which may lack promises.
     pub(super) is_copy: bool,
-    pub(super) place: Option<Place>,
+    pub(super) place: Option<LogEnd>,
     /// Keys that may lead: that of the policy in force, and that of an accepted policy.
     pub(super) leaders: Vec<LeaderKey>,
     /// Policy in force for the next block. Before block 0 this is Policy 0.
@@ -124,8 +124,8 @@ pub(super) struct View {
 }
 
 impl View {
-    pub(super) fn place(&self) -> Place {
-        self.place.unwrap_or(Place {
+    pub(super) fn place(&self) -> LogEnd {
+        self.place.unwrap_or(LogEnd {
             next_height: 0,
             size: 0,
         })
@@ -180,7 +180,7 @@ impl StorageNode {
                 db: db.clone(),
                 log: log.clone(),
                 blobs: blobs.clone(),
-                places: Places::new(bundle::MAX_AT_ONCE, bundle::MAX_OF_ADDRESS),
+                slots: Slots::new(bundle::MAX_AT_ONCE, bundle::MAX_OF_ADDRESS),
             },
             certificates: Certificates {
                 db: db.clone(),
@@ -327,7 +327,7 @@ impl StorageNode {
 
     /// Takes missed blocks and the chunks of sources from the other nodes, and returns the new end
     /// of the log. Nodes that do not answer or send wrong blocks are logged and skipped.
-    pub async fn catch_up(&self, others: &[Link]) -> Result<Place> {
+    pub async fn catch_up(&self, others: &[Link]) -> Result<LogEnd> {
         CatchUp { node: self, others }.run().await
     }
 

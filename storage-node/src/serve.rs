@@ -104,7 +104,7 @@ pub async fn run_storage(
         total: file_limit::connections(),
         of_address: MAX_CONNECTIONS_PER_ADDRESS,
         proxies: config.trusted_proxies,
-        patience: IdleLimits::DEFAULT,
+        idle_limits: IdleLimits::DEFAULT,
     };
     let server = Server::start(listener, tls, limits, router)?;
     let told = StorageListening {

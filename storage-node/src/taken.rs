@@ -1,6 +1,6 @@
 //! Finds the Certs behind the results that a block takes from earlier jobs. A task keeps the Cert
-//! that the earlier task has at the index of the Same, even if the same block later voids that Cert
-//! and decides the earlier task again.
+//! that the earlier task has at the index of the Reuse entry, even if the same block later voids
+//! that Cert and decides the earlier task again.
 
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
@@ -33,11 +33,11 @@ impl<'a> TakenCerts<'a> {
         Self { facts, voids }
     }
 
-    /// Index of the Cert that the Same at index `same` takes from this task.
-    pub(super) fn find(&self, of: (JobId, u32), same: u64) -> Option<u64> {
+    /// Index of the Cert that the Reuse entry at index `reuse` takes from this task.
+    pub(super) fn find(&self, of: (JobId, u32), reuse: u64) -> Option<u64> {
         let voids = self.voids.get(&of).into_iter().flatten();
         // The next Void of the task names the Cert that counts until then.
-        let next = voids.copied().find(|(void, _)| *void > same);
+        let next = voids.copied().find(|(void, _)| *void > reuse);
         match next {
             Some((_, cert)) => Some(cert),
             None => self.facts.tasks.get(&of).map(|fact| fact.index),

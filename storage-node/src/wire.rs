@@ -123,7 +123,7 @@ pub enum AppendAnswer {
     /// the node keep different logs.
     NotNext {
         /// End of the node's log.
-        place: Place,
+        place: LogEnd,
         /// The broken rule, in words.
         rule: String,
     },
@@ -152,7 +152,7 @@ pub enum AppendAnswer {
 
 /// End of a node's committed log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
+pub struct LogEnd {
     /// Height of the block that the node needs next: the number of committed blocks.
     pub next_height: u64,
     /// Number of entries.
@@ -177,7 +177,7 @@ pub enum Committed {
     /// The node's cosignature line with its line feed. It is stored and repeated, not signed again.
     Cosigned(String),
     /// The node has not accepted this block. Append it again.
-    Unknown(Place),
+    Unknown(LogEnd),
     /// The proof is not valid, for this reason.
     Invalid(String),
 }
@@ -206,7 +206,7 @@ pub enum HeartbeatAnswer {
     /// A new cosignature line with its line feed.
     Cosigned(String),
     /// The checkpoint is not that of the node's last committed block.
-    NotHead(Place),
+    NotHead(LogEnd),
     /// The note is not valid, for this reason.
     Invalid(String),
 }
@@ -253,7 +253,7 @@ pub struct Identity {
     /// do not count.
     pub wiped: bool,
     /// End of its committed log.
-    pub place: Place,
+    pub place: LogEnd,
 }
 
 /// Asks for committed blocks in order, to bring another node up to date.

@@ -3,7 +3,7 @@
 use http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::ids::{ChainId, Digest};
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use std::path::PathBuf;
 
 #[derive(Debug, thiserror::Error)]
@@ -56,7 +56,7 @@ pub enum ClientError {
     File { path: PathBuf, reason: String },
     /// A browser lacks a key, memory or another thing that the request needs.
     #[error("{}", .0.detail)]
-    Browser(Box<Trouble>),
+    Browser(Box<PageError>),
 }
 
 /// The server has another ledger than before.
@@ -122,7 +122,7 @@ impl ClientError {
     pub fn is_temporary(&self) -> bool {
         match self {
             Self::Unreachable { .. } => true,
-            Self::Browser(trouble) => trouble.is_temporary(),
+            Self::Browser(error) => error.is_temporary(),
             Self::Refused(problem) => matches!(
                 problem.code,
                 ProblemCode::RateLimited
@@ -135,27 +135,27 @@ impl ClientError {
     }
 }
 
-impl From<Trouble> for ClientError {
-    fn from(trouble: Trouble) -> Self {
-        Self::Browser(Box::new(trouble))
+impl From<PageError> for ClientError {
+    fn from(error: PageError) -> Self {
+        Self::Browser(Box::new(error))
     }
 }
 
 /// What the page says about an error. It has its own text for each code.
-impl From<ClientError> for Trouble {
+impl From<ClientError> for PageError {
     fn from(error: ClientError) -> Self {
         let code = match error {
-            ClientError::Browser(trouble) => return *trouble,
+            ClientError::Browser(error) => return *error,
             ClientError::Refused(problem) => return Self::of_problem(&problem),
             ClientError::Unreachable { reason, .. } => {
-                return Self::new(TroubleCode::Unreachable, reason);
+                return Self::new(ErrorCode::Unreachable, reason);
             }
             ClientError::NotUnderstood { reason, .. } => {
-                return Self::new(TroubleCode::NotUnderstood, reason);
+                return Self::new(ErrorCode::NotUnderstood, reason);
             }
-            ClientError::WrongBytes { .. } => TroubleCode::Tampered,
-            ClientError::OtherLedger(_) => TroubleCode::OtherLedger,
-            _ => TroubleCode::Refused,
+            ClientError::WrongBytes { .. } => ErrorCode::Tampered,
+            ClientError::OtherLedger(_) => ErrorCode::OtherLedger,
+            _ => ErrorCode::Refused,
         };
         Self::new(code, error.to_string())
     }

@@ -28,10 +28,10 @@ impl<'a, T: Transport> JobEvents<'a, T> {
         }
     }
 
-    /// Waits for news. The list is empty if the server only shows that the stream is open. The last
-    /// event is the state in which the job ended; `None` comes after it. Fails if the coordinator
-    /// does not answer for longer than the client's patience. Nothing is lost if the future is
-    /// dropped.
+    /// Waits for events. The list is empty if the server only shows that the stream is open. The
+    /// last event is the state in which the job ended; `None` comes after it. Fails if the
+    /// coordinator does not answer for longer than the client's retry limit. Nothing is lost if the
+    /// future is dropped.
     pub async fn next(&mut self) -> Result<Option<Vec<JobEvent>>, ClientError> {
         if self.has_ended {
             return Ok(None);

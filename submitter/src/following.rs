@@ -22,7 +22,7 @@ use std::time::Duration;
 
 /// Time between two questions about a job.
 const EVERY: Duration = Duration::from_secs(2);
-/// The same if there may be news earlier.
+/// The same if there may be a change earlier.
 const LEAST_PAUSE: Duration = Duration::from_millis(200);
 
 /// A job and its subset jobs, as the coordinator last described them.

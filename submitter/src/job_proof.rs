@@ -26,7 +26,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How long the newest checkpoint may lack entries that the server says are stored.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 /// Time between two polls. Storage nodes get a block's certificate about a second after it was
 /// made.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -183,7 +183,7 @@ impl JobProof {
     /// Notes that the newest checkpoint is too old. Fails if it has been so for too long.
     fn note_behind(&mut self, now: Duration) -> Result<(), LedgerError> {
         let since = *self.behind_since.get_or_insert(now);
-        if now.saturating_sub(since) < PATIENCE {
+        if now.saturating_sub(since) < TIMEOUT {
             return Ok(());
         }
         let words = "the newest checkpoint does not cover what the server says is stored";

@@ -18,7 +18,6 @@ pub mod job_proof;
 pub mod log;
 #[cfg(not(target_family = "wasm"))]
 mod native;
-pub mod orders;
 pub mod public;
 pub mod publication;
 pub mod reduction;
@@ -28,6 +27,7 @@ pub mod routes;
 #[cfg(test)]
 mod scripted;
 pub mod sources;
+pub mod standing_jobs;
 pub mod transport;
 pub mod upload;
 

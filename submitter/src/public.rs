@@ -1,5 +1,6 @@
-//! The API routes for what others see of a job or a volunteer: its face, its progress, its link and
-//! its name. Also why the tasks of a job failed, and the inputs of a job that others have posted.
+//! The API routes for what others see of a job or a volunteer: its listing, its progress, its link
+//! and its name. Also why the tasks of a job failed, and the inputs of a job that others have
+//! posted.
 
 use crate::call::{Call, Caller};
 use crate::client::Client;
@@ -12,7 +13,7 @@ use shared::api::jobs::JobView;
 use shared::api::nodes::NodeView;
 use shared::api::problem::ProblemCode;
 use shared::api::public::{
-    Hide, JobFailures, JobLink, JobProgress, NameNode, PublicJob, SetFace, ShareJob,
+    Hide, JobFailures, JobLink, JobProgress, NameNode, PublicJob, SetListing, ShareJob,
 };
 use shared::ids::{ChainId, JobId, NodeKey, SubmitterKey};
 use shared::job::SignedJob;
@@ -36,16 +37,20 @@ impl<T: Transport> Client<T> {
     }
 
     /// Says what everybody may see of a job.
-    pub async fn set_face(&self, job: JobId, wish: &SetFace) -> Result<JobProgress, ClientError> {
+    pub async fn set_listing(
+        &self,
+        job: JobId,
+        body: &SetListing,
+    ) -> Result<JobProgress, ClientError> {
         let path = format!("jobs/{job}/face");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, wish);
+        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
         self.progress_from(job, &call).await
     }
 
-    /// Hides the face of a job from everybody, or shows it again.
-    pub async fn hide_job(&self, job: JobId, wish: &Hide) -> Result<JobProgress, ClientError> {
+    /// Hides the listing of a job from everybody, or shows it again.
+    pub async fn hide_job(&self, job: JobId, body: &Hide) -> Result<JobProgress, ClientError> {
         let path = format!("admin/jobs/{job}/hidden");
-        let call = Call::with_json(Method::PUT, Caller::Admin, &path, wish);
+        let call = Call::with_json(Method::PUT, Caller::Admin, &path, body);
         self.progress_from(job, &call).await
     }
 
@@ -65,9 +70,9 @@ impl<T: Transport> Client<T> {
     }
 
     /// Makes the link of a job, or takes it back.
-    pub async fn share(&self, job: JobId, wish: &ShareJob) -> Result<JobLink, ClientError> {
+    pub async fn share(&self, job: JobId, body: &ShareJob) -> Result<JobLink, ClientError> {
         let path = format!("jobs/{job}/link");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, wish);
+        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
         self.json(&call).await
     }
 
@@ -91,16 +96,16 @@ impl<T: Transport> Client<T> {
     }
 
     /// Names a volunteer. The node's own signature is in the request.
-    pub async fn name_node(&self, node: NodeKey, wish: &NameNode) -> Result<NodeView, ClientError> {
+    pub async fn name_node(&self, node: NodeKey, body: &NameNode) -> Result<NodeView, ClientError> {
         let path = format!("nodes/{node}/name");
-        let call = Call::with_json(Method::POST, Caller::Anyone, &path, wish);
+        let call = Call::with_json(Method::POST, Caller::Anyone, &path, body);
         self.json(&call).await
     }
 
     /// Hides the name of a volunteer, or shows it again.
-    pub async fn hide_name(&self, node: NodeKey, wish: &Hide) -> Result<NodeView, ClientError> {
+    pub async fn hide_name(&self, node: NodeKey, body: &Hide) -> Result<NodeView, ClientError> {
         let path = format!("admin/nodes/{node}/name");
-        let call = Call::with_json(Method::PUT, Caller::Admin, &path, wish);
+        let call = Call::with_json(Method::PUT, Caller::Admin, &path, body);
         self.json(&call).await
     }
 }
@@ -143,10 +148,10 @@ mod tests {
             client.public_jobs("").await.unwrap_err();
             client.public_jobs(" a&b ").await.unwrap_err();
             client.progress(job).await.unwrap_err();
-            let face = SetFace {
-                face: bytes.clone(),
+            let listing = SetListing {
+                listing: bytes.clone(),
             };
-            client.set_face(job, &face).await.unwrap_err();
+            client.set_listing(job, &listing).await.unwrap_err();
             client.hide_job(job, &hide).await.unwrap_err();
             client.link(job).await.unwrap_err();
             let share = ShareJob { shared: true };

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use shared::api::programs::{ProgramView, PublishProgram, SignedNotes};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::ids::Digest;
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use shared::program::local::{LocalProgram, LocalProgramError};
 use shared::program::notes::{Notes, NotesError, NotesStatement};
 use std::borrow::Cow;
@@ -27,13 +27,13 @@ pub enum PublishError {
     Client(#[from] ClientError),
 }
 
-impl From<PublishError> for Trouble {
+impl From<PublishError> for PageError {
     fn from(error: PublishError) -> Self {
         let code = match error {
             PublishError::Client(error) => return error.into(),
-            PublishError::NoKey => TroubleCode::NoKey,
+            PublishError::NoKey => ErrorCode::NoKey,
             PublishError::Prog(_) | PublishError::Program(_) | PublishError::Notes(_) => {
-                TroubleCode::Program
+                ErrorCode::Program
             }
         };
         Self::new(code, error.to_string())

@@ -3,7 +3,7 @@
 
 use crate::collection::{Collection, Host};
 use crate::error::ClientError;
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use shared::program::manifest::Reduce;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::folding::{Folding, Piece};
@@ -41,11 +41,11 @@ impl ReduceError {
 }
 
 /// What the page says about an error. It has its own text for each code.
-impl From<ReduceError> for Trouble {
+impl From<ReduceError> for PageError {
     fn from(error: ReduceError) -> Self {
         match error {
             ReduceError::Client(error) => error.into(),
-            error => Self::new(TroubleCode::Guest, error.to_string()),
+            error => Self::new(ErrorCode::Guest, error.to_string()),
         }
     }
 }

@@ -49,7 +49,7 @@ impl<'a, T: Transport> RequestSender<'a, T> {
     }
 
     pub(crate) async fn bytes(&self, call: &Call, max: u64) -> Result<Bytes, ClientError> {
-        let (began, mut patience) = (self.transport.elapsed(), self.transport.patience());
+        let (began, mut retry_limit) = (self.transport.elapsed(), self.transport.retry_limit());
         let mut pause = FIRST_PAUSE;
         let mut tries = 1;
         loop {
@@ -74,7 +74,7 @@ impl<'a, T: Transport> RequestSender<'a, T> {
                 return Err(error);
             }
             if error.is_unavailable() {
-                patience.time = patience.time.max(self.outage);
+                retry_limit.time = retry_limit.time.max(self.outage);
             }
             let asked = match &error {
                 ClientError::Refused(problem) => problem.retry_after_seconds,
@@ -85,8 +85,8 @@ impl<'a, T: Transport> RequestSender<'a, T> {
                 None => self.jittered(pause)?,
             };
             let elapsed = self.transport.elapsed().saturating_sub(began);
-            let has_tries = tries < patience.tries && wait <= LONGEST_PAUSE;
-            if elapsed + wait > patience.time && !has_tries {
+            let has_tries = tries < retry_limit.tries && wait <= LONGEST_PAUSE;
+            if elapsed + wait > retry_limit.time && !has_tries {
                 return Err(error);
             }
             if elapsed + wait > SILENT_TRIES {

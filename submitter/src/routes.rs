@@ -131,10 +131,10 @@ impl<T: Transport> Client<T> {
         &self,
         name: &str,
         version: &str,
-        wish: &WithdrawProgram,
+        body: &WithdrawProgram,
     ) -> Result<ProgramView, ClientError> {
         let path = format!("programs/{name}@{version}/withdraw");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, wish);
+        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
         self.json(&call).await
     }
 
@@ -265,9 +265,9 @@ impl<T: Transport> Client<T> {
         self.json(&Call::get(Caller::Submitter, &path)).await
     }
 
-    pub async fn cancel(&self, job: JobId, wish: &CancelJob) -> Result<JobView, ClientError> {
+    pub async fn cancel(&self, job: JobId, body: &CancelJob) -> Result<JobView, ClientError> {
         let path = format!("jobs/{job}/cancel");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, wish);
+        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
         self.json(&call).await
     }
 
@@ -289,9 +289,9 @@ impl<T: Transport> Client<T> {
     }
 
     /// Bans a volunteer, or ends its ban.
-    pub async fn ban_node(&self, node: NodeKey, wish: &BanNode) -> Result<NodeView, ClientError> {
+    pub async fn ban_node(&self, node: NodeKey, body: &BanNode) -> Result<NodeView, ClientError> {
         let path = format!("admin/nodes/{node}/ban");
-        let call = Call::with_json(Method::PUT, Caller::Admin, &path, wish);
+        let call = Call::with_json(Method::PUT, Caller::Admin, &path, body);
         self.json(&call).await
     }
 
@@ -299,10 +299,10 @@ impl<T: Transport> Client<T> {
     pub async fn change_pool(
         &self,
         node: NodeKey,
-        wish: &ChangePool,
+        body: &ChangePool,
     ) -> Result<NodePools, ClientError> {
         let path = format!("admin/nodes/{node}/pools");
-        let call = Call::with_json(Method::PUT, Caller::Admin, &path, wish);
+        let call = Call::with_json(Method::PUT, Caller::Admin, &path, body);
         self.json(&call).await
     }
 
@@ -334,8 +334,8 @@ impl<T: Transport> Client<T> {
             .await
     }
 
-    pub async fn create_token(&self, wish: &CreateToken) -> Result<TokenCreated, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Admin, "admin/tokens", wish);
+    pub async fn create_token(&self, body: &CreateToken) -> Result<TokenCreated, ClientError> {
+        let call = Call::with_json(Method::POST, Caller::Admin, "admin/tokens", body);
         self.json(&call.once()).await
     }
 
@@ -360,9 +360,9 @@ impl<T: Transport> Client<T> {
     /// Proposes to add a storage node.
     pub async fn add_storage_node(
         &self,
-        wish: &AddStorageNode,
+        body: &AddStorageNode,
     ) -> Result<StorageView, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Admin, "admin/storage", wish);
+        let call = Call::with_json(Method::POST, Caller::Admin, "admin/storage", body);
         self.json(&call.once()).await
     }
 
@@ -396,14 +396,14 @@ impl<T: Transport> Client<T> {
 
     /// Has the submitter's own key approved, with the code of the operator's link.
     pub async fn approve_own_key(&self, code: String) -> Result<PostingRight, ClientError> {
-        let wish = ApproveOwnKey { code };
-        let call = Call::with_json(Method::POST, Caller::Key, "posting", &wish);
+        let body = ApproveOwnKey { code };
+        let call = Call::with_json(Method::POST, Caller::Key, "posting", &body);
         self.json(&call).await
     }
 
     /// Allows a submitter's key to post jobs.
-    pub async fn approve_key(&self, wish: &ApproveKey) -> Result<ApprovedKey, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Admin, "admin/keys", wish);
+    pub async fn approve_key(&self, body: &ApproveKey) -> Result<ApprovedKey, ClientError> {
+        let call = Call::with_json(Method::POST, Caller::Admin, "admin/keys", body);
         self.json(&call).await
     }
 

@@ -5,7 +5,7 @@ pub(crate) mod sources;
 
 use crate::call::{Call, Caller};
 use crate::error::ClientError;
-use crate::transport::{Answer, Broken, Header, Patience, Transport};
+use crate::transport::{Answer, Broken, Header, RetryLimit, Transport};
 use bytes::Bytes;
 use http::StatusCode;
 use serde::Serialize;
@@ -133,8 +133,8 @@ impl Transport for Scripted {
         "the test".to_owned()
     }
 
-    fn patience(&self) -> Patience {
-        Patience {
+    fn retry_limit(&self) -> RetryLimit {
+        RetryLimit {
             time: Duration::ZERO,
             tries: 1,
         }

@@ -23,8 +23,8 @@ pub(crate) use public_versions::PublicVersions;
 pub use publishing::SourceUpload;
 use shared::api::problem::ProblemCode;
 use shared::api::sources::{
-    AllowReaders, AskToRead, Readers, SourceAccess, SourceJob, SourcePublished, SourceView,
-    TakeDownSource, VersionView, WishView,
+    AccessRequestView, AllowReaders, AskToRead, Readers, SourceAccess, SourceJob, SourcePublished,
+    SourceView, TakeDownSource, VersionView,
 };
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, SourceId, SubmitterKey, UnixMs};
@@ -36,7 +36,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Wait this long before telling the user. Long enough to restart storage nodes.
-const PATIENCE: Duration = Duration::from_mins(10);
+const TIMEOUT: Duration = Duration::from_mins(10);
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 /// Post the version again after this time, and then each time after twice as long. The list of its
@@ -160,7 +160,7 @@ impl<T: Transport> Client<T> {
     }
 
     /// Verifies the signature of a version. One that was published for a standing job has only the
-    /// signature of its Order: that it has the outputs of a run follows from the ledger.
+    /// signature of its standing job: that it has the outputs of a run follows from the ledger.
     pub fn signed_source(&self, signed: &[u8]) -> Result<SignedSource, ClientError> {
         SignedSource::decode(self.chain(), signed)
             .map_err(|error| self.not_understood(format!("the version of a source: {error}")))
@@ -233,11 +233,11 @@ impl<T: Transport> Client<T> {
     pub async fn allow_readers(&self, grant: &Grant) -> Result<Readers, SubmitError> {
         grant.check().map_err(SubmitError::Source)?;
         let signed = self.sign(grant.encode(self.chain())).await?;
-        let wish = AllowReaders {
+        let body = AllowReaders {
             grant: signed.ok_or(SubmitError::NoKey)?,
         };
         let path = format!("{}/grants", path_of(&grant.name));
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, &wish);
+        let call = Call::with_json(Method::POST, Caller::Submitter, &path, &body);
         Ok(self.json(&call).await?)
     }
 
@@ -271,11 +271,11 @@ impl<T: Transport> Client<T> {
 
     /// Asks the owner of a source to let this key read it.
     pub async fn ask_to_read(&self, name: &str, note: &str) -> Result<SourceAccess, ClientError> {
-        let wish = AskToRead {
+        let body = AskToRead {
             note: note.to_owned(),
         };
         let path = format!("{}/wishes", path_of(name));
-        let call = Call::with_json(Method::POST, Caller::Key, &path, &wish);
+        let call = Call::with_json(Method::POST, Caller::Key, &path, &body);
         self.json(&call).await
     }
 
@@ -294,7 +294,7 @@ impl<T: Transport> Client<T> {
     }
 
     /// Who asks to read a source of this key.
-    pub async fn source_wishes(&self, name: &str) -> Result<Vec<WishView>, ClientError> {
+    pub async fn access_requests(&self, name: &str) -> Result<Vec<AccessRequestView>, ClientError> {
         let path = format!("{}/wishes", path_of(name));
         self.list(Caller::Key, &path).await
     }
@@ -387,11 +387,11 @@ impl<T: Transport> Client<T> {
         name: &str,
         reason: &str,
     ) -> Result<SourcePublished, ClientError> {
-        let wish = TakeDownSource {
+        let body = TakeDownSource {
             reason: reason.to_owned(),
         };
         let path = format!("{}/take-down", path_of(name));
-        let call = Call::with_json(Method::POST, Caller::Admin, &path, &wish);
+        let call = Call::with_json(Method::POST, Caller::Admin, &path, &body);
         self.json(&call).await
     }
 
@@ -414,7 +414,7 @@ impl<T: Transport> Client<T> {
                 found => return Ok(found?),
             };
             let waited = transport.elapsed().saturating_sub(began);
-            if waited > PATIENCE {
+            if waited > TIMEOUT {
                 return Err(problem);
             }
             if let Some(upload) = upload.filter(|_| waited >= repeat_at) {

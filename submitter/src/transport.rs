@@ -53,7 +53,7 @@ pub trait Transport {
     /// The coordinator's address, for messages.
     fn url(&self) -> String;
 
-    fn patience(&self) -> Patience;
+    fn retry_limit(&self) -> RetryLimit;
 
     /// Shows a message to the user.
     fn notice(&self, text: &str);
@@ -87,7 +87,7 @@ pub struct Broken {
 
 /// How long a request is repeated while the coordinator does not answer: until both are used up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Patience {
+pub struct RetryLimit {
     /// Counted from the first attempt.
     pub time: Duration,
     /// Number of attempts. It also helps uploads that took longer than `time` when they broke.

@@ -10,7 +10,7 @@ use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
 use shared::job::{Job, SignedError, SignedJob};
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use shared::submitter::upload_list::Missing;
 use shared::submitter::verified_job::VerifyError;
 
@@ -72,12 +72,12 @@ pub enum SubmitError {
 }
 
 /// What the page says about an error. It has its own text for each code.
-impl From<SubmitError> for Trouble {
+impl From<SubmitError> for PageError {
     fn from(error: SubmitError) -> Self {
         let code = match error {
             SubmitError::Client(error) => return error.into(),
             #[cfg(not(target_family = "wasm"))]
-            SubmitError::Input(_) => TroubleCode::Refused,
+            SubmitError::Input(_) => ErrorCode::Refused,
             SubmitError::InputsGone { .. }
             | SubmitError::NameTaken { .. }
             | SubmitError::Source(_)
@@ -85,11 +85,11 @@ impl From<SubmitError> for Trouble {
             | SubmitError::VersionWaits
             | SubmitError::NoStandingJobs
             | SubmitError::CommonGone
-            | SubmitError::StillMissing(_) => TroubleCode::Refused,
-            SubmitError::Job(_) | SubmitError::Again(_) => TroubleCode::Job,
-            SubmitError::TakenDown(_) => TroubleCode::NoInput,
-            SubmitError::NoKey => TroubleCode::NoKey,
-            SubmitError::InputChanged(_) => TroubleCode::InputChanged,
+            | SubmitError::StillMissing(_) => ErrorCode::Refused,
+            SubmitError::Job(_) | SubmitError::Again(_) => ErrorCode::Job,
+            SubmitError::TakenDown(_) => ErrorCode::NoInput,
+            SubmitError::NoKey => ErrorCode::NoKey,
+            SubmitError::InputChanged(_) => ErrorCode::InputChanged,
         };
         Self::new(code, error.to_string())
     }

@@ -11,7 +11,7 @@ mod followed_data;
 mod function_over_table;
 mod home;
 mod input_files;
-mod job_news;
+mod job_updates;
 mod joining;
 mod kept_keys;
 mod keyboard;

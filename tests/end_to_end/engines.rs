@@ -157,8 +157,8 @@ fn a_class_draws_a_picture_in_every_kind_of_browser() {
 fn helps_with_picture(pupil: &Browser, cluster: &mut Cluster) {
     let size = ["--arg", "width=96", "--arg", "height=64"];
     let tiles = ["--arg", "tiles=4", "--range", "0..16", "--chunk", "2"];
-    let face = ["--title", "Our fractal", "--show", "progress"];
-    let picture = [&["--program", "fractal"][..], &size, &tiles, &face].concat();
+    let listing = ["--title", "Our fractal", "--show", "progress"];
+    let picture = [&["--program", "fractal"][..], &size, &tiles, &listing].concat();
     let job = cluster.submit(&[&picture[..], &["--arg", "place=whole"]].concat());
     pupil.open(&format!("{}/jobs/{job}", cluster.url()));
     pupil.press("Help with this job");

@@ -6,7 +6,7 @@ mod certificates;
 mod clock;
 mod damage;
 mod data_user;
-mod ended_orders;
+mod ended_standing_jobs;
 mod expired;
 mod full_disk;
 mod health;

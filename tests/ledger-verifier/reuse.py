@@ -30,7 +30,7 @@ class Reuse:
     def __init__(self):
         self.orders = {}
 
-    # ---------------------------------------------------------------- Same
+    # ---------------------------------------------------------------- Reuse
 
     def is_void(self, fact):
         if fact["of"] is None:
@@ -45,7 +45,7 @@ class Reuse:
         reader.end()
         counts = [count for _, _, count in ranges]
         fits = job_id != of_job and 1 <= len(ranges) <= 5000 and min(counts) >= 1 and sum(counts) <= 16_384
-        need(fits, "canonical", "the ranges of a Same")
+        need(fits, "canonical", "the ranges of a Reuse entry")
         need(all(max(task, of) + count <= MAX_TASKS for task, of, count in ranges), "canonical", "no such task")
         for (task, of, count), (next_task, next_of, _) in zip(ranges, ranges[1:]):
             in_order = next_task >= task + count and (next_task, next_of) != (task + count, of + count)
@@ -74,10 +74,10 @@ class Reuse:
     def take(self, job_id, task, of):
         self.put_decision(job_id, task, True, of)
 
-    # ---------------------------------------------------------------- Order and Run
+    # ---------------------------------------------------------------- StandingJob and Run
 
     def read_order(self, data):
-        need(len(data) <= 32 * 1024, "canonical", "the Order is too long")
+        need(len(data) <= 32 * 1024, "canonical", "the StandingJob is too long")
         body, signature = split(data)
         reader = begin(b"manyhands/ordr/1", self.chain, body)
         order = {"id": sha256(body), "body": body, "runs": reader.u32(), "until": reader.u64()}
@@ -88,7 +88,7 @@ class Reuse:
         utf8(title), utf8(about)
         need(1 <= order["runs"] <= 10_000, "canonical", "the number of runs")
         is_template = job["source"] is not None and job["root"] == ZERO and not job["deadline"] and job["flags"] & 2
-        need(is_template, "canonical", "the job of an Order")
+        need(is_template, "canonical", "the job of a StandingJob")
         if name:
             need(re.fullmatch("[a-z][a-z0-9-]{1,39}", name), "canonical", "the name %r" % name)
             need(keep and len(about) <= 1024, "canonical", "keep, or the description")
@@ -146,7 +146,7 @@ class Reuse:
         known["runs"] += 1
         known["version"] = self.versions[job["source"]]["version"]
 
-    # ---------------------------------------------------------------- Publ
+    # ---------------------------------------------------------------- PublishedOutputs
 
     def publication(self, data):
         reader = begin(b"manyhands/publ/1", self.chain, data)
@@ -154,7 +154,7 @@ class Reuse:
         size, order = reader.take(4 + 8 + 32), reader.var16()
         reader.end()
         order = self.read_order(order)
-        need(order["name"], "canonical", "the Order names no source for its outputs")
+        need(order["name"], "canonical", "the StandingJob names no source for its outputs")
         body = b"manyhands/srce/1" + self.chain + var8(order["name"].encode()) + version + order["job"]["submitter"]
         body += before + struct.pack(">B", order["reach"]) + ZERO + made_by + var16(b"files")
         body += var8(order["title"]) + var16(order["about"]) + size + struct.pack(">H", order["keep"])

@@ -112,8 +112,8 @@ impl Browser {
         let net_log = settings
             .profile
             .folder(&format!("net-{}.json", driver.port()));
-        let wish = settings.engine.wish(&settings, &net_log);
-        let made = driver.ask("POST", "/session", Some(&wish));
+        let capabilities = settings.engine.capabilities(&settings, &net_log);
+        let made = driver.ask("POST", "/session", Some(&capabilities));
         let made = made
             .unwrap_or_else(|error| panic!("{} does not start: {error}", settings.engine.name()));
         let text = |pointer| made.pointer(pointer).and_then(Value::as_str);

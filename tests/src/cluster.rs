@@ -15,7 +15,7 @@ use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 use shared::api::jobs::{JobView, WaitingReason};
 use shared::api::ledger::EntryView;
 use shared::api::nodes::NodeView;
-use shared::api::orders::OrderView;
+use shared::api::standing_jobs::StandingJobView;
 use shared::api::status::Status;
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::key_file;
@@ -29,7 +29,7 @@ use std::time::{Duration, Instant};
 use volunteers::Volunteer;
 
 /// Timeout for a condition. An idle machine needs far less.
-const PATIENCE: Duration = Duration::from_mins(4);
+const TIMEOUT: Duration = Duration::from_mins(4);
 /// Shortest and longest pause between two checks of a condition. It grows with the wait.
 const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(20), Duration::from_millis(500)];
 
@@ -358,10 +358,10 @@ impl Cluster {
                 return found;
             }
             let look = look.elapsed();
-            let is_late = began.elapsed() > PATIENCE;
+            let is_late = began.elapsed() > TIMEOUT;
             assert!(
                 !is_late,
-                "not in {PATIENCE:?}: {what}\n{}",
+                "not in {TIMEOUT:?}: {what}\n{}",
                 self.coordinator.log()
             );
             let [shortest, longest] = LOOK_EVERY;
@@ -415,7 +415,7 @@ impl Cluster {
     }
 
     /// A standing job as everybody sees it; `None` while the coordinator does not answer.
-    pub fn standing_job(&self, id: &str) -> Option<OrderView> {
+    pub fn standing_job(&self, id: &str) -> Option<StandingJobView> {
         let (code, body) = self.get(&format!("/api/v1/orders/{id}"))?;
         (code == 200).then(|| serde_json::from_slice(&body).expect("a standing job"))
     }

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use storage_node::wire::{self, Append, CommitProof};
 
 /// Timeout for a step.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// Steps of a block at which it can be stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -161,7 +161,7 @@ impl Gates {
         let began = Instant::now();
         let mut state = self.shared.lock();
         while !state.is_stopped {
-            let left = PATIENCE.saturating_sub(began.elapsed());
+            let left = TIMEOUT.saturating_sub(began.elapsed());
             assert!(!left.is_zero(), "it does not come to {:?}", state.stop);
             let waited = self.shared.changed.wait_timeout(state, left);
             state = waited.expect("no gate panics").0;

@@ -1,6 +1,6 @@
 //! One run of a guest, and its outcome in wasmi and wasmtime. Browsers must give the same.
 
-use browser_worker::order::Order;
+use browser_worker::run_request::RunRequest;
 use guest_runner::{CompiledProgram, Engine, EngineChoice, RunEnd, RunSpec};
 use shared::guest::rewrite::{RunnableModule, rewrite};
 use shared::ids::JobSeed;
@@ -175,8 +175,8 @@ impl Case {
     }
 
     /// The order for a browser's sandbox.
-    pub(crate) fn order(&self) -> Order {
-        Order {
+    pub(crate) fn request(&self) -> RunRequest {
+        RunRequest {
             argv: self.argv.clone(),
             seed: self.seed,
             random_task: self.random_task,

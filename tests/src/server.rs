@@ -36,7 +36,7 @@ const CONNECTIONS: ConnectionLimits = ConnectionLimits {
     total: 10_000,
     of_address: 10_000,
     proxies: Vec::new(),
-    patience: IdleLimits::DEFAULT,
+    idle_limits: IdleLimits::DEFAULT,
 };
 
 /// A server with the whole API. Dropping it stops the server.
@@ -159,12 +159,12 @@ impl TestServer {
 
     /// A client with a new token.
     pub async fn token(&self, scopes: &[Scope]) -> TestUser {
-        let wish = CreateToken {
+        let request = CreateToken {
             name: "of a test".to_owned(),
             scopes: scopes.to_vec(),
             expires_in_days: None,
         };
-        let minted = http::mint_token(&self.store, &wish, self.clock.now()).await;
+        let minted = http::mint_token(&self.store, &request, self.clock.now()).await;
         let secret = minted.expect("the store works").secret;
         self.bearer(&secret)
     }
@@ -310,7 +310,7 @@ impl TestServerBuilder {
             ledger,
             config,
         );
-        let ordering = tokio::spawn(http::run_orders(api.clone()));
+        let ordering = tokio::spawn(http::run_standing_jobs(api.clone()));
         let listener = listener::bind(([127, 0, 0, 1], 0).into()).expect("a free port");
         let address = listener
             .local_addr()
@@ -382,12 +382,12 @@ impl TestServerBuilder {
 
 /// Secret of a new token with every scope.
 async fn admin_token(store: &Store, clock: &Clock) -> String {
-    let wish = CreateToken {
+    let request = CreateToken {
         name: "of the data directory".to_owned(),
         scopes: vec![Scope::Admin],
         expires_in_days: None,
     };
-    let minted = http::mint_token(store, &wish, clock.now()).await;
+    let minted = http::mint_token(store, &request, clock.now()).await;
     minted.expect("the store works").secret
 }
 

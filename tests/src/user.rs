@@ -14,7 +14,7 @@ use shared::api::blobs::BlobStored;
 use shared::api::jobs::{JobSubmitted, SubmitJob};
 use shared::api::problem::Problem;
 use shared::api::programs::{ProgramView, PublishProgram, SignedNotes};
-use shared::api::public::{JobLink, JobProgress, SetFace, ShareJob};
+use shared::api::public::{JobLink, JobProgress, SetListing, ShareJob};
 use shared::api::sources::{AllowReaders, SourcePublished, SourceView, VersionView};
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
@@ -22,7 +22,9 @@ use shared::ids::{
     ChainId, Digest, JobId, JobNonce, JobSeed, RequestNonce, SourceId, SubmitterKey, UnixMs,
 };
 use shared::job::leaf::{Leaf, RangeInput, encode_list, input_root};
-use shared::job::{ArgvMode, Face, Input, Job, Limits, MAX_TASKS, Policy, Reuse, Shown, SignedJob};
+use shared::job::{
+    ArgvMode, Input, Job, Limits, Listing, MAX_TASKS, Policy, ReuseMode, Shown, SignedJob,
+};
 use shared::program::notes::NotesStatement;
 use shared::source::{Grant, Source};
 use shared::submitter::subset;
@@ -194,8 +196,8 @@ impl TestUser {
     }
 
     /// Signs what everybody may see of a job. Its title is "shown".
-    pub fn face(&self, job_id: JobId, shown: Shown) -> SetFace {
-        let face = Face {
+    pub fn listing(&self, job_id: JobId, shown: Shown) -> SetListing {
+        let listing = Listing {
             job_id,
             time_ms: self.clock.now(),
             shown,
@@ -203,16 +205,16 @@ impl TestUser {
             by: "a tester".to_owned(),
             purpose: "To see\nwho sees it.".to_owned(),
         };
-        let face = face.sign(self.chain, self.secret());
-        SetFace {
-            face: face.expect("the face keeps the rules"),
+        let listing = listing.sign(self.chain, self.secret());
+        SetListing {
+            listing: listing.expect("the listing keeps the rules"),
         }
     }
 
     /// Shows a job of this user to everybody.
     pub async fn show(&self, job: JobId, shown: Shown) -> JobProgress {
         let path = format!("jobs/{job}/face");
-        self.post(&path, &self.face(job, shown)).await.ok()
+        self.post(&path, &self.listing(job, shown)).await.ok()
     }
 
     /// Makes the link of a job, or takes it back.
@@ -309,7 +311,7 @@ impl JobBuilder {
             trust: 3,
             policy: Policy::Balanced,
             referee_allowed: false,
-            reuse: Reuse::Never,
+            reuse: ReuseMode::Never,
             limits: Limits::default(),
             seed: JobSeed(random_bytes()),
             deadline_ms: UnixMs(0),

@@ -108,9 +108,13 @@ impl Fetcher {
     }
 
     /// Sends the node's name once. Its signature is all that the coordinator needs.
-    pub(super) async fn post_name(&self, node: NodeKey, wish: &NameNode) -> Result<(), FetchError> {
+    pub(super) async fn post_name(
+        &self,
+        node: NodeKey,
+        request: &NameNode,
+    ) -> Result<(), FetchError> {
         let url = self.at(&format!("nodes/{node}/name"));
-        send(&url, self.client.post(&url).json(wish)).await?;
+        send(&url, self.client.post(&url).json(request)).await?;
         Ok(())
     }
 

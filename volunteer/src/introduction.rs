@@ -63,7 +63,7 @@ impl Introduction {
             name: self.name.clone(),
         };
         let statement = name.sign(chain, &self.key)?;
-        let wish = NameNode { statement };
-        Ok(self.fetcher.post_name(name.node_key, &wish).await?)
+        let request = NameNode { statement };
+        Ok(self.fetcher.post_name(name.node_key, &request).await?)
     }
 }

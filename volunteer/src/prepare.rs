@@ -35,7 +35,7 @@ pub(super) struct InputCache {
 
 /// Token and limits that the coordinator gave the node when it joined.
 #[derive(Debug, Clone)]
-pub(super) struct Grant {
+pub(super) struct BlobAccess {
     pub(super) blob_token: Arc<str>,
     pub(super) limits: NodeLimits,
 }
@@ -54,19 +54,19 @@ impl InputCache {
     pub(super) async fn prepare(
         &self,
         assignment: Arc<Assignment>,
-        grant: Grant,
+        access: BlobAccess,
     ) -> Result<Prepared, UnableReason> {
         let common = assignment.common_sha256;
         let common = async {
             if common.is_none() {
                 return Ok(None);
             }
-            let fetch = self.fetch_blob(common, &grant);
+            let fetch = self.fetch_blob(common, &access);
             let fetch = async { fetch.await.map(Arc::from) };
             self.commons.get(common, fetch).await.map(Some)
         };
-        let program = self.program(assignment.module_sha256, &grant);
-        let input = self.input(&assignment.input, &grant);
+        let program = self.program(assignment.module_sha256, &access);
+        let input = self.input(&assignment.input, &access);
         let (program, input, common) = tokio::try_join!(program, input, common)?;
         Ok(Prepared {
             assignment,
@@ -79,10 +79,10 @@ impl InputCache {
     async fn program(
         &self,
         sha256: Digest,
-        grant: &Grant,
+        access: &BlobAccess,
     ) -> Result<CompiledProgram, UnableReason> {
         let make = async {
-            let limit = grant.limits.module_bytes.min(MAX_FETCH_BYTES);
+            let limit = access.limits.module_bytes.min(MAX_FETCH_BYTES);
             let bytes = self.fetcher.module(sha256, limit).await;
             let bytes = bytes.map_err(|error| fetch_failed(&error))?;
             compile(self.engine.clone(), bytes).await
@@ -90,11 +90,15 @@ impl InputCache {
         self.programs.get(sha256, make).await
     }
 
-    async fn input(&self, input: &AssignedInput, grant: &Grant) -> Result<Vec<u8>, UnableReason> {
+    async fn input(
+        &self,
+        input: &AssignedInput,
+        access: &BlobAccess,
+    ) -> Result<Vec<u8>, UnableReason> {
         match input {
             AssignedInput::Inline(bytes) => Ok(bytes.clone()),
             AssignedInput::Fetch { sha256, len } => {
-                let bytes = self.fetch_blob(*sha256, grant).await?;
+                let bytes = self.fetch_blob(*sha256, access).await?;
                 if bytes.len() as u64 == *len {
                     Ok(bytes)
                 } else {
@@ -105,9 +109,13 @@ impl InputCache {
         }
     }
 
-    async fn fetch_blob(&self, sha256: Digest, grant: &Grant) -> Result<Vec<u8>, UnableReason> {
-        let limit = grant.limits.input_bytes.min(MAX_FETCH_BYTES);
-        let fetched = self.fetcher.blob(sha256, &grant.blob_token, limit).await;
+    async fn fetch_blob(
+        &self,
+        sha256: Digest,
+        access: &BlobAccess,
+    ) -> Result<Vec<u8>, UnableReason> {
+        let limit = access.limits.input_bytes.min(MAX_FETCH_BYTES);
+        let fetched = self.fetcher.blob(sha256, &access.blob_token, limit).await;
         fetched.map_err(|error| fetch_failed(&error))
     }
 }

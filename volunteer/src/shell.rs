@@ -7,7 +7,7 @@ use crate::fetch::Fetcher;
 use crate::introduction::Introduction;
 use crate::liar::{Liar, Plan};
 use crate::outputs::Outputs;
-use crate::prepare::{Grant, InputCache, Prepared};
+use crate::prepare::{BlobAccess, InputCache, Prepared};
 use crate::proof::prove;
 use crate::run::{Answer, GuestEnd, Halt};
 use crate::socket::{Connection, SocketEvent};
@@ -35,7 +35,7 @@ use tokio_util::sync::CancellationToken;
 mod answer;
 
 /// Size of the queue for reports of background tasks.
-const NEWS: usize = 64;
+const MAX_REPORTS: usize = 64;
 
 /// Reports of background tasks to the main loop.
 #[derive(Debug)]
@@ -71,31 +71,31 @@ pub(super) struct Shell {
     connection: Option<Connection>,
     /// Only one output is sent at a time, so that its pieces come in order.
     sending: Arc<Mutex<()>>,
-    grant: Option<Grant>,
+    access: Option<BlobAccess>,
     proving: CancellationToken,
     preparing: HashMap<SeatNonce, AbortHandle>,
     prepared: HashMap<SeatNonce, Box<Prepared>>,
     running: HashMap<SeatNonce, Halt>,
-    news: mpsc::Sender<TaskReport>,
+    reports: mpsc::Sender<TaskReport>,
     inbox: VecDeque<Event>,
 }
 
 impl Shell {
     /// Runs a volunteer until it ends. Fails if it ended for another reason than `shutdown`.
     pub(super) async fn run(parts: Parts, shutdown: CancellationToken) -> Result<()> {
-        let (news, mut arriving) = mpsc::channel(NEWS);
+        let (reports, mut arriving) = mpsc::channel(MAX_REPORTS);
         let input_cache = InputCache::new(parts.fetcher.clone(), parts.engine.clone());
         let mut shell = Self {
             input_cache: Arc::new(input_cache),
             parts,
             connection: None,
             sending: Arc::default(),
-            grant: None,
+            access: None,
             proving: CancellationToken::new(),
             preparing: HashMap::new(),
             prepared: HashMap::new(),
             running: HashMap::new(),
-            news,
+            reports,
             inbox: VecDeque::from([Event::Start]),
         };
         let mut is_stopping = false;
@@ -111,11 +111,11 @@ impl Shell {
                     shell.inbox.push_back(Event::Stop);
                 }
                 heard = next_heard(&mut shell.connection) => shell.handle_socket_event(heard),
-                Some(news) = arriving.recv() => shell.handle_news(news),
+                Some(report) = arriving.recv() => shell.handle_report(report),
                 () = sleep_until(now, wake) => shell.inbox.push_back(Event::Tick),
             }
-            while let Ok(news) = arriving.try_recv() {
-                shell.handle_news(news);
+            while let Ok(report) = arriving.try_recv() {
+                shell.handle_report(report);
             }
         };
         shell.proving.cancel();
@@ -161,7 +161,7 @@ impl Shell {
             SocketEvent::Pinged => Event::Pinged,
             SocketEvent::Closed(why) => {
                 self.connection = None;
-                self.grant = None;
+                self.access = None;
                 self.proving.cancel();
                 Event::Closed {
                     why,
@@ -172,8 +172,8 @@ impl Shell {
         self.inbox.push_back(event);
     }
 
-    fn handle_news(&mut self, news: TaskReport) {
-        let event = match news {
+    fn handle_report(&mut self, report: TaskReport) {
+        let event = match report {
             TaskReport::Proved(proof) => Event::Proved(proof),
             TaskReport::Prepared(prepared) => {
                 let nonce = prepared.assignment.nonce;
@@ -242,7 +242,7 @@ impl Shell {
                 }
             }
             Effect::Admit { blob_token, limits } => {
-                self.grant = Some(Grant {
+                self.access = Some(BlobAccess {
                     blob_token: blob_token.into(),
                     limits,
                 });
@@ -287,11 +287,11 @@ impl Shell {
     fn prove(&mut self, nonce: ChallengeNonce, chain_id: ChainId, work_bits: u8) {
         self.proving = CancellationToken::new();
         let (key, owners) = (self.parts.key.clone(), self.parts.owners.clone());
-        let (stop, news) = (self.proving.clone(), self.news.clone());
+        let (stop, reports) = (self.proving.clone(), self.reports.clone());
         tokio::spawn(async move {
             let solve = move || prove(&key, &owners, chain_id, nonce, work_bits, &stop);
             if let Ok(Some(proof)) = tokio::task::spawn_blocking(solve).await {
-                let _ = news.send(TaskReport::Proved(proof)).await;
+                let _ = reports.send(TaskReport::Proved(proof)).await;
             }
         });
     }
@@ -356,19 +356,19 @@ impl Shell {
 
     fn prepare(&mut self, assignment: Arc<Assignment>) {
         let nonce = assignment.nonce;
-        let Some(grant) = self.grant.clone() else {
+        let Some(access) = self.access.clone() else {
             self.inbox
                 .push_back(Event::Unprepared(nonce, UnableReason::Fetch));
             return;
         };
-        let (input_cache, news) = (Arc::clone(&self.input_cache), self.news.clone());
+        let (input_cache, reports) = (Arc::clone(&self.input_cache), self.reports.clone());
         let task = tokio::spawn(async move {
-            let prepared = Box::pin(input_cache.prepare(assignment, grant)).await;
+            let prepared = Box::pin(input_cache.prepare(assignment, access)).await;
             let item = match prepared {
                 Ok(prepared) => TaskReport::Prepared(Box::new(prepared)),
                 Err(reason) => TaskReport::Unprepared(nonce, reason),
             };
-            let _ = news.send(item).await;
+            let _ = reports.send(item).await;
         });
         self.preparing.insert(nonce, task.abort_handle());
     }
@@ -379,7 +379,10 @@ impl Shell {
             self.inbox.push_back(Event::Ran(nonce, end));
             return;
         };
-        let lease_ms = self.grant.as_ref().map_or(0, |grant| grant.limits.lease_ms);
+        let lease_ms = self
+            .access
+            .as_ref()
+            .map_or(0, |access| access.limits.lease_ms);
         let means = AnswerContext {
             engine: self.parts.engine.clone(),
             clock: self.parts.clock.clone(),
@@ -389,11 +392,11 @@ impl Shell {
             None => Plan::Honest,
             Some(liar) => liar.plan(means.clock.now(), &prepared.assignment, lease_ms),
         };
-        let (halt, news) = (Halt::default(), self.news.clone());
+        let (halt, reports) = (Halt::default(), self.reports.clone());
         self.running.insert(nonce, halt.clone());
         tokio::spawn(async move {
             let ended = answer(means, *prepared, plan, halt).await;
-            let _ = news.send(TaskReport::Ran(nonce, ended)).await;
+            let _ = reports.send(TaskReport::Ran(nonce, ended)).await;
         });
     }
 

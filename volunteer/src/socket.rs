@@ -169,7 +169,7 @@ async fn read(
     heard: &mpsc::Sender<SocketEvent>,
 ) -> String {
     while let Some(message) = source.next().await {
-        let news = match message {
+        let event = match message {
             Ok(Message::Binary(frame)) => match decode(&frame) {
                 Ok(message) => SocketEvent::Message(message),
                 Err(error) => SocketEvent::Garbled(error),
@@ -187,7 +187,7 @@ async fn read(
             Ok(_) => SocketEvent::Pinged,
             Err(error) => return format!("the connection broke: {error}"),
         };
-        if heard.send(news).await.is_err() {
+        if heard.send(event).await.is_err() {
             return "closed".into();
         }
     }

@@ -11,7 +11,7 @@ mod verification;
 mod watch;
 
 pub(crate) use alarm::{AlarmState, LedgerProvider, use_alarm};
-pub(crate) use ask::{accept_loss, read_block, read_listing, read_loss, read_steps};
+pub(crate) use ask::{accept_loss, read_block, read_block_page, read_loss, read_steps};
 pub(crate) use fetch::{entry, find};
 pub(crate) use head_checks::answer_head_check;
 pub(crate) use pinned::{evidence, policies};

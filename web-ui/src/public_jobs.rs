@@ -1,9 +1,9 @@
 //! Public jobs: the list that everybody may read, and the one that the home page draws.
 
-mod news;
+mod feed;
 mod picture;
 
-pub(crate) use news::{PublicNews, ShownJob, use_public_news};
+pub(crate) use feed::{PublicFeed, ShownJob, use_public_feed};
 
 use crate::api::{self, NotRead};
 use shared::api::Page;

@@ -11,7 +11,7 @@ pub(crate) mod output_preview;
 mod worker;
 
 use crate::ledger::{AlarmState, answer_head_check, use_alarm};
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 use wasm_bindgen::JsValue;
@@ -131,7 +131,7 @@ impl Submitter {
 fn notify_listeners(inner: &Inner, message: Option<FromSubmitter>, attached: &JsValue) {
     let message = message.unwrap_or_else(|| FromSubmitter::Failed {
         what: RequestKind::Worker,
-        trouble: Trouble::new(TroubleCode::Browser, "the worker cannot be started"),
+        error: PageError::new(ErrorCode::Browser, "the worker cannot be started"),
     });
     let listeners = inner.listeners.borrow().clone();
     for (_, listener) in listeners {

@@ -17,7 +17,7 @@ const RANGE: &str = "0..100000";
 /// Simulated volunteers. They run no guest.
 const VOLUNTEERS: u32 = 64;
 /// Timeout until the page has verified every task.
-const PATIENCE: Duration = Duration::from_mins(20);
+const TIMEOUT: Duration = Duration::from_mins(20);
 /// The page is looked at in steps of this length, because a wait in a browser has a shorter limit.
 const STEP: Duration = Duration::from_mins(1);
 
@@ -64,10 +64,7 @@ impl LargeJob {
         let busy = browser.script_async(LONGEST_BUSY, &json!([]));
         let began = Instant::now();
         while !browser.has("#result-ready") {
-            ensure!(
-                began.elapsed() < PATIENCE,
-                "the page does not end verifying"
-            );
+            ensure!(began.elapsed() < TIMEOUT, "the page does not end verifying");
             let step = Instant::now();
             browser.until("the result is ready, or the step is over", |browser| {
                 (browser.has("#result-ready") || step.elapsed() > STEP).then_some(())

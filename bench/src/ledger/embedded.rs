@@ -25,7 +25,7 @@ pub(crate) struct Embedded {
     /// CPU time of the whole process for a certificate, from the assignment of its task to its
     /// place on the ledger, µs.
     pub(crate) all_us: f64,
-    /// Median time from the news of a certificate to that of its quorum, ms. Blocks are cut every
+    /// Median time from the report of a certificate to that of its quorum, ms. Blocks are cut every
     /// 250 ms.
     pub(crate) to_quorum_p50_ms: f64,
     /// 99th percentile of the same, ms.

@@ -8,7 +8,7 @@ use ::tests::browser::Browser;
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use browser_worker::verifier::order;
+use browser_worker::verifier::batch;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use shared::crypto::Signed;
@@ -21,10 +21,10 @@ use shared::ledger::log::tiles::{FULL_WIDTH, TilePath, decode_bundle};
 use std::path::Path;
 
 /// Signatures in one order for a worker that only verifies signatures.
-const ORDER: usize = 500;
-/// Orders for each of the two workers, one after the other.
-const ORDERS: u32 = 10;
-/// Starts two workers at the same time, and returns how many ms they took for all orders.
+const BATCH: usize = 500;
+/// Batches for each of the two workers, one after the other.
+const BATCHES: u32 = 10;
+/// Starts two workers at the same time, and returns how many ms they took for all batches.
 const BARE: &str = "const [order, orders, done] = arguments;
     const bytes = Uint8Array.from(atob(order), char => char.charCodeAt(0));
     const start = () => new Promise((resolve, reject) => {
@@ -160,8 +160,8 @@ fn measure(url: &str, content: &Content) -> Result<InBrowser> {
 
 /// Signatures each second of two workers that only verify signatures.
 fn bare(browser: &Browser, content: &Content) -> Result<f64> {
-    let order = BASE64_STANDARD.encode(order(&content.sample));
-    let answer = browser.script_async(BARE, &json!([order, ORDERS]));
+    let batch = BASE64_STANDARD.encode(batch(&content.sample));
+    let answer = browser.script_async(BARE, &json!([batch, BATCHES]));
     let number = |name| answer.get(name).and_then(serde_json::Value::as_f64);
     let measured = number("count").zip(number("ms"));
     let (count, ms) = measured.with_context(|| format!("two verifiers: {answer}"))?;
@@ -192,7 +192,7 @@ async fn read(url: &str) -> Result<Content> {
             let votes = votes_in(entry, chain);
             content.certificates += u32::from(kind_of(entry) == Some("Cert"));
             content.signatures += u32::try_from(votes.len())?;
-            let missing = ORDER.saturating_sub(content.sample.len());
+            let missing = BATCH.saturating_sub(content.sample.len());
             content.sample.extend(votes.into_iter().take(missing));
         }
     }

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use coordinator::scheduler::{Accepted, Contradicted, Decision, Failed};
 use shared::ids::{Digest, JobId, JobNonce, JobSeed, SubmitterKey, UnixMs};
 use shared::job::leaf::RangeInput;
-use shared::job::{ArgvMode, Input, Job, Limits, Policy, Reuse};
+use shared::job::{ArgvMode, Input, Job, Limits, Policy, ReuseMode};
 use shared::vote::Vote;
 use shared::vote::cert::Cert;
 use shared::vote::fail::Fail;
@@ -61,7 +61,7 @@ pub(super) fn job(submitter: u8, task_count: u32, trust: u8, policy: Policy) -> 
         trust,
         policy,
         referee_allowed: true,
-        reuse: Reuse::Never,
+        reuse: ReuseMode::Never,
         limits: Limits::default(),
         seed: JobSeed([0; JobSeed::LEN]),
         deadline_ms: UnixMs(0),

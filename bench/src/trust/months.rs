@@ -126,7 +126,7 @@ fn follow(
             for (chunk, decision) in plan.iter().zip(decided) {
                 for liar in data.record(*chunk, Kept::of(&ended.course, *decision)) {
                     if let Some(volunteer) = crowd.get_mut(who(&liar) as usize) {
-                        volunteer.standing.wrong(ended.now);
+                        volunteer.reputation.wrong(ended.now);
                     }
                 }
             }

@@ -46,7 +46,7 @@ pub(super) fn people(groups: &[Group], spread: f64, seed: u64) -> Vec<Volunteer>
             let network = Network(u64::from(first_network + member % networks).to_be_bytes());
             let pace = chance.around(1.0, spread);
             let mut volunteer = Volunteer::new(number, group.kind, network, pace);
-            volunteer.standing.set_trusted(group.are_trusted);
+            volunteer.reputation.set_trusted(group.are_trusted);
             people.push(volunteer);
         }
         first_network += networks;

@@ -72,7 +72,7 @@ pub(super) struct Simulation {
 pub(super) struct Ended {
     pub(super) now: UnixMs,
     pub(super) course: Course,
-    /// With their standings.
+    /// With their reputations.
     pub(super) volunteers: Vec<Volunteer>,
     /// For each job the number of the decision that counts for each task.
     pub(super) decided: Vec<Vec<Option<usize>>>,
@@ -250,9 +250,9 @@ impl Simulation {
                     volunteer.good_answers += 1;
                 }
             }
-            Effect::Standing { key, standing } => {
+            Effect::Reputation { key, reputation } => {
                 if let Some(volunteer) = self.volunteers.get_mut(who(&key) as usize) {
-                    volunteer.standing = *standing;
+                    volunteer.reputation = *reputation;
                 }
             }
             Effect::Referee {

@@ -38,7 +38,7 @@ fn one_liar_in_ten_wins_nothing_after_the_first_thousand_tasks_and_nobody_honest
 }
 
 #[test]
-fn whoever_answers_at_once_has_no_more_say_than_others_in_a_new_deployment() {
+fn a_node_that_answers_at_once_has_no_more_say_than_others_in_a_new_deployment() {
     for share in [0.1, 0.2] {
         let attack = Attack {
             kind: Kind::Copying,

@@ -46,7 +46,7 @@ impl Simulation {
             engines: 1,
             machine: 0,
             pools: Vec::new(),
-            standing: volunteer.standing.clone(),
+            reputation: volunteer.reputation.clone(),
         };
         self.tell(Event::NodeJoined(info))?;
         self.says_free(node)

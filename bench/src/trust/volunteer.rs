@@ -1,7 +1,7 @@
 //! One simulated volunteer: its key, its machine and its assignments.
 
 use super::kind::Kind;
-use coordinator::scheduler::{Network, NodeId, SeatRef, Standing};
+use coordinator::scheduler::{Network, NodeId, Reputation, SeatRef};
 use shared::ids::{NodeKey, SeatNonce, UnixMs};
 
 /// Tasks that a volunteer runs at once.
@@ -19,7 +19,7 @@ pub(super) struct Volunteer {
     /// Number of its accepted answers.
     pub(super) good_answers: u32,
     /// Its reputation, as the store keeps it.
-    pub(super) standing: Standing,
+    pub(super) reputation: Reputation,
     pub(super) is_banned: bool,
     /// Counts its connections; the current one is open while `is_here`.
     visit: u32,
@@ -44,7 +44,7 @@ impl Volunteer {
             network,
             pace,
             good_answers: 0,
-            standing: Standing::default(),
+            reputation: Reputation::default(),
             is_banned: false,
             visit: 0,
             is_here: false,
@@ -57,7 +57,7 @@ impl Volunteer {
     /// earlier simulation may be over.
     pub(super) fn prepare(&mut self, now: UnixMs) {
         self.goes();
-        self.is_banned = self.standing.is_banned(now);
+        self.is_banned = self.reputation.is_banned(now);
     }
 
     pub(super) fn key(&self) -> NodeKey {

@@ -1,23 +1,23 @@
 //! Reads blocks. Each header must be in the log under the head, and the entries must match their
 //! block's header.
 
+use super::error::broken;
 use super::fetch::Routes;
-use super::trouble::broken;
 use shared::api::ledger::BlockView;
 use shared::crypto::merkle::{leaf_hash, tree_hash};
 use shared::ledger::entry::header::Header;
 use shared::ledger::rules::{LedgerRule, MAX_BLOCK_ENTRIES};
-use shared::page::ledger::{Block, Head, ListedBlock, Listing, RawEntry, Trouble};
+use shared::page::ledger::{Block, BlockPage, CheckError, Head, ListedBlock, RawEntry};
 use shared::page::submit::Fault;
 use submitter::log::blocks;
 use submitter::log::reader::LogReader;
 
 /// Lists blocks below the height `before`, newest first.
-pub(super) async fn read_listing(
+pub(super) async fn read_block_page(
     head: &Head,
     before: Option<u64>,
     limit: u32,
-) -> Result<Listing, Trouble> {
+) -> Result<BlockPage, CheckError> {
     let page = blocks::list(&Routes, before, limit).await?;
     let mut log = LogReader::new(&Routes, head.size);
     let mut blocks = Vec::new();
@@ -25,19 +25,19 @@ pub(super) async fn read_listing(
         let (header, view) = header_of(head, &served)?;
         let checked = match included(head, &mut log, &header, &view).await {
             Ok(is_included) => is_included.then_some(Ok(())),
-            Err(Trouble::Broken(fault)) => Some(Err(fault)),
-            Err(trouble) => return Err(trouble),
+            Err(CheckError::Broken(fault)) => Some(Err(fault)),
+            Err(error) => return Err(error),
         };
         blocks.push(ListedBlock { view, checked });
     }
-    Ok(Listing {
+    Ok(BlockPage {
         blocks,
         next: page.next,
     })
 }
 
 /// Reads one block and checks its entries against its header.
-pub(super) async fn read_block(head: &Head, height: u64) -> Result<Block, Trouble> {
+pub(super) async fn read_block(head: &Head, height: u64) -> Result<Block, CheckError> {
     let served = blocks::at(&Routes, height).await?;
     let (header, view) = header_of(head, &served)?;
     let mut log = LogReader::new(&Routes, head.size);
@@ -52,7 +52,7 @@ pub(super) async fn read_block(head: &Head, height: u64) -> Result<Block, Troubl
 
 /// Decodes a block's signed header. The view is built from it, because the other fields of the
 /// server's answer are not signed.
-fn header_of(head: &Head, served: &BlockView) -> Result<(Header, BlockView), Trouble> {
+fn header_of(head: &Head, served: &BlockView) -> Result<(Header, BlockView), CheckError> {
     let chain = head.chain();
     let header = Header::decode_signed(chain, &served.header);
     let header = header.map_err(|error| Fault::from(LedgerRule::from(error)))?;
@@ -82,7 +82,7 @@ async fn included(
     log: &mut LogReader<'_, Routes>,
     header: &Header,
     view: &BlockView,
-) -> Result<bool, Trouble> {
+) -> Result<bool, CheckError> {
     if header.size() > head.size {
         return Ok(false);
     }
@@ -91,7 +91,10 @@ async fn included(
     Ok(true)
 }
 
-async fn entries_of(log: &LogReader<'_, Routes>, header: &Header) -> Result<Vec<Vec<u8>>, Trouble> {
+async fn entries_of(
+    log: &LogReader<'_, Routes>,
+    header: &Header,
+) -> Result<Vec<Vec<u8>>, CheckError> {
     if header.count as usize > MAX_BLOCK_ENTRIES {
         let words = format!("a block of {} entries", header.count);
         return broken("count", words);

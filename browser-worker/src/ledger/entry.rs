@@ -9,7 +9,7 @@ use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::proof::TlogProof;
 use shared::ledger::rules::LedgerRule;
-use shared::page::ledger::{EarlierHead, EntryStep, NotFetched, PinnedLedger, Trouble};
+use shared::page::ledger::{CheckError, EarlierHead, EntryStep, NotFetched, PinnedLedger};
 use shared::page::submit::Fault;
 use submitter::log::policies::certifier;
 
@@ -40,7 +40,7 @@ impl EntryCheck {
     }
 
     /// Returns the steps that passed, and what is wrong with the next one.
-    pub(super) async fn run(&mut self) -> (Vec<EntryStep>, Option<Trouble>) {
+    pub(super) async fn run(&mut self) -> (Vec<EntryStep>, Option<CheckError>) {
         let mut steps = Vec::new();
         while steps.len() < EntryStep::COUNT {
             let step = match steps.len() {
@@ -52,7 +52,7 @@ impl EntryCheck {
             };
             match step {
                 Ok(step) => steps.push(step),
-                Err(trouble) => return (steps, Some(trouble)),
+                Err(error) => return (steps, Some(error)),
             }
         }
         (steps, None)
@@ -63,7 +63,7 @@ impl EntryCheck {
         self.keeps
     }
 
-    fn form(&self) -> Result<EntryStep, Trouble> {
+    fn form(&self) -> Result<EntryStep, CheckError> {
         let (_, checkpoint) = self.kept.checkpoint().ok_or_else(no_proof)?;
         let chain = ChainId::of_origin(&checkpoint.origin);
         let entry = Entry::decode(chain, &self.view.entry);
@@ -71,7 +71,7 @@ impl EntryCheck {
         Ok(EntryStep::Form)
     }
 
-    async fn path(&mut self) -> Result<EntryStep, Trouble> {
+    async fn path(&mut self) -> Result<EntryStep, CheckError> {
         let index = self.view.index;
         let text = match fetch::text(&format!("proof/{index}")).await {
             Ok(text) => text,
@@ -103,7 +103,7 @@ impl EntryCheck {
         })
     }
 
-    fn proof(&self) -> Result<(&TlogProof, QuorumPolicy), Trouble> {
+    fn proof(&self) -> Result<(&TlogProof, QuorumPolicy), CheckError> {
         let proof = self.proof.as_ref().ok_or_else(no_proof)?;
         let checkpoint = proof.checkpoint.text().parse::<Checkpoint>();
         let checkpoint = checkpoint.map_err(|error| Fault::new("certificate", error))?;
@@ -111,14 +111,14 @@ impl EntryCheck {
         Ok((proof, policy))
     }
 
-    fn log(&self) -> Result<EntryStep, Trouble> {
+    fn log(&self) -> Result<EntryStep, CheckError> {
         let (proof, policy) = self.proof()?;
         let checkpoint = policy.checkpoint(&proof.checkpoint);
         checkpoint.map_err(|error| Fault::new("certificate", error))?;
         Ok(EntryStep::Log)
     }
 
-    fn quorum(&self) -> Result<EntryStep, Trouble> {
+    fn quorum(&self) -> Result<EntryStep, CheckError> {
         let (proof, policy) = self.proof()?;
         let certified = policy.certify(&proof.checkpoint);
         let certified = certified.map_err(|error| Fault::new("certificate", error))?;
@@ -131,7 +131,7 @@ impl EntryCheck {
 
     /// The proof's checkpoint may be older than the stored head, if its storage node is behind. So
     /// the newest head must extend both.
-    async fn growth(&mut self) -> Result<EntryStep, Trouble> {
+    async fn growth(&mut self) -> Result<EntryStep, CheckError> {
         let proof = self.proof.as_ref().ok_or_else(no_proof)?;
         let certificate = proof.checkpoint.to_string();
         let (_, kept) = head::read_head(Some(self.kept.clone())).await?;
@@ -146,6 +146,6 @@ impl EntryCheck {
 }
 
 /// Error of a step that lacks the result of an earlier one.
-fn no_proof() -> Trouble {
+fn no_proof() -> CheckError {
     Fault::new("inclusion", "there is no proof of it").into()
 }

@@ -1,18 +1,20 @@
 //! The ledger's head, for pages. The rules are the submitter's.
 
+use super::error::check_error;
 use super::fetch::Routes;
-use super::trouble::trouble;
 use crate::clock;
 use shared::ledger::log::note::Note;
-use shared::page::ledger::{EarlierHead, Head, PinnedLedger, Trouble};
+use shared::page::ledger::{CheckError, EarlierHead, Head, PinnedLedger};
 use shared::page::submit::Fault;
 use submitter::log::head::{self, AcceptedHead};
 
 /// Fetches and checks the newest head. The caller must store the returned state.
-pub(super) async fn read_head(kept: Option<PinnedLedger>) -> Result<(Head, PinnedLedger), Trouble> {
+pub(super) async fn read_head(
+    kept: Option<PinnedLedger>,
+) -> Result<(Head, PinnedLedger), CheckError> {
     let before = kept.as_ref().and_then(earlier);
     let accepted = head::accept_newest(&Routes, kept, clock::now()).await;
-    let (_, accepted) = accepted.map_err(trouble)?;
+    let (_, accepted) = accepted.map_err(check_error)?;
     Ok(for_page(accepted, before))
 }
 
@@ -20,11 +22,11 @@ pub(super) async fn read_head(kept: Option<PinnedLedger>) -> Result<(Head, Pinne
 pub(super) async fn compare(
     kept: Option<PinnedLedger>,
     certificate: &str,
-) -> Result<PinnedLedger, Trouble> {
+) -> Result<PinnedLedger, CheckError> {
     let note = Note::parse(certificate.as_bytes());
     let note = note.map_err(|error| Fault::new("certificate", error))?;
     let compared = head::compare(&Routes, kept, &note, clock::now()).await;
-    compared.map_err(trouble)
+    compared.map_err(check_error)
 }
 
 fn earlier(kept: &PinnedLedger) -> Option<EarlierHead> {

@@ -7,7 +7,7 @@ use js_sys::{Array, Uint8Array};
 use serde::{Deserialize, Serialize};
 use shared::ids::Digest;
 use shared::ledger::verify::LedgerVerifier;
-use shared::page::ledger::{Head, Trouble, VerifiedRange};
+use shared::page::ledger::{CheckError, Head, VerifiedRange};
 use submitter::log::reader::LogReader;
 use wasm_bindgen::{JsCast as _, JsValue};
 
@@ -27,7 +27,7 @@ pub(super) struct Label {
 }
 
 /// How far this browser has verified the ledger with this head.
-pub(super) async fn extent(head: &Head) -> Result<Option<VerifiedRange>, Trouble> {
+pub(super) async fn extent(head: &Head) -> Result<Option<VerifiedRange>, CheckError> {
     let Some((label, _)) = load().await else {
         return Ok(None);
     };
@@ -50,7 +50,7 @@ pub(super) async fn restore(
     log: &mut LogReader<'_, Routes>,
     root: Digest,
     new: LedgerVerifier,
-) -> Result<(LedgerVerifier, Option<String>), Trouble> {
+) -> Result<(LedgerVerifier, Option<String>), CheckError> {
     let Some((label, state)) = load().await else {
         return Ok((new, None));
     };

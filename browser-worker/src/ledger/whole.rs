@@ -15,7 +15,7 @@ use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::verify::{LedgerFault, LedgerVerifier};
 use shared::page::ledger::{
-    NotFetched, PinnedLedger, Trouble, VerificationProgress, VerificationState,
+    CheckError, NotFetched, PinnedLedger, VerificationProgress, VerificationState,
 };
 use shared::page::submit::Fault;
 use std::cell::RefCell;
@@ -46,18 +46,18 @@ pub async fn verify(
         return tell(nothing(VerificationState::Failed(fault.into())));
     };
     let verifiers = Verifiers::start().await.map_err(|error| match error {
-        VerifiersError::Fetch(_) => Trouble::NotFetched(NotFetched::Unreachable),
+        VerifiersError::Fetch(_) => CheckError::NotFetched(NotFetched::Unreachable),
         VerifiersError::Browser => Fault::new("", error).into(),
     });
     let began = match verifiers {
         Ok(verifiers) => Run::begin(kept, note, checkpoint, &tell)
             .await
             .map(|run| (run, verifiers)),
-        Err(trouble) => Err(trouble),
+        Err(error) => Err(error),
     };
     let (mut run, verifiers) = match began {
         Ok(began) => began,
-        Err(trouble) => return tell(nothing(VerificationState::Failed(trouble))),
+        Err(error) => return tell(nothing(VerificationState::Failed(error))),
     };
     let state = match run.go(&verifiers, stopped).await {
         Ok(()) => VerificationState::Ended,
@@ -65,7 +65,7 @@ pub async fn verify(
         Err(Halt::Broken { index, fault }) => {
             return run.tell(VerificationState::Broken { index, fault });
         }
-        Err(Halt::Trouble(trouble)) => VerificationState::Failed(trouble),
+        Err(Halt::Check(error)) => VerificationState::Failed(error),
     };
     run.keep().await;
     run.tell(state);
@@ -74,7 +74,7 @@ pub async fn verify(
 /// Why a verification ended early.
 enum Halt {
     Broken { index: u64, fault: Fault },
-    Trouble(Trouble),
+    Check(CheckError),
 }
 
 impl From<WholeError> for Halt {
@@ -90,7 +90,7 @@ impl From<WholeError> for Halt {
 
 impl From<LedgerError> for Halt {
     fn from(error: LedgerError) -> Self {
-        Self::Trouble(error.into())
+        Self::Check(error.into())
     }
 }
 
@@ -124,7 +124,7 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
         note: Note,
         checkpoint: Checkpoint,
         tell: &'a T,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, CheckError> {
         let pinned = kept.policies.first();
         let pinned = pinned.map_or("", |policy| policy.text.as_str());
         let policy = QuorumPolicy::parse(pinned);

@@ -1,8 +1,8 @@
-//! Runs one guest, from its order to its report.
+//! Runs one guest, from its request to its report.
 
 use super::{Counter, End, GuestView, HOST_STATE, HostState, INSIDE, unable};
 use crate::clock;
-use crate::order::{FullOrder, FullReport, Order, Report};
+use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
 use crate::wasi_bridge::SANDBOX;
 use js_sys::{Function, Object, RangeError, Reflect, Uint8Array, WebAssembly};
 use shared::guest::halt::{Counters, Halt, outcome_of};
@@ -19,22 +19,22 @@ struct Cost {
 }
 
 /// Runs a guest to its end.
-pub(super) fn run(bridge: &JsValue, full: FullOrder) -> FullReport {
-    let FullOrder {
-        order,
+pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
+    let FullRequest {
+        request,
         guest,
         input,
         common,
     } = full;
     let wasi = Wasi::new(WasiConfig {
-        argv: order.argv.clone(),
+        argv: request.argv.clone(),
         stdin: input.iter().map(Uint8Array::to_vec).collect::<Stdin>(),
         common: common.map(|common| common.to_vec().into()),
-        seed: order.seed.0,
-        random_task: order.random_task,
-        output_limit: order.output_limit,
+        seed: request.seed.0,
+        random_task: request.random_task,
+        output_limit: request.output_limit,
     });
-    if order.runnable.initial_pages > u64::from(order.memory_pages) {
+    if request.runnable.initial_pages > u64::from(request.memory_pages) {
         let outcome = Outcome::failed(Status::OutOfMemory, 0);
         return finished(outcome, wasi.finish(), Cost::default());
     }
@@ -42,7 +42,7 @@ pub(super) fn run(bridge: &JsValue, full: FullOrder) -> FullReport {
         Ok(instance) => instance,
         Err(error) => return not_instantiated(&error, wasi),
     };
-    let Some(parts) = Parts::of(&instance.exports(), &order) else {
+    let Some(parts) = Parts::of(&instance.exports(), &request) else {
         return unable(UnableReason::Engine);
     };
     let Parts {
@@ -82,7 +82,7 @@ pub(super) fn run(bridge: &JsValue, full: FullOrder) -> FullReport {
         flag: i32::try_from(flag).unwrap_or_default(),
     };
     let written = world.wasi.finish();
-    match outcome_of(halt, counters, order.fuel, &written.stdout) {
+    match outcome_of(halt, counters, request.fuel, &written.stdout) {
         Ok(outcome) => finished(outcome, written, cost),
         Err(_) => unable(UnableReason::HostMemory),
     }
@@ -98,16 +98,16 @@ struct Parts {
 
 impl Parts {
     /// Finds the exports and sets the counters. `None` if one is missing or has the wrong type.
-    fn of(exports: &Object, order: &Order) -> Option<Self> {
-        let names = &order.runnable.names;
+    fn of(exports: &Object, request: &RunRequest) -> Option<Self> {
+        let names = &request.runnable.names;
         let parts = Self {
             memory: export(exports, "memory")?.dyn_into().ok()?,
             start: export(exports, "_start")?.dyn_into().ok()?,
             fuel: Counter::of(exports, &names.fuel)?,
             flag: Counter::of(exports, &names.flag)?,
         };
-        parts.fuel.set(i64::try_from(order.fuel).ok()?)?;
-        Counter::of(exports, &names.cap)?.set_small(order.memory_pages)?;
+        parts.fuel.set(i64::try_from(request.fuel).ok()?)?;
+        Counter::of(exports, &names.cap)?.set_small(request.memory_pages)?;
         Some(parts)
     }
 }

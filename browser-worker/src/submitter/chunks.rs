@@ -6,7 +6,7 @@ use shared::job::input::{
     ChunkPlace, InputCutter, InputNote, InputProblem, PASTED_TEXT, is_system_file,
 };
 use shared::job::split::{SplitError, SplitSpec};
-use shared::page::submit::{Cause, Trouble, TroubleCode};
+use shared::page::submit::{Cause, ErrorCode, PageError};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::{self, BufReader, Read};
@@ -36,7 +36,7 @@ pub(super) struct Chunks {
 impl Chunks {
     /// Reads the blobs in this order. System files such as `.DS_Store` are left out, unless there
     /// are no other files.
-    pub(super) fn new(blobs: Vec<Blob>, split: &SplitSpec, limit: u64) -> Result<Self, Trouble> {
+    pub(super) fn new(blobs: Vec<Blob>, split: &SplitSpec, limit: u64) -> Result<Self, PageError> {
         let cutter = InputCutter::new(split, chunk_limit(limit));
         let mut cutter = cutter.map_err(|error| of_split(&error))?;
         let are_alone = blobs.iter().all(|blob| is_system_file(&name(blob)));
@@ -55,7 +55,7 @@ impl Chunks {
         blobs: Vec<Blob>,
         split: &SplitSpec,
         limit: u64,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, PageError> {
         let cutter = InputCutter::unchanged(split, chunk_limit(limit));
         Ok(Self::of(cutter.map_err(|error| of_split(&error))?, blobs))
     }
@@ -84,7 +84,7 @@ impl Chunks {
     }
 
     /// The next chunk, or `None` at the end.
-    pub(super) fn next(&mut self) -> Result<Option<Vec<u8>>, Trouble> {
+    pub(super) fn next(&mut self) -> Result<Option<Vec<u8>>, PageError> {
         while self.ready.is_empty() {
             if self.cutter.is_none() {
                 return Ok(None);
@@ -94,7 +94,7 @@ impl Chunks {
         Ok(self.ready.pop_front())
     }
 
-    fn read_on(&mut self) -> Result<(), Trouble> {
+    fn read_on(&mut self) -> Result<(), PageError> {
         let Some(cutter) = &mut self.cutter else {
             return Ok(());
         };
@@ -142,7 +142,7 @@ struct BlobReader {
 }
 
 impl BlobReader {
-    fn new(blob: &Blob, bytes_read: Rc<Cell<u64>>) -> Result<Self, Trouble> {
+    fn new(blob: &Blob, bytes_read: Rc<Cell<u64>>) -> Result<Self, PageError> {
         Ok(Self {
             blob: blob.clone(),
             at: 0,
@@ -169,16 +169,16 @@ impl Read for BlobReader {
     }
 }
 
-fn of_split(error: &SplitError) -> Trouble {
-    Trouble::new(TroubleCode::Split, error.to_string()).caused_by(Cause::of_split(error))
+fn of_split(error: &SplitError) -> PageError {
+    PageError::new(ErrorCode::Split, error.to_string()).caused_by(Cause::of_split(error))
 }
 
-fn of_input(problem: &InputProblem) -> Trouble {
+fn of_input(problem: &InputProblem) -> PageError {
     let code = match problem {
-        InputProblem::Unreadable(_) => TroubleCode::InputChanged,
-        _ => TroubleCode::Split,
+        InputProblem::Unreadable(_) => ErrorCode::InputChanged,
+        _ => ErrorCode::Split,
     };
-    Trouble::new(code, problem.to_string()).caused_by(Cause::of_input(problem))
+    PageError::new(code, problem.to_string()).caused_by(Cause::of_input(problem))
 }
 
 /// Length in bytes.
@@ -193,7 +193,7 @@ pub(super) fn len(blob: &Blob) -> u64 {
 }
 
 /// Reads at most `max` bytes, starting at `from`.
-pub(super) async fn slice(blob: &Blob, from: u64, max: u64) -> Result<Vec<u8>, Trouble> {
+pub(super) async fn slice(blob: &Blob, from: u64, max: u64) -> Result<Vec<u8>, PageError> {
     let part = part(blob, from, max).map_err(|error| unreadable(&error))?;
     let buffer = JsFuture::from(part.array_buffer()).await;
     let buffer = buffer.map_err(|error| unreadable(&error))?;
@@ -210,7 +210,7 @@ fn part(blob: &Blob, from: u64, max: u64) -> Result<Blob, JsValue> {
 }
 
 /// Reads a whole blob. Fails if it has more than `max` bytes.
-pub(super) async fn whole(blob: &Blob, max: u64) -> Result<Vec<u8>, Trouble> {
+pub(super) async fn whole(blob: &Blob, max: u64) -> Result<Vec<u8>, PageError> {
     let bytes = len(blob);
     if bytes > max {
         let detail = format!("it has {bytes} bytes; at most {max} are allowed");
@@ -218,18 +218,18 @@ pub(super) async fn whole(blob: &Blob, max: u64) -> Result<Vec<u8>, Trouble> {
             found: bytes,
             most: max,
         };
-        return Err(Trouble::new(TroubleCode::TooLarge, detail).caused_by(cause));
+        return Err(PageError::new(ErrorCode::TooLarge, detail).caused_by(cause));
     }
     slice(blob, 0, max).await
 }
 
 /// Copies bytes into a blob, which the browser may keep outside this worker's memory.
-pub(super) fn blob_of(bytes: &[u8]) -> Result<Blob, Trouble> {
+pub(super) fn blob_of(bytes: &[u8]) -> Result<Blob, PageError> {
     let parts = Array::of1(&Uint8Array::from(bytes));
     Blob::new_with_u8_array_sequence(&parts).map_err(|error| unreadable(&error))
 }
 
 /// Reading fails if the file was changed or removed after the user chose it.
-fn unreadable(error: &JsValue) -> Trouble {
-    Trouble::new(TroubleCode::InputChanged, words(error))
+fn unreadable(error: &JsValue) -> PageError {
+    PageError::new(ErrorCode::InputChanged, words(error))
 }

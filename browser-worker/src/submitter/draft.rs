@@ -189,7 +189,7 @@ pub(super) async fn load_upload(api: &Api, job: JobId) -> Option<Posting> {
             split: field("split")?.as_string()?.parse().ok()?,
             is_unchanged: field(IS_CONVERTED).and_then(|is| is.as_bool()) != Some(true),
         }),
-        face: None,
+        listing: None,
     })
 }
 

@@ -3,18 +3,18 @@
 
 use super::api::Api;
 use super::draft;
-use super::face;
+use super::listing;
 use super::version::name_of;
 use shared::ids::JobId;
-use shared::job::{ArgvMode, Input, Job, Reuse, SignedJob};
+use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
 use shared::page::submit::{
-    Draft, FaceDraft, InputDraft, LimitsDraft, ProgramChoice, Trouble, TroubleCode,
+    Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
 };
 use shared::program::function::{CODE_ARG, JOB_ARGS};
 
 /// A signed job does not say which files were used or how they were split. Without a stored draft,
 /// the user must choose the files again.
-pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, Trouble> {
+pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
     let view = api.job(id).await?;
     if let Some(mut draft) = draft::load_for(id).await {
         // Posting has published the module, so its file is not needed.
@@ -24,7 +24,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, Trouble> {
         return Ok(draft);
     }
     let signed = SignedJob::decode(api.chain(), &view.job)
-        .map_err(|error| Trouble::new(TroubleCode::Job, error.to_string()))?;
+        .map_err(|error| PageError::new(ErrorCode::Job, error.to_string()))?;
     let job = signed.job();
     let (args, plain_args) = args_of(job);
     let mut draft = Draft {
@@ -54,11 +54,11 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, Trouble> {
         args,
         plain_args,
         title: view.title,
-        face: face_of(api, id, job).await,
+        listing: listing_of(api, id, job).await,
         trust: job.trust,
         policy: job.policy.to_string(),
         referee: job.referee_allowed,
-        fresh: job.reuse == Reuse::Fresh,
+        fresh: job.reuse == ReuseMode::Fresh,
         limits: LimitsDraft::of(&job.limits),
         seed: job.seed.to_string(),
     };
@@ -72,15 +72,15 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, Trouble> {
 }
 
 /// What everybody may see of the job. Nothing, if that was never said or cannot be read.
-async fn face_of(api: &Api, id: JobId, job: &Job) -> FaceDraft {
+async fn listing_of(api: &Api, id: JobId, job: &Job) -> ListingDraft {
     let progress = api.progress(id).await.ok();
-    let signed = progress.and_then(|progress| progress.face);
-    let face =
-        signed.and_then(|signed| face::read(api.chain(), job.submitter_key, &[id], &signed).ok());
-    face.map_or_else(FaceDraft::default, |face| FaceDraft {
-        purpose: face.purpose,
-        by: face.by,
-        shown: face.shown,
+    let signed = progress.and_then(|progress| progress.listing);
+    let listing = signed
+        .and_then(|signed| listing::read(api.chain(), job.submitter_key, &[id], &signed).ok());
+    listing.map_or_else(ListingDraft::default, |listing| ListingDraft {
+        purpose: listing.purpose,
+        by: listing.by,
+        shown: listing.shown,
     })
 }
 

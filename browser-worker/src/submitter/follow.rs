@@ -10,8 +10,8 @@ pub(super) use open_job::OpenJob;
 use super::api::Api;
 use super::chunks::{self, blob_of};
 use super::draft;
-use super::face;
 use super::guest::Runner;
+use super::listing;
 use super::pieces::{Outputs, Piece, joined};
 use super::pinned::Pinned;
 use super::port::Port;
@@ -28,11 +28,11 @@ use shared::api::programs::ProgramView;
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::{ExitCodes, SuccessCodes};
 use shared::ids::{Digest, SubmitterKey, UnixMs};
-use shared::job::{Face, Input, Reuse};
+use shared::job::{Input, Listing, ReuseMode};
 use shared::ledger::bundle::{VOID_CERT_RULE, VerifiedBundle};
 use shared::page::submit::{
-    Checked, FromSubmitter, JobReader, JobUpdate, OnLedger, RequestKind, ResultState, SubsetUpdate,
-    Trouble, TroubleCode,
+    Checked, ErrorCode, FromSubmitter, JobReader, JobUpdate, OnLedger, PageError, RequestKind,
+    ResultState, SubsetUpdate,
 };
 use shared::program::manifest::Manifest;
 use shared::program::notes::{ChartNotes, ColumnNames, Notes};
@@ -70,8 +70,8 @@ struct FollowedJob {
     jobs: FollowedJobs,
     reader: JobReader,
     /// What the submitter shows to everybody, and the signed bytes of that.
-    face: Option<Face>,
-    signed_face: Option<Vec<u8>>,
+    listing: Option<Listing>,
+    signed_listing: Option<Vec<u8>>,
     /// The shared data that the tasks read, as `NAME@VERSION`.
     source: Option<String>,
     at_ms: UnixMs,
@@ -108,7 +108,7 @@ impl FollowedJob {
     }
 
     /// Reads the beginning of the first output, once. Tiles are shown as a picture instead.
-    async fn read_first_output(&mut self) -> Result<(), Trouble> {
+    async fn read_first_output(&mut self) -> Result<(), PageError> {
         let is_wanted = self.reader == JobReader::Owner && self.picture.is_none();
         if !is_wanted || !self.first_output.is_empty() {
             return Ok(());
@@ -145,8 +145,8 @@ pub(super) async fn follow(api: Rc<Api>, port: Port, pinned: Rc<Pinned>, open: R
                 silence_ms = FIRST_SILENCE_MS;
                 follower.pause_ms()
             }
-            Err(ResultError::Trouble(trouble)) if trouble.is_temporary() => {
-                follower.tell_stale(trouble, silence_ms);
+            Err(ResultError::Page(error)) if error.is_temporary() => {
+                follower.tell_stale(error, silence_ms);
                 follower.polling.set_lost();
                 let pause_ms = silence_ms;
                 silence_ms = silence_ms.saturating_mul(2).min(LONGEST_SILENCE_MS);
@@ -203,7 +203,7 @@ impl Follower {
     /// reason.
     async fn or_expired(&self, error: ResultError) -> ResultError {
         match &error {
-            ResultError::Trouble(trouble) if trouble.code == TroubleCode::NotFound => {}
+            ResultError::Page(error) if error.code == ErrorCode::NotFound => {}
             _ => return error,
         }
         match self.api.job(self.open.id).await {
@@ -211,7 +211,7 @@ impl Follower {
                 outputs_expired: true,
                 kept_until_ms,
                 ..
-            }) => Trouble::new(TroubleCode::Expired { kept_until_ms }, "").into(),
+            }) => PageError::new(ErrorCode::Expired { kept_until_ms }, "").into(),
             _ => error,
         }
     }
@@ -231,7 +231,7 @@ impl Follower {
     }
 
     async fn update_results(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
-        self.check_face(known)?;
+        self.check_listing(known)?;
         if known.jobs.view.state == JobState::Uploading {
             return Ok(self.resume_upload().await?);
         }
@@ -262,18 +262,18 @@ impl Follower {
         let is_whole = is_wanted && known.collection.used().open() == 0;
         match self.fold(known, is_whole).await {
             Ok(()) => Ok(()),
-            Err(trouble) if trouble.is_temporary() || trouble.code == TroubleCode::Tampered => {
-                Err(trouble.into())
+            Err(error) if error.is_temporary() || error.code == ErrorCode::Tampered => {
+                Err(error.into())
             }
-            Err(trouble) => {
-                known.result = ResultState::Failed(trouble);
+            Err(error) => {
+                known.result = ResultState::Failed(error);
                 Ok(())
             }
         }
     }
 
     /// Resumes an upload that was interrupted, for example by a reload.
-    async fn resume_upload(&self) -> Result<(), Trouble> {
+    async fn resume_upload(&self) -> Result<(), PageError> {
         let Some(posting) = draft::load_upload(&self.api, self.open.id).await else {
             return Ok(());
         };
@@ -376,7 +376,7 @@ impl Follower {
         let is_open = |known: &FollowedJob| {
             let (view, job) = (&known.jobs.view, known.collection.job().job());
             let is_running = view.state == JobState::Running;
-            is_running && view.reuse.is_none() && job.reuse == Reuse::Full
+            is_running && view.reuse.is_none() && job.reuse == ReuseMode::Full
         };
         let is_open = self.known.as_ref().is_some_and(is_open);
         let expects = is_open && self.reuse_reads_left > 0;
@@ -385,14 +385,14 @@ impl Follower {
     }
 
     /// Checks what the submitter shows to everybody, if that has changed.
-    fn check_face(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
+    fn check_listing(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         let progress = self.polling.progress();
-        let signed = progress.and_then(|progress| progress.face.as_ref());
-        if signed == known.signed_face.as_ref() {
+        let signed = progress.and_then(|progress| progress.listing.as_ref());
+        if signed == known.signed_listing.as_ref() {
             return Ok(());
         }
-        known.face = None;
-        known.signed_face = signed.cloned();
+        known.listing = None;
+        known.signed_listing = signed.cloned();
         let Some(signed) = signed else {
             return Ok(());
         };
@@ -400,11 +400,11 @@ impl Follower {
         let job = verified.job();
         let mut jobs = vec![verified.id()];
         if let Input::Subset { parent } = job.input {
-            // A rerun has the face of its parent.
+            // A rerun has the listing of its parent.
             jobs.push(parent);
         }
-        let face = face::read(self.api.chain(), job.submitter_key, &jobs, signed);
-        known.face = Some(face.map_err(ResultError::Broken)?);
+        let listing = listing::read(self.api.chain(), job.submitter_key, &jobs, signed);
+        known.listing = Some(listing.map_err(ResultError::Broken)?);
         Ok(())
     }
 }
@@ -428,10 +428,10 @@ impl Follower {
         let program = self.api.program(&view.program).await?;
         if Digest::of(&program.manifest) != job.job().manifest_sha256 {
             let detail = "rule manifest: the program's manifest is not the one that the job names";
-            return Err(Trouble::new(TroubleCode::Tampered, detail).into());
+            return Err(PageError::new(ErrorCode::Tampered, detail).into());
         }
         let manifest = Manifest::parse(&program.manifest)
-            .map_err(|error| Trouble::new(TroubleCode::Program, error.to_string()))?;
+            .map_err(|error| PageError::new(ErrorCode::Program, error.to_string()))?;
         // Without valid notes, only exit code 0 counts.
         let notes = program.notes.as_ref().and_then(|notes| {
             Notes::of_job(chain, job.job(), &manifest, &program.prog, notes).ok()
@@ -460,8 +460,8 @@ impl Follower {
         Ok(FollowedJob {
             jobs: FollowedJobs::new(view),
             reader,
-            face: None,
-            signed_face: None,
+            listing: None,
+            signed_listing: None,
             first_output: Vec::new(),
             source,
             at_ms: clock::now(),
@@ -582,9 +582,9 @@ impl Follower {
                 let policy = log.map_or_else(String::new, |log| log.text.clone());
                 self.post_with(&FromSubmitter::Proof { policy }, &file);
             }
-            Err(trouble) => {
+            Err(error) => {
                 let what = RequestKind::Proof;
-                self.post(&FromSubmitter::Failed { what, trouble });
+                self.post(&FromSubmitter::Failed { what, error });
             }
         }
         Ok(())
@@ -594,7 +594,7 @@ impl Follower {
 /// Outputs that the page shows as soon as they are verified: tiles of a picture, or first lines.
 impl Follower {
     /// Sends the outputs of these tasks, whose entries were found on the ledger.
-    fn send_parts(&self, known: &mut FollowedJob, tasks: &Range<u32>) -> Result<(), Trouble> {
+    fn send_parts(&self, known: &mut FollowedJob, tasks: &Range<u32>) -> Result<(), PageError> {
         if known.picture.is_none() {
             return Ok(());
         }
@@ -616,7 +616,7 @@ impl Follower {
 impl Follower {
     /// Reduces what has arrived. With `is_whole`, nothing more will come, and the page gets the
     /// result.
-    async fn fold(&self, known: &mut FollowedJob, is_whole: bool) -> Result<(), Trouble> {
+    async fn fold(&self, known: &mut FollowedJob, is_whole: bool) -> Result<(), PageError> {
         if known.reduction.lacks_reducer() && known.collection.checked().good > 0 {
             if !self.may_reduce(known) {
                 return Ok(());
@@ -662,7 +662,7 @@ impl Follower {
     }
 
     /// Fetches the module and the common file for the reduce stage.
-    async fn get_ready(&self, known: &mut FollowedJob) -> Result<(), Trouble> {
+    async fn get_ready(&self, known: &mut FollowedJob) -> Result<(), PageError> {
         let verified = Arc::clone(known.collection.job());
         let job = verified.job();
         let module = self.api.module_of(job.module_sha256).await?;
@@ -691,8 +691,8 @@ impl Follower {
     fn tell_with(&self, known: &FollowedJob, attached: &JsValue) {
         let job = Arc::clone(known.collection.job());
         self.open.set_verified(job, known.collection.failed());
-        let news = news(known, None, found(known), known.result.clone());
-        self.post_with(&news, attached);
+        let update = update(known, None, found(known), known.result.clone());
+        self.post_with(&update, attached);
     }
 
     /// Sends a message about the open job, unless the page has left it.
@@ -706,14 +706,14 @@ impl Follower {
         }
     }
 
-    fn tell_stale(&self, trouble: Trouble, pause_ms: u32) {
+    fn tell_stale(&self, error: PageError, pause_ms: u32) {
         let again_at = clock::now().plus(pause_ms.into());
         let message = match &self.known {
             Some(known) => {
-                let stale = Some((trouble, again_at));
-                news(known, stale, found(known), known.result.clone())
+                let stale = Some((error, again_at));
+                update(known, stale, found(known), known.result.clone())
             }
-            None => failed(trouble),
+            None => failed(error),
         };
         self.post(&message);
     }
@@ -723,22 +723,22 @@ impl Follower {
     fn tell_end(&self, error: ResultError) {
         let fault = match error {
             ResultError::Broken(fault) => fault,
-            ResultError::Trouble(trouble) => return self.post(&failed(trouble)),
+            ResultError::Page(error) => return self.post(&failed(error)),
         };
         self.post(&if let Some(known) = &self.known {
             let nothing = (Checked::default(), OnLedger::default());
-            news(known, None, nothing, ResultState::Broken(fault))
+            update(known, None, nothing, ResultState::Broken(fault))
         } else {
             let detail = format!("rule {}: {}", fault.rule, fault.words);
-            failed(Trouble::new(TroubleCode::Tampered, detail))
+            failed(PageError::new(ErrorCode::Tampered, detail))
         });
     }
 }
 
-fn failed(trouble: Trouble) -> FromSubmitter {
+fn failed(error: PageError) -> FromSubmitter {
     FromSubmitter::Failed {
         what: RequestKind::Job,
-        trouble,
+        error,
     }
 }
 
@@ -757,16 +757,16 @@ fn found(known: &FollowedJob) -> (Checked, OnLedger) {
     (known.collection.checked().clone(), known.on_ledger())
 }
 
-fn news(
+fn update(
     known: &FollowedJob,
-    stale: Option<(Trouble, UnixMs)>,
+    stale: Option<(PageError, UnixMs)>,
     (checked, ledger): (Checked, OnLedger),
     result: ResultState,
 ) -> FromSubmitter {
     FromSubmitter::Job(Box::new(JobUpdate {
         view: known.jobs.view.clone(),
         reader: known.reader,
-        face: known.face.clone(),
+        listing: known.listing.clone(),
         source: known.source.clone(),
         at_ms: known.at_ms,
         stale,

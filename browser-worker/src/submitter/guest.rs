@@ -1,8 +1,8 @@
 //! Runs a guest in a sandbox and waits until it ends.
 
 use super::stop::Stop;
-use crate::order::{FullOrder, FullReport, Order, Report};
 use crate::program::{Program, ProgramError};
+use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
 use crate::sandbox_worker::{FromSandbox, KitError, SandboxKit, SandboxWorker};
 use gloo_timers::callback::Timeout;
 use js_sys::{Function, Promise, Uint8Array};
@@ -10,7 +10,7 @@ use shared::guest::argv::{Stage, argv};
 use shared::guest::wasi::REDUCE_RANDOM_TASK;
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, Job, Limits, MAX_FUEL, MAX_MEMORY_PAGES};
-use shared::page::submit::{Cause, Trouble, TroubleCode};
+use shared::page::submit::{Cause, ErrorCode, PageError};
 use shared::vote::outcome::Outcome;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -18,21 +18,21 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
 /// Loads the sandbox's files and compiles the module.
-pub(super) async fn made_ready(module: &[u8]) -> Result<(SandboxKit, Program), Trouble> {
+pub(super) async fn made_ready(module: &[u8]) -> Result<(SandboxKit, Program), PageError> {
     let kit = SandboxKit::load().await.map_err(|error| {
         let code = match error {
-            KitError::Fetch(_) => TroubleCode::Unreachable,
-            KitError::Missing | KitError::Program(_) => TroubleCode::Browser,
+            KitError::Fetch(_) => ErrorCode::Unreachable,
+            KitError::Missing | KitError::Program(_) => ErrorCode::Browser,
         };
-        Trouble::new(code, error.to_string())
+        PageError::new(code, error.to_string())
     })?;
     let program = Program::compile(module).await.map_err(|error| {
         let code = match error {
-            ProgramError::NotLoaded => TroubleCode::Unreachable,
-            ProgramError::Refused(_) => TroubleCode::Program,
-            ProgramError::Engine(_) | ProgramError::Checker => TroubleCode::Browser,
+            ProgramError::NotLoaded => ErrorCode::Unreachable,
+            ProgramError::Refused(_) => ErrorCode::Program,
+            ProgramError::Engine(_) | ProgramError::Checker => ErrorCode::Browser,
         };
-        Trouble::new(code, error.to_string())
+        PageError::new(code, error.to_string())
     })?;
     Ok((kit, program))
 }
@@ -63,7 +63,7 @@ impl Runner {
         job: &Job,
         module: &[u8],
         common: Option<Vec<u8>>,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, PageError> {
         let (kit, program) = made_ready(module).await?;
         Ok(Self {
             kit,
@@ -83,13 +83,13 @@ impl Runner {
         input: &[u8],
         limits: &Limits,
         stop: &Stop,
-    ) -> Result<Run, Trouble> {
-        let mut order = self.order(Stage::Map, vec![Uint8Array::from(input)]);
-        (order.order.seed, order.order.random_task) = randomness;
-        order.order.fuel = limits.fuel;
-        order.order.memory_pages = limits.memory_pages;
-        order.order.output_limit = limits.output_bytes.into();
-        self.run(&order, Some(limits.wall_ms), stop).await
+    ) -> Result<Run, PageError> {
+        let mut full = self.request(Stage::Map, vec![Uint8Array::from(input)]);
+        (full.request.seed, full.request.random_task) = randomness;
+        full.request.fuel = limits.fuel;
+        full.request.memory_pages = limits.memory_pages;
+        full.request.output_limit = limits.output_bytes.into();
+        self.run(&full, Some(limits.wall_ms), stop).await
     }
 
     /// Runs the reduce stage with 1 GiB of memory and no other limit (GUEST.md section 1). Only
@@ -98,14 +98,14 @@ impl Runner {
         &self,
         pieces: Vec<Uint8Array>,
         stop: &Stop,
-    ) -> Result<Run, Trouble> {
-        let order = self.order(Stage::Reduce, pieces);
-        self.run(&order, None, stop).await
+    ) -> Result<Run, PageError> {
+        let request = self.request(Stage::Reduce, pieces);
+        self.run(&request, None, stop).await
     }
 
-    fn order(&self, stage: Stage, input: Vec<Uint8Array>) -> FullOrder {
-        FullOrder {
-            order: Order {
+    fn request(&self, stage: Stage, input: Vec<Uint8Array>) -> FullRequest {
+        FullRequest {
+            request: RunRequest {
                 argv: argv(self.argv_mode, stage, &self.args),
                 seed: self.seed,
                 random_task: REDUCE_RANDOM_TASK,
@@ -123,25 +123,25 @@ impl Runner {
     /// Runs a guest in a new sandbox, which ends with the run.
     async fn run(
         &self,
-        order: &FullOrder,
+        request: &FullRequest,
         wall_ms: Option<u32>,
         stop: &Stop,
-    ) -> Result<Run, Trouble> {
+    ) -> Result<Run, PageError> {
         let mut wake = None;
         let woken = Promise::new(&mut |resolve: Function, _| wake = Some(resolve));
-        let browser = |detail: &str| Trouble::new(TroubleCode::Browser, detail);
+        let browser = |detail: &str| PageError::new(ErrorCode::Browser, detail);
         let wake = wake.ok_or_else(|| browser("a promise gives its resolver at once"))?;
-        let news = Rc::new(RefCell::new(None));
+        let received = Rc::new(RefCell::new(None));
         let sandbox = {
-            let (news, wake) = (Rc::clone(&news), wake.clone());
+            let (received, wake) = (Rc::clone(&received), wake.clone());
             SandboxWorker::start(&self.kit, move |message| {
-                news.replace(Some(message));
+                received.replace(Some(message));
                 // Resolving a promise does not fail.
                 let _ = wake.call0(&JsValue::UNDEFINED);
             })
         };
         let sandbox = sandbox.map_err(|_| browser("this browser starts no worker"))?;
-        let posted = sandbox.run(order);
+        let posted = sandbox.run(request);
         posted.map_err(|_| browser("this browser has no memory for the input"))?;
         stop.on_wake(wake.clone());
         let _wall = wall_ms.map(|wall_ms| {
@@ -152,26 +152,26 @@ impl Runner {
         // This promise is never rejected.
         let _ = JsFuture::from(woken).await;
         drop(sandbox);
-        let message = news.take();
+        let message = received.take();
         match message {
             Some(FromSandbox::Report(report)) => finished(report),
             Some(FromSandbox::NotLoaded) => {
                 let detail = "the files of a sandbox did not load";
-                Err(Trouble::new(TroubleCode::Unreachable, detail))
+                Err(PageError::new(ErrorCode::Unreachable, detail))
             }
-            Some(FromSandbox::Broken(why)) => Err(Trouble::new(TroubleCode::Browser, why)),
-            None if stop.is_set() => Err(Trouble::new(TroubleCode::Stopped, "it was stopped")),
+            Some(FromSandbox::Broken(why)) => Err(PageError::new(ErrorCode::Browser, why)),
+            None if stop.is_set() => Err(PageError::new(ErrorCode::Stopped, "it was stopped")),
             None => {
                 let limit_ms = wall_ms.unwrap_or_default();
                 let detail = format!("it ran longer than {limit_ms} ms");
                 let cause = Cause::LongRun { limit_ms };
-                Err(Trouble::new(TroubleCode::Guest, detail).caused_by(cause))
+                Err(PageError::new(ErrorCode::Guest, detail).caused_by(cause))
             }
         }
     }
 }
 
-fn finished(report: FullReport) -> Result<Run, Trouble> {
+fn finished(report: FullReport) -> Result<Run, PageError> {
     match report.report {
         Report::Finished {
             outcome,
@@ -185,7 +185,7 @@ fn finished(report: FullReport) -> Result<Run, Trouble> {
         }),
         Report::Unable(reason) => {
             let detail = format!("it could not be run here ({reason:?})");
-            Err(Trouble::new(TroubleCode::Guest, detail))
+            Err(PageError::new(ErrorCode::Guest, detail))
         }
     }
 }

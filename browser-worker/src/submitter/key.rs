@@ -3,7 +3,7 @@
 use crate::keys::{self, KeyError, ProfileKey, SUBMITTER};
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
-use shared::page::submit::{Cause, KeyFacts, Trouble, TroubleCode};
+use shared::page::submit::{Cause, ErrorCode, KeyFacts, PageError};
 use shared::page::volunteer::{CHANNEL, ChannelMessage};
 use web_sys::BroadcastChannel;
 
@@ -65,19 +65,21 @@ impl Key {
     }
 }
 
-pub(super) async fn load() -> Result<Option<ProfileKey>, Trouble> {
-    keys::load(SUBMITTER).await.map_err(|error| trouble(&error))
+pub(super) async fn load() -> Result<Option<ProfileKey>, PageError> {
+    keys::load(SUBMITTER)
+        .await
+        .map_err(|error| page_error(&error))
 }
 
-pub(super) async fn load_or_make() -> Result<ProfileKey, Trouble> {
+pub(super) async fn load_or_make() -> Result<ProfileKey, PageError> {
     keys::load_or_make(SUBMITTER)
         .await
-        .map_err(|error| trouble(&error))
+        .map_err(|error| page_error(&error))
 }
 
 /// Uses the key from a key file from now on.
-pub(super) async fn import(text: &str) -> Result<ProfileKey, Trouble> {
-    let refused = |detail: String| Trouble::new(TroubleCode::Key, detail).caused_by(Cause::KeyFile);
+pub(super) async fn import(text: &str) -> Result<ProfileKey, PageError> {
+    let refused = |detail: String| PageError::new(ErrorCode::Key, detail).caused_by(Cause::KeyFile);
     let (role, secret) = key_file::read(text).map_err(|error| refused(error.to_string()))?;
     if role != KeyRole::Submitter {
         let detail = "this file holds the key of a volunteer or a server, not of a submitter";
@@ -98,9 +100,9 @@ pub(super) async fn earlier(now: Option<&ProfileKey>) -> Vec<SubmitterKey> {
 }
 
 /// Uses an earlier key again.
-pub(super) async fn return_to(key: SubmitterKey) -> Result<ProfileKey, Trouble> {
+pub(super) async fn return_to(key: SubmitterKey) -> Result<ProfileKey, PageError> {
     let returned = keys::return_to(SUBMITTER, key.0).await;
-    returned.map_err(|error| trouble(&error))
+    returned.map_err(|error| page_error(&error))
 }
 
 /// Tells the volunteer of this profile, in whichever tab it runs, that the submitter's key has
@@ -116,10 +118,10 @@ pub(super) fn tell_volunteer() {
     }
 }
 
-fn trouble(error: &KeyError) -> Trouble {
+fn page_error(error: &KeyError) -> PageError {
     let code = match error {
-        KeyError::Unreadable(_) | KeyError::Damaged(_) => TroubleCode::KeyUnreadable,
-        KeyError::Entropy | KeyError::Signing(_) => TroubleCode::Key,
+        KeyError::Unreadable(_) | KeyError::Damaged(_) => ErrorCode::KeyUnreadable,
+        KeyError::Entropy | KeyError::Signing(_) => ErrorCode::Key,
     };
-    Trouble::new(code, error.to_string())
+    PageError::new(code, error.to_string())
 }

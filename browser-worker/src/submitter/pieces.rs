@@ -8,7 +8,7 @@ use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Uint8Array};
 use shared::api::jobs::TaskResult;
 use shared::ids::Digest;
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use shared::submitter::folding::Piece as FoldingPiece;
 use shared::submitter::folding::joining::{Joining, Part, is_open_text};
 use shared::submitter::verified_job::{Verdict, VerifiedJob, VerifyError};
@@ -100,7 +100,7 @@ impl FoldingPiece for Piece {
 
 impl Piece {
     /// The output as a blob, for the page.
-    pub(super) fn to_blob(&self) -> Result<Blob, Trouble> {
+    pub(super) fn to_blob(&self) -> Result<Blob, PageError> {
         match &self.content {
             Content::Memory(bytes) => blob_of(bytes),
             Content::Blob(blob) => Ok(blob.clone()),
@@ -108,7 +108,7 @@ impl Piece {
     }
 
     /// Stores the output of a guest.
-    pub(super) fn of_array(bytes: &Uint8Array) -> Result<Self, Trouble> {
+    pub(super) fn of_array(bytes: &Uint8Array) -> Result<Self, PageError> {
         let made = Blob::new_with_u8_array_sequence(&Array::of1(bytes));
         let blob = made.map_err(|error| no_memory(&words(&error)))?;
         // Most outputs end with a line feed. Only others are copied into this worker's memory and
@@ -164,7 +164,7 @@ fn runs(joining: Joining, pieces: &[Piece]) -> impl Iterator<Item = Run<'_>> {
 }
 
 /// Joins pieces into one blob.
-pub(super) fn joined(joining: Joining, pieces: &[Piece]) -> Result<Blob, Trouble> {
+pub(super) fn joined(joining: Joining, pieces: &[Piece]) -> Result<Blob, PageError> {
     let part = |run| match run {
         Run::Bytes(bytes) => JsValue::from(Uint8Array::from(&*bytes)),
         Run::Blob(blob) => JsValue::from(blob.clone()),
@@ -178,7 +178,7 @@ pub(super) fn joined(joining: Joining, pieces: &[Piece]) -> Result<Blob, Trouble
 pub(super) async fn read_joined(
     joining: Joining,
     pieces: &[Piece],
-) -> Result<Vec<Uint8Array>, Trouble> {
+) -> Result<Vec<Uint8Array>, PageError> {
     let mut arrays = Vec::new();
     for run in runs(joining, pieces) {
         arrays.push(match run {
@@ -193,8 +193,8 @@ pub(super) async fn read_joined(
     Ok(arrays)
 }
 
-fn no_memory(why: &str) -> Trouble {
-    Trouble::new(TroubleCode::Browser, why)
+fn no_memory(why: &str) -> PageError {
+    PageError::new(ErrorCode::Browser, why)
 }
 
 #[cfg(test)]

@@ -4,13 +4,13 @@
 use super::port::Port;
 use super::result_error::ResultError;
 use super::stop::Notifier;
-use shared::page::submit::{FromSubmitter, HeadCheck, Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, FromSubmitter, HeadCheck, PageError};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Timeout for the page's answer, ms. It only has to read a few tiles.
-const PATIENCE_MS: u32 = 60_000;
+const TIMEOUT_MS: u32 = 60_000;
 
 #[derive(Debug)]
 pub(super) struct Pinned {
@@ -35,9 +35,9 @@ impl Pinned {
     }
 
     /// Handles an answer of the page.
-    pub(super) fn handle_message(&self, number: u32, news: HeadCheck) {
+    pub(super) fn handle_message(&self, number: u32, check: HeadCheck) {
         if let Some(question) = self.pending.borrow_mut().remove(&number) {
-            question.answer.replace(Some(news));
+            question.answer.replace(Some(check));
             question.notifier.notify();
         }
     }
@@ -57,16 +57,16 @@ impl Pinned {
             number,
             certificate,
         });
-        question.notifier.wait(Some(PATIENCE_MS)).await;
+        question.notifier.wait(Some(TIMEOUT_MS)).await;
         self.pending.borrow_mut().remove(&number);
         let answer = question.answer.take();
         match answer {
             Some(HeadCheck::Good { policies }) => Ok(policies),
             Some(HeadCheck::Broken(fault)) => Err(ResultError::Broken(fault)),
-            Some(HeadCheck::Unknown(trouble)) => Err(trouble.into()),
+            Some(HeadCheck::Unknown(error)) => Err(error.into()),
             None => {
                 let detail = "the ledger’s head was not read in time";
-                Err(Trouble::new(TroubleCode::Unreachable, detail).into())
+                Err(PageError::new(ErrorCode::Unreachable, detail).into())
             }
         }
     }

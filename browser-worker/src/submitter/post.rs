@@ -2,14 +2,14 @@
 
 use super::api::Api;
 use super::draft;
-use super::face;
 use super::files::{Files, Progress, read_chunks};
+use super::listing;
 use super::prepare::{Prepared, PreparedInput};
 use shared::api::jobs::JobSubmitted;
-use shared::api::public::SetFace;
+use shared::api::public::SetListing;
 use shared::ids::JobNonce;
 use shared::job::Job;
-use shared::page::submit::{FaceDraft, Trouble};
+use shared::page::submit::{ListingDraft, PageError};
 use submitter::transport::Transport as _;
 use submitter::upload::{JobUpload, SubmitError};
 
@@ -21,12 +21,12 @@ pub(super) struct Posting {
     pub(super) files: Option<Files>,
     /// What everybody may see of the job. `None` if the form says nothing about it, and for an
     /// upload that goes on after a reload.
-    pub(super) face: Option<SetFace>,
+    pub(super) listing: Option<SetListing>,
 }
 
 impl Posting {
     /// Publishes the program if the user uploaded it, then signs the job.
-    pub(super) async fn sign(api: &Api, prepared: &Prepared) -> Result<Self, Trouble> {
+    pub(super) async fn sign(api: &Api, prepared: &Prepared) -> Result<Self, PageError> {
         let module_sha256 = prepared.program.publish(api).await?;
         let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
         let nonce = JobNonce(api.transport().random_bytes()?);
@@ -41,21 +41,21 @@ impl Posting {
         let common = prepared.common.clone().map(Into::into);
         let signing = JobUpload::sign(api, job, leaves, prepared.title.clone(), common);
         let upload = signing.await?;
-        let face = if prepared.face == FaceDraft::default() {
+        let listing = if prepared.listing == ListingDraft::default() {
             None
         } else {
-            let signing = face::sign(api, upload.id(), &prepared.title, &prepared.face);
+            let signing = listing::sign(api, upload.id(), &prepared.title, &prepared.listing);
             Some(signing.await?)
         };
         Ok(Self {
             upload,
             files,
-            face,
+            listing,
         })
     }
 
     /// Records the job. Returns what the coordinator is missing.
-    pub(super) async fn record(&self, api: &Api) -> Result<JobSubmitted, Trouble> {
+    pub(super) async fn record(&self, api: &Api) -> Result<JobSubmitted, PageError> {
         let submitted = self.upload.submit(api).await?;
         if submitted.missing_total > 0 {
             draft::keep_upload(self.upload.id(), self).await;
@@ -64,9 +64,9 @@ impl Posting {
     }
 
     /// Says what everybody may see of the recorded job.
-    pub(super) async fn show(&self, api: &Api) -> Result<(), Trouble> {
-        if let Some(face) = &self.face {
-            api.set_face(self.upload.id(), face).await?;
+    pub(super) async fn show(&self, api: &Api) -> Result<(), PageError> {
+        if let Some(listing) = &self.listing {
+            api.set_listing(self.upload.id(), listing).await?;
         }
         Ok(())
     }
@@ -77,7 +77,7 @@ impl Posting {
         api: &Api,
         submitted: JobSubmitted,
         on_progress: impl Fn(u64, u64),
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), PageError> {
         let progress = Progress::new(self.upload.input_bytes(), on_progress);
         let read = || {
             progress.begin();

@@ -2,8 +2,8 @@
 
 use super::api::Api;
 use super::chunks;
-use super::face;
 use super::files::CutFiles;
+use super::listing;
 use super::program::ChosenProgram;
 use super::split_cache::{FilesOrText, SplitCache};
 use super::trial_input::TrialInput;
@@ -13,10 +13,10 @@ use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::input::{InputNotes, SHARED_FILE, note_unchanged};
 use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::job::split::SplitSpec;
-use shared::job::{ArgvMode, Job, Reuse};
+use shared::job::{ArgvMode, Job, ReuseMode};
 use shared::page::submit::{
-    Cause, Draft, FaceDraft, InputDraft, LimitsDraft, PreviewTask, SplitFacts, TaskEstimate,
-    Trouble, TroubleCode,
+    Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, PreviewTask,
+    SplitFacts, TaskEstimate,
 };
 use shared::program::function::{FunctionError, FunctionNeeds, TABLE_SPLIT};
 use shared::program::manifest::{ArgError, DefaultSplit};
@@ -37,12 +37,12 @@ pub(super) const PREVIEW_TASKS: usize = 3;
 #[derive(Debug)]
 pub(super) struct Prepared {
     pub(super) program: Rc<ChosenProgram>,
-    pub(super) wish: JobRequest,
+    pub(super) request: JobRequest,
     pub(super) input: PreparedInput,
     pub(super) common: Option<Vec<u8>>,
     pub(super) title: String,
     /// What everybody may see of the job.
-    pub(super) face: FaceDraft,
+    pub(super) listing: ListingDraft,
     pub(super) facts: SplitFacts,
     pub(super) trial_input: TrialInput,
 }
@@ -79,22 +79,22 @@ impl Prepared {
         material: Material,
         caches: &InputCaches,
         on_progress: impl Fn(u64, u64) -> bool,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, PageError> {
         let limits = api.status().limits;
         let program = material
             .program
-            .ok_or_else(|| Trouble::new(TroubleCode::NoProgram, "no program is chosen"))?;
+            .ok_or_else(|| PageError::new(ErrorCode::NoProgram, "no program is chosen"))?;
         let common = match (draft.own_function(), &material.common) {
             (Some(function), _) if function.trim().is_empty() => {
-                return Err(Trouble::new(TroubleCode::NoArg, "there is no function yet"));
+                return Err(PageError::new(ErrorCode::NoArg, "there is no function yet"));
             }
             (Some(function), _) => Some(function.as_bytes().to_vec()),
             (None, Some(blob)) => Some(chunks::whole(blob, limits.chunk_bytes).await?),
             (None, None) => None,
         };
-        let reuse = Reuse::on(&api.status().ledger_features, draft.fresh);
-        let wish = wish_of(draft, &program, common.as_deref(), reuse)?;
-        let needs = FunctionNeeds::of(&program.manifest, &wish.args, common.as_deref());
+        let reuse = ReuseMode::on(&api.status().ledger_features, draft.fresh);
+        let request = request_of(draft, &program, common.as_deref(), reuse)?;
+        let needs = FunctionNeeds::of(&program.manifest, &request.args, common.as_deref());
         let (input, facts, trial_input) = match &draft.input {
             InputDraft::Range { start, end, chunk } => {
                 let range = range_of(start, end, chunk, &program, &limits)?;
@@ -110,7 +110,7 @@ impl Prepared {
                 (PreparedInput::Chunks(cut), facts, first)
             }
             InputDraft::Text { text, .. } if text.is_empty() => {
-                return Err(Trouble::new(TroubleCode::NoInput, "there is no text yet"));
+                return Err(PageError::new(ErrorCode::NoInput, "there is no text yet"));
             }
             InputDraft::Text { text, split } => {
                 let split = split_of(split, &program, needs)?;
@@ -128,11 +128,11 @@ impl Prepared {
         };
         let mut prepared = Self {
             program,
-            wish,
+            request,
             input,
             common,
             title: draft.title.trim().to_owned(),
-            face: draft.face.clone(),
+            listing: draft.listing.clone(),
             facts,
             trial_input,
         };
@@ -141,15 +141,20 @@ impl Prepared {
         // key yet.
         let job = prepared.job(SubmitterKey([1; 32]), JobNonce([0; 16]));
         job.check()
-            .map_err(|error| Trouble::new(TroubleCode::Job, error.to_string()))?;
+            .map_err(|error| PageError::new(ErrorCode::Job, error.to_string()))?;
         let draws = prepared.program.draws(&job);
-        prepared.face.shown = prepared.face.shown.of_job(draws);
-        let face = face::make(JobId([0; 32]), UnixMs(0), &prepared.title, &prepared.face);
+        prepared.listing.shown = prepared.listing.shown.of_job(draws);
+        let listing = listing::make(
+            JobId([0; 32]),
+            UnixMs(0),
+            &prepared.title,
+            &prepared.listing,
+        );
         // A missing title does not keep the user from testing the draft.
-        if let Err(trouble) = face
-            && !trouble.is_missing()
+        if let Err(error) = listing
+            && !error.is_missing()
         {
-            return Err(trouble);
+            return Err(error);
         }
         prepared.facts.pace = prepared.pace(api.status(), None);
         if let Some(common) = &prepared.common {
@@ -161,9 +166,9 @@ impl Prepared {
     }
 
     /// Tells the program of a function about the seed and the split.
-    fn complete_args(&mut self, needs: FunctionNeeds) -> Result<(), Trouble> {
+    fn complete_args(&mut self, needs: FunctionNeeds) -> Result<(), PageError> {
         let split = self.facts.split.parse().ok();
-        let (args, seed) = (&mut self.wish.args, self.wish.seed);
+        let (args, seed) = (&mut self.request.args, self.request.seed);
         let completed = needs.complete_args(&self.program.manifest, args, seed, split.as_ref());
         completed.map_err(|error| match &error {
             FunctionError::NoTable(found) => {
@@ -171,12 +176,12 @@ impl Prepared {
                     found: found.to_string(),
                     needed: TABLE_SPLIT.to_string(),
                 };
-                Trouble::new(TroubleCode::Split, error.to_string()).caused_by(cause)
+                PageError::new(ErrorCode::Split, error.to_string()).caused_by(cause)
             }
             FunctionError::TooOld { .. } => {
-                Trouble::new(TroubleCode::Job, error.to_string()).caused_by(Cause::OldProgram)
+                PageError::new(ErrorCode::Job, error.to_string()).caused_by(Cause::OldProgram)
             }
-            FunctionError::OwnArg(_) => Trouble::new(TroubleCode::Job, error.to_string()),
+            FunctionError::OwnArg(_) => PageError::new(ErrorCode::Job, error.to_string()),
         })
     }
 
@@ -187,7 +192,7 @@ impl Prepared {
             PreparedInput::Range(range) => Tasks::Range(*range),
             PreparedInput::Source(version) => Tasks::Source(version.id, &version.source),
         };
-        self.wish.job(nonce, key, tasks)
+        self.request.job(nonce, key, tasks)
     }
 
     /// Estimates from the speed on volunteers. `tried` is the outcome of a trial run of the first
@@ -220,12 +225,12 @@ impl Prepared {
     }
 }
 
-fn wish_of(
+fn request_of(
     draft: &Draft,
     program: &ChosenProgram,
     common: Option<&[u8]>,
-    reuse: Reuse,
-) -> Result<JobRequest, Trouble> {
+    reuse: ReuseMode,
+) -> Result<JobRequest, PageError> {
     let manifest = &program.manifest;
     let args = match manifest.argv_mode {
         ArgvMode::Plain => {
@@ -236,7 +241,7 @@ fn wish_of(
             .args_from_named(&draft.args)
             .map_err(|error| of_arg(&error))?,
     };
-    let wished = limit_args(&draft.limits)?;
+    let requested = limit_args(&draft.limits)?;
     let seed = match draft.seed.trim() {
         "" => "0",
         seed => seed,
@@ -250,30 +255,30 @@ fn wish_of(
         trust: draft.trust,
         policy: draft
             .chosen_policy()
-            .map_err(|error| Trouble::new(TroubleCode::Policy, error))?,
+            .map_err(|error| PageError::new(ErrorCode::Policy, error))?,
         referee_allowed: draft.referee,
         reuse,
-        limits: job_request::limits(manifest.limits, &wished),
+        limits: job_request::limits(manifest.limits, &requested),
         seed: job_request::seed(seed).map_err(|error| of_limit("seed", error))?,
         deadline_ms: UnixMs(0),
     })
 }
 
 /// Error for an invalid argument, with its name.
-pub(super) fn of_arg(error: &ArgError) -> Trouble {
+pub(super) fn of_arg(error: &ArgError) -> PageError {
     let (code, arg) = match error {
-        ArgError::Missing { name, .. } => (TroubleCode::NoArg, Some(name.clone())),
-        ArgError::Value { name, .. } => (TroubleCode::Args, Some(name.clone())),
-        ArgError::Unknown { .. } | ArgError::Twice { .. } => (TroubleCode::Args, None),
+        ArgError::Missing { name, .. } => (ErrorCode::NoArg, Some(name.clone())),
+        ArgError::Value { name, .. } => (ErrorCode::Args, Some(name.clone())),
+        ArgError::Unknown { .. } | ArgError::Twice { .. } => (ErrorCode::Args, None),
     };
-    Trouble {
+    PageError {
         arg,
-        ..Trouble::new(code, error.to_string())
+        ..PageError::new(code, error.to_string())
     }
 }
 
 /// Parses the limits that the user typed.
-pub(super) fn limit_args(limits: &LimitsDraft) -> Result<Vec<LimitArg>, Trouble> {
+pub(super) fn limit_args(limits: &LimitsDraft) -> Result<Vec<LimitArg>, PageError> {
     let args = limits.named().map(|(name, value)| {
         format!("{name}={value}")
             .parse::<LimitArg>()
@@ -283,10 +288,10 @@ pub(super) fn limit_args(limits: &LimitsDraft) -> Result<Vec<LimitArg>, Trouble>
 }
 
 /// Error for an invalid limit or seed, with its name.
-fn of_limit(name: &str, detail: String) -> Trouble {
-    Trouble {
+fn of_limit(name: &str, detail: String) -> PageError {
+    PageError {
         arg: Some(name.to_owned()),
-        ..Trouble::new(TroubleCode::Limits, detail)
+        ..PageError::new(ErrorCode::Limits, detail)
     }
 }
 
@@ -295,8 +300,8 @@ fn split_of(
     text: &str,
     program: &ChosenProgram,
     needs: FunctionNeeds,
-) -> Result<SplitSpec, Trouble> {
-    let wrong = |detail: String| Trouble::new(TroubleCode::Split, detail).caused_by(Cause::Split);
+) -> Result<SplitSpec, PageError> {
+    let wrong = |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Split);
     let split = match (text.trim(), needs.default_split(&program.manifest)) {
         ("", DefaultSplit::Data(split)) => split,
         ("", DefaultSplit::Range { .. }) => {
@@ -320,14 +325,14 @@ fn range_of(
     chunk: &str,
     program: &ChosenProgram,
     limits: &ServerLimits,
-) -> Result<RangeInput, Trouble> {
-    let wrong = |detail: String| Trouble::new(TroubleCode::Split, detail).caused_by(Cause::Range);
+) -> Result<RangeInput, PageError> {
+    let wrong = |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Range);
     if !program.manifest.splits.takes_range() {
         return Err(wrong("the program does not take a range".into()));
     }
     if start.trim().is_empty() || end.trim().is_empty() {
         let detail = "say from which number to which";
-        return Err(Trouble::new(TroubleCode::NoInput, detail));
+        return Err(PageError::new(ErrorCode::NoInput, detail));
     }
     let range = format!("{}..{}", start.trim(), end.trim());
     let range: job_request::RangeArg = range.parse().map_err(wrong)?;
@@ -351,18 +356,18 @@ fn range_of(
                 "it comes to more than {} tasks: give each more numbers",
                 limits.tasks
             );
-            Err(Trouble::new(TroubleCode::Split, detail).caused_by(Cause::TooManyTasks))
+            Err(PageError::new(ErrorCode::Split, detail).caused_by(Cause::TooManyTasks))
         }
     }
 }
 
 /// Refuses a range that is larger than the program's arguments allow. Some of its tasks would fail.
-fn fits_args(range: RangeInput, program: &ChosenProgram, draft: &Draft) -> Result<(), Trouble> {
+fn fits_args(range: RangeInput, program: &ChosenProgram, draft: &Draft) -> Result<(), PageError> {
     let facts = program.facts();
     let whole = facts.whole_range_end(&draft.args);
     check_range(&facts.range_end, whole, range).map_err(|detail| {
         let cause = whole.map(|end| Cause::LongRange { end });
-        Trouble::new(TroubleCode::Split, detail).caused_by(cause)
+        PageError::new(ErrorCode::Split, detail).caused_by(cause)
     })
 }
 

@@ -6,7 +6,7 @@ use shared::api::programs::{ProgramSpeed, ProgramView};
 use shared::ids::Digest;
 use shared::job::{ArgvMode, Job};
 use shared::page::submit::{
-    ArgFacts, ArgKindFacts, Cause, FileFacts, InputDraft, ProgramFacts, Trouble, TroubleCode,
+    ArgFacts, ArgKindFacts, Cause, ErrorCode, FileFacts, InputDraft, PageError, ProgramFacts,
     UploadFacts,
 };
 use shared::program::caveat::Caveat;
@@ -37,9 +37,9 @@ pub(super) struct ChosenProgram {
 }
 
 impl ChosenProgram {
-    pub(super) fn published(view: &ProgramView) -> Result<Self, Trouble> {
+    pub(super) fn published(view: &ProgramView) -> Result<Self, PageError> {
         let manifest = Manifest::parse(&view.manifest)
-            .map_err(|error| Trouble::new(TroubleCode::Program, error.to_string()))?;
+            .map_err(|error| PageError::new(ErrorCode::Program, error.to_string()))?;
         Ok(Self {
             manifest,
             manifest_sha256: Digest::of(&view.manifest),
@@ -61,9 +61,9 @@ impl ChosenProgram {
         file: &FileFacts,
         module: Vec<u8>,
         manifest: Option<Vec<u8>>,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, PageError> {
         let program = LocalProgram::new(module, manifest).map_err(|error| {
-            Trouble::new(TroubleCode::Program, error.to_string())
+            PageError::new(ErrorCode::Program, error.to_string())
                 .caused_by(Cause::of_program(&error))
         })?;
         Ok(Self {
@@ -78,7 +78,7 @@ impl ChosenProgram {
         })
     }
 
-    pub(super) async fn module(&self, api: &Api) -> Result<Vec<u8>, Trouble> {
+    pub(super) async fn module(&self, api: &Api) -> Result<Vec<u8>, PageError> {
         match &self.upload {
             Some(program) => Ok(program.module.clone()),
             None => Ok(api.module_of(self.module_sha256).await?.to_vec()),
@@ -93,7 +93,7 @@ impl ChosenProgram {
 
     /// Publishes the user's module ad hoc. Does nothing for a published program. Returns the hash
     /// of the module that runs, which may be that of an earlier publication.
-    pub(super) async fn publish(&self, api: &Api) -> Result<Digest, Trouble> {
+    pub(super) async fn publish(&self, api: &Api) -> Result<Digest, PageError> {
         match &self.upload {
             Some(program) => Ok(publish(program, api, true).await?.module_sha256),
             None => Ok(self.module_sha256),

@@ -6,7 +6,7 @@ use super::files::{CutFiles, Progress, read_chunks};
 use super::split_cache::{FilesOrText, SplitCache};
 use shared::api::status::ServerLimits;
 use shared::job::split::{SplitSpec, begins_with_header};
-use shared::page::submit::{Cause, SourceNews, Trouble, TroubleCode, VersionDraft};
+use shared::page::submit::{Cause, ErrorCode, PageError, SourceUpdate, VersionDraft};
 use shared::program::function::TABLE_SPLIT;
 use shared::source::next_version::{Changes, Earlier, next_version};
 use shared::source::split::{has_table_name, next_split};
@@ -23,7 +23,7 @@ pub(super) async fn publish(
     mut files: Vec<Blob>,
     split_cache: &SplitCache,
     on_progress: impl Fn(u64, u64),
-) -> Result<SourceNews, Trouble> {
+) -> Result<SourceUpdate, PageError> {
     let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
     let earlier = api.own_source(&draft.name).await?;
     let earlier = earlier.as_ref().map(|(_, earlier)| earlier);
@@ -46,14 +46,14 @@ pub(super) async fn publish(
     let (files, leaves) = match cutting.await {
         Ok((CutFiles { files, leaves }, _, _)) => (Some(files), leaves),
         // Unlike a job, a version may be empty.
-        Err(trouble) if trouble.cause == Some(Cause::NoData) => (None, [empty_chunk()].into()),
-        Err(trouble) => return Err(trouble),
+        Err(error) if error.cause == Some(Cause::NoData) => (None, [empty_chunk()].into()),
+        Err(error) => return Err(error),
     };
     let next = next.with_chunks(&leaves);
     if let Some(Earlier { newest, .. }) = earlier
         && next.repeats(newest)
     {
-        return Ok(SourceNews::Published {
+        return Ok(SourceUpdate::Published {
             name: next.name,
             version: newest.version,
             is_new: false,
@@ -71,13 +71,13 @@ pub(super) async fn publish(
     upload.upload(api, published, read, on_uploaded).await?;
     progress.end();
     api.until_published(upload.id(), Some(&upload)).await?;
-    Ok(news_of(next, earlier))
+    Ok(update_of(next, earlier))
 }
 
-/// The news that a version is published. `earlier` is what was there before.
-fn news_of(version: Source, earlier: Option<&Earlier>) -> SourceNews {
+/// The update that a version is published. `earlier` is what was there before.
+fn update_of(version: Source, earlier: Option<&Earlier>) -> SourceUpdate {
     let lost_original = earlier.and_then(Earlier::lost_original);
-    SourceNews::Published {
+    SourceUpdate::Published {
         lost_original: lost_original.filter(|_| version.copy_of.is_none()),
         name: version.name,
         version: version.version,
@@ -98,11 +98,11 @@ fn are_tables(files: &[Blob], chunk_limit: u64) -> bool {
 }
 
 /// How the files are cut: as typed, but so that an edit changes few chunks, or else as last time.
-fn split_of(typed: &str, earlier: Option<&Earlier>) -> Result<SplitSpec, Trouble> {
+fn split_of(typed: &str, earlier: Option<&Earlier>) -> Result<SplitSpec, PageError> {
     let named = Some(typed.trim()).filter(|typed| !typed.is_empty());
     let named = named.map(str::parse::<SplitSpec>).transpose();
     let named = named.map_err(|error| {
-        Trouble::new(TroubleCode::Split, error.to_string()).caused_by(Cause::Split)
+        PageError::new(ErrorCode::Split, error.to_string()).caused_by(Cause::Split)
     })?;
     Ok(next_split(named, earlier.and_then(Earlier::split)))
 }
@@ -147,13 +147,13 @@ mod tests {
             };
             let changes = changes(&VersionDraft::default());
             let next = next_version("logs", key, Some(&earlier), changes, &DEFAULT_SPLIT);
-            let expected = SourceNews::Published {
+            let expected = SourceUpdate::Published {
                 name: "logs".to_owned(),
                 version: 2,
                 is_new: true,
                 lost_original,
             };
-            assert_eq!(news_of(next, Some(&earlier)), expected);
+            assert_eq!(update_of(next, Some(&earlier)), expected);
         }
     }
 
@@ -176,6 +176,6 @@ mod tests {
         let split = split_of(" csv:9 ", None).unwrap();
         assert_eq!(split.to_string(), "csv:9:steady");
         let refused = split_of("by hand", None).unwrap_err();
-        assert_eq!(refused.code, TroubleCode::Split);
+        assert_eq!(refused.code, ErrorCode::Split);
     }
 }

@@ -19,7 +19,7 @@ use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::job::leaf::Leaf;
-use shared::page::submit::{Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError};
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
@@ -47,8 +47,8 @@ pub(super) struct PublishedResult {
 
 impl PublishedResult {
     /// Finds a version by `NAME@VERSION`, and the program of its job.
-    pub(super) async fn find(api: &Api, pinned: &Pinned, wanted: &str) -> Result<Self, Trouble> {
-        let missing = |what: &str| Trouble::new(TroubleCode::NotFound, what);
+    pub(super) async fn find(api: &Api, pinned: &Pinned, wanted: &str) -> Result<Self, PageError> {
+        let missing = |what: &str| PageError::new(ErrorCode::NotFound, what);
         let (view, version) = api.find_version(wanted).await?;
         let signed = &view.version.source;
         if api.signed_source(signed)?.publication().is_some() {
@@ -60,10 +60,10 @@ impl PublishedResult {
         let program = program.ok_or_else(|| missing("the program was withdrawn"))?;
         if Digest::of(&program.manifest) != job.manifest_sha256 {
             let detail = "rule manifest: the program's manifest is not the one that the job names";
-            return Err(Trouble::new(TroubleCode::Tampered, detail));
+            return Err(PageError::new(ErrorCode::Tampered, detail));
         }
         let manifest = Manifest::parse(&program.manifest)
-            .map_err(|error| Trouble::new(TroubleCode::Program, error.to_string()))?;
+            .map_err(|error| PageError::new(ErrorCode::Program, error.to_string()))?;
         Ok(Self {
             success: success_codes(api, pinned, &program, (&job, &manifest)).await?,
             view,
@@ -85,7 +85,7 @@ impl PublishedResult {
         api: &Api,
         stop: Stop,
         on_progress: impl Fn(u64, u64),
-    ) -> Result<Blob, Trouble> {
+    ) -> Result<Blob, PageError> {
         let mut outputs = Outputs::default();
         let fetching = self.fetch(api, &mut outputs, &stop, on_progress);
         let pieces = fetching.await?;
@@ -104,7 +104,7 @@ impl PublishedResult {
         outputs: &mut Outputs,
         stop: &Stop,
         on_progress: impl Fn(u64, u64),
-    ) -> Result<Vec<Piece>, Trouble> {
+    ) -> Result<Vec<Piece>, PageError> {
         let id = self.version.id;
         let chunks = api.source_chunks(&self.view.version).await?;
         let progress = Progress::new(self.version.source.bytes, on_progress);
@@ -121,7 +121,7 @@ impl PublishedResult {
         let mut fetched = pin!(fetched.buffered(FETCHES_AT_ONCE));
         while let Some(chunk) = fetched.next().await {
             if stop.is_set() {
-                return Err(Trouble::new(TroubleCode::Stopped, "it was stopped"));
+                return Err(PageError::new(ErrorCode::Stopped, "it was stopped"));
             }
             let (sha256, output) = chunk?;
             pieces.push(outputs.store(&output, sha256)?);
@@ -131,7 +131,7 @@ impl PublishedResult {
     }
 
     /// Prepares the reduce stage.
-    async fn reducer(&self, api: &Api, stop: Stop) -> Result<SandboxReducer, Trouble> {
+    async fn reducer(&self, api: &Api, stop: Stop) -> Result<SandboxReducer, PageError> {
         let module = api.module_of(self.job.module_sha256).await?;
         let sha256 = self.job.common_sha256;
         let common = if sha256.is_none() {
@@ -156,7 +156,7 @@ async fn success_codes(
     pinned: &Pinned,
     program: &ProgramView,
     (job, manifest): (&Job, &Manifest),
-) -> Result<SuccessCodes, Trouble> {
+) -> Result<SuccessCodes, PageError> {
     let read = |notes| Notes::of_job(api.chain(), job, manifest, &program.prog, notes).ok();
     let notes = program.notes.as_ref().and_then(read).unwrap_or_default();
     if !notes.success_exit_codes.is_empty() {
@@ -166,14 +166,18 @@ async fn success_codes(
 }
 
 /// Fails unless the ledger that the pages have pinned has this entry at `index`.
-async fn check_on_ledger(pinned: &Pinned, entry: &[u8], index: Option<u64>) -> Result<(), Trouble> {
+async fn check_on_ledger(
+    pinned: &Pinned,
+    entry: &[u8],
+    index: Option<u64>,
+) -> Result<(), PageError> {
     let words = "this version or its program is not on the ledger yet";
-    let index = index.ok_or_else(|| Trouble::new(TroubleCode::NotFound, words))?;
+    let index = index.ok_or_else(|| PageError::new(ErrorCode::NotFound, words))?;
     let checking = async {
         let (head, under) = newest_with(&Routes, index).await?;
         pinned.policies(Some(head.to_string())).await?;
         check_under(&Routes, &under, (entry, index)).await?;
         Ok(())
     };
-    checking.await.map_err(ResultError::into_trouble)
+    checking.await.map_err(ResultError::into_error)
 }

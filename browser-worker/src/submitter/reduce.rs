@@ -4,7 +4,7 @@ use super::guest::Runner;
 use super::pieces::{Outputs, Piece, read_joined};
 use super::stop::Stop;
 use shared::guest::exit_codes::SuccessCodes;
-use shared::page::submit::{Cause, Trouble, TroubleCode};
+use shared::page::submit::{Cause, ErrorCode, PageError};
 use shared::submitter::folding::joining::Joining;
 use submitter::error::ClientError;
 use submitter::reduction::{ReduceError, Reducer};
@@ -37,7 +37,7 @@ impl Reducer<Outputs> for SandboxReducer {
             let run = run.map_err(ClientError::from)?;
             if !self.success.accept(&run.outcome) {
                 let cause = Cause::Reduce(Box::new(run.outcome));
-                let failed = Trouble::new(TroubleCode::Guest, run.stderr).caused_by(cause);
+                let failed = PageError::new(ErrorCode::Guest, run.stderr).caused_by(cause);
                 return Err(ClientError::from(failed).into());
             }
             reduced.push(Piece::of_array(&run.output).map_err(ClientError::from)?);

@@ -2,7 +2,7 @@
 
 use super::api::Api;
 use super::prepare::limit_args;
-use shared::page::submit::{LimitsDraft, Trouble};
+use shared::page::submit::{LimitsDraft, PageError};
 use shared::submitter::job_request;
 use shared::submitter::verified_job::VerifiedJob;
 use submitter::rerun::{RerunOptions, rerun};
@@ -13,11 +13,11 @@ pub(super) async fn rerun_tasks(
     parent: &VerifiedJob,
     tasks: &[u32],
     limits: &LimitsDraft,
-) -> Result<(), Trouble> {
-    let wished = limit_args(limits)?;
+) -> Result<(), PageError> {
+    let requested = limit_args(limits)?;
     let job = parent.job();
     let options = RerunOptions {
-        limits: job_request::limits(job.limits, &wished),
+        limits: job_request::limits(job.limits, &requested),
         trust: job.trust,
         policy: job.policy.clone(),
         title: api.job(parent.id()).await?.title,

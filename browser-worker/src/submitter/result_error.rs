@@ -1,7 +1,7 @@
 //! Why a result is not accepted.
 
 use shared::ledger::bundle::BundleFault;
-use shared::page::submit::{Fault, Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, Fault, PageError};
 use shared::submitter::verified_job::VerifyError;
 use submitter::collection::CollectError;
 use submitter::error::ClientError;
@@ -12,20 +12,20 @@ pub(super) enum ResultError {
     /// A rule is broken.
     Broken(Fault),
     /// A request or this browser failed. The result itself may be correct.
-    Trouble(Trouble),
+    Page(PageError),
 }
 
 impl ResultError {
     /// For pages that show both alike.
-    pub(super) fn into_trouble(self) -> Trouble {
+    pub(super) fn into_error(self) -> PageError {
         match self {
             Self::Broken(Fault { rule, words }) if rule.is_empty() => {
-                Trouble::new(TroubleCode::Tampered, words)
+                PageError::new(ErrorCode::Tampered, words)
             }
             Self::Broken(Fault { rule, words }) => {
-                Trouble::new(TroubleCode::Tampered, format!("rule {rule}: {words}"))
+                PageError::new(ErrorCode::Tampered, format!("rule {rule}: {words}"))
             }
-            Self::Trouble(trouble) => trouble,
+            Self::Page(error) => error,
         }
     }
 }
@@ -42,18 +42,18 @@ impl From<BundleFault> for ResultError {
     }
 }
 
-impl From<Trouble> for ResultError {
-    fn from(trouble: Trouble) -> Self {
-        match trouble.code {
-            TroubleCode::Tampered => Self::Broken(Fault::read(&trouble.detail)),
-            _ => Self::Trouble(trouble),
+impl From<PageError> for ResultError {
+    fn from(error: PageError) -> Self {
+        match error.code {
+            ErrorCode::Tampered => Self::Broken(Fault::read(&error.detail)),
+            _ => Self::Page(error),
         }
     }
 }
 
 impl From<ClientError> for ResultError {
     fn from(error: ClientError) -> Self {
-        Trouble::from(error).into()
+        PageError::from(error).into()
     }
 }
 
@@ -80,7 +80,7 @@ impl From<ResultError> for LedgerError {
     fn from(error: ResultError) -> Self {
         match error {
             ResultError::Broken(fault) => Self::broken(&fault.rule, fault.words),
-            ResultError::Trouble(trouble) => ClientError::from(trouble).into(),
+            ResultError::Page(error) => ClientError::from(error).into(),
         }
     }
 }

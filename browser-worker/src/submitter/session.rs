@@ -4,10 +4,10 @@ use super::api::{Api, connect};
 use super::chunks;
 use super::draft::{self, Kind};
 use super::duplicate::draft_of;
-use super::face;
 use super::follow::{OpenJob, follow};
 use super::guest::{Runner, made_ready};
 use super::key::{self, Key};
+use super::listing;
 use super::pinned::Pinned;
 use super::port::Port;
 use super::post::Posting;
@@ -34,9 +34,9 @@ use shared::ids::{JobId, SubmitterKey};
 use shared::job::{Cancel, Input};
 use shared::page::ledger::{PinnedLedger, Question};
 use shared::page::submit::{
-    Draft, FaceDraft, FromSubmitter, LimitsDraft, OrderNews, OrderRequest, ProgramChoice,
-    RequestKind, RowsQuery, SourceNews, SourceRequest, SourceStanding, ToSubmitter, Trouble,
-    TroubleCode, TryReport, VersionDraft,
+    Draft, ErrorCode, FromSubmitter, LimitsDraft, ListingDraft, PageError, ProgramChoice,
+    RequestKind, RowsQuery, SourceRequest, SourceRights, SourceUpdate, StandingJobEvent,
+    StandingJobRequest, ToSubmitter, TryReport, VersionDraft,
 };
 use shared::program::is_ad_hoc_name;
 use shared::program::manifest::MAX_MANIFEST_BYTES;
@@ -76,7 +76,7 @@ pub(super) struct Session {
     open: RefCell<Option<Rc<OpenJob>>>,
     /// A job that was just posted, and why it does not show what everybody should see. Its page
     /// says so.
-    not_shown: RefCell<Option<(JobId, Trouble)>>,
+    not_shown: RefCell<Option<(JobId, PageError)>>,
     is_page_hidden: Rc<Cell<bool>>,
     /// Stops the verification of the whole ledger. `None` while none is running.
     verifying: RefCell<Option<Stop>>,
@@ -118,7 +118,7 @@ impl Session {
             ToSubmitter::RetryNow => self.with_open(|open| open.notifier.notify()),
             ToSubmitter::FoldPartial => self.with_open(OpenJob::fold_partial),
             ToSubmitter::SaveProof => self.with_open(OpenJob::save_proof),
-            ToSubmitter::Head { number, news } => self.pinned.handle_message(number, news),
+            ToSubmitter::Head { number, check } => self.pinned.handle_message(number, check),
             ToSubmitter::StopVerifying => self.stop_verifying(),
             ToSubmitter::ForgetSeed => {
                 self.key.borrow_mut().forget_seed();
@@ -143,16 +143,16 @@ impl Session {
             other => spawn_local(async move {
                 let what = request_kind(&other);
                 let open = session.open.borrow().clone().filter(|_| is_about_job(what));
-                if let Err(trouble) = session.perform(other, files).await
+                if let Err(error) = session.perform(other, files).await
                     && !open.is_some_and(|open| open.is_closed())
                 {
-                    session.port.post(&FromSubmitter::Failed { what, trouble });
+                    session.port.post(&FromSubmitter::Failed { what, error });
                 }
             }),
         }
     }
 
-    async fn perform(&self, message: ToSubmitter, files: Vec<Blob>) -> Result<(), Trouble> {
+    async fn perform(&self, message: ToSubmitter, files: Vec<Blob>) -> Result<(), PageError> {
         match message {
             ToSubmitter::LookAtKey => {
                 self.load_key().await?;
@@ -197,13 +197,13 @@ impl Session {
             ToSubmitter::Task { task } => self.find_task(task).await?,
             ToSubmitter::Rows(query) => self.find_rows(&query).await?,
             ToSubmitter::Cancel => self.cancel().await?,
-            ToSubmitter::Publish { title, face } => self.show_job(&title, &face).await?,
+            ToSubmitter::Publish { title, listing } => self.show_job(&title, &listing).await?,
             ToSubmitter::Share { shared } => self.link_job(shared).await?,
             ToSubmitter::Rerun { limits } => self.rerun(&limits).await?,
             ToSubmitter::Duplicate => self.duplicate().await?,
             ToSubmitter::CheckBundle { number, policies } => {
-                let news = check_files(&files, &policies).await;
-                self.port.post(&FromSubmitter::Bundle { number, news });
+                let check = check_files(&files, &policies).await;
+                self.port.post(&FromSubmitter::Bundle { number, check });
             }
             ToSubmitter::Ledger {
                 number,
@@ -212,7 +212,7 @@ impl Session {
             } => self.answer(number, question, kept).await,
             ToSubmitter::VerifyLedger { kept } => self.verify_ledger(&kept).await,
             ToSubmitter::Source(request) => self.share(request, files).await?,
-            ToSubmitter::Order(request) => self.order(request).await?,
+            ToSubmitter::StandingJob(request) => self.standing_job(request).await?,
             ToSubmitter::Qr { text } => self.draw_qr(text)?,
             // Handled before this function is called.
             ToSubmitter::StopRun
@@ -231,7 +231,7 @@ impl Session {
     }
 
     /// The client for the coordinator, made at first use.
-    async fn api(&self) -> Result<Rc<Api>, Trouble> {
+    async fn api(&self) -> Result<Rc<Api>, PageError> {
         if let Some(api) = &*self.api.borrow() {
             return Ok(Rc::clone(api));
         }
@@ -253,7 +253,7 @@ const fn is_about_job(kind: RequestKind) -> bool {
     matches!(
         kind,
         RequestKind::Rows
-            | RequestKind::Face
+            | RequestKind::Listing
             | RequestKind::Link
             | RequestKind::Tasks
             | RequestKind::Cancel
@@ -294,7 +294,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::FoldPartial
         | ToSubmitter::Head { .. } => RequestKind::Job,
         ToSubmitter::Rows(_) => RequestKind::Rows,
-        ToSubmitter::Publish { .. } => RequestKind::Face,
+        ToSubmitter::Publish { .. } => RequestKind::Listing,
         ToSubmitter::Share { .. } => RequestKind::Link,
         ToSubmitter::Qr { .. } => RequestKind::Qr,
         ToSubmitter::SaveProof | ToSubmitter::CheckBundle { .. } => RequestKind::Proof,
@@ -305,14 +305,14 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Source(SourceRequest::GetChain { .. }) => RequestKind::Chain,
         ToSubmitter::Source(SourceRequest::Reduce { .. }) => RequestKind::Reduce,
         ToSubmitter::Source(_) => RequestKind::Source,
-        ToSubmitter::Order(OrderRequest::List) => RequestKind::Orders,
-        ToSubmitter::Order(_) => RequestKind::Order,
+        ToSubmitter::StandingJob(StandingJobRequest::List) => RequestKind::StandingJobs,
+        ToSubmitter::StandingJob(_) => RequestKind::StandingJob,
     }
 }
 
 /// The submitter's key: loaded, made, saved to a file, approved by the server.
 impl Session {
-    async fn load_key(&self) -> Result<(), Trouble> {
+    async fn load_key(&self) -> Result<(), PageError> {
         if !self.key.borrow().is_loaded() {
             let key = key::load().await?;
             let earlier = key::earlier(key.as_ref()).await;
@@ -322,7 +322,7 @@ impl Session {
     }
 
     /// Makes a key unless there is one.
-    async fn make_key(&self) -> Result<(), Trouble> {
+    async fn make_key(&self) -> Result<(), PageError> {
         self.load_key().await?;
         let has_key = self.key.borrow().get().is_some();
         if !has_key {
@@ -353,7 +353,7 @@ impl Session {
     }
 
     /// Tells the page whether the key may post here, after having it approved with a `code`.
-    async fn check_posting(&self, code: Option<String>) -> Result<(), Trouble> {
+    async fn check_posting(&self, code: Option<String>) -> Result<(), PageError> {
         let approved = match code {
             Some(code) => self.approve_key(code).await,
             None => Ok(()),
@@ -363,17 +363,17 @@ impl Session {
         approved
     }
 
-    async fn approve_key(&self, code: String) -> Result<(), Trouble> {
+    async fn approve_key(&self, code: String) -> Result<(), PageError> {
         self.make_key().await?;
         self.api().await?.approve_own_key(code).await?;
         Ok(())
     }
 
     /// Gives the page the key file.
-    fn export_key(&self) -> Result<(), Trouble> {
+    fn export_key(&self) -> Result<(), PageError> {
         let text = self.key.borrow_mut().hand_out();
         let text = text
-            .ok_or_else(|| Trouble::new(TroubleCode::Key, "the key can no longer be read here"))?;
+            .ok_or_else(|| PageError::new(ErrorCode::Key, "the key can no longer be read here"))?;
         self.port.post(&FromSubmitter::KeyFile { text });
         self.tell_key();
         Ok(())
@@ -382,7 +382,7 @@ impl Session {
 
 /// Requests of the submit page: programs, files, drafts, trial runs and submissions.
 impl Session {
-    async fn list_programs(&self) -> Result<(), Trouble> {
+    async fn list_programs(&self) -> Result<(), PageError> {
         let views = self.api().await?.programs().await?;
         // Leave out ad-hoc uploads. Their owners reuse them by duplicating a job.
         let named = views.iter().filter(|view| !is_ad_hoc_name(&view.name));
@@ -391,7 +391,7 @@ impl Session {
         Ok(())
     }
 
-    async fn choose_program(&self, name: &str) -> Result<(), Trouble> {
+    async fn choose_program(&self, name: &str) -> Result<(), PageError> {
         let choice = self.new_choice();
         let view = self.api().await?.program(name).await?;
         self.use_program(choice, ChosenProgram::published(&view)?);
@@ -406,10 +406,10 @@ impl Session {
         choice
     }
 
-    async fn check_module(&self, files: &[Blob]) -> Result<(), Trouble> {
+    async fn check_module(&self, files: &[Blob]) -> Result<(), PageError> {
         let choice = self.new_choice();
         let Some(module) = files.first() else {
-            return Err(Trouble::new(TroubleCode::NoProgram, "no file is chosen"));
+            return Err(PageError::new(ErrorCode::NoProgram, "no file is chosen"));
         };
         let bytes = chunks::whole(module, MAX_FILE_BYTES as u64).await?;
         let manifest = match files.get(1) {
@@ -437,7 +437,7 @@ impl Session {
         self.files.replace(files);
     }
 
-    async fn load_draft(&self) -> Result<(), Trouble> {
+    async fn load_draft(&self) -> Result<(), PageError> {
         let Some(kept) = draft::load().await else {
             // The form is empty, so nothing of a posted job may stay behind it.
             draft::forget_files().await;
@@ -486,10 +486,10 @@ impl Session {
             return;
         }
         // Some published data is read only with a key.
-        if !has_key && matches!(&made, Err(trouble) if trouble.code == TroubleCode::NoKey) {
+        if !has_key && matches!(&made, Err(error) if error.code == ErrorCode::NoKey) {
             made = match self.make_key().await {
                 Ok(()) => self.make_tasks(&kept, on_progress).await,
-                Err(trouble) => Err(trouble),
+                Err(error) => Err(error),
             };
             if self.newest.get() != number {
                 return;
@@ -502,7 +502,7 @@ impl Session {
                 self.draft.replace(kept);
                 FromSubmitter::Prepared { number, split }
             }
-            Err(trouble) => FromSubmitter::NotPrepared { number, trouble },
+            Err(error) => FromSubmitter::NotPrepared { number, error },
         };
         self.port.post(&message);
     }
@@ -511,7 +511,7 @@ impl Session {
         &self,
         draft: &Draft,
         on_progress: impl Fn(u64, u64) -> bool,
-    ) -> Result<Prepared, Trouble> {
+    ) -> Result<Prepared, PageError> {
         let api = self.api().await?;
         let material = Material {
             program: self.program.borrow().clone(),
@@ -521,12 +521,12 @@ impl Session {
         Prepared::make(&api, draft, material, &self.caches, on_progress).await
     }
 
-    fn ready(&self) -> Result<Rc<Prepared>, Trouble> {
+    fn ready(&self) -> Result<Rc<Prepared>, PageError> {
         let prepared = self.prepared.borrow().clone();
-        prepared.ok_or_else(|| Trouble::new(TroubleCode::NoInput, "the draft is not ready"))
+        prepared.ok_or_else(|| PageError::new(ErrorCode::NoInput, "the draft is not ready"))
     }
 
-    async fn try_first(&self) -> Result<(), Trouble> {
+    async fn try_first(&self) -> Result<(), PageError> {
         let prepared = self.ready()?;
         let draft = self.draft.borrow().clone();
         let stop = Stop::default();
@@ -538,9 +538,9 @@ impl Session {
         let runner = Runner {
             kit,
             program,
-            argv_mode: prepared.wish.argv_mode,
-            args: prepared.wish.args.clone(),
-            seed: prepared.wish.seed,
+            argv_mode: prepared.request.argv_mode,
+            args: prepared.request.args.clone(),
+            seed: prepared.request.seed,
             common: prepared.common.clone(),
         };
         let trial = Trial {
@@ -566,7 +566,7 @@ impl Session {
     }
 
     /// Posts the prepared draft. Makes a key if there is none.
-    async fn submit(&self) -> Result<(), Trouble> {
+    async fn submit(&self) -> Result<(), PageError> {
         let prepared = self.ready()?;
         self.make_key().await?;
         let api = self.api().await?;
@@ -589,7 +589,7 @@ impl Session {
         // Typing during the upload has stored the draft again.
         draft::forget().await;
         self.not_shown
-            .replace(shown.err().map(|trouble| (job_id, trouble)));
+            .replace(shown.err().map(|error| (job_id, error)));
         self.port.post(&FromSubmitter::Submitted { job_id });
         Ok(())
     }
@@ -603,9 +603,9 @@ impl Session {
         self.close();
         self.port.post(&FromSubmitter::Opened { number });
         let not_shown = self.not_shown.borrow_mut().take_if(|(job, _)| *job == id);
-        if let Some((_, trouble)) = not_shown {
-            let what = RequestKind::Face;
-            self.port.post(&FromSubmitter::Failed { what, trouble });
+        if let Some((_, error)) = not_shown {
+            let what = RequestKind::Listing;
+            self.port.post(&FromSubmitter::Failed { what, error });
         }
         let is_page_hidden = Rc::clone(&self.is_page_hidden);
         let open = Rc::new(OpenJob::new(id, link, is_page_hidden));
@@ -623,10 +623,10 @@ impl Session {
                     return follow(api, port, pinned, open).await;
                 }
                 Err(_) if open.is_closed() => return,
-                Err(trouble) => {
+                Err(error) => {
                     let what = RequestKind::Job;
-                    let is_temporary = trouble.is_temporary();
-                    self.port.post(&FromSubmitter::Failed { what, trouble });
+                    let is_temporary = error.is_temporary();
+                    self.port.post(&FromSubmitter::Failed { what, error });
                     if !is_temporary {
                         return;
                     }
@@ -638,7 +638,7 @@ impl Session {
     }
 
     /// The client with the best rights that this browser has on the job.
-    async fn reader(&self, open: &OpenJob) -> Result<Rc<Api>, Trouble> {
+    async fn reader(&self, open: &OpenJob) -> Result<Rc<Api>, PageError> {
         if let Some(link) = open.link.as_ref().filter(|link| is_link(link)) {
             let transport = FetchTransport::of_visitor(Some(link.clone()));
             let api = connect(transport).await?;
@@ -658,12 +658,12 @@ impl Session {
             return self.api().await;
         }
         let api = connect(FetchTransport::of_visitor(None)).await?;
-        if let Err(trouble) = loaded {
+        if let Err(error) = loaded {
             // Nobody needs a key to see a public job.
             match api.progress(open.id).await {
                 Ok(_) => {}
                 Err(error) if error.is_temporary() => return Err(error.into()),
-                Err(_) => return Err(trouble),
+                Err(_) => return Err(error),
             }
         }
         Ok(Rc::new(api))
@@ -678,7 +678,7 @@ impl Session {
         is_loaded && key.get().is_some_and(is_own)
     }
 
-    async fn list_tasks(&self, failed_only: bool, page_token: &str) -> Result<(), Trouble> {
+    async fn list_tasks(&self, failed_only: bool, page_token: &str) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let page = api.tasks(open.id, failed_only, page_token).await?;
         let tasks = FromSubmitter::Tasks {
@@ -689,7 +689,7 @@ impl Session {
         Ok(())
     }
 
-    async fn find_task(&self, task: u32) -> Result<(), Trouble> {
+    async fn find_task(&self, task: u32) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let view = Box::new(api.task(open.id, task).await?);
         // Most tasks have no log. Show the task even if its log cannot be read.
@@ -698,17 +698,17 @@ impl Session {
         Ok(())
     }
 
-    async fn find_rows(&self, query: &RowsQuery) -> Result<(), Trouble> {
+    async fn find_rows(&self, query: &RowsQuery) -> Result<(), PageError> {
         let open = self.open_job()?;
         let rows = open
             .rows()
-            .ok_or_else(|| Trouble::new(TroubleCode::NotFound, "there is no result yet"))?;
+            .ok_or_else(|| PageError::new(ErrorCode::NotFound, "there is no result yet"))?;
         let page = Box::new(rows.page(query).await?);
         self.answer_about(&open, &FromSubmitter::Rows(page));
         Ok(())
     }
 
-    async fn duplicate(&self) -> Result<(), Trouble> {
+    async fn duplicate(&self) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let copy = draft_of(&api, open.id).await?;
         // Otherwise it would replace what the user types in the form meanwhile.
@@ -719,7 +719,7 @@ impl Session {
         Ok(())
     }
 
-    async fn cancel(&self) -> Result<(), Trouble> {
+    async fn cancel(&self) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let cancel = Cancel {
             job_id: open.id,
@@ -732,19 +732,19 @@ impl Session {
     }
 
     /// Runs the failed tasks of the open job again, as a new job. The page shows it at once.
-    async fn rerun(&self, limits: &LimitsDraft) -> Result<(), Trouble> {
+    async fn rerun(&self, limits: &LimitsDraft) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let (job, failed) = open
             .verified()
-            .ok_or_else(|| Trouble::new(TroubleCode::NotFound, "the job is not verified yet"))?;
+            .ok_or_else(|| PageError::new(ErrorCode::NotFound, "the job is not verified yet"))?;
         rerun_tasks(&api, &job, &failed, limits).await?;
         open.changed(None);
         Ok(())
     }
 
-    fn open_job(&self) -> Result<Rc<OpenJob>, Trouble> {
+    fn open_job(&self) -> Result<Rc<OpenJob>, PageError> {
         let open = self.open.borrow().clone();
-        open.ok_or_else(|| Trouble::new(TroubleCode::NotFound, "no job is open"))
+        open.ok_or_else(|| PageError::new(ErrorCode::NotFound, "no job is open"))
     }
 
     /// Sends an answer about a job, unless the page has left it meanwhile.
@@ -779,18 +779,18 @@ fn is_link(text: &str) -> bool {
 /// Requests about what others see of the open job, and QR codes that lead them to it.
 impl Session {
     /// Signs and posts what everybody may see of the open job.
-    async fn show_job(&self, title: &str, draft: &FaceDraft) -> Result<(), Trouble> {
+    async fn show_job(&self, title: &str, draft: &ListingDraft) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let id = shared_id(&open);
-        let face = face::sign(&api, id, title, draft).await?;
-        let progress = api.set_face(id, &face).await?;
-        self.answer_about(&open, &FromSubmitter::FaceRecorded);
+        let listing = listing::sign(&api, id, title, draft).await?;
+        let progress = api.set_listing(id, &listing).await?;
+        self.answer_about(&open, &FromSubmitter::ListingRecorded);
         open.changed(Some(progress).filter(|progress| progress.job.job_id == open.id));
         Ok(())
     }
 
     /// Makes the link of the open job or takes it back, and tells the page. `None` only looks.
-    async fn link_job(&self, shared: Option<bool>) -> Result<(), Trouble> {
+    async fn link_job(&self, shared: Option<bool>) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.api().await?);
         let id = shared_id(&open);
         let found = match shared {
@@ -801,16 +801,16 @@ impl Session {
         Ok(())
     }
 
-    fn draw_qr(&self, text: String) -> Result<(), Trouble> {
+    fn draw_qr(&self, text: String) -> Result<(), PageError> {
         let (side, path) = qr::path(&text).ok_or_else(|| {
-            Trouble::new(TroubleCode::TooLarge, "the text is too long for a QR code")
+            PageError::new(ErrorCode::TooLarge, "the text is too long for a QR code")
         })?;
         self.port.post(&FromSubmitter::Qr { text, side, path });
         Ok(())
     }
 }
 
-/// The open job, or its parent if it runs tasks again: both have one face and one link.
+/// The open job, or its parent if it runs tasks again: both have one listing and one link.
 fn shared_id(open: &OpenJob) -> JobId {
     let verified = open.verified();
     match verified.map(|(job, _)| job.job().input) {
@@ -822,25 +822,25 @@ fn shared_id(open: &OpenJob) -> JobId {
 /// Requests of the pages of shared data.
 impl Session {
     /// `files` are those to publish.
-    async fn share(&self, request: SourceRequest, files: Vec<Blob>) -> Result<(), Trouble> {
+    async fn share(&self, request: SourceRequest, files: Vec<Blob>) -> Result<(), PageError> {
         let api = self.api().await?;
-        let news = match request {
+        let update = match request {
             SourceRequest::Look { name, is_own } => {
-                let (access, wishes) = if is_own {
-                    (None, api.source_wishes(&name).await?)
+                let (access, requests) = if is_own {
+                    (None, api.access_requests(&name).await?)
                 } else {
                     (Some(api.source_access(&name).await?), Vec::new())
                 };
-                SourceNews::Standing(SourceStanding {
+                SourceUpdate::Rights(SourceRights {
                     name,
                     access,
-                    wishes,
+                    requests,
                 })
             }
-            SourceRequest::Ask { name, note } => SourceNews::Standing(SourceStanding {
+            SourceRequest::Ask { name, note } => SourceUpdate::Rights(SourceRights {
                 access: Some(api.ask_to_read(&name, note.trim()).await?),
                 name,
-                wishes: Vec::new(),
+                requests: Vec::new(),
             }),
             SourceRequest::Allow {
                 name,
@@ -850,30 +850,30 @@ impl Session {
                 let until_ms = permission.until_ms(api.now());
                 let reader = BTreeSet::from([reader]);
                 api.let_in(&name, &reader, until_ms).await?;
-                SourceNews::Decided
+                SourceUpdate::Decided
             }
             SourceRequest::TakeDown { name, reason } => {
                 let (_, newest) = api.find_version(&name).await?;
                 if !newest.source.takes_down() {
                     api.take_down_own_source(newest, reason.trim()).await?;
                 }
-                SourceNews::Decided
+                SourceUpdate::Decided
             }
             SourceRequest::Publish(draft) => self.publish(&api, &draft, files).await,
             SourceRequest::GetChain { name } => {
                 let chain = api.source_chain(&name).await?;
-                SourceNews::Chain { name, chain }
+                SourceUpdate::Chain { name, chain }
             }
             SourceRequest::Reduce { version } => return self.reduce(&api, version).await,
         };
-        self.port.post(&FromSubmitter::Source(news));
+        self.port.post(&FromSubmitter::Source(update));
         Ok(())
     }
 
-    async fn publish(&self, api: &Api, draft: &VersionDraft, files: Vec<Blob>) -> SourceNews {
+    async fn publish(&self, api: &Api, draft: &VersionDraft, files: Vec<Blob>) -> SourceUpdate {
         let on_progress = |done_bytes, total_bytes| {
             self.port
-                .post(&FromSubmitter::Source(SourceNews::Publishing {
+                .post(&FromSubmitter::Source(SourceUpdate::Publishing {
                     name: draft.name.clone(),
                     done_bytes,
                     total_bytes,
@@ -881,56 +881,58 @@ impl Session {
         };
         let publishing = publish(api, draft, files, &self.to_publish, on_progress);
         let published = publishing.await;
-        published.unwrap_or_else(|trouble| SourceNews::NotPublished {
+        published.unwrap_or_else(|error| SourceUpdate::NotPublished {
             name: draft.name.clone(),
-            trouble,
+            error,
         })
     }
 
     /// Reduces a version that has the outputs of a job, and gives the page the result.
-    async fn reduce(&self, api: &Api, version: String) -> Result<(), Trouble> {
+    async fn reduce(&self, api: &Api, version: String) -> Result<(), PageError> {
         let stop = Stop::default();
         self.stop.replace(stop.clone());
         let on_progress = |done_bytes, total_bytes| {
-            self.port.post(&FromSubmitter::Source(SourceNews::Reducing {
-                version: version.clone(),
-                done_bytes,
-                total_bytes,
-            }));
+            self.port
+                .post(&FromSubmitter::Source(SourceUpdate::Reducing {
+                    version: version.clone(),
+                    done_bytes,
+                    total_bytes,
+                }));
         };
         let published = PublishedResult::find(api, &self.pinned, &version).await?;
         let result = published.reduce(api, stop, on_progress).await?;
         let media_type = published.media_type().to_owned();
-        let news = SourceNews::Reduced {
+        let update = SourceUpdate::Reduced {
             version,
             media_type,
         };
-        self.port.post_with(&FromSubmitter::Source(news), &result);
+        self.port.post_with(&FromSubmitter::Source(update), &result);
         Ok(())
     }
 }
 
 /// Requests about standing jobs.
 impl Session {
-    async fn order(&self, request: OrderRequest) -> Result<(), Trouble> {
+    async fn standing_job(&self, request: StandingJobRequest) -> Result<(), PageError> {
         let api = self.api().await?;
         match request {
-            OrderRequest::List => {
-                let orders = OrderNews::Listed(api.orders(None).await?);
-                self.port.post(&FromSubmitter::Order(orders));
+            StandingJobRequest::List => {
+                let standing_jobs = StandingJobEvent::Listed(api.standing_jobs(None).await?);
+                self.port.post(&FromSubmitter::StandingJob(standing_jobs));
                 return Ok(());
             }
-            OrderRequest::Begin(draft) => begin(&api, &draft).await?,
-            OrderRequest::Renew {
-                order,
+            StandingJobRequest::Begin(draft) => begin(&api, &draft).await?,
+            StandingJobRequest::Renew {
+                standing,
                 bounds,
                 upgrade,
-            } => renew(&api, order, bounds, upgrade).await?,
-            OrderRequest::Cancel { order } => {
-                api.cancel_order(order).await?;
+            } => renew(&api, standing, bounds, upgrade).await?,
+            StandingJobRequest::Cancel { standing } => {
+                api.cancel_standing(standing).await?;
             }
         }
-        self.port.post(&FromSubmitter::Order(OrderNews::Recorded));
+        self.port
+            .post(&FromSubmitter::StandingJob(StandingJobEvent::Recorded));
         Ok(())
     }
 }
@@ -950,7 +952,7 @@ impl Session {
         let stop = Stop::default();
         let stopped = Promise::new(&mut |resolve, _| stop.on_wake(resolve));
         self.verifying.replace(Some(stop));
-        let tell = |news| self.port.post(&FromSubmitter::Whole(Box::new(news)));
+        let tell = |state| self.port.post(&FromSubmitter::Whole(Box::new(state)));
         whole::verify(kept, JsFuture::from(stopped), tell).await;
         self.verifying.replace(None);
     }

@@ -11,7 +11,7 @@ use shared::api::status::ServerLimits;
 use shared::ids::Digest;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
-use shared::page::submit::{Cause, SplitFacts, TaskEstimate, Trouble, TroubleCode};
+use shared::page::submit::{Cause, ErrorCode, PageError, SplitFacts, TaskEstimate};
 use std::cell::RefCell;
 use web_sys::Blob;
 
@@ -40,7 +40,7 @@ impl SplitCache {
         split: SplitSpec,
         limits: &ServerLimits,
         on_progress: impl Fn(u64, u64) -> bool,
-    ) -> Result<Cut, Trouble> {
+    ) -> Result<Cut, PageError> {
         if let Some((last, last_split, cut)) = &*self.0.borrow()
             && *last == input
             && *last_split == split
@@ -51,7 +51,7 @@ impl SplitCache {
             FilesOrText::Files(blobs) => blobs.clone(),
             FilesOrText::Text(text) => {
                 let blob = Blob::new_with_str_sequence(&Array::of1(&text.as_str().into()));
-                let too_long = |_| Trouble::new(TroubleCode::Browser, "the text is too long");
+                let too_long = |_| PageError::new(ErrorCode::Browser, "the text is too long");
                 vec![blob.map_err(too_long)?]
             }
         };
@@ -66,9 +66,9 @@ async fn cut(
     split: SplitSpec,
     limits: &ServerLimits,
     on_progress: impl Fn(u64, u64) -> bool,
-) -> Result<Cut, Trouble> {
+) -> Result<Cut, PageError> {
     if blobs.is_empty() {
-        return Err(Trouble::new(TroubleCode::NoInput, "no file is chosen"));
+        return Err(PageError::new(ErrorCode::NoInput, "no file is chosen"));
     }
     let total: u64 = blobs.iter().map(chunks::len).sum();
     let mut chunks = Chunks::new(blobs.clone(), &split, limits.chunk_bytes)?;
@@ -92,7 +92,7 @@ async fn cut(
         });
         if leaves.len() > limits.tasks as usize {
             let detail = format!("the input comes to more than {} tasks", limits.tasks);
-            return Err(Trouble::new(TroubleCode::Split, detail).caused_by(Cause::TooManyTasks));
+            return Err(PageError::new(ErrorCode::Split, detail).caused_by(Cause::TooManyTasks));
         }
         facts.task_count = facts.task_count.saturating_add(1);
         facts.total_bytes = facts.total_bytes.saturating_add(len);
@@ -109,7 +109,7 @@ async fn cut(
             yield_at = chunks.bytes_read().saturating_add(YIELD_EVERY_BYTES);
             TimeoutFuture::new(0).await;
             if !on_progress(chunks.bytes_read(), total) {
-                return Err(Trouble::new(TroubleCode::Stopped, "another draft came"));
+                return Err(PageError::new(ErrorCode::Stopped, "another draft came"));
             }
         }
     }

@@ -4,17 +4,19 @@ use super::api::Api;
 use super::prepare::of_arg;
 use bytes::Bytes;
 use shared::api::jobs::JobView;
-use shared::ids::OrderId;
-use shared::job::{Job, Reuse, SignedJob};
-use shared::order::PublishedAs;
-use shared::page::submit::{Cause, OrderBounds, OrderDraft, OutputsDraft, Trouble, TroubleCode};
+use shared::ids::StandingJobId;
+use shared::job::{Job, ReuseMode, SignedJob};
+use shared::page::submit::{
+    Cause, ErrorCode, OutputsDraft, PageError, StandingJobBounds, StandingJobDraft,
+};
 use shared::source::next_version::Changes;
 use shared::source::{Reach, Source};
+use shared::standing_job::PublishedAs;
 use shared::submitter::job_request::JobRequest;
-use submitter::orders::{Bounds, RenewError, Renewal, wish_of};
+use submitter::standing_jobs::{Bounds, RenewError, Renewal, request_of};
 
 /// Begins a standing job that repeats a job of this key.
-pub(super) async fn begin(api: &Api, draft: &OrderDraft) -> Result<(), Trouble> {
+pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), PageError> {
     let view = api.job(draft.job).await?;
     let job = own_job(api, &view)?;
     let common = common_file(api, &view, &job).await?;
@@ -23,19 +25,20 @@ pub(super) async fn begin(api: &Api, draft: &OrderDraft) -> Result<(), Trouble> 
         Some(outputs) => Some(published_as(api, outputs).await?),
         None => None,
     };
-    let wish = wish_to_repeat(&job);
+    let request = request_to_repeat(&job);
     let bounds = resolve(api, draft.bounds, &newest.source);
-    let order = api.order_over(&wish, (newest.id, &newest.source), bounds, publishes)?;
-    api.post_order(&order, view.title, common.as_deref())
+    let standing =
+        api.standing_job_over(&request, (newest.id, &newest.source), bounds, publishes)?;
+    api.post_standing(&standing, view.title, common.as_deref())
         .await?;
     Ok(())
 }
 
 /// The runs of a standing job share their results, even if the job that it repeats did not.
-fn wish_to_repeat(job: &Job) -> JobRequest {
+fn request_to_repeat(job: &Job) -> JobRequest {
     JobRequest {
-        reuse: Reuse::Full,
-        ..wish_of(job)
+        reuse: ReuseMode::Full,
+        ..request_of(job)
     }
 }
 
@@ -43,10 +46,10 @@ fn wish_to_repeat(job: &Job) -> JobRequest {
 /// version of its program.
 pub(super) async fn renew(
     api: &Api,
-    id: OrderId,
-    bounds: OrderBounds,
+    id: StandingJobId,
+    bounds: StandingJobBounds,
     upgrade: bool,
-) -> Result<(), Trouble> {
+) -> Result<(), PageError> {
     let renewing = async {
         let mut renewal = Renewal::read(api, id).await?;
         if upgrade {
@@ -55,30 +58,30 @@ pub(super) async fn renew(
         let bounds = resolve(api, bounds, &renewal.newest.source);
         renewal.post(api, bounds).await.map(drop)
     };
-    renewing.await.map_err(trouble_of)
+    renewing.await.map_err(error_of)
 }
 
 /// What the page says about an error. It has its own text for each code.
-fn trouble_of(error: RenewError) -> Trouble {
+fn error_of(error: RenewError) -> PageError {
     let words = error.to_string();
     match error {
         RenewError::Submit(error) | RenewError::OldGoesOn { error, .. } => error.into(),
-        RenewError::OtherKey(_) => Trouble::new(TroubleCode::Refused, words),
-        RenewError::Manifest { .. } => Trouble::new(TroubleCode::Program, words),
-        RenewError::Split(_) => Trouble::new(TroubleCode::Split, words).caused_by(Cause::Split),
+        RenewError::OtherKey(_) => PageError::new(ErrorCode::Refused, words),
+        RenewError::Manifest { .. } => PageError::new(ErrorCode::Program, words),
+        RenewError::Split(_) => PageError::new(ErrorCode::Split, words).caused_by(Cause::Split),
         RenewError::ArgvMode { .. } | RenewError::Function(_) => {
-            Trouble::new(TroubleCode::Args, words)
+            PageError::new(ErrorCode::Args, words)
         }
         RenewError::Args { error, .. } => of_arg(&error),
     }
 }
 
-fn tampered(detail: impl Into<String>) -> Trouble {
-    Trouble::new(TroubleCode::Tampered, detail)
+fn tampered(detail: impl Into<String>) -> PageError {
+    PageError::new(ErrorCode::Tampered, detail)
 }
 
 /// The job as this key has signed it.
-fn own_job(api: &Api, view: &JobView) -> Result<Job, Trouble> {
+fn own_job(api: &Api, view: &JobView) -> Result<Job, PageError> {
     let signed = SignedJob::decode(api.chain(), &view.job);
     let signed = signed.map_err(|error| tampered(error.to_string()))?;
     let job = signed.job();
@@ -89,7 +92,7 @@ fn own_job(api: &Api, view: &JobView) -> Result<Job, Trouble> {
 }
 
 /// The common file of the job, if it has one.
-async fn common_file(api: &Api, view: &JobView, job: &Job) -> Result<Option<Bytes>, Trouble> {
+async fn common_file(api: &Api, view: &JobView, job: &Job) -> Result<Option<Bytes>, PageError> {
     if job.common_sha256.is_none() {
         return Ok(None);
     }
@@ -98,7 +101,7 @@ async fn common_file(api: &Api, view: &JobView, job: &Job) -> Result<Option<Byte
     Ok(Some(common))
 }
 
-async fn published_as(api: &Api, outputs: &OutputsDraft) -> Result<PublishedAs, Trouble> {
+async fn published_as(api: &Api, outputs: &OutputsDraft) -> Result<PublishedAs, PageError> {
     let reach = if outputs.everybody {
         Reach::Everybody
     } else {
@@ -113,7 +116,7 @@ async fn published_as(api: &Api, outputs: &OutputsDraft) -> Result<PublishedAs, 
 }
 
 /// The bounds for a standing job that begins with the `newest` version.
-fn resolve(api: &Api, chosen: OrderBounds, newest: &Source) -> Bounds {
+fn resolve(api: &Api, chosen: StandingJobBounds, newest: &Source) -> Bounds {
     Bounds {
         runs: chosen.runs,
         until_ms: chosen.until_ms(api.now()),
@@ -129,11 +132,11 @@ mod tests {
     #[test]
     fn a_job_that_shared_nothing_becomes_a_standing_job_whose_runs_do() {
         let job = Job {
-            reuse: Reuse::Never,
+            reuse: ReuseMode::Never,
             args: vec![b"width=7".to_vec()],
             ..fixture::job()
         };
-        let wish = wish_to_repeat(&job);
-        assert_eq!((wish.reuse, wish.args), (Reuse::Full, job.args));
+        let request = request_to_repeat(&job);
+        assert_eq!((request.reuse, request.args), (ReuseMode::Full, job.args));
     }
 }

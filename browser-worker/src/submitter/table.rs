@@ -1,7 +1,7 @@
 //! Rows of the open job's result.
 
 use super::chunks::whole;
-use shared::page::submit::{MAX_TABLE_BYTES, ResultTable, RowsPage, RowsQuery, Trouble};
+use shared::page::submit::{MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery};
 use shared::program::notes::ChartNotes;
 use std::cell::OnceCell;
 use web_sys::Blob;
@@ -26,7 +26,7 @@ impl ResultRows {
     }
 
     /// Fails if the result is larger than [`MAX_TABLE_BYTES`].
-    pub(super) async fn page(&self, query: &RowsQuery) -> Result<RowsPage, Trouble> {
+    pub(super) async fn page(&self, query: &RowsQuery) -> Result<RowsPage, PageError> {
         let table = if let Some(table) = self.table.get() {
             table
         } else {

@@ -12,8 +12,8 @@ use crate::clock;
 use js_sys::Uint8Array;
 use shared::ids::{Digest, JobSeed, UnixMs};
 use shared::job::split::{SplitSpec, halves};
-use shared::job::{Reuse, seed_for_input};
-use shared::page::submit::{FunctionReport, LikelyFault, Trouble};
+use shared::job::{ReuseMode, seed_for_input};
+use shared::page::submit::{FunctionReport, LikelyFault, PageError};
 use shared::submitter::folding::joining::Joining;
 use shared::vote::outcome::{Outcome, Status};
 
@@ -41,7 +41,7 @@ pub(super) struct Tried {
 }
 
 impl Trial<'_> {
-    pub(super) async fn run(&self) -> Result<Tried, Trouble> {
+    pub(super) async fn run(&self) -> Result<Tried, PageError> {
         let began = clock::now();
         if let Some(function) = self.function {
             return self.run_function(function, began).await;
@@ -56,7 +56,7 @@ impl Trial<'_> {
         })
     }
 
-    async fn run_function(&self, function: &str, began: UnixMs) -> Result<Tried, Trouble> {
+    async fn run_function(&self, function: &str, began: UnixMs) -> Result<Tried, PageError> {
         let input = &self.prepared.trial_input;
         let halves = self.split().and_then(|split| halves(&input.first, split));
         let parts = input.parts(function, halves.is_some());
@@ -102,7 +102,7 @@ impl Trial<'_> {
         outputs: Vec<Piece>,
         mapped: &str,
         reduced: &Run,
-    ) -> Result<bool, Trouble> {
+    ) -> Result<bool, PageError> {
         let mut pieces = Vec::new();
         for half in halves {
             let run = self.map(0, half).await?;
@@ -122,7 +122,7 @@ impl Trial<'_> {
 
     /// Runs `map` over the parts, until it fails. Returns the runs as one, their outputs, and the
     /// fuel of all.
-    async fn map_parts(&self, parts: &TrialParts<'_>) -> Result<(Run, Vec<Piece>, u64), Trouble> {
+    async fn map_parts(&self, parts: &TrialParts<'_>) -> Result<(Run, Vec<Piece>, u64), PageError> {
         let mut first = self.map(0, parts.first).await?;
         first.stderr = self.prepared.trial_input.translate(0, &first.stderr);
         let mut outputs = vec![Piece::of_array(&first.output)?];
@@ -138,10 +138,12 @@ impl Trial<'_> {
         Ok((as_one(first, second), outputs, fuel))
     }
 
-    async fn map(&self, task: u32, input: &[u8]) -> Result<Run, Trouble> {
-        let wish = &self.prepared.wish;
-        let randomness = randomness(wish.reuse, wish.seed, task, input);
-        let running = self.runner.map(randomness, input, &wish.limits, &self.stop);
+    async fn map(&self, task: u32, input: &[u8]) -> Result<Run, PageError> {
+        let request = &self.prepared.request;
+        let randomness = randomness(request.reuse, request.seed, task, input);
+        let running = self
+            .runner
+            .map(randomness, input, &request.limits, &self.stop);
         running.await
     }
 
@@ -184,10 +186,10 @@ impl Trial<'_> {
 
 /// Seed and task number with which a job will draw random numbers for this input, as
 /// [`Job::randomness`](shared::job::Job::randomness) says. There is no job yet.
-fn randomness(reuse: Reuse, seed: JobSeed, task: u32, input: &[u8]) -> (JobSeed, u32) {
+fn randomness(reuse: ReuseMode, seed: JobSeed, task: u32, input: &[u8]) -> (JobSeed, u32) {
     match reuse {
-        Reuse::Never => (seed, task),
-        Reuse::Fresh | Reuse::Full => (seed_for_input(seed, Digest::of(input)), 0),
+        ReuseMode::Never => (seed, task),
+        ReuseMode::Fresh | ReuseMode::Full => (seed_for_input(seed, Digest::of(input)), 0),
     }
 }
 
@@ -217,7 +219,7 @@ mod tests {
 
     #[test]
     fn a_trial_draws_the_random_numbers_of_the_job() {
-        for reuse in [Reuse::Never, Reuse::Fresh, Reuse::Full] {
+        for reuse in [ReuseMode::Never, ReuseMode::Fresh, ReuseMode::Full] {
             let job = Job {
                 reuse,
                 ..fixture::job()

@@ -7,7 +7,7 @@ use shared::api::problem::ProblemCode;
 use shared::ids::SourceId;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
-use shared::page::submit::{Cause, SplitFacts, TaskEstimate, Trouble, TroubleCode};
+use shared::page::submit::{Cause, ErrorCode, PageError, SplitFacts, TaskEstimate};
 use shared::program::manifest::{AcceptedSplits, DefaultSplit};
 use shared::source::Source;
 use std::cell::RefCell;
@@ -37,14 +37,14 @@ impl VersionCache {
         api: &Api,
         wanted: &str,
         accepted: &AcceptedSplits,
-    ) -> Result<Found, Trouble> {
+    ) -> Result<Found, PageError> {
         if wanted.is_empty() {
-            return Err(Trouble::new(TroubleCode::NoInput, "no data is chosen"));
+            return Err(PageError::new(ErrorCode::NoInput, "no data is chosen"));
         }
         let (view, VerifiedSource { id, source }) = api.find_version(wanted).await?;
         let name = source.label();
         let wrong =
-            |detail: String| Trouble::new(TroubleCode::Split, detail).caused_by(Cause::Split);
+            |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Split);
         let split = source.split.parse::<SplitSpec>();
         let split = split.map_err(|error| wrong(error.to_string()))?;
         if !accepted.takes(&split) {
@@ -56,7 +56,7 @@ impl VersionCache {
                 found: split.to_string(),
                 needed: needed.to_string(),
             };
-            return Err(Trouble::new(TroubleCode::Split, detail).caused_by(cause));
+            return Err(PageError::new(ErrorCode::Split, detail).caused_by(cause));
         }
         if let Some(last) = &*self.0.borrow()
             && last.0.id == id
@@ -66,7 +66,7 @@ impl VersionCache {
         let chunks = api.source_chunks(&view.version).await;
         let chunks = chunks.map_err(|error| match error.code() {
             Some(ProblemCode::Unauthenticated) => {
-                Trouble::new(TroubleCode::NoKey, error.to_string())
+                PageError::new(ErrorCode::NoKey, error.to_string())
             }
             _ => error.into(),
         })?;
@@ -77,7 +77,7 @@ impl VersionCache {
         let longest_bytes = lengths.max().unwrap_or(0);
         let Some(Leaf::Chunk { sha256, len }) = chunks.first() else {
             let detail = format!("{name} has no data");
-            return Err(Trouble::new(TroubleCode::NoInput, detail));
+            return Err(PageError::new(ErrorCode::NoInput, detail));
         };
         let first = api.source_blob(id, *sha256, *len).await?;
         let facts = SplitFacts {

@@ -28,7 +28,7 @@ pub(super) struct Prepared {
 
 /// Token and limits that the coordinator gave the node when it joined.
 #[derive(Debug, Clone)]
-pub(super) struct Grant {
+pub(super) struct BlobAccess {
     pub(super) blob_token: String,
     pub(super) limits: NodeLimits,
 }
@@ -55,16 +55,16 @@ impl InputCache {
         &self,
         supervisor: &Supervisor,
         assignment: Arc<Assignment>,
-        grant: &Grant,
+        access: &BlobAccess,
     ) -> Result<Prepared, UnableReason> {
         let program = self
-            .program(supervisor, assignment.module_sha256, grant)
+            .program(supervisor, assignment.module_sha256, access)
             .await?;
         let common = match assignment.common_sha256 {
             common if common.is_none() => None,
             common => {
                 let make = || async {
-                    let bytes = blob(supervisor, common, grant).await?;
+                    let bytes = blob(supervisor, common, access).await?;
                     Ok((Uint8Array::from(bytes.as_slice()), bytes.len() as u64))
                 };
                 Some(self.commons.get(common, make).await?)
@@ -73,7 +73,7 @@ impl InputCache {
         let input = match &assignment.input {
             AssignedInput::Inline(bytes) => Uint8Array::from(bytes.as_slice()),
             AssignedInput::Fetch { sha256, len } => {
-                let bytes = blob(supervisor, *sha256, grant).await?;
+                let bytes = blob(supervisor, *sha256, access).await?;
                 if bytes.len() as u64 != *len {
                     return Err(UnableReason::Fetch);
                 }
@@ -92,10 +92,10 @@ impl InputCache {
         &self,
         supervisor: &Supervisor,
         sha256: Digest,
-        grant: &Grant,
+        access: &BlobAccess,
     ) -> Result<Program, UnableReason> {
         let make = || async {
-            let limit = grant.limits.module_bytes.min(MAX_FETCH_BYTES);
+            let limit = access.limits.module_bytes.min(MAX_FETCH_BYTES);
             let url = format!("{}/programs/{sha256}.wasm", shared::api::ROOT);
             let bytes = fetched(supervisor, fetch::checked(&url, None, sha256, limit).await)?;
             let program = Program::compile(&bytes).await;
@@ -114,11 +114,11 @@ impl InputCache {
 async fn blob(
     supervisor: &Supervisor,
     sha256: Digest,
-    grant: &Grant,
+    access: &BlobAccess,
 ) -> Result<Vec<u8>, UnableReason> {
-    let limit = grant.limits.input_bytes.min(MAX_FETCH_BYTES);
+    let limit = access.limits.input_bytes.min(MAX_FETCH_BYTES);
     let url = format!("{}/blobs/{sha256}", shared::api::ROOT);
-    let token = Some(grant.blob_token.as_str());
+    let token = Some(access.blob_token.as_str());
     fetched(supervisor, fetch::checked(&url, token, sha256, limit).await)
 }
 

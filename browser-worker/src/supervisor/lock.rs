@@ -9,7 +9,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 /// What happened to the node's lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum LockNews {
+pub(super) enum LockEvent {
     /// This worker is the node.
     Granted,
     /// Another tab is the node.
@@ -37,10 +37,10 @@ impl NodeLock {
         let handle = supervisor.clone();
         let granted = Closure::<dyn FnMut(JsValue) -> JsValue>::new(move |lock: JsValue| {
             if lock.is_null() {
-                handle.give(Fact::Lock(LockNews::Busy));
+                handle.give(Fact::Lock(LockEvent::Busy));
                 return JsValue::UNDEFINED;
             }
-            handle.give(Fact::Lock(LockNews::Granted));
+            handle.give(Fact::Lock(LockEvent::Granted));
             released.clone().into()
         });
         let locks = locks()?;
@@ -51,7 +51,7 @@ impl NodeLock {
         let handle = supervisor.clone();
         spawn_local(async move {
             if JsFuture::from(held).await.is_err() {
-                handle.give(Fact::Lock(LockNews::Lost));
+                handle.give(Fact::Lock(LockEvent::Lost));
             }
         });
         Ok(Self {

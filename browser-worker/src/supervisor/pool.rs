@@ -1,6 +1,6 @@
 //! Pool of sandbox workers. They are started on demand, reused, and ended when a guest must stop.
 
-use crate::order::FullOrder;
+use crate::run_request::FullRequest;
 use crate::sandbox_worker::{SandboxKit, SandboxWorker};
 use crate::supervisor::{Fact, Supervisor};
 use shared::ids::SeatNonce;
@@ -34,7 +34,7 @@ impl Pool {
         supervisor: &Supervisor,
         kit: &SandboxKit,
         nonce: SeatNonce,
-        order: &FullOrder,
+        request: &FullRequest,
     ) -> bool {
         let idle = self
             .sandboxes
@@ -52,7 +52,7 @@ impl Pool {
         };
         sandbox.guest = Some(nonce);
         sandbox.runs = sandbox.runs.saturating_add(1);
-        if sandbox.worker.run(order).is_ok() {
+        if sandbox.worker.run(request).is_ok() {
             return true;
         }
         self.sandboxes.remove(&number);
@@ -62,8 +62,8 @@ impl Pool {
     fn add(&mut self, supervisor: &Supervisor, kit: &SandboxKit) -> Option<u32> {
         let number = self.next;
         let handle = supervisor.clone();
-        let on_news = move |news| handle.give(Fact::Sandbox(number, news));
-        let worker = SandboxWorker::start(kit, on_news).ok()?;
+        let on_event = move |message| handle.give(Fact::Sandbox(number, message));
+        let worker = SandboxWorker::start(kit, on_event).ok()?;
         self.next = self.next.wrapping_add(1);
         let sandbox = Sandbox {
             worker,

@@ -63,7 +63,9 @@ impl Channel {
             let text = event.data().as_string().unwrap_or_default();
             match serde_json::from_str(&text) {
                 Ok(ChannelMessage::WhoComputes) => supervisor.give(Fact::Asked),
-                Ok(ChannelMessage::TabCommand(wish)) => supervisor.give(Fact::TabCommand(wish)),
+                Ok(ChannelMessage::TabCommand(command)) => {
+                    supervisor.give(Fact::TabCommand(command));
+                }
                 Ok(ChannelMessage::LookAtJobs) => supervisor.give(Fact::JobsChanged),
                 Ok(ChannelMessage::OwnerChanged) => supervisor.give(Fact::OwnerChanged),
                 Ok(ChannelMessage::Snapshot(_)) | Err(_) => {} // another supervisor or version

@@ -2,14 +2,14 @@
 
 use super::browser_name;
 use super::display::Display;
-use super::input_cache::{Grant, InputCache};
-use super::lock::{LockNews, NodeLock, look_at_jobs};
+use super::input_cache::{BlobAccess, InputCache};
+use super::lock::{LockEvent, NodeLock, look_at_jobs};
 use super::name::Name;
 use super::outputs::Outputs;
 use super::pieces::Pieces;
 use super::port::{Channel, Port};
 use super::prove::prove;
-use super::socket::{Socket, SocketNews};
+use super::socket::{Socket, SocketEvent};
 use super::status::{Connection, Load, Stage, Status};
 use super::work::Work;
 use super::{Fact, Supervisor};
@@ -68,7 +68,7 @@ pub(super) struct Shell {
     sockets: u32,
     /// Set to false to cancel the answer to a challenge.
     proving: Rc<Cell<bool>>,
-    grant: Option<Grant>,
+    access: Option<BlobAccess>,
     input_cache: Rc<InputCache>,
     outputs: Outputs,
     pieces: Pieces,
@@ -104,7 +104,7 @@ impl Shell {
             socket: None,
             sockets: 0,
             proving: Rc::default(),
-            grant: None,
+            access: None,
             input_cache: InputCache::new(),
             outputs: Outputs::default(),
             pieces: Pieces::default(),
@@ -126,14 +126,14 @@ impl Shell {
     pub(super) fn handle_fact(&mut self, supervisor: &Supervisor, fact: Fact) {
         match fact {
             Fact::PageMessage(message) => self.handle_page_message(supervisor, message),
-            Fact::TabCommand(wish) => self.handle_tab_command(wish),
+            Fact::TabCommand(command) => self.handle_tab_command(command),
             Fact::Asked => self.display.repeat(self.channel.as_ref()),
             Fact::JobsChanged => look_at_jobs(supervisor),
             Fact::Jobs(is_open) => self.status.distributing = is_open,
-            Fact::OwnerChanged => self.join_anew(),
-            Fact::Lock(news) => self.lock_news(supervisor, news),
+            Fact::OwnerChanged => self.rejoin(),
+            Fact::Lock(event) => self.take_lock_event(supervisor, event),
             Fact::Key(key) => self.take_key(key),
-            Fact::Socket(number, news) => self.take_socket_news(number, news),
+            Fact::Socket(number, event) => self.take_socket_event(number, event),
             Fact::Machine(event) => self.give_machine(event),
             Fact::Kit(kit) => {
                 if let Err(reason) = self.work.take_kit(&mut self.machine, supervisor, kit) {
@@ -144,9 +144,9 @@ impl Shell {
                 self.work.take_prepared(&mut self.machine, nonce, result);
             }
             Fact::Fetched(bytes) => self.bytes_in = self.bytes_in.saturating_add(bytes),
-            Fact::Sandbox(number, news) => {
+            Fact::Sandbox(number, event) => {
                 self.work
-                    .take_report(&mut self.machine, &mut self.outputs, number, news);
+                    .take_report(&mut self.machine, &mut self.outputs, number, event);
             }
             Fact::SendPieces => self.send_pieces(supervisor),
             Fact::Piece(number, sha256, piece) => {
@@ -322,13 +322,13 @@ impl Shell {
         self.give_machine(Event::Start);
     }
 
-    fn take_socket_news(&mut self, number: u32, news: SocketNews) {
+    fn take_socket_event(&mut self, number: u32, event: SocketEvent) {
         if self.socket.as_ref().map(Socket::number) != Some(number) {
             return; // an earlier connection
         }
-        let event = match news {
-            SocketNews::Opened => Event::Opened,
-            SocketNews::Frame(frame) => {
+        let event = match event {
+            SocketEvent::Opened => Event::Opened,
+            SocketEvent::Frame(frame) => {
                 self.bytes_in = self.bytes_in.saturating_add(frame.len() as u64);
                 match decode(&frame) {
                     Ok(message) => {
@@ -340,8 +340,8 @@ impl Shell {
                     Err(error) => Event::Garbled(error),
                 }
             }
-            SocketNews::Text => Event::Garbled(shared::volunteer::protocol::FrameError::Version),
-            SocketNews::Closed(why) => return self.closed(why),
+            SocketEvent::Text => Event::Garbled(shared::volunteer::protocol::FrameError::Version),
+            SocketEvent::Closed(why) => return self.closed(why),
         };
         self.give_machine(event);
     }
@@ -349,7 +349,7 @@ impl Shell {
     /// Drops the connection and tells the state machine.
     fn closed(&mut self, why: String) {
         self.socket = None;
-        self.grant = None;
+        self.access = None;
         self.proving.set(false);
         let jitter = u16::from_le_bytes(random_bytes().unwrap_or_default());
         self.give_machine(Event::Closed { why, jitter });
@@ -397,11 +397,11 @@ impl Shell {
     }
 
     /// Handles a command from another tab.
-    fn handle_tab_command(&mut self, wish: TabCommand) {
+    fn handle_tab_command(&mut self, command: TabCommand) {
         if self.status.stage != Stage::Running {
             return; // the command is for the tab that is the node
         }
-        match wish {
+        match command {
             TabCommand::Pause => {
                 self.status.paused.insert(PauseCause::User);
             }
@@ -436,21 +436,21 @@ impl Shell {
         }
     }
 
-    fn lock_news(&mut self, supervisor: &Supervisor, news: LockNews) {
+    fn take_lock_event(&mut self, supervisor: &Supervisor, event: LockEvent) {
         if self.status.ended.is_some() {
             return;
         }
-        match news {
-            LockNews::Busy => {
+        match event {
+            LockEvent::Busy => {
                 self.lock = None;
                 self.status.stage = Stage::OtherTab;
             }
-            LockNews::Lost => {
+            LockEvent::Lost => {
                 if self.lock.is_some() {
                     self.end(Reason::OtherTab);
                 }
             }
-            LockNews::Granted => {
+            LockEvent::Granted => {
                 let file = self.start.as_mut().and_then(|start| start.key_file.take());
                 self.fetch_key(supervisor, file.as_deref());
             }
@@ -511,7 +511,7 @@ impl Shell {
     }
 
     /// Reconnects, because a node names its owner's keys only when it joins.
-    fn join_anew(&mut self) {
+    fn rejoin(&mut self) {
         if self.socket.is_some() {
             self.closed("the submitter's key of this browser is another".into());
             self.give_machine(Event::Retry);
@@ -557,7 +557,7 @@ impl Shell {
                 Self::remember(origin);
             }
             Effect::Admit { blob_token, limits } => {
-                self.grant = Some(Grant { blob_token, limits });
+                self.access = Some(BlobAccess { blob_token, limits });
             }
             Effect::Send(message) => self.send(&message),
             Effect::SendVotes(votes) => self.send_votes(votes),
@@ -630,13 +630,13 @@ impl Shell {
 
     fn prepare(&mut self, supervisor: &Supervisor, assignment: Arc<Assignment>) {
         let nonce = assignment.nonce;
-        let Some(grant) = self.grant.clone() else {
+        let Some(access) = self.access.clone() else {
             return self.give_machine(Event::Unprepared(nonce, UnableReason::Fetch));
         };
         self.work.prepares(nonce);
         let (handle, input_cache) = (supervisor.clone(), Rc::clone(&self.input_cache));
         spawn_local(async move {
-            let prepared = input_cache.prepare(&handle, assignment, &grant).await;
+            let prepared = input_cache.prepare(&handle, assignment, &access).await;
             handle.give(Fact::Prepared(nonce, prepared.map(Box::new)));
         });
     }

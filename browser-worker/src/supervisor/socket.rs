@@ -14,7 +14,7 @@ const PIECES_WAIT_BYTES: u32 = 1 << 20;
 
 /// Events of a socket.
 #[derive(Debug)]
-pub(super) enum SocketNews {
+pub(super) enum SocketEvent {
     Opened,
     Frame(Vec<u8>),
     /// A text message, which the protocol does not have.
@@ -50,21 +50,21 @@ impl Socket {
         socket.set_binary_type(BinaryType::Arraybuffer);
         let reporter = |supervisor: &Supervisor| {
             let supervisor = supervisor.clone();
-            move |news| supervisor.give(Fact::Socket(number, news))
+            move |event| supervisor.give(Fact::Socket(number, event))
         };
         let report = reporter(supervisor);
-        let on_open = Closure::<dyn FnMut()>::new(move || report(SocketNews::Opened));
+        let on_open = Closure::<dyn FnMut()>::new(move || report(SocketEvent::Opened));
         let report = reporter(supervisor);
         let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
             report(match event.data().dyn_into::<ArrayBuffer>() {
-                Ok(buffer) => SocketNews::Frame(Uint8Array::new(&buffer).to_vec()),
-                Err(_) => SocketNews::Text,
+                Ok(buffer) => SocketEvent::Frame(Uint8Array::new(&buffer).to_vec()),
+                Err(_) => SocketEvent::Text,
             });
         });
         let report = reporter(supervisor);
         // A socket that fails is also closed, so errors need no handler.
         let on_close = Closure::<dyn FnMut(_)>::new(move |event: CloseEvent| {
-            report(SocketNews::Closed(format!("closed ({})", event.code())));
+            report(SocketEvent::Closed(format!("closed ({})", event.code())));
         });
         socket.set_onopen(Some(on_open.as_ref().unchecked_ref()));
         socket.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

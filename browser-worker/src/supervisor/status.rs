@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn the_users_own_wish_comes_before_the_network() {
+    fn the_users_own_choice_comes_before_the_network() {
         let mut status = joined();
         status.connection = Connection::Offline {
             retry_at_ms: UnixMs(9),

@@ -5,7 +5,7 @@ use super::outputs::Outputs;
 use super::pool::Pool;
 use super::{Fact, Supervisor};
 use crate::clock;
-use crate::order::{FullOrder, FullReport, Order, Report};
+use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
 use crate::sandbox_worker::{FromSandbox, KitError, SandboxKit};
 use shared::guest::argv::{Stage, argv};
 use shared::ids::{SeatNonce, UnixMs};
@@ -157,8 +157,8 @@ impl Work {
         let Some(prepared) = self.prepared.remove(&nonce) else {
             return self.finish_run(events, nonce, RunEnd::Unable(UnableReason::Engine));
         };
-        let order = order(&prepared);
-        if self.pool.run(supervisor, &kit, nonce, &order) {
+        let request = request(&prepared);
+        if self.pool.run(supervisor, &kit, nonce, &request) {
             let task = running(&prepared.assignment, clock::now());
             self.running.insert(nonce, task);
         } else {
@@ -210,9 +210,9 @@ impl Work {
         events: &mut VecDeque<Event>,
         outputs: &mut Outputs,
         number: u32,
-        news: FromSandbox,
+        message: FromSandbox,
     ) {
-        let (nonce, end) = match news {
+        let (nonce, end) = match message {
             FromSandbox::Report(full) => match full.report {
                 Report::Finished {
                     memory_pages,
@@ -284,10 +284,10 @@ impl Work {
     }
 }
 
-fn order(prepared: &Prepared) -> FullOrder {
+fn request(prepared: &Prepared) -> FullRequest {
     let assignment = &prepared.assignment;
-    FullOrder {
-        order: Order {
+    FullRequest {
+        request: RunRequest {
             argv: argv(assignment.argv_mode, Stage::Map, &assignment.args),
             seed: assignment.seed,
             random_task: assignment.random_task,

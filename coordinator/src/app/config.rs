@@ -259,7 +259,7 @@ impl ServeConfig {
             total: file_limit::connections(),
             of_address: volunteers.max(MAX_CONNECTIONS_PER_ADDRESS),
             proxies: self.trusted_proxies.clone(),
-            patience: IdleLimits::DEFAULT,
+            idle_limits: IdleLimits::DEFAULT,
         }
     }
 

@@ -14,20 +14,20 @@ use tokio::time::timeout;
 
 /// Longest time until it is noticed that the grace time of a copy is over.
 const LOOK_EVERY: Duration = Duration::from_mins(1);
-/// Shortest time between two looks while there is no news, for a short grace time.
+/// Shortest time between two looks while nothing changes, for a short grace time.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Compares copies with their originals, and tells readers once they have differed for longer than
 /// `grace`. Never returns. A failure is logged, and the next round tries again.
 pub(super) async fn compare(store: &Store, lease: &Lease, time: &TrustedTime, grace: Duration) {
-    let mut news = store.source_news();
+    let mut changes = store.source_changes();
     let every = grace.clamp(PAUSE, LOOK_EVERY);
     loop {
         if let Err(error) = compare_once(store, lease, time.now(), grace).await {
             tracing::error!(%error, "copies of shared data cannot be compared; trying again");
         }
         // Both outcomes mean to look again. The store keeps the channel open.
-        let _ = timeout(every, news.changed()).await;
+        let _ = timeout(every, changes.changed()).await;
     }
 }
 

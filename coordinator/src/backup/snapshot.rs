@@ -14,7 +14,7 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// How long to wait for a writer to finish.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// Number of pages that are copied between two checks of `stop`: some MiB.
 const STEP: i32 = 2048;
 
@@ -73,7 +73,7 @@ pub(super) fn take<T>(
 
 fn open(path: &Path, mode: OpenFlags) -> rusqlite::Result<Connection> {
     let connection = Connection::open_with_flags(path, mode | OpenFlags::SQLITE_OPEN_NO_MUTEX)?;
-    connection.busy_timeout(PATIENCE)?;
+    connection.busy_timeout(TIMEOUT)?;
     Ok(connection)
 }
 
@@ -129,7 +129,7 @@ mod tests {
         });
         let writers = parts.clone().map(|part| {
             let writer = Connection::open(&part.path).unwrap();
-            writer.busy_timeout(PATIENCE).unwrap();
+            writer.busy_timeout(TIMEOUT).unwrap();
             let _: String = writer
                 .query_row("PRAGMA journal_mode = WAL", [], |row| row.get(0))
                 .unwrap();

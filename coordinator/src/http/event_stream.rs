@@ -4,7 +4,7 @@ use super::error::ApiError;
 use super::{Api, MAX_STREAMS_PER_CALLER};
 use axum::http::HeaderMap;
 use axum::response::sse::KeepAlive;
-use server::places::{Full, Place};
+use server::slots::{Full, Slot};
 use shared::api::problem::ProblemCode;
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ pub(super) fn last_event_id(headers: &HeaderMap) -> Result<Option<u64>, ApiError
 }
 
 /// Takes one of the limited slots for open streams.
-pub(super) fn take_place(api: &Api, holder: Option<String>) -> Result<Place<String>, ApiError> {
+pub(super) fn take_slot(api: &Api, holder: Option<String>) -> Result<Slot<String>, ApiError> {
     api.streams.take(holder).map_err(|full| match full {
         Full::Total => {
             let detail = "too many event streams are open; try again later";

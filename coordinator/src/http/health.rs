@@ -38,7 +38,7 @@ pub(super) async fn livez() -> &'static str {
 ))]
 pub(super) async fn readyz(
     State(api): State<Arc<Api>>,
-    Query(wish): Query<ReadyQuery>,
+    Query(query): Query<ReadyQuery>,
 ) -> Result<String, ApiError> {
     let store = api.store.check_writable().await;
     let hub = match api.hub.totals().await {
@@ -57,11 +57,11 @@ pub(super) async fn readyz(
         // The storage nodes were not checked yet.
         (None, None) => {}
     }
-    let is_ready = store.is_ok() && hub.is_ok() && (lost.is_none() || wish.strict.is_none());
+    let is_ready = store.is_ok() && hub.is_ok() && (lost.is_none() || query.strict.is_none());
     if !is_ready {
         return Err(ApiError::later(ProblemCode::Busy, 5, lines));
     }
-    Ok(if wish.verbose.is_some() {
+    Ok(if query.verbose.is_some() {
         lines
     } else {
         format!("ok\n{}", lost.unwrap_or_default())

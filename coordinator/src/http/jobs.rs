@@ -6,10 +6,10 @@ pub(super) mod cancel;
 pub(super) mod check;
 mod disputes;
 pub(super) mod events;
-pub(super) mod face;
 pub(super) mod failures;
 pub(super) mod link;
 pub(super) mod list;
+pub(super) mod listing;
 pub(super) mod log;
 pub(super) mod manifest_check;
 pub(super) mod one;
@@ -59,7 +59,7 @@ pub(super) enum Sight {
 }
 
 /// The job, if the viewer may see this of it: the submitter and readers of all jobs may see
-/// everything, and so may holders of its link. Others may see what its face shows.
+/// everything, and so may holders of its link. Others may see what its listing shows.
 ///
 /// Uses up the nonce of a signed read of the submitter, and of nobody else: anybody can make keys.
 /// The error does not tell whether the job exists.

@@ -4,7 +4,7 @@ use super::Api;
 use super::auth::{Bearer, is_from_this_machine};
 use super::error::ApiError;
 use super::status::task_counts;
-use crate::hub::{Totals, node_standing};
+use crate::hub::{Totals, node_reputation};
 use crate::sealer::NodeHealth;
 use crate::store::StoreMetrics;
 use axum::extract::State;
@@ -166,8 +166,8 @@ fn write_store(api: &Api, figures: &StoreMetrics, text: &mut Text) {
     }
     let name = "manyhands_standing_jobs";
     text.family(name, "gauge", "Standing jobs by state.");
-    for (state, orders) in &figures.orders {
-        text.sample(name, &format!("state=\"{state}\""), orders);
+    for (state, standing_jobs) in &figures.standing_jobs {
+        text.sample(name, &format!("state=\"{state}\""), standing_jobs);
     }
     let name = "manyhands_results_taken_total";
     let help = "Tasks that took the result of an earlier job and were not run.";
@@ -175,7 +175,7 @@ fn write_store(api: &Api, figures: &StoreMetrics, text: &mut Text) {
     text.sample(name, "", figures.taken_results);
     let now = api.clock.now();
     let banned = figures.once_banned.iter();
-    let banned = banned.filter(|node| node_standing(node, now).1.banned_until_ms.is_some());
+    let banned = banned.filter(|node| node_reputation(node, now).1.banned_until_ms.is_some());
     text.gauge(
         "manyhands_banned_nodes",
         "Volunteers that are banned now.",

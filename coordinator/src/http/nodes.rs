@@ -58,8 +58,8 @@ pub(super) async fn find(api: &Api, key: NodeKey) -> Result<NodeView, ApiError> 
 }
 
 fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeView {
-    let (proven, mut standing) = hub::node_standing(&row, now);
-    standing.quota = live.and_then(|live| live.quota);
+    let (proven, mut reputation) = hub::node_reputation(&row, now);
+    reputation.quota = live.and_then(|live| live.quota);
     NodeView {
         node_key: row.node_key,
         name: row.name,
@@ -69,7 +69,7 @@ fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeView {
         engine: row.engine,
         agent: row.agent,
         proven,
-        standing,
+        reputation,
         first_seen_ms: row.first_seen_ms,
         last_seen_ms: row.last_seen_ms,
         record: row.record,

@@ -20,7 +20,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 /// Longest time that a page waits for this.
-const PATIENCE: Duration = Duration::from_millis(500);
+const TIMEOUT: Duration = Duration::from_millis(500);
 
 /// How the address of a page names a job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub(super) async fn add(
     let named = job_in(request.uri());
     let job = match named {
         Some(named) => {
-            let found = timeout(PATIENCE, find(&api, network, named)).await;
+            let found = timeout(TIMEOUT, find(&api, network, named)).await;
             found.ok().and_then(Result::ok).flatten()
         }
         None => None,
@@ -83,16 +83,20 @@ async fn find(api: &Api, network: Network, named: Named) -> Result<Option<JobPre
         }
     };
     let record = seen_job(api, &Viewer::Anyone, id, Sight::Progress).await?;
-    // A rerun has the face of the job whose tasks it runs again.
+    // A rerun has the listing of the job whose tasks it runs again.
     let shown_as = record.job.parent.unwrap_or(id);
-    let Some(face) = api.store.job_face(shown_as).await? else {
+    let Some(listing) = api.store.job_listing(shown_as).await? else {
         return Ok(None);
     };
-    let has_picture = record.stored > 0 && picture::is_public(api, &record, &face.face).await?;
-    let (by, purpose) = (face.face.by, face.face.purpose.replace('\n', " "));
+    let has_picture =
+        record.stored > 0 && picture::is_public(api, &record, &listing.listing).await?;
+    let (by, purpose) = (
+        listing.listing.by,
+        listing.listing.purpose.replace('\n', " "),
+    );
     let words = [by, purpose].into_iter().filter(|part| !part.is_empty());
     Ok(Some(JobPreview {
-        title: face.face.title,
+        title: listing.listing.title,
         text: words.collect::<Vec<_>>().join(" · "),
         picture: has_picture.then(|| format!("{ROOT}/jobs/{id}/picture")),
     }))

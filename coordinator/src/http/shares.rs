@@ -34,7 +34,7 @@ const MEMORY_OF_NETWORK_KIB: usize = 128 * 1024;
 /// limits them.
 const FREE_BYTES: usize = 64 * 1024;
 /// Longest wait for a turn.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The network from which a request comes. `None` if the server does not know it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -74,7 +74,7 @@ impl PublicShares {
     /// Waits for a turn to use the database for more than a look. Drop it when that is done. Fails
     /// with `Busy` after ten seconds.
     pub(super) async fn turn(&self, network: Network) -> Result<Share, ApiError> {
-        let taken = timeout(PATIENCE, self.turns.wait(network)).await;
+        let taken = timeout(TIMEOUT, self.turns.wait(network)).await;
         taken.ok().and_then(Result::ok).ok_or_else(busy)
     }
 

@@ -2,6 +2,7 @@
 //! [`reading`] alone decides who may read it.
 
 pub(super) mod access;
+pub(super) mod access_requests;
 mod behind;
 pub(super) mod chain;
 pub(super) mod events;
@@ -14,7 +15,6 @@ pub(super) mod readers;
 pub(super) mod reading;
 pub(super) mod take_down;
 pub(super) mod versions;
-pub(super) mod wishes;
 
 use crate::store::SourceRecord;
 use shared::api::sources::{SourceView, VersionView};

@@ -31,18 +31,18 @@ impl OwnToken {
 /// Creates a token and stores its hash.
 pub async fn mint(
     store: &Store,
-    wish: &CreateToken,
+    request: &CreateToken,
     now: UnixMs,
 ) -> Result<TokenCreated, StoreError> {
     loop {
         let id = format!("{PREFIX}{}", to_hex(&random_bytes::<4>()));
         let secret = format!("{id}{}", to_hex(&random_bytes::<32>()));
-        let expires = wish.expires_in_days.map(u64::from);
+        let expires = request.expires_in_days.map(u64::from);
         let token = NewToken {
             secret_sha256: Digest::of(secret.as_bytes()),
             id,
-            name: wish.name.clone(),
-            scopes: wish.scopes.clone(),
+            name: request.name.clone(),
+            scopes: request.scopes.clone(),
             created_at_ms: now,
             expires_at_ms: expires.map(|days| now.plus(days.saturating_mul(DAY_MS))),
         };

@@ -83,13 +83,13 @@ impl Assigned {
     pub(super) async fn assign(
         &mut self,
         hub: &HubContext,
-        lendings: Vec<AssignedSeat>,
+        seats: Vec<AssignedSeat>,
     ) -> Vec<Vec<u8>> {
         let mut frames = Vec::with_capacity(1);
         let (mut batch, mut bytes) = (Vec::new(), 0);
-        for lending in lendings {
-            let nonce = lending.seat.nonce;
-            let Some(assignment) = self.register(hub, lending).await else {
+        for assigned in seats {
+            let nonce = assigned.seat.nonce;
+            let Some(assignment) = self.register(hub, assigned).await else {
                 // An input that was there before is missing or cannot be read: return the
                 // assignment.
                 let unable = Event::Unable {
@@ -115,8 +115,8 @@ impl Assigned {
         frames
     }
 
-    async fn register(&mut self, hub: &HubContext, lending: AssignedSeat) -> Option<Assignment> {
-        let AssignedSeat { job, seat } = lending;
+    async fn register(&mut self, hub: &HubContext, assigned: AssignedSeat) -> Option<Assignment> {
+        let AssignedSeat { job, seat } = assigned;
         let mut fetches = Vec::new();
         let input = match job.input(seat.task)? {
             TaskInput::Line(line) => AssignedInput::Inline(line.into_bytes()),

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// Tokens of all connected nodes.
 #[derive(Debug, Default)]
 pub(super) struct BlobTokens {
-    grants: Mutex<HashMap<String, Arc<Grant>>>,
+    grants: Mutex<HashMap<String, Arc<ReadableBlobs>>>,
 }
 
 /// Token of one connection. It is revoked when this is dropped.
@@ -16,12 +16,12 @@ pub(super) struct BlobTokens {
 pub(super) struct BlobToken {
     tokens: Arc<BlobTokens>,
     text: String,
-    grant: Arc<Grant>,
+    grant: Arc<ReadableBlobs>,
 }
 
 /// Number of live assignments that read each blob.
 #[derive(Debug, Default)]
-struct Grant {
+struct ReadableBlobs {
     readers: Mutex<HashMap<Digest, u32>>,
 }
 
@@ -34,7 +34,7 @@ impl BlobTokens {
     /// Issues a token that may not fetch anything yet.
     pub(super) fn issue(self: &Arc<Self>) -> BlobToken {
         let text = to_hex(&random_bytes::<16>());
-        let grant = Arc::new(Grant::default());
+        let grant = Arc::new(ReadableBlobs::default());
         lock(&self.grants).insert(text.clone(), grant.clone());
         BlobToken {
             tokens: self.clone(),

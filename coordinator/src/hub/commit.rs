@@ -1,8 +1,8 @@
 //! Committer: writes decisions to the store, many in one transaction, before anyone is told about
 //! them (DESIGN.md section 8, rule 10).
 
-use super::standing_record;
-use crate::scheduler::Standing;
+use super::reputation_record;
+use crate::scheduler::Reputation;
 use crate::store::{
     Commit, Committed, JobEnd, Lease, NewDecision, NewEvent, NodeDelta, OutputPlace, Store,
     StoreError, TaskLogRecord,
@@ -25,8 +25,8 @@ const RETRY: Duration = Duration::from_millis(500);
 pub(super) struct Batch {
     commit: Commit,
     nodes: HashMap<NodeKey, NodeDelta>,
-    /// New standings of nodes.
-    standings: HashMap<NodeKey, Standing>,
+    /// New reputations of nodes.
+    reputations: HashMap<NodeKey, Reputation>,
     ended: Vec<EndedJob>,
     /// Bans of nodes that the scheduler no longer knows, with their ends.
     banned: Vec<(NodeKey, UnixMs)>,
@@ -77,7 +77,7 @@ impl Batch {
             && self.commit.evidence.is_empty()
             && self.commit.bans.is_empty()
             && self.nodes.is_empty()
-            && self.standings.is_empty()
+            && self.reputations.is_empty()
             && self.wrong_votes.is_empty()
             && self.ended.is_empty()
     }
@@ -131,14 +131,14 @@ impl Batch {
         self.commit.bans.push(bytes);
     }
 
-    /// Bans a node that the scheduler no longer knows. The ban is added to its standing in the
+    /// Bans a node that the scheduler no longer knows. The ban is added to its reputation in the
     /// store.
     pub(super) fn ban_forgotten_node(&mut self, key: NodeKey, until: UnixMs) {
         self.banned.push((key, until));
     }
 
     /// Counts a wrong vote of a node that the scheduler no longer knows. It is added to the node's
-    /// standing in the store.
+    /// reputation in the store.
     pub(super) fn wrong_vote(&mut self, key: NodeKey, now: UnixMs) {
         self.wrong_votes.push((key, now));
     }
@@ -169,55 +169,55 @@ impl Batch {
         self.nodes.entry(key).or_insert_with(|| NodeDelta {
             node_key: key,
             add: NodeRecord::default(),
-            standing: None,
+            reputation: None,
             ban_reason: None,
         })
     }
 
-    /// Queues a node's new standing.
-    pub(super) fn standing(&mut self, key: NodeKey, standing: Standing) {
-        self.standings.insert(key, standing);
+    /// Queues a node's new reputation.
+    pub(super) fn reputation(&mut self, key: NodeKey, reputation: Reputation) {
+        self.reputations.insert(key, reputation);
     }
 
     fn into_parts(mut self) -> (Commit, Vec<EndedJob>, Vec<oneshot::Sender<()>>) {
-        for (key, standing) in std::mem::take(&mut self.standings) {
-            self.node(key).standing = Some(standing_record::write(&standing));
+        for (key, reputation) in std::mem::take(&mut self.reputations) {
+            self.node(key).reputation = Some(reputation_record::write(&reputation));
         }
         self.commit.nodes = self.nodes.into_values().collect();
         (self.commit, self.ended, self.waiting)
     }
 
-    /// Reads the standings of nodes that the scheduler no longer knows, and adds their bans and
+    /// Reads the reputations of nodes that the scheduler no longer knows, and adds their bans and
     /// wrong votes.
     async fn read_absent(&mut self, store: &Store) {
         for (key, until) in std::mem::take(&mut self.banned) {
-            if self.standings.contains_key(&key) {
+            if self.reputations.contains_key(&key) {
                 continue; // the scheduler knows it again, with its ban
             }
-            let mut standing = stored_standing(store, key).await;
-            standing.ban_until(until);
-            self.standings.insert(key, standing);
+            let mut reputation = stored_reputation(store, key).await;
+            reputation.ban_until(until);
+            self.reputations.insert(key, reputation);
         }
         for (key, at) in std::mem::take(&mut self.wrong_votes) {
-            let mut standing = match self.standings.remove(&key) {
-                Some(standing) => standing,
-                None => stored_standing(store, key).await,
+            let mut reputation = match self.reputations.remove(&key) {
+                Some(reputation) => reputation,
+                None => stored_reputation(store, key).await,
             };
-            standing.wrong(at);
-            self.standings.insert(key, standing);
+            reputation.wrong(at);
+            self.reputations.insert(key, reputation);
         }
     }
 }
 
-/// Reads the standing of a node from the store. While the database fails it retries.
-async fn stored_standing(store: &Store, key: NodeKey) -> Standing {
+/// Reads the reputation of a node from the store. While the database fails it retries.
+async fn stored_reputation(store: &Store, key: NodeKey) -> Reputation {
     loop {
         let node = store.node_get(key).await;
-        match node.and_then(|node| node.as_ref().map(standing_record::read).transpose()) {
-            Ok(standing) => return standing.unwrap_or_default(),
+        match node.and_then(|node| node.as_ref().map(reputation_record::read).transpose()) {
+            Ok(reputation) => return reputation.unwrap_or_default(),
             Err(StoreError::Corrupt(what)) => {
                 tracing::error!(node.id = %key, what, "the record of a penalised node is damaged and is replaced by a new one");
-                return Standing::default();
+                return Reputation::default();
             }
             Err(error) => {
                 tracing::error!(%error, "a node's record cannot be read yet; trying again");
@@ -345,13 +345,13 @@ mod tests {
         assert!(!batch.is_empty());
         batch.read_absent(&store).await;
         let (commit, ..) = batch.into_parts();
-        let standing = |key| -> Standing {
+        let reputation = |key| -> Reputation {
             let node = commit.nodes.iter().find(|node| node.node_key == key);
-            serde_json::from_str(node.unwrap().standing.as_deref().unwrap()).unwrap()
+            serde_json::from_str(node.unwrap().reputation.as_deref().unwrap()).unwrap()
         };
-        let banned = standing(banned);
+        let banned = reputation(banned);
         assert!(banned.is_banned(now) && !banned.is_banned(UnixMs(5_000)));
-        let wrong = standing(wrong);
+        let wrong = reputation(wrong);
         assert_eq!(wrong.votes(), (0, 2));
         assert!(wrong.rests_until() > now);
         store.close().await;

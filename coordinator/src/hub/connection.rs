@@ -160,8 +160,8 @@ impl Connection {
         outgoing: Outgoing,
     ) -> Result<(), End> {
         let message = match outgoing {
-            Outgoing::Assign(lendings) => {
-                for frame in self.assigned.assign(&self.hub, lendings).await {
+            Outgoing::Assign(seats) => {
+                for frame in self.assigned.assign(&self.hub, seats).await {
                     send(&mut self.socket, Message::Binary(frame.into())).await?;
                 }
                 return Ok(());

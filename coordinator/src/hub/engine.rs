@@ -26,7 +26,7 @@ use super::referee_run::Judged;
 use super::verify::Verified;
 use super::{HubContext, Totals};
 use crate::scheduler::{
-    CaseId, Effect, Event, Network, NodeFact, NodeId, Scheduler, Standing, bug,
+    CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug,
 };
 use crate::store::Voided;
 use jobs::RunningJob;
@@ -107,7 +107,7 @@ pub(super) struct NewNode {
     pub(super) node: NodeId,
     pub(super) joined: Joined,
     pub(super) network: Network,
-    pub(super) standing: Standing,
+    pub(super) reputation: Reputation,
     pub(super) pools: Vec<String>,
     pub(super) outgoing: mpsc::Sender<Outgoing>,
 }
@@ -291,8 +291,8 @@ impl Engine {
         self.apply_effects();
     }
 
-    /// Every seat that is lent or returned causes a commit, so an outage that affects nodes shows
-    /// here.
+    /// Every seat that is assigned or returned causes a commit, so an outage that affects nodes
+    /// shows here.
     fn is_commit_stalled(&self) -> bool {
         self.committing
             .is_some_and(|began| began.elapsed() > STALLED)

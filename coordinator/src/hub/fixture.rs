@@ -9,14 +9,14 @@ use crate::store::{
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{RangeInput, input_root};
-use shared::job::{Input, Job, Reuse};
+use shared::job::{Input, Job, ReuseMode};
 use shared::ledger::fixture::{self, BEGAN};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::Outcome;
 use std::ops::Range;
 
 /// A job with one task for each number from `first` on. `number` tells jobs apart.
-pub(super) fn sharing(number: u8, first: i64, tasks: u32, reuse: Reuse) -> Job {
+pub(super) fn sharing(number: u8, first: i64, tasks: u32, reuse: ReuseMode) -> Job {
     let range = RangeInput {
         start: first,
         end: first + i64::from(tasks),

@@ -205,7 +205,7 @@ mod tests {
     use super::*;
     use crate::hub::fixture::{context, sharing};
     use shared::ids::JobSeed;
-    use shared::job::Reuse;
+    use shared::job::ReuseMode;
 
     /// Seed and task number with which volunteers draw random numbers for a task.
     fn randomness(job: &JobContext, task: u32) -> (JobSeed, u32) {
@@ -222,15 +222,15 @@ mod tests {
 
     #[test]
     fn random_numbers_of_jobs_that_share_results_follow_the_input() {
-        let first = context(&sharing(1, 0, 10, Reuse::Full));
-        let second = context(&sharing(2, 3, 10, Reuse::Fresh));
+        let first = context(&sharing(1, 0, 10, ReuseMode::Full));
+        let second = context(&sharing(2, 3, 10, ReuseMode::Fresh));
         assert_eq!(randomness(&first, 7), randomness(&second, 4));
         assert_ne!(randomness(&first, 7), randomness(&second, 7));
     }
 
     #[test]
     fn random_numbers_of_other_jobs_follow_the_number_of_the_task() {
-        let job = context(&sharing(1, 0, 10, Reuse::Never));
+        let job = context(&sharing(1, 0, 10, ReuseMode::Never));
         assert_eq!(randomness(&job, 7), (job.job.seed, 7));
     }
 }

@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use server::outage::Outage;
 use shared::ids::{ChainId, JobId, UnixMs};
 use shared::job::leaf::{Leaf, decode_subset_list};
-use shared::job::{Input, Job, Reuse, SignedJob};
+use shared::job::{Input, Job, ReuseMode, SignedJob};
 use std::sync::Arc;
 
 /// A job as the store has it, and which of its tasks are decided.
@@ -44,7 +44,7 @@ pub(super) async fn load(
         return Ok(None);
     };
     let context = context(store, hub.config.chain, &record.job).await?;
-    if context.job.reuse == Reuse::Full && lookups == Lookups::Allowed {
+    if context.job.reuse == ReuseMode::Full && lookups == Lookups::Allowed {
         let is_first = record.reuse.is_none();
         if let Err(error) = Lookup::new(hub, &context).take(is_first).await {
             if Outage::of(&error).is_some() {

@@ -25,10 +25,10 @@ pub(super) type RunTask = fn(RefereeTask, Duration) -> BoxFuture<'static, Result
 
 /// Runs a task in a process of its own.
 pub(super) fn in_own_process(
-    order: RefereeTask,
+    request: RefereeTask,
     most: Duration,
 ) -> BoxFuture<'static, Result<RefereeResult>> {
-    Box::pin(async move { referee::ask(&order, most).await })
+    Box::pin(async move { referee::ask(&request, most).await })
 }
 
 /// Result of the referee's run.
@@ -75,11 +75,11 @@ pub(super) async fn run(
     task: u32,
 ) -> Result<(Digest, RefereeResult)> {
     let input = job.input(task).context("there is no such task")?;
-    let order = order(hub, job, task, input).await?;
-    let input_sha256 = Digest::of(&order.input);
+    let request = request(hub, job, task, input).await?;
+    let input_sha256 = Digest::of(&request.input);
     let wall = Duration::from_millis(job.job.limits.wall_ms.into());
     let most = wall.saturating_mul(MAX_WALL_FACTOR).min(MAX_TIME);
-    Ok((input_sha256, (hub.run_task)(order, most).await?))
+    Ok((input_sha256, (hub.run_task)(request, most).await?))
 }
 
 /// Signs an outcome of the referee for the task of a certificate. `None` without a referee.
@@ -120,7 +120,7 @@ pub(super) fn ruling(
     job.vote(seat, input_sha256, truth.outcome, referee)
 }
 
-async fn order(
+async fn request(
     hub: &HubContext,
     job: &JobContext,
     task: u32,

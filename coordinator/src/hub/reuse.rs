@@ -1,5 +1,5 @@
 //! Looks up results of earlier jobs when a job is loaded. Tasks that take one are not run
-//! (LEDGER.md section 2, Same). Some are run all the same, to check the results (TRUST.md section
+//! (LEDGER.md section 2, Reuse). Some are run all the same, to check the results (TRUST.md section
 //! 6).
 
 #[cfg(test)]
@@ -11,7 +11,7 @@ use crate::store::{KeptResult, Lease, Result, Store, StoreError};
 use shared::api::jobs::ReuseView;
 use shared::ids::{DAY_MS, Digest, JobId, UnixMs};
 use shared::job::{NotReused, read_job};
-use shared::ledger::entry::same::{MAX_SAME_TASKS, Taken};
+use shared::ledger::entry::reuse::{MAX_REUSE_TASKS, Taken};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Inputs that are looked up at once.
@@ -181,7 +181,7 @@ impl<'a> Lookup<'a> {
         let results = found.iter().filter_map(|(_, found)| found.ok());
         let results: Vec<Taken> = results.collect();
         let mut has_all = true;
-        for some in results.chunks(MAX_SAME_TASKS as usize) {
+        for some in results.chunks(MAX_REUSE_TASKS as usize) {
             let taking = self
                 .store
                 .results_take(self.lease, self.job.id, some, self.now);

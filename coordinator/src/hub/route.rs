@@ -7,8 +7,8 @@ use super::engine::{NewNode, ToEngine};
 use super::handshake::{Handshake, Joined};
 use super::network::network_of;
 use super::network_limits::NetworkSlot;
-use super::{HubContext, NodeSeat, standing_record};
-use crate::scheduler::Standing;
+use super::{HubContext, NodeSeat, reputation_record};
+use crate::scheduler::Reputation;
 use axum::Router;
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::extract::{ConnectInfo, State};
@@ -128,7 +128,7 @@ async fn join(
         .ok_or(None)?;
     let message = decode::<ToCoordinator>(&frame).map_err(|_| Some(RefuseReason::Protocol))?;
     let joined = handshake.join(message).map_err(Some)?;
-    let (standing, pools) = admit(hub, entered, &joined).await?;
+    let (reputation, pools) = admit(hub, entered, &joined).await?;
 
     let token = hub.tokens.issue();
     let window = joined
@@ -157,7 +157,7 @@ async fn join(
         node,
         joined,
         network: network_of(peer),
-        standing,
+        reputation,
         pools,
         outgoing: sender,
     };
@@ -168,12 +168,12 @@ async fn join(
     Ok((node, node_key, outgoing, token))
 }
 
-/// Admits a node that has proved its key. Returns its standing and its private groups.
+/// Admits a node that has proved its key. Returns its reputation and its private groups.
 async fn admit(
     hub: &HubContext,
     entered: &NetworkSlot,
     joined: &Joined,
-) -> Result<(Standing, Vec<String>), Option<RefuseReason>> {
+) -> Result<(Reputation, Vec<String>), Option<RefuseReason>> {
     let busy = |error| {
         tracing::error!(%error, "the record of a joining node cannot be read or written");
         Some(RefuseReason::Busy)
@@ -195,12 +195,12 @@ async fn admit(
     if node.first_seen_ms == now {
         entered.count_new_key(now);
     }
-    let standing = standing_record::read(&node).map_err(busy)?;
-    if standing.is_banned(now) {
+    let reputation = reputation_record::read(&node).map_err(busy)?;
+    if reputation.is_banned(now) {
         return Err(Some(RefuseReason::Banned));
     }
     let pools = hub.store.pools_of(joined.node_key).await.map_err(busy)?;
-    Ok((standing, pools))
+    Ok((reputation, pools))
 }
 
 async fn send(socket: &mut WebSocket, message: &ToNode) -> Result<(), Option<RefuseReason>> {

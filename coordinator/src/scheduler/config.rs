@@ -20,8 +20,8 @@ pub enum Diversity {
 /// default. Switch one on only if the caller can carry out its effects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Defences {
-    /// Whether votes change a node's standing, which sets its quota, rests and bans
-    /// ([`super::Effect::Standing`]).
+    /// Whether votes change a node's reputation, which sets its quota, rests and bans
+    /// ([`super::Effect::Reputation`]).
     pub reputation: bool,
     /// How many of 1000 tasks one more node runs before they are committed. Twice as many while
     /// most nodes are unproven.
@@ -56,7 +56,7 @@ pub struct SchedulerConfig {
     /// Tasks of one job that may be open at once. Bounds memory, and how far fast nodes run ahead.
     pub max_open_tasks: usize,
     pub diversity: Diversity,
-    /// How long a seat stays lent without a heartbeat.
+    /// How long a seat stays assigned without a heartbeat.
     pub lease_ms: u64,
     /// How long a node has to deliver an output that was requested.
     pub output_wait_ms: u64,

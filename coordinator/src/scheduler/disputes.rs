@@ -39,8 +39,8 @@ impl Scheduler {
         self.disputes.void_certificates(job)
     }
 
-    /// Lends a node a seat that waited for it.
-    pub(super) fn lend_tie_break(&mut self, at: usize) -> bool {
+    /// Assigns a node a seat that waited for it.
+    pub(super) fn assign_tie_break(&mut self, at: usize) -> bool {
         let rules = self.rules();
         loop {
             let node = self.roster.get(at).filter(|node| node.free() > 0);
@@ -59,9 +59,9 @@ impl Scheduler {
             };
             if job.task(number).is_some_and(may) {
                 self.set_tie_break(job_at, number, None);
-                let has_lent = self.lend(at, job_at, number);
+                let has_assigned = self.assign_seat(at, job_at, number);
                 self.offer(job_at, number);
-                return has_lent;
+                return has_assigned;
             }
         }
     }
@@ -167,7 +167,7 @@ impl Scheduler {
                 }
             }
         }
-        self.disputes.release_voters(&case, &mut self.reputation);
+        self.disputes.release_voters(&case, &mut self.reputations);
         let question = self.disputes.start_next();
         self.effects.extend(question);
     }
@@ -219,13 +219,15 @@ impl Scheduler {
         let casts = task.casts(id, number);
         let shadow = task.shadow_cast(id, number);
         let mut votes = casts.iter().chain(&shadow);
-        let is_backed = votes.any(|vote| vote.ballot.outcome == answer.truth.outcome);
-        let wrong = casts.iter().filter(|vote| vote.ballot.outcome == outcome);
+        let is_backed = votes.any(|vote| vote.counted.outcome == answer.truth.outcome);
+        let wrong = casts.iter().filter(|vote| vote.counted.outcome == outcome);
         for vote in wrong.clone() {
-            task.strike(usize::from(vote.seat.seat), &vote.ballot.holder.key);
+            task.strike(usize::from(vote.seat.seat), &vote.counted.holder.key);
         }
-        let ballots = wrong.clone().map(|vote| &vote.ballot);
-        self.reputation.pairs.count(ballots, &answer.truth.outcome);
+        let counted_votes = wrong.clone().map(|vote| &vote.counted);
+        self.reputations
+            .pairs
+            .count(counted_votes, &answer.truth.outcome);
         self.effects.push(Effect::Attempt {
             job: id,
             task: number,
@@ -236,10 +238,10 @@ impl Scheduler {
             let fact = is_backed.then_some(NodeFact::Outvoted);
             let outvoted = Settlement::Rejected(RejectReason::Outvoted);
             if is_backed {
-                self.judge(&vote.ballot.holder.key, Conduct::Wrong);
+                self.judge(&vote.counted.holder.key, Conduct::Wrong);
                 self.convict(vote, answer);
             }
-            self.settle(&vote.ballot, outvoted, fact);
+            self.settle(&vote.counted, outvoted, fact);
         }
     }
 
@@ -265,10 +267,10 @@ impl Scheduler {
                 votes: ruling.dissent,
                 truth: answer.truth,
             })));
-            let ballots = || votes.iter().map(|vote| &vote.ballot);
-            self.reputation.pairs.uncount(ballots(), &outcome);
+            let counted_votes = || votes.iter().map(|vote| &vote.counted);
+            self.reputations.pairs.uncount(counted_votes(), &outcome);
             let truth = &answer.truth.outcome;
-            self.reputation.pairs.count(ballots(), truth);
+            self.reputations.pairs.count(counted_votes(), truth);
         }
         for key in &ruling.cleared {
             self.judge(key, Conduct::Cleared);
@@ -292,8 +294,8 @@ impl Scheduler {
         }
         if let Some(answer) = task.answer {
             let votes = task.casts(place.0, place.1);
-            if votes.iter().any(|vote| vote.ballot.outcome == outcome) {
-                for vote in votes.iter().filter(|vote| vote.ballot.outcome != outcome) {
+            if votes.iter().any(|vote| vote.counted.outcome == outcome) {
+                for vote in votes.iter().filter(|vote| vote.counted.outcome != outcome) {
                     self.convict(vote, answer);
                 }
             }
@@ -301,27 +303,27 @@ impl Scheduler {
             let certificate = Certificate::new(place, task, outcome);
             let question = self
                 .disputes
-                .certified(self.now, certificate, &mut self.reputation);
+                .certified(self.now, certificate, &mut self.reputations);
             self.effects.extend(question);
         }
     }
 
     /// Bans a node for a vote that the referee and at least one volunteer contradict.
     fn convict(&mut self, vote: &SeatedVote, answer: Answer) {
-        let holder = vote.ballot.holder;
+        let holder = vote.counted.holder;
         let Some(until) = self.ban(&holder.key, holder.network) else {
             return;
         };
         let lie = Box::new(Lie {
             seat: vote.seat,
-            outcome: vote.ballot.outcome,
-            signature: vote.ballot.signature,
+            outcome: vote.counted.outcome,
+            signature: vote.counted.signature,
             attempt: answer.attempt,
             truth: answer.truth,
         });
         let key = holder.key;
         self.effects.push(Effect::Lied { key, until, lie });
-        let question = self.disputes.review_wins(&key, &mut self.reputation);
+        let question = self.disputes.review_wins(&key, &mut self.reputations);
         self.effects.extend(question);
     }
 
@@ -334,7 +336,7 @@ impl Scheduler {
             && job.reopen(number, was_ok)
         {
             self.jobs.enlist(job_at);
-            self.lend_job(job_at);
+            self.assign_job(job_at);
             self.say_waiting(job_at);
         }
     }

@@ -1,7 +1,7 @@
 //! Effects: what the scheduler wants done after an event.
 
 use super::event::{CaseId, NodeId, Refereed, SeatRef};
-use super::reputation::Standing;
+use super::reputation::Reputation;
 use serde::Serialize;
 use shared::api::jobs::{AttemptReason, WaitingReason};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, UnixMs};
@@ -40,10 +40,10 @@ pub enum Effect {
     Idle { node: NodeId, reason: IdleReason },
     /// Add a fact to the node's record.
     Record { key: NodeKey, what: NodeFact },
-    /// Store the node's new standing in the same commit as the facts that changed it.
-    Standing {
+    /// Store the node's new reputation in the same commit as the facts that changed it.
+    Reputation {
         key: NodeKey,
-        standing: Box<Standing>,
+        reputation: Box<Reputation>,
     },
     /// Run this task on the coordinator and answer with [`super::Event::Refereed`], even if it
     /// cannot be run. Only one question is open at a time. The bytes of the output must be in hand
@@ -159,7 +159,7 @@ pub enum NodeFact {
     Outvoted,
     /// Its vote has a bad signature, outcome or output and cannot count.
     Invalid,
-    /// Its vote came after its seat was lent again, its task was decided or its job had ended.
+    /// Its vote came after its seat was assigned again, its task was decided or its job had ended.
     Superseded,
     /// It sent two different votes on one nonce. The first one counts.
     DoubleVote(Box<DoubleVote>),

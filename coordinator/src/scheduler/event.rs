@@ -1,7 +1,7 @@
 //! Events: everything that the hub tells the scheduler.
 
 use super::jobs::JobPlan;
-use super::reputation::Standing;
+use super::reputation::Reputation;
 use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::ledger::entry::void::RefereeOutcome;
@@ -42,7 +42,7 @@ pub struct NodeInfo {
     /// Private groups that it belongs to.
     pub pools: Vec<String>,
     /// Its stored reputation. The scheduler prefers its own data if that is newer.
-    pub standing: Standing,
+    pub reputation: Reputation,
 }
 
 /// New ones are added at the end, because event logs have their numbers.
@@ -54,7 +54,7 @@ pub enum Event {
     JobEnded { job: JobId },
     /// A node has joined. It gets no work before its first [`Event::Slots`].
     NodeJoined(NodeInfo),
-    /// A connection is closed. Its seats are lent to other nodes at once.
+    /// A connection is closed. Its seats are assigned to other nodes at once.
     NodeLeft { node: NodeId },
     /// How many more assignments the node can take. Replaces the earlier number.
     Slots { node: NodeId, free: u16 },
@@ -99,8 +99,11 @@ pub enum Event {
     /// The certificate of [`super::Effect::Void`] is declared void in the store. The task must be
     /// decided again.
     Voided { job: JobId, task: u32 },
-    /// An admin has changed a node's standing: trusted it, banned it or lifted a ban.
-    Stand { key: NodeKey, standing: Standing },
+    /// An admin has changed a node's reputation: trusted it, banned it or lifted a ban.
+    Stand {
+        key: NodeKey,
+        reputation: Reputation,
+    },
     /// An admin has changed the private groups of a node.
     Pools {
         key: NodeKey,
@@ -120,7 +123,7 @@ pub enum Event {
     StoreFailed,
 }
 
-/// One assignment: a seat that is lent to a node.
+/// A seat that is assigned to a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatRef {
     /// Identifies the assignment.

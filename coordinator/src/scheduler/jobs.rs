@@ -22,7 +22,7 @@ use super::Scheduler;
 use super::bugs::bug;
 use super::effect::Effect;
 use super::nodes::Load;
-use super::reputation::Standing;
+use super::reputation::Reputation;
 use super::seats::{JobRule, Rules, job_rule, may_take};
 use census::{Effort, FEW_JOBS};
 use shared::api::jobs::WaitingReason;
@@ -52,7 +52,7 @@ impl Scheduler {
         let at = self.jobs.insert(plan);
         self.take_census(at, Effort::Some);
         self.jobs.enlist(at);
-        self.lend_job(at);
+        self.assign_job(at);
         self.say_waiting(at);
     }
 
@@ -65,7 +65,7 @@ impl Scheduler {
                 self.drop_task(task);
             }
         }
-        let question = self.disputes.drop_job(id, &mut self.reputation);
+        let question = self.disputes.drop_job(id, &mut self.reputations);
         self.effects.extend(question);
     }
 
@@ -75,7 +75,7 @@ impl Scheduler {
         for at in 0..self.jobs.places() {
             if !held {
                 self.jobs.enlist(at);
-                self.lend_job(at);
+                self.assign_job(at);
             }
             self.say_waiting(at);
         }
@@ -104,7 +104,7 @@ impl Scheduler {
         self.take_census(at, effort);
         self.jobs.enlist(at);
         if !could_start && self.jobs.get(at).is_some_and(|job| job.census.may_start) {
-            self.lend_job(at);
+            self.assign_job(at);
         }
         self.say_waiting(at);
     }
@@ -236,8 +236,8 @@ impl Scheduler {
         let reason = if node.may_work() {
             idle_reason(self.now, node, self.jobs.iter().take(JOBS_ASKED))
         } else {
-            let standing = self.reputation.standing(&node.key);
-            let until_ms = standing.map(Standing::rests_until).unwrap_or_default();
+            let reputation = self.reputations.reputation(&node.key);
+            let until_ms = reputation.map(Reputation::rests_until).unwrap_or_default();
             IdleReason::Backoff { until_ms }
         };
         if node.idle != Some(reason) {

@@ -23,12 +23,14 @@ impl Scheduler {
         if self.roster.find(info.id).is_some() {
             return bug("a connection joins twice");
         }
-        let (key, standing) = (info.key, std::mem::take(&mut info.standing));
+        let (key, reputation) = (info.key, std::mem::take(&mut info.reputation));
         let at = self.roster.join(info, self.config.window_prefetch);
         let Some(node) = self.roster.get_mut(at) else {
             return bug("a node that joined is unknown");
         };
-        let (rank, lately) = self.reputation.join(self.now, key, standing, node.window());
+        let (rank, lately) = self
+            .reputations
+            .join(self.now, key, reputation, node.window());
         node.lately = lately;
         self.roster.set_rank(at, rank);
         self.roster_changed();
@@ -49,9 +51,9 @@ impl Scheduler {
             return bug("a node leaves twice");
         };
         for nonce in node.settled() {
-            self.lendings.remove(*nonce);
+            self.assignments.remove(*nonce);
         }
-        self.reputation.leave(self.now, node.key, node.lately);
+        self.reputations.leave(self.now, node.key, node.lately);
         self.tie_breaks.node_left(id);
         self.close_output_requests(id);
         self.roster_changed();

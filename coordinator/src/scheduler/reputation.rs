@@ -2,11 +2,11 @@
 
 mod bans;
 mod pairs;
-mod standing;
-mod standings;
+mod record;
+mod table;
 
-pub use standing::{Source, Standing};
-pub(super) use standings::{ChangedStanding, Conduct, Rank, Reputation};
+pub use record::{Reputation, Source};
+pub(super) use table::{ChangedReputation, Conduct, Rank, Reputations};
 
 use super::Scheduler;
 use super::effect::Effect;
@@ -16,39 +16,39 @@ use shared::ids::{NodeKey, UnixMs};
 impl Scheduler {
     /// Pairs of nodes that gave the same wrong answer, and how often.
     pub fn pairs(&self) -> impl Iterator<Item = (&NodeKey, &NodeKey, u32)> {
-        self.reputation.pairs.iter()
+        self.reputations.pairs.iter()
     }
 
-    /// Standing of a node that is connected or left a short while ago.
-    pub fn standing(&self, key: &NodeKey) -> Option<&Standing> {
-        self.reputation.standing(key)
+    /// Reputation of a node that is connected or left a short while ago.
+    pub fn reputation(&self, key: &NodeKey) -> Option<&Reputation> {
+        self.reputations.reputation(key)
     }
 
-    /// Changes a node's standing by what it did. Does nothing if the node left long ago.
+    /// Changes a node's reputation by what it did. Does nothing if the node left long ago.
     pub(super) fn judge(&mut self, key: &NodeKey, conduct: Conduct<'_>) {
-        if let Some(changed) = self.reputation.record(self.now, key, conduct) {
-            self.apply_standing(changed);
+        if let Some(changed) = self.reputations.record(self.now, key, conduct) {
+            self.apply_reputation(changed);
         }
     }
 
     /// Bans a node whose own signature proves that it lied. Returns the end of the ban; `None` if
     /// the node is already banned or reputation is off.
     pub(super) fn ban(&mut self, key: &NodeKey, network: Network) -> Option<UnixMs> {
-        let (until, changed) = self.reputation.ban(self.now, key, network)?;
+        let (until, changed) = self.reputations.ban(self.now, key, network)?;
         if let Some(changed) = changed {
-            self.apply_standing(changed);
+            self.apply_reputation(changed);
         }
         Some(until)
     }
 
-    /// Has a changed standing stored, and applies it if the node is connected.
-    fn apply_standing(&mut self, changed: ChangedStanding) {
-        let ChangedStanding {
+    /// Has a changed reputation stored, and applies it if the node is connected.
+    fn apply_reputation(&mut self, changed: ChangedReputation) {
+        let ChangedReputation {
             key,
-            standing,
+            reputation,
             rank,
         } = changed;
-        self.effects.push(Effect::Standing { key, standing });
+        self.effects.push(Effect::Reputation { key, reputation });
         if let Some(rank) = rank
             && let Some(at) = self.roster.find_key(&key)
         {
@@ -56,9 +56,9 @@ impl Scheduler {
         }
     }
 
-    /// Replaces a standing that an admin has changed.
-    pub(super) fn replace_standing(&mut self, key: &NodeKey, standing: Standing) {
-        self.reputation.replace(self.now, key, standing);
+    /// Replaces a reputation that an admin has changed.
+    pub(super) fn replace_reputation(&mut self, key: &NodeKey, reputation: Reputation) {
+        self.reputations.replace(self.now, key, reputation);
         if let Some(at) = self.roster.find_key(key) {
             self.update_rank(at);
         }
@@ -67,26 +67,26 @@ impl Scheduler {
     /// Updates what a connected node may do. This can change with time alone.
     fn update_rank(&mut self, at: usize) {
         let key = self.roster.get(at).map(|node| node.key);
-        if let Some(rank) = key.and_then(|key| self.reputation.rank(self.now, &key)) {
+        if let Some(rank) = key.and_then(|key| self.reputations.rank(self.now, &key)) {
             self.ranks_changed |= self.roster.set_rank(at, rank);
         }
     }
 
     /// Gives work to nodes whose rest is over, and forgets nodes that left long ago.
     pub(super) fn expire_rests(&mut self) {
-        while let Some(key) = self.reputation.next_rested(self.now) {
+        while let Some(key) = self.reputations.next_rested(self.now) {
             if let Some(at) = self.roster.find_key(&key) {
                 self.update_rank(at);
                 self.fill_node(at);
             }
         }
-        self.reputation.forget_departed(self.now);
+        self.reputations.forget_departed(self.now);
     }
 
     /// Applies changes of which nodes are proven: slow start of newcomers, and the jobs' censuses.
     pub(super) fn apply_rank_changes(&mut self) {
         let is_young = self.roster.proven() < self.config.slow_start_from;
-        if self.reputation.set_young(is_young) {
+        if self.reputations.set_young(is_young) {
             for at in 0..self.roster.places() {
                 self.update_rank(at);
             }

@@ -1,17 +1,17 @@
-//! Seats: lends them to nodes, and takes them back. Finds work for a node that asks, and nodes for
-//! a job or task.
+//! Seats: assigns them to nodes, and takes them back. Finds work for a node that asks, and nodes
+//! for a job or task.
 
+mod assignments;
 mod backoff;
 mod eligible;
-mod lendings;
 mod preference;
 mod return_reason;
 
+pub(super) use assignments::{AssignmentState, Assignments, Cancelled, LateVote, SettledVote};
 pub(super) use backoff::{Former, Leavers, Loss, Pauses};
 pub(super) use eligible::{
     JobRule, Rules, job_rule, keeps_networks_apart, limits_newcomers, may_take,
 };
-pub(super) use lendings::{Cancelled, LateVote, LendingState, Lendings, SettledVote};
 pub(super) use preference::sample;
 pub(super) use return_reason::ReturnReason;
 
@@ -25,8 +25,8 @@ use super::jobs::{Depth, Job, SearchResult, SeatState, Task, Turn};
 use super::nodes::{Load, Node};
 use super::reputation::Conduct;
 use super::votes::Holder;
+use assignments::{Assignment, Lease};
 use eligible::search_order;
-use lendings::{Lease, Lending};
 use preference::{best_suit, choose, find_preferred, pick, suits};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, NodeKey, SeatNonce};
@@ -35,8 +35,8 @@ use shared::vote::fail::FailReason;
 
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
 const POOL: std::ops::RangeInclusive<usize> = 8..=256;
-/// Seats that one event may lend to nodes that did not ask. The next ticks lend the rest.
-pub(super) const LENT_AT_ONCE: usize = 16_384;
+/// Seats that one event may assign to nodes that did not ask. The next ticks assign the rest.
+pub(super) const ASSIGNED_AT_ONCE: usize = 16_384;
 /// Nodes that are offered work in one batch. A batch that takes nothing ends the search.
 const FED_TOGETHER: usize = 128;
 /// Ended pauses that one tick handles.
@@ -45,20 +45,20 @@ const PAUSES_PER_TICK: usize = 16_384;
 const TAIL_PER_TICK: usize = 256;
 
 impl Scheduler {
-    /// Lends a node as many seats as it can take. Returns their number.
+    /// Assigns a node as many seats as it can take. Returns their number.
     pub(super) fn fill_node(&mut self, node: usize) -> usize {
-        let mut lent = 0;
-        while self.lend_tie_break(node) || self.lend_next(node) {
-            lent += 1;
+        let mut assigned = 0;
+        while self.assign_tie_break(node) || self.assign_next(node) {
+            assigned += 1;
         }
         self.say_idle(node);
-        lent
+        assigned
     }
 
     /// Offers work to nodes with a free slot until none of a batch takes any.
     pub(super) fn fill_idle_nodes(&mut self) {
         for load in [Load::Nothing, Load::Slot] {
-            while self.may_lend > 0 {
+            while self.may_assign > 0 {
                 let free = self.roster.free().some(&mut self.draw, load, FED_TOGETHER);
                 let fed = free.into_iter().map(|node| self.fill_node(node));
                 if fed.sum::<usize>() == 0 {
@@ -68,8 +68,8 @@ impl Scheduler {
         }
     }
 
-    /// Lends a node one seat of the job whose turn it is.
-    fn lend_next(&mut self, at: usize) -> bool {
+    /// Assigns a node one seat of the job whose turn it is.
+    fn assign_next(&mut self, at: usize) -> bool {
         let (depth, rules) = (self.depth(), self.rules());
         let Some(node) = self.roster.able(at).filter(|node| node.free() > 0) else {
             return false;
@@ -99,29 +99,29 @@ impl Scheduler {
         });
         found.is_some_and(|(job, task)| {
             if is_shadow {
-                self.lend_shadow(at, job, task)
+                self.assign_shadow(at, job, task)
             } else {
-                self.lend_to_preferred(at, job, task)
+                self.assign_to_preferred(at, job, task)
             }
         })
     }
 
-    /// Lends a seat to the node that asked for work, or to a free node that the job prefers.
-    fn lend_to_preferred(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+    /// Assigns a seat to the node that asked for work, or to a free node that the job prefers.
+    fn assign_to_preferred(&mut self, at: usize, job_at: usize, number: u32) -> bool {
         let (job, rules) = (self.jobs.get(job_at), self.rules());
         let other = job.and_then(|job| {
             let world = (&self.roster, &mut self.draw, rules);
             find_preferred(world, (job, job.task(number)?), at)
         });
-        self.lend(other.unwrap_or(at), job_at, number)
+        self.assign_seat(other.unwrap_or(at), job_at, number)
     }
 
-    /// Lends a job's seats to free nodes, one seat each in every round. Idle nodes come first, and
-    /// among equally busy nodes those that the job's policy prefers.
-    pub(super) fn lend_job(&mut self, job_at: usize) {
+    /// Assigns a job's seats to free nodes, one seat each in every round. Idle nodes come first,
+    /// and among equally busy nodes those that the job's policy prefers.
+    pub(super) fn assign_job(&mut self, job_at: usize) {
         let rules = self.rules();
         for load in Load::ALL {
-            while self.may_lend > 0 {
+            while self.may_assign > 0 {
                 let Some(job) = self.jobs.get(job_at).filter(|job| job.has_work()) else {
                     return;
                 };
@@ -131,22 +131,22 @@ impl Scheduler {
                     node.is_some_and(|node| rules.admit(node, job))
                 };
                 let mut able = sample(roster, draw, job, load, may);
-                let mut has_lent = false;
+                let mut has_assigned = false;
                 while let Some(job) = self.jobs.get(job_at)
                     && let Some(node) = choose(&self.roster, &mut self.draw, job, None, &able)
                 {
                     able.retain(|other| *other != node);
-                    has_lent |= self.lend_of(node, job_at);
+                    has_assigned |= self.assign_from(node, job_at);
                 }
-                if !has_lent {
+                if !has_assigned {
                     break;
                 }
             }
         }
     }
 
-    /// Lends a node one seat of this job.
-    fn lend_of(&mut self, at: usize, job: usize) -> bool {
+    /// Assigns a node one seat of this job.
+    fn assign_from(&mut self, at: usize, job: usize) -> bool {
         let (depth, rules) = (self.depth(), self.rules());
         let found = match (self.roster.able(at), self.jobs.get_mut(job)) {
             (Some(node), Some(job)) if node.free() > 0 && rules.admit(node, job) => {
@@ -156,7 +156,7 @@ impl Scheduler {
             _ => SearchResult::NoWork,
         };
         match found {
-            SearchResult::Task(task) => self.lend_to_preferred(at, job, task),
+            SearchResult::Task(task) => self.assign_to_preferred(at, job, task),
             SearchResult::NotForThisNode | SearchResult::NoWork => false,
         }
     }
@@ -166,7 +166,7 @@ impl Scheduler {
         while let Some(job) = self.jobs.get(job_at)
             && let Some(task) = job.task(number).filter(|task| task.wanted().is_some())
         {
-            let rules = self.rules(); // each seat that is lent changes the share of newcomers
+            let rules = self.rules(); // each seat that is assigned changes the share of newcomers
             let world = (&self.roster, &mut self.draw, rules);
             let node = match TieBreaker::choose(world, (job, task)) {
                 TieBreaker::Free(node) => node,
@@ -184,7 +184,7 @@ impl Scheduler {
                     node
                 }
             };
-            self.lend(node, job_at, number);
+            self.assign_seat(node, job_at, number);
         }
         self.jobs.enlist(job_at);
     }
@@ -213,25 +213,25 @@ impl Scheduler {
         }
     }
 
-    /// Lends the next wanted seat of a task to a node. Returns whether it did.
-    pub(super) fn lend(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+    /// Assigns the next wanted seat of a task to a node. Returns whether it did.
+    pub(super) fn assign_seat(&mut self, at: usize, job_at: usize, number: u32) -> bool {
         let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get_mut(job_at)) else {
-            return bug("a seat is lent without a node or job");
+            return bug("a seat is assigned without a node or job");
         };
         let job_id = job.id;
         let waited = job.waiting == Some(WaitingReason::AllBusy);
         let Some(task) = job.task_mut(number) else {
-            return bug("a seat is lent without a task");
+            return bug("a seat is assigned without a task");
         };
         let wants = task.wants();
         let Some((place, seat)) = task
             .wanted()
             .and_then(|place| Some((place, task.seats.get_mut(place)?)))
         else {
-            return bug("a seat is lent that is not wanted");
+            return bug("a seat is assigned that is not wanted");
         };
         let holder = Holder::new(node, self.draw.nonce());
-        seat.state = SeatState::Lent(holder);
+        seat.state = SeatState::Assigned(holder);
         let seat = SeatRef {
             nonce: holder.nonce,
             job: job_id,
@@ -264,13 +264,13 @@ impl Scheduler {
             hold_until: until.plus(longest),
         };
         let (key, nonce) = (holder.key, holder.nonce);
-        self.lendings.insert(Lending {
+        self.assignments.insert(Assignment {
             seat,
             key,
             job: job_at,
-            state: LendingState::Lent(lease),
+            state: AssignmentState::Assigned(lease),
         });
-        self.may_lend = self.may_lend.saturating_sub(1);
+        self.may_assign = self.may_assign.saturating_sub(1);
         self.roster.given(at, nonce, self.now, until);
         let node = holder.node;
         self.effects.push(Effect::Assign { node, seat });
@@ -278,18 +278,18 @@ impl Scheduler {
     }
 
     /// Whether this node holds the assignment.
-    pub(super) fn is_lent_to(&self, nonce: SeatNonce, node: NodeId) -> bool {
-        let lease = self.lendings.lease(nonce);
+    pub(super) fn is_assigned_to(&self, nonce: SeatNonce, node: NodeId) -> bool {
+        let lease = self.assignments.lease(nonce);
         lease.is_some_and(|lease| self.roster.find(node) == Some(lease.node))
     }
 
-    /// Takes a seat back and lends it again. Its old nonce is void from now on.
+    /// Takes a seat back and assigns it again. Its old nonce is void from now on.
     pub(super) fn take_back(&mut self, nonce: SeatNonce, why: ReturnReason) {
-        let Some((lending, lease)) = self.lendings.take_lent(nonce) else {
-            return bug("a seat comes back that is not lent");
+        let Some((assignment, lease)) = self.assignments.take_assigned(nonce) else {
+            return bug("a seat comes back that is not assigned");
         };
         self.roster.returned(lease.node, nonce, self.now);
-        let (key, job_at, number) = (lending.key, lending.job, lending.seat.task);
+        let (key, job_at, number) = (assignment.key, assignment.job, assignment.seat.task);
         self.record(key, why.fact());
         match why {
             ReturnReason::Unable(UnableReason::WallClock | UnableReason::HostMemory) => {
@@ -310,8 +310,8 @@ impl Scheduler {
         let Some(task) = job.task_mut(number) else {
             return bug("a seat comes back whose task is not open");
         };
-        if !lending.seat.is_shadow {
-            task.vacate(usize::from(lending.seat.seat));
+        if !assignment.seat.is_shadow {
+            task.vacate(usize::from(assignment.seat.seat));
         } else if task.shadow.as_ref().is_some_and(|one| one.has_held_task) {
             self.pauses.begin(self.now, job, number, loss);
             return self.shadow_returned(job_at, number);
@@ -342,7 +342,7 @@ impl Scheduler {
         if let Some(at) = self.roster.find(id) {
             let until = self.now.plus(self.config.lease_ms);
             for nonce in running {
-                self.lendings.renew(at, *nonce, until);
+                self.assignments.renew(at, *nonce, until);
             }
         }
     }
@@ -354,7 +354,7 @@ impl Scheduler {
                 return bug("the leases of an unknown node are due");
             };
             let id = node.id;
-            let (expired, next) = self.lendings.expired(self.now, &node.in_flight);
+            let (expired, next) = self.assignments.expired(self.now, &node.in_flight);
             self.roster.look_again(at, next);
             for nonce in expired {
                 self.effects.push(Effect::Cancel { node: id, nonce });
@@ -367,7 +367,7 @@ impl Scheduler {
     /// that node in a large network (ADR 19).
     pub(super) fn end_pauses(&mut self) {
         for _ in 0..PAUSES_PER_TICK {
-            if self.may_lend == 0 {
+            if self.may_assign == 0 {
                 return;
             }
             let Some((key, job, task)) = self.pauses.next_ended(self.now) else {
@@ -384,7 +384,7 @@ impl Scheduler {
             return; // the node has left or the job has ended
         };
         let Some(number) = task else {
-            while self.lend_of(at, job_at) {}
+            while self.assign_from(at, job_at) {}
             return self.say_idle(at);
         };
         let rules = self.rules();
@@ -395,7 +395,7 @@ impl Scheduler {
                 .task(number)
                 .is_some_and(|task| task.looks_for_nodes() && may_take(rules, node, job, task))
         {
-            self.lend_to_preferred(at, job_at, number);
+            self.assign_to_preferred(at, job_at, number);
         }
         self.say_idle(at);
     }
@@ -435,7 +435,7 @@ impl Scheduler {
         };
         task.open_early();
         self.counters.early_runs += 1;
-        self.lend(node, job_at, number)
+        self.assign_seat(node, job_at, number)
     }
 }
 

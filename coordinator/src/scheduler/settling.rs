@@ -8,8 +8,8 @@ use super::event::NodeId;
 use super::jobs::{Phase, SeatState, Task};
 use super::nodes::{smooth, speed};
 use super::reputation::{Conduct, Source};
-use super::seats::{LateVote, LendingState, SettledVote};
-use super::votes::Ballot;
+use super::seats::{AssignmentState, LateVote, SettledVote};
+use super::votes::CountedVote;
 use shared::ids::{JobId, NodeKey, SeatNonce, SubmitterKey};
 use shared::volunteer::protocol::{RejectReason, Settlement};
 use shared::vote::outcome::Outcome;
@@ -33,16 +33,16 @@ impl Scheduler {
         let Phase::Decided(verdict) = task.phase else {
             return bug("a task is committed that is not decided");
         };
-        for ballot in task.ballots() {
-            self.settle_counted(job_at, &submitter, ballot, verdict);
+        for counted in task.counted_votes() {
+            self.settle_counted(job_at, &submitter, counted, verdict);
         }
         self.settle_shadow(&task, &submitter, verdict);
         if let Some(outcome) = verdict {
             self.certified((id, number), &task, outcome);
-            self.reputation.pairs.count(task.ballots(), &outcome);
+            self.reputations.pairs.count(task.counted_votes(), &outcome);
         }
         for nonce in &task.cancelled {
-            if let Some(late) = self.lendings.commit_cancelled(self.now, *nonce) {
+            if let Some(late) = self.assignments.commit_cancelled(self.now, *nonce) {
                 self.settle_late(late);
             }
         }
@@ -54,33 +54,37 @@ impl Scheduler {
         &mut self,
         job_at: usize,
         submitter: &SubmitterKey,
-        ballot: &Ballot,
+        counted: &CountedVote,
         verdict: Option<Outcome>,
     ) {
-        let key = &ballot.holder.key;
+        let key = &counted.holder.key;
         match verdict {
-            Some(outcome) if outcome == ballot.outcome => {
-                self.learn_speed(job_at, ballot);
+            Some(outcome) if outcome == counted.outcome => {
+                self.learn_speed(job_at, counted);
                 self.judge(key, Conduct::Right(Source::Submitter(submitter)));
                 let credit = outcome.fuel;
-                self.settle(ballot, ACCEPTED, Some(NodeFact::Accepted { credit }));
+                self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
             }
             Some(_) => {
                 self.judge(key, Conduct::Wrong);
-                self.settle(ballot, OUTVOTED, Some(NodeFact::Outvoted));
+                self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
             }
-            None => self.settle(ballot, Settlement::Rejected(RejectReason::TaskFailed), None),
+            None => self.settle(
+                counted,
+                Settlement::Rejected(RejectReason::TaskFailed),
+                None,
+            ),
         }
     }
 
     /// Settles the vote of a shadow seat like any other. A vote that differs costs nothing unless
     /// the referee has refuted it.
     fn settle_shadow(&mut self, task: &Task, submitter: &SubmitterKey, verdict: Option<Outcome>) {
-        let (Some(shadow), Some(ballot)) = (&task.shadow, task.shadow_ballot()) else {
+        let (Some(shadow), Some(counted)) = (&task.shadow, task.shadow_vote()) else {
             return; // it had none, or that has not voted
         };
-        let key = &ballot.holder.key;
-        if let Some(outcome) = verdict.filter(|outcome| *outcome == ballot.outcome) {
+        let key = &counted.holder.key;
+        if let Some(outcome) = verdict.filter(|outcome| *outcome == counted.outcome) {
             // A test that the node may have recognised proves no more than a normal vote.
             let source = if shadow.is_copy() || self.config.only_late_shadows {
                 Source::Canary
@@ -89,28 +93,28 @@ impl Scheduler {
             };
             self.judge(key, Conduct::Right(source));
             let credit = outcome.fuel;
-            self.settle(ballot, ACCEPTED, Some(NodeFact::Accepted { credit }));
+            self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
         } else if shadow.is_lie {
             self.judge(key, Conduct::Wrong);
-            self.settle(ballot, OUTVOTED, Some(NodeFact::Outvoted));
+            self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
         } else {
             let fact = NodeFact::Superseded;
-            self.settle(ballot, Settlement::Superseded, Some(fact));
+            self.settle(counted, Settlement::Superseded, Some(fact));
         }
     }
 
     /// Uses accepted runs only, because a liar could claim any fuel.
-    fn learn_speed(&mut self, job_at: usize, ballot: &Ballot) {
+    fn learn_speed(&mut self, job_at: usize, counted: &CountedVote) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a vote is settled whose job is gone");
         };
-        let Some(ran_ms) = ballot.ran_ms else {
+        let Some(ran_ms) = counted.ran_ms else {
             return; // its run was not timed
         };
-        let run = speed(ballot.outcome.fuel, ran_ms);
-        job.runs.add(ballot.outcome.fuel, ran_ms);
+        let run = speed(counted.outcome.fuel, ran_ms);
+        job.runs.add(counted.outcome.fuel, ran_ms);
         job.speed = Some(job.speed.map_or(run, |usual| smooth(usual, run)));
-        let node = self.roster.find(ballot.holder.node);
+        let node = self.roster.find(counted.holder.node);
         if let Some(node) = node.and_then(|at| self.roster.get_mut(at)) {
             node.speeds.learn(&job.module_sha256, run);
         }
@@ -119,28 +123,28 @@ impl Scheduler {
     /// Tells a voter the result of its vote, and remembers it in case the vote is sent again.
     pub(super) fn settle(
         &mut self,
-        ballot: &Ballot,
+        counted: &CountedVote,
         settlement: Settlement,
         fact: Option<NodeFact>,
     ) {
-        let Ballot {
+        let CountedVote {
             holder,
             outcome,
             signature,
             ..
-        } = *ballot;
+        } = *counted;
         let (node, key, nonce) = (holder.node, holder.key, holder.nonce);
         self.tell_result((node, key, nonce), settlement);
         if let Some(fact) = fact {
             self.record(key, fact);
         }
-        self.reputation.count_unsettled(&key, false);
+        self.reputations.count_unsettled(&key, false);
         let Some(at) = self.roster.find(node) else {
-            self.lendings.remove(nonce);
+            self.assignments.remove(nonce);
             return;
         };
-        if let Some(lending) = self.lendings.get_mut(nonce) {
-            lending.state = LendingState::Settled(Box::new(SettledVote {
+        if let Some(assignment) = self.assignments.get_mut(nonce) {
+            assignment.state = AssignmentState::Settled(Box::new(SettledVote {
                 told: node,
                 outcome,
                 signature,
@@ -148,7 +152,7 @@ impl Scheduler {
             }));
         }
         if let Some(oldest) = self.roster.settled(at, nonce) {
-            self.lendings.remove(oldest);
+            self.assignments.remove(oldest);
         }
     }
 
@@ -178,27 +182,27 @@ impl Scheduler {
         for state in task.states() {
             let holder = match state {
                 SeatState::Empty | SeatState::Wanted => continue,
-                SeatState::Lent(holder) => {
+                SeatState::Assigned(holder) => {
                     let (node, nonce) = (holder.node, holder.nonce);
                     self.effects.push(Effect::Cancel { node, nonce });
                     holder
                 }
-                SeatState::Voted(ballot) => {
-                    let holder = &ballot.holder;
-                    self.reputation.count_unsettled(&holder.key, false);
+                SeatState::Voted(counted) => {
+                    let holder = &counted.holder;
+                    self.reputations.count_unsettled(&holder.key, false);
                     let vote = (holder.node, holder.key, holder.nonce);
                     self.tell_result(vote, Settlement::Superseded);
                     holder
                 }
             };
-            if let Some(lending) = self.lendings.remove(holder.nonce)
-                && let LendingState::Lent(lease) = lending.state
+            if let Some(assignment) = self.assignments.remove(holder.nonce)
+                && let AssignmentState::Assigned(lease) = assignment.state
             {
                 self.roster.returned(lease.node, holder.nonce, self.now);
             }
         }
         for nonce in &task.cancelled {
-            self.lendings.remove(*nonce);
+            self.assignments.remove(*nonce);
         }
     }
 

@@ -13,7 +13,7 @@ use super::bugs::bug;
 use super::event::SeatRef;
 use super::jobs::{Phase, SeatState, Task, Wants};
 use super::seats::limits_newcomers;
-use super::votes::{Ballot, Holder, Vote};
+use super::votes::{CountedVote, Holder, Vote};
 use seat::ShadowKind;
 use shared::vote::outcome::Outcome;
 
@@ -36,7 +36,7 @@ impl Scheduler {
         if self.config.only_late_shadows || !(is_last || is_last_for_newcomers) {
             return;
         }
-        let world = (&self.roster, &mut self.draw, &self.reputation);
+        let world = (&self.roster, &mut self.draw, &self.reputations);
         let drawn = job.draw_shadow(number, self.now, self.config.defences, world);
         if drawn.is_none_or(|kind| kind == ShadowKind::Audit) {
             return;
@@ -59,7 +59,7 @@ impl Scheduler {
             return bug("a task is held back without a job");
         };
         job.withdraw_copy(number);
-        let world = (&self.roster, &mut self.draw, &self.reputation);
+        let world = (&self.roster, &mut self.draw, &self.reputations);
         if let Some(kind) = job.draw_shadow(number, self.now, self.config.defences, world)
             && let Some(agreeing) = job.task(number).map(|task| task.agreeing(&outcome))
             && let Some(seat) = agreeing.get(self.draw.below(agreeing.len()))
@@ -76,7 +76,7 @@ impl Scheduler {
         };
         let (is_wanted, differs) = match &shadow.state {
             SeatState::Wanted => (true, false),
-            SeatState::Lent(_) if may_wait => (false, false),
+            SeatState::Assigned(_) if may_wait => (false, false),
             SeatState::Voted(vote) if vote.outcome != outcome && self.config.defences.referee => {
                 (false, true)
             }
@@ -95,7 +95,7 @@ impl Scheduler {
         true
     }
 
-    /// Lends the shadow seat to a free node. If there is none, a node that asks for work gets it
+    /// Assigns the shadow seat to a free node. If there is none, a node that asks for work gets it
     /// later.
     fn offer_shadow(&mut self, job_at: usize, number: u32) {
         let rules = self.rules();
@@ -108,23 +108,23 @@ impl Scheduler {
         };
         let world = (&self.roster, &mut self.draw, rules);
         if let Some(at) = job.find_for_shadow(task, world) {
-            self.lend_shadow(at, job_at, number);
+            self.assign_shadow(at, job_at, number);
         }
         self.jobs.enlist(job_at);
     }
 
-    pub(super) fn lend_shadow(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+    pub(super) fn assign_shadow(&mut self, at: usize, job_at: usize, number: u32) -> bool {
         let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get_mut(job_at)) else {
-            return bug("a shadow seat is lent without a node or job");
+            return bug("a shadow seat is assigned without a node or job");
         };
         let id = job.id;
         job.shadows.retain(|other| *other != number);
         let shadow = job.task_mut(number).and_then(|task| task.shadow.as_mut());
         let Some(shadow) = shadow else {
-            return bug("a shadow seat is lent that does not exist");
+            return bug("a shadow seat is assigned that does not exist");
         };
         let holder = Holder::new(node, self.draw.nonce());
-        shadow.state = SeatState::Lent(holder);
+        shadow.state = SeatState::Assigned(holder);
         let seat = SeatRef {
             nonce: holder.nonce,
             job: id,
@@ -154,10 +154,10 @@ impl Scheduler {
         let Some(shadow) = &mut task.shadow else {
             return bug("a shadow seat votes that does not exist");
         };
-        let SeatState::Lent(holder) = shadow.state else {
-            return bug("a shadow seat votes that is not lent");
+        let SeatState::Assigned(holder) = shadow.state else {
+            return bug("a shadow seat votes that is not assigned");
         };
-        shadow.state = SeatState::Voted(Box::new(Ballot::new(holder, vote)));
+        shadow.state = SeatState::Voted(Box::new(CountedVote::new(holder, vote)));
         let is_before_majority = !shadow.has_held_task;
         job.refile(number);
         if is_before_majority {
@@ -172,7 +172,7 @@ impl Scheduler {
         }
     }
 
-    /// Lends a shadow seat that came back to another node, if its task is still held back.
+    /// Assigns a shadow seat that came back to another node, if its task is still held back.
     pub(super) fn shadow_returned(&mut self, job_at: usize, number: u32) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a shadow seat comes back without a job");
@@ -213,9 +213,8 @@ impl Scheduler {
                 continue; // the job has ended
             };
             let task = self.jobs.task(job_at, number);
-            let is_without_vote = |task: &Task| {
-                matches!(task.phase, Phase::Held(_)) && task.shadow_ballot().is_none()
-            };
+            let is_without_vote =
+                |task: &Task| matches!(task.phase, Phase::Held(_)) && task.shadow_vote().is_none();
             if task.is_some_and(is_without_vote) {
                 self.release(job_at, number);
             }

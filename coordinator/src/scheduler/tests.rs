@@ -1,10 +1,11 @@
 //! Scheduler tests: the rules of TRUST.md, one test each, in a small world of simulated nodes.
 
 mod accepting;
+mod assignment;
 mod defence;
-mod lending;
 mod newcomers;
 mod preference;
+mod quotas;
 mod referee;
 mod replay;
 mod reputation;
@@ -12,6 +13,5 @@ mod returning;
 mod seat_rules;
 mod settling;
 mod shadows;
-mod standing;
 mod waiting;
 mod world;

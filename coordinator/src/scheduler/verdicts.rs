@@ -36,7 +36,10 @@ impl Scheduler {
             Phase::Decided(_) | Phase::Held(_) | Phase::Disputed => return,
             Phase::Output(_) | Phase::Voting => {}
         }
-        let outcomes: Vec<Outcome> = task.ballots().map(|ballot| ballot.outcome).collect();
+        let outcomes: Vec<Outcome> = task
+            .counted_votes()
+            .map(|counted| counted.outcome)
+            .collect();
         let mut is_new_attempt = false;
         let more = loop {
             match tally(&outcomes, task.chosen) {
@@ -79,7 +82,7 @@ impl Scheduler {
     /// Voids the votes of banned nodes and opens their seats again. Storage nodes refuse a decision
     /// that lists such a vote.
     fn strike_banned(&mut self, job_at: usize, number: u32) {
-        if !self.reputation.has_bans() {
+        if !self.reputations.has_bans() {
             return;
         }
         let Some(task) = self.jobs.task_mut(job_at, number) else {
@@ -87,17 +90,17 @@ impl Scheduler {
         };
         let mut void = Vec::new();
         for at in 0..task.seats.len() {
-            if let Some(SeatState::Voted(ballot)) = task.seats.get(at).map(|seat| &seat.state)
-                && self.reputation.is_banned(&ballot.holder.key, self.now)
+            if let Some(SeatState::Voted(counted)) = task.seats.get(at).map(|seat| &seat.state)
+                && self.reputations.is_banned(&counted.holder.key, self.now)
             {
-                let ballot = **ballot;
-                void.push(ballot);
-                task.strike(at, &ballot.holder.key);
+                let counted = **counted;
+                void.push(counted);
+                task.strike(at, &counted.holder.key);
             }
         }
-        for ballot in &void {
+        for counted in &void {
             let outvoted = Settlement::Rejected(RejectReason::Outvoted);
-            self.settle(ballot, outvoted, None);
+            self.settle(counted, outvoted, None);
         }
     }
 
@@ -180,7 +183,7 @@ impl Scheduler {
         let until = self.now.plus(self.config.late_credit_ms);
         let mut called_back = Vec::new();
         for state in task.states_mut() {
-            if let SeatState::Lent(holder) = state {
+            if let SeatState::Assigned(holder) = state {
                 called_back.push(*holder);
                 *state = SeatState::Empty;
             }
@@ -195,7 +198,7 @@ impl Scheduler {
                 is_committed: false,
                 late: None,
             };
-            if let Some(at) = self.lendings.cancel(nonce, cancelled) {
+            if let Some(at) = self.assignments.cancel(nonce, cancelled) {
                 self.roster.returned(at, nonce, self.now);
             }
             self.effects.push(Effect::Cancel { node, nonce });
@@ -275,7 +278,7 @@ impl Scheduler {
             attempt: task.attempt,
             reason: AttemptReason::Unable { reason },
         });
-        for (ballot, was_asked) in &voided {
+        for (counted, was_asked) in &voided {
             let (settlement, fact) = if *was_asked {
                 let rejected = Settlement::Rejected(RejectReason::BadOutput);
                 (rejected, NodeFact::Unable(reason))
@@ -283,7 +286,7 @@ impl Scheduler {
                 (Settlement::Superseded, NodeFact::Returned)
             };
             let loss = Loss {
-                key: ballot.holder.key,
+                key: counted.holder.key,
                 given_at: self.now,
                 may_return: true,
             };
@@ -291,7 +294,7 @@ impl Scheduler {
                 return bug("a vote is returned whose job is gone");
             };
             self.pauses.begin(self.now, job, number, loss);
-            self.settle(ballot, settlement, Some(fact));
+            self.settle(counted, settlement, Some(fact));
         }
         if has_failed {
             self.fail(job_at, number, FailReason::Unable);

@@ -78,9 +78,9 @@ impl Scheduler {
         let has_failed = matches!(open.phase, Phase::Decided(None));
         let shadow = open.shadow_cast(job, task);
         let outcomes = open
-            .ballots()
-            .chain(shadow.as_ref().map(|cast| &cast.ballot));
-        let mut outcomes = outcomes.map(|ballot| ballot.outcome).chain(referee);
+            .counted_votes()
+            .chain(shadow.as_ref().map(|cast| &cast.counted));
+        let mut outcomes = outcomes.map(|counted| counted.outcome).chain(referee);
         let first = outcomes.next()?;
         if !has_failed && outcomes.all(|outcome| outcome == first) {
             return None;
@@ -90,16 +90,16 @@ impl Scheduler {
             Phase::Decided(verdict) => verdict,
             _ => None,
         };
-        let votes = casts.map(|SeatedVote { seat, ballot }| SeatView {
+        let votes = casts.map(|SeatedVote { seat, counted }| SeatView {
             seat: seat.seat,
             attempt: seat.attempt,
-            node_key: ballot.holder.key,
+            node_key: counted.holder.key,
             voted: true,
-            outcome: Some(ballot.outcome),
-            agrees: verdict.map(|verdict| verdict == ballot.outcome),
+            outcome: Some(counted.outcome),
+            agrees: verdict.map(|verdict| verdict == counted.outcome),
             is_test: seat.is_shadow,
             engine: String::new(),
-            ran_ms: ballot.ran_ms,
+            ran_ms: counted.ran_ms,
         });
         Some((votes.collect(), referee))
     }
@@ -113,7 +113,7 @@ impl Scheduler {
         u32::try_from(held).unwrap_or(u32::MAX)
     }
 
-    /// Number of assignments that its standing allows a node to hold, if that is less than its
+    /// Number of assignments that its reputation allows a node to hold, if that is less than its
     /// window.
     pub fn quota(&self, node: NodeId) -> Option<u16> {
         self.roster.by_id(node)?.quota()
@@ -144,8 +144,8 @@ fn seats(task: &Task) -> Vec<SeatView> {
     let view = |(number, seat): (usize, &Seat)| {
         let (holder, vote) = match &seat.state {
             SeatState::Empty | SeatState::Wanted => return None,
-            SeatState::Lent(holder) => (holder, None),
-            SeatState::Voted(ballot) => (&ballot.holder, Some(ballot.outcome)),
+            SeatState::Assigned(holder) => (holder, None),
+            SeatState::Voted(counted) => (&counted.holder, Some(counted.outcome)),
         };
         Some(SeatView {
             seat: u8::try_from(number).ok()?,

@@ -1,15 +1,15 @@
 //! Votes: in time, repeated, late or invalid.
 
-mod ballot;
+mod counted;
 
-pub(super) use ballot::{Ballot, Holder, SeatedVote};
+pub(super) use counted::{CountedVote, Holder, SeatedVote};
 
 use super::Scheduler;
 use super::bugs::bug;
 use super::effect::{DoubleVote, NodeFact};
 use super::event::{Network, NodeId, SeatRef};
 use super::jobs::{Phase, SeatState};
-use super::seats::{LateVote, LendingState, ReturnReason};
+use super::seats::{AssignmentState, LateVote, ReturnReason};
 use shared::ids::{NodeKey, SeatNonce, Signature};
 use shared::volunteer::protocol::Settlement;
 use shared::vote::outcome::Outcome;
@@ -26,46 +26,46 @@ pub(super) struct Vote {
 impl Scheduler {
     /// Whether the assignment still waits for its first vote.
     pub fn awaits_vote(&self, nonce: SeatNonce) -> bool {
-        self.lendings.lease(nonce).is_some()
+        self.assignments.lease(nonce).is_some()
     }
 
     /// Whether an output sent with a vote on this assignment may still decide its task.
     pub fn awaits_output(&self, nonce: SeatNonce) -> bool {
-        let Some(lending) = self.lendings.get(nonce) else {
+        let Some(assignment) = self.assignments.get(nonce) else {
             return false;
         };
-        match lending.state {
-            LendingState::Lent(_) => true,
-            LendingState::Voted => {
-                let task = self.jobs.task(lending.job, lending.seat.task);
+        match assignment.state {
+            AssignmentState::Assigned(_) => true,
+            AssignmentState::Voted => {
+                let task = self.jobs.task(assignment.job, assignment.seat.task);
                 task.is_some_and(|task| !matches!(task.phase, Phase::Decided(_)))
             }
-            LendingState::Cancelled(_) | LendingState::Settled(_) => false,
+            AssignmentState::Cancelled(_) | AssignmentState::Settled(_) => false,
         }
     }
 
     pub(super) fn voted(&mut self, id: NodeId, nonce: SeatNonce, vote: Vote) {
         let Some(node) = self.roster.by_id(id) else {
-            return; // it has left, and its seats are lent to others
+            return; // it has left, and its seats are assigned to others
         };
         let (key, network) = (node.key, node.network);
-        let Some(lending) = self.lendings.get_mut(nonce) else {
+        let Some(assignment) = self.assignments.get_mut(nonce) else {
             return self.tell_superseded((id, key, nonce), NodeFact::Superseded);
         };
-        if lending.key != key {
+        if assignment.key != key {
             return self.tell_superseded((id, key, nonce), NodeFact::Replayed);
         }
-        let (job_at, seat) = (lending.job, lending.seat);
-        match &mut lending.state {
-            LendingState::Lent(lease) => {
+        let (job_at, seat) = (assignment.job, assignment.seat);
+        match &mut assignment.state {
+            AssignmentState::Assigned(lease) => {
                 let node = lease.node;
-                lending.state = LendingState::Voted;
+                assignment.state = AssignmentState::Voted;
                 let begun = self.roster.returned(node, nonce, self.now);
                 let ran_ms = begun.map(|begun| self.now.since(begun));
                 self.voted_first(key, (job_at, seat), Vote { ran_ms, ..vote });
             }
-            LendingState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),
-            LendingState::Cancelled(cancelled) => {
+            AssignmentState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),
+            AssignmentState::Cancelled(cancelled) => {
                 let agrees = cancelled.verdict == Some(vote.outcome) && self.now <= cancelled.until;
                 if !cancelled.is_committed {
                     // No voter is told a result before the commit.
@@ -80,10 +80,10 @@ impl Scheduler {
                     credit: vote.outcome.fuel,
                     submitter: cancelled.submitter,
                 };
-                self.lendings.remove(nonce);
+                self.assignments.remove(nonce);
                 self.settle_late(late);
             }
-            LendingState::Settled(settled) => {
+            AssignmentState::Settled(settled) => {
                 let settlement = settled.settlement;
                 let is_double = settled.outcome != vote.outcome;
                 if is_double {
@@ -101,7 +101,7 @@ impl Scheduler {
     }
 
     fn voted_first(&mut self, key: NodeKey, (job_at, seat): (usize, SeatRef), vote: Vote) {
-        self.reputation.count_unsettled(&key, true);
+        self.reputations.count_unsettled(&key, true);
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a vote is counted whose job is gone");
         };
@@ -122,17 +122,17 @@ impl Scheduler {
         vote: Vote,
     ) {
         let task = self.jobs.task_mut(job_at, seat.task);
-        let Some(ballot) = task.and_then(|task| task.ballot_mut(&seat)) else {
+        let Some(counted) = task.and_then(|task| task.counted_mut(&seat)) else {
             return bug("a vote is counted that no seat has");
         };
-        if ballot.outcome != vote.outcome {
-            let first = (ballot.outcome, ballot.signature);
+        if counted.outcome != vote.outcome {
+            let first = (counted.outcome, counted.signature);
             self.record(key, double_vote(seat, first, vote));
             self.ban(&key, network);
             return;
         }
         // The output can now be requested over this connection.
-        ballot.holder.node = id;
+        counted.holder.node = id;
         if vote.has_output {
             self.output_arrived(seat.job, seat.task, vote.outcome.output_sha256);
         } else {
@@ -143,7 +143,7 @@ impl Scheduler {
     /// Takes the seat back after an invalid vote. If the node does not hold the seat, only records
     /// the vote.
     pub(super) fn invalid_vote(&mut self, id: NodeId, nonce: SeatNonce) {
-        if self.is_lent_to(nonce, id) {
+        if self.is_assigned_to(nonce, id) {
             self.take_back(nonce, ReturnReason::Invalid);
         } else if let Some(node) = self.roster.by_id(id) {
             self.record(node.key, NodeFact::Invalid);
@@ -161,10 +161,10 @@ impl Scheduler {
         let Some(place) = place else {
             return bug("a seat votes that does not exist");
         };
-        let SeatState::Lent(holder) = place.state else {
-            return bug("a seat votes that is not lent");
+        let SeatState::Assigned(holder) = place.state else {
+            return bug("a seat votes that is not assigned");
         };
-        place.state = SeatState::Voted(Box::new(Ballot::new(holder, vote)));
+        place.state = SeatState::Voted(Box::new(CountedVote::new(holder, vote)));
         job.refile(number);
         self.tally_votes(job_at, number);
     }

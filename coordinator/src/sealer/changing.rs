@@ -23,7 +23,7 @@ use tokio::sync::watch;
 /// Interval between two questions for the operators' approvals.
 const ASK_EVERY: Duration = Duration::from_secs(2);
 /// Time for a storage node's answer.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 /// Time for sending blocks to a new storage node before the proposal is checked again.
 const BRING_FOR: Duration = Duration::from_mins(1);
 /// Blocks that a new storage node may lack when its policy is cut, as there are new ones all the
@@ -208,9 +208,9 @@ impl StorageMembership {
         let mut nodes = self.nodes_of(&in_force).await?;
         let policy_zero = [Digest::of(in_force.policy_zero())];
         for (node, (_, link)) in nodes.iter_mut().zip(self.reached(in_force.seats())?) {
-            let is_new = node.blocks == Some(0) && !node.wiped && node.trouble.is_none();
+            let is_new = node.blocks == Some(0) && !node.wiped && node.error.is_none();
             if is_new && !has_approved(&link, &policy_zero).await {
-                node.trouble = Some("has not approved the ledger's first policy".to_owned());
+                node.error = Some("has not approved the ledger's first policy".to_owned());
             }
         }
         Ok(StorageView {
@@ -367,7 +367,7 @@ async fn has_approved(link: &Link, policies: &[Digest]) -> bool {
         let question = IsApproved {
             policy_sha256: *policy_sha256,
         };
-        match tokio::time::timeout(PATIENCE, link.is_approved(&question)).await {
+        match tokio::time::timeout(TIMEOUT, link.is_approved(&question)).await {
             Ok(Ok(answer)) if answer.approved => {}
             Ok(Ok(_)) | Err(_) => return false,
             Ok(Err(error)) => {
@@ -383,13 +383,13 @@ async fn node_view(seat: &Seat, link: &Link) -> StorageNodeView {
     let asking = async {
         let identity = link.identity().await;
         let identity = identity.map_err(|error| error.to_string())?;
-        Ok((identity, link.trouble().await))
+        Ok((identity, link.error().await))
     };
-    let silent = format!("no answer in {} s", PATIENCE.as_secs());
-    let asked = tokio::time::timeout(PATIENCE, asking).await;
-    let (blocks, wiped, trouble) = match asked.unwrap_or(Err(silent)) {
-        Ok((identity, trouble)) => (Some(identity.place.next_height), identity.wiped, trouble),
-        Err(trouble) => (None, false, Some(trouble)),
+    let silent = format!("no answer in {} s", TIMEOUT.as_secs());
+    let asked = tokio::time::timeout(TIMEOUT, asking).await;
+    let (blocks, wiped, error) = match asked.unwrap_or(Err(silent)) {
+        Ok((identity, error)) => (Some(identity.place.next_height), identity.wiped, error),
+        Err(error) => (None, false, Some(error)),
     };
     StorageNodeView {
         name: seat.name.clone(),
@@ -397,7 +397,7 @@ async fn node_view(seat: &Seat, link: &Link) -> StorageNodeView {
         url: seat.url.clone(),
         blocks,
         wiped,
-        trouble,
+        error,
     }
 }
 

@@ -60,7 +60,7 @@ impl Sealer {
                 Ok(()) = self.approved.changed() => {}
                 () = tokio::time::sleep_until(cut_at.unwrap_or(now)), if cut_at.is_some() => {}
                 // Late answers about earlier blocks change nothing.
-                _ = self.news.recv() => {}
+                _ = self.answers.recv() => {}
             }
         }
     }

@@ -12,7 +12,7 @@ use std::time::Duration;
 use storage_node::Link;
 
 /// Time for a storage node's answer.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Names of storage nodes that do not know a feature of the ledger. The leader takes no entries of
 /// the feature until there are none.
@@ -118,7 +118,7 @@ impl StorageMembership {
     }
 
     async fn known_features(&self, seat: &Seat, link: &Link) -> Answer {
-        let asked = tokio::time::timeout(PATIENCE, link.ledger_features()).await;
+        let asked = tokio::time::timeout(TIMEOUT, link.ledger_features()).await;
         let answer = asked.ok().and_then(Result::ok);
         Answer {
             name: seat.name.clone(),

@@ -49,7 +49,7 @@ impl StorageHealth {
 
     fn of(&self, node: &StorageNodeView) -> NodeHealth {
         match node.blocks {
-            Some(_) if node.wiped || node.trouble.is_some() => NodeHealth::Down,
+            Some(_) if node.wiped || node.error.is_some() => NodeHealth::Down,
             Some(blocks) if blocks.saturating_add(MAX_BEHIND) < self.blocks => NodeHealth::Behind,
             Some(_) => NodeHealth::Up,
             None => NodeHealth::Down,
@@ -124,15 +124,15 @@ fn log_quorum(health: &StorageHealth) {
         tracing::info!(working, needed, "enough storage nodes work again");
         return;
     }
-    let troubles: Vec<String> = health
+    let errors: Vec<String> = health
         .nodes
         .iter()
-        .filter_map(|node| Some(format!("{}: {}", node.name, node.trouble.as_ref()?)))
+        .filter_map(|node| Some(format!("{}: {}", node.name, node.error.as_ref()?)))
         .collect();
     tracing::error!(
         working,
         needed,
-        troubles = troubles.join("; "),
+        troubles = errors.join("; "),
         "too few storage nodes work: nothing can be finished until more do"
     );
 }
@@ -144,13 +144,13 @@ mod tests {
 
     #[test]
     fn a_quorum_is_lost_when_too_few_storage_nodes_take_writes() {
-        let node = |blocks: Option<u64>, trouble: Option<&str>| StorageNodeView {
+        let node = |blocks: Option<u64>, error: Option<&str>| StorageNodeView {
             name: "s".to_owned(),
             ack_key: AckKey([0; 32]),
             url: None,
             blocks,
             wiped: false,
-            trouble: trouble.map(str::to_owned),
+            error: error.map(str::to_owned),
         };
         let mut health = StorageHealth {
             threshold: 2,

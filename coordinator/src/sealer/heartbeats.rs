@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 /// only the lines of the quorum, which are those of the fastest.
 const QUIET: Duration = Duration::from_secs(1);
 /// Time for their answers.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 /// Pause between two certificates for one storage node. If several blocks follow each other
 /// closely, it gets only the last one's.
 const REST: Duration = Duration::from_millis(250);
@@ -159,7 +159,7 @@ impl Work {
     }
 
     fn ask(&mut self) {
-        self.next = Instant::now() + PATIENCE;
+        self.next = Instant::now() + TIMEOUT;
         let Some(question) = self.show() else { return };
         let certificate = Note::parse(question.certificate.as_bytes());
         let checkpoint = certificate.and_then(|note| Note::new(note.text().to_owned()));

@@ -31,14 +31,14 @@ pub struct Rebuilding {
     chain: ChainId,
     follower: Follower,
     sources: Sources,
-    with_ban: StandingWithBan,
+    with_ban: ReputationWithBan,
     rebuilt: Rebuilt,
     progress: watch::Sender<(u64, u64)>,
 }
 
-/// Makes the standing of a node after a Ban. The caller provides this, as only the hub knows how a
-/// standing is encoded.
-pub type StandingWithBan = fn(Option<&NodeRow>, &Ban) -> Result<String, StoreError>;
+/// Makes the reputation of a node after a Ban. The caller provides this, as only the hub knows how
+/// a reputation is encoded.
+pub type ReputationWithBan = fn(Option<&NodeRow>, &Ban) -> Result<String, StoreError>;
 
 /// Numbers of what was written.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -64,11 +64,11 @@ pub enum RebuildError {
     #[error(transparent)]
     Follow(#[from] FollowError),
     /// No storage node gives the next block.
-    #[error("the storage nodes do not give the ledger from block {height} on: {troubles}")]
+    #[error("the storage nodes do not give the ledger from block {height} on: {errors}")]
     NotGiven {
         height: u64,
         /// The answer of each storage node.
-        troubles: String,
+        errors: String,
     },
     /// The database and the storage nodes have different ledgers.
     #[error(
@@ -87,39 +87,39 @@ pub enum RebuildError {
         what: String,
     },
     /// No storage node that answers has a blob that they never delete.
-    #[error("{what} {sha256} is on none of the storage nodes that answer{}", also(.troubles))]
+    #[error("{what} {sha256} is on none of the storage nodes that answer{}", also(.errors))]
     BlobGone {
         /// Kind of blob.
         what: &'static str,
         sha256: Digest,
         /// Storage nodes that do not answer.
-        troubles: String,
+        errors: String,
     },
     /// Inputs of a running job are missing, and not all storage nodes answer.
     #[error(
-        "inputs of job {job} are on none of the storage nodes that answer; start the others too: {troubles}"
+        "inputs of job {job} are on none of the storage nodes that answer; start the others too: {errors}"
     )]
     InputsGone {
         job: JobId,
         /// Storage nodes that do not answer.
-        troubles: String,
+        errors: String,
     },
     /// Chunks of sources are missing, and not all storage nodes answer.
     #[error(
-        "{count} chunks of shared data are on none of the storage nodes that answer; start the others too: {troubles}"
+        "{count} chunks of shared data are on none of the storage nodes that answer; start the others too: {errors}"
     )]
     ChunksGone {
         count: u64,
         /// Storage nodes that do not answer.
-        troubles: String,
+        errors: String,
     },
 }
 
-fn also(troubles: &str) -> String {
-    if troubles.is_empty() {
+fn also(errors: &str) -> String {
+    if errors.is_empty() {
         return String::new();
     }
-    format!("; start the others too: {troubles}")
+    format!("; start the others too: {errors}")
 }
 
 /// Whether a storage node's block was taken.
@@ -138,7 +138,7 @@ impl Rebuilding {
         follower: Follower,
         reach: RemoteAccess,
         nodes: Vec<Link>,
-        with_ban: StandingWithBan,
+        with_ban: ReputationWithBan,
     ) -> Self {
         Self {
             store,
@@ -183,12 +183,12 @@ impl Rebuilding {
         if self.follower.next_height() > before {
             return Ok(());
         }
-        let troubles = match self.sources.troubles() {
+        let errors = match self.sources.errors() {
             none if none.is_empty() => "they have no blocks".to_owned(),
-            troubles => troubles,
+            errors => errors,
         };
         let height = before;
-        Err(RebuildError::NotGiven { height, troubles })
+        Err(RebuildError::NotGiven { height, errors })
     }
 
     /// Takes the next blocks of a storage node. Returns whether to ask it for more.
@@ -237,7 +237,7 @@ impl Rebuilding {
 
     fn refuse(&self, node: &Link, height: u64, why: &str) -> Took {
         self.sources
-            .note_trouble(node, format!("its block {height} is refused: {why}"));
+            .note_error(node, format!("its block {height} is refused: {why}"));
         Took::No
     }
 

@@ -82,7 +82,7 @@ impl Replicator {
         member: Arc<Member>,
         all: Vec<Arc<Member>>,
         store: Store,
-        news: mpsc::Sender<NodeAnswer>,
+        answers: mpsc::Sender<NodeAnswer>,
     ) -> Self {
         let (delivery, updates) = watch::channel(None);
         let work = Work {
@@ -93,7 +93,7 @@ impl Replicator {
                 .collect(),
             member,
             store,
-            news,
+            answers,
         };
         tokio::spawn(work.run(updates));
         Self { delivery }
@@ -115,7 +115,7 @@ struct Work {
     member: Arc<Member>,
     others: Arc<[Link]>,
     store: Store,
-    news: mpsc::Sender<NodeAnswer>,
+    answers: mpsc::Sender<NodeAnswer>,
 }
 
 /// Result of one try.
@@ -296,14 +296,14 @@ impl Work {
     }
 
     async fn report(&self, delivery: &NewestBlock, what: AnswerKind) -> TryResult {
-        let news = NodeAnswer {
+        let answer = NodeAnswer {
             member: self.member.name.clone(),
             ballot: delivery.ballot,
             header_hash: delivery.block.header_hash,
             what,
         };
         // This fails only if the sealer has stopped.
-        let _ = self.news.send(news).await;
+        let _ = self.answers.send(answer).await;
         TryResult::Done
     }
 

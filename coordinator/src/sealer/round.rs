@@ -148,7 +148,7 @@ impl Sealer {
     async fn next_answer(&mut self, block: &Block) -> Result<NodeAnswer, RoundExit> {
         loop {
             tokio::select! {
-                answer = self.news.recv() => {
+                answer = self.answers.recv() => {
                     let answer = answer.ok_or(RoundExit::Finished(SealerExit::Stopping))?;
                     if (answer.ballot, answer.header_hash) == (self.ballot, block.header_hash) {
                         return Ok(answer);

@@ -70,7 +70,7 @@ mod tests {
 
     #[test]
     fn the_ends_of_jobs_and_of_standing_jobs_are_found() {
-        let (job, order) = (JobId([1; 32]), JobId([2; 32]));
+        let (job, standing) = (JobId([1; 32]), JobId([2; 32]));
         let queued = |num, fact, body| Queued {
             num,
             fact,
@@ -83,12 +83,12 @@ mod tests {
             accepted: 3,
             failed: 0,
         };
-        let of_order = QueuedFact::Other(EntryKind::OrderDone);
+        let of_standing = QueuedFact::Other(EntryKind::StandingJobDone);
         let waiting = [
             queued(1, end, Vec::new()),
-            queued(2, of_order, done(order, 0)),
+            queued(2, of_standing, done(standing, 0)),
         ];
-        let entries = [done(order, 0), done(job, 3)];
+        let entries = [done(standing, 0), done(job, 3)];
         let cut = in_queue(&waiting, &entries).unwrap();
         let expected = [(2, None), (1, Some(done(job, 3)))];
         assert_eq!(cut, expected.map(|(num, body)| CutEntry { num, body }));

@@ -6,13 +6,13 @@
 use super::next_run::{Next, begin_next, start};
 use super::publishing::{Attempts, Published, publish};
 use super::{Context, Intake, version_of};
-use crate::store::{JobRecord, OrderRecord, OrderStage};
+use crate::store::{JobRecord, StandingJobRecord, StandingJobStage};
 use server::problem::ApiError;
-use shared::api::orders::{OrderEnd, OrderProblem};
 use shared::api::problem::ProblemCode;
 use shared::api::sources::SourceEvent;
-use shared::ids::{JobId, OrderId};
-use shared::order::SignedOrder;
+use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem};
+use shared::ids::{JobId, StandingJobId};
+use shared::standing_job::SignedStandingJob;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -25,19 +25,19 @@ const IDLE: Duration = Duration::from_mins(1);
 /// Runs standing jobs, and publishes their outputs. Never returns. A failure is logged, and the
 /// next round tries again.
 pub(crate) async fn run(cx: &Context<'_, impl Intake>) {
-    let mut news = cx.store.source_news();
+    let mut changes = cx.store.source_changes();
     let mut engine = Engine {
         cx,
         memory: BTreeMap::new(),
         going: BTreeMap::new(),
     };
     loop {
-        // Marked as seen before the store is read, so that news in between wake the engine again.
-        news.borrow_and_update();
+        // Marked as seen before the store is read, so that a later change wakes the engine.
+        changes.borrow_and_update();
         let pause = if engine.round().await { EVERY } else { IDLE };
         tokio::select! {
             // The store keeps the channel open.
-            _ = news.changed() => {}
+            _ = changes.changed() => {}
             () = cx.events.until_woken() => {}
             () = tokio::time::sleep(pause) => {}
         }
@@ -47,7 +47,7 @@ pub(crate) async fn run(cx: &Context<'_, impl Intake>) {
 struct Engine<'a, I> {
     cx: &'a Context<'a, I>,
     /// What was tried for each standing job.
-    memory: BTreeMap<OrderId, Memory>,
+    memory: BTreeMap<StandingJobId, Memory>,
     /// Runs that have not ended, and the names of the sources that they read.
     going: BTreeMap<JobId, String>,
 }
@@ -63,19 +63,19 @@ struct Memory {
 impl<I: Intake> Engine<'_, I> {
     /// Does the next step of each standing job. Returns whether there may soon be more to do.
     async fn round(&mut self) -> bool {
-        let open = match self.cx.store.orders_open().await {
+        let open = match self.cx.store.standing_jobs_open().await {
             Ok(open) => open,
             Err(error) => {
                 tracing::error!(%error, "standing jobs cannot be read; trying again");
                 return true;
             }
         };
-        let ids: BTreeSet<OrderId> = open.iter().map(|order| order.order.id).collect();
+        let ids: BTreeSet<StandingJobId> = open.iter().map(|standing| standing.posted.id).collect();
         self.memory.retain(|id, _| ids.contains(id));
-        for order in &open {
-            let id = order.order.id;
+        for standing in &open {
+            let id = standing.posted.id;
             let mut memory = self.memory.remove(&id).unwrap_or_default();
-            let stepped = self.step(order, &mut memory.attempts).await;
+            let stepped = self.step(standing, &mut memory.attempts).await;
             note_failure(id, stepped, &mut memory.has_failed);
             self.memory.insert(id, memory);
         }
@@ -88,31 +88,38 @@ impl<I: Intake> Engine<'_, I> {
         !open.is_empty() || !self.going.is_empty()
     }
 
-    /// Does the first of these steps that is due: put the Order on the ledger, wait for the present
-    /// run, publish its outputs, end the standing job, begin the next run.
-    async fn step(&mut self, order: &OrderRecord, attempts: &mut Attempts) -> Result<(), ApiError> {
+    /// Does the first of these steps that is due: put the standing job on the ledger, wait for the
+    /// present run, publish its outputs, end the standing job, begin the next run.
+    async fn step(
+        &mut self,
+        standing: &StandingJobRecord,
+        attempts: &mut Attempts,
+    ) -> Result<(), ApiError> {
         let cx = self.cx;
-        let id = order.order.id;
-        let signed = SignedOrder::read(&order.order.signed).map_err(ApiError::internal)?;
-        let bounds = signed.order();
+        let id = standing.posted.id;
+        let signed =
+            SignedStandingJob::read(&standing.posted.signed).map_err(ApiError::internal)?;
+        let bounds = signed.standing_job();
         // A wrong clock must not end it.
         let is_late = cx.hub.time().now() >= bounds.until_ms;
-        match order.stage {
-            OrderStage::Uploading if !is_late => {
-                cx.intake.begin_order(order).await?;
+        match standing.stage {
+            StandingJobStage::Uploading if !is_late => {
+                cx.intake.begin_standing(standing).await?;
                 return Ok(());
             }
-            OrderStage::Uploading | OrderStage::Open => {}
-            OrderStage::Recording | OrderStage::Closing | OrderStage::Ended => return Ok(()),
+            StandingJobStage::Uploading | StandingJobStage::Open => {}
+            StandingJobStage::Recording | StandingJobStage::Closing | StandingJobStage::Ended => {
+                return Ok(());
+            }
         }
         let (mut problem, mut is_pending) = (None, false);
-        let runs = cx.store.order_runs(id, 1).await?;
+        let runs = cx.store.standing_runs(id, 1).await?;
         if let Some(run) = runs.first() {
             if !run.stage.state().has_ended() {
-                self.going.insert(run.job.id, order.order.reads.clone());
-                return set_problem(cx, order, start(cx, run).await?).await;
+                self.going.insert(run.job.id, standing.posted.reads.clone());
+                return set_problem(cx, standing, start(cx, run).await?).await;
             }
-            match publish(cx, order, &signed, run, attempts).await? {
+            match publish(cx, standing, &signed, run, attempts).await? {
                 Published::Settled => {}
                 Published::Later => return Ok(()),
                 Published::Pending(why) => (problem, is_pending) = (Some(why), true),
@@ -120,30 +127,30 @@ impl<I: Intake> Engine<'_, I> {
             }
         }
         // Publish first, then end: nothing is published for a standing job that has ended.
-        let is_used_up = order.runs >= bounds.runs;
+        let is_used_up = standing.runs >= bounds.runs;
         if is_used_up || is_late {
-            set_problem(cx, order, problem).await?;
+            set_problem(cx, standing, problem).await?;
             if is_pending {
                 return Ok(());
             }
             let end = if is_used_up {
-                OrderEnd::Runs
+                StandingJobEnd::Runs
             } else {
-                OrderEnd::Until
+                StandingJobEnd::Until
             };
-            cx.store.order_end(cx.lease, id, end, None).await?;
+            cx.store.standing_end(cx.lease, id, end, None).await?;
             return Ok(());
         }
-        match begin_next(cx, order, &signed).await? {
+        match begin_next(cx, standing, &signed).await? {
             Next::Nothing => {}
             Next::Begun(run) => {
                 problem = None;
-                self.going.insert(run.job.id, order.order.reads.clone());
-                tell(cx, &order.order.reads, &run).await?;
+                self.going.insert(run.job.id, standing.posted.reads.clone());
+                tell(cx, &standing.posted.reads, &run).await?;
             }
             Next::Blocked(why) => problem = Some(why),
         }
-        set_problem(cx, order, problem).await
+        set_problem(cx, standing, problem).await
     }
 
     /// Tells readers of sources about runs that have ended.
@@ -178,12 +185,12 @@ async fn tell(
 
 async fn set_problem(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
-    problem: Option<OrderProblem>,
+    standing: &StandingJobRecord,
+    problem: Option<StandingJobProblem>,
 ) -> Result<(), ApiError> {
-    if problem != order.problem {
-        let id = order.order.id;
-        let set = cx.store.order_problem(cx.lease, id, problem.as_ref());
+    if problem != standing.problem {
+        let id = standing.posted.id;
+        let set = cx.store.standing_problem(cx.lease, id, problem.as_ref());
         set.await?;
     }
     Ok(())
@@ -208,7 +215,7 @@ pub(super) fn words(error: ApiError) -> Result<String, ApiError> {
     }
 }
 
-fn note_failure(id: OrderId, stepped: Result<(), ApiError>, has_failed: &mut bool) {
+fn note_failure(id: StandingJobId, stepped: Result<(), ApiError>, has_failed: &mut bool) {
     match stepped {
         Ok(()) => *has_failed = false,
         Err(ApiError::Refused(refusal)) => {

@@ -10,20 +10,20 @@ use tokio::sync::{Notify, broadcast};
 const MAX_WAITING: usize = 256;
 
 #[derive(Debug)]
-pub(crate) struct OrderNews {
+pub(crate) struct Notifier {
     posted: Notify,
-    runs: broadcast::Sender<RunNews>,
+    runs: broadcast::Sender<RunNotice>,
 }
 
 /// A run that has begun or ended.
 #[derive(Debug, Clone)]
-struct RunNews {
+struct RunNotice {
     /// Name of the source that it reads.
     source: String,
     event: SourceEvent,
 }
 
-impl Default for OrderNews {
+impl Default for Notifier {
     fn default() -> Self {
         let (runs, _) = broadcast::channel(MAX_WAITING);
         Self {
@@ -33,7 +33,7 @@ impl Default for OrderNews {
     }
 }
 
-impl OrderNews {
+impl Notifier {
     /// Wakes the engine for a standing job that was posted.
     pub(crate) fn wake(&self) {
         self.posted.notify_one();
@@ -47,7 +47,7 @@ impl OrderNews {
     /// Tells the readers of this source about a run.
     pub(super) fn tell(&self, source: &str, event: SourceEvent) {
         // It fails if nobody follows any source.
-        let _ = self.runs.send(RunNews {
+        let _ = self.runs.send(RunNotice {
             source: source.to_owned(),
             event,
         });
@@ -66,7 +66,7 @@ impl OrderNews {
 #[derive(Debug)]
 pub(crate) struct RunEvents {
     source: String,
-    runs: broadcast::Receiver<RunNews>,
+    runs: broadcast::Receiver<RunNotice>,
 }
 
 impl RunEvents {
@@ -74,7 +74,7 @@ impl RunEvents {
     pub(crate) async fn next(&mut self) -> SourceEvent {
         loop {
             match self.runs.recv().await {
-                Ok(news) if news.source == self.source => return news.event,
+                Ok(notice) if notice.source == self.source => return notice.event,
                 Ok(_) | Err(RecvError::Lagged(_)) => {}
                 Err(RecvError::Closed) => pending::<()>().await,
             }
@@ -95,11 +95,11 @@ mod tests {
             version,
             state: JobState::Running,
         };
-        let news = OrderNews::default();
-        news.tell("logs", run(1));
-        let mut events = news.follow("logs");
-        news.tell("other", run(2));
-        news.tell("logs", run(3));
+        let notifier = Notifier::default();
+        notifier.tell("logs", run(1));
+        let mut events = notifier.follow("logs");
+        notifier.tell("other", run(2));
+        notifier.tell("logs", run(3));
         assert_eq!(events.next().await, run(3));
     }
 }

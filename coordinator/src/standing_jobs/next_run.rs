@@ -3,15 +3,15 @@
 use super::engine::words;
 use super::writer::{conflict, successor};
 use super::{Context, Intake};
-use crate::store::{JobRecord, JobStage, OrderRecord, VersionRecord, WhichSource};
+use crate::store::{JobRecord, JobStage, StandingJobRecord, VersionRecord, WhichSource};
 use server::problem::ApiError;
-use shared::api::orders::OrderProblem;
+use shared::api::standing_jobs::StandingJobProblem;
 use shared::job::split::SplitSpec;
 use shared::job::{Job, SignedJob};
-use shared::order::{Run, SignedOrder};
 use shared::program::function::mistakes_header;
 use shared::program::manifest::Manifest;
 use shared::source::Source;
+use shared::standing_job::{Run, SignedStandingJob};
 
 /// What came next for a standing job.
 #[derive(Debug)]
@@ -20,50 +20,50 @@ pub(super) enum Next {
     Nothing,
     Begun(Box<JobRecord>),
     /// The newest version cannot be run.
-    Blocked(OrderProblem),
+    Blocked(StandingJobProblem),
 }
 
 /// Runs the newest version, if it is newer than that of the last run.
 pub(super) async fn begin_next(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
-    signed: &SignedOrder,
+    standing: &StandingJobRecord,
+    signed: &SignedStandingJob,
 ) -> Result<Next, ApiError> {
-    if successor(cx.store, order).await?.is_some() {
+    if successor(cx.store, standing).await?.is_some() {
         return Ok(Next::Nothing);
     }
-    if let Some(name) = &order.order.publishes
+    if let Some(name) = &standing.posted.publishes
         && let Some(outputs) = cx.store.source_find(WhichSource::Newest(name)).await?
         && let Some(detail) = conflict(cx.store, signed, &outputs).await?
     {
-        return Ok(Next::Blocked(OrderProblem::NotPublished { detail }));
+        return Ok(Next::Blocked(StandingJobProblem::NotPublished { detail }));
     }
-    let newest = WhichSource::Newest(&order.order.reads);
+    let newest = WhichSource::Newest(&standing.posted.reads);
     let newest = cx.store.source_find(newest).await?;
     let Some(newest) = newest.filter(VersionRecord::is_kept) else {
-        return Ok(Next::Blocked(OrderProblem::NoVersion));
+        return Ok(Next::Blocked(StandingJobProblem::NoVersion));
     };
     // The version may be from after the end. Then the next round ends the standing job.
-    let is_late = cx.hub.time().now() >= signed.order().until_ms;
-    if is_late || newest.source.version <= order.last_version {
+    let is_late = cx.hub.time().now() >= signed.standing_job().until_ms;
+    if is_late || newest.source.version <= standing.last_version {
         return Ok(Next::Nothing);
     }
-    if let Some(problem) = check(cx, &signed.order().job, &newest).await? {
+    if let Some(problem) = check(cx, &signed.standing_job().job, &newest).await? {
         return Ok(Next::Blocked(problem));
     }
     let run = Run {
         source: newest.id,
         task_count: newest.source.chunk_count,
         input_root: newest.source.root,
-        order: signed.clone(),
+        standing: signed.clone(),
     };
     let run = SignedJob::of_run(run).map_err(ApiError::internal)?;
     // It is there already if the coordinator was killed after this, or if the run was refused.
     if cx.store.job_get(run.id()).await?.is_none()
-        && let Err(error) = cx.intake.record_run(&run, order, newest.id).await
+        && let Err(error) = cx.intake.record_run(&run, standing, newest.id).await
     {
         let detail = words(error)?;
-        return Ok(Next::Blocked(OrderProblem::Submitter { detail }));
+        return Ok(Next::Blocked(StandingJobProblem::Submitter { detail }));
     }
     let recorded = cx.store.job_get(run.id()).await?;
     let recorded = recorded.ok_or_else(|| ApiError::not_found("job"))?;
@@ -75,7 +75,7 @@ pub(super) async fn begin_next(
     if begun.stage.state().has_ended() {
         let detail = begun.reason.unwrap_or_default();
         let detail = format!("its run over the newest version was stopped: {detail}");
-        return Ok(Next::Blocked(OrderProblem::Submitter { detail }));
+        return Ok(Next::Blocked(StandingJobProblem::Submitter { detail }));
     }
     Ok(Next::Begun(Box::new(begun)))
 }
@@ -85,14 +85,14 @@ async fn check(
     cx: &Context<'_, impl Intake>,
     job: &Job,
     newest: &VersionRecord,
-) -> Result<Option<OrderProblem>, ApiError> {
+) -> Result<Option<StandingJobProblem>, ApiError> {
     let (found, most) = (newest.source.chunk_count, job.task_count);
     if found > most {
-        return Ok(Some(OrderProblem::TooManyTasks { found, most }));
+        return Ok(Some(StandingJobProblem::TooManyTasks { found, most }));
     }
     let name = &newest.source.name;
     if !cx.intake.may_read(name, job.submitter_key).await? {
-        return Ok(Some(OrderProblem::MayNotRead));
+        return Ok(Some(StandingJobProblem::MayNotRead));
     }
     let program = cx
         .store
@@ -100,7 +100,7 @@ async fn check(
     let program = program.await?;
     let Some(program) = program.filter(|one| one.refused.is_none() && one.withdrawn.is_none())
     else {
-        return Ok(Some(OrderProblem::ProgramWithdrawn));
+        return Ok(Some(StandingJobProblem::ProgramWithdrawn));
     };
     let manifest = Manifest::parse(&program.manifest).map_err(ApiError::internal)?;
     if !would_misread(cx, job, &manifest, &newest.source).await? {
@@ -110,7 +110,7 @@ async fn check(
     let detail = format!(
         "{label} is cut as {split}, which this standing job would misread; cut the data as before, or post a new one"
     );
-    Ok(Some(OrderProblem::NotPublished { detail }))
+    Ok(Some(StandingJobProblem::NotPublished { detail }))
 }
 
 /// Whether the owner has changed the split to one that the job was not signed for. For example,
@@ -140,7 +140,7 @@ async fn would_misread(
 pub(super) async fn start(
     cx: &Context<'_, impl Intake>,
     run: &JobRecord,
-) -> Result<Option<OrderProblem>, ApiError> {
+) -> Result<Option<StandingJobProblem>, ApiError> {
     if run.stage != JobStage::Uploading {
         return Ok(None);
     }
@@ -150,5 +150,5 @@ pub(super) async fn start(
         return Ok(None);
     }
     let detail = "its common file is not here any longer: upload it again".to_owned();
-    Ok(Some(OrderProblem::Submitter { detail }))
+    Ok(Some(StandingJobProblem::Submitter { detail }))
 }

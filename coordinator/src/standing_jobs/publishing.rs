@@ -1,20 +1,21 @@
-//! Publishes the outputs of a run as the next version of a source (LEDGER.md section 2, Publ).
+//! Publishes the outputs of a run as the next version of a source (LEDGER.md section 2,
+//! PublishedOutputs).
 
 use super::engine::words;
 use super::writer::conflict;
 use super::{Context, Intake, is_unpublished};
 use crate::store::{
-    BlobInfo, INLINE_BYTES, JobRecord, JobStage, OrderRecord, PublishedRun, StoreError,
+    BlobInfo, INLINE_BYTES, JobRecord, JobStage, PublishedRun, StandingJobRecord, StoreError,
     VersionRecord, WhichSource,
 };
 use server::problem::ApiError;
-use shared::api::orders::OrderProblem;
 use shared::api::problem::ProblemCode;
+use shared::api::standing_jobs::StandingJobProblem;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, Digest, JobId, SourceId, SubmitterKey};
 use shared::job::leaf::{Leaf, input_root};
-use shared::order::{Publication, SignedOrder};
 use shared::source::bytes_of;
+use shared::standing_job::{PublishedOutputs, SignedStandingJob};
 use std::collections::BTreeMap;
 
 /// Time between two attempts to publish the same outputs, ms. Each reads all of them.
@@ -33,8 +34,8 @@ pub(super) enum Published {
     /// They are on their way to the ledger.
     Later,
     /// They are not published, but the standing job may still publish something. It must not end.
-    Pending(OrderProblem),
-    Failed(OrderProblem),
+    Pending(StandingJobProblem),
+    Failed(StandingJobProblem),
 }
 
 /// What was tried for a standing job.
@@ -55,29 +56,29 @@ struct RunAttempts {
     /// A version that the storage nodes refused. It is not sent again.
     refused: Option<SourceId>,
     /// Why the last attempt failed, and when to try again by the steady clock, ms.
-    failed: Option<(OrderProblem, u64)>,
+    failed: Option<(StandingJobProblem, u64)>,
 }
 
 /// Publishes the outputs of the newest run, which has ended. If it has none to publish, readers
 /// still get those of an earlier run, so corrections of that run are published.
 pub(super) async fn publish(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
-    signed: &SignedOrder,
+    standing: &StandingJobRecord,
+    signed: &SignedStandingJob,
     newest: &JobRecord,
     attempts: &mut Attempts,
 ) -> Result<Published, ApiError> {
-    let problem = match publish_run(cx, order, signed, newest, &mut attempts.newest).await? {
+    let problem = match publish_run(cx, standing, signed, newest, &mut attempts.newest).await? {
         Published::Failed(problem) => problem,
         other => return Ok(other),
     };
     let mut is_pending = is_retried(cx, newest, &problem);
-    if let Some(last) = order.published
+    if let Some(last) = standing.published
         && last.job != newest.job.id
         && let Some(earlier) = cx.store.job_get(last.job).await?
     {
         if earlier.stage.state().has_ended() {
-            match publish_run(cx, order, signed, &earlier, &mut attempts.earlier).await? {
+            match publish_run(cx, standing, signed, &earlier, &mut attempts.earlier).await? {
                 Published::Settled => {}
                 Published::Later => return Ok(Published::Later),
                 Published::Pending(why) | Published::Failed(why) => {
@@ -96,29 +97,33 @@ pub(super) async fn publish(
 }
 
 /// Whether the standing job waits for another attempt to publish the outputs of this run.
-fn is_retried(cx: &Context<'_, impl Intake>, run: &JobRecord, problem: &OrderProblem) -> bool {
+fn is_retried(
+    cx: &Context<'_, impl Intake>,
+    run: &JobRecord,
+    problem: &StandingJobProblem,
+) -> bool {
     let ended = run.ended_at_ms.unwrap_or(run.job.created_at_ms);
-    matches!(problem, OrderProblem::NotPublished { .. })
+    matches!(problem, StandingJobProblem::NotPublished { .. })
         && cx.hub.time().now() < ended.plus(PENDING_MS)
 }
 
 /// Publishes the outputs of an ended run, unless that was done before.
 async fn publish_run(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
-    signed: &SignedOrder,
+    standing: &StandingJobRecord,
+    signed: &SignedStandingJob,
     run: &JobRecord,
     attempts: &mut RunAttempts,
 ) -> Result<Published, ApiError> {
     if run.stage != JobStage::Complete {
-        return Ok(Published::Failed(OrderProblem::RunUnfinished));
+        return Ok(Published::Failed(StandingJobProblem::RunUnfinished));
     }
-    if !is_unpublished(order, run) {
+    if !is_unpublished(standing, run) {
         return Ok(Published::Settled);
     }
     if run.failed > 0 {
         let tasks = run.failed;
-        return Ok(Published::Failed(OrderProblem::Failed { tasks }));
+        return Ok(Published::Failed(StandingJobProblem::Failed { tasks }));
     }
     let of = Some((run.job.id, run.taken_back));
     if attempts.of != of {
@@ -129,7 +134,7 @@ async fn publish_run(
     }
     if let Some(sent) = attempts.sent {
         if let Some(version) = cx.store.source_find(WhichSource::Id(sent)).await? {
-            settle(cx, order, run, Some(&version), version.source.root).await?;
+            settle(cx, standing, run, Some(&version), version.source.root).await?;
             return Ok(Published::Settled);
         }
         // A version that was refused is forgotten with the list of its chunks.
@@ -146,7 +151,7 @@ async fn publish_run(
         return Ok(Published::Failed(problem.clone()));
     }
     let outputs = cx.intake.outputs(run.job.id).await?;
-    match attempt(cx, order, signed, run, &outputs, attempts.refused).await {
+    match attempt(cx, standing, signed, run, &outputs, attempts.refused).await {
         Ok(None) => Ok(Published::Settled),
         Ok(sent) => {
             attempts.sent = sent;
@@ -154,7 +159,7 @@ async fn publish_run(
         }
         Err(error) => {
             let detail = words(error)?;
-            let problem = OrderProblem::NotPublished { detail };
+            let problem = StandingJobProblem::NotPublished { detail };
             attempts.failed = Some((problem.clone(), now.saturating_add(AGAIN_MS)));
             Ok(Published::Failed(problem))
         }
@@ -165,33 +170,33 @@ async fn publish_run(
 /// there is nothing new to publish. Fails with what its submitter can do.
 async fn attempt(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
-    signed: &SignedOrder,
+    standing: &StandingJobRecord,
+    signed: &SignedStandingJob,
     run: &JobRecord,
     outputs: &[Leaf],
     refused: Option<SourceId>,
 ) -> Result<Option<SourceId>, ApiError> {
-    let name = order.order.publishes.as_deref().unwrap_or_default();
+    let name = standing.posted.publishes.as_deref().unwrap_or_default();
     let newest = cx.store.source_find(WhichSource::Newest(name)).await?;
     let newest = newest.as_ref();
     // There are at most as many as a version has chunks, so this takes milliseconds.
     let root = input_root(outputs.iter().copied());
     if let Some(newest) = newest
-        && is_superseded(cx, order, run, newest).await?
+        && is_superseded(cx, standing, run, newest).await?
     {
-        settle(cx, order, run, None, root).await?;
+        settle(cx, standing, run, None, root).await?;
         return Ok(None);
     }
     // Readers reduce a version with the function of the job that made it. So equal outputs of
     // another job may give another result.
     let is_newest = match newest {
-        Some(newest) if newest.source.root == root => has_made(cx, order, newest).await?,
+        Some(newest) if newest.source.root == root => has_made(cx, standing, newest).await?,
         _ => false,
     };
     // The ledger has the same outputs of one run only once.
     let was_published = |last: PublishedRun| (last.job, last.root) == (run.job.id, root);
-    if is_newest || order.published.is_some_and(was_published) {
-        settle(cx, order, run, newest, root).await?;
+    if is_newest || standing.published.is_some_and(was_published) {
+        settle(cx, standing, run, newest, root).await?;
         return Ok(None);
     }
     let invalid = |detail| ApiError::new(ProblemCode::SourceInvalid, detail);
@@ -205,14 +210,14 @@ async fn attempt(
     {
         return Err(invalid(detail));
     }
-    let publication = Publication {
+    let publication = PublishedOutputs {
         version: newest.map_or(1, |newest| newest.newest.saturating_add(1)),
         before: newest.map(|newest| newest.id),
         made_by: run.job.id,
         chunk_count: u32::try_from(outputs.len()).unwrap_or(u32::MAX),
         bytes: bytes_of(outputs),
         root,
-        order: signed.clone(),
+        standing: signed.clone(),
     };
     let source = publication.source();
     let source = source.map_err(|error| invalid(error.to_string()))?;
@@ -232,7 +237,7 @@ async fn attempt(
 /// has renewed this one.
 async fn is_superseded(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
+    standing: &StandingJobRecord,
     run: &JobRecord,
     newest: &VersionRecord,
 ) -> Result<bool, ApiError> {
@@ -242,20 +247,20 @@ async fn is_superseded(
     }
     // A correction replaces only the version that has the wrong outputs. Another run may have made
     // that version, if their outputs were equal.
-    if let Some(last) = order.published.filter(|last| last.job == run.job.id) {
+    if let Some(last) = standing.published.filter(|last| last.job == run.job.id) {
         return Ok(last.version != newest.source.version);
     }
     let Some(made_by) = made_by else {
         return Ok(false);
     };
     let maker = cx.store.job_get(made_by).await?;
-    Ok(maker.is_some_and(|maker| maker.order.is_some() && maker.num > run.num))
+    Ok(maker.is_some_and(|maker| maker.standing.is_some() && maker.num > run.num))
 }
 
 /// Notes that this version has the outputs of the run; `None` if they are superseded.
 async fn settle(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
+    standing: &StandingJobRecord,
     run: &JobRecord,
     version: Option<&VersionRecord>,
     root: Digest,
@@ -266,22 +271,22 @@ async fn settle(
         root,
         taken_back: run.taken_back,
     };
-    let id = order.order.id;
-    let noted = cx.store.order_published(cx.lease, id, published);
+    let id = standing.posted.id;
+    let noted = cx.store.standing_published(cx.lease, id, published);
     Ok(noted.await?)
 }
 
 /// Whether a run of this standing job has made the version.
 async fn has_made(
     cx: &Context<'_, impl Intake>,
-    order: &OrderRecord,
+    standing: &StandingJobRecord,
     version: &VersionRecord,
 ) -> Result<bool, ApiError> {
     let Some(job) = version.source.made_by else {
         return Ok(false);
     };
     let job = cx.store.job_get(job).await?;
-    Ok(job.is_some_and(|job| job.order == Some(order.order.id)))
+    Ok(job.is_some_and(|job| job.standing == Some(standing.posted.id)))
 }
 
 /// Makes those outputs uploads of the submitter that no earlier version has.

@@ -1,36 +1,36 @@
 //! Which standing job may publish a source: only the newest one, and none that would undo what the
 //! owner has decided since signing it.
 
-use crate::store::{OrderRecord, Store, VersionRecord, WhichSource};
+use crate::store::{StandingJobRecord, Store, VersionRecord, WhichSource};
 use server::problem::ApiError;
-use shared::ids::{OrderId, SubmitterKey};
-use shared::order::{PublishedAs, SignedOrder};
+use shared::ids::{StandingJobId, SubmitterKey};
+use shared::standing_job::{PublishedAs, SignedStandingJob};
 
 /// The newer standing job that has taken over the source which `old` publishes.
 pub(crate) async fn successor(
     store: &Store,
-    old: &OrderRecord,
-) -> Result<Option<OrderId>, ApiError> {
-    let Some(name) = &old.order.publishes else {
+    old: &StandingJobRecord,
+) -> Result<Option<StandingJobId>, ApiError> {
+    let Some(name) = &old.posted.publishes else {
         return Ok(None);
     };
-    let writer = store.order_writing(name, old.order.submitter_key, None);
+    let writer = store.standing_writing(name, old.posted.submitter_key, None);
     let writer = writer.await?.filter(|writer| writer.num > old.num);
-    Ok(writer.map(|writer| writer.order.id))
+    Ok(writer.map(|writer| writer.posted.id))
 }
 
 /// What a version of this standing job would undo, in words. Reach and `keep` of the newest version
 /// apply to all versions.
 pub(crate) async fn conflict(
     store: &Store,
-    signed: &SignedOrder,
+    signed: &SignedStandingJob,
     newest: &VersionRecord,
 ) -> Result<Option<String>, ApiError> {
-    let Some(published) = &signed.order().publishes else {
+    let Some(published) = &signed.standing_job().publishes else {
         return Ok(None);
     };
     let allowed = published.within(&newest.source);
-    if allowed == *published || !store.order_precedes(signed.id(), newest.id).await? {
+    if allowed == *published || !store.standing_precedes(signed.id(), newest.id).await? {
         return Ok(None);
     }
     let what = if allowed.reach == published.reach {
@@ -50,27 +50,27 @@ pub(crate) async fn repeated_conflict(
     store: &Store,
     new: &PublishedAs,
     key: SubmitterKey,
-) -> Result<Option<OrderId>, ApiError> {
+) -> Result<Option<StandingJobId>, ApiError> {
     let newest = store.source_find(WhichSource::Newest(&new.name)).await?;
     let Some(newest) = newest.filter(|newest| new.within(&newest.source) != *new) else {
         return Ok(None);
     };
-    let Some(old) = store.order_writing(&new.name, key, None).await? else {
+    let Some(old) = store.standing_writing(&new.name, key, None).await? else {
         return Ok(None);
     };
-    let old = SignedOrder::read(&old.order.signed).map_err(ApiError::internal)?;
+    let old = SignedStandingJob::read(&old.posted.signed).map_err(ApiError::internal)?;
     Ok(conflict(store, &old, &newest).await?.map(|_| old.id()))
 }
 
 /// The standing job from which `new` takes over, unless that has ended.
 pub(crate) async fn replaced(
     store: &Store,
-    new: &OrderRecord,
-) -> Result<Option<OrderId>, ApiError> {
-    let Some(name) = &new.order.publishes else {
+    new: &StandingJobRecord,
+) -> Result<Option<StandingJobId>, ApiError> {
+    let Some(name) = &new.posted.publishes else {
         return Ok(None);
     };
-    let old = store.order_writing(name, new.order.submitter_key, Some(new.num));
+    let old = store.standing_writing(name, new.posted.submitter_key, Some(new.num));
     let old = old.await?.filter(|old| old.end.is_none());
-    Ok(old.map(|old| old.order.id))
+    Ok(old.map(|old| old.posted.id))
 }

@@ -46,7 +46,7 @@ pub struct BlobInfo {
 }
 
 /// Location of a blob's bytes.
-enum Place {
+enum BlobLocation {
     Row(Vec<u8>),
     /// Id of the upload that wrote the pieces, and the blob's length.
     Pieces(Vec<u8>, u64),
@@ -145,16 +145,16 @@ impl Store {
         Ok(query.fetch_optional(&self.reader).await?.is_some())
     }
 
-    async fn place(&self, sha256: Digest) -> Result<Place> {
+    async fn place(&self, sha256: Digest) -> Result<BlobLocation> {
         if sha256 == Digest::of(&[]) {
-            return Ok(Place::Row(Vec::new()));
+            return Ok(BlobLocation::Row(Vec::new()));
         }
         let query = sqlx::query(PLACE).bind(&sha256.0[..]);
         let row = query.fetch_optional(&self.reader).await?;
         let row = row.ok_or(StoreError::BlobGone(sha256))?;
         match (row.bytes_or_null("body")?, row.bytes_or_null("upload_id")?) {
-            (Some(body), _) => Ok(Place::Row(body)),
-            (None, Some(upload)) => Ok(Place::Pieces(upload, row.number("len")?)),
+            (Some(body), _) => Ok(BlobLocation::Row(body)),
+            (None, Some(upload)) => Ok(BlobLocation::Pieces(upload, row.number("len")?)),
             (None, None) => Err(StoreError::Corrupt("blobs.body")),
         }
     }
@@ -307,8 +307,8 @@ impl Reading {
             Self::End => return Ok(None),
             Self::Piece(pieces) => pieces,
             Self::Begin(sha256) => match store.place(sha256).await? {
-                Place::Row(body) => return Ok(Some((body.into(), Self::End))),
-                Place::Pieces(upload, left) => Pieces {
+                BlobLocation::Row(body) => return Ok(Some((body.into(), Self::End))),
+                BlobLocation::Pieces(upload, left) => Pieces {
                     sha256,
                     upload,
                     n: 0,

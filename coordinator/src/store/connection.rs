@@ -22,7 +22,7 @@ const ACQUIRE: Duration = Duration::from_secs(5);
 
 /// Timeouts for PostgreSQL. SQLite is a file and needs none; `busy_timeout` limits its locks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Patience {
+pub struct Timeouts {
     /// Until a statement answers or returns its next row. PostgreSQL ends statements after 30 s
     /// itself, so a longer silence means that the server is gone.
     pub statement: Duration,
@@ -30,7 +30,7 @@ pub struct Patience {
     pub ping: Duration,
 }
 
-impl Default for Patience {
+impl Default for Timeouts {
     fn default() -> Self {
         Self {
             statement: Duration::from_secs(40),
@@ -91,9 +91,9 @@ impl Pool {
     pub(super) fn postgres(
         options: AnyConnectOptions,
         connections: u32,
-        patience: Patience,
+        timeouts: Timeouts,
     ) -> Self {
-        let Patience { statement, ping } = patience;
+        let Timeouts { statement, ping } = timeouts;
         let pool = AnyPoolOptions::new()
             .max_connections(connections)
             .acquire_timeout(ACQUIRE)

@@ -58,7 +58,8 @@ pub struct DecisionRecord {
     /// Why there is no certificate, in words.
     pub failure: Option<String>,
     pub decided_at_ms: UnixMs,
-    /// Ledger index of its entry, once stored. For a result that was taken, that of the Same.
+    /// Ledger index of its entry, once stored. For a result that was taken, that of the Reuse
+    /// entry.
     pub index: Option<u64>,
     /// The encoded Cert or Fail. For a result that was taken, the Cert of the earlier job.
     pub entry: Vec<u8>,

@@ -10,16 +10,17 @@ pub struct StoreMetrics {
     pub jobs: Vec<(String, u64)>,
     /// Number of results that were taken from earlier jobs.
     pub taken_results: u64,
-    /// Number of standing jobs by state, with the words of [`shared::api::orders::OrderState`].
-    pub orders: Vec<(String, u64)>,
+    /// Number of standing jobs by state, with the words of
+    /// [`shared::api::standing_jobs::StandingJobState`].
+    pub standing_jobs: Vec<(String, u64)>,
     pub database_bytes: u64,
-    /// Nodes that were ever banned. Their standing says until when.
+    /// Nodes that were ever banned. Their reputation says until when.
     pub once_banned: Vec<NodeRow>,
 }
 
 const JOBS: &str = "SELECT state, COUNT(*) AS jobs FROM jobs WHERE state <> 'receiving' GROUP BY state ORDER BY state";
 const TAKEN: &str = "SELECT CAST(COALESCE(SUM(taken), 0) AS BIGINT) AS taken FROM hours";
-const ORDERS: &str = "SELECT s.state, COUNT(*) AS orders FROM (SELECT CASE \
+const STANDING_JOBS: &str = "SELECT s.state, COUNT(*) AS orders FROM (SELECT CASE \
      WHEN o.state IN ('uploading', 'recording') THEN 'recording' WHEN o.state <> 'open' THEN 'ended' \
      WHEN EXISTS (SELECT 1 FROM jobs j WHERE j.order_id = o.id \
      AND j.state IN ('uploading', 'recording', 'running', 'closing')) THEN 'running' \
@@ -40,14 +41,14 @@ impl Store {
             .iter()
             .map(|row| Ok((row.string("state")?, row.number("jobs")?)));
         let taken = sqlx::query(TAKEN).fetch_one(&self.reader).await?;
-        let orders = sqlx::query(ORDERS).fetch_all(&self.reader).await?;
-        let orders = orders
+        let standing_jobs = sqlx::query(STANDING_JOBS).fetch_all(&self.reader).await?;
+        let standing_jobs = standing_jobs
             .iter()
             .map(|row| Ok((row.string("state")?, row.number("orders")?)));
         Ok(StoreMetrics {
             jobs: jobs.collect::<Result<_>>()?,
             taken_results: taken.number("taken")?,
-            orders: orders.collect::<Result<_>>()?,
+            standing_jobs: standing_jobs.collect::<Result<_>>()?,
             database_bytes: size.number("bytes")?,
             once_banned: node::once_banned(&self.reader).await?,
         })

@@ -99,11 +99,11 @@ const DELETE_BLOB: &str = "DELETE FROM blobs WHERE sha256 = $1 AND stored_at_ms 
      AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = blobs.sha256) \
      AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.manifest_sha256 = blobs.sha256) RETURNING upload_id";
 const DELETE_PIECES: &str = "DELETE FROM uploads WHERE id = $1";
-/// Age at which events of sources and wishes to read them are deleted, in ms.
-const NEWS_MS: u64 = 30 * DAY_MS;
+/// Age at which events of sources and requests to read them are deleted, in ms.
+const EVENTS_MS: u64 = 30 * DAY_MS;
 const SOURCE_EVENTS: &str = "DELETE FROM source_events WHERE at_ms < $1 AND num IN \
      (SELECT num FROM source_events WHERE at_ms < $1 LIMIT $2)";
-const SOURCE_WISHES: &str = "DELETE FROM source_wishes WHERE asked_at_ms < $1 AND (source, reader_key) IN \
+const ACCESS_REQUESTS: &str = "DELETE FROM source_wishes WHERE asked_at_ms < $1 AND (source, reader_key) IN \
      (SELECT source, reader_key FROM source_wishes WHERE asked_at_ms < $1 LIMIT $2)";
 
 impl Store {
@@ -128,8 +128,8 @@ impl Store {
         let jobs = self.forget_blobs_of_jobs_ended_before(kept).await?;
         self.forget_results(now, keep_days).await?;
         self.forget_waiting_sources(ago(DAY_MS)).await?;
-        for sql in [SOURCE_EVENTS, SOURCE_WISHES] {
-            self.delete_before(sql, ago(NEWS_MS), AT_ONCE).await?;
+        for sql in [SOURCE_EVENTS, ACCESS_REQUESTS] {
+            self.delete_before(sql, ago(EVENTS_MS), AT_ONCE).await?;
         }
         for sql in [DISOWN_PUBLISHED, DISOWN] {
             self.delete_before(sql, hour, AT_ONCE).await?;

@@ -3,9 +3,9 @@
 //! A job has ended once its Done is stored on the ledger.
 
 pub(super) mod blobs;
-pub(super) mod face;
 pub(super) mod helpers;
 pub(super) mod link;
+pub(super) mod listing;
 mod read;
 mod stage;
 
@@ -17,8 +17,8 @@ use blobs::{BlobRole, BlobUse};
 pub use read::SubsetRecord;
 use shared::api::events::JobEvent;
 use shared::api::jobs::{JobState, ReuseView, TaskCounts};
-use shared::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
-use shared::job::{order_of, read_job};
+use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
+use shared::job::{read_job, standing_job_of};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
 pub use stage::JobStage;
@@ -151,7 +151,7 @@ pub struct JobRecord {
     /// Results that were there already, once that is known.
     pub reuse: Option<ReuseView>,
     /// The standing job of which it is a run.
-    pub order: Option<OrderId>,
+    pub standing: Option<StandingJobId>,
 }
 
 impl JobRecord {
@@ -219,7 +219,7 @@ impl Store {
             .bind(at(job.deadline_ms))
             .bind(job.lasts_ms.map(big))
             .bind(computation)
-            .bind(order_of(&job.signed).map(|order| order.0.to_vec()));
+            .bind(standing_job_of(&job.signed).map(|standing| standing.0.to_vec()));
         add.execute(&self.writer).await?;
         let find = sqlx::query(NUM).bind(&id.0[..]);
         let row = find.fetch_one(&self.writer).await?;

@@ -9,7 +9,7 @@ mod policy;
 pub(super) mod queue;
 mod read;
 mod refused;
-mod same;
+mod reuse;
 mod stored;
 mod taken;
 mod unsealed;
@@ -50,11 +50,11 @@ pub enum EntryKind {
     /// Lets keys read a source.
     Grant,
     /// Tasks that take the results of an earlier job.
-    Same,
+    Reuse,
     /// A standing job.
-    Order,
+    StandingJob,
     /// The end of a standing job.
-    OrderDone,
+    StandingJobDone,
 }
 
 impl EntryKind {
@@ -71,9 +71,9 @@ impl EntryKind {
         Self::Void,
         Self::Source,
         Self::Grant,
-        Self::Same,
-        Self::Order,
-        Self::OrderDone,
+        Self::Reuse,
+        Self::StandingJob,
+        Self::StandingJobDone,
     ];
 
     const fn number(self) -> i64 {

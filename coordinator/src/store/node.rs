@@ -1,4 +1,4 @@
-//! Volunteer nodes: their counters, their standing, and the reasons of bans.
+//! Volunteer nodes: their counters, their reputation, and the reasons of bans.
 //!
 //! Idle nodes that have earned nothing are deleted: anyone can make any number of keys, and each
 //! one that joins gets a row.
@@ -39,8 +39,8 @@ pub struct NodeDelta {
     pub node_key: NodeKey,
     /// Added to its counters.
     pub add: NodeRecord,
-    /// The new standing if it has changed, encoded by the scheduler.
-    pub standing: Option<String>,
+    /// The new reputation if it has changed, encoded by the scheduler.
+    pub reputation: Option<String>,
     /// Set if the node was banned since the last commit.
     pub ban_reason: Option<String>,
 }
@@ -57,8 +57,8 @@ pub struct NodeRow {
     pub agent: String,
     /// Counters of its assignments and votes.
     pub record: NodeRecord,
-    /// Its standing, encoded by the scheduler; `None` until it has earned something.
-    pub standing: Option<String>,
+    /// Its reputation, encoded by the scheduler; `None` until it has earned something.
+    pub reputation: Option<String>,
     /// Reason of the last ban.
     pub ban_reason: Option<String>,
     /// Its name, unless the operator hides it.
@@ -228,7 +228,7 @@ pub(super) async fn apply(tx: &mut Tx, deltas: &[NodeDelta], now: UnixMs) -> Res
                 query = query.bind(big(counter));
             }
             query = query
-                .bind(delta.standing.clone())
+                .bind(delta.reputation.clone())
                 .bind(delta.ban_reason.as_deref().map(text))
                 .bind((add.accepted > 0).then(|| hour_of(now)));
         }
@@ -259,8 +259,8 @@ impl NodeDelta {
         ] {
             *sum = sum.saturating_add(add);
         }
-        if later.standing.is_some() {
-            self.standing.clone_from(&later.standing);
+        if later.reputation.is_some() {
+            self.reputation.clone_from(&later.reputation);
         }
         if later.ban_reason.is_some() {
             self.ban_reason.clone_from(&later.ban_reason);
@@ -289,7 +289,7 @@ fn record(row: &AnyRow) -> Result<NodeRow> {
             expired: row.number("expired")?,
             credit: row.number("credit")?,
         },
-        standing: row.string_or_null("standing")?,
+        reputation: row.string_or_null("standing")?,
         ban_reason: row.string_or_null("ban_reason")?,
         name: row.string_or_null("name")?,
     })

@@ -85,8 +85,8 @@ const MODULE: &str =
 
 impl Store {
     /// Changes whenever a program was published or withdrawn.
-    pub fn program_news(&self) -> watch::Receiver<()> {
-        self.program_news.subscribe()
+    pub fn program_status(&self) -> watch::Receiver<()> {
+        self.program_status.subscribe()
     }
 
     /// Publishes a program and queues its Prog for the ledger. The modules, as uploaded and as it
@@ -126,7 +126,7 @@ impl Store {
             blob::put_inline(&mut tx, prog.manifest_sha256, manifest, now).await?;
             ledger::queue::add_program(&mut tx, &prog.name, &prog.version).await?;
             self.commit_queued(tx).await?;
-            self.program_news.send_replace(());
+            self.program_status.send_replace(());
             return Ok(ProgramAdded::New);
         }
         let known = sqlx::query(GET)
@@ -165,7 +165,7 @@ impl Store {
         let entry = signed.encode(chain);
         ledger::queue::add_withdraw(&mut tx, name, version, &entry).await?;
         self.commit_queued(tx).await?;
-        self.program_news.send_replace(());
+        self.program_status.send_replace(());
         Ok(true)
     }
 

@@ -1,4 +1,4 @@
-//! Results that later jobs of the same submitter take (LEDGER.md section 2, Same): what is known
+//! Results that later jobs of the same submitter take (LEDGER.md section 2, Reuse): what is known
 //! about a computation, and which tasks took what.
 //!
 //! A taken result is a row of `decisions` like any other, with the certificate of the earlier job.
@@ -12,7 +12,7 @@ use shared::api::jobs::ReuseView;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, DAY_MS, Digest, JobId, SubmitterKey, UnixMs};
 use shared::job::NotReused;
-use shared::ledger::entry::same::{Same, Taken};
+use shared::ledger::entry::reuse::{Reuse, Taken};
 use sqlx::any::AnyRow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -222,7 +222,7 @@ impl Store {
         rows.iter().map(|row| row.signed("num")).collect()
     }
 
-    /// Gives undecided tasks of a running job the results of earlier jobs, and queues Same entries
+    /// Gives undecided tasks of a running job the results of earlier jobs, and queues Reuse entries
     /// for them. `taken` ascends by task and has at most 16,384 tasks. Writes one `task.reused`
     /// event. Leaves out tasks that are decided by now and results that are void by now. Returns
     /// how many were taken.
@@ -235,7 +235,7 @@ impl Store {
     ) -> Result<u32> {
         // A job cannot take results from itself.
         let others = taken.iter().filter(|one| one.of_job != job);
-        let wanted = Same::of_tasks(job, others.copied());
+        let wanted = Reuse::of_tasks(job, others.copied());
         let mut tx = self.tx("results_take").await?;
         lease.check(&mut tx).await?;
         let Some(locked) = lock(&mut tx, job, &wanted).await? else {
@@ -255,23 +255,23 @@ impl Store {
         Ok(count)
     }
 
-    /// Takes the results that a Same on the ledger names, to rebuild a store. Outputs that no
-    /// storage node has are missing then. Returns `false` and changes nothing if one of the results
-    /// cannot be taken.
+    /// Takes the results that a Reuse entry on the ledger names, to rebuild a store. Outputs that
+    /// no storage node has are missing then. Returns `false` and changes nothing if one of the
+    /// results cannot be taken.
     pub(crate) async fn results_take_again(
         &self,
         lease: &Lease,
-        same: &Same,
+        reuse: &Reuse,
         now: UnixMs,
     ) -> Result<bool> {
-        let wanted = std::slice::from_ref(same);
+        let wanted = std::slice::from_ref(reuse);
         let mut tx = self.tx("results_take_again").await?;
         lease.check(&mut tx).await?;
-        let Some(locked) = lock(&mut tx, same.job_id, wanted).await? else {
+        let Some(locked) = lock(&mut tx, reuse.job_id, wanted).await? else {
             return Ok(false);
         };
         let (taken, _) = locked.take(&mut tx, wanted, &TAKE_AGAIN, now).await?;
-        if taken.len() as u64 != u64::from(same.task_count()) {
+        if taken.len() as u64 != u64::from(reuse.task_count()) {
             return Ok(false);
         }
         locked.record(&mut tx, taken, now).await?;
@@ -348,8 +348,11 @@ fn ranges(tail: &str) -> Batch {
 
 /// Locks the job with an event number for each task and one more. Returns `None` if it does not
 /// run.
-async fn lock(tx: &mut Tx, job: JobId, wanted: &[Same]) -> Result<Option<Taker>> {
-    let tasks: u64 = wanted.iter().map(|same| u64::from(same.task_count())).sum();
+async fn lock(tx: &mut Tx, job: JobId, wanted: &[Reuse]) -> Result<Option<Taker>> {
+    let tasks: u64 = wanted
+        .iter()
+        .map(|reuse| u64::from(reuse.task_count()))
+        .sum();
     let lock = sqlx::query(LOCK)
         .bind(&job.0[..])
         .bind(big(tasks.saturating_add(1)));
@@ -379,18 +382,18 @@ impl Taker {
     async fn take(
         &self,
         tx: &mut Tx,
-        wanted: &[Same],
+        wanted: &[Reuse],
         statement: &'static Batch,
         now: UnixMs,
     ) -> Result<(Vec<Taken>, BTreeSet<Digest>)> {
         let nums = nums(tx, wanted).await?;
         let mut seq = self.first_seq;
         let mut rows = Vec::new();
-        for same in wanted {
-            let Some(of_job) = nums.get(&same.of_job) else {
+        for reuse in wanted {
+            let Some(of_job) = nums.get(&reuse.of_job) else {
                 continue;
             };
-            for range in &same.ranges {
+            for range in &reuse.ranges {
                 rows.push((*of_job, *range, seq));
                 seq = seq.saturating_add(u64::from(range.count));
             }
@@ -427,7 +430,7 @@ impl Taker {
         Ok((taken, blobs))
     }
 
-    /// Counts the taken results, says so in an event, and queues their Same entries.
+    /// Counts the taken results, says so in an event, and queues their Reuse entries.
     async fn record(&self, tx: &mut Tx, taken: Vec<Taken>, now: UnixMs) -> Result<u32> {
         let count = u32::try_from(taken.len()).unwrap_or(u32::MAX);
         for sql in COPY_LOGS.into_iter().chain([HOLD]) {
@@ -438,20 +441,20 @@ impl Taker {
         add.execute(tx.conn()).await?;
         let reused = JobEvent::TaskReused { tasks: count };
         event::insert(tx, &[(self.num, self.last_seq, &reused)], now).await?;
-        for same in Same::of_tasks(self.id, taken) {
-            let body = same.encode(self.chain);
-            ledger::queue::add_same(tx, self.num, same.task_count(), &body).await?;
+        for reuse in Reuse::of_tasks(self.id, taken) {
+            let body = reuse.encode(self.chain);
+            ledger::queue::add_reuse(tx, self.num, reuse.task_count(), &body).await?;
         }
         Ok(count)
     }
 }
 
 /// Numbers of the earlier jobs. Unknown ones are left out.
-async fn nums(tx: &mut Tx, wanted: &[Same]) -> Result<BTreeMap<JobId, i64>> {
+async fn nums(tx: &mut Tx, wanted: &[Reuse]) -> Result<BTreeMap<JobId, i64>> {
     if wanted.is_empty() {
         return Ok(BTreeMap::new());
     }
-    let ids: Vec<Digest> = wanted.iter().map(|same| Digest(same.of_job.0)).collect();
+    let ids: Vec<Digest> = wanted.iter().map(|reuse| Digest(reuse.of_job.0)).collect();
     let query = sqlx::query(NUMS)
         .bind(concat(&ids))
         .bind(big(ids.len() as u64));

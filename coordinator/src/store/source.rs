@@ -6,8 +6,8 @@
 mod adding;
 mod chunks;
 mod copies;
+mod events;
 mod forgetting;
-mod news;
 pub(super) mod readers;
 mod reading;
 pub(super) mod recording;
@@ -17,6 +17,6 @@ mod tests;
 
 pub use adding::{NewVersion, SourceAdded};
 pub use copies::{CopyRecord, DifferentCopy};
-pub use news::{SourceEventBatch, SourceEventRecord};
+pub use events::{SourceEventBatch, SourceEventRecord};
 pub use readers::GrantAdded;
 pub use reading::{SourceJobRecord, SourceRecord, VersionRecord, WhichSource};

@@ -50,7 +50,7 @@ impl World {
     pub(crate) fn works(&mut self, rounds: u32, check: impl Fn(&Self)) -> bool {
         for _ in 0..rounds {
             while let Some((node, nonce)) = self.running() {
-                let seat = self.reference.lent[&nonce].seat;
+                let seat = self.reference.assignments[&nonce].seat;
                 self.vote_with(node, nonce, truth(seat.job, seat.task));
             }
             for (_, job, task, sha256) in std::mem::take(&mut self.wanted_outputs) {

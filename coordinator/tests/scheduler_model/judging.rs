@@ -1,16 +1,16 @@
-//! Fake store and referee: the standings that the store keeps, and the referee's answers.
+//! Fake store and referee: the reputations that the store keeps, and the referee's answers.
 
 use crate::world::{World, bytes, truth};
 use coordinator::scheduler::{
-    CaseId, Effect, Event, Network, NodeId, NodeInfo, Refereed, Standing,
+    CaseId, Effect, Event, Network, NodeId, NodeInfo, Refereed, Reputation,
 };
 use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
 use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(crate) struct Judging {
-    /// The stored standing of each node.
-    standings: BTreeMap<NodeKey, Standing>,
+    /// The stored reputation of each node.
+    reputations: BTreeMap<NodeKey, Reputation>,
     /// The open question to the referee.
     question: Option<(JobId, u32, CaseId)>,
     /// Certificates that are to be declared void.
@@ -29,24 +29,26 @@ pub(crate) fn honest(number: u64) -> NodeInfo {
         engines: 1,
         machine: 0,
         pools: vec!["lab".to_owned()],
-        standing: Standing::trusted(),
+        reputation: Reputation::trusted(),
     }
 }
 
 impl World {
-    /// Gives a joining node its stored standing, if there is one.
+    /// Gives a joining node its stored reputation, if there is one.
     pub(crate) fn known(&self, info: NodeInfo) -> NodeInfo {
-        let stored = self.judging.standings.get(&info.key).cloned();
-        let standing = stored.unwrap_or_else(|| info.standing.clone());
-        NodeInfo { standing, ..info }
+        let stored = self.judging.reputations.get(&info.key).cloned();
+        let reputation = stored.unwrap_or_else(|| info.reputation.clone());
+        NodeInfo { reputation, ..info }
     }
 
     pub(crate) fn judged(&mut self, effect: &Effect) {
         match effect {
-            Effect::Standing { key, standing } => {
-                self.judging.standings.insert(*key, (**standing).clone());
+            Effect::Reputation { key, reputation } => {
+                self.judging
+                    .reputations
+                    .insert(*key, (**reputation).clone());
                 for node in self.nodes.values_mut().filter(|node| node.key == *key) {
-                    node.standing = (**standing).clone();
+                    node.reputation = (**reputation).clone();
                 }
             }
             Effect::Referee {

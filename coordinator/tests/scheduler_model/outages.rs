@@ -4,7 +4,7 @@
 use crate::judging::honest;
 use crate::world::{World, bytes, truth};
 use coordinator::scheduler::{
-    Diversity, Event, JobPlan, Network, NodeId, NodeInfo, Standing, TaskSet,
+    Diversity, Event, JobPlan, Network, NodeId, NodeInfo, Reputation, TaskSet,
 };
 use shared::api::jobs::WaitingReason;
 use shared::ids::{Digest, JobId, SubmitterKey};
@@ -28,7 +28,7 @@ impl World {
             if world.config.diversity != Diversity::Strict {
                 info.network = Network(world.chance.below(3).to_be_bytes());
                 if world.chance.percent(50) {
-                    info.standing = Standing::default();
+                    info.reputation = Reputation::default();
                 }
             }
             world.join(info);
@@ -57,7 +57,7 @@ impl World {
             0..45 => self.vote_honestly(),
             45..55 => self.commit(),
             55..65 => self.deliver(),
-            65..90 => self.trouble(),
+            65..90 => self.inject_fault(),
             90..93 => {
                 // No node sends a heartbeat for longer than a lease.
                 self.now = self.now.plus(SILENCE_MS);
@@ -70,7 +70,7 @@ impl World {
 
     /// One volunteer, or all of them, give back what they hold without a vote, and stay or
     /// reconnect.
-    pub(crate) fn trouble(&mut self) {
+    pub(crate) fn inject_fault(&mut self) {
         let nodes: Vec<NodeId> = self.nodes.keys().copied().collect();
         let Some(one) = self.chance.pick(&nodes) else {
             return;
@@ -95,7 +95,7 @@ impl World {
             self.join(NodeInfo { id, ..info });
             // Nodes keep their votes until these are settled.
             for nonce in self.reference.unsettled(&key) {
-                let outcome = self.reference.lent[&nonce].vote.unwrap();
+                let outcome = self.reference.assignments[&nonce].vote.unwrap();
                 self.send(id, nonce, outcome);
             }
         }
@@ -110,7 +110,7 @@ impl World {
 
     fn vote_honestly(&mut self) {
         if let Some((node, nonce)) = self.running() {
-            let seat = self.reference.lent[&nonce].seat;
+            let seat = self.reference.assignments[&nonce].seat;
             self.vote_with(node, nonce, truth(seat.job, seat.task));
         }
     }

@@ -14,10 +14,10 @@ use shared::vote::tally::{Verdict, majority, tally};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// One assignment. It is never removed.
-pub(crate) struct Lent {
+pub(crate) struct Assignment {
     pub(crate) to: NodeInfo,
     pub(crate) seat: SeatRef,
-    /// The first vote that came while the seat was lent.
+    /// The first vote that came while the seat was assigned.
     pub(crate) vote: Option<Outcome>,
     /// Whether the node may still vote on it.
     pub(crate) is_running: bool,
@@ -28,8 +28,8 @@ pub(crate) struct Lent {
 
 #[derive(Default)]
 pub(crate) struct Reference {
-    pub(crate) lent: HashMap<SeatNonce, Lent>,
-    /// In the order of lending.
+    pub(crate) assignments: HashMap<SeatNonce, Assignment>,
+    /// In the order of assignment.
     pub(crate) nonces: Vec<SeatNonce>,
     pub(crate) jobs: BTreeMap<JobId, JobPlan>,
     /// Tasks decided since the last crash, including those in `committed`.
@@ -64,26 +64,26 @@ impl Reference {
         self.running.get(&node).map_or(0, BTreeSet::len)
     }
 
-    fn of_task(&self, job: JobId, task: u32) -> impl Iterator<Item = &Lent> {
+    fn of_task(&self, job: JobId, task: u32) -> impl Iterator<Item = &Assignment> {
         let nonces = self.by_task.get(&(job, task)).into_iter().flatten();
-        nonces.map(|nonce| &self.lent[nonce])
+        nonces.map(|nonce| &self.assignments[nonce])
     }
 
     /// Ends the run of an assignment. With `is_void` it also counts for nothing from now on.
     pub(crate) fn stop(&mut self, nonce: SeatNonce, is_void: bool) {
-        let lent = self.lent.get_mut(&nonce).unwrap();
-        lent.is_running = false;
-        lent.is_void |= is_void;
-        if let Some(running) = self.running.get_mut(&lent.to.id) {
+        let assignment = self.assignments.get_mut(&nonce).unwrap();
+        assignment.is_running = false;
+        assignment.is_void |= is_void;
+        if let Some(running) = self.running.get_mut(&assignment.to.id) {
             running.remove(&nonce);
         }
     }
 
     /// Voids everything that was in flight before a restart.
     pub(crate) fn forget_flight(&mut self) {
-        for lent in self.lent.values_mut() {
-            lent.is_running = false;
-            lent.is_void = true;
+        for assignment in self.assignments.values_mut() {
+            assignment.is_running = false;
+            assignment.is_void = true;
         }
         self.running.clear();
         self.decided.clear();
@@ -95,11 +95,11 @@ impl Reference {
     /// Votes of a node on tasks that are not committed. The node keeps them and sends them again.
     pub(crate) fn unsettled(&self, key: &NodeKey) -> Vec<SeatNonce> {
         let is_meant = |nonce: &&SeatNonce| {
-            let lent = &self.lent[*nonce];
-            let task = (lent.seat.job, lent.seat.task);
-            lent.to.key == *key
-                && lent.vote.is_some()
-                && !lent.is_void
+            let assignment = &self.assignments[*nonce];
+            let task = (assignment.seat.job, assignment.seat.task);
+            assignment.to.key == *key
+                && assignment.vote.is_some()
+                && !assignment.is_void
                 && !self.committed.contains(&task)
         };
         self.nonces.iter().filter(is_meant).copied().collect()
@@ -135,14 +135,17 @@ impl Reference {
     fn lied(&mut self, key: NodeKey, lie: &Lie) {
         let task = (lie.seat.job, lie.seat.task);
         let truth = self.refereed[&task];
-        let lent = &self.lent[&lie.seat.nonce];
-        assert_eq!((lent.to.key, lent.vote), (key, Some(lie.outcome)));
+        let assignment = &self.assignments[&lie.seat.nonce];
+        assert_eq!(
+            (assignment.to.key, assignment.vote),
+            (key, Some(lie.outcome))
+        );
         assert_ne!(lie.outcome, truth);
         let mut votes = self
-            .lent
+            .assignments
             .values()
-            .filter(|lent| (lent.seat.job, lent.seat.task) == task);
-        assert!(votes.any(|lent| lent.vote == Some(truth)));
+            .filter(|assignment| (assignment.seat.job, assignment.seat.task) == task);
+        assert!(votes.any(|assignment| assignment.vote == Some(truth)));
     }
 
     pub(crate) fn check(
@@ -154,11 +157,14 @@ impl Reference {
         match effect {
             Effect::Assign { node, seat } => self.assigned(&nodes[node], *seat, now),
             Effect::Lied { key, lie, .. } => self.lied(*key, lie),
-            Effect::Standing { key, standing } if standing.is_banned(now) => {
+            Effect::Reputation { key, reputation } if reputation.is_banned(now) => {
                 self.banned.insert(*key);
             }
             Effect::Cancel { nonce, .. } => {
-                let task = (self.lent[nonce].seat.job, self.lent[nonce].seat.task);
+                let task = (
+                    self.assignments[nonce].seat.job,
+                    self.assignments[nonce].seat.task,
+                );
                 // Before the verdict, a cancel means that the lease expired.
                 self.stop(*nonce, !self.decided.contains(&task));
             }
@@ -181,16 +187,16 @@ impl Reference {
     }
 
     fn assigned(&mut self, node: &NodeInfo, seat: SeatRef, now: UnixMs) {
-        let was_proven = node.standing.is_proven(now);
+        let was_proven = node.reputation.is_proven(now);
         assert!(
             !self.banned.contains(&node.key),
-            "a banned node was lent a seat"
+            "a banned node was assigned a seat"
         );
         let plan = &self.jobs[&seat.job];
         let task = (seat.job, seat.task);
         assert!(
             !node.owners.contains(&plan.submitter_key),
-            "an owner's node was lent a seat"
+            "an owner's node was assigned a seat"
         );
         assert!(node.memory_pages >= plan.memory_pages);
         match &plan.policy {
@@ -213,7 +219,7 @@ impl Reference {
         {
             assert!(
                 other.seat.is_shadow || seat.is_shadow || other.seat.seat != seat.seat,
-                "one seat was lent to two nodes"
+                "one seat was assigned to two nodes"
             );
             let follows_shadow = other.seat.is_shadow && other.vote.is_some() && !seat.is_shadow;
             assert!(
@@ -222,7 +228,7 @@ impl Reference {
             );
         }
         let (to, vote) = (node.clone(), None);
-        let lent = Lent {
+        let assignment = Assignment {
             to,
             seat,
             vote,
@@ -231,7 +237,7 @@ impl Reference {
             was_proven,
         };
         assert!(
-            self.lent.insert(seat.nonce, lent).is_none(),
+            self.assignments.insert(seat.nonce, assignment).is_none(),
             "a nonce was given twice"
         );
         self.nonces.push(seat.nonce);
@@ -250,28 +256,31 @@ impl Reference {
         assert!(!self.committed.contains(&(job, task)));
         let (mut counted, mut keys) = (Vec::new(), BTreeSet::new());
         for (vote, outcome) in votes {
-            let lent = &self.lent[&vote.nonce];
-            assert_eq!((lent.seat.job, lent.seat.task), (job, task));
+            let assignment = &self.assignments[&vote.nonce];
+            assert_eq!((assignment.seat.job, assignment.seat.task), (job, task));
             assert_eq!(
-                (lent.seat.attempt, lent.seat.seat),
+                (assignment.seat.attempt, assignment.seat.seat),
                 (vote.attempt, vote.seat)
             );
-            assert_eq!(lent.to.key, vote.node_key);
+            assert_eq!(assignment.to.key, vote.node_key);
             assert_eq!(
-                lent.vote,
+                assignment.vote,
                 Some(outcome),
                 "a vote is listed that was not cast"
             );
-            assert!(!lent.is_void && vote.attempt <= attempt);
-            assert!(!lent.seat.is_shadow, "a shadow seat's vote was counted");
+            assert!(!assignment.is_void && vote.attempt <= attempt);
+            assert!(
+                !assignment.seat.is_shadow,
+                "a shadow seat's vote was counted"
+            );
             assert!(!self.banned.contains(&vote.node_key));
             assert!(self.counted.insert(vote.nonce), "a nonce was counted twice");
-            counted.push((lent.to.network, lent.was_proven));
+            counted.push((assignment.to.network, assignment.was_proven));
             keys.insert(vote.node_key);
         }
-        let cast = self
-            .of_task(job, task)
-            .filter(|lent| !lent.is_void && lent.vote.is_some() && !lent.seat.is_shadow);
+        let cast = self.of_task(job, task).filter(|assignment| {
+            !assignment.is_void && assignment.vote.is_some() && !assignment.seat.is_shadow
+        });
         assert_eq!(cast.count(), counted.len(), "a counted vote is not listed");
         assert_eq!(keys.len(), counted.len());
         counted
@@ -363,16 +372,21 @@ impl Reference {
         nonce: SeatNonce,
         settlement: Settlement,
     ) {
-        let Some(lent) = self.lent.get(&nonce).filter(|lent| lent.to.key == key) else {
+        let Some(assignment) = self
+            .assignments
+            .get(&nonce)
+            .filter(|assignment| assignment.to.key == key)
+        else {
             assert_eq!(settlement, Settlement::Superseded);
             return;
         };
-        let task = (lent.seat.job, lent.seat.task);
-        let is_open = lent.vote.is_some() && !lent.is_void && !self.decided.contains(&task);
+        let task = (assignment.seat.job, assignment.seat.task);
+        let is_open =
+            assignment.vote.is_some() && !assignment.is_void && !self.decided.contains(&task);
         let has_output = |outcome| self.outputs.contains(&(task.0, task.1, outcome));
         let is_told_early = match settlement {
             Settlement::Superseded
-                if is_open && !is_connected && !lent.vote.is_some_and(has_output) =>
+                if is_open && !is_connected && !assignment.vote.is_some_and(has_output) =>
             {
                 // No voter delivered the output and this one is away, so its vote is void.
                 self.stop(nonce, true);
@@ -381,15 +395,15 @@ impl Reference {
             Settlement::Superseded => {
                 // This is too early for a counted vote that waits for its verdict, unless its job
                 // has ended.
-                lent.vote.is_some()
-                    && !lent.is_void
-                    && self.jobs.contains_key(&lent.seat.job)
+                assignment.vote.is_some()
+                    && !assignment.is_void
+                    && self.jobs.contains_key(&assignment.seat.job)
                     && !self.committed.contains(&task)
             }
             Settlement::Rejected(RejectReason::BadOutput) => {
-                if !lent.is_void {
+                if !assignment.is_void {
                     // No voter delivered the output, so the vote is void.
-                    let outcome = lent.vote.unwrap();
+                    let outcome = assignment.vote.unwrap();
                     assert!(!self.outputs.contains(&(task.0, task.1, outcome)));
                     assert!(!self.decided.contains(&task) && !self.committed.contains(&task));
                     self.unable(nonce, UnableReason::OutputMissing);
@@ -399,7 +413,7 @@ impl Reference {
             Settlement::Rejected(RejectReason::Outvoted) if !self.committed.contains(&task) => {
                 // The node is banned, or the referee has refuted its vote.
                 let refereed = self.refereed.get(&task);
-                let is_refuted = refereed.is_some_and(|truth| lent.vote != Some(*truth));
+                let is_refuted = refereed.is_some_and(|truth| assignment.vote != Some(*truth));
                 let is_banned = self.banned.contains(&key);
                 self.stop(nonce, true);
                 !is_refuted && !is_banned
@@ -414,8 +428,8 @@ impl Reference {
     /// Voids an assignment that the node could not run or whose output it did not deliver.
     pub(crate) fn unable(&mut self, nonce: SeatNonce, reason: UnableReason) {
         self.stop(nonce, true);
-        let lent = &self.lent[&nonce];
-        let (job, task, key) = (lent.seat.job, lent.seat.task, lent.to.key);
+        let assignment = &self.assignments[&nonce];
+        let (job, task, key) = (assignment.seat.job, assignment.seat.task, assignment.to.key);
         if !matches!(reason, UnableReason::Stopped | UnableReason::Frozen) {
             self.unable.entry((job, task)).or_default().insert(key);
             if !matches!(reason, UnableReason::Fetch | UnableReason::OutputMissing) {

@@ -84,6 +84,6 @@ pub(crate) fn name(effect: &Effect) -> Vec<&'static str> {
         Effect::Referee { .. } => vec!["referee asked"],
         Effect::Lied { .. } => vec!["lie"],
         Effect::Void(_) => vec!["void"],
-        Effect::Assign { .. } | Effect::Attempt { .. } | Effect::Standing { .. } => Vec::new(),
+        Effect::Assign { .. } | Effect::Attempt { .. } | Effect::Reputation { .. } => Vec::new(),
     }
 }

@@ -6,7 +6,7 @@ use crate::reference::Reference;
 use crate::seen::name;
 use coordinator::scheduler::{
     Decision, Defences, Diversity, Effect, Event, EventLog, JobPlan, Network, NodeId, NodeInfo,
-    Scheduler, SchedulerConfig, Standing, TaskSet,
+    Reputation, Scheduler, SchedulerConfig, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::Policy;
@@ -173,7 +173,7 @@ impl World {
         match self.chance.below(100) {
             0..5 => self.join_random(),
             5..7 => self.leave_random(),
-            7 => self.trouble(),
+            7 => self.inject_fault(),
             8..11 => self.submit(),
             11 => self.end_job(),
             12..70 => self.vote(),
@@ -224,10 +224,10 @@ impl World {
             } else {
                 Vec::new()
             },
-            standing: if self.chance.percent(60) {
-                Standing::trusted()
+            reputation: if self.chance.percent(60) {
+                Reputation::trusted()
             } else {
-                Standing::default()
+                Reputation::default()
             },
         };
         self.join(info);
@@ -315,7 +315,7 @@ impl World {
 
     /// The truth, a lie that all liars share, or a lie of the node's own.
     fn outcome(&mut self, node: NodeId, nonce: SeatNonce) -> Outcome {
-        let seat = self.reference.lent[&nonce].seat;
+        let seat = self.reference.assignments[&nonce].seat;
         let truth = truth(seat.job, seat.task);
         let outcome = match self.chance.below(100) {
             // A program that gives another answer each time.
@@ -343,8 +343,8 @@ impl World {
     }
 
     pub(crate) fn send(&mut self, node: NodeId, nonce: SeatNonce, outcome: Outcome) {
-        let task = self.reference.lent[&nonce].seat.task;
-        let job = self.reference.lent[&nonce].seat.job;
+        let task = self.reference.assignments[&nonce].seat.task;
+        let job = self.reference.assignments[&nonce].seat.job;
         let has_output = outcome.output_len == 0 || !is_large(task);
         if has_output {
             self.reference.outputs.insert((job, task, outcome));
@@ -362,7 +362,7 @@ impl World {
 
     pub(crate) fn vote_with(&mut self, node: NodeId, nonce: SeatNonce, outcome: Outcome) {
         self.reference.stop(nonce, false);
-        self.reference.lent.get_mut(&nonce).unwrap().vote = Some(outcome);
+        self.reference.assignments.get_mut(&nonce).unwrap().vote = Some(outcome);
         self.send(node, nonce, outcome);
         if self.nodes.contains_key(&node) {
             self.say_free(node, 10);
@@ -373,7 +373,7 @@ impl World {
         let Some((node, nonce)) = self.running() else {
             return;
         };
-        if self.reference.lent[&nonce].seat.task % 8 == 3 && self.chance.percent(80) {
+        if self.reference.assignments[&nonce].seat.task % 8 == 3 && self.chance.percent(80) {
             return self.give_up(node, nonce, UnableReason::WallClock); // too large for most nodes
         }
         let outcome = self.outcome(node, nonce);
@@ -387,17 +387,17 @@ impl World {
         let (Some(nonce), Some(other)) = (self.chance.pick(&nonces[recent..]), self.node()) else {
             return;
         };
-        let lent = &self.reference.lent[&nonce];
+        let assignment = &self.reference.assignments[&nonce];
         let holder = self
             .nodes
             .values()
-            .find(|node| node.key == lent.to.key)
+            .find(|node| node.key == assignment.to.key)
             .map(|node| node.id);
-        let node = holder.filter(|_| !lent.is_running).unwrap_or(other);
-        if lent.is_running && Some(node) == holder {
+        let node = holder.filter(|_| !assignment.is_running).unwrap_or(other);
+        if assignment.is_running && Some(node) == holder {
             return;
         }
-        let same = lent.vote;
+        let same = assignment.vote;
         let outcome = match same {
             Some(outcome) if self.chance.percent(50) => outcome,
             _ => self.outcome(node, nonce),

@@ -10,12 +10,12 @@ use wasmparser::{Operator, ValType};
 
 /// An operator's number and how many loops it is in.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Place {
+pub(super) struct Position {
     pub(super) number: usize,
     pub(super) depth: usize,
 }
 
-impl Place {
+impl Position {
     /// Estimate of how often the operator runs, relative to others: eight times more for each loop.
     fn weight(self) -> u64 {
         1 << (3 * self.depth.min(10))
@@ -24,13 +24,13 @@ impl Place {
 
 /// Operators and the sum of their weights.
 #[derive(Debug, Clone, Default)]
-struct Places {
-    list: Vec<Place>,
+struct Positions {
+    list: Vec<Position>,
     weight: u64,
 }
 
-impl Places {
-    fn push(&mut self, place: Place) {
+impl Positions {
+    fn push(&mut self, place: Position) {
         self.list.push(place);
         self.weight = self.weight.saturating_add(place.weight());
     }
@@ -41,9 +41,9 @@ impl Places {
 #[derive(Debug, Clone, Copy)]
 enum Value {
     /// A result that may be a NaN with any bits.
-    Made { by: Place, lane: Lane },
+    Made { by: Position, lane: Lane },
     /// Read from a local.
-    Read { at: Place, local: u32 },
+    Read { at: Position, local: u32 },
     /// Not a NaN, or a canonical one.
     Clean,
 }
@@ -54,13 +54,13 @@ struct Local {
     /// Whether it may hold bits that must not change, because they were loaded or passed in.
     is_given: bool,
     /// Operators whose results are written to it.
-    makers: Places,
+    makers: Positions,
     /// Locals that are copied into it, and where they are read for that.
-    from: Vec<(u32, Place)>,
+    from: Vec<(u32, Position)>,
     /// Locals that it is copied into.
     to: Vec<u32>,
     /// Where it is read by anything but arithmetic.
-    seen: Places,
+    seen: Positions,
     /// Whether its NaNs are made canonical when they are written, not when they are read.
     is_canonical: bool,
 }
@@ -190,7 +190,7 @@ impl Floats {
     }
 
     /// Notes the result of an operator. `height` is the height of the stack after it.
-    pub(super) fn done(&mut self, operator: &Operator<'_>, at: Place, height: usize) {
+    pub(super) fn done(&mut self, operator: &Operator<'_>, at: Position, height: usize) {
         self.stack.resize(height, None);
         let Some(top) = self.stack.last_mut() else {
             return;

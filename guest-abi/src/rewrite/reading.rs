@@ -3,7 +3,7 @@
 
 use super::RewriteError;
 use super::canonical::Lane;
-use super::floats::{Floats, Place};
+use super::floats::{Floats, Position};
 use crate::module_check::is_vector;
 use wasmparser::{FuncValidator, FunctionBody, Operator, ValType, WasmModuleResources};
 
@@ -57,7 +57,7 @@ impl Shape {
             validator.op(offset, &operator)?;
             let height = validator.operand_stack_height();
             highest = highest.max(height);
-            let place = Place {
+            let place = Position {
                 number,
                 depth: meter.loop_depth(),
             };

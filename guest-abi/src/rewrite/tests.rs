@@ -206,7 +206,7 @@ fn calls_are_counted_through_whatever_way_they_take() {
 }
 
 #[test]
-fn a_run_ends_when_the_fuel_does_and_the_host_is_not_called_any_more() {
+fn a_run_ends_when_the_fuel_does_and_the_host_is_not_called_again() {
     let module = module(
         r#"(func (export "endless") (loop $more (br $more)))
         (func $deep (export "deep") (call $deep))

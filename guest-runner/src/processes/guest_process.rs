@@ -1,7 +1,7 @@
 //! One guest process, as seen by the process that started it.
 
 use super::Program;
-use super::messages::{CommonFile, Order, Report, RunOrder, read_bytes, receive, send};
+use super::messages::{CommonFile, Report, Request, RunRequest, read_bytes, receive, send};
 use crate::confinement::Sandbox;
 use crate::watch::RunWatchdog;
 use crate::{RunEnd, RunSpec};
@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// How long a process may take to accept the next bytes of what it is sent. It is killed after
 /// that.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a run may go on after it was stopped or its time is over. Then its process is killed,
 /// because machine code cannot be interrupted there. Until then the run may end by itself or call
 /// the host, and the process keeps its program.
@@ -77,7 +77,7 @@ impl GuestProcess {
     pub(super) fn start(args: &[&str], watch: &RunWatchdog) -> io::Result<Self> {
         let (channel, its_end) = UnixStream::pair()?;
         channel.set_read_timeout(Some(LOOK_EVERY))?;
-        channel.set_write_timeout(Some(PATIENCE))?;
+        channel.set_write_timeout(Some(TIMEOUT))?;
         let mut process = Self {
             child: spawn(args, its_end)?,
             channel,
@@ -102,7 +102,7 @@ impl GuestProcess {
         watch: &RunWatchdog,
     ) -> Result<Vec<u8>, ProcessError> {
         let mut process = Self::start(args, watch)?;
-        process.order_code(module)?;
+        process.request_code(module)?;
         let mut reports = process.reports(watch);
         match receive::<Report>(&mut reports)? {
             Report::Compiled { code_bytes } if code_bytes <= MAX_CODE_BYTES => {
@@ -113,9 +113,9 @@ impl GuestProcess {
         }
     }
 
-    pub(super) fn order_code(&mut self, module: &[u8]) -> io::Result<()> {
+    pub(super) fn request_code(&mut self, module: &[u8]) -> io::Result<()> {
         let module_bytes = module.len() as u64;
-        send(&mut self.channel, &Order::Compile { module_bytes })?;
+        send(&mut self.channel, &Request::Compile { module_bytes })?;
         self.channel.write_all(module)
     }
 
@@ -127,7 +127,7 @@ impl GuestProcess {
             (_, Some(code)) => {
                 self.code.set(CodeState::Sent);
                 let (mut channel, code_bytes) = (&self.channel, code.len() as u64);
-                send(&mut channel, &Order::UseCode { code_bytes })?;
+                send(&mut channel, &Request::UseCode { code_bytes })?;
                 channel.write_all(code)?;
             }
         }
@@ -150,12 +150,12 @@ impl GuestProcess {
         watch: &RunWatchdog,
     ) -> Result<(), ProcessError> {
         self.supply_code(program)?;
-        let order = Order::Load {
+        let request = Request::Load {
             choice: program.processes.choice,
             is_memory_limited: program.processes.is_memory_limited,
             module_bytes: program.module.len() as u64,
         };
-        send(&mut self.channel, &order)?;
+        send(&mut self.channel, &request)?;
         self.channel.write_all(&program.module)?;
         let report = receive::<Report>(&mut self.reports(watch))?;
         match report {
@@ -180,7 +180,7 @@ impl GuestProcess {
             (Some(wanted), Some(kept)) if Arc::ptr_eq(wanted, kept) => CommonFile::Same,
             (Some(wanted), _) => CommonFile::New(wanted.len() as u64),
         };
-        let order = Order::Run(RunOrder {
+        let request = Request::Run(RunRequest {
             argv: spec.argv,
             common,
             stdin_bytes: spec.stdin.len(),
@@ -191,7 +191,7 @@ impl GuestProcess {
             output_limit: spec.output_limit,
             wall: spec.wall,
         });
-        send(&mut self.channel, &order)?;
+        send(&mut self.channel, &request)?;
         self.common = spec.common;
         if let (CommonFile::New(_), Some(file)) = (common, &self.common) {
             self.channel.write_all(file)?;
@@ -289,7 +289,7 @@ impl Reports<'_> {
                 // The process knows the wall-clock limit itself.
                 if reason == UnableReason::Stopped {
                     let mut channel = &self.process.channel;
-                    send(&mut channel, &Order::Stop)?;
+                    send(&mut channel, &Request::Stop)?;
                 }
                 Ok(())
             }

@@ -16,7 +16,7 @@ const MAX_MESSAGE_BYTES: u32 = 16 << 20;
 
 /// To the guest process.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) enum Order {
+pub(super) enum Request {
     /// Compile the module that follows, for other processes. Answered with Compiled or Refused.
     Compile { module_bytes: u64 },
     /// Use the machine code that follows. It can come at any time, and is not answered.
@@ -28,14 +28,14 @@ pub(super) enum Order {
         module_bytes: u64,
     },
     /// Run the program. Answered with Finished or Unable.
-    Run(RunOrder),
+    Run(RunRequest),
     /// Stop the run. It is answered as always.
     Stop,
 }
 
 /// A [`crate::RunSpec`]. The common file follows, if it is new, and then the input.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct RunOrder {
+pub(super) struct RunRequest {
     pub(super) argv: Vec<Vec<u8>>,
     pub(super) common: CommonFile,
     pub(super) stdin_bytes: u64,

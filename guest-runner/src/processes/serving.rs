@@ -1,6 +1,6 @@
 //! The guest process itself: runs the guests of one program, or compiles it for other processes.
 
-use super::messages::{CommonFile, Order, Report, read_bytes, receive, send};
+use super::messages::{CommonFile, Report, Request, read_bytes, receive, send};
 use crate::jit::LazyJit;
 use crate::threads::Threads;
 use crate::tiers::Tiers;
@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::Builder;
 
-/// An order with all that belongs to it.
+/// A request with all that belongs to it.
 enum Work {
     Compile(Vec<u8>),
     Load {
@@ -30,20 +30,20 @@ enum Work {
 }
 
 /// Main function of a guest process. It confines the process and then does what the process that
-/// started it orders, over the socket that is its stdin. It ends when that socket is closed. The
+/// started it requests, over the socket that is its stdin. It ends when that socket is closed. The
 /// process must have no other thread, because confinement does not cover threads that exist
 /// already.
-pub fn run_orders() -> io::Result<()> {
+pub fn serve_requests() -> io::Result<()> {
     // This engine never asks for a thread: it has no epochs, and compiles nothing beside a run.
     let engine = Engine {
         jit: Arc::new(LazyJit::new(Threads::OnDemand, Interruption::Kill)),
         ..Engine::new()
     };
     let (started, sandbox) = confinement::enter(|| start_thread(&engine.jit))?;
-    let (mut channel, orders, tiers) = started;
+    let (mut channel, requests, tiers) = started;
     send(&mut channel, &Report::Ready(sandbox))?;
     let mut program = None;
-    for work in orders {
+    for work in requests {
         match work {
             Work::Compile(module) => compile(&mut channel, &engine.jit, &module)?,
             Work::Load {
@@ -70,7 +70,7 @@ pub fn run_orders() -> io::Result<()> {
     Ok(())
 }
 
-/// Starts the thread that reads orders. Machine code among them goes to the returned tiers.
+/// Starts the thread that reads requests. Machine code among them goes to the returned tiers.
 fn start_thread(jit: &Arc<LazyJit>) -> io::Result<(UnixStream, Receiver<Work>, Arc<Tiers>)> {
     let channel = UnixStream::from(io::stdin().as_fd().try_clone_to_owned()?);
     let (mut receiving, mut asking) = (channel.try_clone()?, channel.try_clone()?);
@@ -80,7 +80,7 @@ fn start_thread(jit: &Arc<LazyJit>) -> io::Result<(UnixStream, Receiver<Work>, A
         let _ = send(&mut asking, &Report::WantsCode);
     };
     let tiers = Arc::new(Tiers::compiled_by(Arc::clone(jit), Box::new(ask)));
-    let (work, orders) = sync_channel(1);
+    let (work, requests) = sync_channel(1);
     let (jit, supplied) = (Arc::clone(jit), Arc::clone(&tiers));
     let thread = Builder::new().name("guest orders".to_owned());
     thread.spawn(move || {
@@ -88,10 +88,10 @@ fn start_thread(jit: &Arc<LazyJit>) -> io::Result<(UnixStream, Receiver<Work>, A
         // Also in the middle of a run: the process that wanted it has ended.
         std::process::exit(0);
     })?;
-    Ok((channel, orders, tiers))
+    Ok((channel, requests, tiers))
 }
 
-/// Passes on orders until there can be no more.
+/// Passes on requests until there can be no more.
 fn pass_on(
     channel: &mut UnixStream,
     work: &SyncSender<Work>,
@@ -102,12 +102,12 @@ fn pass_on(
     // The stop flag of the newest run.
     let mut stop = Arc::<AtomicBool>::default();
     loop {
-        let next = match receive::<Order>(channel)? {
-            Order::Stop => {
+        let next = match receive::<Request>(channel)? {
+            Request::Stop => {
                 stop.store(true, Ordering::Relaxed);
                 continue;
             }
-            Order::UseCode { code_bytes } => {
+            Request::UseCode { code_bytes } => {
                 let code = read_bytes(channel, code_bytes)?;
                 // SAFETY: only the process that started this one writes to the channel. It passes
                 // on what `GuestProcess::compile` has got from a process that never ran a guest.
@@ -116,8 +116,8 @@ fn pass_on(
                 tiers.supply(loaded);
                 continue;
             }
-            Order::Compile { module_bytes } => Work::Compile(read_bytes(channel, module_bytes)?),
-            Order::Load {
+            Request::Compile { module_bytes } => Work::Compile(read_bytes(channel, module_bytes)?),
+            Request::Load {
                 choice,
                 is_memory_limited,
                 module_bytes,
@@ -126,23 +126,23 @@ fn pass_on(
                 is_memory_limited,
                 module: read_bytes(channel, module_bytes)?,
             },
-            Order::Run(order) => {
-                match order.common {
+            Request::Run(request) => {
+                match request.common {
                     CommonFile::None => common = None,
                     CommonFile::Same => {}
                     CommonFile::New(len) => common = Some(read_bytes(channel, len)?.into()),
                 }
                 stop = Arc::default();
                 Work::Run(RunSpec {
-                    argv: order.argv,
-                    stdin: read_bytes(channel, order.stdin_bytes)?.into(),
+                    argv: request.argv,
+                    stdin: read_bytes(channel, request.stdin_bytes)?.into(),
                     common: common.clone(),
-                    seed: order.seed,
-                    random_task: order.random_task,
-                    fuel: order.fuel,
-                    memory_pages: order.memory_pages,
-                    output_limit: order.output_limit,
-                    wall: order.wall,
+                    seed: request.seed,
+                    random_task: request.random_task,
+                    fuel: request.fuel,
+                    memory_pages: request.memory_pages,
+                    output_limit: request.output_limit,
+                    wall: request.wall,
                     stop: Arc::clone(&stop),
                 })
             }

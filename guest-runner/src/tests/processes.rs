@@ -14,7 +14,7 @@ const ARGS: &[&str] = &[
 #[test]
 #[ignore = "not a test: other tests start it as a process"]
 fn the_guest_process() {
-    run_orders().unwrap();
+    serve_requests().unwrap();
 }
 
 fn engine() -> Engine {

@@ -3,7 +3,7 @@
 use super::*;
 
 /// Longest wait for a program to be compiled.
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 /// Copies its input to stdout and stderr, counts to `turns`, and writes the input once more.
 fn counting(turns: u32) -> String {
@@ -31,7 +31,7 @@ fn run_until(engine: &Engine, program: &CompiledProgram, is_done: impl Fn() -> b
     let began = Instant::now();
     let first = engine.run(program, with_input());
     while !is_done() {
-        assert!(began.elapsed() < PATIENCE, "it never happens");
+        assert!(began.elapsed() < TIMEOUT, "it never happens");
         assert_eq!(engine.run(program, with_input()), first);
     }
 }

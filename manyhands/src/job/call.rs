@@ -1,6 +1,6 @@
 //! `call`: posts a job of one task over standard input, and prints its verified result.
 
-use super::face::FaceArgs;
+use super::listing::ListingArgs;
 use super::over_source::SourceArgs;
 use super::rerun::RerunArgs;
 use super::result::OutputArgs;
@@ -63,7 +63,7 @@ impl CallArgs {
             seed: JobSeed([0; 32]),
             deadline: None,
             title: String::new(),
-            face: FaceArgs::default(),
+            listing: ListingArgs::default(),
             wait: true,
             output: self.output,
             coordinator: self.coordinator,

@@ -24,13 +24,13 @@ impl CancelArgs {
         let job_id = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         let client = &session.client;
-        let wish = Cancel {
+        let request = Cancel {
             job_id,
             time_ms: Clock::System.now(),
         };
         // A token means that an admin cancels another user's job, without a signature.
         let key = client.key().filter(|_| !self.coordinator.has_token_file());
-        let cancel = key.map(|key| wish.sign(client.chain(), key));
+        let cancel = key.map(|key| request.sign(client.chain(), key));
         let job = client.cancel(job_id, &CancelJob { cancel }).await?;
         session.print.show(&job, || {
             let done = job.tasks.accepted.saturating_add(job.tasks.stored);

@@ -2,7 +2,7 @@
 
 use super::expired::explain_expired;
 use super::result::verified_job;
-use super::results::PATIENCE;
+use super::results::RETRY_TIME;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{Exit, with_exit};
@@ -45,7 +45,7 @@ impl ExportArgs {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self
             .coordinator
-            .connect_with_retries(PATIENCE, console)
+            .connect_with_retries(RETRY_TIME, console)
             .await?;
         match self.export(&session, job, console).await {
             Ok(()) => Ok(()),

@@ -1,7 +1,7 @@
 //! `job list`: the jobs of the submitter, all jobs for a user with a token and no key, or the
 //! public ones.
 
-use super::program_news::program_news;
+use super::program_notice::program_notice;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::print::{plain, table, time};
@@ -56,8 +56,8 @@ impl ListArgs {
             _ => {}
         }
         // Many jobs may have the same program.
-        let news: BTreeSet<String> = jobs.iter().filter_map(program_news).collect();
-        for one in news {
+        let notices: BTreeSet<String> = jobs.iter().filter_map(program_notice).collect();
+        for one in notices {
             console.say(&one);
         }
         session.print.show(&jobs, || {

@@ -1,6 +1,6 @@
 //! `job publish`: says what everybody may see of a job.
 
-use super::face::{ShownArg, draws_picture, post_face};
+use super::listing::{ShownArg, draws_picture, post_listing};
 use super::page::page_of;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
@@ -11,7 +11,7 @@ use clap::Args;
 use platform::clock::Clock;
 use shared::api::jobs::JobView;
 use shared::ids::{JobId, SubmitterKey, UnixMs};
-use shared::job::{Face, Shown, SignedJob};
+use shared::job::{Listing, Shown, SignedJob};
 use submitter::connection::ApiClient;
 use submitter::submission::SubmitError;
 
@@ -48,23 +48,23 @@ impl PublishArgs {
         let client = &session.client;
         let key = client.submitter_key().ok_or(SubmitError::NoKey)?;
         let view = client.job(job).await?;
-        let before = face_of(client, &view, key).await?;
+        let before = listing_of(client, &view, key).await?;
         let draws = match self.show {
             ShownArg::Progress => is_picture(client, &view).await?,
             ShownArg::Nothing | ShownArg::Result => false,
         };
-        let face = Face {
+        let listing = Listing {
             job_id: job,
-            // Only a later face counts, and another clock may have signed the one before.
+            // Only a later listing counts, and another clock may have signed the one before.
             time_ms: Clock::System.now().max(before.time_ms.plus(1)),
             shown: Shown::from(self.show).of_job(draws),
             title: self.title.clone().unwrap_or(before.title),
             by: self.by.clone().unwrap_or(before.by),
             purpose: self.purpose.clone().unwrap_or(before.purpose),
         };
-        let progress = post_face(&session, &face).await?;
+        let progress = post_listing(&session, &listing).await?;
         session.print.show(&progress, || {
-            let seen = match face.shown {
+            let seen = match listing.shown {
                 Shown::Nothing => return format!("job {job} is not public"),
                 Shown::Progress => "how far it is",
                 Shown::Picture => "how far it is, and its picture,",
@@ -87,15 +87,15 @@ async fn is_picture(client: &ApiClient, view: &JobView) -> Result<bool> {
     Ok(draws_picture(client, signed.job(), &program))
 }
 
-/// The face that a job of this key has. Without one, an empty face with the title of the job.
-async fn face_of(client: &ApiClient, view: &JobView, key: SubmitterKey) -> Result<Face> {
+/// The listing that a job of this key has. Without one, an empty listing with the title of the job.
+async fn listing_of(client: &ApiClient, view: &JobView, key: SubmitterKey) -> Result<Listing> {
     let job = view.job_id;
     if view.submitter_key != key {
         let words = format!("another key posted job {job}, and only that key can publish it");
         return Err(with_exit(Exit::Auth, words));
     }
-    let Some(signed) = client.progress(job).await?.face else {
-        return Ok(Face {
+    let Some(signed) = client.progress(job).await?.listing else {
+        return Ok(Listing {
             job_id: job,
             time_ms: UnixMs(0),
             shown: Shown::Nothing,
@@ -104,7 +104,7 @@ async fn face_of(client: &ApiClient, view: &JobView, key: SubmitterKey) -> Resul
             purpose: String::new(),
         });
     };
-    Face::decode_signed(client.chain(), key, &signed).map_err(|error| {
+    Listing::decode_signed(client.chain(), key, &signed).map_err(|error| {
         let words =
             format!("the coordinator shows a changed title or purpose of job {job}: {error}");
         with_exit(Exit::VerificationFailed, words)

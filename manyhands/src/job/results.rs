@@ -3,10 +3,10 @@
 
 use super::expired::explain_expired;
 use super::page::SharedPage;
-use super::program_news::program_news;
+use super::program_notice::program_notice;
 use super::result::{OutputArgs, ResultCollector};
 use crate::console::Console;
-use crate::coordinator_args::{CoordinatorArgs, SHORT_PATIENCE, Session};
+use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME, Session};
 use crate::failure::usage;
 use crate::short_id::IdArg;
 use anyhow::Result;
@@ -36,7 +36,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 
 /// Retry an unreachable coordinator this long while the user waits for a job. Long enough to
 /// restart it.
-pub(super) const PATIENCE: Duration = Duration::from_mins(10);
+pub(super) const RETRY_TIME: Duration = Duration::from_mins(10);
 
 /// Times to read the results, if certificates among them are declared void in the meantime.
 const TRIES: u32 = 3;
@@ -151,14 +151,22 @@ impl ResultsArgs {
     }
 
     async fn fetch(&self, job: JobId, console: &Console) -> Result<(ResultCollector, Session)> {
-        let patience = if self.wait { PATIENCE } else { SHORT_PATIENCE };
+        let retry_time = if self.wait {
+            RETRY_TIME
+        } else {
+            SHORT_RETRY_TIME
+        };
         let coordinator = &self.coordinator;
         let session = match &self.link {
             Some(shared) => {
-                let connecting = coordinator.connect_by_link(shared, patience, console);
+                let connecting = coordinator.connect_by_link(shared, retry_time, console);
                 connecting.await?
             }
-            None => coordinator.connect_with_retries(patience, console).await?,
+            None => {
+                coordinator
+                    .connect_with_retries(retry_time, console)
+                    .await?
+            }
         };
         console.set(format!(
             "Job {job} continues without this program; run the same command again to get its result."
@@ -178,8 +186,8 @@ impl ResultsArgs {
 
     async fn collect(&self, session: &Session, job: JobId) -> Result<ResultCollector> {
         let mut collecting = ResultCollector::begin(session, job, &self.output).await?;
-        if let Some(news) = collecting.view().and_then(program_news) {
-            session.console.say(&news);
+        if let Some(notice) = collecting.view().and_then(program_notice) {
+            session.console.say(&notice);
         }
         if self.wait {
             collecting.wait(session).await?;

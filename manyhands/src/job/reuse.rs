@@ -4,7 +4,7 @@
 use crate::coordinator_args::Session;
 use clap::Args;
 use shared::api::jobs::{Computed, JobView, ReuseView};
-use shared::job::{NotReused, Reuse};
+use shared::job::{NotReused, ReuseMode};
 use shared::text::plural::counted_as;
 use std::io::{IsTerminal as _, stderr};
 use std::time::Duration;
@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 
 /// How long a user waits for these numbers after posting a job. The coordinator has them once the
 /// job is on the ledger, which takes about a second.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 const PAUSE: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Default, Args)]
@@ -25,8 +25,8 @@ pub(super) struct ReuseArgs {
 
 impl ReuseArgs {
     /// What a new job shares on a ledger with these features.
-    pub(super) fn on(&self, ledger_features: &[String]) -> Reuse {
-        Reuse::on(ledger_features, self.fresh)
+    pub(super) fn on(&self, ledger_features: &[String]) -> ReuseMode {
+        ReuseMode::on(ledger_features, self.fresh)
     }
 }
 
@@ -54,7 +54,7 @@ fn words(reuse: &ReuseView, task_count: u32) -> Option<String> {
 /// Tells a user at a terminal what the coordinator has found for a new job. Scripts do not wait for
 /// that.
 pub(super) async fn tell_reuse(session: &Session, prepared: &PreparedJob) {
-    if prepared.job().reuse != Reuse::Full || !stderr().is_terminal() {
+    if prepared.job().reuse != ReuseMode::Full || !stderr().is_terminal() {
         return;
     }
     let looking = async {
@@ -66,7 +66,7 @@ pub(super) async fn tell_reuse(session: &Session, prepared: &PreparedJob) {
             }
         }
     };
-    if let Ok(Some(view)) = timeout(PATIENCE, looking).await
+    if let Ok(Some(view)) = timeout(TIMEOUT, looking).await
         && let Some(words) = reuse_words(&view)
     {
         session.console.say(&words);

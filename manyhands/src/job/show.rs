@@ -2,7 +2,7 @@
 
 use super::page::SharedPage;
 use crate::console::Console;
-use crate::coordinator_args::{CoordinatorArgs, SHORT_PATIENCE};
+use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
 use crate::failure::{Exit, usage, with_exit};
 use crate::print::{plain, plain_lines, table, time};
 use crate::short_id::IdArg;
@@ -42,7 +42,7 @@ impl ShowArgs {
         let coordinator = &self.coordinator;
         let (session, job) = match (&self.link, &self.job) {
             (Some(shared), _) => {
-                let connecting = coordinator.connect_by_link(shared, SHORT_PATIENCE, console);
+                let connecting = coordinator.connect_by_link(shared, SHORT_RETRY_TIME, console);
                 (connecting.await?, shared.job)
             }
             (None, Some(job)) => {

@@ -74,11 +74,12 @@ impl StandingArgs {
             None => None,
         };
         let bounds = self.bounds.resolve(client.status(), source, None)?;
-        let order = client.order_over(&submission.wish, (*id, source), bounds, publishes)?;
+        let standing =
+            client.standing_job_over(&submission.request, (*id, source), bounds, publishes)?;
         let common = submission.common.as_deref();
-        let posting = client.post_order(&order, submission.title.clone(), common);
+        let posting = client.post_standing(&standing, submission.title.clone(), common);
         let posted = posting.await?;
-        if let Some(published) = &order.publishes
+        if let Some(published) = &standing.publishes
             && !published.title.is_empty()
             && published.title == submission.title
         {
@@ -87,6 +88,6 @@ impl StandingArgs {
                 published.name
             ));
         }
-        show_posted(session, &posted, &order, (&source.name, program))
+        show_posted(session, &posted, &standing, (&source.name, program))
     }
 }

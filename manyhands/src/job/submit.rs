@@ -1,14 +1,14 @@
 //! `job submit`: splits, signs, submits and uploads a job. With `--wait` also writes its verified
 //! result.
 
-use super::face::FaceArgs;
 use super::failures::OwnFiles;
+use super::listing::ListingArgs;
 use super::odds::{odds, time};
 use super::over_source::{SourceArgs, input_of};
 use super::progress::UploadBars;
 use super::rerun::{RerunArgs, summary};
 use super::result::{OutputArgs, ResultCollector};
-use super::results::{PATIENCE, again};
+use super::results::{RETRY_TIME, again};
 use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
 use super::task_time::{advice, task_ms};
@@ -130,7 +130,7 @@ pub(crate) struct SubmitArgs {
     )]
     pub(super) title: String,
     #[command(flatten)]
-    pub(super) face: FaceArgs,
+    pub(super) listing: ListingArgs,
     /// Wait until the job ends, then verify, reduce and write the result
     #[arg(long, help_heading = "Result")]
     pub(super) wait: bool,
@@ -157,7 +157,7 @@ impl SubmitArgs {
     async fn run_again(&self, job: &IdArg<JobId>, console: &Console) -> Result<()> {
         let job = job.resolve(&self.coordinator, console).await?;
         let mut session = self.coordinator.connect_to_post(console).await?;
-        session.retry_for(PATIENCE);
+        session.retry_for(RETRY_TIME);
         self.check_limits(&session.client.status().limits)?;
         let (collecting, posted) = self.rerun.post(&session, job, self).await?;
         if !self.wait {
@@ -175,7 +175,7 @@ impl SubmitArgs {
     ) -> Result<()> {
         let local = self.local_program(program)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
-        session.retry_for(PATIENCE);
+        session.retry_for(RETRY_TIME);
         self.check_limits(&session.client.status().limits)?;
         if self.standing.is_given() {
             session.client.check_standing_jobs()?;
@@ -193,7 +193,7 @@ impl SubmitArgs {
         if let Some(function) = function {
             try_function(&session, &program, &submission, function, self).await?;
         }
-        session.console.say(&odds(submission.wish.trust));
+        session.console.say(&odds(submission.request.trust));
         if self.standing.is_given() {
             let program = name(&program);
             return self.standing.post(&session, &program, &submission).await;
@@ -204,7 +204,9 @@ impl SubmitArgs {
             session.console.say(&advice);
         }
         let id = prepared.id();
-        let posting = self.face.post(&session, &prepared, &program, &self.title);
+        let posting = self
+            .listing
+            .post(&session, &prepared, &program, &self.title);
         posting.await;
         if !self.wait {
             let summary = json!({ "job_id": id, "task_count": prepared.task_count(), "program": name(&program) });
@@ -260,7 +262,7 @@ impl SubmitArgs {
                 "the title has more than {MAX_TITLE_CHARS} characters"
             )));
         }
-        self.face.check(&self.title)?;
+        self.listing.check(&self.title)?;
         self.standing.check()?;
         if self.standing.is_given() && !self.source.is_name() {
             return Err(usage(
@@ -342,7 +344,7 @@ impl SubmitArgs {
         let completed =
             needs.complete_args(&manifest, &mut args, self.seed, input.split().as_ref());
         completed.map_err(|error| usage(error.to_string()))?;
-        let wish = JobRequest {
+        let request = JobRequest {
             module_sha256: program.module_sha256,
             manifest_sha256: Digest::of(&program.manifest),
             argv_mode: manifest.argv_mode,
@@ -361,7 +363,7 @@ impl SubmitArgs {
                 .map_or(UnixMs(0), |time| status.server_time_ms.plus(time)),
         };
         Ok(Submission {
-            wish,
+            request,
             common,
             input,
             title: self.title.clone(),

@@ -119,20 +119,20 @@ pub(super) async fn try_function(
     let module = session.client.module_of(program.module_sha256).await?;
     let (function, output) = (function.clone(), args.output.clone());
     let (console, is_one_task) = (session.console.clone(), args.is_one_task);
-    let is_public = args.face.shows_result();
-    let wish = submission.wish.clone();
+    let is_public = args.listing.shows_result();
+    let request = submission.request.clone();
     let trying = tokio::task::spawn_blocking(move || -> Result<()> {
         let Some(mut lines) = input.beginning(INPUT_BYTES) else {
             return Ok(());
         };
         let engine = output.engine.for_tasks(1)?;
         let program = engine.compile(&module)?;
-        let mut job = LocalJob::new(engine, program, &manifest, wish.args);
+        let mut job = LocalJob::new(engine, program, &manifest, request.args);
         job.common = Some(Arc::from(&*function.script));
-        job.seed = wish.seed;
+        job.seed = request.seed;
         job.limits = Limits {
-            fuel: FUEL.min(wish.limits.fuel),
-            ..wish.limits
+            fuel: FUEL.min(request.limits.fuel),
+            ..request.limits
         };
         job.success = output.success_exit_codes.unwrap_or_default();
         let mut tried = job.try_task(lines.clone());

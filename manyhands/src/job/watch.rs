@@ -1,7 +1,7 @@
 //! `job watch`: prints one line for each event of a job, until the job ends.
 
 use super::failures::{OwnFiles, tell_failures};
-use super::program_news::{program_news, program_news_of_event};
+use super::program_notice::{notice_of_event, program_notice};
 use super::reuse::reuse_words;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
@@ -20,7 +20,7 @@ use std::time::Duration;
 use submitter::events::JobEvents;
 
 /// Retry an unreachable coordinator this long. Long enough to restart it.
-const PATIENCE: Duration = Duration::from_mins(10);
+const RETRY_TIME: Duration = Duration::from_mins(10);
 
 #[derive(Debug, Args)]
 pub(crate) struct WatchArgs {
@@ -35,14 +35,14 @@ impl WatchArgs {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self
             .coordinator
-            .connect_with_retries(PATIENCE, console)
+            .connect_with_retries(RETRY_TIME, console)
             .await?;
         console.set(format!("Job {job} continues without this program."));
         // An unknown job must fail immediately. The event stream would retry for minutes.
         let view = session.client.job(job).await?;
-        let mut told = program_news(&view);
-        if let Some(news) = &told {
-            console.say(news);
+        let mut told = program_notice(&view);
+        if let Some(notice) = &told {
+            console.say(notice);
         }
         let reuse = reuse_words(&view);
         if let Some(words) = &reuse {
@@ -51,10 +51,10 @@ impl WatchArgs {
         let mut events = JobEvents::new(&session.client, job);
         while let Some(list) = events.next().await? {
             for event in list {
-                let news = program_news_of_event(&view.program, &event);
-                if let Some(words) = news.as_ref().filter(|_| news != told) {
+                let notice = notice_of_event(&view.program, &event);
+                if let Some(words) = notice.as_ref().filter(|_| notice != told) {
                     console.say(words);
-                    told.clone_from(&news);
+                    told.clone_from(&notice);
                 }
                 if session.print.is_json() {
                     line(&serde_json::to_string(&event)?)?;

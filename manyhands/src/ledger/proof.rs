@@ -109,7 +109,7 @@ fn bundle_json(verified: &VerifiedBundle) -> Value {
             "task": task,
             "job_id": counted.job_id,
             "index": counted.index,
-            "same": counted.same,
+            "same": counted.reuse,
             "outcome": outcome,
             "failed": matches!(counted.verdict, Verdict::Failed(_)),
             "signers": counted.signers(),

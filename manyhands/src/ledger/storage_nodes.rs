@@ -63,10 +63,10 @@ impl StorageNodesCommand {
             }
             Self::Add(args) => {
                 let session = args.coordinator.connect(console).await?;
-                let wish = AddStorageNode {
+                let request = AddStorageNode {
                     url: args.storage_url.clone(),
                 };
-                let view = session.client.add_storage_node(&wish).await?;
+                let view = session.client.add_storage_node(&request).await?;
                 session.print.show(&view, || words(&view))
             }
             Self::Remove(args) => {
@@ -121,8 +121,8 @@ fn words(view: &StorageView) -> String {
 }
 
 fn row(node: &StorageNodeView, blocks: u64) -> Vec<String> {
-    let state = match (&node.trouble, node.blocks) {
-        (Some(trouble), _) => plain(trouble),
+    let state = match (&node.error, node.blocks) {
+        (Some(error), _) => plain(error),
         (None, _) if node.wiped => "lost its database, does not count yet".to_owned(),
         (None, _) if blocks == 0 => "has approved, waits for the first block".to_owned(),
         (None, Some(has)) if has.saturating_add(1) < blocks => "catching up".to_owned(),

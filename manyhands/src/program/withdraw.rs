@@ -47,8 +47,8 @@ impl WithdrawArgs {
             };
             key.sign(&withdraw.encode(client.chain()))
         });
-        let wish = WithdrawProgram { reason, signature };
-        let view = client.withdraw_program(&name, &version, &wish).await?;
+        let request = WithdrawProgram { reason, signature };
+        let view = client.withdraw_program(&name, &version, &request).await?;
         session.print.show(&view, || {
             let program = plain(&format!("{}@{}", view.name, view.version));
             format!("{program} takes no new jobs; running jobs continue")

@@ -1,7 +1,7 @@
 //! `source ask`: asks the owner of a source to let this key read it.
 
 use super::name::name;
-use super::publication::PATIENCE;
+use super::publication::RETRY_TIME;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::failure::{Exit, usage, with_exit};
@@ -50,7 +50,7 @@ impl AskArgs {
         }
         let mut session = self.coordinator.connect_to_post(console).await?;
         if self.wait {
-            session.retry_for(PATIENCE);
+            session.retry_for(RETRY_TIME);
         }
         let (client, name) = (&session.client, &self.name);
         let mut access = client.ask_to_read(name, &self.note).await?;
@@ -77,13 +77,13 @@ async fn until_let_in(client: &ApiClient, name: &str) -> Result<SourceAccess> {
                 return Err(with_exit(Exit::Auth, words));
             }
             Err(error) if !error.is_temporary() => return Err(error.into()),
-            // Asked again with the next news.
+            // Asked again with the next event.
             _ => {}
         }
         // The first answer says that the stream is open. Nothing that comes later is missed.
-        let news = timeout(LONGEST_PAUSE, events.next()).await;
+        let batch = timeout(LONGEST_PAUSE, events.next()).await;
         // A key that does not ask any longer may not listen.
-        if let Ok(Err(error)) = news
+        if let Ok(Err(error)) = batch
             && !error.is_temporary()
             && error.code() != Some(ProblemCode::Forbidden)
         {

@@ -16,8 +16,8 @@ pub(crate) fn warn_if_behind(console: &Console, view: &SourceView) {
 pub(super) fn sentences(view: &SourceView) -> Vec<String> {
     let (name, version) = (&view.version.name, view.version.version);
     let sentence = |behind: &Behind| {
-        let why = match (&behind.order, behind.cause) {
-            (Some(order), _) => format!(" Standing job {} is {order}.", order.order_id),
+        let why = match (&behind.standing, behind.cause) {
+            (Some(standing), _) => format!(" Standing job {} is {standing}.", standing.standing_id),
             (None, BehindCause::Version | BehindCause::Unknown) => String::new(),
             (None, _) => format!(" No standing job publishes {}.", behind.step.name),
         };

@@ -34,7 +34,7 @@ impl DeclineArgs {
         let session = self.coordinator.connect_to_post(console).await?;
         let (client, name) = (&session.client, &self.name);
         let keys = whole_keys(client, name, &self.keys).await?;
-        let mut requests = client.source_wishes(name).await?;
+        let mut requests = client.access_requests(name).await?;
         let asks = |key: &SubmitterKey| requests.iter().any(|request| request.key == *key);
         if let Some(key) = keys.iter().find(|key| !asks(key)) {
             return Err(usage(format!(

@@ -36,7 +36,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands source follow logs --into logs --run 'wc -l \"$MANYHANDS_PATH/data\"'";
 
 /// Retry an unreachable coordinator this long before telling the user.
-const PATIENCE: Duration = Duration::from_mins(10);
+const RETRY_TIME: Duration = Duration::from_mins(10);
 /// Look for new versions this often even without events.
 const LONGEST_PAUSE: Duration = Duration::from_hours(1);
 /// Look this often while the source is taken down: it has no events then.
@@ -72,7 +72,7 @@ impl FollowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let session = self
             .coordinator
-            .connect_with_retries(PATIENCE, console)
+            .connect_with_retries(RETRY_TIME, console)
             .await?;
         // A wrong name leaves no folder behind.
         session.client.source(&self.name).await?;
@@ -109,8 +109,8 @@ impl FollowArgs {
             }
             // The first answer says that the stream is open. Nothing that comes later is missed.
             match timeout(LONGEST_PAUSE, events.next()).await {
-                Ok(Ok(news)) => {
-                    for event in &news {
+                Ok(Ok(batch)) => {
+                    for event in &batch {
                         follower.tell(event);
                     }
                 }
@@ -362,8 +362,8 @@ impl Follower<'_> {
                 let copy = format!("{}@{}", copy.name, copy.version);
                 self.say(&format!("The copy {copy} is equal to {name} again"));
             }
-            SourceEvent::Wish { wish } => {
-                let (key, note) = (wish.key, &wish.note);
+            SourceEvent::AccessRequest { request } => {
+                let (key, note) = (request.key, &request.note);
                 self.say(&format!(
                     "{key} asks to read {name}: {note:?}; to let it in: manyhands source allow {name} {key}"
                 ));

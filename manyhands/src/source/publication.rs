@@ -17,7 +17,7 @@ use submitter::sources::SourceUpload;
 use submitter::submission::Progress as _;
 
 /// Retry an unreachable coordinator this long. Long enough to restart it.
-pub(super) const PATIENCE: Duration = Duration::from_mins(10);
+pub(super) const RETRY_TIME: Duration = Duration::from_mins(10);
 
 /// Where the chunks of a version come from.
 #[derive(Debug)]

@@ -1,7 +1,7 @@
 //! `source publish`: publishes data, or its next version.
 
 use super::name::name;
-use super::publication::{ChunkOrigin, PATIENCE, publish, show};
+use super::publication::{ChunkOrigin, RETRY_TIME, publish, show};
 use super::reader_keys::{key, whole_keys};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
@@ -108,7 +108,7 @@ impl PublishArgs {
             None => None,
         };
         let mut session = self.coordinator.connect_to_post(console).await?;
-        session.retry_for(PATIENCE);
+        session.retry_for(RETRY_TIME);
         let client = &session.client;
         let own_key = client.submitter_key().ok_or(SubmitError::NoKey)?;
         let before = client.own_source(&self.name).await?;

@@ -25,9 +25,9 @@ pub(super) async fn whole_keys(
     if let Some(whole) = whole {
         return Ok(whole);
     }
-    let wishes = client.source_wishes(name).await?;
+    let requests = client.access_requests(name).await?;
     let readers = client.source_readers(name).await?.readers;
-    let asking = wishes.iter().map(|wish| wish.key);
+    let asking = requests.iter().map(|request| request.key);
     let known: BTreeSet<SubmitterKey> = asking.chain(readers.iter().map(|one| one.key)).collect();
     let what = format!("reader of {name}");
     let list = format!("manyhands source show {name}");

@@ -1,7 +1,7 @@
 //! `source remove`: takes a source down, as its owner or as an admin.
 
 use super::name::name;
-use super::publication::{PATIENCE, show};
+use super::publication::{RETRY_TIME, show};
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use anyhow::Result;
@@ -26,7 +26,7 @@ pub(crate) struct RemoveArgs {
 impl RemoveArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let mut session = self.coordinator.connect_as_submitter(console).await?;
-        session.retry_for(PATIENCE);
+        session.retry_for(RETRY_TIME);
         let client = &session.client;
         let (view, newest) = client.find_version(&self.name).await?;
         if newest.source.takes_down() {

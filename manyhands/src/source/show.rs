@@ -10,7 +10,7 @@ use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
 use shared::api::sources::{
-    CopyView, ReaderView, Readers, SourceJob, SourceView, VersionView, WishView,
+    AccessRequestView, CopyView, ReaderView, Readers, SourceJob, SourceView, VersionView,
 };
 use shared::ids::SubmitterKey;
 use shared::source::Reach;
@@ -46,7 +46,8 @@ struct Shown {
     readers: Readers,
     jobs: Vec<SourceJob>,
     /// Who asks to read the source. Only its owner sees this.
-    wishes: Vec<WishView>,
+    #[serde(rename = "wishes")]
+    requests: Vec<AccessRequestView>,
 }
 
 impl ShowArgs {
@@ -65,8 +66,8 @@ impl ShowArgs {
             versions: client.source_versions(name).await?,
             readers: client.source_readers(name).await?,
             jobs: client.source_jobs(name).await?,
-            wishes: if own_key == Some(source.owner_key) {
-                client.source_wishes(name).await?
+            requests: if own_key == Some(source.owner_key) {
+                client.access_requests(name).await?
             } else {
                 Vec::new()
             },
@@ -114,8 +115,8 @@ fn text(
     if let Some(job) = source.made_by {
         add("made by", &format!("job {job}"));
     }
-    if let Some(order) = shown.source.written_by {
-        add("written by", &format!("standing job {order}"));
+    if let Some(standing) = shown.source.written_by {
+        add("written by", &format!("standing job {standing}"));
     }
     for sentence in sentences(&shown.source) {
         add("warning", &sentence);
@@ -162,8 +163,8 @@ fn text(
         section(
             "Asking to read",
             &["KEY", "ASKED", "NOTE"],
-            &shown.wishes,
-            wish_row,
+            &shown.requests,
+            request_row,
         ),
     ];
     text + &parts.concat()
@@ -219,10 +220,10 @@ fn job_row(job: &SourceJob) -> Vec<String> {
     ]
 }
 
-fn wish_row(wish: &WishView) -> Vec<String> {
+fn request_row(request: &AccessRequestView) -> Vec<String> {
     vec![
-        wish.key.to_string(),
-        time(wish.asked_at_ms),
-        plain(&wish.note),
+        request.key.to_string(),
+        time(request.asked_at_ms),
+        plain(&request.note),
     ]
 }

@@ -3,7 +3,7 @@
 use super::behind::mark;
 use crate::print::{plain, time};
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView, MAX_CHAIN_SOURCES};
-use shared::api::orders::OrderView;
+use shared::api::standing_jobs::StandingJobView;
 use shared::ids::JobId;
 use shared::text::plural::{counted, counted_as};
 
@@ -25,13 +25,13 @@ pub(super) fn chain_text(chain: &ChainView) -> String {
 fn line(row: &ChainRow<'_>) -> String {
     let words = match row.item {
         ChainItem::Source(source) => source_words(source),
-        ChainItem::Order(order) => order_words(order),
+        ChainItem::StandingJob(standing) => standing_words(standing),
     };
     let again = if row.is_repeated { "  (see above)" } else { "" };
     let indent = "  ".repeat(row.depth);
     let first = format!("{indent}{}{again}", plain(&words));
-    if let ChainItem::Order(order) = row.item
-        && let Some(run) = run_words(order)
+    if let ChainItem::StandingJob(standing) = row.item
+        && let Some(run) = run_words(standing)
     {
         return format!("{first}\n{indent}   {}", plain(&run));
     }
@@ -59,18 +59,18 @@ fn cause_words(source: &ChainSource) -> Option<String> {
 }
 
 /// The number of runs, and the newest one. `None` before the first run.
-fn run_words(order: &OrderView) -> Option<String> {
-    let run = order.newest_runs.first()?;
+fn run_words(standing: &StandingJobView) -> Option<String> {
+    let run = standing.newest_runs.first()?;
     let failed = match run.failed {
         0 => String::new(),
         tasks => format!(", {tasks} failed"),
     };
     Some(format!(
         "run {} of {}: {} over {}@{}  {}  {} of {} there already{failed}",
-        order.runs,
-        order.most_runs,
+        standing.runs,
+        standing.most_runs,
         short_id(run.job_id),
-        order.reads,
+        standing.reads,
         run.version,
         run.state.as_str(),
         run.taken,
@@ -82,16 +82,16 @@ fn short_id(run: JobId) -> String {
     run.to_string().chars().take(RUN_DIGITS).collect()
 }
 
-fn order_words(order: &OrderView) -> String {
-    let (id, program) = (order.order_id, &order.program);
-    format!("-> {program}  {}  {id}", order.status())
+fn standing_words(standing: &StandingJobView) -> String {
+    let (id, program) = (standing.standing_id, &standing.program);
+    format!("-> {program}  {}  {id}", standing.status())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::api::orders::{OrderEnd, OrderProblem, OrderState};
-    use shared::ids::{OrderId, SubmitterKey, UnixMs};
+    use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem, StandingJobState};
+    use shared::ids::{StandingJobId, SubmitterKey, UnixMs};
 
     fn source(name: &str, version: u64, chunk_count: u32) -> ChainSource {
         ChainSource {
@@ -107,14 +107,14 @@ mod tests {
         }
     }
 
-    fn order(reads: &str, publishes: Option<&str>) -> OrderView {
-        OrderView {
-            order_id: OrderId([0x11; 32]),
+    fn standing_job(reads: &str, publishes: Option<&str>) -> StandingJobView {
+        StandingJobView {
+            standing_id: StandingJobId([0x11; 32]),
             submitter_key: SubmitterKey([1; 32]),
             program: "count@1.0.0".to_owned(),
             reads: reads.to_owned(),
             publishes: publishes.map(str::to_owned),
-            state: OrderState::Waiting,
+            state: StandingJobState::Waiting,
             problem: None,
             end: None,
             runs: 1,
@@ -122,21 +122,21 @@ mod tests {
             until_ms: UnixMs(9),
             created_at_ms: UnixMs(1),
             newest_runs: Vec::new(),
-            order: Vec::new(),
+            standing: Vec::new(),
         }
     }
 
     #[test]
     fn each_step_of_a_chain_has_its_state_and_its_problem() {
-        let blocked = OrderView {
-            state: OrderState::Blocked,
-            problem: Some(OrderProblem::ProgramWithdrawn),
-            ..order("counts", Some("totals"))
+        let blocked = StandingJobView {
+            state: StandingJobState::Blocked,
+            problem: Some(StandingJobProblem::ProgramWithdrawn),
+            ..standing_job("counts", Some("totals"))
         };
-        let ended = OrderView {
-            state: OrderState::Ended,
-            end: Some(OrderEnd::Until),
-            ..order("totals", None)
+        let ended = StandingJobView {
+            state: StandingJobState::Ended,
+            end: Some(StandingJobEnd::Until),
+            ..standing_job("totals", None)
         };
         let chain = ChainView {
             sources: vec![
@@ -144,7 +144,7 @@ mod tests {
                 source("logs", 7, 5),
                 source("totals", 2, 0),
             ],
-            orders: vec![order("logs", Some("counts")), blocked, ended],
+            standing_jobs: vec![standing_job("logs", Some("counts")), blocked, ended],
             cut: false,
         };
         let id = "11".repeat(32);
@@ -165,7 +165,7 @@ mod tests {
     fn a_circle_and_a_chain_that_was_cut_are_said() {
         let chain = ChainView {
             sources: vec![source("a", 1, 1)],
-            orders: vec![order("a", Some("a"))],
+            standing_jobs: vec![standing_job("a", Some("a"))],
             cut: true,
         };
         let text = chain_text(&chain);

@@ -7,11 +7,11 @@ use clap::Args;
 use shared::api::status::Status;
 use shared::ids::{DAY_MS, UnixMs};
 use shared::job::MAX_TASKS;
-use shared::order::{MAX_LASTS_MS, MAX_RUNS, Order};
 use shared::source::Source;
+use shared::standing_job::{MAX_LASTS_MS, MAX_RUNS, StandingJob};
 use shared::submitter::job_request::duration_ms;
 use std::str::FromStr;
-use submitter::orders::Bounds;
+use submitter::standing_jobs::Bounds;
 use time::{Date, Month};
 
 const DEFAULT_UNTIL: Until = Until::After(30 * DAY_MS);
@@ -43,7 +43,7 @@ impl BoundArgs {
         &self,
         status: &Status,
         newest: &Source,
-        before: Option<&Order>,
+        before: Option<&StandingJob>,
     ) -> Result<Bounds> {
         let tasks_before = before.map(|before| before.job.task_count);
         Ok(Bounds {

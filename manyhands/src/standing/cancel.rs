@@ -5,23 +5,23 @@ use crate::coordinator_args::CoordinatorArgs;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
-use shared::ids::OrderId;
+use shared::ids::StandingJobId;
 
 #[derive(Debug, Args)]
 pub(crate) struct CancelArgs {
     /// Id of the standing job
     #[arg(value_name = "ID")]
-    order: IdArg<OrderId>,
+    standing: IdArg<StandingJobId>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
 impl CancelArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let id = self.order.resolve(&self.coordinator, console).await?;
+        let id = self.standing.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let order = session.client.cancel_order(id).await?;
-        session.print.show(&order, || {
+        let standing = session.client.cancel_standing(id).await?;
+        session.print.show(&standing, || {
             format!("standing job {id} has ended; a run that has begun goes on")
         })
     }

@@ -6,34 +6,34 @@ use crate::print::{plain, table, time};
 use crate::short_id::IdColumn;
 use anyhow::Result;
 use clap::Args;
-use shared::api::orders::{OrderState, OrderView};
+use shared::api::standing_jobs::{StandingJobState, StandingJobView};
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands standing list\n  \
     manyhands standing list --state blocked --json";
 
-const STATES: [OrderState; 5] = [
-    OrderState::Recording,
-    OrderState::Waiting,
-    OrderState::Running,
-    OrderState::Blocked,
-    OrderState::Ended,
+const STATES: [StandingJobState; 5] = [
+    StandingJobState::Recording,
+    StandingJobState::Waiting,
+    StandingJobState::Running,
+    StandingJobState::Blocked,
+    StandingJobState::Ended,
 ];
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
     /// Only standing jobs in this state: recording, waiting, running, blocked or ended
     #[arg(long, value_name = "STATE", value_parser = state)]
-    state: Option<OrderState>,
+    state: Option<StandingJobState>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
-fn state(text: &str) -> Result<OrderState, String> {
+fn state(text: &str) -> Result<StandingJobState, String> {
     let mut states = STATES.into_iter();
     let found = states.find(|state| state.as_str() == text);
     found.ok_or_else(|| {
-        let names = STATES.map(OrderState::as_str);
+        let names = STATES.map(StandingJobState::as_str);
         format!("a state is one of {}", names.join(", "))
     })
 }
@@ -41,10 +41,13 @@ fn state(text: &str) -> Result<OrderState, String> {
 impl ListArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let orders = session.client.orders(self.state).await?;
-        session.print.show(&orders, || {
-            let ids = IdColumn::of(orders.iter().map(|order| order.order_id));
-            let rows: Vec<_> = orders.iter().map(|order| row(order, ids)).collect();
+        let standing_jobs = session.client.standing_jobs(self.state).await?;
+        session.print.show(&standing_jobs, || {
+            let ids = IdColumn::of(standing_jobs.iter().map(|standing| standing.standing_id));
+            let rows: Vec<_> = standing_jobs
+                .iter()
+                .map(|standing| row(standing, ids))
+                .collect();
             let head = [
                 "ID",
                 "PROGRAM",
@@ -59,14 +62,14 @@ impl ListArgs {
     }
 }
 
-fn row(order: &OrderView, ids: IdColumn) -> Vec<String> {
+fn row(standing: &StandingJobView, ids: IdColumn) -> Vec<String> {
     vec![
-        ids.text(&order.order_id),
-        plain(&order.program),
-        plain(&order.reads),
-        plain(order.publishes.as_deref().unwrap_or("-")),
-        format!("{}/{}", order.runs, order.most_runs),
-        time(order.until_ms),
-        plain(&order.status().to_string()),
+        ids.text(&standing.standing_id),
+        plain(&standing.program),
+        plain(&standing.reads),
+        plain(standing.publishes.as_deref().unwrap_or("-")),
+        format!("{}/{}", standing.runs, standing.most_runs),
+        time(standing.until_ms),
+        plain(&standing.status().to_string()),
     ]
 }

@@ -4,20 +4,20 @@ use crate::coordinator_args::Session;
 use crate::print::{plain, time};
 use anyhow::Result;
 use serde_json::json;
-use shared::api::orders::OrderPosted;
-use shared::order::Order;
+use shared::api::standing_jobs::StandingJobPosted;
+use shared::standing_job::StandingJob;
 use shared::text::plural::counted;
 
 /// `reads` is the name of its source, and `program` that of its program, as `name@version`.
 pub(crate) fn show_posted(
     session: &Session,
-    posted: &OrderPosted,
-    order: &Order,
+    posted: &StandingJobPosted,
+    standing: &StandingJob,
     (reads, program): (&str, &str),
 ) -> Result<()> {
-    let id = posted.order_id;
-    let (runs, until, most_tasks) = (order.runs, order.until_ms, order.job.task_count);
-    let publishes = order.publishes.as_ref().map(|published| &published.name);
+    let id = posted.standing_id;
+    let (runs, until, most_tasks) = (standing.runs, standing.until_ms, standing.job.task_count);
+    let publishes = standing.publishes.as_ref().map(|published| &published.name);
     let program = plain(program);
     session.console.say(&format!(
         "{program} runs for each new version of {reads} until {} UTC, at most {} and with at most {}. \

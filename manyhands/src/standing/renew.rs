@@ -8,9 +8,9 @@ use crate::failure::{Exit, unreadable, usage, with_exit};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
-use shared::ids::OrderId;
+use shared::ids::StandingJobId;
 use std::path::PathBuf;
-use submitter::orders::{RenewError, Renewal};
+use submitter::standing_jobs::{RenewError, Renewal};
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands standing renew ID --until 2027-06-30\n  \
@@ -20,7 +20,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 pub(crate) struct RenewArgs {
     /// Id of the standing job
     #[arg(value_name = "ID")]
-    order: IdArg<OrderId>,
+    standing: IdArg<StandingJobId>,
     #[command(flatten)]
     bounds: BoundArgs,
     /// Use the newest version of the program, with the same arguments
@@ -35,7 +35,7 @@ pub(crate) struct RenewArgs {
 
 impl RenewArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let id = self.order.resolve(&self.coordinator, console).await?;
+        let id = self.standing.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_to_post(console).await?;
         let client = &session.client;
         let mut renewal = Renewal::read(client, id).await.map_err(with_advice)?;
@@ -48,8 +48,8 @@ impl RenewArgs {
         }
         let (newest, before) = (&renewal.newest.source, Some(&renewal.before));
         let bounds = self.bounds.resolve(client.status(), newest, before)?;
-        let (new, order) = renewal.post(client, bounds).await.map_err(with_advice)?;
-        show_posted(&session, &new, &order, (&newest.name, &renewal.program))
+        let (new, standing) = renewal.post(client, bounds).await.map_err(with_advice)?;
+        show_posted(&session, &new, &standing, (&newest.name, &renewal.program))
     }
 }
 

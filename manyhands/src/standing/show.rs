@@ -6,48 +6,51 @@ use crate::print::{plain, table, time};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
-use shared::api::orders::{OrderView, RunView};
-use shared::ids::OrderId;
+use shared::api::standing_jobs::{RunView, StandingJobView};
+use shared::ids::StandingJobId;
 use std::fmt::Write as _;
 
 #[derive(Debug, Args)]
 pub(crate) struct ShowArgs {
     /// Id of the standing job
     #[arg(value_name = "ID")]
-    order: IdArg<OrderId>,
+    standing: IdArg<StandingJobId>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
 impl ShowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let id = self.order.resolve(&self.coordinator, console).await?;
+        let id = self.standing.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect(console).await?;
-        let order = session.client.order(id).await?;
-        session.print.show(&order, || text(&order))
+        let standing = session.client.standing_job(id).await?;
+        session.print.show(&standing, || text(&standing))
     }
 }
 
-fn text(order: &OrderView) -> String {
-    let mut text = format!("{}\n", plain(&order.program));
+fn text(standing: &StandingJobView) -> String {
+    let mut text = format!("{}\n", plain(&standing.program));
     let mut add = |name: &str, value: &dyn std::fmt::Display| {
         // Writing to a String does not fail.
         let _ = writeln!(text, "  {name:<11}{value}");
     };
-    add("state", &plain(&order.status().to_string()));
-    add("reads", &plain(&order.reads));
-    if let Some(name) = &order.publishes {
+    add("state", &plain(&standing.status().to_string()));
+    add("reads", &plain(&standing.reads));
+    if let Some(name) = &standing.publishes {
         add("publishes", &plain(name));
     }
-    add("runs", &format!("{} of {}", order.runs, order.most_runs));
-    add("until", &time(order.until_ms));
-    add("posted", &time(order.created_at_ms));
-    add("submitter", &order.submitter_key);
-    add("id", &order.order_id);
-    if order.newest_runs.is_empty() {
+    add(
+        "runs",
+        &format!("{} of {}", standing.runs, standing.most_runs),
+    );
+    add("until", &time(standing.until_ms));
+    add("posted", &time(standing.created_at_ms));
+    add("submitter", &standing.submitter_key);
+    add("id", &standing.standing_id);
+    if standing.newest_runs.is_empty() {
         return text;
     }
-    let rows: Vec<_> = order.newest_runs.iter().map(row).collect();
+    let rows: Vec<_> = standing.newest_runs.iter().map(row).collect();
     let head = [
         "JOB",
         "VERSION",

@@ -1,8 +1,8 @@
 //! Connection limits, for each address and in all, so that no client can use up the open files.
 
 use super::idle::{IdleLimits, IdleTimeout, Watched};
-use crate::places::{Full, Place, Places};
 use crate::rate::network;
+use crate::slots::{Full, Slot, Slots};
 use crate::trusted_proxy::TrustedProxy;
 use axum_server::accept::Accept;
 use shared::api::problem::{MEDIA_TYPE, ProblemCode};
@@ -33,21 +33,21 @@ pub struct ConnectionLimits {
     /// Proxies, which have no such limit either.
     pub proxies: Vec<TrustedProxy>,
     /// How long connections may stay silent.
-    pub patience: IdleLimits,
+    pub idle_limits: IdleLimits,
 }
 
 /// The connections of a server.
 #[derive(Debug)]
 pub(super) struct Connections {
     limits: ConnectionLimits,
-    open: Arc<Places<IpAddr>>,
+    open: Arc<Slots<IpAddr>>,
     refusals: Semaphore,
 }
 
 impl Connections {
     pub(super) fn new(limits: ConnectionLimits) -> Arc<Self> {
         Arc::new(Self {
-            open: Places::new(limits.total, limits.of_address),
+            open: Slots::new(limits.total, limits.of_address),
             limits,
             refusals: Semaphore::new(MAX_REFUSALS),
         })
@@ -55,7 +55,7 @@ impl Connections {
 
     /// Counts one more connection. If there are too many, the error has the code and the text of
     /// the refusal.
-    fn open(&self, peer: IpAddr) -> Result<Place<IpAddr>, (ProblemCode, String)> {
+    fn open(&self, peer: IpAddr) -> Result<Slot<IpAddr>, (ProblemCode, String)> {
         // Compare the whole address: `network` cuts one of IPv6 to its /64.
         let is_proxy = self.limits.proxies.iter().any(|proxy| proxy.has(peer));
         let peer = network(peer);
@@ -63,8 +63,8 @@ impl Connections {
         let ConnectionLimits {
             total, of_address, ..
         } = self.limits;
-        let place = self.open.take((!stands_for_many).then_some(peer));
-        place.map_err(|full| match full {
+        let slot = self.open.take((!stands_for_many).then_some(peer));
+        slot.map_err(|full| match full {
             Full::Total => {
                 let detail = format!("all {total} connections are taken");
                 (ProblemCode::Busy, detail)
@@ -80,7 +80,7 @@ impl Connections {
     /// Tells the client why it is refused. Closing at once could destroy the answer on its way (RFC
     /// 9112, section 9.6), so the client has a moment to read it.
     async fn refuse(&self, mut stream: TcpStream, code: ProblemCode, detail: &str) {
-        let Ok(_place) = self.refusals.try_acquire() else {
+        let Ok(_slot) = self.refusals.try_acquire() else {
             return;
         };
         let answer = refusal(code, detail);
@@ -112,12 +112,12 @@ fn refusal(code: ProblemCode, detail: &str) -> String {
 pub(super) struct Acceptor<A> {
     pub inner: A,
     pub connections: Arc<Connections>,
-    pub patience: IdleLimits,
+    pub idle_limits: IdleLimits,
     /// Whether clients speak plain HTTP, so that a refusal can be sent.
     pub is_plain: bool,
 }
 
-type Accepted<T, U> = io::Result<(IdleTimeout<T, Place<IpAddr>>, Watched<U>)>;
+type Accepted<T, U> = io::Result<(IdleTimeout<T, Slot<IpAddr>>, Watched<U>)>;
 
 impl<A, S> Accept<TcpStream, S> for Acceptor<A>
 where
@@ -127,7 +127,7 @@ where
     A::Future: Send,
     S: Send + 'static,
 {
-    type Stream = IdleTimeout<A::Stream, Place<IpAddr>>;
+    type Stream = IdleTimeout<A::Stream, Slot<IpAddr>>;
     type Service = Watched<A::Service>;
     type Future = Pin<Box<dyn Future<Output = Accepted<A::Stream, A::Service>> + Send>>;
 
@@ -135,8 +135,8 @@ where
         let this = self.clone();
         Box::pin(async move {
             let peer = stream.peer_addr()?.ip();
-            let place = match this.connections.open(peer) {
-                Ok(place) => place,
+            let slot = match this.connections.open(peer) {
+                Ok(slot) => slot,
                 Err((code, detail)) => {
                     if this.is_plain {
                         this.connections.refuse(stream, code, &detail).await;
@@ -148,7 +148,7 @@ where
             // has acknowledged that one, which Linux delays by 40 ms (RFC 9293, section 3.7.4).
             stream.set_nodelay(true)?;
             let (stream, service) = this.inner.accept(stream, service).await?;
-            let stream = IdleTimeout::new(stream, this.patience, place);
+            let stream = IdleTimeout::new(stream, this.idle_limits, slot);
             let service = stream.watch(service);
             Ok((stream, service))
         })
@@ -166,7 +166,7 @@ mod tests {
             proxies: ["10.0.0.0/8", "2001:db8::5"]
                 .map(|proxy| proxy.parse().unwrap())
                 .to_vec(),
-            patience: IdleLimits::DEFAULT,
+            idle_limits: IdleLimits::DEFAULT,
         })
     }
 

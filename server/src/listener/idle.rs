@@ -40,7 +40,7 @@ impl IdleLimits {
 #[derive(Debug)]
 pub(super) struct IdleTimeout<S, P> {
     stream: S,
-    patience: IdleLimits,
+    idle_limits: IdleLimits,
     /// Whether the head of the first request is complete.
     has_request: Arc<AtomicBool>,
     unread_body: UnreadBody,
@@ -53,16 +53,16 @@ pub(super) struct IdleTimeout<S, P> {
 }
 
 impl<S, P> IdleTimeout<S, P> {
-    pub(super) fn new(stream: S, patience: IdleLimits, held: P) -> Self {
+    pub(super) fn new(stream: S, idle_limits: IdleLimits, held: P) -> Self {
         Self {
             stream,
-            patience,
+            idle_limits,
             has_request: Arc::default(),
             unread_body: UnreadBody::default(),
             closed: None,
             first_byte: None,
             last_byte: Instant::now(),
-            timer: Box::pin(tokio::time::sleep(patience.head)),
+            timer: Box::pin(tokio::time::sleep(idle_limits.head)),
             _held: held,
         }
     }
@@ -81,9 +81,9 @@ impl<S, P> IdleTimeout<S, P> {
             return closed + LINGER;
         }
         if self.has_request.load(Ordering::Relaxed) {
-            return self.last_byte + self.patience.idle;
+            return self.last_byte + self.idle_limits.idle;
         }
-        self.first_byte.unwrap_or(self.last_byte) + self.patience.head
+        self.first_byte.unwrap_or(self.last_byte) + self.idle_limits.head
     }
 
     fn note_byte(&mut self) {

@@ -5,7 +5,7 @@
 use libfuzzer_sys::fuzz_target;
 use shared::crypto::codec::Canonical;
 use shared::job::leaf::{decode_chunk_list, encode_list};
-use shared::job::{Face, Job};
+use shared::job::{Listing, Job};
 use shared::program::Prog;
 use shared::source::{Grant, Source};
 use shared::volunteer::name::NodeName;
@@ -27,7 +27,7 @@ fuzz_target!(|bytes: &[u8]| {
     one_encoding::<Prog>(bytes);
     one_encoding::<Source>(bytes);
     one_encoding::<Grant>(bytes);
-    one_encoding::<Face>(bytes);
+    one_encoding::<Listing>(bytes);
     one_encoding::<NodeName>(bytes);
     if let Ok(leaves) = decode_chunk_list(bytes) {
         assert_eq!(encode_list(&leaves), bytes);

@@ -1,7 +1,7 @@
 //! Why a published result is not that of the newest data and the present function
 //! (docs/spec/SOURCES.md section 7).
 
-use super::orders::OrderStatus;
+use super::standing_jobs::StandingJobStatus;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -17,8 +17,8 @@ pub struct Behind {
     #[serde(default)]
     pub newest: Option<VersionName>,
     /// The standing job of this step, if it has one. Its state says why nothing newer is there.
-    #[serde(default)]
-    pub order: Option<OrderStatus>,
+    #[serde(rename = "order", default)]
+    pub standing: Option<StandingJobStatus>,
 }
 
 /// Names a version of a source.

@@ -1,7 +1,7 @@
 //! Chains of sources and standing jobs: `GET sources/{name}/chain`, and their order as a picture.
 
 use super::behind::Behind;
-use super::orders::OrderView;
+use super::standing_jobs::StandingJobView;
 use crate::ids::{JobId, SubmitterKey, UnixMs};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -18,7 +18,8 @@ pub struct ChainView {
     pub sources: Vec<ChainSource>,
     /// The standing jobs between them. Of those that have ended, only the one that published the
     /// newest version of a source.
-    pub orders: Vec<OrderView>,
+    #[serde(rename = "orders")]
+    pub standing_jobs: Vec<StandingJobView>,
     /// Whether the chain has more than 100 sources, so that some are missing.
     #[serde(default)]
     pub cut: bool,
@@ -78,13 +79,13 @@ pub enum ChainItem<'a> {
     Source(&'a ChainSource),
     /// A standing job. It stands below the source that it reads, and above the one that gets its
     /// outputs.
-    Order(&'a OrderView),
+    StandingJob(&'a StandingJobView),
 }
 
 impl ChainView {
     /// The picture: first the sources that no standing job makes, each with what comes from it.
     pub fn rows(&self) -> Vec<ChainRow<'_>> {
-        let made: BTreeSet<&str> = self.orders.iter().filter_map(published).collect();
+        let made: BTreeSet<&str> = self.standing_jobs.iter().filter_map(published).collect();
         let is_first = |source: &&ChainSource| !made.contains(source.name.as_str());
         let mut drawing = Drawing {
             chain: self,
@@ -101,8 +102,8 @@ impl ChainView {
     }
 }
 
-fn published(order: &OrderView) -> Option<&str> {
-    order.publishes.as_deref()
+fn published(standing: &StandingJobView) -> Option<&str> {
+    standing.publishes.as_deref()
 }
 
 struct Drawing<'a> {
@@ -123,14 +124,19 @@ impl<'a> Drawing<'a> {
             return;
         }
         let chain = self.chain;
-        for order in chain.orders.iter().filter(|one| one.reads == source.name) {
+        for standing in chain
+            .standing_jobs
+            .iter()
+            .filter(|one| one.reads == source.name)
+        {
             self.rows.push(ChainRow {
                 depth: depth.saturating_add(1),
-                item: ChainItem::Order(order),
+                item: ChainItem::StandingJob(standing),
                 is_repeated: false,
             });
             let mut sources = chain.sources.iter();
-            if let Some(next) = sources.find(|next| Some(next.name.as_str()) == published(order)) {
+            if let Some(next) = sources.find(|next| Some(next.name.as_str()) == published(standing))
+            {
                 self.source(next, depth.saturating_add(2));
             }
         }
@@ -140,8 +146,8 @@ impl<'a> Drawing<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::orders::OrderState;
-    use crate::ids::OrderId;
+    use crate::api::standing_jobs::StandingJobState;
+    use crate::ids::StandingJobId;
 
     fn source(name: &str) -> ChainSource {
         ChainSource {
@@ -157,14 +163,14 @@ mod tests {
         }
     }
 
-    fn order(reads: &str, publishes: Option<&str>) -> OrderView {
-        OrderView {
-            order_id: OrderId([1; 32]),
+    fn standing_job(reads: &str, publishes: Option<&str>) -> StandingJobView {
+        StandingJobView {
+            standing_id: StandingJobId([1; 32]),
             submitter_key: SubmitterKey([1; 32]),
             program: "count@1.0.0".to_owned(),
             reads: reads.to_owned(),
             publishes: publishes.map(str::to_owned),
-            state: OrderState::Waiting,
+            state: StandingJobState::Waiting,
             problem: None,
             end: None,
             runs: 0,
@@ -172,22 +178,25 @@ mod tests {
             until_ms: UnixMs(9),
             created_at_ms: UnixMs(1),
             newest_runs: Vec::new(),
-            order: Vec::new(),
+            standing: Vec::new(),
         }
     }
 
     /// The picture with two spaces for each step.
-    fn text(sources: &str, orders: &[(&str, Option<&str>)]) -> String {
+    fn text(sources: &str, standing_jobs: &[(&str, Option<&str>)]) -> String {
         let chain = ChainView {
             sources: sources.split(' ').map(source).collect(),
-            orders: orders.iter().map(|(from, to)| order(from, *to)).collect(),
+            standing_jobs: standing_jobs
+                .iter()
+                .map(|(from, to)| standing_job(from, *to))
+                .collect(),
             cut: false,
         };
         let rows = chain.rows();
         let lines = rows.iter().map(|row| {
             let name = match row.item {
                 ChainItem::Source(source) => source.name.clone(),
-                ChainItem::Order(order) => format!("job on {}", order.reads),
+                ChainItem::StandingJob(standing) => format!("job on {}", standing.reads),
             };
             let again = if row.is_repeated { " again" } else { "" };
             format!("{}{name}{again}\n", "  ".repeat(row.depth))

@@ -12,7 +12,7 @@ pub use state::JobState;
 
 use super::disputes::Dispute;
 use super::{bytes64, json_text};
-use crate::ids::{Digest, JobId, NodeKey, OrderId, SubmitterKey, UnixMs};
+use crate::ids::{Digest, JobId, NodeKey, StandingJobId, SubmitterKey, UnixMs};
 use crate::job::Limits;
 use crate::text::plural::counted;
 use crate::volunteer::protocol::UnableReason;
@@ -288,8 +288,8 @@ pub struct JobView {
     #[serde(default)]
     pub reuse: Option<ReuseView>,
     /// The standing job of which this one is a run.
-    #[serde(default)]
-    pub order: Option<OrderId>,
+    #[serde(rename = "order", default)]
+    pub standing: Option<StandingJobId>,
 }
 
 /// State of one task.

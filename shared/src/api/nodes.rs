@@ -39,7 +39,8 @@ pub struct NodeView {
     /// Whether it is proven, by its votes or by an admin.
     pub proven: bool,
     /// Its reputation, and the limits that follow.
-    pub standing: NodeStanding,
+    #[serde(rename = "standing")]
+    pub reputation: NodeReputation,
     /// When it first joined.
     pub first_seen_ms: UnixMs,
     /// When the coordinator last heard from it.
@@ -50,8 +51,8 @@ pub struct NodeView {
 
 /// Reputation of a node, and the limits that follow (TRUST.md section 4).
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-pub struct NodeStanding {
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = NodeStanding))]
+pub struct NodeReputation {
     /// Accepted votes since the last wrong one, with a daily limit per submitter and a half-life.
     pub streak: u32,
     /// Whether an admin marked it as trusted.

@@ -74,9 +74,9 @@ pub struct JobProgress {
     pub helpers: Vec<Helper>,
     /// LEDGER.md's Face with its signature. Absent if there is none, or if the operator has hidden
     /// it.
-    #[serde(with = "bytes64::option", default)]
+    #[serde(rename = "face", with = "bytes64::option", default)]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = Byte))]
-    pub face: Option<Vec<u8>>,
+    pub listing: Option<Vec<u8>>,
 }
 
 /// A volunteer that helped with a job.
@@ -91,13 +91,13 @@ pub struct Helper {
 
 /// Request to say what everybody may see of a job.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = SetFace))]
 #[serde(deny_unknown_fields)]
-pub struct SetFace {
+pub struct SetListing {
     /// LEDGER.md's Face with the submitter's signature.
-    #[serde(with = "bytes64")]
+    #[serde(rename = "face", with = "bytes64")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte, min_length = 1))]
-    pub face: Vec<u8>,
+    pub listing: Vec<u8>,
 }
 
 /// Request to make a link with which others see a job and its result, or to take it back.

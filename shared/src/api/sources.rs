@@ -3,7 +3,7 @@
 use super::behind::Behind;
 use super::bytes64;
 use super::jobs::JobState;
-use crate::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
+use crate::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use crate::source::Reach;
 use serde::{Deserialize, Serialize};
 
@@ -121,7 +121,7 @@ pub struct SourceView {
     pub behind: Option<Vec<Behind>>,
     /// The standing job that publishes the next versions. Absent in lists.
     #[serde(default)]
-    pub written_by: Option<OrderId>,
+    pub written_by: Option<StandingJobId>,
 }
 
 /// A copy of a source, by its newest version.
@@ -229,8 +229,8 @@ pub struct AskToRead {
 
 /// Somebody who asks to read a source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
-pub struct WishView {
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema), schema(as = WishView))]
+pub struct AccessRequestView {
     /// The key that asks.
     pub key: SubmitterKey,
     /// Its note, unverified.
@@ -300,9 +300,10 @@ pub enum SourceEvent {
     },
     /// Somebody asks to read the source. Only its owner gets this.
     #[serde(rename = "source.wish")]
-    Wish {
+    AccessRequest {
         /// Who asks.
-        wish: WishView,
+        #[serde(rename = "wish")]
+        request: AccessRequestView,
     },
     /// The owner has let the caller's key in. Only a key that asked gets this.
     #[serde(rename = "source.grant")]
@@ -321,7 +322,7 @@ impl SourceEvent {
             Self::Run { .. } => "source.run",
             Self::Differs { .. } => "source.differs",
             Self::Agrees { .. } => "source.agrees",
-            Self::Wish { .. } => "source.wish",
+            Self::AccessRequest { .. } => "source.wish",
             Self::Grant { .. } => "source.grant",
         }
     }

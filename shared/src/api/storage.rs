@@ -46,7 +46,8 @@ pub struct StorageNodeView {
     /// Whether it lost its database. It does not count until others have told it what it promised.
     pub wiped: bool,
     /// Why it does not answer.
-    pub trouble: Option<String>,
+    #[serde(rename = "trouble")]
+    pub error: Option<String>,
 }
 
 /// A proposed policy. It is cut into a block once enough storage nodes of the policy in force and

@@ -33,7 +33,7 @@ mod tests {
     fn a_whole_number_may_be_written_with_a_point() {
         let days = |text: &str| {
             let json = format!(r#"{{"name": "x", "scopes": [], "expires_in_days": {text}}}"#);
-            serde_json::from_str::<CreateToken>(&json).map(|wish| wish.expires_in_days)
+            serde_json::from_str::<CreateToken>(&json).map(|request| request.expires_in_days)
         };
         assert_eq!(days("17").unwrap(), Some(17));
         assert_eq!(days("17.0").unwrap(), Some(17));

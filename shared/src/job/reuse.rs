@@ -1,5 +1,5 @@
 //! Reuse: which jobs can take results of earlier ones, and random numbers that follow the input
-//! (LEDGER.md section 2, Same).
+//! (LEDGER.md section 2, Reuse).
 
 use super::{Input, Job, Limits};
 use crate::crypto::codec::{Canonical as _, DecodeError};
@@ -13,7 +13,7 @@ const FLAG_TAKES: u16 = 4;
 /// Whether results are shared with other jobs of the submitter.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Reuse {
+pub enum ReuseMode {
     /// Random numbers follow the number of the task, so its result is good for this job only.
     #[default]
     Never,
@@ -24,7 +24,7 @@ pub enum Reuse {
     Full,
 }
 
-impl Reuse {
+impl ReuseMode {
     /// What a job has on a ledger with these features. `fresh` jobs take no earlier results.
     pub fn on(ledger_features: &[String], fresh: bool) -> Self {
         let knows = ledger_features.iter().any(|one| one == feature::REUSE);
@@ -135,8 +135,8 @@ impl Job {
     pub fn difference(&self, earlier: &Self) -> Option<NotReused> {
         let is_rerun = |job: &Self| matches!(job.input, Input::Subset { .. });
         let is_shared = self.submitter_key == earlier.submitter_key
-            && self.reuse == Reuse::Full
-            && earlier.reuse != Reuse::Never
+            && self.reuse == ReuseMode::Full
+            && earlier.reuse != ReuseMode::Never
             && !is_rerun(self)
             && !is_rerun(earlier);
         let program = |job: &Self| (job.module_sha256, job.manifest_sha256, job.argv_mode);
@@ -184,7 +184,7 @@ impl Job {
 
     /// The job without what does not change its results. `None` if no job can take them.
     fn computed(&self) -> Option<Self> {
-        if self.reuse == Reuse::Never || matches!(self.input, Input::Subset { .. }) {
+        if self.reuse == ReuseMode::Never || matches!(self.input, Input::Subset { .. }) {
             return None;
         }
         Some(Self {
@@ -193,7 +193,7 @@ impl Job {
             task_count: 0,
             input_root: Digest::NONE,
             trust: 0,
-            reuse: Reuse::Fresh,
+            reuse: ReuseMode::Fresh,
             limits: Limits {
                 fuel: 0,
                 memory_pages: self.limits.memory_pages,
@@ -209,8 +209,8 @@ impl Job {
     /// for a job that runs tasks again, that of the parent's task.
     pub fn randomness(&self, number: u32, input_sha256: Digest) -> (JobSeed, u32) {
         match self.reuse {
-            Reuse::Never => (self.seed, number),
-            Reuse::Fresh | Reuse::Full => (seed_for_input(self.seed, input_sha256), 0),
+            ReuseMode::Never => (self.seed, number),
+            ReuseMode::Fresh | ReuseMode::Full => (seed_for_input(self.seed, input_sha256), 0),
         }
     }
 }
@@ -230,7 +230,7 @@ mod tests {
 
     fn with(change: impl FnOnce(&mut Job)) -> Job {
         let mut job = Job {
-            reuse: Reuse::Full,
+            reuse: ReuseMode::Full,
             trust: 5,
             ..job()
         };
@@ -267,7 +267,7 @@ mod tests {
             (NotReused::Fuel, |job| job.limits.fuel -= 1),
             (NotReused::Output, |job| job.limits.output_bytes -= 1),
         ];
-        let earlier = with(|job| job.reuse = Reuse::Fresh);
+        let earlier = with(|job| job.reuse = ReuseMode::Fresh);
         for (why, change) in changes {
             assert_eq!(with(change).difference(&earlier), Some(why));
         }
@@ -289,24 +289,28 @@ mod tests {
     fn jobs_without_shared_results_take_and_give_none() {
         let with = |reuse| with(|job| job.reuse = reuse);
         let takes = |job, earlier| with(job).difference(&with(earlier)).is_none();
-        assert!(takes(Reuse::Full, Reuse::Full) && takes(Reuse::Full, Reuse::Fresh));
-        assert!(!takes(Reuse::Fresh, Reuse::Full) && !takes(Reuse::Full, Reuse::Never));
-        assert_eq!(with(Reuse::Never).computation(), None);
-        assert!(!with(Reuse::Never).computes_as(&with(Reuse::Never)));
+        assert!(
+            takes(ReuseMode::Full, ReuseMode::Full) && takes(ReuseMode::Full, ReuseMode::Fresh)
+        );
+        assert!(
+            !takes(ReuseMode::Fresh, ReuseMode::Full) && !takes(ReuseMode::Full, ReuseMode::Never)
+        );
+        assert_eq!(with(ReuseMode::Never).computation(), None);
+        assert!(!with(ReuseMode::Never).computes_as(&with(ReuseMode::Never)));
     }
 
     #[test]
     fn a_released_server_gets_jobs_that_it_knows() {
         let features = [feature::SOURCES, feature::REUSE].map(str::to_owned);
-        assert_eq!(Reuse::on(&features[..1], false), Reuse::Never);
-        assert_eq!(Reuse::on(&features, false), Reuse::Full);
-        assert_eq!(Reuse::on(&features, true), Reuse::Fresh);
+        assert_eq!(ReuseMode::on(&features[..1], false), ReuseMode::Never);
+        assert_eq!(ReuseMode::on(&features, false), ReuseMode::Full);
+        assert_eq!(ReuseMode::on(&features, true), ReuseMode::Fresh);
     }
 
     #[test]
     fn random_numbers_follow_the_input_if_results_are_shared() {
         let input = Digest::of(b"input");
-        let never = with(|job| job.reuse = Reuse::Never);
+        let never = with(|job| job.reuse = ReuseMode::Never);
         assert_eq!(never.randomness(7, input), (never.seed, 7));
         let shared = with(|_| {});
         let (seed, task) = shared.randomness(7, input);

@@ -1,11 +1,11 @@
 //! Signed jobs: a job with what shows that its submitter wants it. That is the submitter's
-//! signature, or for a run of a standing job the signed Order.
+//! signature, or for a run of a standing job the signed StandingJob.
 
 use super::{Job, MAX_JOB_BYTES};
 use crate::crypto::codec::{Canonical, DecodeError};
 use crate::crypto::{PublicKey as _, SecretKey};
-use crate::ids::{ChainId, Digest, JobId, OrderId, Signature};
-use crate::order::Run;
+use crate::ids::{ChainId, Digest, JobId, Signature, StandingJobId};
+use crate::standing_job::Run;
 
 impl Job {
     /// Signs the job. Fails if [`Job::check`] refuses it, if `key` is not the submitter's, or if it
@@ -54,8 +54,8 @@ pub struct SignedJob {
 enum SignedBy {
     /// The submitter's signature over the job.
     Submitter(Signature),
-    /// The job is a run of a standing job, whose Order the submitter has signed.
-    Order(Box<Run>),
+    /// The job is a run of a standing job, whose entry the submitter has signed.
+    StandingJob(Box<Run>),
 }
 
 /// Why the bytes of a signed structure are refused.
@@ -115,9 +115,9 @@ pub fn read_job(entry: &[u8]) -> Result<Job, DecodeError> {
 }
 
 /// The standing job of which the job of an entry is a run. Verifies no signature.
-pub fn order_of(entry: &[u8]) -> Option<OrderId> {
+pub fn standing_job_of(entry: &[u8]) -> Option<StandingJobId> {
     let run = entry.starts_with(Run::LABEL).then(|| Run::decode(entry));
-    Some(run?.ok()?.1.order.id())
+    Some(run?.ok()?.1.standing.id())
 }
 
 impl SignedJob {
@@ -142,12 +142,12 @@ impl SignedJob {
         })
     }
 
-    /// The job that a run stands for. The run's Order must be verified.
+    /// The job that a run stands for. The run's standing job must be verified.
     pub fn of_run(run: Run) -> Result<Self, SignedError> {
         Ok(Self {
-            chain: run.order.chain(),
+            chain: run.standing.chain(),
             job: run.job()?,
-            by: SignedBy::Order(Box::new(run)),
+            by: SignedBy::StandingJob(Box::new(run)),
         })
     }
 
@@ -160,7 +160,7 @@ impl SignedJob {
                 bytes.extend_from_slice(&signature.0);
                 bytes
             }
-            SignedBy::Order(run) => run.encode(self.chain),
+            SignedBy::StandingJob(run) => run.encode(self.chain),
         }
     }
 
@@ -168,7 +168,7 @@ impl SignedJob {
     pub fn run(&self) -> Option<&Run> {
         match &self.by {
             SignedBy::Submitter(_) => None,
-            SignedBy::Order(run) => Some(run),
+            SignedBy::StandingJob(run) => Some(run),
         }
     }
 

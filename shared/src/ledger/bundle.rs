@@ -18,7 +18,7 @@ use super::log::policy_text::{CertifiedCheckpoint, QuorumPolicy};
 use super::log::text::to_base64;
 use crate::ids::{ChainId, Digest, JobId};
 use crate::job::leaf::Leaf;
-use crate::job::{Job, MAX_TASKS, Reuse};
+use crate::job::{Job, MAX_TASKS, ReuseMode};
 pub use fault::{BundleFault, BundlePlace};
 pub use parse::BundleTextError;
 use policies::{Policies, check_inclusion};
@@ -61,14 +61,14 @@ pub struct Certification {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BundleFormat {
     V1,
-    /// For a job that shares results: it may also have Sames, and entries of the jobs that they
-    /// name.
+    /// For a job that shares results: it may also have Reuse entries, and entries of the jobs that
+    /// they name.
     V2,
 }
 
 impl BundleFormat {
     pub fn of_job(job: &Job) -> Self {
-        if job.reuse == Reuse::Never {
+        if job.reuse == ReuseMode::Never {
             Self::V1
         } else {
             Self::V2

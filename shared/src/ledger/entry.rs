@@ -5,7 +5,7 @@ pub mod done;
 pub mod evidence;
 pub mod header;
 pub mod policy;
-pub mod same;
+pub mod reuse;
 pub mod statement;
 pub mod void;
 pub mod votes;
@@ -14,9 +14,9 @@ pub mod withdraw;
 use crate::crypto::codec::{Canonical, DecodeError};
 use crate::ids::ChainId;
 use crate::job::{Job, SignedError, SignedJob};
-use crate::order::{Order, Publication, Run, SignedOrder};
 use crate::program::Prog;
 use crate::source::{Grant, SignedGrant, SignedSource, Source};
+use crate::standing_job::{PublishedOutputs, Run, SignedStandingJob, StandingJob};
 use crate::vote::cert::Cert;
 use crate::vote::fail::Fail;
 use ban::Ban;
@@ -24,7 +24,7 @@ use done::Done;
 use evidence::Evidence;
 use header::Header;
 use policy::PolicyEntry;
-use same::Same;
+use reuse::Reuse;
 use void::Void;
 use withdraw::{SignedWithdraw, Withdraw};
 
@@ -46,9 +46,9 @@ pub enum Entry {
     /// Revokes a Cert.
     Void(Box<Void>),
     /// Tasks that take the results of an earlier job.
-    Same(Box<Same>),
+    Reuse(Box<Reuse>),
     /// A standing job.
-    Order(Box<SignedOrder>),
+    StandingJob(Box<SignedStandingJob>),
     /// Publishes a program version.
     Prog(Box<Prog>),
     /// Withdraws a program version, which then takes no new jobs.
@@ -84,11 +84,13 @@ impl Entry {
             Fail::LABEL => Self::Fail(Box::new(plain(chain, bytes)?)),
             Done::LABEL => Self::Done(plain(chain, bytes)?),
             Void::LABEL => Self::Void(Box::new(plain(chain, bytes)?)),
-            Same::LABEL => Self::Same(Box::new(plain(chain, bytes)?)),
-            Order::LABEL => Self::Order(Box::new(SignedOrder::decode(chain, bytes)?)),
+            Reuse::LABEL => Self::Reuse(Box::new(plain(chain, bytes)?)),
+            StandingJob::LABEL => {
+                Self::StandingJob(Box::new(SignedStandingJob::decode(chain, bytes)?))
+            }
             Prog::LABEL => Self::Prog(Prog::decode_signed(chain, bytes)?.0.into()),
             Withdraw::LABEL => Self::Withdraw(SignedWithdraw::decode(chain, bytes)?),
-            Source::LABEL | Publication::LABEL => {
+            Source::LABEL | PublishedOutputs::LABEL => {
                 Self::Source(Box::new(SignedSource::decode(chain, bytes)?))
             }
             Grant::LABEL => Self::Grant(SignedGrant::decode(chain, bytes)?),
@@ -112,8 +114,8 @@ impl Entry {
             Self::Fail(_) => "Fail",
             Self::Done(_) => "Done",
             Self::Void(_) => "Void",
-            Self::Same(_) => "Same",
-            Self::Order(_) => "Order",
+            Self::Reuse(_) => "Same",
+            Self::StandingJob(_) => "Order",
             Self::Prog(_) => "Prog",
             Self::Withdraw(_) => "Withdraw",
             Self::Source(source) if source.publication().is_some() => "Publ",
@@ -136,12 +138,12 @@ pub fn kind_of(bytes: &[u8]) -> Option<&'static str> {
         Fail::LABEL => "Fail",
         Done::LABEL => "Done",
         Void::LABEL => "Void",
-        Same::LABEL => "Same",
-        Order::LABEL => "Order",
+        Reuse::LABEL => "Same",
+        StandingJob::LABEL => "Order",
         Prog::LABEL => "Prog",
         Withdraw::LABEL => "Withdraw",
         Source::LABEL => "Source",
-        Publication::LABEL => "Publ",
+        PublishedOutputs::LABEL => "Publ",
         Grant::LABEL => "Grant",
         Ban::LABEL => "Ban",
         Evidence::LABEL => "Evid",

@@ -6,13 +6,13 @@ use super::entry::Entry;
 use super::entry::ban::Ban;
 use super::entry::evidence::EvidenceKind;
 use super::entry::policy::PolicyEntry;
-use super::entry::same::SameRange;
+use super::entry::reuse::ReuseRange;
 use crate::crypto::codec::Canonical as _;
-use crate::ids::{ChainId, Digest, JobId, NodeKey, OrderId, SourceId, SubmitterKey, UnixMs};
+use crate::ids::{ChainId, Digest, JobId, NodeKey, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use crate::job::leaf::Leaf;
 use crate::job::{Input, Job};
-use crate::order::Run;
 use crate::source::{Reach, Source};
+use crate::standing_job::Run;
 use crate::vote::Vote;
 use crate::vote::cert::Cert;
 use serde::{Deserialize, Serialize};
@@ -51,16 +51,16 @@ pub struct JobFact {
     pub failed: u32,
 }
 
-/// A task that has a Cert or Fail, or that was decided again by a Same.
+/// A task that has a Cert or Fail, or that was decided again by a Reuse entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TaskFact {
     /// Index of the newest entry that decided it.
     pub index: u64,
-    /// Whether that entry is a Cert with status 0, or a Same.
+    /// Whether that entry is a Cert with status 0, or a Reuse entry.
     pub accepted: bool,
     /// Whether that entry is a void Cert. [`Facts::is_void`] also covers results that were taken.
     pub void: bool,
-    /// The earlier job and its task, if that entry is a Same.
+    /// The earlier job and its task, if that entry is a Reuse entry.
     pub of: Option<(JobId, u32)>,
 }
 
@@ -111,7 +111,7 @@ pub struct Facts {
     /// When the newest Grant of a key for the source of this name ends; `None` if it has no end.
     pub grants: BTreeMap<(String, SubmitterKey), Option<UnixMs>>,
     /// Standing jobs.
-    pub orders: BTreeMap<OrderId, OrderFact>,
+    pub standing_jobs: BTreeMap<StandingJobId, StandingJobFact>,
     /// The newest Ban of each node.
     pub bans: BTreeMap<NodeKey, Ban>,
     /// Earlier entries that the block refers to, by index.
@@ -138,7 +138,7 @@ impl Facts {
             sources: BTreeMap::new(),
             versions: BTreeMap::new(),
             grants: BTreeMap::new(),
-            orders: BTreeMap::new(),
+            standing_jobs: BTreeMap::new(),
             bans: BTreeMap::new(),
             earlier: BTreeMap::new(),
         }
@@ -190,7 +190,7 @@ impl Facts {
         })
     }
 
-    /// Adds a Cert, a Fail or a single task of a Same, and counts it.
+    /// Adds a Cert, a Fail or a single task of a Reuse entry, and counts it.
     pub(super) fn decide(&mut self, at: (JobId, u32), fact: TaskFact) {
         let before = self.decision(at.0, at.1);
         // A result that was taken stays counted when it becomes void, a Cert of the job does not.
@@ -229,10 +229,10 @@ impl Facts {
 
     /// Takes it as known that a run keeps within the bounds of its standing job. For readers that
     /// have only a part of the ledger. `trust_source` makes its version known.
-    pub(in crate::ledger) fn trust_order(&mut self, run: &Run) {
-        let order = OrderFact {
+    pub(in crate::ledger) fn trust_standing(&mut self, run: &Run) {
+        let standing = StandingJobFact {
             index: 0,
-            submitter_key: run.order.order().submitter_key(),
+            submitter_key: run.standing.standing_job().submitter_key(),
             until_ms: UnixMs(u64::MAX),
             source: String::new(),
             runs: 0,
@@ -240,10 +240,10 @@ impl Facts {
             published: None,
             done: None,
         };
-        self.orders.insert(run.order.id(), order);
+        self.standing_jobs.insert(run.standing.id(), standing);
     }
 
-    /// The newest decision about a task: a Cert, a Fail, or a Same.
+    /// The newest decision about a task: a Cert, a Fail, or a Reuse entry.
     pub fn decision(&self, job_id: JobId, task: u32) -> Option<TaskFact> {
         if let Some(fact) = self.tasks.get(&(job_id, task)) {
             return Some(*fact);
@@ -313,9 +313,9 @@ impl Facts {
     fn read_by(&self, entry: &Entry, entries: &[Entry]) -> Option<(SourceId, SubmitterKey)> {
         match entry {
             Entry::Source(source) => Some((source.copy_of?, source.owner_key)),
-            Entry::Order(signed) => {
-                let order = signed.order();
-                Some((order.first_version()?, order.submitter_key()))
+            Entry::StandingJob(signed) => {
+                let standing = signed.standing_job();
+                Some((standing.first_version()?, standing.submitter_key()))
             }
             Entry::Job(signed) => {
                 let job = signed.job();
@@ -372,9 +372,9 @@ fn tasks_of(entry: &Entry) -> Vec<(JobId, u32)> {
     match entry {
         Entry::Cert(cert) => vec![(cert.job_id, cert.task)],
         Entry::Fail(fail) => vec![(fail.job_id, fail.task)],
-        Entry::Same(same) => {
-            let pairs = same.ranges.iter().flat_map(SameRange::pairs);
-            let both = pairs.flat_map(|(task, of)| [(same.job_id, task), (same.of_job, of)]);
+        Entry::Reuse(reuse) => {
+            let pairs = reuse.ranges.iter().flat_map(ReuseRange::pairs);
+            let both = pairs.flat_map(|(task, of)| [(reuse.job_id, task), (reuse.of_job, of)]);
             both.collect()
         }
         _ => Vec::new(),
@@ -401,8 +401,8 @@ pub struct Needs {
     /// Names of sources that the block changes, for [`Facts::sources`]. [`Facts::source_reads`] has
     /// what it reads.
     pub sources: BTreeSet<String>,
-    /// For [`Facts::orders`].
-    pub orders: BTreeSet<OrderId>,
+    /// For [`Facts::standing_jobs`].
+    pub standing_jobs: BTreeSet<StandingJobId>,
     /// For [`Facts::bans`].
     pub nodes: BTreeSet<NodeKey>,
 }
@@ -432,7 +432,9 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
                     needs.jobs.insert(parent);
                     needs.subset_lists.insert(id);
                 }
-                needs.orders.extend(signed.run().map(|run| run.order.id()));
+                needs
+                    .standing_jobs
+                    .extend(signed.run().map(|run| run.standing.id()));
             }
             Entry::Cert(cert) => {
                 needs.task(cert.job_id, cert.task);
@@ -446,15 +448,15 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
                     .nodes
                     .extend(fail.votes.iter().map(|one| one.vote.node_key));
             }
-            Entry::Same(same) => {
-                for range in &same.ranges {
-                    needs.range(same.job_id, range.task, range.count);
-                    needs.range(same.of_job, range.of_task, range.count);
+            Entry::Reuse(reuse) => {
+                for range in &reuse.ranges {
+                    needs.range(reuse.job_id, range.task, range.count);
+                    needs.range(reuse.of_job, range.of_task, range.count);
                 }
             }
             Entry::Done(done) => {
                 needs.jobs.insert(done.job_id);
-                needs.orders.insert(done.order_id());
+                needs.standing_jobs.insert(done.standing_id());
             }
             Entry::Void(void) => {
                 let bytes = facts.earlier.get(&void.cert_index);
@@ -476,9 +478,9 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
                     .programs
                     .insert((withdraw.name.clone(), withdraw.version.clone()));
             }
-            Entry::Order(signed) => {
-                let (id, job) = (signed.id(), &signed.order().job);
-                needs.orders.insert(id);
+            Entry::StandingJob(signed) => {
+                let (id, job) = (signed.id(), &signed.standing_job().job);
+                needs.standing_jobs.insert(id);
                 needs
                     .offered
                     .insert((job.module_sha256, job.manifest_sha256));
@@ -486,10 +488,10 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
             Entry::Source(source) => {
                 needs.sources.insert(source.name.clone());
                 needs.jobs.extend(source.made_by);
-                let order = source
+                let standing = source
                     .publication()
-                    .map(|publication| publication.order.id());
-                needs.orders.extend(order);
+                    .map(|publication| publication.standing.id());
+                needs.standing_jobs.extend(standing);
             }
             Entry::Grant(signed) => {
                 needs.sources.insert(signed.grant.name.clone());
@@ -525,8 +527,8 @@ impl Needs {
 
 /// A standing job.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OrderFact {
-    /// Index of the Order.
+pub struct StandingJobFact {
+    /// Index of the standing job.
     pub index: u64,
     pub submitter_key: SubmitterKey,
     /// No run begins at this time or later.
@@ -547,7 +549,7 @@ pub struct OrderFact {
 /// Tasks in a row that took results in a row and had no decision before.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReusedRange {
-    /// Index of the Same.
+    /// Index of the Reuse entry.
     pub index: u64,
     /// Number of tasks.
     pub count: u32,

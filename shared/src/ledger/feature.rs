@@ -4,7 +4,7 @@
 /// Source, Grant, and jobs over sources.
 pub const SOURCES: &str = "sources";
 
-/// Jobs that share results, Same, and standing jobs: Order, Run and Publ.
+/// Jobs that share results, Reuse, and standing jobs: StandingJob, Run and PublishedOutputs.
 pub const REUSE: &str = "reuse";
 
 /// Empty versions of sources, also as the outputs of a run.

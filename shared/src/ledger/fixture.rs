@@ -1,11 +1,11 @@
 //! Test ledger in memory: keys, a program, a job of three tasks over a range, and votes.
 
 pub mod broken;
-mod orders;
 mod referee;
 mod reuse;
 mod shown;
 mod sources;
+mod standing_jobs;
 pub mod statements;
 
 use super::bundle::{BundleFormat, BundleParts, Certification, Record};
@@ -24,17 +24,19 @@ use crate::crypto::merkle::{Plan, TreeHasher, leaf_hash, tree_hash};
 use crate::crypto::{SecretKey, Strict};
 use crate::ids::{AckKey, ChainId, Digest, JobId, JobNonce, JobSeed, SeatNonce, UnixMs};
 use crate::job::leaf::{RangeInput, input_root};
-use crate::job::{ArgvMode, Input, Job, Limits, Policy, Reuse};
+use crate::job::{ArgvMode, Input, Job, Limits, Policy, ReuseMode};
 use crate::program::Prog;
 use crate::vote::cert::{Cert, Relaxed};
 use crate::vote::counted::{Decided, Dissent, SeatVote, chosen_seats};
 use crate::vote::fail::{Fail, FailReason};
 use crate::vote::outcome::Outcome;
-pub use orders::{order, order_entry, outputs, publication, run, run_entry, signed_order};
 pub use referee::{referee_says, refereed, void};
-pub use reuse::{same_entry, sharing};
+pub use reuse::{reuse_entry, sharing};
 pub use shown::ShownLedger;
 pub use sources::{chunks, grant, grant_entry, job_over, owner, source, source_entry, taken_down};
+pub use standing_jobs::{
+    outputs, publication, run, run_entry, signed_standing, standing_entry, standing_job,
+};
 use std::collections::BTreeMap;
 
 pub const ORIGIN: &str = "test.example/ledger";
@@ -158,7 +160,7 @@ pub fn job() -> Job {
         trust: 3,
         policy: Policy::Balanced,
         referee_allowed: true,
-        reuse: Reuse::Never,
+        reuse: ReuseMode::Never,
         limits: Limits::default(),
         seed: JobSeed([4; 32]),
         deadline_ms: UnixMs(0),

@@ -2,11 +2,11 @@
 
 mod job;
 mod node;
-mod order;
 mod policy;
 mod program;
-mod same;
+mod reuse;
 mod source;
+mod standing_job;
 mod task;
 #[cfg(test)]
 mod tests;
@@ -114,7 +114,7 @@ struct At<'a, S> {
 
 /// Index, time and keys that apply to an entry, for [`check_entry`].
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Standing {
+pub(super) struct EntryContext {
     pub(super) index: u64,
     /// Time of the entry's block.
     pub(super) time_ms: UnixMs,
@@ -126,15 +126,15 @@ pub(super) struct Standing {
 pub(super) fn check_entry(
     facts: &mut Facts,
     entry: &Entry,
-    standing: Standing,
+    context: EntryContext,
     signatures: &impl Signatures,
 ) -> Result<(), LedgerRule> {
-    let Standing {
+    let EntryContext {
         index,
         time_ms,
         leader_key,
         referee_key,
-    } = standing;
+    } = context;
     let at = At {
         facts,
         before: &[],
@@ -323,8 +323,8 @@ impl<S: Signatures> At<'_, S> {
             Entry::Fail(fail) => self.fail(fail),
             Entry::Done(done) => self.done(done),
             Entry::Void(void) => self.void(void),
-            Entry::Same(same) => self.same(same),
-            Entry::Order(order) => self.order(order),
+            Entry::Reuse(reuse) => self.reuse(reuse),
+            Entry::StandingJob(standing) => self.standing_job(standing),
             Entry::Prog(prog) => self.prog(prog),
             Entry::Withdraw(withdraw) => self.withdraw(withdraw),
             Entry::Source(source) => self.source(source),

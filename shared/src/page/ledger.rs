@@ -63,7 +63,7 @@ pub enum Question {
 pub struct Answer {
     /// New pinned state for the page to store, if it has changed.
     pub kept: Option<Box<PinnedLedger>>,
-    pub found: Result<Found, Trouble>,
+    pub found: Result<Found, CheckError>,
 }
 
 /// Result, by kind of question.
@@ -75,10 +75,10 @@ pub enum Found {
     /// The head continues the pinned ledger. Contains the texts of the policies, from the pinned
     /// one on.
     Compared(Vec<String>),
-    Blocks(Listing),
+    Blocks(BlockPage),
     Block(Box<Block>),
     /// The steps that hold, and what is wrong with the next one.
-    Entry(Vec<EntryStep>, Option<Trouble>),
+    Entry(Vec<EntryStep>, Option<CheckError>),
     /// The loss that the operator declares, if it explains the difference.
     Explained(Option<Loss>),
     /// `None` when nothing of this ledger was verified.
@@ -129,7 +129,7 @@ pub struct ListedBlock {
 
 /// One page of the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Listing {
+pub struct BlockPage {
     /// Blocks, newest first.
     pub blocks: Vec<ListedBlock>,
     /// Pass this as `before` to get older blocks.
@@ -192,7 +192,7 @@ pub enum NotFetched {
 /// Why something on the ledger cannot be shown as checked.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Trouble {
+pub enum CheckError {
     NotFetched(NotFetched),
     /// The data breaks a rule.
     Broken(Fault),
@@ -207,13 +207,13 @@ pub enum Trouble {
     Alarm(Box<Alarm>),
 }
 
-impl From<NotFetched> for Trouble {
+impl From<NotFetched> for CheckError {
     fn from(error: NotFetched) -> Self {
         Self::NotFetched(error)
     }
 }
 
-impl From<Fault> for Trouble {
+impl From<Fault> for CheckError {
     fn from(fault: Fault) -> Self {
         Self::Broken(fault)
     }

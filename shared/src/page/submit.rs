@@ -7,16 +7,16 @@
 mod cause;
 mod command;
 mod draft;
-mod face;
-mod job_news;
+mod error;
+mod job_updates;
 mod ledger;
-mod order;
+mod listing;
 mod source;
+mod standing_job;
 mod table;
 #[cfg(test)]
 mod tests;
 mod trial;
-mod trouble;
 
 pub use cause::Cause;
 pub use command::{command_line, quoted};
@@ -25,16 +25,18 @@ pub use draft::{
     PreviewTask, ProgramChoice, ProgramFacts, ProgramLine, RANGE, SplitFacts, TaskEstimate,
     UploadFacts,
 };
-pub use face::FaceDraft;
-pub use job_news::{
+pub use error::{ErrorCode, PageError};
+pub use job_updates::{
     Checked, DissentLine, JobReader, JobUpdate, MAX_DISSENTS, ResultState, SubsetUpdate,
 };
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
-pub use order::{OrderBounds, OrderDraft, OrderNews, OrderRequest, OutputsDraft};
-pub use source::{Permission, SourceNews, SourceRequest, SourceStanding, VersionDraft};
+pub use listing::ListingDraft;
+pub use source::{Permission, SourceRequest, SourceRights, SourceUpdate, VersionDraft};
+pub use standing_job::{
+    OutputsDraft, StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest,
+};
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery};
 pub use trial::{FunctionReport, LikelyFault, TryReport};
-pub use trouble::{Trouble, TroubleCode};
 
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
@@ -114,7 +116,7 @@ pub enum ToSubmitter {
     CloseJob,
     /// Retry now, without waiting for the next try.
     RetryNow,
-    /// The page was hidden or is shown again. The worker asks for news less often meanwhile.
+    /// The page was hidden or is shown again. The worker asks for updates less often meanwhile.
     Hidden { hidden: bool },
     /// Reduce the outputs that the open job has, although tasks are missing.
     FoldPartial,
@@ -132,7 +134,10 @@ pub enum ToSubmitter {
     /// Cancel the open job.
     Cancel,
     /// Say what everybody may see of the open job.
-    Publish { title: String, face: FaceDraft },
+    Publish {
+        title: String,
+        listing: ListingDraft,
+    },
     /// Make the link of the open job, or take it back.
     Share {
         /// Whether there is a link from now on. `None` only returns it.
@@ -149,7 +154,7 @@ pub enum ToSubmitter {
     Head {
         /// Number of the question.
         number: u32,
-        news: HeadCheck,
+        check: HeadCheck,
     },
     /// Create the proof bundle of the open job.
     SaveProof,
@@ -178,7 +183,7 @@ pub enum ToSubmitter {
     /// Act on shared data.
     Source(SourceRequest),
     /// Act on standing jobs.
-    Order(OrderRequest),
+    StandingJob(StandingJobRequest),
     /// Draw a QR code.
     Qr { text: String },
 }
@@ -227,7 +232,7 @@ pub enum FromSubmitter {
     NotPrepared {
         /// Number of the request.
         number: u32,
-        trouble: Trouble,
+        error: PageError,
     },
     /// The trial run has begun.
     Trying,
@@ -271,7 +276,7 @@ pub enum FromSubmitter {
     /// Rows of the result.
     Rows(Box<RowsPage>),
     /// The coordinator has recorded what everybody may see of the open job.
-    FaceRecorded,
+    ListingRecorded,
     /// The link of the open job, if it has one.
     Link { link: Option<String> },
     Tasks {
@@ -304,7 +309,7 @@ pub enum FromSubmitter {
     Bundle {
         /// Number of the request.
         number: u32,
-        news: BundleCheck,
+        check: BundleCheck,
     },
     /// Answer to a question about the ledger.
     Ledger {
@@ -315,9 +320,9 @@ pub enum FromSubmitter {
     /// Progress of verifying the whole ledger.
     Whole(Box<VerificationProgress>),
     /// Answer to a request about shared data.
-    Source(SourceNews),
+    Source(SourceUpdate),
     /// Answer to a request about standing jobs.
-    Order(OrderNews),
+    StandingJob(StandingJobEvent),
     /// The QR code of a text.
     Qr {
         text: String,
@@ -327,7 +332,7 @@ pub enum FromSubmitter {
         path: String,
     },
     /// A request has failed.
-    Failed { what: RequestKind, trouble: Trouble },
+    Failed { what: RequestKind, error: PageError },
 }
 
 /// Kind of request that a page makes.
@@ -353,7 +358,7 @@ pub enum RequestKind {
     /// Rows of a result.
     Rows,
     /// What everybody may see of a job.
-    Face,
+    Listing,
     /// The link of a job.
     Link,
     /// A QR code.
@@ -381,9 +386,9 @@ pub enum RequestKind {
     /// A version that is reduced.
     Reduce,
     /// The list of standing jobs.
-    Orders,
+    StandingJobs,
     /// A standing job that is begun, renewed or ended.
-    Order,
+    StandingJob,
 }
 
 /// The submitter's key.

@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn an_output_that_a_subset_job_replaces_is_reduced_anew_with_its_neighbours() {
+    fn an_output_that_a_subset_job_replaces_is_reduced_again_with_its_neighbours() {
         let mut tasks = outputs(70, 1);
         let mut folding = Folding::new(Reduce::Associative, Joining::Bytes);
         let groups = folding.groups(&tasks);

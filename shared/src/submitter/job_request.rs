@@ -6,7 +6,7 @@ use crate::job::leaf::{Leaf, RangeInput, input_root};
 use crate::job::split::SplitSpec;
 use crate::job::{
     ArgvMode, Input, Job, Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_OUTPUT_BYTES, MAX_TASKS,
-    MAX_TRUST, MIN_TRUST, Policy, Reuse,
+    MAX_TRUST, MIN_TRUST, Policy, ReuseMode,
 };
 use crate::source::Source;
 use crate::submitter::folding::joining;
@@ -31,8 +31,8 @@ pub struct JobRequest {
     /// Whether the referee may settle a task that can reach no majority.
     pub referee_allowed: bool,
     /// Whether results are shared with other jobs. Servers take other values than
-    /// [`Reuse::Never`] only if their status has [`REUSE`](crate::ledger::feature::REUSE).
-    pub reuse: Reuse,
+    /// [`ReuseMode::Never`] only if their status has [`REUSE`](crate::ledger::feature::REUSE).
+    pub reuse: ReuseMode,
     pub limits: Limits,
     /// Seed of `random_get`.
     pub seed: JobSeed,
@@ -249,9 +249,9 @@ impl FromStr for LimitArg {
 }
 
 /// Applies the submitter's limits to those of the program.
-pub fn limits(base: Limits, wished: &[LimitArg]) -> Limits {
+pub fn limits(base: Limits, requested: &[LimitArg]) -> Limits {
     let mut limits = base;
-    for limit in wished {
+    for limit in requested {
         match *limit {
             LimitArg::Fuel(fuel) => limits.fuel = fuel,
             LimitArg::MemoryPages(pages) => limits.memory_pages = pages,
@@ -420,7 +420,7 @@ mod tests {
 
     #[test]
     fn a_job_over_a_source_has_the_tasks_of_the_version() {
-        let wish = JobRequest {
+        let request = JobRequest {
             module_sha256: Digest::NONE,
             manifest_sha256: Digest::NONE,
             argv_mode: ArgvMode::Staged,
@@ -429,7 +429,7 @@ mod tests {
             trust: MIN_TRUST,
             policy: Policy::Balanced,
             referee_allowed: false,
-            reuse: Reuse::Full,
+            reuse: ReuseMode::Full,
             limits: Limits::default(),
             seed: JobSeed([0; 32]),
             deadline_ms: UnixMs(7),
@@ -438,7 +438,7 @@ mod tests {
         let id = source.id(fixture::chain());
         let key = fixture::submitter().submitter_key();
         let drawn = JobNonce([1; 16]);
-        let job = wish.job(drawn, key, Tasks::Source(id, &source));
+        let job = request.job(drawn, key, Tasks::Source(id, &source));
         assert_eq!(job.input, Input::Source { source: id });
         assert_eq!((job.task_count, job.input_root), (4, source.root));
         assert_eq!(job.deadline_ms, UnixMs(7));

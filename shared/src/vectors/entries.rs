@@ -5,7 +5,7 @@ use crate::crypto::Strict;
 use crate::crypto::codec::Reader;
 use crate::ids::{JobNonce, JobSeed, UnixMs};
 use crate::job::leaf::{Leaf, RangeInput, decode_chunk_list, encode_list, input_root};
-use crate::job::{ArgvMode, Cancel, Input, Job, Limits, Policy, Reuse, SignedJob};
+use crate::job::{ArgvMode, Cancel, Input, Job, Limits, Policy, ReuseMode, SignedJob};
 use crate::program::{AD_HOC_VERSION, Prog, ad_hoc_name};
 use crate::vote::cert::{Cert, Dissent, RefereeVote, Relaxed, SeatVote};
 use crate::vote::fail::{Fail, FailReason};
@@ -103,7 +103,7 @@ pub(super) fn chunks_job() -> Job {
         trust: 3,
         policy: Policy::Balanced,
         referee_allowed: true,
-        reuse: Reuse::Never,
+        reuse: ReuseMode::Never,
         limits: Limits {
             fuel: 1_000_000_000_000,
             memory_pages: 4096,
@@ -152,8 +152,8 @@ fn jobs() -> Vec<(&'static str, Job)> {
         ..chunks_job()
     };
     vec![
-        ("lends", sharing(Reuse::Fresh)),
-        ("takes", sharing(Reuse::Full)),
+        ("lends", sharing(ReuseMode::Fresh)),
+        ("takes", sharing(ReuseMode::Full)),
         ("chunks", chunks_job()),
         ("range", range),
         ("subset", subset),

@@ -167,7 +167,7 @@ fn the_notes_of_a_program_are_signed_by_its_publisher() {
 }
 
 #[test]
-fn nodes_are_banned_for_ever_or_until_a_time_or_not_any_more() {
+fn nodes_are_banned_for_ever_or_until_a_time_or_unbanned() {
     let for_ever = Ban {
         node_key: key(1).node_key(),
         banned: true,

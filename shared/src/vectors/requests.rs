@@ -1,5 +1,5 @@
-//! Vectors of structures that are signed but not logged (Auth, Work, Http, Answer, Face, Name), and
-//! of the signature rule.
+//! Vectors of structures that are signed but not logged (Auth, Work, Http, Answer, Listing, Name),
+//! and of the signature rule.
 
 use super::*;
 use crate::crypto::PublicKey as _;
@@ -7,7 +7,7 @@ use crate::crypto::auth::{Auth, OwnerAuth, solve_work, work_zero_bits};
 use crate::crypto::http_answer::Answer;
 use crate::crypto::http_auth::{Credentials, Http};
 use crate::ids::{ChallengeNonce, RequestNonce, SubmitterKey, UnixMs};
-use crate::job::{Face, Shown};
+use crate::job::{Listing, Shown};
 use crate::volunteer::name::NodeName;
 
 fn auth() -> Auth {
@@ -93,8 +93,8 @@ fn a_signed_answer_and_its_header() {
 }
 
 #[test]
-fn a_face_of_a_job_is_signed_by_its_submitter() {
-    let face = Face {
+fn a_listing_of_a_job_is_signed_by_its_submitter() {
+    let listing = Listing {
         job_id: job_id("job_id.chunks"),
         time_ms: UnixMs(1_700_000_000_789),
         shown: Shown::Result,
@@ -102,10 +102,10 @@ fn a_face_of_a_job_is_signed_by_its_submitter() {
         by: "Ana".to_owned(),
         purpose: "For class 5b.\nThank you!".to_owned(),
     };
-    assert_eq!(face.sign(chain(), &submitter()), Ok(vector("face")));
+    assert_eq!(listing.sign(chain(), &submitter()), Ok(vector("face")));
     let key = submitter().submitter_key();
-    let read = |bytes: &[u8]| Face::decode_signed(chain(), key, bytes);
-    assert_eq!(read(&vector("face")), Ok(face));
+    let read = |bytes: &[u8]| Listing::decode_signed(chain(), key, bytes);
+    assert_eq!(read(&vector("face")), Ok(listing));
     assert_only_these_bytes("face", read);
 }
 

@@ -1,19 +1,19 @@
-//! Vectors of Same, of a standing job with its run and publication, of a log with all of them, and
+//! Vectors of Reuse, of a standing job with its run and publication, of a log with all of them, and
 //! of the bundle of the run.
 
 use super::entries::chunks_job;
 use super::*;
 use crate::crypto::Strict;
-use crate::ids::{OrderId, UnixMs};
-use crate::job::{Input, Job, Reuse, SignedJob};
+use crate::ids::{StandingJobId, UnixMs};
+use crate::job::{Input, Job, ReuseMode, SignedJob};
 use crate::ledger::bundle::ProofBundle;
 use crate::ledger::entry::Entry;
-use crate::ledger::entry::same::{Same, SameRange, Taken};
+use crate::ledger::entry::reuse::{Reuse, ReuseRange, Taken};
 use crate::ledger::facts::Facts;
 use crate::ledger::log::policy_text::QuorumPolicy;
 use crate::ledger::rules;
-use crate::order::{Order, Publication, PublishedAs, Run, SignedOrder};
 use crate::source::{Reach, SignedSource};
+use crate::standing_job::{PublishedAs, PublishedOutputs, Run, SignedStandingJob, StandingJob};
 use proptest::prelude::*;
 
 /// Entries of the second block, without its header.
@@ -36,8 +36,8 @@ const ENTRIES: [&str; 16] = [
     "done.order",
 ];
 
-fn order() -> Order {
-    Order {
+fn standing_job() -> StandingJob {
+    StandingJob {
         runs: 3,
         until_ms: UnixMs(1_701_000_000_000),
         publishes: Some(PublishedAs {
@@ -53,7 +53,7 @@ fn order() -> Order {
             },
             task_count: 6,
             input_root: Digest::NONE,
-            reuse: Reuse::Full,
+            reuse: ReuseMode::Full,
             ..chunks_job()
         },
     }
@@ -61,29 +61,32 @@ fn order() -> Order {
 
 #[test]
 fn standing_jobs_with_and_without_a_source_for_their_outputs() {
-    let silent = Order {
+    let silent = StandingJob {
         publishes: None,
-        ..order()
+        ..standing_job()
     };
-    for (name, order) in [("standing", order()), ("silent", silent)] {
+    for (name, standing) in [("standing", standing_job()), ("silent", silent)] {
         let entry = format!("order.{name}");
-        let signed = order.sign(chain(), &submitter()).unwrap();
+        let signed = standing.sign(chain(), &submitter()).unwrap();
         assert_eq!(signed.encode(), vector(&entry), "{name}");
-        let id = OrderId(digest(&format!("order_id.{name}")).0);
+        let id = StandingJobId(digest(&format!("order_id.{name}")).0);
         assert_eq!(signed.id(), id, "{name}");
-        assert_eq!(SignedOrder::decode(chain(), &vector(&entry)), Ok(signed));
-        assert_only_these_bytes(&entry, |bytes| SignedOrder::decode(chain(), bytes));
+        assert_eq!(
+            SignedStandingJob::decode(chain(), &vector(&entry)),
+            Ok(signed)
+        );
+        assert_only_these_bytes(&entry, |bytes| SignedStandingJob::decode(chain(), bytes));
     }
 }
 
 #[test]
 fn a_run_and_the_job_that_it_stands_for() {
-    let signed = order().sign(chain(), &submitter()).unwrap();
+    let signed = standing_job().sign(chain(), &submitter()).unwrap();
     let run = Run {
         source: source_id("source_id.second"),
         task_count: 5,
         input_root: digest("root.chunks"),
-        order: signed,
+        standing: signed,
     };
     assert_eq!(run.encode(chain()), vector("run"));
     let job = SignedJob::of_run(run).unwrap();
@@ -94,7 +97,7 @@ fn a_run_and_the_job_that_it_stands_for() {
 #[test]
 fn the_outputs_of_a_run_as_a_version() {
     let version = SignedSource::decode(chain(), &vector("publication")).unwrap();
-    let publication: &Publication = version.publication().unwrap();
+    let publication: &PublishedOutputs = version.publication().unwrap();
     assert_eq!(publication.encode(chain()), vector("publication"));
     assert_eq!(version.made_by, Some(job_id("job_id.run")));
     assert_eq!(
@@ -111,16 +114,16 @@ fn tasks_that_take_results() {
         of_task,
     };
     let pairs = [taken(0, 2), taken(1, 0), taken(2, 1), taken(4, 3)];
-    let entries = Same::of_tasks(job_id("job_id.run"), pairs);
-    let encoded: Vec<_> = entries.iter().map(|same| same.encode(chain())).collect();
+    let entries = Reuse::of_tasks(job_id("job_id.run"), pairs);
+    let encoded: Vec<_> = entries.iter().map(|reuse| reuse.encode(chain())).collect();
     assert_eq!(encoded, [vector("same.of_ranges")]);
-    let (_, same) = Same::decode(&vector("same")).unwrap();
-    let all = SameRange {
+    let (_, reuse) = Reuse::decode(&vector("same")).unwrap();
+    let all = ReuseRange {
         task: 0,
         of_task: 0,
         count: 5,
     };
-    assert_eq!(same.ranges, [all]);
+    assert_eq!(reuse.ranges, [all]);
 }
 
 #[test]
@@ -147,7 +150,7 @@ fn the_bundle_of_a_run_that_took_all_results() {
     let verified = bundle.verify(&pinned, &BTreeMap::new()).unwrap();
     assert!(!verified.partial);
     let counted = &verified.tasks[&4];
-    assert_eq!((counted.index, counted.same), (11, Some(14)));
+    assert_eq!((counted.index, counted.reuse), (11, Some(14)));
     assert!(counted.input_checked);
 }
 
@@ -165,12 +168,12 @@ proptest! {
         bytes.splice(at..end, damage);
         let survives = match Entry::decode(chain(), &bytes) {
             Ok(Entry::Job(job)) => job.encode() == bytes,
-            Ok(Entry::Same(same)) => same.encode(chain()) == bytes,
+            Ok(Entry::Reuse(reuse)) => reuse.encode(chain()) == bytes,
             Ok(Entry::Source(version)) => {
                 let publication = version.publication();
                 publication.is_some_and(|one| one.encode(chain()) == bytes)
             }
-            // The submitter has signed every byte of an Order.
+            // The submitter has signed every byte of a standing job.
             Ok(_) => bytes == vector(name),
             Err(_) => true,
         };

@@ -263,7 +263,7 @@ fn a_vote_is_sent_again_after_a_reconnect_until_it_is_settled() {
 }
 
 #[test]
-fn a_vote_signed_while_the_connection_is_gone_is_not_sent_because_its_seat_is_lent_again() {
+fn a_vote_signed_while_the_connection_is_gone_is_not_sent_because_its_seat_is_assigned_again() {
     let mut shell = Shell::joined(4);
     shell.give(assign([1]));
     shell.give(Event::Prepared(nonce(1)));

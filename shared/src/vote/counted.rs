@@ -23,7 +23,7 @@ pub struct SeatVote {
     /// The attempt in which the seat was opened.
     pub attempt: u16,
     pub seat: u8,
-    /// The nonce of the lending.
+    /// The nonce of the assignment.
     pub nonce: SeatNonce,
     /// The node's signature over the Vote.
     pub signature: Signature,

@@ -101,8 +101,8 @@ impl Db {
     /// The piece of a blob that holds the byte at `offset`, and where that piece begins.
     pub(crate) async fn blob_piece(&self, sha256: Digest, offset: u64) -> Result<(u64, Bytes)> {
         match self.place(sha256).await? {
-            Place::Row(body) => Ok((0, body.into())),
-            Place::Pieces { num, .. } => {
+            BlobLocation::Row(body) => Ok((0, body.into())),
+            BlobLocation::Pieces { num, .. } => {
                 let n = offset / PIECE_BYTES as u64;
                 let piece = self.piece(num, n).await?;
                 let piece = piece.ok_or(StorageError::BlobGone(sha256))?;
@@ -111,16 +111,16 @@ impl Db {
         }
     }
 
-    async fn place(&self, sha256: Digest) -> Result<Place> {
+    async fn place(&self, sha256: Digest) -> Result<BlobLocation> {
         if sha256 == Digest::of(&[]) {
-            return Ok(Place::Row(Vec::new()));
+            return Ok(BlobLocation::Row(Vec::new()));
         }
         let query = sqlx::query(PLACE).bind(&sha256.0[..]);
         let row = query.fetch_optional(&self.reader).await?;
         let row = row.ok_or(StorageError::BlobGone(sha256))?;
         match row.bytes_or_null("body")? {
-            Some(body) => Ok(Place::Row(body)),
-            None => Ok(Place::Pieces {
+            Some(body) => Ok(BlobLocation::Row(body)),
+            None => Ok(BlobLocation::Pieces {
                 num: row.signed("num")?,
                 len: row.number("len")?,
             }),
@@ -162,7 +162,7 @@ impl Tx {
 }
 
 /// Where a blob's bytes are.
-enum Place {
+enum BlobLocation {
     Row(Vec<u8>),
     Pieces { num: i64, len: u64 },
 }
@@ -190,8 +190,8 @@ impl Reading {
                 left,
             } => (sha256, num, n, left),
             Self::Begin(sha256) => match db.place(sha256).await? {
-                Place::Row(body) => return Ok(Some((body.into(), Self::End))),
-                Place::Pieces { num, len } => (sha256, num, 0, len),
+                BlobLocation::Row(body) => return Ok(Some((body.into(), Self::End))),
+                BlobLocation::Pieces { num, len } => (sha256, num, 0, len),
             },
         };
         let piece = db.piece(num, n).await?;

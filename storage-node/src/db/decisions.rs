@@ -1,5 +1,5 @@
-//! The newest decision of each task: a Cert, a Fail, or a Same with which the task took a result of
-//! an earlier job. Loads decisions for the rules, and records those of a committed block.
+//! The newest decision of each task: a Cert, a Fail, or a Reuse entry with which the task took a
+//! result of an earlier job. Loads decisions for the rules, and records those of a committed block.
 
 use super::batch::Batch;
 use super::{Columns as _, Db, Tx, big};
@@ -7,7 +7,7 @@ use crate::error::{Result, StorageError};
 use crate::taken::TakenCerts;
 use shared::ids::JobId;
 use shared::ledger::entry::Entry;
-use shared::ledger::entry::same::{Same, SameRange};
+use shared::ledger::entry::reuse::{Reuse, ReuseRange};
 use shared::ledger::facts::{Facts, Needs, TaskFact};
 use shared::ledger::rules::Block;
 use sqlx::sqlite::SqliteRow;
@@ -146,20 +146,20 @@ struct Decision {
 }
 
 /// Finds the rows of jobs, and the Certs behind taken results.
-struct Places<'a> {
+struct Lookup<'a> {
     nums: &'a BTreeMap<JobId, i64>,
     certs: TakenCerts<'a>,
 }
 
-impl Places<'_> {
+impl Lookup<'_> {
     fn num(&self, job: JobId) -> Result<i64> {
         let num = self.nums.get(&job).copied();
         num.ok_or(StorageError::Corrupt("jobs"))
     }
 
-    /// Row of the earlier job, and index of the Cert that the Same at index `same` takes.
-    fn taken(&self, of: (JobId, u32), same: u64) -> Result<(i64, u64)> {
-        let cert = self.certs.find(of, same);
+    /// Row of the earlier job, and index of the Cert that the Reuse entry at index `reuse` takes.
+    fn taken(&self, of: (JobId, u32), reuse: u64) -> Result<(i64, u64)> {
+        let cert = self.certs.find(of, reuse);
         Ok((self.num(of.0)?, cert.ok_or(StorageError::Corrupt("tasks"))?))
     }
 }
@@ -175,8 +175,8 @@ impl Tx {
         nums: &BTreeMap<JobId, i64>,
     ) -> Result<()> {
         let certs = TakenCerts::new(facts, block);
-        let places = Places { nums, certs };
-        let decisions = changed(facts, needs, block, &places)?;
+        let lookup = Lookup { nums, certs };
+        let decisions = changed(facts, needs, block, &lookup)?;
         for (sql, decisions) in PUT.cut(&decisions) {
             let mut upsert = sqlx::query(sql);
             for one in decisions {
@@ -194,8 +194,8 @@ impl Tx {
             upsert.execute(self.conn()).await?;
         }
         for (index, entry) in (block.header.first_index..).zip(&block.entries) {
-            if let Entry::Same(same) = entry {
-                self.record_same(facts, index, same, &places).await?;
+            if let Entry::Reuse(reuse) = entry {
+                self.record_reuse(facts, index, reuse, &lookup).await?;
             }
         }
         Ok(())
@@ -203,26 +203,26 @@ impl Tx {
 
     /// Records from whom a job takes results, and those results that were replaced in the same
     /// block.
-    async fn record_same(
+    async fn record_reuse(
         &mut self,
         facts: &Facts,
         index: u64,
-        same: &Same,
-        places: &Places<'_>,
+        reuse: &Reuse,
+        lookup: &Lookup<'_>,
     ) -> Result<()> {
-        let taker = places.num(same.job_id)?;
-        let insert = sqlx::query(PUT_TAKES).bind(places.num(same.of_job)?);
+        let taker = lookup.num(reuse.job_id)?;
+        let insert = sqlx::query(PUT_TAKES).bind(lookup.num(reuse.of_job)?);
         insert.bind(taker).execute(self.conn()).await?;
-        let pairs = same.ranges.iter().flat_map(SameRange::pairs);
+        let pairs = reuse.ranges.iter().flat_map(ReuseRange::pairs);
         let is_replaced = |(task, _): &(u32, u32)| {
-            let newest = facts.decision(same.job_id, *task);
+            let newest = facts.decision(reuse.job_id, *task);
             newest.is_some_and(|newest| newest.index > index)
         };
         let replaced: Vec<(u32, u32)> = pairs.filter(is_replaced).collect();
         for (sql, replaced) in PUT_REPLACED.cut(&replaced) {
             let mut insert = sqlx::query(sql);
             for (task, of_task) in replaced {
-                let (lender, cert) = places.taken((same.of_job, *of_task), index)?;
+                let (lender, cert) = lookup.taken((reuse.of_job, *of_task), index)?;
                 insert = insert
                     .bind(taker)
                     .bind(i64::from(*task))
@@ -241,7 +241,7 @@ fn changed(
     facts: &Facts,
     needs: &Needs,
     block: &Block,
-    places: &Places<'_>,
+    lookup: &Lookup<'_>,
 ) -> Result<Vec<Decision>> {
     let ranges = needs.task_ranges.iter();
     let in_ranges =
@@ -253,9 +253,9 @@ fn changed(
         let Some(fact) = fact.filter(|fact| fact.index >= first_index || fact.void) else {
             continue;
         };
-        let taken = fact.of.map(|of| places.taken(of, fact.index));
+        let taken = fact.of.map(|of| lookup.taken(of, fact.index));
         changed.push(Decision {
-            job: places.num(job)?,
+            job: lookup.num(job)?,
             task,
             fact,
             taken: taken.transpose()?,

@@ -67,7 +67,7 @@ impl Db {
             self.load_job(facts, id, &mut nums).await?;
         }
         self.load_decisions(facts, &needs, &mut nums).await?;
-        self.load_orders(facts, &needs).await?;
+        self.load_standing_jobs(facts, &needs).await?;
         self.load_programs(facts, &needs).await?;
         self.load_sources(facts, &needs, entries).await?;
         self.load_bans(facts, &needs).await?;

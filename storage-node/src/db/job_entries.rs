@@ -34,13 +34,13 @@ pub(crate) struct JobPlace {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct DecisionPlace {
     pub(crate) task: u32,
-    /// Index of the Cert, Fail or Same.
+    /// Index of the Cert, Fail or Reuse entry.
     pub(crate) index: u64,
-    /// Whether it is a Cert with status 0, or a Same.
+    /// Whether it is a Cert with status 0, or a Reuse entry.
     pub(crate) accepted: bool,
     /// Whether a Void names the Cert.
     pub(crate) void: bool,
-    /// The Cert behind a Same.
+    /// The Cert behind a Reuse entry.
     pub(crate) taken: Option<TakenPlace>,
 }
 

@@ -75,7 +75,7 @@ impl Tx {
             }
         }
         self.record_sources(facts, needs, block).await?;
-        self.record_orders(facts, needs, block).await?;
+        self.record_standing_jobs(facts, needs, block).await?;
         self.record_nodes(facts.chain, block).await?;
         self.use_blobs(&uses(block, leaf_lists)).await
     }

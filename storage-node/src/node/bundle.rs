@@ -1,8 +1,9 @@
 //! Proof bundle of a job (LEDGER.md section 3). Only the indexes of its entries are in memory,
 //! eight bytes each. The text is made piece by piece, so a job may have a million tasks.
 //!
-//! Taken results in a proof bundle. A Same covers many tasks, and readers check all of it. So a
-//! bundle of some tasks also has the entries that are needed to check the Same's other tasks.
+//! Taken results in a proof bundle. A Reuse entry covers many tasks, and readers check all of it.
+//! So a bundle of some tasks also has the entries that are needed to check the Reuse entry's other
+//! tasks.
 
 mod hashes;
 mod indexes;
@@ -15,11 +16,11 @@ use crate::error::{Result, StorageError};
 use crate::wire::Refusal;
 use hashes::Hashes;
 use indexes::BundleIndexes;
-use server::places::{Full, Places};
 use server::rate::network;
+use server::slots::{Full, Slots};
 use shared::ids::{ChainId, Digest, JobId};
 use shared::job::leaf::decode_subset_list;
-use shared::job::{Job, Reuse};
+use shared::job::{Job, ReuseMode};
 use shared::ledger::bundle::{BundleFormat, BundleParts, Certification, ProofBundle};
 use shared::ledger::log::note::Note;
 use std::collections::BTreeMap;
@@ -50,7 +51,7 @@ pub struct BundleRequest {
     pub first: u32,
     /// Number of tasks. `None` for all from the first one on.
     pub count: Option<u32>,
-    /// The reader's address, which may take a few places only.
+    /// The reader's address, which may take a few slots only.
     pub reader: Option<IpAddr>,
 }
 
@@ -85,23 +86,23 @@ pub(crate) struct Bundles {
     pub(super) db: Db,
     pub(super) log: Arc<Log>,
     pub(super) blobs: Arc<Blobs>,
-    pub(super) places: Arc<Places<IpAddr>>,
+    pub(super) slots: Arc<Slots<IpAddr>>,
 }
 
 impl Bundles {
     /// The bundle of a job under the newest certified checkpoint. `None` when the job is not under
     /// it. [`StorageError::Later`] when too many bundles are being made or a policy's certificate
     /// is missing.
-    pub(crate) async fn make(&self, wish: &BundleRequest) -> Result<Option<BundleText>> {
-        let place = self.places.take(wish.reader.map(network));
-        let place = place.map_err(|full| match full {
+    pub(crate) async fn make(&self, request: &BundleRequest) -> Result<Option<BundleText>> {
+        let slot = self.slots.take(request.reader.map(network));
+        let slot = slot.map_err(|full| match full {
             Full::Total => StorageError::Later("too many bundles are being made here"),
             Full::Holder => StorageError::Later("your address is reading three bundles already"),
         })?;
         let (Some(chain), Some(head)) = (self.log.view().chain, self.newest_head().await?) else {
             return Ok(None);
         };
-        let Some(own) = self.parent_place(wish.job).await? else {
+        let Some(own) = self.parent_place(request.job).await? else {
             return Ok(None);
         };
         if own.index >= head.row.size {
@@ -109,7 +110,7 @@ impl Bundles {
         }
         let job = self.db.job(chain, own.id, own.index).await?;
         let all = 0..job.task_count;
-        let empty = BundleIndexes::new(head.row.size, wish.tasks(job.task_count));
+        let empty = BundleIndexes::new(head.row.size, request.tasks(job.task_count));
         let (mut gathered, mut leaves) = self.gather_all(chain, &own, &job, empty).await?;
         if *gathered.tasks() != all && self.has_all_outcomes(&own, &all, &mut gathered).await? {
             let empty = BundleIndexes::new(head.row.size, all.clone());
@@ -117,7 +118,7 @@ impl Bundles {
         }
         let is_whole = *gathered.tasks() == all;
         let policies = self.db.policy_places(head.row.height).await?;
-        let after = find_pinned(&policies, wish.policy)?;
+        let after = find_pinned(&policies, request.policy)?;
         let changes: Vec<&PolicyPlace> = policies.range(after + 1..).map(|(_, one)| one).collect();
         gathered.add_policies(&policies, after);
         let mut hashes = Hashes::default();
@@ -148,7 +149,7 @@ impl Bundles {
             opening.to_string(),
             indexes,
             hashes,
-            place,
+            slot,
         )))
     }
 
@@ -180,7 +181,7 @@ impl Bundles {
     ) -> Result<(BundleIndexes, BTreeMap<JobId, Vec<u8>>)> {
         let tasks = gathered.tasks().clone();
         self.gather(own, tasks, Some, &mut gathered).await?;
-        if job.reuse == Reuse::Full {
+        if job.reuse == ReuseMode::Full {
             self.gather_taken(own, &mut gathered).await?;
         }
         let leaves = self.gather_subsets(chain, own, &mut gathered).await?;
@@ -271,7 +272,7 @@ impl Bundles {
 
     /// Adds results that tasks took before they were decided again, and everything about tasks that
     /// were decided more than once, or whose earlier task was. Without these entries, readers would
-    /// find the tasks of a Same decided twice, or that it takes a result which is void.
+    /// find the tasks of a Reuse entry decided twice, or that it takes a result which is void.
     async fn gather_taken(&self, own: &JobPlace, gathered: &mut BundleIndexes) -> Result<()> {
         for decision in self.db.revised_decisions(own).await? {
             gathered.add_task(decision.task);

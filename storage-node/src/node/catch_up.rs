@@ -11,7 +11,7 @@ use super::{StorageNode, Wiped};
 use crate::error::Result;
 use crate::gone::gone;
 use crate::link::Link;
-use crate::wire::{Append, AppendAnswer, CommittedBlock, Place, ReadBlocks, WhichMissing};
+use crate::wire::{Append, AppendAnswer, CommittedBlock, LogEnd, ReadBlocks, WhichMissing};
 use shared::ids::Digest;
 use shared::ledger::ack::Ack;
 use shared::ledger::entry::header::Header;
@@ -40,7 +40,7 @@ pub(super) struct CatchUp<'a> {
 }
 
 impl CatchUp<'_> {
-    pub(super) async fn run(&self) -> Result<Place> {
+    pub(super) async fn run(&self) -> Result<LogEnd> {
         self.catch_up_as(Wiped::Refused).await?;
         self.fetch_chunks().await?;
         Ok(self.node.view().place())

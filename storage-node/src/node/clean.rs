@@ -115,7 +115,7 @@ impl Cleanup<'_> {
     }
 
     /// Outputs that the newest entries of these tasks name. Those of replaced Certs are kept: there
-    /// are few. A Same names none: a taken output belongs to the earlier job.
+    /// are few. A Reuse entry names none: a taken output belongs to the earlier job.
     async fn outputs(&self, tasks: &[(u32, u64)]) -> Result<Vec<Digest>> {
         let indexes = tasks.iter().map(|(_, index)| *index).collect();
         let mut outputs = Vec::new();

@@ -6,7 +6,7 @@ use crate::error::Result;
 use crate::wire::Refusal;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, UnixMs};
-use shared::job::{Job, Reuse, SignedJob};
+use shared::job::{Job, ReuseMode, SignedJob};
 use shared::ledger::entry::done::Done;
 use shared::ledger::entry::header::Header;
 use std::sync::Arc;
@@ -37,7 +37,7 @@ pub(crate) struct StoredJob {
 #[derive(Debug)]
 pub(crate) struct StoredTask {
     pub(crate) task: u32,
-    /// Index of the Cert or Fail, or of the Same with which the result was taken.
+    /// Index of the Cert or Fail, or of the Reuse entry with which the result was taken.
     pub(crate) index: u64,
     /// The Cert or Fail. That of a taken result is about the earlier job.
     pub(crate) entry: Vec<u8>,
@@ -71,8 +71,8 @@ impl Jobs {
         let program = self.db.program_of(job.module_sha256, job.manifest_sha256);
         let subsets = self.db.subset_places(id).await?;
         let lost = match job.reuse {
-            Reuse::Full => self.db.lost_results(&place).await?,
-            Reuse::Never | Reuse::Fresh => 0,
+            ReuseMode::Full => self.db.lost_results(&place).await?,
+            ReuseMode::Never | ReuseMode::Fresh => 0,
         };
         // `None` while the job or one of its subset jobs is running.
         let ends = subsets.iter().map(|subset| subset.done_at_ms);

@@ -13,7 +13,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::leaf::Leaf;
 use shared::ledger::entry::Entry;
-use shared::ledger::entry::same::{Same, SameRange};
+use shared::ledger::entry::reuse::{Reuse, ReuseRange};
 use shared::ledger::rules::Block;
 use shared::source::{SignedSource, empty_chunk};
 use shared::vote::cert::Cert;
@@ -43,7 +43,9 @@ impl ReuseCheck {
     ) -> Result<Option<Broken>> {
         for (at, entry) in checked.block.entries.iter().enumerate() {
             let rule = match entry {
-                Entry::Same(same) if approval == Approval::Needed => self.check_kept(same).await?,
+                Entry::Reuse(reuse) if approval == Approval::Needed => {
+                    self.check_kept(reuse).await?
+                }
                 Entry::Source(source) => self.check_outputs(checked, at, source, inline).await?,
                 _ => None,
             };
@@ -54,8 +56,8 @@ impl ReuseCheck {
         Ok(None)
     }
 
-    async fn check_kept(&self, same: &Same) -> Result<Option<String>> {
-        let job = same.of_job;
+    async fn check_kept(&self, reuse: &Reuse) -> Result<Option<String>> {
+        let job = reuse.of_job;
         let words = || format!("rule same_kept: the outputs of job {job} have expired");
         Ok(self.db.has_expired(job).await?.then(words))
     }
@@ -155,10 +157,10 @@ fn certs_before(checked: &Checked, at: usize, job: JobId) -> BTreeMap<u32, u64> 
             Entry::Cert(cert) if cert.job_id == job && cert.outcome.status == Status::Ok => {
                 certs.insert(cert.task, index);
             }
-            Entry::Same(same) if same.job_id == job => {
-                let pairs = same.ranges.iter().flat_map(SameRange::pairs);
+            Entry::Reuse(reuse) if reuse.job_id == job => {
+                let pairs = reuse.ranges.iter().flat_map(ReuseRange::pairs);
                 certs.extend(pairs.filter_map(|(task, of_task)| {
-                    let cert = taken.find((same.of_job, of_task), index)?;
+                    let cert = taken.find((reuse.of_job, of_task), index)?;
                     Some((task, cert))
                 }));
             }

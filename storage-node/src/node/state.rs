@@ -8,7 +8,7 @@ use crate::error::{Result, StorageError};
 use crate::keys::{META_WIPED, WIPED_AS_COPY};
 use crate::quorum::Quorum;
 use crate::rebuild;
-use crate::wire::{Place, Refusal};
+use crate::wire::{LogEnd, Refusal};
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::{ChainId, Digest, LeaderKey};
@@ -165,8 +165,8 @@ impl Ledger {
         Ok(())
     }
 
-    pub(super) fn place(&self) -> Place {
-        Place {
+    pub(super) fn place(&self) -> LogEnd {
+        LogEnd {
             next_height: self.tip.head.map_or(0, |head| head.height + 1),
             size: self.tip.size(),
         }

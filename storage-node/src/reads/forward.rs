@@ -16,7 +16,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 /// How long a storage node may be silent before the next one is asked as well.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Why a storage node gives no answer.
 enum Without {
@@ -74,7 +74,7 @@ async fn ask_in_turn<F: Future<Output = Result<Response, Without>>>(
         asked.extend(next.map(&ask));
         let answer = tokio::select! {
             answer = asked.next() => answer,
-            () = sleep(PATIENCE), if !is_last => continue,
+            () = sleep(TIMEOUT), if !is_last => continue,
         };
         match answer {
             Some(Ok(response)) => return Ok(response),

@@ -20,7 +20,7 @@ use std::time::Duration;
 
 const MEDIA_TYPE: &str = "text/plain; charset=utf-8";
 /// How long a reader may pause, all pauses together.
-const PATIENCE: Duration = Duration::from_mins(1);
+const MAX_PAUSE: Duration = Duration::from_mins(1);
 
 /// Which tasks the bundle covers, and which policy the reader has pinned.
 #[derive(Debug, Clone, Copy, Deserialize, utoipa::IntoParams)]
@@ -51,12 +51,12 @@ impl BundleQuery {
 impl LedgerReads {
     /// The proof bundle of a job. Its text is made while it is sent, which needs a few megabytes of
     /// memory for each million tasks.
-    pub async fn bundle(&self, wish: &BundleRequest) -> Result<Response, ApiError> {
+    pub async fn bundle(&self, request: &BundleRequest) -> Result<Response, ApiError> {
         match self.read_from() {
             ReadFrom::Nodes(nodes) => {
                 let mut without = Without::default();
                 for node in &nodes {
-                    let text = node.bundles.make(wish).await.map_err(ApiError::from);
+                    let text = node.bundles.make(request).await.map_err(ApiError::from);
                     let missing = || ApiError::not_found("job under a certified checkpoint");
                     let text = text.and_then(|text| text.ok_or_else(missing));
                     if let Some(text) = without.unless_missing(node, text) {
@@ -65,14 +65,14 @@ impl LedgerReads {
                 }
                 Err(without.error())
             }
-            ReadFrom::Elsewhere(links) => forward::stream(&links, &target(wish)).await,
+            ReadFrom::Elsewhere(links) => forward::stream(&links, &target(request)).await,
         }
     }
 }
 
 fn answer(text: BundleText) -> Response {
     let pieces = text
-        .into_pieces(PATIENCE)
+        .into_pieces(MAX_PAUSE)
         .inspect_err(|error: &StorageError| {
             tracing::warn!(%error, "a bundle breaks off in the middle");
         });
@@ -80,13 +80,13 @@ fn answer(text: BundleText) -> Response {
     (headers, Body::from_stream(pieces)).into_response()
 }
 
-fn target(wish: &BundleRequest) -> String {
-    let mut target = format!("/api/v1/jobs/{}/proof?first={}", wish.job, wish.first);
+fn target(request: &BundleRequest) -> String {
+    let mut target = format!("/api/v1/jobs/{}/proof?first={}", request.job, request.first);
     // Writing to a String does not fail.
-    if let Some(policy) = wish.policy {
+    if let Some(policy) = request.policy {
         let _ = write!(target, "&policy={policy}");
     }
-    if let Some(count) = wish.count {
+    if let Some(count) = request.count {
         let _ = write!(target, "&count={count}");
     }
     target

@@ -167,11 +167,11 @@ async fn what_is_not_under_the_certified_checkpoint_is_not_in_the_bundle() {
 #[tokio::test]
 async fn one_address_cannot_take_the_places_of_others() {
     let world = finished(1).await;
-    let wish = |reader: &str| BundleRequest {
+    let request = |reader: &str| BundleRequest {
         reader: Some(reader.parse().unwrap()),
         ..BundleRequest::whole(id_of(&job()))
     };
-    let (greedy, other) = (wish("192.0.2.1"), wish("192.0.2.2"));
+    let (greedy, other) = (request("192.0.2.1"), request("192.0.2.2"));
     let mut begun = Vec::new();
     while let Ok(text) = world.nodes[0].bundles.make(&greedy).await {
         begun.push(text);
@@ -183,9 +183,9 @@ async fn one_address_cannot_take_the_places_of_others() {
 #[tokio::test]
 async fn who_reads_a_bundle_too_slowly_makes_room_for_others() {
     let world = finished(1).await;
-    let wish = BundleRequest::whole(id_of(&job()));
+    let request = BundleRequest::whole(id_of(&job()));
     let mut begun = Vec::new();
-    while let Ok(text) = world.nodes[0].bundles.make(&wish).await {
+    while let Ok(text) = world.nodes[0].bundles.make(&request).await {
         begun.push(text.expect("the job has ended"));
     }
     let slow = begun
@@ -196,7 +196,7 @@ async fn who_reads_a_bundle_too_slowly_makes_room_for_others() {
     let mut others = Vec::new();
     while others.len() < slow.len() {
         assert!(tokio::time::Instant::now() < deadline, "they made no room");
-        others.extend(world.nodes[0].bundles.make(&wish).await.ok());
+        others.extend(world.nodes[0].bundles.make(&request).await.ok());
         tokio::task::yield_now().await;
     }
     // The reader gets an error, which does not look like the end of the text.

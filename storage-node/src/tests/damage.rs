@@ -205,7 +205,7 @@ async fn a_block_that_cannot_be_written_whole_leaves_no_trace() {
 }
 
 #[tokio::test]
-async fn whoever_goes_away_in_the_middle_of_a_commit_leaves_the_node_in_order() {
+async fn a_caller_that_goes_away_in_the_middle_of_a_commit_leaves_the_node_in_order() {
     let mut world = World::with_program(1).await;
     for polls in 0..60 {
         let mut prog = super::world::prog();
@@ -239,7 +239,7 @@ pub(crate) async fn poll_some<T>(polls: usize, doing: impl Future<Output = T>) -
 }
 
 #[tokio::test]
-async fn whoever_goes_away_in_the_middle_of_an_append_leaves_the_node_in_order() {
+async fn a_caller_that_goes_away_in_the_middle_of_an_append_leaves_the_node_in_order() {
     let world = World::with_job(1).await;
     let made = world.make(1, &[cert(0), cert(1), cert(2)]);
     for polls in 0..200 {

@@ -64,13 +64,13 @@ async fn given_up(damage: &'static str) -> (World, Arc<StorageNode>) {
 
 /// Opens the node again and returns whether it takes part.
 async fn recovers(world: &World, node: &StorageNode) -> bool {
-    let anew = node.reopen_node().await.unwrap();
-    assert!(anew.identity().wiped);
+    let reopened = node.reopen_node().await.unwrap();
+    assert!(reopened.identity().wiped);
     let policy = world.policy.encode(chain());
-    anew.begin_again(&policy).await.unwrap();
-    let has_recovered = anew.recover(&world.links(&[0, 1])).await.unwrap();
-    assert_eq!(anew.identity().wiped, !has_recovered);
-    assert_eq!(anew.identity().place, world.first().identity().place);
+    reopened.begin_again(&policy).await.unwrap();
+    let has_recovered = reopened.recover(&world.links(&[0, 1])).await.unwrap();
+    assert_eq!(reopened.identity().wiped, !has_recovered);
+    assert_eq!(reopened.identity().place, world.first().identity().place);
     has_recovered
 }
 

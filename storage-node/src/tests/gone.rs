@@ -38,7 +38,7 @@ async fn has(world: &World, node: usize, blob: Digest) -> bool {
 }
 
 #[tokio::test]
-async fn a_node_takes_old_blocks_without_the_outputs_that_nobody_has_any_more() {
+async fn a_node_takes_old_blocks_without_the_outputs_that_all_have_deleted() {
     let mut world = long_ago(&[0, 1]).await;
     let others = world.links(&[0, 1]);
     assert!(world.nodes[2].recover(&others).await.unwrap());

@@ -12,7 +12,7 @@ use std::time::Duration;
 use tower::ServiceExt as _;
 
 /// Shorter than a storage node may be silent.
-const PATIENCE: Duration = Duration::from_secs(45);
+const TIMEOUT: Duration = Duration::from_secs(45);
 
 #[tokio::test]
 async fn readers_of_the_ledger_hear_another_storage_node_when_the_first_one_hangs() {
@@ -20,7 +20,7 @@ async fn readers_of_the_ledger_hear_another_storage_node_when_the_first_one_hang
     let keys = [0, 1].map(|node| world.nodes[node].ack_key());
     let (_listener, silent) = hanging(keys[0]).await;
     let other = link(serve(world.nodes[1].clone()).await, Some(keys[1]));
-    let answer = tokio::time::timeout(PATIENCE, read(vec![silent, other])).await;
+    let answer = tokio::time::timeout(TIMEOUT, read(vec![silent, other])).await;
     let answer = answer.expect("nobody waits for the one that hangs");
     assert_eq!(answer, StatusCode::OK);
 }

@@ -19,7 +19,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 
 /// Shorter than a storage node may be silent.
-const PATIENCE: Duration = Duration::from_secs(45);
+const TIMEOUT: Duration = Duration::from_secs(45);
 
 /// Serves a node that never answers requests for blobs, and notifies `asked` of each one.
 async fn without_blobs(node: Arc<StorageNode>, asked: Arc<Notify>) -> Address {
@@ -89,7 +89,7 @@ async fn a_node_takes_blocks_and_catches_up_while_its_scrub_waits_for_a_damaged_
     };
     tokio::select! {
         () = tending => {}
-        worked = tokio::time::timeout(PATIENCE, working) => worked.expect("nothing waits for the scrub"),
+        worked = tokio::time::timeout(TIMEOUT, working) => worked.expect("nothing waits for the scrub"),
     }
     let module = Digest::of(b"original");
     assert!(

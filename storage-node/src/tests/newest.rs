@@ -87,7 +87,7 @@ async fn a_storage_node_that_was_away_does_not_set_the_checkpoint_back_and_a_lia
 }
 
 #[tokio::test]
-async fn while_a_storage_node_in_this_process_is_opened_anew_another_one_answers() {
+async fn while_a_storage_node_in_this_process_is_opened_again_another_one_answers() {
     let world = with_heartbeat().await;
     world.nodes[0].close().await;
     let links = Links::new(world.links(&[0, 1, 2]));

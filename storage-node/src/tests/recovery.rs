@@ -58,7 +58,7 @@ impl World {
         assert!(self.nodes[node].identity().wiped);
     }
 
-    fn place(&self, node: usize) -> crate::wire::Place {
+    fn place(&self, node: usize) -> crate::wire::LogEnd {
         self.nodes[node].identity().place
     }
 }

@@ -13,18 +13,18 @@ use shared::crypto::codec::Canonical as _;
 use shared::crypto::http_auth::{Credentials, Http};
 use shared::ids::{DAY_MS, Digest, RequestNonce};
 use shared::job::leaf::{Leaf, input_root};
-use shared::job::{Input, Job, Reuse};
-use shared::ledger::entry::same::{Same, SameRange};
-use shared::ledger::fixture::{self, RANGE, id_of, job_entry, same_entry, sharing};
+use shared::job::{Input, Job, ReuseMode};
+use shared::ledger::entry::reuse::{Reuse, ReuseRange};
+use shared::ledger::fixture::{self, RANGE, id_of, job_entry, reuse_entry, sharing};
 use shared::submitter::verified_job::{Verdict, VerifiedJob};
 use tower::ServiceExt as _;
 
 pub(super) fn lender() -> Job {
-    sharing(10, Reuse::Fresh)
+    sharing(10, ReuseMode::Fresh)
 }
 
 pub(super) fn taker() -> Job {
-    sharing(11, Reuse::Full)
+    sharing(11, ReuseMode::Full)
 }
 
 pub(super) fn good(job: &Job, task: u32) -> Vec<u8> {
@@ -52,7 +52,7 @@ pub(super) async fn with_results(nodes: usize) -> (World, u64) {
 
 /// The taker's entry for all its tasks.
 pub(super) fn all_taken() -> Vec<u8> {
-    same_entry(&taker(), &lender(), 0, 0, 3)
+    reuse_entry(&taker(), &lender(), 0, 0, 3)
 }
 
 /// The job over `count` chunks that all have the input of the fixture's first task, and the list of
@@ -140,18 +140,18 @@ async fn ten_thousand_results_are_taken_at_once() {
     let certs = (0..100).map(|task| fixture::cert_of(&lender, task, 0, &[0, 0, 0]));
     let certs: Vec<Vec<u8>> = certs.map(|cert| cert.encode(chain())).collect();
     world.add(1, &certs).await;
-    let ranges = (0..100).map(|range| SameRange {
+    let ranges = (0..100).map(|range| ReuseRange {
         task: 100 * range,
         of_task: 0,
         count: 100,
     });
-    let same = Same {
+    let reuse = Reuse {
         job_id: id_of(&taker),
         of_job: id_of(&lender),
         ranges: ranges.collect(),
     };
     let place = world.tip.size();
-    world.add(1, &[same.encode(chain())]).await;
+    world.add(1, &[reuse.encode(chain())]).await;
     world.restart(0).await;
     world.add(1, &[done(&taker, 10_000)]).await;
 

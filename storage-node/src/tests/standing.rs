@@ -10,17 +10,17 @@ use shared::job::Job;
 use shared::job::leaf::{Leaf, input_root};
 use shared::ledger::entry::done::{Done, DoneReason};
 use shared::ledger::fixture::{
-    self, chunks, grant, grant_entry, id_of, order, order_entry, publication, run, run_entry,
-    same_entry, signed_order, source, source_entry,
+    self, chunks, grant, grant_entry, id_of, publication, reuse_entry, run, run_entry,
+    signed_standing, source, source_entry, standing_entry, standing_job,
 };
-use shared::order::{Order, Publication};
 use shared::source::bytes_of;
+use shared::standing_job::{PublishedOutputs, StandingJob};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::Outcome;
 
 /// The run over a version.
 fn run_over(version: u64) -> Job {
-    run(&order(), &source(version)).job().unwrap()
+    run(&standing_job(), &source(version)).job().unwrap()
 }
 
 /// One node with a standing job and its first run. Blocks may name the outputs `a` to `e`.
@@ -28,9 +28,14 @@ async fn with_run() -> World {
     let mut world = with_source(1).await;
     let outputs = ["a", "b", "c", "d", "e"].map(|output| output.as_bytes().to_vec());
     world.blobs.extend(outputs);
-    let allowed = [grant_entry(&grant(1, None)), order_entry(&order())];
+    let allowed = [
+        grant_entry(&grant(1, None)),
+        standing_entry(&standing_job()),
+    ];
     world.add(1, &allowed).await;
-    world.add(1, &[run_entry(&order(), &source(1))]).await;
+    world
+        .add(1, &[run_entry(&standing_job(), &source(1))])
+        .await;
     world
 }
 
@@ -68,23 +73,23 @@ fn version(
     world: &mut World,
     made_by: &Job,
     outputs: &[&str],
-    before: Option<&Publication>,
-) -> Publication {
+    before: Option<&PublishedOutputs>,
+) -> PublishedOutputs {
     let chunks = outputs.iter().map(|output| Leaf::Chunk {
         sha256: Digest::of(output.as_bytes()),
         len: output.len() as u64,
     });
     let chunks: Vec<Leaf> = chunks.collect();
     note(world, &chunks);
-    Publication {
+    PublishedOutputs {
         chunk_count: u32::try_from(chunks.len()).unwrap(),
         bytes: bytes_of(&chunks),
         root: input_root(chunks),
-        ..publication(&order(), made_by, before)
+        ..publication(&standing_job(), made_by, before)
     }
 }
 
-async fn refuses(world: &World, version: &Publication, rule: &str) {
+async fn refuses(world: &World, version: &PublishedOutputs, rule: &str) {
     let made = world.make(1, &[version.encode(chain())]);
     let answer = world.append(0, 1, &made).await;
     let AppendAnswer::Broken {
@@ -149,9 +154,12 @@ async fn corrected_and_taken_outputs_are_published() {
     world.add(1, &corrected).await;
 
     let next = run_over(2);
-    let begun = [source_entry(&source(2)), run_entry(&order(), &source(2))];
+    let begun = [
+        source_entry(&source(2)),
+        run_entry(&standing_job(), &source(2)),
+    ];
     world.add(1, &begun).await;
-    let taken = same_entry(&next, &run, 0, 0, 3);
+    let taken = reuse_entry(&next, &run, 0, 0, 3);
     let new = answer(&next, 3, "e").encode(chain());
     world.add(1, &[taken, new, done(&next, 4)]).await;
     let latest = version(&mut world, &next, &["d", "b", "c", "e"], Some(&right));
@@ -164,21 +172,21 @@ async fn the_common_file_of_a_standing_job_stays_until_it_ends() {
     world.add(1, &[grant_entry(&grant(1, None))]).await;
     let cancelled = put(&world, b"for the one that is cancelled").await;
     let over = put(&world, b"for the one that runs out of time").await;
-    let orders = [cancelled, over].map(|common| Order {
+    let standing_jobs = [cancelled, over].map(|common| StandingJob {
         until_ms: later(20 * DAY_MS),
         job: Job {
             common_sha256: common,
-            ..order().job
+            ..standing_job().job
         },
-        ..order()
+        ..standing_job()
     });
-    let entries = orders.each_ref().map(order_entry);
+    let entries = standing_jobs.each_ref().map(standing_entry);
     world.add(1, &entries).await;
     world.clock.advance(10 * DAY_MS);
     assert_eq!(world.first().clean(7).await.unwrap().blobs, 0);
 
     let end = Done {
-        job_id: JobId(signed_order(&orders[0]).id().0),
+        job_id: JobId(signed_standing(&standing_jobs[0]).id().0),
         accepted: 0,
         failed: 0,
         reason: DoneReason::Stopped,

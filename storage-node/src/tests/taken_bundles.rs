@@ -8,8 +8,8 @@ use shared::crypto::codec::Canonical as _;
 use shared::job::Job;
 use shared::ledger::bundle::VerifiedBundle;
 use shared::ledger::entry::done::{Done, DoneReason};
-use shared::ledger::entry::same::{Same, SameRange};
-use shared::ledger::fixture::{self, id_of, job_entry, same_entry};
+use shared::ledger::entry::reuse::{Reuse, ReuseRange};
+use shared::ledger::fixture::{self, id_of, job_entry, reuse_entry};
 
 /// The taker's end.
 fn done(accepted: u32, failed: u32) -> Vec<u8> {
@@ -47,14 +47,14 @@ async fn in_all_parts(world: &World) -> VerifiedBundle {
 #[tokio::test]
 async fn taken_results_are_proven_with_the_certificates_of_the_earlier_job() {
     let (mut world, first) = with_results(1).await;
-    let same = world.tip.size();
+    let reuse = world.tip.size();
     world.add_certified(&[all_taken(), done(3, 0)]).await;
     let whole = in_all_parts(&world).await;
     assert!(!whole.partial);
     let counted = &whole.tasks[&1];
     assert_eq!(
-        (counted.job_id, counted.index, counted.same),
-        (id_of(&lender()), first + 1, Some(same))
+        (counted.job_id, counted.index, counted.reuse),
+        (id_of(&lender()), first + 1, Some(reuse))
     );
     let part = verified(&world, &taker(), "?first=1&count=1").await;
     assert!(part.partial);
@@ -86,7 +86,7 @@ async fn a_task_that_lost_its_result_is_open_until_it_is_decided_again() {
     world.add_certified(&[good(&taker(), 0)]).await;
     let whole = in_all_parts(&world).await;
     assert!(!whole.partial);
-    assert_eq!((whole.tasks[&0].index, whole.tasks[&0].same), (own, None));
+    assert_eq!((whole.tasks[&0].index, whole.tasks[&0].reuse), (own, None));
     assert_eq!(whole.voids.len(), 1);
 }
 
@@ -97,7 +97,10 @@ async fn a_task_can_take_the_result_with_which_a_wrong_one_was_replaced() {
     world
         .add(1, &[void(0, first), good(&lender(), 0), void(1, first + 1)])
         .await;
-    let both = [good(&lender(), 1), same_entry(&taker(), &lender(), 0, 0, 2)];
+    let both = [
+        good(&lender(), 1),
+        reuse_entry(&taker(), &lender(), 0, 0, 2),
+    ];
     world.add_certified(&both).await;
     let whole = in_all_parts(&world).await;
     assert!(!whole.partial);
@@ -145,12 +148,12 @@ async fn a_bundle_of_some_tasks_may_prove_all_that_read_the_same() {
     }
     world.add(1, &[job_entry(&lender), job_entry(&taker)]).await;
     world.blobs = vec![vec![0]];
-    let same = Same {
+    let reuse = Reuse {
         job_id: id_of(&taker),
         of_job: id_of(&lender),
         ranges: [0, 1].map(|task| range(task, 0)).to_vec(),
     };
-    let entries = [good(&lender, 0), same.encode(chain())];
+    let entries = [good(&lender, 0), reuse.encode(chain())];
     world.add_certified(&entries).await;
     for query in ["", "?count=1", "?first=1"] {
         let verified = verified(&world, &taker, query).await;
@@ -159,8 +162,8 @@ async fn a_bundle_of_some_tasks_may_prove_all_that_read_the_same() {
     }
 }
 
-const fn range(task: u32, of_task: u32) -> SameRange {
-    SameRange {
+const fn range(task: u32, of_task: u32) -> ReuseRange {
+    ReuseRange {
         task,
         of_task,
         count: 1,

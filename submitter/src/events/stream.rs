@@ -45,7 +45,7 @@ impl<'a, T: Transport> EventStream<'a, T> {
     }
 
     /// Waits for the next events. The list is empty if the server only shows that the stream is
-    /// open. Fails if the coordinator does not answer for longer than the client's patience. The
+    /// open. Fails if the coordinator does not answer for longer than the client's retry limit. The
     /// next call then tries for as long again. Nothing is lost if the future is dropped.
     pub(crate) async fn next(&mut self) -> Result<Vec<StreamEvent>, ClientError> {
         loop {
@@ -103,7 +103,7 @@ impl<'a, T: Transport> EventStream<'a, T> {
                 self.close();
                 let now = transport.elapsed();
                 let silent = now.saturating_sub(self.silent_since);
-                if !error.is_temporary() || silent > transport.patience().time {
+                if !error.is_temporary() || silent > transport.retry_limit().time {
                     self.silent_since = now;
                     return Err(error);
                 }

@@ -19,8 +19,8 @@ fn follow(streams: Vec<Vec<String>>) -> (Vec<JobEvent>, Vec<Option<String>>) {
         let client = Client::open(transport).await.unwrap();
         let mut events = JobEvents::new(&client, JobId([1; 32]));
         let mut all = Vec::new();
-        while let Some(news) = events.next().await.unwrap() {
-            all.extend(news);
+        while let Some(batch) = events.next().await.unwrap() {
+            all.extend(batch);
         }
         let requests = client.transport().requests.borrow().clone();
         let last_id = |(_, headers): (Caller, Vec<Header>)| {

@@ -15,7 +15,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
 use shared::job::Shown;
-use shared::page::submit::TroubleCode;
+use shared::page::submit::ErrorCode;
 use std::time::Duration;
 
 /// Time between two questions while nobody looks.
@@ -48,7 +48,7 @@ pub struct Polling {
 struct Version {
     state: JobState,
     reruns: u32,
-    face: Option<Vec<u8>>,
+    listing: Option<Vec<u8>>,
 }
 
 impl Version {
@@ -56,7 +56,7 @@ impl Version {
         Self {
             state: progress.job.state,
             reruns: progress.reruns,
-            face: progress.face.clone(),
+            listing: progress.listing.clone(),
         }
     }
 }
@@ -207,8 +207,8 @@ impl Polling {
 /// Whether the server says that there is no such thing, or asks who wants to know.
 fn is_withheld(error: &ClientError) -> bool {
     match error {
-        ClientError::Browser(trouble) => {
-            matches!(trouble.code, TroubleCode::NotFound | TroubleCode::NoKey)
+        ClientError::Browser(error) => {
+            matches!(error.code, ErrorCode::NotFound | ErrorCode::NoKey)
         }
         error => error.code() == Some(ProblemCode::NotFound),
     }

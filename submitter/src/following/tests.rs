@@ -18,7 +18,7 @@ async fn client(answers: impl IntoIterator<Item = ScriptedAnswer>) -> Client<Scr
 }
 
 #[test]
-fn a_job_is_read_when_its_events_bring_news_and_also_without_events() {
+fn a_job_is_read_when_its_events_show_a_change_and_also_without_events() {
     let event = JobEvent::JobState {
         state: JobState::Running,
         tasks: TaskCounts::default(),

@@ -1,4 +1,4 @@
-//! Waits for a job by its events. Reads it when they bring news, and every two seconds anyway.
+//! Waits for a job by its events. Reads it when they show a change, and every two seconds anyway.
 
 use super::{EVERY, LEAST_PAUSE};
 use crate::client::Client;
@@ -30,17 +30,17 @@ impl<'a, T: Transport> Waiting<'a, T> {
         }
     }
 
-    /// Waits until there may be news, then returns the job's state. Retries for as long as the
-    /// client's patience allows.
+    /// Waits until there may be a change, then returns the job's state. Retries for as long as the
+    /// client's retry limit allows.
     pub async fn next(&mut self) -> Result<JobView, ClientError> {
         let client = self.client;
         let transport = client.transport();
         if let Some(read_at) = self.read_at {
-            self.until_news(read_at + EVERY).await;
+            self.until_changed(read_at + EVERY).await;
             // Read the events that follow at once, so that they do not pile up.
             let end = read_at + LEAST_PAUSE;
             while transport.elapsed() < end {
-                self.until_news(end).await;
+                self.until_changed(end).await;
             }
         }
         let view = client.job(self.job).await?;
@@ -49,16 +49,16 @@ impl<'a, T: Transport> Waiting<'a, T> {
     }
 
     /// Waits for the next events, at most until `end`.
-    async fn until_news(&mut self, end: Duration) {
+    async fn until_changed(&mut self, end: Duration) {
         let client = self.client;
         let transport = client.transport();
         let left = end.saturating_sub(transport.elapsed());
         let timeout = pin!(transport.wait(left));
-        let news = pin!(self.news());
-        select(news, timeout).await;
+        let next_change = pin!(self.next_change());
+        select(next_change, timeout).await;
     }
 
-    async fn news(&mut self) {
+    async fn next_change(&mut self) {
         loop {
             match self.events.next().await {
                 Ok(Some(events)) if events.is_empty() => {}

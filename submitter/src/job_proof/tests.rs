@@ -170,7 +170,7 @@ fn what_the_server_says_is_stored_must_come_under_a_checkpoint_within_two_minute
         let mut proof = JobProof::default();
         let first = proof.find(&client, &log, &mut collection, None).await;
         assert!(first.unwrap().is_none());
-        client.transport().wait(PATIENCE).await;
+        client.transport().wait(TIMEOUT).await;
         // The server has not said that anything is stored.
         let unknown = proof.find(&client, &log, &mut collection, None).await;
         assert!(

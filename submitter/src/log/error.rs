@@ -10,7 +10,7 @@ use shared::ledger::log::policy_text::CertifyError;
 use shared::ledger::log::restore_notice::Restoration;
 use shared::ledger::rules::LedgerRule;
 use shared::ledger::verify::{Contradiction, LedgerFault, TilesMismatch};
-use shared::page::ledger::{NotFetched, Trouble};
+use shared::page::ledger::{CheckError, NotFetched};
 use shared::page::submit::Fault;
 #[cfg(not(target_family = "wasm"))]
 use std::path::PathBuf;
@@ -123,7 +123,7 @@ impl From<HeadError> for LedgerError {
 }
 
 /// What the page says about an error.
-impl From<LedgerError> for Trouble {
+impl From<LedgerError> for CheckError {
     fn from(error: LedgerError) -> Self {
         match error {
             LedgerError::Client(_) => NotFetched::Unreachable.into(),

@@ -21,7 +21,7 @@ pub async fn check_growth<S: LogPaths>(
 ) -> Result<(), HeadError> {
     let relation = compare_checkpoints(policy, old, new).map_err(LedgerError::from)?;
     let contradiction = match relation {
-        CheckpointRelation::Same => return Ok(()),
+        CheckpointRelation::Reuse => return Ok(()),
         CheckpointRelation::OtherLog { kept, found } => {
             return Err(HeadError::OtherLedger { kept, found });
         }

@@ -254,7 +254,7 @@ fn a_newer_policy_counts_only_with_the_certificate_of_the_old_one() {
 }
 
 #[test]
-fn a_new_leader_with_its_own_epoch_is_no_news_for_clients() {
+fn a_new_leader_with_its_own_epoch_changes_nothing_for_clients() {
     let mut shown = ledger(&[1]);
     let kept = visit(None, &shown).unwrap();
     let (book, entries) = (&mut shown.book, [ban(2)]);

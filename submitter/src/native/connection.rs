@@ -5,7 +5,7 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::ledger::known::KnownLedgers;
 use crate::request_sender::RequestSender;
-use crate::transport::{Answer, Broken, Header, Patience, Transport, signed_headers};
+use crate::transport::{Answer, Broken, Header, RetryLimit, Transport, signed_headers};
 use bytes::Bytes;
 use http::header::CONTENT_TYPE;
 use http::{Method, StatusCode};
@@ -43,7 +43,7 @@ pub struct Settings {
     /// Where a token was looked for. Used in the error message if there is none.
     pub token_looked_in: PathBuf,
     /// How long to retry while the coordinator does not answer.
-    pub patience: Duration,
+    pub retry_time: Duration,
     /// Tells the user what the program waits for during retries.
     pub notice: Notice,
 }
@@ -56,7 +56,7 @@ impl Settings {
     pub(crate) fn anonymous(
         address: Address,
         ca: Option<PathBuf>,
-        patience: Duration,
+        retry_time: Duration,
         notice: Notice,
     ) -> Self {
         Self {
@@ -66,7 +66,7 @@ impl Settings {
             token: None,
             token_for_all: false,
             token_looked_in: PathBuf::new(),
-            patience,
+            retry_time,
             notice,
         }
     }
@@ -121,8 +121,8 @@ impl ApiClient {
     }
 
     /// Sets how long to retry while the coordinator does not answer.
-    pub const fn set_patience(&mut self, patience: Duration) {
-        self.transport.settings.patience = patience;
+    pub const fn set_retry_time(&mut self, retry_time: Duration) {
+        self.transport.settings.retry_time = retry_time;
     }
 }
 
@@ -247,9 +247,9 @@ impl Transport for HttpTransport {
         self.settings.address.text()
     }
 
-    fn patience(&self) -> Patience {
-        let time = self.settings.patience;
-        Patience { time, tries: 1 }
+    fn retry_limit(&self) -> RetryLimit {
+        let time = self.settings.retry_time;
+        RetryLimit { time, tries: 1 }
     }
 
     fn notice(&self, text: &str) {

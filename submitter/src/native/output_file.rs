@@ -40,7 +40,7 @@ impl Written {
 }
 
 /// What exists at the output path.
-enum Place {
+enum Destination {
     /// A regular file, or nothing yet. The result is written beside it and then renamed.
     File {
         path: PathBuf,
@@ -80,14 +80,14 @@ impl Output {
         let Self::File(path) = self else {
             return Ok(());
         };
-        match Place::of(path)? {
-            Place::File { path, before } => match create_draft(&path) {
+        match Destination::of(path)? {
+            Destination::File { path, before } => match create_draft(&path) {
                 Ok((_, draft)) => draft.close(),
                 Err(error) if is_closed(&error) && before.is_some() => open(&path, false).map(drop),
                 Err(error) => Err(error),
             },
             // Opening a pipe would wait for its reader.
-            Place::Open { .. } | Place::Stdout => Ok(()),
+            Destination::Open { .. } | Destination::Stdout => Ok(()),
         }
     }
 
@@ -99,18 +99,18 @@ impl Output {
         match self {
             Self::Nowhere => count(io::sink(), write),
             Self::Stdout => count(io::stdout().lock(), write),
-            Self::File(path) => match Place::of(path)? {
-                Place::File { path, before } => write_file(&path, before, write),
-                Place::Open { path, is_file } => {
+            Self::File(path) => match Destination::of(path)? {
+                Destination::File { path, before } => write_file(&path, before, write),
+                Destination::Open { path, is_file } => {
                     count(BufWriter::new(open(&path, is_file)?), write)
                 }
-                Place::Stdout => count(io::stdout().lock(), write),
+                Destination::Stdout => count(io::stdout().lock(), write),
             },
         }
     }
 }
 
-impl Place {
+impl Destination {
     fn of(path: &Path) -> io::Result<Self> {
         let path = links::follow(path)?;
         if is_stdout(&path) {

@@ -22,7 +22,7 @@ pub use crate::upload::SubmitError;
 #[derive(Debug, Clone)]
 pub struct Submission {
     /// Program, arguments, trust level, limits and seed.
-    pub wish: JobRequest,
+    pub request: JobRequest,
     /// The common file, which every task can read.
     pub common: Option<Bytes>,
     pub input: SubmissionInput,
@@ -77,7 +77,7 @@ impl PreparedJob {
     ) -> Result<Self, SubmitError> {
         let key = client.submitter_key().ok_or(SubmitError::NoKey)?;
         let Submission {
-            wish,
+            request,
             common,
             input,
             title,
@@ -91,7 +91,7 @@ impl PreparedJob {
             SubmissionInput::Range(range) => Tasks::Range(*range),
             SubmissionInput::Source { id, source } => Tasks::Source(*id, source),
         };
-        let job = wish.job(JobNonce(random_bytes()), key, tasks);
+        let job = request.job(JobNonce(random_bytes()), key, tasks);
         let upload = JobUpload::sign(client, job, leaves, title, common).await?;
         Ok(Self { upload, input })
     }

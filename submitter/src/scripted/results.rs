@@ -81,7 +81,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         parent: None,
         subsets: Vec::new(),
         reuse: None,
-        order: None,
+        standing: None,
     }
 }
 

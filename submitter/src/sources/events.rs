@@ -22,9 +22,10 @@ impl<'a, T: Transport> SourceEvents<'a, T> {
         }
     }
 
-    /// Waits for news. The list is empty if the server only shows that the stream is open: then
+    /// Waits for events. The list is empty if the server only shows that the stream is open: then
     /// look at the versions, because events from before may be lost. Fails if the coordinator does
-    /// not answer for longer than the client's patience. Nothing is lost if the future is dropped.
+    /// not answer for longer than the client's retry limit. Nothing is lost if the future is
+    /// dropped.
     pub async fn next(&mut self) -> Result<Vec<SourceEvent>, ClientError> {
         let events = self.stream.next().await?.into_iter();
         let data = events.map(|event| self.stream.take(event));

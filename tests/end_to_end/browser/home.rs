@@ -137,8 +137,8 @@ fn a_link_in_a_chat_shows_what_a_public_job_is_for_and_nothing_of_others() {
 fn a_link_with_its_number_chooses_the_job_that_is_shown() {
     let cluster = Cluster::start(&[]);
     let primes = ["--program", "primes", "--range", "0..1000", "--chunk", "10"];
-    let face = ["--title", "Count primes", "--show", "progress"];
-    let _ = cluster.submit(&[&primes[..], &face].concat());
+    let listing = ["--title", "Count primes", "--show", "progress"];
+    let _ = cluster.submit(&[&primes[..], &listing].concat());
     let _ = public_picture(&cluster);
     let number = cluster.until("both are public and on the ledger", |cluster| {
         let jobs = public_jobs(cluster);

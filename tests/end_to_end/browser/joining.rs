@@ -42,8 +42,8 @@ fn over_plain_http_from_another_machine_the_page_says_what_to_do() {
 
     // A job there invites nobody who could not compute it.
     cluster.text_file(1_000);
-    let face = ["--title", "Words", "--show", "progress"];
-    let job = cluster.count_words("lines:16KiB", &face);
+    let listing = ["--title", "Words", "--show", "progress"];
+    let job = cluster.count_words("lines:16KiB", &listing);
     browser.open(&format!("http://other-machine.test:{port}/jobs/{job}"));
     browser.until_text("#nobody-can-join", "--tls self-signed");
     assert!(!browser.has("#invitation") && !browser.has("#help"));

@@ -3,11 +3,11 @@
 use serde_json::json;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
-use shared::job::Reuse;
+use shared::job::ReuseMode;
 use shared::ledger::bundle::{BundleFormat, BundleParts, ProofBundle};
 use shared::ledger::entry::done::{Done, DoneReason};
 use shared::ledger::fixture::{
-    TestLedger, broken, cert, chain, fail, id_of, job, job_entry, quorum_policy, same_entry,
+    TestLedger, broken, cert, chain, fail, id_of, job, job_entry, quorum_policy, reuse_entry,
     sharing,
 };
 use std::path::PathBuf;
@@ -35,12 +35,12 @@ fn finished() -> TestLedger {
 
 /// A job that has taken all results of an earlier one, and its bundle.
 fn with_taken_results() -> (JobId, String) {
-    let (lender, taker) = (sharing(10, Reuse::Fresh), sharing(11, Reuse::Full));
+    let (lender, taker) = (sharing(10, ReuseMode::Fresh), sharing(11, ReuseMode::Full));
     let mut book = TestLedger::with_job();
-    // The jobs are entries 5 and 6, the Certs 8 to 10, the Same 12 and the Done 14.
+    // The jobs are entries 5 and 6, the Certs 8 to 10, the Reuse entry 12 and the Done 14.
     book.add(&[job_entry(&lender), job_entry(&taker)]);
     book.add(&[0, 1, 2].map(|task| cert(&lender, task, &[0, 0, 1]).encode(chain())));
-    book.add(&[same_entry(&taker, &lender, 0, 0, 3)]);
+    book.add(&[reuse_entry(&taker, &lender, 0, 0, 3)]);
     let job_id = id_of(&taker);
     let done = Done {
         job_id,

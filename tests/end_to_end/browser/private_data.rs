@@ -8,9 +8,9 @@ fn a_visitor_verifies_a_result_over_data_that_only_its_submitter_may_read() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
     let publish = ["source", "publish", "diary", "--input", "input.txt"];
     let _ = cluster.run(&publish).ended(0);
-    let face = ["--title", "Words of a diary", "--show", "result"];
+    let listing = ["--title", "Words of a diary", "--show", "result"];
     let over_diary = ["--program", "wordcount", "--source", "diary"];
-    let job = cluster.submit(&[&over_diary[..], &face].concat());
+    let job = cluster.submit(&[&over_diary[..], &listing].concat());
     let result = cluster.result(&job);
     let visitor = Browser::start();
     // The server gives the list of the data's chunks only to those who may read the data.

@@ -28,7 +28,7 @@ fn is_open(browser: &Browser, css: &str) -> bool {
 }
 
 #[test]
-fn going_from_page_to_page_changes_address_title_and_focus_without_loading_anew() {
+fn going_from_page_to_page_changes_address_title_and_focus_without_loading_again() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
     browser.open(&cluster.url());

@@ -47,8 +47,8 @@ fn a_changed_certificate_or_output_turns_the_page_red_and_it_never_says_verified
 #[test]
 fn words_that_the_submitter_has_not_signed_turn_the_page_red() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
-    let face = ["--title", "Words of a novel", "--show", "result"];
-    let job = cluster.count_words("lines:16KiB", &face);
+    let listing = ["--title", "Words of a novel", "--show", "result"];
+    let job = cluster.count_words("lines:16KiB", &listing);
     let (deed, url) = tamper_with(&cluster, "/progress");
     let visitor = Browser::start();
     visitor.open(&format!("{url}/jobs/{job}"));

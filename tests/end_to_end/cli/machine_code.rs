@@ -83,9 +83,9 @@ fn the_referee_compiles_a_program_that_runs_for_long() {
         },
     };
     let user = CommandLine::default();
-    let order = user.file("order", postcard::to_extend(&task, Vec::new()).unwrap());
+    let request = user.file("order", postcard::to_extend(&task, Vec::new()).unwrap());
     let mut referee = user.command(&["referee"]);
-    referee.stdin(File::open(order).unwrap());
+    referee.stdin(File::open(request).unwrap());
     assert_compiles(referee);
 }
 

@@ -113,7 +113,7 @@ fn a_certificate_without_a_majority_and_a_swapped_one_are_found_out() {
 }
 
 #[test]
-fn a_job_with_missing_tasks_is_only_reduced_when_that_is_wished() {
+fn a_job_with_missing_tasks_is_only_reduced_when_that_is_requested() {
     let (user, directory) = exported();
     fs::remove_file(directory.join("certs/0.cert")).unwrap();
     let ran = user.run(&["job", "results", "--from", "exported"]).ended(1);

@@ -148,7 +148,7 @@ fn a_plain_tool_gets_its_args_as_they_are_and_a_range_as_lines() {
 }
 
 #[test]
-fn whoever_gives_a_wrong_arg_is_told_all_args_of_the_program_with_their_ranges() {
+fn a_user_who_gives_a_wrong_arg_is_told_all_args_of_the_program_with_their_ranges() {
     let user = CommandLine::default();
     for wrong in ["widht=3", "width=0", "width=wide"] {
         let args = [

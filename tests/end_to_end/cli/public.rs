@@ -129,7 +129,7 @@ fn who_has_the_link_gets_the_result_without_a_key_until_it_is_taken_back() {
 }
 
 #[test]
-fn whoever_looks_at_a_failed_job_reads_what_the_program_said_last() {
+fn a_user_who_looks_at_a_failed_job_reads_what_the_program_said_last() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob", "cleo"], 100);
     cluster.user.file("db.fa", ">one\nTTTTTACGTACG\n");
     let align = [

@@ -7,7 +7,7 @@ use shared::api::events::JobEvent;
 use shared::api::jobs::{JobState, JobView, ReuseView, SubmitJob, TaskCounts, TaskResult};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, UnixMs};
-use shared::job::{NotReused, Reuse, SignedJob};
+use shared::job::{NotReused, ReuseMode, SignedJob};
 use shared::ledger::feature;
 use shared::submitter::verified_job::VerifiedJob;
 use std::fs;
@@ -35,10 +35,10 @@ fn only_a_ledger_that_knows_shared_results_gets_jobs_with_them() {
     let (old, new): (&[&str], &[&str]) = (&[feature::SOURCES], &[feature::SOURCES, feature::REUSE]);
     let (all, fresh): (&[&str], &[&str]) = (&[], &["--fresh"]);
     for (features, more, expected) in [
-        (old, all, Reuse::Never),
-        (old, fresh, Reuse::Never),
-        (new, all, Reuse::Full),
-        (new, fresh, Reuse::Fresh),
+        (old, all, ReuseMode::Never),
+        (old, fresh, ReuseMode::Never),
+        (new, all, ReuseMode::Full),
+        (new, fresh, ReuseMode::Fresh),
     ] {
         let fake = Fake::start();
         fake.answers(STATUS, 200, status_with(ORIGIN, features));
@@ -61,7 +61,7 @@ fn a_user_is_told_how_many_results_were_there_and_why_others_are_computed() {
     fake.answers(STATUS, 200, status(ORIGIN));
     let view = JobView {
         reuse: Some(ReuseView::count([None, Some(NotReused::Failed)])),
-        ..SignedWork::sharing(Reuse::Full, 3).view(UnixMs(0))
+        ..SignedWork::sharing(ReuseMode::Full, 3).view(UnixMs(0))
     };
     let id = view.job_id.to_string();
     fake.answers(&format!("{JOBS}/{id}"), 200, json!(view));
@@ -95,7 +95,7 @@ fn taken(lender: &SignedWork) -> [TaskResult; 2] {
 fn a_result_of_a_job_that_computed_something_else_fails_the_verification() {
     let (user, fake) = (CommandLine::default(), Fake::start());
     fake.answers(STATUS, 200, status(ORIGIN));
-    let taker = SignedWork::sharing(Reuse::Full, 3);
+    let taker = SignedWork::sharing(ReuseMode::Full, 3);
     let view = taker.view(UnixMs(0));
     let id = view.job_id.to_string();
     let leaves = view.leaves_sha256.expect("it has chunks");
@@ -119,8 +119,8 @@ fn an_export_has_the_earlier_job_of_each_taken_result() {
     let user = CommandLine::default();
     let directory = user.home().join("exported");
     let (lender, taker) = (
-        SignedWork::sharing(Reuse::Fresh, 2),
-        SignedWork::sharing(Reuse::Full, 3),
+        SignedWork::sharing(ReuseMode::Fresh, 2),
+        SignedWork::sharing(ReuseMode::Full, 3),
     );
     let (id, entry) = (taker.job.id(), taker.job.encode());
     let job = VerifiedJob::new(taker.job.chain(), id, &entry, &SignedWork::leaf_list());

@@ -296,21 +296,21 @@ fn who_lists_jobs_hears_what_became_of_their_programs() {
     let add = ["program", "add", "silent.wasm", "--manifest", "silent.json"];
     let _ = cluster.run(&add).ended(0);
     let _ = cluster.submit(&["--program", "silent", "--input", "text"]);
-    let news = || cluster.run(&["job", "list"]).ended(0).stderr;
-    let nothing = news();
+    let notice = || cluster.run(&["job", "list"]).ended(0).stderr;
+    let nothing = notice();
     assert!(!nothing.contains("silent@1.0.0"), "{nothing}");
 
     let next = manifest("Says nothing").replace("1.0.0", "1.1.0");
     cluster.user.file("silent.json", next);
     let _ = cluster.run(&add).ended(0);
-    let newer = news();
+    let newer = notice();
     let words = "The program silent@1.0.0 has a newer version: silent@1.1.0";
     assert!(newer.contains(words), "{newer}");
 
     let withdraw = ["program", "withdraw", "silent@1.0.0"];
     let why = ["--reason", "it is too quiet"];
     let _ = cluster.run(&[&withdraw[..], &why].concat()).ended(0);
-    let withdrawn = news();
+    let withdrawn = notice();
     let words = "was withdrawn: it is too quiet. New jobs can use silent@1.1.0";
     assert!(withdrawn.contains(words), "{withdrawn}");
 }

@@ -1,11 +1,11 @@
 //! Sources and standing jobs as a coordinator shows them.
 
-use shared::api::orders::{OrderState, OrderView};
 use shared::api::sources::{SourceView, VersionView};
+use shared::api::standing_jobs::{StandingJobState, StandingJobView};
 use shared::ids::{ChainId, Digest, UnixMs};
 use shared::job::leaf::{Leaf, encode_list};
-use shared::order::SignedOrder;
 use shared::source::Source;
+use shared::standing_job::SignedStandingJob;
 
 /// A source by its newest version, whose entry is `entry`.
 pub(crate) fn source_view(
@@ -50,22 +50,22 @@ pub(crate) fn source_view(
 }
 
 /// A standing job that waits for the next version of `logs`.
-pub(crate) fn order_view(signed: &SignedOrder) -> OrderView {
-    let order = signed.order();
-    OrderView {
-        order_id: signed.id(),
-        submitter_key: order.submitter_key(),
+pub(crate) fn standing_view(signed: &SignedStandingJob) -> StandingJobView {
+    let standing = signed.standing_job();
+    StandingJobView {
+        standing_id: signed.id(),
+        submitter_key: standing.submitter_key(),
         program: "upper@1.0.0".to_owned(),
         reads: "logs".to_owned(),
-        publishes: order.publishes.as_ref().map(|one| one.name.clone()),
-        state: OrderState::Waiting,
+        publishes: standing.publishes.as_ref().map(|one| one.name.clone()),
+        state: StandingJobState::Waiting,
         problem: None,
         end: None,
         runs: 0,
-        most_runs: order.runs,
-        until_ms: order.until_ms,
+        most_runs: standing.runs,
+        until_ms: standing.until_ms,
         created_at_ms: UnixMs(0),
         newest_runs: Vec::new(),
-        order: signed.encode(),
+        standing: signed.encode(),
     }
 }

@@ -7,7 +7,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::guest::rewrite::{REWRITER, rewrite};
 use shared::ids::{ChainId, Digest, JobNonce, JobSeed, UnixMs};
 use shared::job::leaf::{Leaf, encode_list, input_root};
-use shared::job::{ArgvMode, Input, Job, Limits, Policy, Reuse, SignedJob};
+use shared::job::{ArgvMode, Input, Job, Limits, Policy, ReuseMode, SignedJob};
 use shared::ledger::fixture;
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::Outcome;
@@ -46,11 +46,11 @@ fn leaves() -> Vec<Leaf> {
 
 impl SignedWork {
     pub(crate) fn new() -> Self {
-        Self::sharing(Reuse::Never, 2)
+        Self::sharing(ReuseMode::Never, 2)
     }
 
     /// The same with shared results. `number` tells such jobs apart.
-    pub(crate) fn sharing(reuse: Reuse, number: u8) -> Self {
+    pub(crate) fn sharing(reuse: ReuseMode, number: u8) -> Self {
         let module = rewrite(&wat::parse_str(MODULE).unwrap()).unwrap().module;
         let key = SecretKey::from_seed(&[1; 32]);
         let job = Job {
@@ -135,7 +135,7 @@ impl SignedWork {
             parent: None,
             subsets: Vec::new(),
             reuse: None,
-            order: None,
+            standing: None,
             seconds_left: None,
             job: self.job.encode(),
             leaves_sha256: Some(Digest::of(&Self::leaf_list())),

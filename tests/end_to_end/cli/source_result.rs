@@ -10,7 +10,7 @@ use shared::api::sources::SourceView;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, Digest};
-use shared::job::Reuse;
+use shared::job::ReuseMode;
 use shared::job::leaf::{Leaf, encode_list};
 use shared::ledger::fixture::{
     self, ShownLedger, TestLedger, outputs, publication, run, run_entry,
@@ -95,7 +95,7 @@ fn a_reader_gets_the_result_of_published_outputs() {
 fn outputs_of_another_job_than_the_signed_one_are_not_reduced() {
     let (user, fake) = (CommandLine::default(), coordinator(ORIGIN));
     let (view, _) = published(&SignedWork::new());
-    let other = SignedWork::sharing(Reuse::Never, 3);
+    let other = SignedWork::sharing(ReuseMode::Never, 3);
     let forged = SourceView {
         made_with: Some(other.job.encode()),
         ..view.clone()
@@ -114,10 +114,10 @@ fn outputs_of_another_job_than_the_signed_one_are_not_reduced() {
 #[test]
 fn a_version_of_a_standing_job_counts_only_if_it_is_on_the_ledger() {
     let (user, fake) = (CommandLine::default(), coordinator(fixture::ORIGIN));
-    let (chain, order) = (fixture::chain(), fixture::order());
+    let (chain, standing) = (fixture::chain(), fixture::standing_job());
     let logs = fixture::source(1);
-    let job = run(&order, &logs).job().expect("the run is valid");
-    let version = publication(&order, &job, None);
+    let job = run(&standing, &logs).job().expect("the run is valid");
+    let version = publication(&standing, &job, None);
     let (entry, chunks) = (version.encode(chain), outputs(&job));
     let source = version.source().expect("the version is valid");
     let mut ledger = TestLedger::with_job();
@@ -125,7 +125,7 @@ fn a_version_of_a_standing_job_counts_only_if_it_is_on_the_ledger() {
     ledger.log.push(entry.clone());
     fake.shows(ShownLedger::new(ledger));
     let mut view = SourceView {
-        made_with: Some(run_entry(&order, &logs)),
+        made_with: Some(run_entry(&standing, &logs)),
         ..source_view(&source, chain, entry, &chunks)
     };
     serve_chunks(&fake, &view, &chunks);

@@ -1,24 +1,26 @@
 //! Standing jobs: what is signed for them, how they are renewed, and the picture of a chain.
 
 use crate::cli::fake::{Fake, status, status_with};
-use crate::cli::shown_sources::{order_view, source_view};
+use crate::cli::shown_sources::{source_view, standing_view};
 use crate::cli::signed::{MANIFEST, SignedWork};
 use serde_json::{Value, json};
 use shared::api::behind::{Behind, BehindCause, VersionName};
 use shared::api::chain::{ChainInput, ChainSource, ChainView};
 use shared::api::jobs::{CancelJob, JobState};
-use shared::api::orders::{OrderProblem, OrderState, OrderView, PostOrder, RunView};
 use shared::api::programs::ProgramView;
-use shared::ids::{Digest, JobId, OrderId, SubmitterKey, UnixMs};
-use shared::job::{Job, Reuse};
+use shared::api::standing_jobs::{
+    PostStandingJob, RunView, StandingJobProblem, StandingJobState, StandingJobView,
+};
+use shared::ids::{Digest, JobId, StandingJobId, SubmitterKey, UnixMs};
+use shared::job::{Job, ReuseMode};
 use shared::ledger::feature;
 use shared::ledger::fixture::{self, ORIGIN, chain, chunks, source_entry};
-use shared::order::{Order, SignedOrder};
 use shared::source::Reach;
+use shared::standing_job::{SignedStandingJob, StandingJob};
 use tests::command_line::{CommandLine, Ran};
 
 const STATUS: &str = "/api/v1/status";
-const ORDERS: &str = "/api/v1/orders";
+const STANDING_JOBS: &str = "/api/v1/orders";
 const NEWEST_VERSION: &str = "/api/v1/programs/upper";
 const FIRST_VERSION: &str = "/api/v1/programs/upper@1.0.0";
 const SUBMIT: [&str; 6] = ["job", "submit", "--program", "upper", "--source", "logs"];
@@ -35,9 +37,9 @@ fn coordinator() -> Fake {
     let program = SignedWork::new().program();
     fake.answers(NEWEST_VERSION, 200, json!(program));
     shows(&fake, 1);
-    fake.replies(ORDERS, |body| {
-        let posted: PostOrder = serde_json::from_slice(body).unwrap();
-        let signed = SignedOrder::decode(chain(), &posted.order).unwrap();
+    fake.replies(STANDING_JOBS, |body| {
+        let posted: PostStandingJob = serde_json::from_slice(body).unwrap();
+        let signed = SignedStandingJob::decode(chain(), &posted.standing).unwrap();
         json!({ "order_id": signed.id(), "missing": null }).to_string()
     });
     fake
@@ -53,10 +55,10 @@ fn shows(fake: &Fake, version: u64) {
     }
 }
 
-/// The Order that was posted last.
-fn posted(fake: &Fake) -> SignedOrder {
-    let posted: PostOrder = fake.posted(ORDERS);
-    SignedOrder::decode(chain(), &posted.order).expect("it is signed")
+/// The standing job that was posted last.
+fn posted(fake: &Fake) -> SignedStandingJob {
+    let posted: PostStandingJob = fake.posted(STANDING_JOBS);
+    SignedStandingJob::decode(chain(), &posted.standing).expect("it is signed")
 }
 
 #[test]
@@ -112,7 +114,7 @@ fn a_standing_job_is_signed_with_its_bounds_and_renewed_over_the_newest_version(
     let summary = ran.json();
     let signed = posted(&fake);
     assert_eq!(summary["order_id"], signed.id().to_string());
-    let first = signed.order().clone();
+    let first = signed.standing_job().clone();
     assert_eq!((first.runs, first.until_ms), (7, UnixMs(90 * 86_400_000)));
     assert_eq!(first.job.task_count, 6, "twice the present number");
     for (name, number) in [
@@ -122,15 +124,15 @@ fn a_standing_job_is_signed_with_its_bounds_and_renewed_over_the_newest_version(
     ] {
         assert_eq!(summary[name], number, "{name}");
     }
-    assert_eq!(first.job.reuse, Reuse::Full);
+    assert_eq!(first.job.reuse, ReuseMode::Full);
     let published = first.publishes.clone().expect("it publishes its outputs");
     assert_eq!(published.name, "counts");
     assert_eq!(published.title, "Counts");
     assert_eq!(published.reach, Reach::Everybody);
 
-    let (id, view) = (signed.id().to_string(), order_view(&signed));
-    fake.answers(&format!("{ORDERS}/{id}"), 200, json!(view));
-    let cancel = format!("{ORDERS}/{id}/cancel");
+    let (id, view) = (signed.id().to_string(), standing_view(&signed));
+    fake.answers(&format!("{STANDING_JOBS}/{id}"), 200, json!(view));
+    let cancel = format!("{STANDING_JOBS}/{id}/cancel");
     fake.answers(&cancel, 200, json!(view));
     shows(&fake, 2);
     let shown = run(&user, &fake, &["standing", "show", &id]).ended(0);
@@ -138,10 +140,10 @@ fn a_standing_job_is_signed_with_its_bounds_and_renewed_over_the_newest_version(
     let renewed = run(&user, &fake, &["standing", "renew", &id]).ended(0);
     let signed = posted(&fake);
     assert_eq!(renewed.text().trim(), signed.id().to_string());
-    let second = signed.order();
+    let second = signed.standing_job();
     let newest = fixture::source(2).id(chain());
     assert_eq!(second.first_version(), Some(newest));
-    let expected = Order {
+    let expected = StandingJob {
         until_ms: second.until_ms,
         job: second.job.clone(),
         ..first.clone()
@@ -162,9 +164,9 @@ fn begin(user: &CommandLine, fake: &Fake, options: &[&str]) -> String {
     )
     .ended(0);
     let signed = posted(fake);
-    let (id, view) = (signed.id().to_string(), json!(order_view(&signed)));
-    fake.answers(&format!("{ORDERS}/{id}"), 200, view.clone());
-    fake.answers(&format!("{ORDERS}/{id}/cancel"), 200, view);
+    let (id, view) = (signed.id().to_string(), json!(standing_view(&signed)));
+    fake.answers(&format!("{STANDING_JOBS}/{id}"), 200, view.clone());
+    fake.answers(&format!("{STANDING_JOBS}/{id}/cancel"), 200, view);
     id
 }
 
@@ -184,13 +186,13 @@ fn second_version(old: &str, new: &str) -> ProgramView {
 fn an_upgrade_changes_the_program_of_a_standing_job_and_nothing_else() {
     let (user, fake) = (CommandLine::default(), coordinator());
     let id = begin(&user, &fake, &["--fresh", "--trust", "5"]);
-    let first = posted(&fake).order().job.clone();
-    assert_ne!(first.reuse, Reuse::Full);
+    let first = posted(&fake).standing_job().job.clone();
+    assert_ne!(first.reuse, ReuseMode::Full);
     fake.answers(FIRST_VERSION, 200, json!(SignedWork::new().program()));
     let newest = second_version("letters", "words");
     fake.answers(NEWEST_VERSION, 200, json!(newest));
     let _ = run(&user, &fake, &["standing", "renew", &id, "--upgrade"]).ended(0);
-    let second = posted(&fake).order().job.clone();
+    let second = posted(&fake).standing_job().job.clone();
     let expected = Job {
         nonce: second.nonce,
         module_sha256: newest.module_sha256,
@@ -230,21 +232,21 @@ fn a_coordinator_cannot_choose_the_program_of_an_upgrade() {
 }
 
 #[test]
-fn an_order_that_the_submitter_has_not_signed_is_not_renewed() {
+fn a_standing_job_that_the_submitter_has_not_signed_is_not_renewed() {
     let (user, fake) = (CommandLine::default(), coordinator());
-    let signed = fixture::signed_order(&fixture::order());
+    let signed = fixture::signed_standing(&fixture::standing_job());
     let id = signed.id().to_string();
-    let (target, renew) = (format!("{ORDERS}/{id}"), ["standing", "renew", &id]);
-    fake.answers(&target, 200, json!(order_view(&signed)));
+    let (target, renew) = (format!("{STANDING_JOBS}/{id}"), ["standing", "renew", &id]);
+    fake.answers(&target, 200, json!(standing_view(&signed)));
     let refused = run(&user, &fake, &renew).ended(4).stderr;
     assert!(refused.contains("another key"), "{refused}");
-    let other = Order {
+    let other = StandingJob {
         runs: 9000,
-        ..fixture::order()
+        ..fixture::standing_job()
     };
-    let forged = OrderView {
-        order_id: signed.id(),
-        ..order_view(&fixture::signed_order(&other))
+    let forged = StandingJobView {
+        standing_id: signed.id(),
+        ..standing_view(&fixture::signed_standing(&other))
     };
     fake.answers(&target, 200, json!(forged));
     let _ = run(&user, &fake, &renew).ended(7);
@@ -275,7 +277,7 @@ fn made_source(name: &str, input: &str, version: u64) -> ChainSource {
             step: newest(name),
             cause: BehindCause::Data,
             newest: Some(newest(input)),
-            order: None,
+            standing: None,
         }),
         made_by: Some(JobId([0x33; 32])),
         made_from: Some(ChainInput {
@@ -301,16 +303,16 @@ fn a_tree_has_the_newest_run_and_what_each_version_was_made_from() {
         ended_at_ms: Some(UnixMs(1)),
         published: None,
     };
-    let order = OrderView {
+    let standing = StandingJobView {
         runs: 3,
         most_runs: 50,
         newest_runs: vec![failed],
-        ..order_view(&fixture::signed_order(&fixture::order()))
+        ..standing_view(&fixture::signed_standing(&fixture::standing_job()))
     };
     for (version, behind) in [(2, ", behind logs@3"), (3, "")] {
         let view = ChainView {
             sources: vec![made_source("counts", "logs", version), chain_source("logs")],
-            orders: vec![order.clone()],
+            standing_jobs: vec![standing.clone()],
             cut: false,
         };
         fake.answers("/api/v1/sources/logs/chain", 200, json!(view));
@@ -329,18 +331,18 @@ fn a_tree_has_the_newest_run_and_what_each_version_was_made_from() {
 #[test]
 fn a_chain_of_three_sources_is_shown_as_a_tree() {
     let (user, fake) = (CommandLine::default(), coordinator());
-    let waiting = order_view(&fixture::signed_order(&fixture::order()));
-    let blocked = OrderView {
-        order_id: OrderId([0x22; 32]),
+    let waiting = standing_view(&fixture::signed_standing(&fixture::standing_job()));
+    let blocked = StandingJobView {
+        standing_id: StandingJobId([0x22; 32]),
         reads: "counts".to_owned(),
         publishes: Some("totals".to_owned()),
-        state: OrderState::Blocked,
-        problem: Some(OrderProblem::TooManyTasks { found: 9, most: 5 }),
+        state: StandingJobState::Blocked,
+        problem: Some(StandingJobProblem::TooManyTasks { found: 9, most: 5 }),
         ..waiting.clone()
     };
     let view = ChainView {
         sources: ["counts", "logs", "totals"].map(chain_source).to_vec(),
-        orders: vec![waiting, blocked],
+        standing_jobs: vec![waiting, blocked],
         cut: false,
     };
     fake.answers("/api/v1/sources/logs/chain", 200, json!(view));

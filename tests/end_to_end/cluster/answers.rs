@@ -62,7 +62,7 @@ fn a_sum_of_sums_does_not_depend_on_the_split() {
 }
 
 #[test]
-fn whoever_waits_for_a_result_hears_what_the_guests_warned_of() {
+fn a_user_who_waits_for_a_result_hears_what_the_guests_warned_of() {
     let cluster = cluster();
     cluster.user.file("tool.wasm", solver());
     cluster

@@ -17,7 +17,7 @@ use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
 
 /// How long the coordinator may take to answer.
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// Address from which the hostile clients connect.
 const ELSEWHERE: Ipv4Addr = Ipv4Addr::new(127, 9, 9, 9);
 
@@ -77,7 +77,7 @@ async fn refusal(peer: &mut Peer) -> Option<RefuseReason> {
         }
         reason
     };
-    timeout(PATIENCE, reading)
+    timeout(TIMEOUT, reading)
         .await
         .expect("the connection ends")
 }
@@ -179,7 +179,7 @@ async fn a_vote_nobody_asked_for_is_superseded_and_stands_in_the_record() {
             }
         }
     };
-    let settled = timeout(PATIENCE, settled).await.expect("an answer");
+    let settled = timeout(TIMEOUT, settled).await.expect("an answer");
     assert_eq!(settled, (vote.nonce, Settlement::Superseded));
     cluster.until("the record shows it", |cluster| {
         let node = cluster.node_of_key(node_key)?;
@@ -203,7 +203,7 @@ async fn who_sends_one_vote_thousands_of_times_must_go_and_the_job_goes_on() {
             }
         }
     };
-    let assigned = timeout(PATIENCE, assigned).await.expect("an assignment");
+    let assigned = timeout(TIMEOUT, assigned).await.expect("an assignment");
     let vote = Vote {
         job_id: assigned.job_id,
         task: assigned.task,
@@ -240,17 +240,17 @@ async fn three_invalid_votes_close_the_socket_and_the_job_goes_on() {
     peer.send(&slots).await.expect("the connection stands");
     cluster.text_file(10_000);
     let job = cluster.count_words("lines:2KiB", &[]);
-    let lent = async {
-        let mut lent = Vec::new();
-        while lent.len() < 3 {
+    let assigned = async {
+        let mut assigned = Vec::new();
+        while assigned.len() < 3 {
             if let ToNode::Assign(tasks) = peer.receive().await.expect("the connection stands") {
-                lent.extend(tasks.into_iter().map(|task| task.nonce));
+                assigned.extend(tasks.into_iter().map(|task| task.nonce));
             }
         }
-        lent
+        assigned
     };
-    let mut lent = timeout(PATIENCE, lent).await.expect("it gets tasks");
-    lent.truncate(3);
+    let mut assigned = timeout(TIMEOUT, assigned).await.expect("it gets tasks");
+    assigned.truncate(3);
     let unsigned = |assignment| SignedVote {
         assignment,
         outcome: Outcome::ok(b"", 0),
@@ -258,7 +258,7 @@ async fn three_invalid_votes_close_the_socket_and_the_job_goes_on() {
         output: Vec::new(),
         stderr_tail: Vec::new(),
     };
-    for nonce in lent {
+    for nonce in assigned {
         let vote = ToCoordinator::Vote(vec![unsigned(nonce)]);
         peer.send(&vote).await.expect("two are forgiven");
     }

@@ -19,9 +19,9 @@ fn a_friend_verifies_a_result_over_data_that_only_its_submitter_may_read() {
     let verified = friend.run(&by_link).ended(0).stderr;
     assert!(verified.contains("Verified"), "{verified}");
 
-    let face = ["--title", "Words of a diary", "--show", "result"];
+    let listing = ["--title", "Words of a diary", "--show", "result"];
     let _ = cluster
-        .run(&[&["job", "publish", &job], &face[..]].concat())
+        .run(&[&["job", "publish", &job], &listing[..]].concat())
         .ended(0);
     let by_key = ["job", "results", &job, "--url", &url, "--output", "by-key"];
     let _ = friend.run(&by_key).ended(0);

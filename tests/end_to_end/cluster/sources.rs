@@ -26,7 +26,7 @@ use tests::peer::Peer;
 use tokio::time::{sleep, timeout};
 
 /// A storage node looks for what it lacks at its start, and then every minute.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 /// Pause between two checks of a condition.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// Address from which a volunteer without tasks connects.
@@ -82,7 +82,7 @@ async fn until_stored_at(cluster: &Cluster, client: &LedgerClient, url: &str) {
             sleep(LOOK_EVERY).await;
         }
     };
-    let stored = timeout(PATIENCE, stored).await;
+    let stored = timeout(TIMEOUT, stored).await;
     stored.expect("the storage node gets the chunks");
 }
 
@@ -154,7 +154,7 @@ async fn revealing<'a>(
     for target in targets {
         let ask = client.ask(server, who, Method::GET, target);
         let ask = ask.header(CHAIN_HEADER, &client.chain.to_string());
-        let answer = timeout(PATIENCE, ask.begin().await.bytes()).await;
+        let answer = timeout(TIMEOUT, ask.begin().await.bytes()).await;
         let answer = answer.unwrap_or_else(|_| panic!("{target} does not end"));
         let answer = answer.expect("the whole answer comes");
         let mut secrets = lines.into_iter().chain([list.as_slice()]);

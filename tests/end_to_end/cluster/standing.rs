@@ -1,6 +1,6 @@
 //! A standing job whose coordinator is killed again and again while its submitter is away.
 
-use shared::api::orders::{OrderEnd, RunView};
+use shared::api::standing_jobs::{RunView, StandingJobEnd};
 use tests::cluster::Cluster;
 use tests::postgres;
 
@@ -38,8 +38,8 @@ fn publish(cluster: &Cluster, version: u64) {
 
 fn until_run(cluster: &Cluster, id: &str, version: u64, (what, is_done): (&str, Step)) {
     cluster.until(&format!("{what}, version {version}"), |cluster| {
-        let order = cluster.standing_job(id)?;
-        let newest = order.newest_runs.first();
+        let standing = cluster.standing_job(id)?;
+        let newest = standing.newest_runs.first();
         is_done(newest.filter(|run| run.version == version)).then_some(())
     });
 }
@@ -64,12 +64,12 @@ fn survives_ten_kills(serve_args: &[&str]) {
         until_run(&cluster, &id, version, PUBLISHED);
     }
 
-    let order = cluster.until("the standing job has had its runs", |cluster| {
-        let order = cluster.standing_job(&id)?;
-        order.end.is_some().then_some(order)
+    let standing = cluster.until("the standing job has had its runs", |cluster| {
+        let standing = cluster.standing_job(&id)?;
+        standing.end.is_some().then_some(standing)
     });
-    assert_eq!(order.end, Some(OrderEnd::Runs));
-    let runs = order.newest_runs.iter();
+    assert_eq!(standing.end, Some(StandingJobEnd::Runs));
+    let runs = standing.newest_runs.iter();
     let runs: Vec<(u64, Option<u64>)> = runs.map(|run| (run.version, run.published)).collect();
     let each_once = (1..=VERSIONS).rev().map(|version| (version, Some(version)));
     assert_eq!(runs, each_once.collect::<Vec<_>>());

@@ -30,7 +30,7 @@ fn key(cluster: &Cluster, name: &str) -> String {
 
 fn is_banned(cluster: &Cluster, name: &str) -> bool {
     let node = cluster.node(name);
-    node.is_some_and(|node| node.standing.banned_until_ms.is_some())
+    node.is_some_and(|node| node.reputation.banned_until_ms.is_some())
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn a_liar_that_only_ever_had_a_shadow_seat_is_banned_and_no_certificate_names_it
 }
 
 #[test]
-fn an_accepted_lie_is_void_once_somebody_contradicts_the_liars_and_is_decided_anew() {
+fn an_accepted_lie_is_void_once_somebody_contradicts_the_liars_and_is_decided_again() {
     let mut cluster = Cluster::start(&["--shadows", "0", "--audits", "0", "--block-timeout", "1"]);
     cluster.volunteer("eve", &["--misbehave", "wrong-fuel"]);
     let job = cluster.submit(&FEW);

@@ -10,7 +10,7 @@ use shared::api::tokens::{CreateToken, Scope, TokenCreated, TokenView};
 use shared::ids::{NodeKey, SubmitterKey, UnixMs};
 use tests::server::TestServer;
 
-fn wish(scopes: &[Scope], days: Option<u32>) -> CreateToken {
+fn request(scopes: &[Scope], days: Option<u32>) -> CreateToken {
     CreateToken {
         name: "for a test".to_owned(),
         scopes: scopes.to_vec(),
@@ -22,7 +22,7 @@ fn wish(scopes: &[Scope], days: Option<u32>) -> CreateToken {
 async fn a_token_is_shown_once_works_and_ends_when_it_is_revoked() {
     let server = TestServer::start().await;
     let admin = server.token(&[Scope::Admin]).await;
-    let body = wish(&[Scope::JobsRead], None);
+    let body = request(&[Scope::JobsRead], None);
     let answer = admin.post("admin/tokens", &body).await;
     assert_eq!(answer.status, 201);
     let created: TokenCreated = answer.ok();
@@ -48,7 +48,7 @@ async fn a_token_ends_by_itself_when_its_days_are_over() {
     let clock = Clock::manual(UnixMs(1_800_000_000_000));
     let server = TestServer::builder().clock(clock).start().await;
     let admin = server.token(&[Scope::Admin]).await;
-    let body = wish(&[Scope::JobsRead], Some(1));
+    let body = request(&[Scope::JobsRead], Some(1));
     let created: TokenCreated = admin.post("admin/tokens", &body).await.ok();
     let user = server.bearer(&created.secret);
     server.clock.advance(24 * 3600 * 1000 - 1);
@@ -62,7 +62,7 @@ async fn unknown_tokens_are_refused_in_the_words_for_revoked_ones() {
     let server = TestServer::start().await;
     let admin = server.token(&[Scope::Admin]).await;
     let created: TokenCreated = admin
-        .post("admin/tokens", &wish(&[Scope::Admin], None))
+        .post("admin/tokens", &request(&[Scope::Admin], None))
         .await
         .ok();
     let path = format!("admin/tokens/{}", created.token.id);
@@ -79,7 +79,7 @@ async fn unknown_tokens_are_refused_in_the_words_for_revoked_ones() {
 async fn a_token_that_could_do_nothing_or_says_nothing_is_not_made() {
     let server = TestServer::start().await;
     let admin = server.token(&[Scope::Admin]).await;
-    let good = wish(&[Scope::Admin], None);
+    let good = request(&[Scope::Admin], None);
     for (bad, pointer) in [
         (
             CreateToken {
@@ -122,11 +122,11 @@ async fn approved_keys_are_listed_page_by_page() {
     let admin = server.token(&[Scope::Admin]).await;
     let mut keys: Vec<SubmitterKey> = (0..5).map(|_| server.submitter().key()).collect();
     for key in keys.iter().copied() {
-        let wish = ApproveKey {
+        let request = ApproveKey {
             key,
             note: String::new(),
         };
-        assert_eq!(admin.post("admin/keys", &wish).await.status, 200);
+        assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     }
     keys.sort_unstable();
     let mut found = Vec::new();
@@ -150,11 +150,11 @@ async fn a_weak_key_is_not_approved() {
     let admin = server.token(&[Scope::Admin]).await;
     let mut identity = [0; 32];
     identity[0] = 1;
-    let wish = ApproveKey {
+    let request = ApproveKey {
         key: SubmitterKey(identity),
         note: String::new(),
     };
-    let problem = admin.post("admin/keys", &wish).await.problem();
+    let problem = admin.post("admin/keys", &request).await.problem();
     assert_eq!(problem.errors[0].pointer, "/key");
 }
 
@@ -185,13 +185,13 @@ async fn a_ban_stands_in_the_record_until_an_admin_lifts_it() {
     let node = NodeKey([7; 32]);
     let admin = server.token(&[Scope::NodesWrite]).await;
     let ban = async |banned, reason: &str| {
-        let wish = BanNode {
+        let request = BanNode {
             banned,
             days: None,
             reason: reason.to_owned(),
         };
         let path = format!("admin/nodes/{node}/ban");
-        admin.ask(Method::PUT, &path).json(&wish).send().await
+        admin.ask(Method::PUT, &path).json(&request).send().await
     };
     assert_eq!(ban(true, "rude").await.code(), ProblemCode::NotFound);
     let joined = server.store.node_joined(node, "wasmi", "test/1", UnixMs(5));
@@ -199,9 +199,9 @@ async fn a_ban_stands_in_the_record_until_an_admin_lifts_it() {
     let long = "x".repeat(256);
     assert_eq!(ban(true, &long).await.code(), ProblemCode::InvalidRequest);
     let banned: NodeView = ban(true, "rude").await.ok();
-    assert_eq!(banned.standing.banned_until_ms, Some(UnixMs(u64::MAX)));
+    assert_eq!(banned.reputation.banned_until_ms, Some(UnixMs(u64::MAX)));
     let free: NodeView = ban(false, "").await.ok();
-    assert_eq!(free.standing.banned_until_ms, None);
+    assert_eq!(free.reputation.banned_until_ms, None);
 }
 
 #[tokio::test]
@@ -211,8 +211,8 @@ async fn a_node_is_made_a_member_of_a_group_before_it_has_ever_joined() {
     let path = format!("admin/nodes/{}/pools", NodeKey([7; 32]));
     let change = async |pool: &str, member| {
         let pool = pool.to_owned();
-        let wish = ChangePool { pool, member };
-        admin.ask(Method::PUT, &path).json(&wish).send().await
+        let request = ChangePool { pool, member };
+        admin.ask(Method::PUT, &path).json(&request).send().await
     };
     let node: NodePools = change("lab", true).await.ok();
     assert_eq!(node.pools, ["lab"]);
@@ -246,7 +246,7 @@ async fn every_change_of_an_admin_is_in_the_audit() {
         note: "ann".to_owned(),
     };
     let created: TokenCreated = admin
-        .post("admin/tokens", &wish(&[Scope::Admin], None))
+        .post("admin/tokens", &request(&[Scope::Admin], None))
         .await
         .ok();
     let approved: ApprovedKey = admin.post("admin/keys", &approve).await.ok();

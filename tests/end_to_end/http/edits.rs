@@ -10,7 +10,7 @@ use shared::api::jobs::{JobSubmitted, ResultsPage, ReuseView, SubmitJob};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, JobNonce, UnixMs};
 use shared::job::split::{DEFAULT_CHUNK_LIMIT, SplitSpec, Splitter};
-use shared::job::{MIN_TRUST, Policy, Reuse};
+use shared::job::{MIN_TRUST, Policy, ReuseMode};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::submitter::folding::joining::Joining;
@@ -39,7 +39,7 @@ const LINES: usize = 80;
 /// Maximum number of lines that one edit moves, repeats or deletes: about three chunks.
 const MOST_LINES: usize = 15;
 /// Timeout for a job. An idle machine needs far less.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// A text that is edited at random places.
 struct Text {
@@ -151,7 +151,7 @@ impl Computation {
             trust: MIN_TRUST,
             policy: Policy::Balanced,
             referee_allowed: false,
-            reuse: Reuse::Full,
+            reuse: ReuseMode::Full,
             limits: manifest.limits,
             seed: local.seed,
             deadline_ms: UnixMs(0),
@@ -233,7 +233,7 @@ async fn until_complete(server: &TestServer, job: JobId) -> JobRecord {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    let complete = tokio::time::timeout(PATIENCE, complete).await;
+    let complete = tokio::time::timeout(TIMEOUT, complete).await;
     complete.expect("the volunteers complete the job")
 }
 

@@ -123,12 +123,12 @@ async fn large_bodies_in_the_name_of_an_approved_key_take_nothing_from_it() {
     let server = TestServer::builder().submitters(Submitters::Approved);
     let server = server.start().await;
     let user = server.submitter();
-    let wish = ApproveKey {
+    let request = ApproveKey {
         key: user.key(),
         note: String::new(),
     };
     let admin = server.token(&[Scope::Admin]).await;
-    assert_eq!(admin.post("admin/keys", &wish).await.status, 200);
+    assert_eq!(admin.post("admin/keys", &request).await.status, 200);
 
     // Signed by another key, 40 MiB long and never at an end. It comes slowly enough that the
     // client is there to read the answer.
@@ -177,18 +177,18 @@ async fn who_can_read_the_data_directory_is_an_admin_without_sending_the_token()
     let server = TestServer::start().await;
     let admin = server.on_this_machine();
     assert_eq!(admin.get("admin/tokens").await.status, 200);
-    let wish = ApproveKey {
+    let request = ApproveKey {
         key: server.submitter().key(),
         note: "by proof".to_owned(),
     };
-    assert_eq!(admin.post("admin/keys", &wish).await.status, 200);
+    assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     let blob = server.submitter().upload(b"bytes").await;
     assert_eq!(admin.get(&format!("blobs/{blob}")).await.body, b"bytes");
     // The signature is over the body, whose hash is stated.
-    let other = admin.ask(Method::POST, "admin/keys").json(&wish);
+    let other = admin.ask(Method::POST, "admin/keys").json(&request);
     let other = other.signed_over(b"{}").send().await;
     assert_eq!(other.code(), ProblemCode::BadSignature);
-    let silent = admin.ask(Method::POST, "admin/keys").json(&wish);
+    let silent = admin.ask(Method::POST, "admin/keys").json(&request);
     let silent = silent.signed_over(b"").without_digest().send().await;
     assert_eq!(silent.code(), ProblemCode::BadCredentials);
     let once = || {

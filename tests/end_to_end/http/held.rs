@@ -18,7 +18,7 @@ use tests::playing_sealer;
 use tests::temp_dir::temp_dir;
 use tokio_util::sync::CancellationToken;
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// One task more than may wait.
 const TASKS: u32 = 10_001;
 
@@ -96,7 +96,7 @@ async fn until_held(hub: &Hub, job: JobId, held: bool) {
             events.changed().await.expect("the hub answers");
         }
     };
-    let waited = tokio::time::timeout(PATIENCE, waits).await;
+    let waited = tokio::time::timeout(TIMEOUT, waits).await;
     waited.unwrap_or_else(|_| panic!("the job is not held: {held}"));
 }
 

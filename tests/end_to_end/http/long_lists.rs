@@ -1,12 +1,12 @@
 //! A page of a list costs the same, however long the list is.
 
-use super::order_runs::{run_once, users};
-use super::orders::{order, published_as};
+use super::standing_jobs::{published_as, standing_job};
+use super::standing_runs::{run_once, users};
 use platform::clock::Clock;
 use reqwest::Method;
 use rustix::time::{ClockId, clock_gettime};
 use serde_json::{Value, json};
-use shared::api::orders::OrderView;
+use shared::api::standing_jobs::StandingJobView;
 use shared::api::tokens::Scope;
 use shared::ids::UnixMs;
 use shared::job::Shown;
@@ -114,10 +114,10 @@ impl Filled {
             .await;
         let admin = server.token(&[Scope::Admin]).await;
         let (ann, first, bob, program) = users(&server).await;
-        let mut standing = order(&server, &bob, &program, first.id(&ann));
+        let mut standing = standing_job(&server, &bob, &program, first.id(&ann));
         standing.publishes = Some(published_as("letters"));
         let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
-        let view: OrderView = bob.get(&format!("orders/{id}")).await.ok();
+        let view: StandingJobView = bob.get(&format!("orders/{id}")).await.ok();
         let run = view.newest_runs[0].job_id;
         bob.show(run, Shown::Progress).await;
         admin

@@ -1,6 +1,6 @@
 //! Naming the hash or the id of somebody else's data grants nothing, wherever it is named.
 
-use super::orders::{open_source, order, post};
+use super::standing_jobs::{open_source, post, standing_job};
 use shared::api::jobs::{CancelJob, JobState, JobView, ResultsPage};
 use shared::api::problem::ProblemCode;
 use shared::api::programs::PublishProgram;
@@ -8,7 +8,7 @@ use shared::api::sources::{SourcePublished, SourceView};
 use shared::api::tokens::Scope;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId};
-use shared::job::{Reuse, Shown};
+use shared::job::{ReuseMode, Shown};
 use shared::volunteer::protocol::{SignedVote, ToCoordinator, ToNode};
 use shared::vote::Vote;
 use shared::vote::outcome::Outcome;
@@ -41,7 +41,7 @@ impl Private {
         let source = ann.publish_version(&version).await;
         let job = JobBuilder::chunks(&program, &[b"one", b"two"]).with(|job| {
             job.common_sha256 = Digest::of(b"common");
-            job.reuse = Reuse::Fresh;
+            job.reuse = ReuseMode::Fresh;
         });
         let id = ann.submit(&job).await.job_id;
         for upload in ["one", "two", "common"] {
@@ -136,7 +136,7 @@ async fn a_version_a_standing_job_or_a_program_that_names_a_hash_gets_nothing() 
         let posted: SourcePublished = eve.post("sources", &next.body(&eve)).await.ok();
         assert_eq!(posted.missing, [sha256]);
 
-        let mut standing = order(&server, &eve, &private.program, first.id(&eve));
+        let mut standing = standing_job(&server, &eve, &private.program, first.id(&eve));
         standing.job.common_sha256 = sha256;
         assert_eq!(post(&eve, &standing).await.missing, Some(sha256));
 
@@ -187,7 +187,7 @@ async fn the_id_or_the_root_of_another_keys_job_or_source_gives_nothing() {
         assert_eq!(eve.post("jobs", &named.body(&eve)).await.code(), code);
     }
     let id = source.version.source_id;
-    let standing = super::orders::body(&eve, &order(&server, &eve, &program, id));
+    let standing = super::standing_jobs::body(&eve, &standing_job(&server, &eve, &program, id));
     assert_eq!(
         eve.post("orders", &standing).await.code(),
         ProblemCode::Forbidden
@@ -203,11 +203,13 @@ async fn the_id_or_the_root_of_another_keys_job_or_source_gives_nothing() {
     }
 
     // Even with the inputs, the same job takes none of Ann's results.
-    let same = eve.submit(&job.with(|job| job.reuse = Reuse::Full)).await;
+    let same = eve
+        .submit(&job.with(|job| job.reuse = ReuseMode::Full))
+        .await;
     for upload in ["one", "two", "common"] {
         eve.upload(upload.as_bytes()).await;
     }
-    let begun = super::order_runs::begun(&eve, same.job_id).await;
+    let begun = super::standing_runs::begun(&eve, same.job_id).await;
     assert_eq!(begun.reuse.unwrap().taken, 0);
     assert_unreadable(&eve, b"small", &format!("job={}", same.job_id)).await;
 }

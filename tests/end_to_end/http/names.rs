@@ -37,8 +37,8 @@ on_both_databases! {
         let anyone = server.anyone();
         let (chain, now) = (server.chain, server.clock.now());
         let set = async |ms: u64, name: &str| {
-            let wish = signed(chain, &node, now.plus(ms), name);
-            anyone.post(&format!("{path}/name"), &wish).await
+            let request = signed(chain, &node, now.plus(ms), name);
+            anyone.post(&format!("{path}/name"), &request).await
         };
         let shown = async || anyone.get(&path).await.ok::<NodeView>().name;
         assert_eq!(shown().await, None);
@@ -58,8 +58,8 @@ on_both_databases! {
         let key = node.node_key();
         let (chain, now, anyone) = (server.chain, server.clock.now(), server.anyone());
         let set = async |ms: u64, name: &str| {
-            let wish = signed(chain, &node, now.plus(ms), name);
-            anyone.post(&format!("nodes/{key}/name"), &wish).await.ok::<NodeView>().name
+            let request = signed(chain, &node, now.plus(ms), name);
+            anyone.post(&format!("nodes/{key}/name"), &request).await.ok::<NodeView>().name
         };
         let admin = server.token(&[Scope::NodesWrite]).await;
         let hide = async |hidden| {
@@ -81,7 +81,7 @@ async fn a_name_that_is_foreign_or_from_the_future_is_refused() {
     let (node, other) = (joined(&server, 1).await, joined(&server, 2).await);
     let (chain, now) = (server.chain, server.clock.now());
     let path = format!("nodes/{}/name", node.node_key());
-    for (wish, words) in [
+    for (request, words) in [
         (signed(chain, &other, now, "Eve"), "of another volunteer"),
         (
             signed(ChainId([1; 32]), &node, now, "Eve"),
@@ -92,14 +92,14 @@ async fn a_name_that_is_foreign_or_from_the_future_is_refused() {
             "signed in the future",
         ),
     ] {
-        let problem = server.anyone().post(&path, &wish).await.problem();
+        let problem = server.anyone().post(&path, &request).await.problem();
         assert_eq!(problem.code, ProblemCode::InvalidRequest);
         assert!(problem.detail.contains(words), "{}", problem.detail);
     }
     let unknown = SecretKey::from_seed(&[3; 32]);
-    let wish = signed(chain, &unknown, now, "Eve");
+    let request = signed(chain, &unknown, now, "Eve");
     let path = format!("nodes/{}/name", unknown.node_key());
-    let answer = server.anyone().post(&path, &wish).await;
+    let answer = server.anyone().post(&path, &request).await;
     assert_eq!(answer.code(), ProblemCode::NotFound);
     let refused = server.token(&[Scope::JobsRead]).await;
     let path = format!("admin/nodes/{}/name", node.node_key());

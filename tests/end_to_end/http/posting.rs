@@ -106,11 +106,11 @@ async fn an_approved_key_posts_from_anywhere_until_it_is_revoked() {
                 .send()
         };
         assert_eq!(put().await.status, 403);
-        let wish = ApproveKey {
+        let request = ApproveKey {
             key: user.key(),
             note: "ann".to_owned(),
         };
-        assert_eq!(admin.post("admin/keys", &wish).await.status, 200);
+        assert_eq!(admin.post("admin/keys", &request).await.status, 200);
         assert_eq!(put().await.status, 200);
         let revoked = admin.delete(&format!("admin/keys/{}", user.key())).await;
         assert_eq!(revoked.status, 204);
@@ -136,11 +136,11 @@ async fn everybody_can_ask_whether_they_may_post_before_they_do() {
     let server = server.start().await;
     let (user, admin) = (server.submitter(), server.token(&[Scope::Admin]).await);
     assert!(!may_post(&server.anyone()).await && !may_post(&user).await);
-    let wish = ApproveKey {
+    let request = ApproveKey {
         key: user.key(),
         note: String::new(),
     };
-    assert_eq!(admin.post("admin/keys", &wish).await.status, 200);
+    assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     assert!(may_post(&user).await && may_post(&admin).await);
 }
 
@@ -149,18 +149,18 @@ async fn the_operators_link_approves_the_first_browser_that_opens_it_and_no_othe
     let server = TestServer::builder().submitters(Submitters::Approved);
     let server = server.start().await;
     let [own, other] = [server.submitter(), server.submitter()];
-    let wish = |code: &str| ApproveOwnKey {
+    let request = |code: &str| ApproveOwnKey {
         code: code.to_owned(),
     };
-    let guessed = own.post("posting", &wish("mha_0")).await;
+    let guessed = own.post("posting", &request("mha_0")).await;
     assert_eq!(guessed.code(), ProblemCode::NotApproved);
     // The second time, the link was only opened again.
     for _ in 0..2 {
-        let answer = own.post("posting", &wish(APPROVAL_CODE)).await;
+        let answer = own.post("posting", &request(APPROVAL_CODE)).await;
         assert!(answer.ok::<PostingRight>().may_post);
     }
     assert_eq!(own.put(b"bytes").send().await.status, 200);
-    let late = other.post("posting", &wish(APPROVAL_CODE)).await;
+    let late = other.post("posting", &request(APPROVAL_CODE)).await;
     assert_eq!(late.code(), ProblemCode::NotApproved);
     assert!(!may_post(&other).await);
 }

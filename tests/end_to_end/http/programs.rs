@@ -297,15 +297,15 @@ async fn a_withdrawn_version_takes_no_new_jobs_and_the_others_do() {
         user.publish(program).await;
     }
     let path = "programs/nothing@2.0.0/withdraw";
-    let wish = withdrawal(&user, "2.0.0", "it counts wrong");
+    let request = withdrawal(&user, "2.0.0", "it counts wrong");
     for _ in 0..2 {
-        let view: ProgramView = user.post(path, &wish).await.ok();
+        let view: ProgramView = user.post(path, &request).await.ok();
         assert_eq!(view.withdrawn.as_deref(), Some("it counts wrong"));
     }
     // Someone who repeats an entry of the ledger changes nothing, not even the list of nonces.
     let stranger = server.submitter();
     for _ in 0..2 {
-        let again = stranger.ask(Method::POST, path).json(&wish);
+        let again = stranger.ask(Method::POST, path).json(&request);
         let again = again.with_nonce(RequestNonce([7; 16])).send().await;
         assert_eq!(again.status, 200);
     }
@@ -334,18 +334,18 @@ async fn who_posted_a_job_learns_what_becomes_of_its_program() {
         let job = JobBuilder::range(&program, 0, 9, 1);
         jobs.push(user.submit(&job).await.job_id);
     }
-    let news = async |job: JobId| {
+    let status = async |job: JobId| {
         let view: JobView = user.get(&format!("jobs/{job}")).await.ok();
         (view.program_withdrawn, view.program_newer)
     };
-    assert_eq!(news(jobs[0]).await, (None, Some("2.0.0".to_owned())));
-    assert_eq!(news(jobs[1]).await, (None, None));
+    assert_eq!(status(jobs[0]).await, (None, Some("2.0.0".to_owned())));
+    assert_eq!(status(jobs[1]).await, (None, None));
     let reason = "it counts wrong";
-    let wish = withdrawal(&user, "2.0.0", reason);
-    let answer = user.post("programs/nothing@2.0.0/withdraw", &wish).await;
+    let request = withdrawal(&user, "2.0.0", reason);
+    let answer = user.post("programs/nothing@2.0.0/withdraw", &request).await;
     assert_eq!(answer.status, 200);
-    assert_eq!(news(jobs[0]).await, (None, None));
-    assert_eq!(news(jobs[1]).await, (Some(reason.to_owned()), None));
+    assert_eq!(status(jobs[0]).await, (None, None));
+    assert_eq!(status(jobs[1]).await, (Some(reason.to_owned()), None));
 }
 
 #[tokio::test]
@@ -360,22 +360,29 @@ async fn only_the_publisher_or_an_admin_withdraws_a_program_and_says_why() {
     };
     let forged = withdrawal(&stranger, "1.0.0", "mine is better");
     let of_another = withdrawal(&user, "1.0.1", "mine is better");
-    for (wish, code) in [
+    for (request, code) in [
         (forged, ProblemCode::Forbidden),
         (of_another, ProblemCode::Forbidden),
         (unsigned("mine is better"), ProblemCode::Forbidden),
         (withdrawal(&user, "1.0.0", " "), ProblemCode::InvalidRequest),
         (unsigned(&"a".repeat(256)), ProblemCode::InvalidRequest),
     ] {
-        assert_eq!(stranger.post(path, &wish).await.code(), code, "{wish:?}");
+        assert_eq!(
+            stranger.post(path, &request).await.code(),
+            code,
+            "{request:?}"
+        );
     }
     for path in ["programs/nothing/withdraw", "programs/no@1.0.0/withdraw"] {
         let answer = user.post(path, &unsigned("it is there")).await;
         assert_eq!(answer.code(), ProblemCode::NotFound);
     }
-    let wish = unsigned("mine is better");
+    let request = unsigned("mine is better");
     let other = server.token(&[Scope::ProgramsWrite]).await;
-    assert_eq!(other.post(path, &wish).await.code(), ProblemCode::Forbidden);
+    assert_eq!(
+        other.post(path, &request).await.code(),
+        ProblemCode::Forbidden
+    );
     let admin = server.token(&[Scope::Admin]).await;
     let view: ProgramView = admin.post(path, &unsigned("it steals time")).await.ok();
     assert_eq!(view.withdrawn.as_deref(), Some("it steals time"));

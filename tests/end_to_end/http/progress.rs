@@ -28,7 +28,7 @@ async fn running(server: &TestServer) -> (TestUser, JobBuilder, JobId) {
     (user, job, id)
 }
 
-/// The present progress. Setting the face makes a new answer at once.
+/// The present progress. Setting the listing makes a new answer at once.
 async fn progress(user: &TestUser, id: JobId) -> JobProgress {
     user.show(id, Shown::Progress).await
 }
@@ -52,11 +52,11 @@ async fn name(server: &TestServer, node: &SecretKey, name: &str) {
         time_ms: server.clock.now(),
         name: name.to_owned(),
     };
-    let wish = NameNode {
+    let request = NameNode {
         statement: statement.sign(server.chain, node).unwrap(),
     };
     let path = format!("nodes/{key}/name");
-    let named: NodeView = server.anyone().post(&path, &wish).await.ok();
+    let named: NodeView = server.anyone().post(&path, &request).await.ok();
     assert_eq!(named.name.as_deref(), Some(name));
 }
 
@@ -86,7 +86,7 @@ on_both_databases! {
 
         let own: JobProgress = server.anyone().get(&format!("jobs/{rerun}/progress")).await.ok();
         assert_eq!((own.squares.as_str(), own.job.task_count), ("+0", 2));
-        assert_eq!(own.face, after.face, "a rerun has the face of its parent");
+        assert_eq!(own.listing, after.listing, "a rerun has the listing of its parent");
     }
 
     async fn a_void_certificate_counts_neither_as_done_nor_for_its_voters(server) {

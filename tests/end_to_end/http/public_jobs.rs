@@ -4,23 +4,23 @@ use platform::clock::Clock;
 use shared::api::Page;
 use shared::api::jobs::JobState;
 use shared::api::problem::ProblemCode;
-use shared::api::public::{JobProgress, PublicJob, SetFace};
+use shared::api::public::{JobProgress, PublicJob, SetListing};
 use shared::ids::{JobId, UnixMs};
-use shared::job::{Face, Shown};
+use shared::job::{Listing, Shown};
 use tests::programs;
 use tests::server::TestServer;
 use tests::user::{JobBuilder, TestUser};
 
 /// Shows the progress of a job under this title.
 async fn show(user: &TestUser, id: JobId, title: &str) {
-    let face = user.face(id, Shown::Progress).face;
-    let face = Face::decode_signed(user.chain(), user.key(), &face).unwrap();
+    let listing = user.listing(id, Shown::Progress).listing;
+    let listing = Listing::decode_signed(user.chain(), user.key(), &listing).unwrap();
     let title = title.to_owned();
-    let face = Face { title, ..face }.sign(user.chain(), user.secret());
-    let wish = SetFace {
-        face: face.unwrap(),
+    let listing = Listing { title, ..listing }.sign(user.chain(), user.secret());
+    let request = SetListing {
+        listing: listing.unwrap(),
     };
-    user.post(&format!("jobs/{id}/face"), &wish)
+    user.post(&format!("jobs/{id}/face"), &request)
         .await
         .ok::<JobProgress>();
 }

@@ -4,7 +4,7 @@ use platform::clock::Clock;
 use reqwest::Method;
 use shared::api::Page;
 use shared::api::problem::ProblemCode;
-use shared::api::sources::{AskToRead, Readers, SourceAccess, WishView};
+use shared::api::sources::{AccessRequestView, AskToRead, Readers, SourceAccess};
 use shared::ids::{DAY_MS, Digest, SubmitterKey, UnixMs};
 use shared::source::Grant;
 use std::ops::Range;
@@ -113,7 +113,7 @@ on_both_databases! {
             user.post(REQUESTS, &AskToRead::default()).await.ok::<SourceAccess>();
         }
         let asking = async || {
-            let requests = ann.get(REQUESTS).await.ok::<Page<WishView>>().items;
+            let requests = ann.get(REQUESTS).await.ok::<Page<AccessRequestView>>().items;
             requests.iter().map(|request| request.key).collect::<Vec<_>>()
         };
         assert_eq!(ann.delete(&format!("{REQUESTS}?key={}", eve.key())).await.status, 204);

@@ -47,8 +47,11 @@ async fn a_revoked_key_can_only_narrow_what_others_see() {
         ann.post(grants, &wider).await,
         eve.post(grants, &wider).await,
         ann.post(grants, &needless).await,
-        ann.post(&format!("jobs/{job}/face"), &ann.face(job, Shown::Progress))
-            .await,
+        ann.post(
+            &format!("jobs/{job}/face"),
+            &ann.listing(job, Shown::Progress),
+        )
+        .await,
         ann.post("sources", &first.next(&ann, &[b"one"]).body(&ann))
             .await,
         ann.post("sources", &new_name.body(&ann)).await,

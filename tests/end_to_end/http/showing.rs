@@ -12,7 +12,7 @@ use shared::api::public::{Hide, JobLink, JobProgress, PublicJob, ShareJob};
 use shared::api::tokens::Scope;
 use shared::ids::{Digest, JobId, RequestNonce};
 use shared::job::leaf::{Leaf, encode_list};
-use shared::job::{Face, Shown};
+use shared::job::{Listing, Shown};
 use tests::decided::Voters;
 use tests::programs::{self, Program};
 use tests::server::TestServer;
@@ -218,18 +218,18 @@ async fn no_route_gives_an_input_to_others_than_the_submitter() {
 }
 
 #[tokio::test]
-async fn only_the_latest_face_by_the_submitter_of_this_job_counts() {
+async fn only_the_latest_listing_by_the_submitter_of_this_job_counts() {
     let server = TestServer::start().await;
     let (ann, program) = publisher(&server).await;
     let id = post(&server, &ann, &program).await;
     let eve = server.submitter();
     let path = format!("jobs/{id}/face");
     let signed_at = |later_ms: u64| {
-        let face = ann.face(id, Shown::Result).face;
-        let face = Face::decode_signed(ann.chain(), ann.key(), &face).unwrap();
+        let listing = ann.listing(id, Shown::Result).listing;
+        let listing = Listing::decode_signed(ann.chain(), ann.key(), &listing).unwrap();
         let time_ms = server.clock.now().plus(later_ms);
-        let face = Face { time_ms, ..face }.sign(ann.chain(), ann.secret());
-        serde_json::json!({"face": STANDARD.encode(face.unwrap())})
+        let listing = Listing { time_ms, ..listing }.sign(ann.chain(), ann.secret());
+        serde_json::json!({"face": STANDARD.encode(listing.unwrap())})
     };
     let older = signed_at(0);
     ann.post(&path, &signed_at(60_000))
@@ -239,11 +239,11 @@ async fn only_the_latest_face_by_the_submitter_of_this_job_counts() {
         (older, "has a later face already"),
         (signed_at(3_600_000), "signed in the future"),
         (
-            serde_json::to_value(eve.face(id, Shown::Nothing)).unwrap(),
+            serde_json::to_value(eve.listing(id, Shown::Nothing)).unwrap(),
             "signature does not verify",
         ),
         (
-            serde_json::to_value(ann.face(JobId([1; 32]), Shown::Nothing)).unwrap(),
+            serde_json::to_value(ann.listing(JobId([1; 32]), Shown::Nothing)).unwrap(),
             "names another job",
         ),
     ] {
@@ -252,7 +252,7 @@ async fn only_the_latest_face_by_the_submitter_of_this_job_counts() {
         assert_eq!(problem.errors[0].pointer, "/face");
         assert!(problem.detail.contains(words), "{}", problem.detail);
     }
-    let foreign = eve.post(&path, &ann.face(id, Shown::Nothing)).await;
+    let foreign = eve.post(&path, &ann.listing(id, Shown::Nothing)).await;
     assert_eq!(foreign.code(), ProblemCode::NotFound);
     assert!(reads(&server.anyone(), &format!("jobs/{id}/results")).await);
 }
@@ -311,7 +311,7 @@ async fn an_operator_hides_a_job_also_by_the_id_of_one_that_runs_its_tasks_again
     let admin = server.token(&[Scope::Admin]).await;
     let ask = admin.ask(Method::PUT, &format!("admin/jobs/{rerun}/hidden"));
     let hidden: JobProgress = ask.json(&Hide { hidden: true }).send().await.ok();
-    assert_eq!((hidden.job.job_id, hidden.face), (rerun, None));
+    assert_eq!((hidden.job.job_id, hidden.listing), (rerun, None));
     for path in &paths {
         assert!(!reads(&anyone, path).await);
     }
@@ -369,7 +369,7 @@ on_both_databases! {
         assert_eq!(
             hide(true).await.code(),
             ProblemCode::NotFound,
-            "no face yet"
+            "no listing yet"
         );
         let shown = ann.show(id, Shown::Result).await;
         assert_eq!(
@@ -377,7 +377,7 @@ on_both_databases! {
             ("shown", Shown::Result)
         );
         let hidden: JobProgress = hide(true).await.ok();
-        assert_eq!((hidden.face, hidden.job.shown), (None, Shown::Nothing));
+        assert_eq!((hidden.listing, hidden.job.shown), (None, Shown::Nothing));
         assert_eq!(hidden.job.title, "a job of a test");
         ann.show(id, Shown::Result).await;
         let anyone = server.anyone();

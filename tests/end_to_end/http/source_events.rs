@@ -1,7 +1,7 @@
 //! Event stream of a source: it opens at once, tells of new versions, and ends with the permission.
 
-use super::order_runs::complete;
-use super::orders::{order, post};
+use super::standing_jobs::{post, standing_job};
+use super::standing_runs::complete;
 use super::table_lock::TableLock;
 use reqwest::Method;
 use shared::api::jobs::JobState;
@@ -17,12 +17,12 @@ use tests::user::{TestUser, VersionBuilder};
 const PATH: &str = "sources/air/events";
 
 /// A client's stream of events.
-struct News {
+struct Events {
     response: reqwest::Response,
     text: String,
 }
 
-impl News {
+impl Events {
     /// Opens a stream and waits for the comment at its beginning.
     async fn of(user: &TestUser, seen: Option<u64>) -> Self {
         let mut ask = user.ask(Method::GET, PATH);
@@ -32,13 +32,13 @@ impl News {
         let response = ask.begin().await;
         assert_eq!(response.status(), 200);
         assert_eq!(response.headers()["content-type"], "text/event-stream");
-        let mut news = Self {
+        let mut stream = Self {
             response,
             text: String::new(),
         };
-        let open = news.block().await.expect("the stream has begun");
+        let open = stream.block().await.expect("the stream has begun");
         assert!(open.starts_with(':'), "{open}");
-        news
+        stream
     }
 
     /// The next event and its id; `None` at the end of the stream.
@@ -95,10 +95,10 @@ fn version(number: u64, of: &VersionBuilder, owner: &TestUser) -> SourceEvent {
 }
 
 #[tokio::test]
-async fn readers_hear_of_versions_and_the_owner_also_of_wishes() {
+async fn readers_hear_of_versions_and_the_owner_also_of_requests() {
     let server = TestServer::start().await;
     let (ann, bob, first) = readable(&server).await;
-    let (mut of_ann, mut of_bob) = (News::of(&ann, None).await, News::of(&bob, None).await);
+    let (mut of_ann, mut of_bob) = (Events::of(&ann, None).await, Events::of(&bob, None).await);
     let second = first.next(&ann, &[b"two"]);
     ann.publish_version(&second).await;
     let (seen, event) = of_bob.next().await.unwrap();
@@ -111,16 +111,16 @@ async fn readers_hear_of_versions_and_the_owner_also_of_wishes() {
     assert_eq!(answer.status, 200);
     let third = second.next(&ann, &[b"three"]);
     ann.publish_version(&third).await;
-    let (_, wish) = of_ann.next().await.unwrap();
-    assert!(matches!(&wish, SourceEvent::Wish { wish } if wish.key == eve.key()));
+    let (_, request) = of_ann.next().await.unwrap();
+    assert!(matches!(&request, SourceEvent::AccessRequest { request } if request.key == eve.key()));
     let last = of_ann.next().await.unwrap();
     assert_eq!(last.1, version(3, &third, &ann));
-    assert_eq!(of_bob.next().await.as_ref(), Some(&last), "not the wish");
+    assert_eq!(of_bob.next().await.as_ref(), Some(&last), "not the request");
 
     // A client that connects again gets what it has missed, and one from another database does not
     // wait for numbers that come much later.
-    assert_eq!(News::of(&bob, Some(seen)).await.next().await, Some(last));
-    let mut ahead = News::of(&bob, Some(1_000_000)).await;
+    assert_eq!(Events::of(&bob, Some(seen)).await.next().await, Some(last));
+    let mut ahead = Events::of(&bob, Some(1_000_000)).await;
     let fourth = third.next(&ann, &[b"four"]);
     ann.publish_version(&fourth).await;
     assert_eq!(ahead.next().await.unwrap().1, version(4, &fourth, &ann));
@@ -132,8 +132,8 @@ async fn readers_hear_when_a_run_of_a_standing_job_begins_and_ends() {
     let (ann, bob, first) = readable(&server).await;
     let program = programs::nothing("nothing", "1.0.0");
     bob.publish(&program).await;
-    let mut of_ann = News::of(&ann, None).await;
-    post(&bob, &order(&server, &bob, &program, first.id(&ann))).await;
+    let mut of_ann = Events::of(&ann, None).await;
+    post(&bob, &standing_job(&server, &bob, &program, first.id(&ann))).await;
     let mut run = async || {
         let block = of_ann.block().await.expect("the stream holds");
         assert!(!block.contains("id:"), "it is not repeated: {block}");
@@ -161,7 +161,7 @@ async fn a_key_that_asked_hears_when_the_owner_lets_it_in() {
     assert_eq!(eve.get(PATH).await.code(), ProblemCode::Forbidden);
     let asked = eve.post("sources/air/wishes", &AskToRead::default()).await;
     assert_eq!(asked.status, 200);
-    let mut of_eve = News::of(&eve, None).await;
+    let mut of_eve = Events::of(&eve, None).await;
     let second = first.next(&ann, &[b"two"]);
     ann.publish_version(&second).await;
     let until_ms = Some(UnixMs(4_102_444_800_000));
@@ -173,7 +173,7 @@ async fn a_key_that_asked_hears_when_the_owner_lets_it_in() {
     assert_eq!(event, SourceEvent::Grant { until_ms });
     assert_eq!(of_eve.block().await, None);
 
-    let mut of_eve = News::of(&eve, None).await;
+    let mut of_eve = Events::of(&eve, None).await;
     let third = second.next(&ann, &[b"three"]);
     ann.publish_version(&third).await;
     assert_eq!(of_eve.next().await.unwrap().1, version(3, &third, &ann));
@@ -186,7 +186,7 @@ async fn a_key_that_asked_need_not_wait_for_a_source_that_was_taken_down() {
     let eve = server.submitter();
     let asked = eve.post("sources/air/wishes", &AskToRead::default()).await;
     assert_eq!(asked.status, 200);
-    let mut of_eve = News::of(&eve, None).await;
+    let mut of_eve = Events::of(&eve, None).await;
     ann.publish_version(&first.next(&ann, &[])).await;
     assert_eq!(of_eve.block().await, None);
 }
@@ -195,7 +195,7 @@ async fn a_key_that_asked_need_not_wait_for_a_source_that_was_taken_down() {
 async fn a_stream_ends_when_the_permission_is_taken_back() {
     let server = TestServer::start().await;
     let (ann, bob, first) = readable(&server).await;
-    let mut of_bob = News::of(&bob, None).await;
+    let mut of_bob = Events::of(&bob, None).await;
     let taken_back = ann.grant("air", 2, &[bob.key()], Grant::TAKEN_BACK);
     let answer = ann.post("sources/air/grants", &taken_back).await;
     assert_eq!(answer.status, 200);
@@ -208,7 +208,7 @@ async fn a_stream_ends_when_the_permission_is_taken_back() {
 async fn a_permission_that_ends_while_events_are_read_gives_none_of_them() {
     let server = TestServer::builder().on_postgres().start().await;
     let (ann, bob, _) = readable(&server).await;
-    let mut of_bob = News::of(&bob, None).await;
+    let mut of_bob = Events::of(&bob, None).await;
     let mut events = TableLock::take(&server, "source_events").await;
     // Any grant wakes the stream.
     let to_eve = ann.grant("air", 2, &[server.submitter().key()], None);
@@ -229,7 +229,7 @@ async fn a_permission_that_ends_while_events_are_read_gives_none_of_them() {
 async fn that_a_source_was_taken_down_is_the_last_event() {
     let server = TestServer::start().await;
     let (ann, bob, first) = readable(&server).await;
-    let mut of_bob = News::of(&bob, None).await;
+    let mut of_bob = Events::of(&bob, None).await;
     let down = first.next(&ann, &[]);
     ann.publish_version(&down).await;
     assert_eq!(of_bob.next().await.unwrap().1, version(2, &down, &ann));
@@ -241,7 +241,7 @@ async fn that_a_source_was_taken_down_is_the_last_event() {
 async fn a_stream_holds_up_no_coordinator_that_stops() {
     let server = TestServer::start().await;
     let (_, bob, _) = readable(&server).await;
-    let mut of_bob = News::of(&bob, None).await;
+    let mut of_bob = Events::of(&bob, None).await;
     server.stop_hub();
     assert_eq!(of_bob.next().await, None);
 }

@@ -6,7 +6,7 @@ use reqwest::Method;
 use shared::api::Page;
 use shared::api::problem::ProblemCode;
 use shared::api::sources::{
-    AllowReaders, AskToRead, Readers, SourceAccess, SourceView, TakeDownSource, WishView,
+    AccessRequestView, AllowReaders, AskToRead, Readers, SourceAccess, SourceView, TakeDownSource,
 };
 use shared::api::tokens::Scope;
 use shared::ids::{Digest, UnixMs};
@@ -180,18 +180,18 @@ async fn a_stranger_asks_once_and_only_the_owner_sees_it() {
     let server = TestServer::start().await;
     let (ann, eve, mallory) = (server.submitter(), server.submitter(), server.submitter());
     ann.publish_source("air", &[b"one"]).await;
-    let wishes = "sources/air/wishes";
+    let requests = "sources/air/wishes";
     let ask = |note: &str| AskToRead {
         note: note.to_owned(),
     };
-    let asked: SourceAccess = eve.post(wishes, &ask("I am Eve")).await.ok();
+    let asked: SourceAccess = eve.post(requests, &ask("I am Eve")).await.ok();
     assert!(!asked.may_read && asked.asked_at_ms.is_some());
-    let again: SourceAccess = eve.post(wishes, &ask("please")).await.ok();
+    let again: SourceAccess = eve.post(requests, &ask("please")).await.ok();
     assert_eq!(again, asked);
-    let of_owner: SourceAccess = ann.post(wishes, &ask("mine")).await.ok();
+    let of_owner: SourceAccess = ann.post(requests, &ask("mine")).await.ok();
     assert!(of_owner.may_read && of_owner.asked_at_ms.is_none());
 
-    let seen: Page<WishView> = ann.get(wishes).await.ok();
+    let seen: Page<AccessRequestView> = ann.get(requests).await.ok();
     assert_eq!(seen.items.len(), 1);
     assert_eq!(
         (seen.items[0].key, seen.items[0].note.as_str()),
@@ -201,7 +201,7 @@ async fn a_stranger_asks_once_and_only_the_owner_sees_it() {
         (&eve, ProblemCode::Forbidden),
         (&server.anyone(), ProblemCode::Unauthenticated),
     ] {
-        assert_eq!(user.get(wishes).await.code(), code);
+        assert_eq!(user.get(requests).await.code(), code);
     }
     let token = server.token(&[Scope::JobsWrite]).await;
     for (user, note, code) in [
@@ -209,21 +209,21 @@ async fn a_stranger_asks_once_and_only_the_owner_sees_it() {
         (&mallory, "a\nb".to_owned(), ProblemCode::InvalidRequest),
         (&token, String::new(), ProblemCode::Unauthenticated),
     ] {
-        assert_eq!(user.post(wishes, &ask(&note)).await.code(), code);
+        assert_eq!(user.post(requests, &ask(&note)).await.code(), code);
     }
 
     allow(&ann, &ann.grant("air", 1, &[eve.key()], None)).await;
-    let seen: Page<WishView> = ann.get(wishes).await.ok();
+    let seen: Page<AccessRequestView> = ann.get(requests).await.ok();
     assert!(seen.items.is_empty(), "it was answered");
     let access: SourceAccess = eve.get("sources/air/access").await.ok();
     assert!(access.may_read && access.asked_at_ms.is_none());
 
     let admin = server.token(&[Scope::Admin]).await;
-    let wish = TakeDownSource {
+    let request = TakeDownSource {
         reason: "it names people".to_owned(),
     };
-    admin.post("sources/air/take-down", &wish).await;
+    admin.post("sources/air/take-down", &request).await;
     server.until_stored().await;
-    let answer = mallory.post(wishes, &ask("may I?")).await;
+    let answer = mallory.post(requests, &ask("may I?")).await;
     assert_eq!(answer.code(), ProblemCode::VersionGone);
 }

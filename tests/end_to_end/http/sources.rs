@@ -316,22 +316,22 @@ async fn a_source_is_taken_down_by_its_owner_or_an_admin_who_say_why() {
     assert_eq!(anyone.get(&chunk).await.status, 200);
 
     let path = "sources/air/take-down";
-    let wish = |reason: &str| TakeDownSource {
+    let request = |reason: &str| TakeDownSource {
         reason: reason.to_owned(),
     };
     let writer = server.token(&[Scope::JobsWrite]).await;
-    let answer = writer.post(path, &wish("mine")).await;
+    let answer = writer.post(path, &request("mine")).await;
     assert_eq!(answer.code(), ProblemCode::MissingScope);
     for reason in [" ", "a\nb", &"x".repeat(1025)] {
-        let answer = admin.post(path, &wish(reason)).await;
+        let answer = admin.post(path, &request(reason)).await;
         assert_eq!(answer.code(), ProblemCode::InvalidRequest);
     }
-    let down: SourcePublished = admin.post(path, &wish("it names people")).await.ok();
+    let down: SourcePublished = admin.post(path, &request("it names people")).await.ok();
     let view = ann.until_published(down.source_id).await;
     assert_eq!((view.owner_key, view.newest), (ann.key(), 2));
     assert_eq!(view.version.about, "it names people");
     assert_eq!((view.version.chunk_count, view.version.kept), (0, false));
-    let again: SourcePublished = admin.post(path, &wish("again")).await.ok();
+    let again: SourcePublished = admin.post(path, &request("again")).await.ok();
     assert_eq!(again, down, "it is down already");
     let problem = anyone.get(&chunk).await.problem();
     assert_eq!(problem.code, ProblemCode::VersionGone);

@@ -17,7 +17,7 @@ use tokio::runtime::Runtime;
 use tokio::time::timeout;
 
 /// Timeout for each request and event. An idle machine needs far less.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 pub(super) struct DataUser {
     pub(super) client: ApiClient,
@@ -54,7 +54,7 @@ impl DataUser {
             token: None,
             token_for_all: false,
             token_looked_in: folder.join("token"),
-            patience: PATIENCE,
+            retry_time: TIMEOUT,
             notice: Arc::new(|_| {}),
         };
         let runtime = Runtime::new().expect("a runtime starts");
@@ -72,7 +72,7 @@ impl DataUser {
 
     /// Waits for an answer or event.
     pub(super) fn wait<T>(&self, answer: impl Future<Output = T>) -> T {
-        let answer = async { timeout(PATIENCE, answer).await };
+        let answer = async { timeout(TIMEOUT, answer).await };
         let answer = self.runtime.block_on(answer);
         answer.expect("the coordinator answers in time")
     }

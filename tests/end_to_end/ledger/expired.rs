@@ -39,7 +39,7 @@ fn in_40_days(cluster: &Cluster) -> String {
 }
 
 #[test]
-fn results_that_are_not_kept_any_more_have_expired_in_words_and_the_ledger_still_verifies() {
+fn deleted_results_are_called_expired_and_the_ledger_still_verifies() {
     let mut cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 100_000);
     let job = cluster.count_words("lines:24KiB", &[]);
     let _ = cluster.result(&job);

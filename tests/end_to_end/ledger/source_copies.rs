@@ -12,9 +12,9 @@ use tests::cluster::Cluster;
 /// Waits for the next event that is about a copy.
 fn of_copy(user: &DataUser, events: &mut SourceEvents<'_, HttpTransport>) -> SourceEvent {
     loop {
-        let news = user.wait(events.next()).expect("the stream goes on");
+        let batch = user.wait(events.next()).expect("the stream goes on");
         let is_of_copy = |event: &SourceEvent| !matches!(event, SourceEvent::Version { .. });
-        if let Some(event) = news.into_iter().find(is_of_copy) {
+        if let Some(event) = batch.into_iter().find(is_of_copy) {
             return event;
         }
     }

@@ -7,7 +7,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::sources::{Readers, VersionView};
 use shared::crypto::SecretKey;
 use shared::ids::{Digest, JobNonce, JobSeed, SubmitterKey, UnixMs};
-use shared::job::{MIN_TRUST, Policy, Reuse};
+use shared::job::{MIN_TRUST, Policy, ReuseMode};
 use shared::program::manifest::Manifest;
 use shared::source::{Grant, Reach, Source};
 use shared::submitter::job_request::{JobRequest, Tasks};
@@ -99,7 +99,7 @@ async fn count_words(user: &DataUser, source: &Source) -> Result<String, SubmitE
     let client = &user.client;
     let program = client.program("wordcount").await?;
     let manifest = Manifest::parse(&program.manifest).expect("it was published");
-    let wish = JobRequest {
+    let request = JobRequest {
         module_sha256: program.module_sha256,
         manifest_sha256: program.manifest_sha256,
         argv_mode: manifest.argv_mode,
@@ -108,13 +108,13 @@ async fn count_words(user: &DataUser, source: &Source) -> Result<String, SubmitE
         trust: MIN_TRUST,
         policy: Policy::Balanced,
         referee_allowed: false,
-        reuse: Reuse::Never,
+        reuse: ReuseMode::Never,
         limits: manifest.limits,
         seed: JobSeed([0; 32]),
         deadline_ms: UnixMs(0),
     };
     let tasks = Tasks::Source(source.id(client.chain()), source);
-    let job = wish.job(JobNonce(random_bytes()), user.key(), tasks);
+    let job = request.job(JobNonce(random_bytes()), user.key(), tasks);
     let upload = JobUpload::sign(client, job, Vec::new(), String::new(), None).await?;
     assert_eq!(upload.submit(client).await?.missing_total, 0);
     Ok(upload.id().to_string())

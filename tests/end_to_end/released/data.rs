@@ -1,6 +1,6 @@
 //! Data of format 1 is still read completely: jobs and results, ledger, keys, records.
 
-use coordinator::hub::node_standing;
+use coordinator::hub::node_reputation;
 use coordinator::store::{Store, StoreTarget};
 use platform::known_ledgers::LedgersFile;
 use shared::api::jobs::{JobState, JobView};
@@ -122,9 +122,9 @@ fn has_ban(home: &Path) {
         store.close().await;
         node.unwrap().expect("the volunteer is known")
     });
-    let (_, standing) = node_standing(&node, UnixMs(BANNED_UNTIL.0 - 1));
-    assert_eq!(standing.banned_until_ms, Some(BANNED_UNTIL));
-    assert_eq!(standing.ban_reason.as_deref(), Some("unstable memory"));
+    let (_, reputation) = node_reputation(&node, UnixMs(BANNED_UNTIL.0 - 1));
+    assert_eq!(reputation.banned_until_ms, Some(BANNED_UNTIL));
+    assert_eq!(reputation.ban_reason.as_deref(), Some("unstable memory"));
 }
 
 #[test]

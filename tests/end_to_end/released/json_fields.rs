@@ -203,7 +203,7 @@ fn sharing(recorder: &mut Recorder) {
         "--publish",
         "counts",
     ];
-    let order = text(
+    let standing = text(
         &recorder.run("job submit --standing", &counting),
         "/order_id",
     );
@@ -215,8 +215,8 @@ fn sharing(recorder: &mut Recorder) {
     recorder.run("source show book", &[]);
     recorder.run("source show book --tree", &[]);
     recorder.run("standing list", &[]);
-    recorder.run("standing show", &[&order]);
-    let renewed = text(&recorder.run("standing renew", &[&order]), "/order_id");
+    recorder.run("standing show", &[&standing]);
+    let renewed = text(&recorder.run("standing renew", &[&standing]), "/order_id");
     recorder.run("standing cancel", &[&renewed]);
     recorder.run("source remove book", &["--reason", "a test"]);
     recorder.run_as_admin("audit", &[]);

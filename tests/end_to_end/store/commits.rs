@@ -210,7 +210,7 @@ on_both_databases! {
         let mut decision = cert(job, 0, b"x");
         decision.logs = vec![log(2), log(1)];
         let add = NodeRecord { accepted: 1, credit: 5, ..NodeRecord::default() };
-        let delta = NodeDelta { node_key: node(1), add, standing: None, ban_reason: None };
+        let delta = NodeDelta { node_key: node(1), add, reputation: None, ban_reason: None };
         let commit = Commit { nodes: vec![delta], ..decisions([decision]) };
         db.store.commit_decisions(&lease, &commit, NOW).await.unwrap();
         assert_eq!(db.store.task_logs(job, 0).await.unwrap(), [log(1), log(2)]);

@@ -12,7 +12,7 @@ fn accepted(n: u8, accepted: u64) -> NodeDelta {
             accepted,
             ..NodeRecord::default()
         },
-        standing: None,
+        reputation: None,
         ban_reason: None,
     }
 }

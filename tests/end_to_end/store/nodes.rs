@@ -4,7 +4,7 @@ use crate::store::fixture::{NOW, node, on_both_databases};
 use coordinator::store::NodeDelta;
 use shared::api::nodes::NodeRecord;
 
-fn delta(n: u8, accepted: u64, standing: Option<&str>) -> NodeDelta {
+fn delta(n: u8, accepted: u64, reputation: Option<&str>) -> NodeDelta {
     NodeDelta {
         node_key: node(n),
         add: NodeRecord {
@@ -12,7 +12,7 @@ fn delta(n: u8, accepted: u64, standing: Option<&str>) -> NodeDelta {
             credit: 10 * accepted,
             ..NodeRecord::default()
         },
-        standing: standing.map(str::to_owned),
+        reputation: reputation.map(str::to_owned),
         ban_reason: None,
     }
 }
@@ -20,31 +20,31 @@ fn delta(n: u8, accepted: u64, standing: Option<&str>) -> NodeDelta {
 on_both_databases! {
     async fn a_node_keeps_its_record_when_it_joins_again(db) {
         let first = db.store.node_joined(node(1), "wasmi\0", "manyhands 0.1", NOW).await.unwrap();
-        assert_eq!((first.engine.as_str(), first.standing), ("wasmi\u{fffd}", None));
+        assert_eq!((first.engine.as_str(), first.reputation), ("wasmi\u{fffd}", None));
         db.store.nodes_apply(&[delta(1, 3, Some("good"))], NOW.plus(1)).await.unwrap();
         let again = db.store.node_joined(node(1), "V8", "page 0.2", NOW.plus(2)).await.unwrap();
         assert_eq!((again.first_seen_ms, again.last_seen_ms), (NOW, NOW.plus(2)));
         assert_eq!((again.engine.as_str(), again.agent.as_str()), ("V8", "page 0.2"));
         assert_eq!((again.record.accepted, again.record.credit), (3, 30));
-        assert_eq!(again.standing.as_deref(), Some("good"));
+        assert_eq!(again.reputation.as_deref(), Some("good"));
     }
 
-    async fn counters_grow_and_the_last_standing_stays(db) {
+    async fn counters_grow_and_the_last_reputation_stays(db) {
         let apply = async |deltas: &[NodeDelta]| db.store.nodes_apply(deltas, NOW).await.unwrap();
         apply(&[delta(1, 5, Some("five")), delta(2, 1, None)]).await;
         apply(&[delta(1, 2, Some("seven"))]).await;
         apply(&[delta(1, 1, None)]).await;
         let record = db.store.node_get(node(1)).await.unwrap().unwrap();
-        assert_eq!((record.record.accepted, record.standing.as_deref()), (8, Some("seven")));
+        assert_eq!((record.record.accepted, record.reputation.as_deref()), (8, Some("seven")));
         let other = db.store.node_get(node(2)).await.unwrap().unwrap();
-        assert_eq!((other.record.accepted, other.standing), (1, None));
+        assert_eq!((other.record.accepted, other.reputation), (1, None));
     }
 
     async fn several_deltas_of_one_node_in_one_commit_add_up_in_their_order(db) {
         let deltas = [delta(1, 4, Some("four")), delta(1, 0, Some("none")), delta(1, 2, None)];
         db.store.nodes_apply(&deltas, NOW).await.unwrap();
         let record = db.store.node_get(node(1)).await.unwrap().unwrap();
-        assert_eq!((record.record.accepted, record.standing.as_deref()), (6, Some("none")));
+        assert_eq!((record.record.accepted, record.reputation.as_deref()), (6, Some("none")));
     }
 
     async fn a_node_that_has_earned_nothing_is_forgotten_after_30_days(db) {

@@ -1,7 +1,7 @@
 //! Failures of PostgreSQL: a lost answer, a server that vanishes, TLS, passwords.
 
 use crate::store::fixture::{ANN, Database, NOW, cert, decisions, node};
-use coordinator::store::{Committed, NodeDelta, Patience, Store, StoreError, StoreTarget};
+use coordinator::store::{Committed, NodeDelta, Store, StoreError, StoreTarget, Timeouts};
 use shared::api::nodes::NodeRecord;
 use sqlx::{Connection as _, PgConnection};
 use std::path::PathBuf;
@@ -58,8 +58,8 @@ impl Between {
         }
     }
 
-    async fn open(&self, patience: Patience) -> Database {
-        let store = Store::open_with(&self.target, patience).await.unwrap();
+    async fn open(&self, timeouts: Timeouts) -> Database {
+        let store = Store::open_with(&self.target, timeouts).await.unwrap();
         Database::of(store, self.target.clone(), temp_dir())
     }
 
@@ -125,7 +125,7 @@ async fn decide(db: &Database) -> Result<Vec<Committed>, StoreError> {
             accepted: 1,
             ..NodeRecord::default()
         },
-        standing: None,
+        reputation: None,
         ban_reason: None,
     });
     commit.evidence.push(b"evidence".to_vec());
@@ -148,7 +148,7 @@ async fn is_counted_once(db: &Database) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_commit_whose_answer_is_lost_is_not_done_twice() {
     let between = Between::start().await;
-    let db = between.open(Patience::default()).await;
+    let db = between.open(Timeouts::default()).await;
     db.running_job("job", 1).await;
     between.when_it_says(b"COMMIT\0", Fate::AnswerLost);
     let answers = decide(&db).await.unwrap();
@@ -163,7 +163,7 @@ async fn a_commit_whose_answer_is_lost_is_not_done_twice() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_commit_that_the_server_never_heard_is_an_error_and_can_be_done_again() {
     let between = Between::start().await;
-    let db = between.open(Patience::default()).await;
+    let db = between.open(Timeouts::default()).await;
     db.running_job("job", 1).await;
     between.when_it_says(b"COMMIT\0", Fate::QuestionLost);
     let lost = decide(&db).await;
@@ -179,18 +179,18 @@ async fn a_commit_that_the_server_never_heard_is_an_error_and_can_be_done_again(
 #[tokio::test]
 async fn a_server_that_is_gone_without_a_word_holds_nothing_up_for_long() {
     let between = Between::start().await;
-    let patience = Patience {
+    let timeouts = Timeouts {
         statement: Duration::from_mins(1),
         ping: Duration::from_millis(500),
     };
-    let db = between.open(patience).await;
+    let db = between.open(timeouts).await;
     db.running_job("job", 1).await;
     for word in [&b"INTO decisions"[..], b"COMMIT\0", b"BEGIN"] {
         between.when_it_says(word, Fate::Silence);
         let silence = async {
             between.until_happened().await;
             tokio::time::pause();
-            tokio::time::advance(patience.statement).await;
+            tokio::time::advance(timeouts.statement).await;
             tokio::time::resume();
         };
         let deciding = async { tokio::join!(decide(&db), silence).0 };
@@ -208,11 +208,11 @@ async fn a_server_that_never_answers_does_not_hold_up_the_start() {
     let _listener = UnixListener::bind(dir.path().join(".s.PGSQL.5432")).unwrap();
     let url = format!("postgres://test@localhost/x?host={}", dir.path().display());
     let target = StoreTarget::Postgres(url.parse().unwrap());
-    let patience = Patience {
+    let timeouts = Timeouts {
         statement: Duration::from_millis(500),
         ping: Duration::from_millis(500),
     };
-    let opening = Store::open_with(&target, patience);
+    let opening = Store::open_with(&target, timeouts);
     let refused = tokio::time::timeout(Duration::from_mins(1), opening).await;
     let refused = refused.expect("it has a time limit").unwrap_err();
     let refused = refused.to_string();
@@ -224,11 +224,11 @@ async fn a_server_that_never_answers_does_not_hold_up_the_start() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_coordinator_takes_over_from_one_that_freezes_in_a_transaction() {
     let between = Between::start().await;
-    let patience = Patience {
+    let timeouts = Timeouts {
         statement: Duration::from_hours(1),
         ping: Duration::from_hours(1),
     };
-    let db = between.open(patience).await;
+    let db = between.open(timeouts).await;
     db.running_job("job", 1).await;
     let other = db.open_again().await.unwrap();
     between.when_it_says(b"INTO decisions", Fate::Frozen);
@@ -246,7 +246,7 @@ async fn another_coordinator_takes_over_from_one_that_freezes_in_a_transaction()
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_lease_is_renewed_and_decisions_are_committed_while_requests_hold_all_connections() {
     let between = Between::start().await;
-    let db = between.open(Patience::default()).await;
+    let db = between.open(Timeouts::default()).await;
     db.running_job("job", 1).await;
     let StoreTarget::Postgres(url) = &between.target else {
         panic!("it is PostgreSQL");

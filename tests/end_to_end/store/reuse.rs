@@ -7,7 +7,7 @@ use coordinator::store::{
 };
 use shared::api::events::JobEvent;
 use shared::ids::{Digest, JobId, NodeKey, UnixMs};
-use shared::job::{Job, NotReused, Reuse};
+use shared::job::{Job, NotReused, ReuseMode};
 use shared::ledger::fixture::id_of;
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::BTreeMap;
@@ -62,14 +62,14 @@ async fn outputs(db: &Database, job: JobId) -> Vec<Option<Vec<u8>>> {
 
 on_both_databases! {
     async fn nearly_all_results_of_a_large_job_are_taken_with_one_entry(db) {
-        let first = sharing(1, 10_000, Reuse::Fresh);
+        let first = sharing(1, 10_000, ReuseMode::Fresh);
         let id = begin(&db, &first).await;
         let decisions = (0..10_000).map(|task| {
             decision(&unsigned(&first, task, Outcome::ok(b"x", 5)), OutputPlace::Here(b"x".to_vec()))
         });
         db.decide(decisions.collect()).await;
         db.store_all().await;
-        let next = sharing(2, 10_000, Reuse::Full);
+        let next = sharing(2, 10_000, ReuseMode::Full);
         let taker = begin(&db, &next).await;
         let known = known(&db, &next, NOW).await;
         assert_eq!(known.len(), 10_000);
@@ -100,7 +100,7 @@ on_both_databases! {
 
     async fn a_taken_output_is_kept_as_long_as_the_last_job_that_has_taken_it(db) {
         let lease = db.lease().await;
-        let first = sharing(1, 2, Reuse::Fresh);
+        let first = sharing(1, 2, ReuseMode::Fresh);
         let id = begin(&db, &first).await;
         let large = vec![7; INLINE_BYTES + 1];
         let blob = db.store.blob_put(&large, NOW).await.unwrap().sha256;
@@ -112,7 +112,7 @@ on_both_databases! {
         db.decide(vec![small, decision(&certs[1], OutputPlace::Blob)]).await;
         db.store_all().await;
         db.end(id, JobEnd::Complete).await;
-        let next = sharing(2, 2, Reuse::Full);
+        let next = sharing(2, 2, ReuseMode::Full);
         let taker = begin(&db, &next).await;
         assert_eq!(db.take(taker, id, 0..2).await, 2);
         let later = NOW.plus(20 * DAY);
@@ -125,7 +125,7 @@ on_both_databases! {
         assert_eq!(outputs(&db, taker).await, [Some(b"small".to_vec()), None]);
         assert!(db.store.blob_info(blob).await.unwrap().is_some());
         assert_eq!(problems(&db, &next, later).await, [None, None]);
-        let third = begin(&db, &sharing(3, 2, Reuse::Full)).await;
+        let third = begin(&db, &sharing(3, 2, ReuseMode::Full)).await;
         assert_eq!(db.take(third, id, 0..2).await, 2, "from the certificates of the first job");
         assert_eq!(outputs(&db, third).await, [Some(b"small".to_vec()), None]);
         db.store_all().await;
@@ -135,7 +135,7 @@ on_both_databases! {
         assert_eq!(db.store.blob_info(blob).await.unwrap(), None);
         let deleted = Some(NotReused::OutputDeleted);
         assert_eq!(problems(&db, &next, UnixMs(0)).await, [deleted, deleted]);
-        let fourth = begin(&db, &sharing(4, 2, Reuse::Full)).await;
+        let fourth = begin(&db, &sharing(4, 2, ReuseMode::Full)).await;
         assert_eq!(db.take(fourth, id, 0..2).await, 0);
         db.store.gc(NOW.plus(90 * DAY), 30).await.unwrap();
         assert_eq!(problems(&db, &next, UnixMs(0)).await, []);
@@ -143,7 +143,7 @@ on_both_databases! {
 
     async fn a_taken_result_has_its_warnings_also_after_the_first_job_has_expired(db) {
         let lease = db.lease().await;
-        let first = sharing(1, 2, Reuse::Fresh);
+        let first = sharing(1, 2, ReuseMode::Fresh);
         let id = with_results(&db, &first, &[b"x"]).await;
         let (outcome, warning) = (Outcome::ok(b"y", 5), b"skipped bad row 2".to_vec());
         let mut warned = decision(&unsigned(&first, 1, outcome), OutputPlace::Here(b"y".to_vec()));
@@ -156,7 +156,7 @@ on_both_databases! {
         db.store_all().await;
         db.end(id, JobEnd::Complete).await;
         let expected = vec![(1, warning); 2];
-        let second = begin(&db, &sharing(2, 2, Reuse::Full)).await;
+        let second = begin(&db, &sharing(2, 2, ReuseMode::Full)).await;
         assert_eq!(db.take(second, id, 0..2).await, 2);
         assert_eq!(db.store.first_logs(second).await.unwrap(), expected);
         let later = NOW.plus(20 * DAY);
@@ -165,21 +165,21 @@ on_both_databases! {
 
         db.store.gc(NOW.plus(40 * DAY), 30).await.unwrap();
         assert_eq!(db.store.first_logs(id).await.unwrap(), []);
-        let third = begin(&db, &sharing(3, 2, Reuse::Full)).await;
+        let third = begin(&db, &sharing(3, 2, ReuseMode::Full)).await;
         assert_eq!(db.take(third, id, 0..2).await, 2);
         assert_eq!(db.store.first_logs(third).await.unwrap(), expected);
         assert_eq!(db.store.tasks_with_logs(third, 2).await.unwrap(), 1);
     }
 
     async fn a_result_is_taken_once_its_certificate_is_on_the_ledger(db) {
-        let first = sharing(1, 3, Reuse::Fresh);
+        let first = sharing(1, 3, ReuseMode::Fresh);
         let id = begin(&db, &first).await;
         accept(&db, &first, &[b"x"]).await;
         let trapped = unsigned(&first, 1, Outcome::failed(Status::Trap, 1));
         db.decide(vec![decision(&trapped, OutputPlace::Here(Vec::new()))]).await;
         let (deleted, failed) = (Some(NotReused::OutputDeleted), Some(NotReused::Failed));
         assert_eq!(problems(&db, &first, NOW).await, [deleted, failed]);
-        let taker = db.submit(&sharing(2, 3, Reuse::Full)).await;
+        let taker = db.submit(&sharing(2, 3, ReuseMode::Full)).await;
         assert_eq!(db.take(taker, id, 0..3).await, 0, "it does not run yet");
         db.store_all().await;
         assert_eq!(problems(&db, &first, NOW).await, [None, failed]);
@@ -188,8 +188,8 @@ on_both_databases! {
     }
 
     async fn only_jobs_of_the_same_key_with_the_same_input_are_compared(db) {
-        let old = with_results(&db, &sharing(1, 2, Reuse::Fresh), &[b"x"]).await;
-        let mut other = sharing(2, 2, Reuse::Full);
+        let old = with_results(&db, &sharing(1, 2, ReuseMode::Fresh), &[b"x"]).await;
+        let mut other = sharing(2, 2, ReuseMode::Full);
         other.args = vec![b"width=10".to_vec()];
         let newer = with_results(&db, &other, &[b"y"]).await;
         assert!(old != newer);
@@ -205,19 +205,19 @@ on_both_databases! {
     async fn each_input_has_its_newest_job_among_many_computations(db) {
         let mut ids = Vec::new();
         for number in 1..=20_u8 {
-            let mut job = sharing(number, 3, Reuse::Full);
+            let mut job = sharing(number, 3, ReuseMode::Full);
             job.args = vec![format!("width={number}").into_bytes()];
             let outputs: &[&[u8]] = if number <= 7 { &[b"x", b"y"] } else { &[b"x"] };
             ids.push(with_results(&db, &job, outputs).await);
         }
-        let next = sharing(21, 3, Reuse::Full);
+        let next = sharing(21, 3, ReuseMode::Full);
         let inputs = [0, 1, 2].map(|task| input(&next, task));
         let found = db.store.jobs_with_inputs(next.submitter_key, &inputs).await.unwrap();
         assert_eq!(found, BTreeMap::from([(inputs[0], ids[19]), (inputs[1], ids[6])]));
     }
 
     async fn a_certificate_with_another_outcome_names_the_one_that_it_contradicts(db) {
-        let first = sharing(1, 2, Reuse::Fresh);
+        let first = sharing(1, 2, ReuseMode::Fresh);
         let id = with_results(&db, &first, &[b"lie", b"x"]).await;
         let contradictions = async |job: &Job, outputs: &[&[u8]]| {
             begin(&db, job).await;
@@ -228,25 +228,25 @@ on_both_databases! {
             });
             named.collect::<Vec<_>>()
         };
-        let second = sharing(2, 2, Reuse::Fresh);
+        let second = sharing(2, 2, ReuseMode::Fresh);
         assert_eq!(contradictions(&second, &[b"truth", b"x"]).await, [Some((id, 0)), None]);
         assert_eq!(known(&db, &first, NOW).await[0].job, id, "a known result stays");
         // The first output is too long for this job, so its tasks may end in another way.
-        let mut small = sharing(3, 2, Reuse::Fresh);
+        let mut small = sharing(3, 2, ReuseMode::Fresh);
         small.limits.output_bytes = 2;
         assert_eq!(contradictions(&small, &[b"", b"x"]).await, [None, None]);
-        let mut strict = sharing(4, 2, Reuse::Fresh);
+        let mut strict = sharing(4, 2, ReuseMode::Fresh);
         strict.trust = 5;
         assert_eq!(contradictions(&strict, &[b"truth", b"x"]).await, [Some((id, 0)), None]);
         assert_eq!(known(&db, &first, NOW).await[0].job, id_of(&strict), "its trust level is higher");
     }
 
     async fn a_result_gives_way_to_the_same_one_within_a_lower_limit(db) {
-        let mut first = sharing(1, 1, Reuse::Full);
+        let mut first = sharing(1, 1, ReuseMode::Full);
         first.trust = 5;
         with_results(&db, &first, &[b"x"]).await;
         let with_limits = |number: u8, fuel: u64, output_bytes| {
-            let mut job = sharing(number, 1, Reuse::Full);
+            let mut job = sharing(number, 1, ReuseMode::Full);
             job.limits.fuel = fuel;
             job.limits.output_bytes = output_bytes;
             job
@@ -266,9 +266,9 @@ on_both_databases! {
 
     async fn tasks_whose_taken_results_are_refused_are_open_again(db) {
         let lease = db.lease().await;
-        let first = sharing(1, 3, Reuse::Fresh);
+        let first = sharing(1, 3, ReuseMode::Fresh);
         let id = with_results(&db, &first, &[b"a", b"b", b"c"]).await;
-        let taker = begin(&db, &sharing(2, 3, Reuse::Full)).await;
+        let taker = begin(&db, &sharing(2, 3, ReuseMode::Full)).await;
         assert_eq!(db.take(taker, id, 0..3).await, 3);
         db.store.job_close(&lease, taker, &JobEnd::Complete, None, NOW).await.unwrap();
         let queued = db.store.ledger_uncut(10, u64::MAX).await.unwrap();

@@ -8,15 +8,15 @@ use coordinator::store::{
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{RangeInput, input_root};
-use shared::job::{Input, Job, Reuse};
+use shared::job::{Input, Job, ReuseMode};
 use shared::ledger::entry::done::Done;
-use shared::ledger::entry::same::Taken;
+use shared::ledger::entry::reuse::Taken;
 use shared::ledger::fixture::{self, TestLedger};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::Outcome;
 
 /// A job with one task for each number below `tasks`. `number` tells such jobs apart.
-pub(crate) fn sharing(number: u8, tasks: u32, reuse: Reuse) -> Job {
+pub(crate) fn sharing(number: u8, tasks: u32, reuse: ReuseMode) -> Job {
     let range = RangeInput {
         start: 0,
         end: i64::from(tasks),

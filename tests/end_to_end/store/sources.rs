@@ -202,10 +202,10 @@ on_both_databases! {
         assert!(db.store.source_begin(&lease, air.id()).await.unwrap());
         assert!(!db.store.source_begin(&lease, air.id()).await.unwrap());
         assert_eq!(newest(&db, "air").await, None, "it is not on the ledger yet");
-        let news = db.store.source_news();
+        let changes = db.store.source_changes();
         let stored_at = NOW.plus(HOUR);
         playing_sealer::store_all(&db.store, &lease, stored_at).await;
-        assert!(news.has_changed().unwrap());
+        assert!(changes.has_changed().unwrap());
         let record = db.store.source_get(WhichSource::Id(air.id())).await.unwrap().unwrap();
         assert_eq!(record.source, air.source);
         assert_eq!((record.newest, record.owner_key, record.owners), (1, ANN, 1));
@@ -347,7 +347,7 @@ on_both_databases! {
         assert_eq!(read(&db, "before", &air).await, JobStage::Stopped);
         assert!(db.store.source_ask("air", BOB, "I am Bob", 0, NOW).await.unwrap());
         assert!(!db.store.source_ask("air", BOB, "please", 0, NOW).await.unwrap());
-        assert_eq!(db.store.source_wishes("air").await.unwrap()[0].note, "I am Bob");
+        assert_eq!(db.store.access_requests("air").await.unwrap()[0].note, "I am Bob");
         let heard = async |by_owner: bool| {
             let events = db.store.source_events_after("air", 1, by_owner, 10).await;
             events.unwrap().events.len()
@@ -355,7 +355,7 @@ on_both_databases! {
         assert_eq!((heard(false).await, heard(true).await), (0, 1));
 
         assert_eq!(grant(&db, 1, to_bob()).await, GrantAdded::New);
-        assert!(db.store.source_wishes("air").await.unwrap().is_empty());
+        assert!(db.store.access_requests("air").await.unwrap().is_empty());
         assert!(bob_may_read(&db).await, "at once");
         assert_eq!(read(&db, "while", &air).await, JobStage::Recording);
         let (last, readers) = db.store.source_readers("air", NOW).await.unwrap();

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 const TRIES: usize = 5;
 
 /// Timeout for one command. On a busy machine a page may take long to load.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// A command that WebDriver refused.
 #[derive(Debug)]
@@ -123,7 +123,7 @@ impl Driver {
 
     fn exchange(&self, method: &str, path: &str, body: &str) -> std::io::Result<Value> {
         let mut socket = TcpStream::connect(self.address)?;
-        socket.set_read_timeout(Some(PATIENCE))?;
+        socket.set_read_timeout(Some(TIMEOUT))?;
         let (host, length) = (self.address, body.len());
         write!(
             socket,

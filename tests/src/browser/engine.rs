@@ -120,7 +120,7 @@ impl Engine {
     }
 
     /// The capabilities of a session.
-    pub(super) fn wish(self, settings: &Settings, net_log: &Path) -> Value {
+    pub(super) fn capabilities(self, settings: &Settings, net_log: &Path) -> Value {
         let profile = &settings.profile;
         let mut wanted = match self {
             Self::HeadlessShell | Self::Chromium => {

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// Timeout for a condition. An idle machine needs far less.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 /// Shortest and longest pause between two checks of a condition.
 const LOOK_EVERY: [Duration; 2] = [Duration::from_millis(60), Duration::from_millis(500)];
 /// WebDriver's name of an element in JSON.
@@ -246,7 +246,7 @@ impl Browser {
             match self.once(css, what, body) {
                 Ok(_) => return,
                 // The page is rendering, or the element is in a closed section.
-                Err(refused) if began.elapsed() < PATIENCE && refused.is_of_the_moment() => {
+                Err(refused) if began.elapsed() < TIMEOUT && refused.is_of_the_moment() => {
                     self.opens_sections_around(css);
                 }
                 Err(refused) => panic!("cannot {what} {css}: {refused}\n{}", self.seen()),
@@ -324,8 +324,8 @@ impl Browser {
                 return found;
             }
             assert!(
-                began.elapsed() < PATIENCE,
-                "not in {PATIENCE:?}: {what}\n{}",
+                began.elapsed() < TIMEOUT,
+                "not in {TIMEOUT:?}: {what}\n{}",
                 self.seen()
             );
             pause(began);

@@ -4,7 +4,7 @@ use super::Browser;
 use crate::guest_case::{Answer, Case};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use browser_worker::order::Report;
+use browser_worker::run_request::Report;
 use browser_worker::wasi_bridge;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -12,9 +12,9 @@ use std::time::Duration;
 /// Cases that are sent to the browser at once.
 const AT_ONCE: usize = 50;
 
-/// Starts a sandbox and sends it one order after the other, as a supervisor does. A sandbox that
-/// does not answer in time, or could not run its guest, is ended. An order without a module is for
-/// the guest of the order before.
+/// Starts a sandbox and sends it one request after the other, as a supervisor does. A sandbox that
+/// does not answer in time, or could not run its guest, is ended. A request without a module is for
+/// the guest of the request before.
 const RUN: &str = r"
     const [bridgeText, orders, done] = arguments;
     const bytes = (text) => {
@@ -75,14 +75,14 @@ impl Browser {
         let mut answers = Vec::with_capacity(cases.len());
         for some in cases.chunks(AT_ONCE) {
             let mut last: &[u8] = &[];
-            let orders = some.iter().map(|case| {
+            let requests = some.iter().map(|case| {
                 let is_new = case.module != last;
                 last = &case.module;
-                order(case, is_new)
+                request(case, is_new)
             });
-            let orders: Vec<Value> = orders.collect();
+            let requests: Vec<Value> = requests.collect();
             let bridge = BASE64_STANDARD.encode(wasi_bridge::bytes());
-            let reports = self.script_async(RUN, &json!([bridge, orders]));
+            let reports = self.script_async(RUN, &json!([bridge, requests]));
             let reports = reports.as_array().expect("the script gives a list").clone();
             assert_eq!(reports.len(), some.len());
             answers.extend(
@@ -95,12 +95,12 @@ impl Browser {
     }
 }
 
-/// An order, with the module if that is new.
-fn order(case: &Case, is_new: bool) -> Value {
+/// A request, with the module if that is new.
+fn request(case: &Case, is_new: bool) -> Value {
     let text = |bytes: &[u8]| BASE64_STANDARD.encode(bytes);
-    let order = serde_json::to_string(&case.order()).expect("an order is JSON");
+    let request = serde_json::to_string(&case.request()).expect("an order is JSON");
     json!([
-        order,
+        request,
         is_new.then(|| text(&case.module)),
         text(&case.stdin),
         case.common.as_deref().map(text)

@@ -26,7 +26,7 @@ use tokio::time::timeout;
 pub(super) const ORIGIN: &str = "manyhands.local/test";
 pub(super) const BLOB_TOKEN: &str = "the token";
 const WORK_BITS: u8 = 8;
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 /// What the routes share.
 #[derive(Clone)]
@@ -105,7 +105,7 @@ impl Coordinator {
 
     /// The next name that a node sends: the key in the path, and the signed statement.
     pub(super) async fn next_name(&mut self) -> (String, Vec<u8>) {
-        let next = timeout(PATIENCE, self.naming.recv()).await;
+        let next = timeout(TIMEOUT, self.naming.recv()).await;
         next.expect("a name comes in time").unwrap()
     }
 
@@ -124,7 +124,7 @@ impl Coordinator {
 
     /// The next node that connects, before any message.
     pub(super) async fn accept(&mut self) -> (SocketAddr, WebSocket) {
-        let next = timeout(PATIENCE, self.arriving.recv()).await;
+        let next = timeout(TIMEOUT, self.arriving.recv()).await;
         next.expect("a node connects in time").unwrap()
     }
 
@@ -207,7 +207,7 @@ pub(super) async fn send(socket: &mut WebSocket, message: &ToNode) {
 
 async fn receive(socket: &mut WebSocket) -> Option<ToCoordinator> {
     loop {
-        let message = timeout(PATIENCE, socket.recv()).await;
+        let message = timeout(TIMEOUT, socket.recv()).await;
         match message.expect("the node says something in time") {
             Some(Ok(Message::Binary(frame))) => return Some(decode(&frame).unwrap()),
             Some(Ok(Message::Close(_)) | Err(_)) | None => return None,
@@ -229,13 +229,13 @@ async fn node(
 async fn name(
     State(shelf): State<Shelf>,
     Path(key): Path<String>,
-    Json(wish): Json<NameNode>,
+    Json(request): Json<NameNode>,
 ) -> Result<StatusCode, (StatusCode, Json<Problem>)> {
-    if wish.statement.is_empty() {
+    if request.statement.is_empty() {
         let problem = Problem::new(ProblemCode::InvalidRequest, "nobody has signed this");
         return Err((StatusCode::BAD_REQUEST, Json(problem)));
     }
-    let _ = shelf.names.send((key, wish.statement)).await;
+    let _ = shelf.names.send((key, request.statement)).await;
     Ok(if shelf.was_busy.swap(true, Ordering::Relaxed) {
         StatusCode::OK
     } else {

@@ -54,7 +54,7 @@ ledger-whole-verified = This browser has verified blocks 0 to { $height }, { $co
 ledger-whole-broken = An error was found. Only the entries before it are verified:
 ledger-whole-failed = The ledger cannot be read now. What was verified is kept. Try again later.
 
-## Troubles
+## Errors
 
 ledger-other = This is a different ledger
 ledger-other-what = Until now, this site had another ledger. That alone is no sign of tampering, but nothing that you saw before is in this one. It stays hidden until you decide.

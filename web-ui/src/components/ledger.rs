@@ -1,17 +1,17 @@
 //! Parts of the ledger pages.
 
 pub(crate) mod alarm;
+pub(crate) mod block_list;
 pub(crate) mod bundle;
+pub(crate) mod error;
 pub(crate) mod fields;
 pub(crate) mod head;
 pub(crate) mod limits;
-pub(crate) mod listing;
 mod loss;
 pub(crate) mod search;
 pub(crate) mod steps;
 mod subjects;
 pub(crate) mod titles;
-pub(crate) mod trouble;
 pub(crate) mod votes;
 pub(crate) mod whole;
 pub(crate) mod words;

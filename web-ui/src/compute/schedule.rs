@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn the_data_of_a_day_add_up_over_sessions_and_begin_anew_with_the_next_day() {
+    fn the_data_of_a_day_add_up_over_sessions_and_begin_again_with_the_next_day() {
         let mut traffic = DailyTraffic::parse("2026-11-02 1048000");
         assert!(!traffic.has_reached(1));
         assert!(traffic.update("2026-11-02", 500));

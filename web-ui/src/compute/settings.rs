@@ -101,7 +101,7 @@ mod tests {
     use super::default_slots;
 
     #[test]
-    fn half_of_the_cores_are_lent_and_at_least_one() {
+    fn half_of_the_cores_are_used_and_at_least_one() {
         assert_eq!([1, 2, 3, 8].map(default_slots), [1, 1, 1, 4]);
     }
 }

@@ -5,8 +5,8 @@ use crate::submitter::Submitter;
 use js_sys::{Function, Promise};
 use shared::api::ledger::EntryView;
 use shared::page::ledger::{
-    Answer, Block, EarlierHead, EntryStep, Found, Head, Listing, Loss, NotFetched, PinnedLedger,
-    Question, Trouble, VerifiedRange,
+    Answer, Block, BlockPage, CheckError, EarlierHead, EntryStep, Found, Head, Loss, NotFetched,
+    PinnedLedger, Question, VerifiedRange,
 };
 use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter};
 use std::cell::RefCell;
@@ -15,7 +15,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
 /// Reads the latest head and pins it.
-pub(super) async fn read_head(submitter: &Submitter) -> Result<Head, Trouble> {
+pub(super) async fn read_head(submitter: &Submitter) -> Result<Head, CheckError> {
     match ask(submitter, Question::Head).await? {
         Found::Head(head) => Ok(*head),
         _ => no_answer(),
@@ -26,7 +26,7 @@ pub(super) async fn read_head(submitter: &Submitter) -> Result<Head, Trouble> {
 pub(super) async fn compare(
     submitter: &Submitter,
     certificate: String,
-) -> Result<Vec<String>, Trouble> {
+) -> Result<Vec<String>, CheckError> {
     match ask(submitter, Question::Compare { certificate }).await? {
         Found::Compared(policies) => Ok(policies),
         _ => no_answer(),
@@ -34,19 +34,19 @@ pub(super) async fn compare(
 }
 
 /// Blocks below a height, newest first.
-pub(crate) async fn read_listing(
+pub(crate) async fn read_block_page(
     submitter: &Submitter,
     head: &Head,
     before: Option<u64>,
     limit: u32,
-) -> Result<Listing, Trouble> {
+) -> Result<BlockPage, CheckError> {
     let question = Question::Blocks {
         head: Box::new(head.clone()),
         before,
         limit,
     };
     match ask(submitter, question).await? {
-        Found::Blocks(listing) => Ok(listing),
+        Found::Blocks(block_page) => Ok(block_page),
         _ => no_answer(),
     }
 }
@@ -56,7 +56,7 @@ pub(crate) async fn read_block(
     submitter: &Submitter,
     head: &Head,
     height: u64,
-) -> Result<Block, Trouble> {
+) -> Result<Block, CheckError> {
     let head = Box::new(head.clone());
     match ask(submitter, Question::Block { head, height }).await? {
         Found::Block(block) => Ok(*block),
@@ -69,18 +69,18 @@ pub(crate) async fn read_steps(
     submitter: &Submitter,
     view: EntryView,
     before: Option<EarlierHead>,
-) -> (Vec<EntryStep>, Option<Trouble>) {
+) -> (Vec<EntryStep>, Option<CheckError>) {
     let view = Box::new(view);
     match ask(submitter, Question::Entry { view, before }).await {
-        Ok(Found::Entry(steps, trouble)) => (steps, trouble),
+        Ok(Found::Entry(steps, error)) => (steps, error),
         Ok(_) => (Vec::new(), Some(NotFetched::Unreachable.into())),
-        Err(trouble) => (Vec::new(), Some(trouble)),
+        Err(error) => (Vec::new(), Some(error)),
     }
 }
 
 /// The operator's notice about lost entries, if it explains why the ledger does not extend the
 /// pinned head.
-pub(crate) async fn read_loss(submitter: &Submitter) -> Result<Option<Loss>, Trouble> {
+pub(crate) async fn read_loss(submitter: &Submitter) -> Result<Option<Loss>, CheckError> {
     match ask(submitter, Question::Explain).await? {
         Found::Explained(loss) => Ok(loss),
         _ => no_answer(),
@@ -88,7 +88,7 @@ pub(crate) async fn read_loss(submitter: &Submitter) -> Result<Option<Loss>, Tro
 }
 
 /// Accepts the loss with this name and pins the current head.
-pub(crate) async fn accept_loss(submitter: &Submitter, name: String) -> Result<(), Trouble> {
+pub(crate) async fn accept_loss(submitter: &Submitter, name: String) -> Result<(), CheckError> {
     match ask(submitter, Question::Accept { name }).await? {
         Found::Head(_) => Ok(()),
         _ => no_answer(),
@@ -99,7 +99,7 @@ pub(crate) async fn accept_loss(submitter: &Submitter, name: String) -> Result<(
 pub(super) async fn read_verified_range(
     submitter: &Submitter,
     head: &Head,
-) -> Result<Option<VerifiedRange>, Trouble> {
+) -> Result<Option<VerifiedRange>, CheckError> {
     let head = Box::new(head.clone());
     match ask(submitter, Question::Verified { head }).await? {
         Found::Verified(range) => Ok(range),
@@ -109,14 +109,14 @@ pub(super) async fn read_verified_range(
 
 /// The error when the worker fails, or gives an answer of the wrong kind, which one of the same
 /// build never does.
-fn no_answer<T>() -> Result<T, Trouble> {
+fn no_answer<T>() -> Result<T, CheckError> {
     Err(NotFetched::Unreachable.into())
 }
 
 /// Asks with what is pinned, and pins what the answer says. If something else was pinned in the
 /// meantime, by another tab or another part of the page, the answer was not checked against that.
 /// Then it asks again.
-async fn ask(submitter: &Submitter, question: Question) -> Result<Found, Trouble> {
+async fn ask(submitter: &Submitter, question: Question) -> Result<Found, CheckError> {
     loop {
         let base = pinned::load();
         let answer = ask_once(submitter, question.clone(), base.clone()).await;
@@ -139,7 +139,7 @@ async fn ask(submitter: &Submitter, question: Question) -> Result<Found, Trouble
 }
 
 /// Whether the ledger failed a check.
-fn is_refusal(found: &Result<Found, Trouble>) -> bool {
+fn is_refusal(found: &Result<Found, CheckError>) -> bool {
     matches!(found, Err(_) | Ok(Found::Entry(_, Some(_))))
 }
 

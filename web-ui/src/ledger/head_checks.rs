@@ -5,8 +5,8 @@ use super::alarm::AlarmState;
 use super::ask::{compare, read_head};
 use super::pinned::policies;
 use crate::submitter::Submitter;
-use shared::page::ledger::{NotFetched, Trouble};
-use shared::page::submit::{Fault, HeadCheck, ToSubmitter, Trouble as WorkerTrouble, TroubleCode};
+use shared::page::ledger::{CheckError, NotFetched};
+use shared::page::submit::{ErrorCode, Fault, HeadCheck, PageError, ToSubmitter};
 use wasm_bindgen_futures::spawn_local;
 
 /// Answers one question. `number` is that of the question.
@@ -17,8 +17,8 @@ pub(crate) fn answer_head_check(
     certificate: Option<String>,
 ) {
     spawn_local(async move {
-        let news = check_head(&submitter, certificate, &alarm).await;
-        submitter.send(&ToSubmitter::Head { number, news });
+        let check = check_head(&submitter, certificate, &alarm).await;
+        submitter.send(&ToSubmitter::Head { number, check });
     });
 }
 
@@ -31,26 +31,26 @@ async fn check_head(
         Some(certificate) => compare(submitter, certificate).await,
         None => read_head(submitter).await.map(|_| policies()),
     };
-    let unknown = |code, detail: String| HeadCheck::Unknown(WorkerTrouble::new(code, detail));
+    let unknown = |code, detail: String| HeadCheck::Unknown(PageError::new(code, detail));
     match policies {
         Ok(policies) => HeadCheck::Good { policies },
-        Err(Trouble::Broken(fault)) => HeadCheck::Broken(fault),
-        Err(Trouble::Alarm(found)) => {
+        Err(CheckError::Broken(fault)) => HeadCheck::Broken(fault),
+        Err(CheckError::Alarm(found)) => {
             let words = "the ledger does not go on from the head that this browser keeps";
             let fault = Fault::new(found.kind.name(), words);
             alarm.raise(*found);
             HeadCheck::Broken(fault)
         }
-        Err(Trouble::OtherLedger { kept, found }) => {
+        Err(CheckError::OtherLedger { kept, found }) => {
             let detail = format!("until now it was {kept}, now it is {found}");
-            unknown(TroubleCode::OtherLedger, detail)
+            unknown(ErrorCode::OtherLedger, detail)
         }
-        Err(Trouble::NotFetched(NotFetched::Unreachable)) => {
-            unknown(TroubleCode::Unreachable, String::new())
+        Err(CheckError::NotFetched(NotFetched::Unreachable)) => {
+            unknown(ErrorCode::Unreachable, String::new())
         }
-        Err(Trouble::NotFetched(NotFetched::NotFound)) => {
+        Err(CheckError::NotFetched(NotFetched::NotFound)) => {
             let detail = "the ledger has no signed head yet";
-            unknown(TroubleCode::Busy, detail.to_owned())
+            unknown(ErrorCode::Busy, detail.to_owned())
         }
     }
 }

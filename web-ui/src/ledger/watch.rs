@@ -5,7 +5,7 @@ use super::use_alarm;
 use crate::browser;
 use crate::submitter::use_submitter;
 use gloo_timers::future::TimeoutFuture;
-use shared::page::ledger::{EarlierHead, Head, Trouble};
+use shared::page::ledger::{CheckError, EarlierHead, Head};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
@@ -19,7 +19,7 @@ pub(crate) struct HeadState {
     /// Latest verified head since the page was opened.
     pub(crate) head: Option<Rc<Head>>,
     /// Why the last request failed.
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) error: Option<CheckError>,
     /// Asks again at once.
     pub(crate) retry: Callback<()>,
 }
@@ -30,7 +30,7 @@ pub(crate) struct HeadState {
 pub(crate) fn use_head() -> HeadState {
     let alarm = use_alarm();
     let submitter = use_submitter();
-    let state = use_state(|| (None::<Rc<Head>>, None::<Trouble>));
+    let state = use_state(|| (None::<Rc<Head>>, None::<CheckError>));
     let round = use_state(|| 0_u32);
     {
         let state = state.setter();
@@ -47,7 +47,7 @@ pub(crate) fn use_head() -> HeadState {
                         if !shown.get() {
                             return;
                         }
-                        let trouble = match read {
+                        let error = match read {
                             Ok(mut head) => {
                                 // Compare with the head from the last visit, not with one that this
                                 // page has pinned.
@@ -55,20 +55,20 @@ pub(crate) fn use_head() -> HeadState {
                                 newest = Some(Rc::new(head));
                                 None
                             }
-                            Err(Trouble::Alarm(found)) => {
+                            Err(CheckError::Alarm(found)) => {
                                 alarm.raise(*found);
                                 return;
                             }
-                            Err(trouble) => Some(trouble),
+                            Err(error) => Some(error),
                         };
                         // What a page has shown is no longer valid if the ledger fails a check now.
                         if matches!(
-                            trouble,
-                            Some(Trouble::Broken(_) | Trouble::OtherLedger { .. })
+                            error,
+                            Some(CheckError::Broken(_) | CheckError::OtherLedger { .. })
                         ) {
                             newest = None;
                         }
-                        state.set((newest.clone(), trouble));
+                        state.set((newest.clone(), error));
                     }
                     TimeoutFuture::new(REFRESH_MS).await;
                 }
@@ -76,7 +76,7 @@ pub(crate) fn use_head() -> HeadState {
             move || is_shown.set(false)
         });
     }
-    let (head, trouble) = (*state).clone();
+    let (head, error) = (*state).clone();
     let retry = {
         let now = *round;
         let (round, state) = (round.setter(), state.setter());
@@ -85,9 +85,5 @@ pub(crate) fn use_head() -> HeadState {
             round.set(now.wrapping_add(1));
         })
     };
-    HeadState {
-        head,
-        trouble,
-        retry,
-    }
+    HeadState { head, error, retry }
 }

@@ -11,7 +11,7 @@ use crate::components::home::hero::Hero;
 use crate::components::home::how::{How, Invitation};
 use crate::components::home::numbers::ServerNumbers;
 use crate::compute::{NodeLocation, use_compute};
-use crate::public_jobs::use_public_news;
+use crate::public_jobs::use_public_feed;
 use crate::route::use_query_value;
 use crate::texts::{Texts, use_texts};
 use yew::prelude::*;
@@ -23,19 +23,19 @@ pub(crate) fn HomePage() -> Html {
     let view = use_compute().view;
     let number = use_query_value("job").and_then(|number| number.parse().ok());
     let computing = view.snapshot.running.iter().map(|task| task.job_id);
-    let news = use_public_news(number, computing.collect());
+    let feed = use_public_feed(number, computing.collect());
     let runs = view.location != NodeLocation::NotRunning;
     let has_begun = view.snapshot.started_at_ms.is_some();
-    let shown = news.shown.as_ref().map(|shown| shown.progress.job.job_id);
-    let is_idle = news.running.as_ref().is_some_and(|jobs| jobs.is_empty());
+    let shown = feed.shown.as_ref().map(|shown| shown.progress.job.job_id);
+    let is_idle = feed.running.as_ref().is_some_and(|jobs| jobs.is_empty());
     let (cards, title) = if is_idle {
-        (Some(news.finished.clone()), texts.say("home-finished-jobs"))
+        (Some(feed.finished.clone()), texts.say("home-finished-jobs"))
     } else {
-        (news.running.clone(), texts.say("home-other-jobs"))
+        (feed.running.clone(), texts.say("home-other-jobs"))
     };
     html! {
         <>
-            <Hero news={news.clone()} />
+            <Hero feed={feed.clone()} />
             <Counts />
             // Both also say how it ended.
             if has_begun {
@@ -46,7 +46,7 @@ pub(crate) fn HomePage() -> Html {
                     </div>
                     <Record />
                 </div>
-            } else if let Some(status) = news.status {
+            } else if let Some(status) = feed.status {
                 <ServerNumbers {status} />
             }
             if let Some(jobs) = cards {
@@ -64,7 +64,7 @@ pub(crate) fn HomePage() -> Html {
     }
 }
 
-/// How to lend a machine without a screen.
+/// How to volunteer a machine without a screen.
 fn server(texts: &Texts) -> Html {
     let url = browser::origin();
     let line = format!("manyhands volunteer --url {url} --data ./volunteer --slots 2");

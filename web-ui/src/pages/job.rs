@@ -9,6 +9,7 @@ mod screen;
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::command::Command;
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::job::{
     actions::Actions,
@@ -28,7 +29,6 @@ use crate::components::job::{
 };
 use crate::components::short::short_id;
 use crate::components::submit::key::use_key;
-use crate::components::trouble::TroubleBox;
 use crate::route::{Route, use_query_value, use_route};
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -41,7 +41,7 @@ use following::{JobPageState, use_job};
 use link::use_link;
 use screen::Screen;
 use shared::ids::JobId;
-use shared::page::submit::{JobReader, JobUpdate, ResultState, TroubleCode, quoted};
+use shared::page::submit::{ErrorCode, JobReader, JobUpdate, ResultState, quoted};
 use std::rc::Rc;
 use yew::prelude::*;
 use yew_router::prelude::{Routable as _, use_navigator};
@@ -85,8 +85,8 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
     let title =
         title.unwrap_or_else(|| texts.say_with("job-heading", [("id", short_id(*id).into())]));
     if is_on_screen && has_view {
-        let trouble = state.stale();
-        return html! { <Screen id={*id} job={state.job.clone()} {title} {address} {trouble} /> };
+        let error = state.stale();
+        return html! { <Screen id={*id} job={state.job.clone()} {title} {address} {error} /> };
     }
     html! {
         <>
@@ -94,7 +94,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
             if !is_broken {
                 <Help job={state.job.clone()} />
             }
-            { troubles(&texts, &state) }
+            { error_boxes(&texts, &state) }
             if state.is_of_others() {
                 <OtherKey id={*id} {card} has_link={link.is_some()} />
             } else {
@@ -138,18 +138,18 @@ fn head(texts: &Texts, id: JobId, state: &JobPageState, title: String) -> Html {
 }
 
 /// What is wrong, and what is still on its way.
-fn troubles(texts: &Texts, state: &JobPageState) -> Html {
-    let trouble = state.trouble.clone().filter(|_| !state.is_of_others());
+fn error_boxes(texts: &Texts, state: &JobPageState) -> Html {
+    let error = state.error.clone().filter(|_| !state.is_of_others());
     let is_known = state.job.update.is_some() || state.job.progress.is_some();
     html! {
         <>
             if browser::is_at_storage_node() {
                 <p class="note" id="from-storage">{ texts.say("job-from-storage") }</p>
             }
-            if let Some(trouble) = trouble {
-                <TroubleBox {trouble} />
+            if let Some(error) = error {
+                <ErrorBox {error} />
             }
-            if state.has_trouble(&[TroubleCode::OtherLedger]) {
+            if state.has_error(&[ErrorCode::OtherLedger]) {
                 <p><PageLink to={Route::Ledger} class="button">{ texts.say("job-other-ledger") }</PageLink></p>
             }
             if let Some((done, total)) = state.uploading {
@@ -158,7 +158,7 @@ fn troubles(texts: &Texts, state: &JobPageState) -> Html {
                     ("total", bytes(texts, total).into()),
                 ]) }</p>
             }
-            if !is_known && state.trouble.is_none() {
+            if !is_known && state.error.is_none() {
                 <p role="status">{ texts.say("job-loading") }</p>
             }
         </>
@@ -210,7 +210,7 @@ fn job(
                 <Reruns update={update.clone()} />
             }
             if is_own && !is_at_storage_node {
-                <Actions update={update.clone()} has_ended={state.job.has_ended()} address={address.url.clone()} trouble={state.act_trouble.clone()} />
+                <Actions update={update.clone()} has_ended={state.job.has_ended()} address={address.url.clone()} error={state.act_error.clone()} />
             }
             <Dissent update={update.clone()} />
             <section>

@@ -9,7 +9,7 @@ mod table;
 
 use crate::browser;
 use crate::components::command::Command;
-use crate::components::order::list::StandingJobs;
+use crate::components::standing_job::list::StandingJobs;
 use crate::components::submit::input_value;
 use crate::components::submit::key::use_key;
 use crate::components::tabs::Tabs;
@@ -17,7 +17,7 @@ use crate::route::{Route, use_query_value};
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
-use filter::{Filter, Standing};
+use filter::{Filter, StateFilter};
 use mine::MyJobs;
 use public::use_public_jobs;
 use search::{SearchField, use_query_text};
@@ -31,7 +31,7 @@ const HAD_KEY: &str = "manyhands.had-submitter-key";
 /// Tabs of the page.
 const PUBLIC: &str = "public";
 const MINE: &str = "mine";
-const ORDERS: &str = "standing";
+const STANDING: &str = "standing";
 
 #[component]
 pub(crate) fn JobsPage() -> Html {
@@ -45,13 +45,13 @@ pub(crate) fn JobsPage() -> Html {
     });
     let filter = Filter {
         search: use_query_text("search").unwrap_or_default(),
-        standing: use_query_value("state").and_then(|state| Standing::of_text(&state)),
+        state: use_query_value("state").and_then(|state| StateFilter::of_text(&state)),
     };
     let chosen = use_query_value("whose");
     let expects_key = has_key || (!card.is_known && browser::saved(HAD_KEY).is_some());
     let whose = match chosen.as_deref() {
         Some(MINE) => MINE,
-        Some(ORDERS) => ORDERS,
+        Some(STANDING) => STANDING,
         None if expects_key && filter.is_empty() => MINE,
         _ => PUBLIC,
     };
@@ -73,7 +73,7 @@ pub(crate) fn JobsPage() -> Html {
                 { controls(&texts, whose, &filter, &show) }
                 { match whose {
                     PUBLIC => public::render(&texts, &list, &filter, longer),
-                    ORDERS => html! { <StandingJobs own_key={card.key.map(|key| key.key)} /> },
+                    STANDING => html! { <StandingJobs own_key={card.key.map(|key| key.key)} /> },
                     _ => html! { <MyJobs {card} filter={filter.clone()} /> },
                 } }
                 { line(&texts, whose) }
@@ -94,33 +94,33 @@ fn controls(
         show.reform(move |whose: String| (whose, filter.clone()))
     };
     let search = {
-        let standing = filter.standing;
-        show.reform(move |search: String| (whose.to_owned(), Filter { search, standing }))
+        let state = filter.state;
+        show.reform(move |search: String| (whose.to_owned(), Filter { search, state }))
     };
     let limit = {
         let search = filter.search.clone();
         show.reform(move |event: InputEvent| {
             let filter = Filter {
                 search: search.clone(),
-                standing: Standing::of_text(&input_value(&event)),
+                state: StateFilter::of_text(&input_value(&event)),
             };
             (whose.to_owned(), filter)
         })
     };
-    let option = |standing: Standing| {
-        let name = match standing {
-            Standing::Running => texts.say("jobs-running"),
-            Standing::Ended => texts.say("jobs-ended"),
-            Standing::Failed => texts.say("jobs-failed"),
-            Standing::Cancelled => texts.say("jobs-cancelled"),
+    let option = |state: StateFilter| {
+        let name = match state {
+            StateFilter::Running => texts.say("jobs-running"),
+            StateFilter::Ended => texts.say("jobs-ended"),
+            StateFilter::Failed => texts.say("jobs-failed"),
+            StateFilter::Cancelled => texts.say("jobs-cancelled"),
         };
-        let selected = filter.standing == Some(standing);
-        html! { <option value={standing.as_str()} {selected}>{ name }</option> }
+        let selected = filter.state == Some(state);
+        html! { <option value={state.as_str()} {selected}>{ name }</option> }
     };
     let tabs: Vec<(&'static str, AttrValue)> = vec![
         (PUBLIC, texts.say("jobs-public").into()),
         (MINE, texts.say("jobs-mine").into()),
-        (ORDERS, texts.say("standing-jobs").into()),
+        (STANDING, texts.say("standing-jobs").into()),
     ];
     let label = if whose == PUBLIC {
         texts.say("jobs-search")
@@ -130,12 +130,12 @@ fn controls(
     html! {
         <div class="ends filter">
             <Tabs name="whose" label={texts.say("jobs-whose")} {tabs} chosen={whose} on_choose={choose} />
-            if whose != ORDERS {
+            if whose != STANDING {
                 <div class="row">
                     <SearchField id="search-jobs" {label} value={filter.search.clone()} on_search={search} />
                     <select id="state-of-jobs" aria-label={texts.say("jobs-state")} oninput={limit}>
-                        <option value="" selected={filter.standing.is_none()}>{ texts.say("jobs-all-states") }</option>
-                        { for Standing::ALL.into_iter().map(option) }
+                        <option value="" selected={filter.state.is_none()}>{ texts.say("jobs-all-states") }</option>
+                        { for StateFilter::ALL.into_iter().map(option) }
                     </select>
                 </div>
             }
@@ -147,7 +147,7 @@ fn controls(
 fn line(texts: &Texts, whose: &str) -> Html {
     let command = match whose {
         PUBLIC => "job list --public",
-        ORDERS => "standing list",
+        STANDING => "standing list",
         _ => "job list",
     };
     let line = format!("manyhands {command} --url {}", browser::origin());

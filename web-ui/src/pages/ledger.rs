@@ -4,16 +4,16 @@ pub(crate) mod block;
 pub(crate) mod entry;
 
 use crate::components::ledger::{
-    bundle::Bundle, head::HeadCard, limits::Limits, listing::BlockList, search::Search,
-    titles::use_job_titles, trouble::LedgerTrouble, whole::WholeLedger,
+    block_list::BlockList, bundle::Bundle, error::CheckErrorBox, head::HeadCard, limits::Limits,
+    search::Search, titles::use_job_titles, whole::WholeLedger,
 };
-use crate::ledger::{read_listing, use_head};
+use crate::ledger::{read_block_page, use_head};
 use crate::pages::jobs::search::use_query_text;
 use crate::route::use_query_value;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::ledger::{Head, Listing, Trouble};
+use shared::page::ledger::{BlockPage, CheckError, Head};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
@@ -29,7 +29,7 @@ pub(crate) fn LedgerPage() -> Html {
     let wanted = use_query_text("find");
     let titles = use_job_titles();
     let now = use_head();
-    let listed = use_listing(now.head.clone(), before);
+    let listed = use_block_page(now.head.clone(), before);
     html! {
         <>
             <header class="page-head stack">
@@ -37,25 +37,25 @@ pub(crate) fn LedgerPage() -> Html {
                 <p class="lead">{ texts.say("ledger-lead") }</p>
                 <Search {wanted} head={now.head.clone()} titles={titles.clone()} />
             </header>
-            if let Some(trouble) = now.trouble.clone() {
-                <LedgerTrouble {trouble} retry={now.retry.clone()} />
+            if let Some(error) = now.error.clone() {
+                <CheckErrorBox {error} retry={now.retry.clone()} />
             }
             if let Some(head) = now.head.clone() {
                 <div class="two">
-                    <HeadCard head={(*head).clone()} is_old={now.trouble.is_some()} />
+                    <HeadCard head={(*head).clone()} is_old={now.error.is_some()} />
                     <WholeLedger head={(*head).clone()} />
                 </div>
-            } else if now.trouble.is_none() {
+            } else if now.error.is_none() {
                 <p role="status" class="note">{ texts.say("ledger-loading") }</p>
             }
             { match (now.head.clone(), listed) {
-                (Some(head), Some(Ok(listing))) => html! {
+                (Some(head), Some(Ok(block_page))) => html! {
                     <section class="stack" aria-labelledby="blocks-heading">
                         <h2 id="blocks-heading">{ texts.say("ledger-blocks") }</h2>
-                        <BlockList {head} {listing} is_older={before.is_some()} {titles} />
+                        <BlockList {head} {block_page} is_older={before.is_some()} {titles} />
                     </section>
                 },
-                (_, Some(Err(trouble))) => html! { <LedgerTrouble {trouble} retry={now.retry.clone()} /> },
+                (_, Some(Err(error))) => html! { <CheckErrorBox {error} retry={now.retry.clone()} /> },
                 _ => Html::default(),
             } }
             <div class="two">
@@ -68,7 +68,10 @@ pub(crate) fn LedgerPage() -> Html {
 
 /// Blocks verified under the head. They are read again when it changes.
 #[hook]
-fn use_listing(head: Option<Rc<Head>>, before: Option<u64>) -> Option<Result<Listing, Trouble>> {
+fn use_block_page(
+    head: Option<Rc<Head>>,
+    before: Option<u64>,
+) -> Option<Result<BlockPage, CheckError>> {
     let submitter = use_submitter();
     let listed = use_state(|| None);
     let setter = listed.setter();
@@ -79,7 +82,7 @@ fn use_listing(head: Option<Rc<Head>>, before: Option<u64>) -> Option<Result<Lis
         if let Some(head) = head {
             let is_shown = is_shown.clone();
             spawn_local(async move {
-                let read = read_listing(&submitter, &head, before, BLOCKS).await;
+                let read = read_block_page(&submitter, &head, before, BLOCKS).await;
                 if is_shown.get() {
                     setter.set(Some(read));
                 }

@@ -16,16 +16,16 @@ use crate::components::data::{
     copies::Copies,
     facts::{SourceFacts, is_for_everybody},
     publish::Publish,
-    readers::{Readers, Wishes},
+    readers::{AccessRequests, Readers},
     sources::title,
     take_down::TakeDown,
     uses::Uses,
     versions::Versions,
 };
+use crate::components::error::ErrorBox;
 use crate::components::icon::{IconName, state_mark};
-use crate::components::order::begin::BeginStanding;
+use crate::components::standing_job::begin::BeginStanding;
 use crate::components::submit::key::use_key;
-use crate::components::trouble::TroubleBox;
 use crate::followed::use_followed;
 use crate::route::Route;
 use crate::shell::page_title::PageTitle;
@@ -116,7 +116,7 @@ fn Actions(ActionsProps { records }: &ActionsProps) -> Html {
     let texts = use_texts();
     let (name, newest) = (records.name(), records.source.newest);
     let (followed, on_follow) = use_followed();
-    // What this page shows is no news on the list of published data.
+    // What this page shows is not new on the list of published data.
     let seen = followed.seen(&name);
     {
         let on_follow = on_follow.clone();
@@ -156,7 +156,7 @@ fn Shown(props: &ShownProps) -> Html {
     let own_key = card.key.as_ref().map(|key| key.key);
     let is_own = records.belongs_to(own_key);
     let needs_permission = records.needs_permission();
-    let standing = answers.standing.as_ref();
+    let rights = answers.rights.as_ref();
     let draft = VersionDraft {
         name: name.clone(),
         title: version.title.clone(),
@@ -183,17 +183,17 @@ fn Shown(props: &ShownProps) -> Html {
     html! {
         <>
             if needs_permission && !is_own {
-                <Access name={name.clone()} card={card.clone()} access={standing.and_then(|standing| standing.access)}
-                    trouble={answers.trouble.clone()} on_ask={on_act.clone()} />
+                <Access name={name.clone()} card={card.clone()} access={rights.and_then(|rights| rights.access)}
+                    error={answers.error.clone()} on_ask={on_act.clone()} />
             }
-            if let Some(trouble) = answers.trouble.clone().filter(|_| needs_permission && is_own) {
-                <TroubleBox {trouble} />
+            if let Some(error) = answers.error.clone().filter(|_| needs_permission && is_own) {
+                <ErrorBox {error} />
             }
-            if let Some(trouble) = answers.act_trouble.clone() {
-                <TroubleBox {trouble} is_final=true />
+            if let Some(error) = answers.act_error.clone() {
+                <ErrorBox {error} is_final=true />
             }
             if needs_permission && is_own {
-                <Wishes name={name.clone()} wishes={standing.map(|standing| standing.wishes.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
+                <AccessRequests name={name.clone()} requests={rights.map(|rights| rights.requests.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             }
             { behind_warning(&texts, &records.source) }
             <Chart version={version.clone()} />

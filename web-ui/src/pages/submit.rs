@@ -150,7 +150,7 @@ fn use_preparing(form: &UseReducerHandle<Form>) {
     // types is still saved.
     let is_known = draft.program == ProgramChoice::None
         || form.program.is_some()
-        || form.program_trouble.is_some();
+        || form.program_error.is_some();
     let is_wanted = form.has_draft() && is_known;
     use_effect_with((form.version, is_wanted), move |(number, is_wanted)| {
         let number = *number;

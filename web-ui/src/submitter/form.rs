@@ -7,8 +7,8 @@ use super::function::{Example, FunctionLanguage, TypedFunctions};
 use shared::api::status::Status;
 use shared::ids::JobId;
 use shared::page::submit::{
-    Draft, FileFacts, FromSubmitter, InputDraft, KeyFacts, ProgramChoice, ProgramFacts,
-    ProgramLine, RequestKind, SplitFacts, Trouble, TroubleCode, TryReport,
+    Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError, ProgramChoice,
+    ProgramFacts, ProgramLine, RequestKind, SplitFacts, TryReport,
 };
 use std::rc::Rc;
 use yew::Reducible;
@@ -34,11 +34,11 @@ pub(crate) struct Form {
     /// The published programs. `None` while they load.
     pub(crate) programs: Option<Vec<ProgramLine>>,
     /// Why the programs could not be loaded.
-    pub(crate) programs_trouble: Option<Trouble>,
+    pub(crate) programs_error: Option<PageError>,
     /// The chosen program, once it was checked.
     pub(crate) program: Option<Rc<ProgramFacts>>,
     /// Why the program cannot be used.
-    pub(crate) program_trouble: Option<Trouble>,
+    pub(crate) program_error: Option<PageError>,
     /// Whether to fill in the example of the chosen program once it is loaded.
     awaits_example: bool,
     pub(crate) files: Vec<FileFacts>,
@@ -51,17 +51,17 @@ pub(crate) struct Form {
     /// The tasks, once the draft can be submitted.
     pub(crate) split: Option<Rc<SplitFacts>>,
     /// Why the draft cannot be submitted.
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) error: Option<PageError>,
     /// Whether the first task is running in this browser.
     pub(crate) is_trying: bool,
     /// Report of that run, and the start of its output.
     pub(crate) tried: Option<(TryReport, String)>,
     /// Why that run failed.
-    pub(crate) try_trouble: Option<Trouble>,
+    pub(crate) try_error: Option<PageError>,
     /// Progress of the submission: bytes done, and all bytes.
     pub(crate) submitting: Option<(u64, u64)>,
     /// Why the submission failed.
-    pub(crate) submit_trouble: Option<Trouble>,
+    pub(crate) submit_error: Option<PageError>,
     /// The submitted job.
     pub(crate) submitted: Option<JobId>,
     /// State of the coordinator, for estimates.
@@ -126,7 +126,7 @@ impl Reducible for Form {
             }
             Change::Submit => {
                 form.submitting = Some((0, 0));
-                form.submit_trouble = None;
+                form.submit_error = None;
             }
             Change::Status(status) => form.status = Some(status),
             Change::Message(message, output) => form.apply_message(*message, output),
@@ -148,7 +148,7 @@ impl Form {
 
     /// Whether the worker has answered which programs there are, or why it cannot.
     pub(crate) fn knows_programs(&self) -> bool {
-        self.programs.is_some() || self.programs_trouble.is_some()
+        self.programs.is_some() || self.programs_error.is_some()
     }
 
     /// The newest version of a published program.
@@ -165,13 +165,13 @@ impl Form {
     /// Whether the worker checks the draft. It does once a usable program is chosen.
     pub(crate) fn is_being_checked(&self) -> bool {
         let has_program = self.draft.program != ProgramChoice::None;
-        self.has_draft() && has_program && self.program_trouble.is_none()
+        self.has_draft() && has_program && self.program_error.is_none()
     }
 
     /// Why the draft cannot be submitted, if the reason is the value of this arg or limit.
-    pub(crate) fn trouble_with(&self, code: TroubleCode, name: &str) -> Option<&Trouble> {
-        let trouble = self.trouble.as_ref();
-        trouble.filter(|trouble| trouble.code == code && trouble.arg.as_deref() == Some(name))
+    pub(crate) fn error_with(&self, code: ErrorCode, name: &str) -> Option<&PageError> {
+        let error = self.error.as_ref();
+        error.filter(|error| error.code == code && error.arg.as_deref() == Some(name))
     }
 
     fn choose_program(&mut self, choice: ProgramChoice) {
@@ -183,7 +183,7 @@ impl Form {
         self.draft.args.clear();
         self.draft.plain_args.clear();
         self.program = None;
-        self.program_trouble = None;
+        self.program_error = None;
         self.awaits_example = false;
         self.draft_changed();
     }
@@ -242,7 +242,7 @@ impl Form {
 
     /// Whether published data is the input and cannot be read.
     fn lacks_source(&self) -> bool {
-        self.trouble.is_some() && matches!(self.draft.input, InputDraft::Source { .. })
+        self.error.is_some() && matches!(self.draft.input, InputDraft::Source { .. })
     }
 
     /// Whether the worker has looked for a saved draft.
@@ -267,11 +267,11 @@ impl Form {
         self.version = self.version.wrapping_add(1);
         self.stage = DraftStage::Begun;
         self.split = None;
-        self.trouble = None;
+        self.error = None;
         self.preparing = None;
         self.tried = None;
-        self.try_trouble = None;
-        self.submit_trouble = None;
+        self.try_error = None;
+        self.submit_error = None;
     }
 
     /// Whether the input is an example, or the whole range that the program's args define.
@@ -312,7 +312,7 @@ impl Form {
         match message {
             FromSubmitter::Programs(programs) => {
                 self.programs = Some(programs);
-                self.programs_trouble = None;
+                self.programs_error = None;
             }
             FromSubmitter::Program(program) => self.set_program(*program),
             FromSubmitter::Draft {
@@ -337,16 +337,16 @@ impl Form {
                 self.preparing = None;
                 self.split = Some(Rc::new(*split));
             }
-            FromSubmitter::NotPrepared { number, trouble } if self.is_current(number) => {
+            FromSubmitter::NotPrepared { number, error } if self.is_current(number) => {
                 self.preparing = None;
-                self.trouble = Some(trouble);
+                self.error = Some(error);
             }
             // Another key may be allowed to read the data.
             FromSubmitter::Key(Some(_)) if self.lacks_source() => self.draft_changed(),
             FromSubmitter::Trying => {
                 self.is_trying = true;
                 self.tried = None;
-                self.try_trouble = None;
+                self.try_error = None;
             }
             FromSubmitter::Tried(report) => {
                 self.is_trying = false;
@@ -360,7 +360,7 @@ impl Form {
                 self.submitting = None;
                 self.submitted = Some(job_id);
             }
-            FromSubmitter::Failed { what, trouble } => self.fail(what, trouble),
+            FromSubmitter::Failed { what, error } => self.fail(what, error),
             // The rest is for other components, or about an older draft.
             _ => {}
         }
@@ -397,37 +397,37 @@ impl Form {
             self.draft.args.clone_from(&program.example_args);
         }
         self.program = Some(Rc::new(program));
-        self.program_trouble = None;
+        self.program_error = None;
         self.draft_changed();
     }
 
-    fn fail(&mut self, what: RequestKind, trouble: Trouble) {
+    fn fail(&mut self, what: RequestKind, error: PageError) {
         match what {
-            RequestKind::Programs => self.programs_trouble = Some(trouble),
+            RequestKind::Programs => self.programs_error = Some(error),
             RequestKind::Program => {
                 self.program = None;
-                self.program_trouble = Some(trouble);
+                self.program_error = Some(error);
                 self.split = None;
             }
             RequestKind::Try => {
                 self.is_trying = false;
-                self.try_trouble = Some(trouble);
+                self.try_error = Some(error);
             }
             RequestKind::Submit => {
                 self.submitting = None;
-                self.submit_trouble = Some(trouble);
+                self.submit_error = Some(error);
             }
             RequestKind::Worker => {
                 self.loaded();
-                self.programs_trouble = Some(trouble.clone());
-                self.program_trouble = Some(trouble);
+                self.programs_error = Some(error.clone());
+                self.program_error = Some(error);
             }
             RequestKind::Key
             | RequestKind::Posting
             | RequestKind::Jobs
             | RequestKind::Job
             | RequestKind::Rows
-            | RequestKind::Face
+            | RequestKind::Listing
             | RequestKind::Link
             | RequestKind::Qr
             | RequestKind::Tasks
@@ -440,8 +440,8 @@ impl Form {
             | RequestKind::Publish
             | RequestKind::Chain
             | RequestKind::Reduce
-            | RequestKind::Orders
-            | RequestKind::Order => {}
+            | RequestKind::StandingJobs
+            | RequestKind::StandingJob => {}
         }
     }
 }
@@ -462,13 +462,13 @@ pub(crate) struct KeyCard {
     /// Whether the worker has looked for a key.
     pub(crate) is_known: bool,
     /// Why the last action with the key failed.
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) error: Option<PageError>,
 }
 
 impl KeyCard {
     /// Whether the worker has looked for a key, even if the browser did not let it.
     pub(crate) const fn is_looked_up(&self) -> bool {
-        self.is_known || self.trouble.is_some()
+        self.is_known || self.error.is_some()
     }
 
     /// Whether the user must make, save or load a key before anything can be signed. `false` until

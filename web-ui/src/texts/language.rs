@@ -30,7 +30,7 @@ macro_rules! files {
 /// that are missing there.
 macro_rules! first_files {
     ($folder:literal) => {
-        files!($folder, "shell", "common", "home", "ledger", "trouble")
+        files!($folder, "shell", "common", "home", "ledger", "error")
     };
 }
 

@@ -1,4 +1,4 @@
-//! Hides what others wrote: the face of a job (`PUT admin/jobs/{id}/hidden`), and the name of a
+//! Hides what others wrote: the listing of a job (`PUT admin/jobs/{id}/hidden`), and the name of a
 //! volunteer (`PUT admin/nodes/{key}/name`).
 
 use super::super::Api;
@@ -32,7 +32,7 @@ pub(in super::super) async fn hide_job(
         record = api.store.job_get(parent).await?;
     }
     let record = record.ok_or_else(|| ApiError::not_found("job"))?;
-    if !api.store.job_face_hide(&record, hidden).await? {
+    if !api.store.job_listing_hide(&record, hidden).await? {
         let detail = "this job shows nothing to everybody";
         return Err(ApiError::new(ProblemCode::NotFound, detail));
     }

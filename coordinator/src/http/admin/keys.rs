@@ -27,26 +27,28 @@ const MAX_NOTE_CHARS: usize = 200;
 pub(in super::super) async fn approve(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
-    Json(wish): Json<ApproveKey>,
+    Json(request): Json<ApproveKey>,
 ) -> Result<axum::Json<ApprovedKey>, ApiError> {
     let refused = |pointer, detail| ApiError::field(ProblemCode::InvalidRequest, pointer, detail);
-    if !wish.key.is_acceptable() {
+    if !request.key.is_acceptable() {
         let detail = "the key is weak or not an Ed25519 public key";
         return Err(refused("/key", detail));
     }
-    if wish.note.chars().count() > MAX_NOTE_CHARS {
+    if request.note.chars().count() > MAX_NOTE_CHARS {
         return Err(refused("/note", "at most 200 characters"));
     }
-    if hidden_in(&wish.note).is_some() {
+    if hidden_in(&request.note).is_some() {
         return Err(refused("/note", "plain text only"));
     }
     let now = api.clock.now();
-    api.store.key_approve(wish.key, &wish.note, now).await?;
-    let detail = format!("{} {}", wish.key, wish.note);
+    api.store
+        .key_approve(request.key, &request.note, now)
+        .await?;
+    let detail = format!("{} {}", request.key, request.note);
     api.audit(&token.id, "key.approve", &detail).await?;
     Ok(axum::Json(ApprovedKey {
-        key: wish.key,
-        note: wish.note,
+        key: request.key,
+        note: request.note,
         approved_at_ms: now,
     }))
 }

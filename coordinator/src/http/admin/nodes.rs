@@ -28,10 +28,10 @@ pub(in super::super) async fn trust(
     State(api): State<Arc<Api>>,
     NodeAdmin(token): NodeAdmin,
     Path(key): Path<NodeKey>,
-    Json(wish): Json<TrustNode>,
+    Json(request): Json<TrustNode>,
 ) -> Result<axum::Json<NodeView>, ApiError> {
-    let detail = format!("{key} proven={}", wish.proven);
-    judge(&api, key, AdminDecision::Trust(wish.proven)).await?;
+    let detail = format!("{key} proven={}", request.proven);
+    judge(&api, key, AdminDecision::Trust(request.proven)).await?;
     api.audit(&token.id, "node.trust", &detail).await?;
     find(&api, key).await.map(axum::Json)
 }
@@ -45,13 +45,13 @@ pub(in super::super) async fn ban(
     State(api): State<Arc<Api>>,
     NodeAdmin(token): NodeAdmin,
     Path(key): Path<NodeKey>,
-    Json(wish): Json<BanNode>,
+    Json(request): Json<BanNode>,
 ) -> Result<axum::Json<NodeView>, ApiError> {
     let BanNode {
         banned,
         days,
         reason,
-    } = wish;
+    } = request;
     check_text("reason", &reason, 0)?;
     let detail = format!("{key} banned={banned} days={days:?}: {reason}");
     let word = if banned {
@@ -76,9 +76,9 @@ pub(in super::super) async fn pools(
     State(api): State<Arc<Api>>,
     NodeAdmin(token): NodeAdmin,
     Path(node_key): Path<NodeKey>,
-    Json(wish): Json<ChangePool>,
+    Json(request): Json<ChangePool>,
 ) -> Result<axum::Json<NodePools>, ApiError> {
-    let ChangePool { pool, member } = wish;
+    let ChangePool { pool, member } = request;
     check_text("pool", &pool, 1)?;
     if member {
         api.store.pool_add(node_key, &pool).await?;

@@ -31,10 +31,10 @@ pub(in super::super) async fn view(
 pub(in super::super) async fn add(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
-    Json(wish): Json<AddStorageNode>,
+    Json(request): Json<AddStorageNode>,
 ) -> Result<axum::Json<StorageView>, ApiError> {
-    let view = api.policy.add(&wish.url).await?;
-    api.audit(&token.id, "storage.add", &wish.url).await?;
+    let view = api.policy.add(&request.url).await?;
+    api.audit(&token.id, "storage.add", &request.url).await?;
     Ok(axum::Json(view))
 }
 

@@ -29,17 +29,22 @@ const MAX_DAYS: u32 = 36_525;
 pub(in super::super) async fn create(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
-    Json(wish): Json<CreateToken>,
+    Json(request): Json<CreateToken>,
 ) -> Result<(StatusCode, axum::Json<TokenCreated>), ApiError> {
-    check(&wish)?;
-    let created = mint(&api.store, &wish, api.clock.now()).await?;
-    let scopes: Vec<_> = wish.scopes.iter().map(|scope| scope.as_str()).collect();
-    let detail = format!("{} {:?} {}", created.token.id, wish.name, scopes.join(" "));
+    check(&request)?;
+    let created = mint(&api.store, &request, api.clock.now()).await?;
+    let scopes: Vec<_> = request.scopes.iter().map(|scope| scope.as_str()).collect();
+    let detail = format!(
+        "{} {:?} {}",
+        created.token.id,
+        request.name,
+        scopes.join(" ")
+    );
     api.audit(&token.id, "token.create", &detail).await?;
     Ok((StatusCode::CREATED, axum::Json(created)))
 }
 
-fn check(wish: &CreateToken) -> Result<(), ApiError> {
+fn check(request: &CreateToken) -> Result<(), ApiError> {
     let refused = |pointer, detail| {
         Err(ApiError::field(
             ProblemCode::InvalidRequest,
@@ -47,16 +52,16 @@ fn check(wish: &CreateToken) -> Result<(), ApiError> {
             detail,
         ))
     };
-    if wish.name.trim().is_empty() || wish.name.chars().count() > MAX_NAME_CHARS {
+    if request.name.trim().is_empty() || request.name.chars().count() > MAX_NAME_CHARS {
         return refused("/name", "say in 1 to 100 characters what the token is for");
     }
-    if hidden_in(&wish.name).is_some() {
+    if hidden_in(&request.name).is_some() {
         return refused("/name", "plain text only");
     }
-    if wish.scopes.is_empty() {
+    if request.scopes.is_empty() {
         return refused("/scopes", "give at least one scope");
     }
-    if wish
+    if request
         .expires_in_days
         .is_some_and(|days| days == 0 || days > MAX_DAYS)
     {

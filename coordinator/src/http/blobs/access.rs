@@ -95,7 +95,7 @@ async fn is_common_file(
     };
     let is_owner =
         matches!(caller, Some(Caller::Key(signer)) if signer.key == job.job.submitter_key);
-    Ok((job.order.is_some() || is_owner) && decode(&job)?.common_sha256 == sha256)
+    Ok((job.standing.is_some() || is_owner) && decode(&job)?.common_sha256 == sha256)
 }
 
 async fn is_own_or_shown(

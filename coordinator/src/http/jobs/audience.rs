@@ -1,5 +1,5 @@
-//! Who may see a job besides its submitter. Every request of a visitor asks this, so the face and
-//! the link are kept in memory: for a second, and only until any face or link changes.
+//! Who may see a job besides its submitter. Every request of a visitor asks this, so the listing
+//! and the link are kept in memory: for a second, and only until any listing or link changes.
 
 use super::super::Api;
 use super::super::auth::Viewer;
@@ -25,14 +25,16 @@ pub(super) async fn is_shown(
     record: &JobRecord,
     sight: Sight,
 ) -> Result<bool, ApiError> {
-    // A rerun has the link and the face of the job whose tasks it runs again.
+    // A rerun has the link and the listing of the job whose tasks it runs again.
     let id = record.job.parent.unwrap_or(record.job.id);
     let now = api.clock.steady_ms();
     let mut slot = api.audiences.slot(id, 1, now).await;
     let changes = api.store.audience_changes();
     if !slot.is_recent(now) || slot.value.changes != changes {
-        let face = api.store.job_face(id).await?;
-        let shown = face.filter(|face| !face.hidden).map(|face| face.face.shown);
+        let listing = api.store.job_listing(id).await?;
+        let shown = listing
+            .filter(|listing| !listing.hidden)
+            .map(|listing| listing.listing.shown);
         slot.value = Audience {
             shown: shown.unwrap_or_default(),
             link: api.store.job_link(id).await?,

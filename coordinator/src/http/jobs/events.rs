@@ -6,15 +6,15 @@
 use super::super::Api;
 use super::super::auth::{Caller, Reader};
 use super::super::error::ApiError;
-use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_place};
+use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_slot};
 use super::super::extract::Path;
 use super::own_job;
-use super::view::{ProgramNews, program_news, standing};
+use super::view::{ProgramStatus, program_status, task_progress};
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::sse::{Event, Sse};
 use futures_util::stream::{self, Stream};
-use server::places::Place;
+use server::slots::Slot;
 use shared::api::events::JobEvent;
 use shared::api::jobs::WaitingReason;
 use shared::api::problem::Problem;
@@ -41,9 +41,9 @@ pub(in super::super) async fn events(
 ) -> Result<Sse<impl Stream<Item = Result<Event, axum::Error>>>, ApiError> {
     let seen = last_event_id(&headers)?.unwrap_or(0);
     own_job(&api, &caller, id).await?;
-    let place = take_place(&api, Some(caller.name()))?;
+    let slot = take_slot(&api, Some(caller.name()))?;
     let changes = api.hub.subscribe(id).await?;
-    let stream = JobStream::begin(api, caller, id, seen, changes, place).await?;
+    let stream = JobStream::begin(api, caller, id, seen, changes, slot).await?;
     let events = stream::try_unfold(stream, JobStream::next);
     Ok(Sse::new(events).keep_alive(keep_alive()))
 }
@@ -58,14 +58,14 @@ struct JobStream {
     /// The waiting reason that the client was told last.
     last_reason: Option<WaitingReason>,
     /// What the client was told last about the job's program.
-    program: ProgramNews,
+    program: ProgramStatus,
     queue: VecDeque<Event>,
     changes: watch::Receiver<u64>,
     programs: watch::Receiver<()>,
     /// Whether a program has changed since `program` was read.
-    has_program_news: bool,
+    has_program_changed: bool,
     ended: bool,
-    _place: Place<String>,
+    _slot: Slot<String>,
 }
 
 impl JobStream {
@@ -75,22 +75,22 @@ impl JobStream {
         job: JobId,
         seen: u64,
         changes: watch::Receiver<u64>,
-        place: Place<String>,
+        slot: Slot<String>,
     ) -> Result<Self, ApiError> {
         let mut stream = Self {
             caller,
             job,
             seen,
             last_reason: None,
-            program: ProgramNews::default(),
+            program: ProgramStatus::default(),
             queue: VecDeque::new(),
             changes,
             // Subscribed before the program is read, so that no change in between is missed.
-            programs: api.store.program_news(),
-            has_program_news: false,
+            programs: api.store.program_status(),
+            has_program_changed: false,
             api,
             ended: false,
-            _place: place,
+            _slot: slot,
         };
         stream.read_program().await?;
         stream.push_state().await?;
@@ -124,7 +124,7 @@ impl JobStream {
         tokio::select! {
             changed = self.changes.changed() => changed.is_ok(),
             changed = self.programs.changed() => {
-                self.has_program_news = true;
+                self.has_program_changed = true;
                 changed.is_ok()
             }
         }
@@ -154,22 +154,22 @@ impl JobStream {
             self.push_waiting(None)?;
             self.push_state().await?;
         } else {
-            if std::mem::take(&mut self.has_program_news) && self.read_program().await? {
+            if std::mem::take(&mut self.has_program_changed) && self.read_program().await? {
                 self.push_state().await?;
             }
-            let waiting = standing(&self.api, &record).await?.waiting;
+            let waiting = task_progress(&self.api, &record).await?.waiting;
             self.push_waiting(waiting)?;
         }
         Ok(self.queue.len())
     }
 
-    /// Reads what has become of the job's program. Returns whether that is news.
+    /// Reads what has become of the job's program. Returns whether that has changed.
     async fn read_program(&mut self) -> Result<bool, ApiError> {
         let Some(record) = self.api.store.job_get(self.job).await? else {
             return Ok(false);
         };
-        let program = program_news(&self.api, &record.job.program).await?;
-        let facts = |program: &ProgramNews| (program.withdrawn(), program.newer.clone());
+        let program = program_status(&self.api, &record.job.program).await?;
+        let facts = |program: &ProgramStatus| (program.withdrawn(), program.newer.clone());
         let is_new = facts(&program) != facts(&self.program);
         self.program = program;
         Ok(is_new)
@@ -178,16 +178,16 @@ impl JobStream {
     async fn push_state(&mut self) -> Result<(), ApiError> {
         let record = self.api.store.job_get(self.job).await?;
         let record = record.ok_or_else(|| ApiError::not_found("job"))?;
-        let standing = standing(&self.api, &record).await?;
+        let progress = task_progress(&self.api, &record).await?;
         let state = JobEvent::JobState {
             state: record.stage.state(),
-            tasks: standing.tasks,
+            tasks: progress.tasks,
             reason: record.reason,
             program_withdrawn: self.program.withdrawn(),
             program_newer: self.program.newer.clone(),
         };
         self.queue.push_back(encode(&state, None)?);
-        self.push_waiting(standing.waiting)
+        self.push_waiting(progress.waiting)
     }
 
     fn push_waiting(&mut self, reason: Option<WaitingReason>) -> Result<(), ApiError> {

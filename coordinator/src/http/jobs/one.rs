@@ -32,12 +32,12 @@ pub(in super::super) async fn one(
     let shown_as = record.job.parent.unwrap_or(id);
     let mut view = view(&api, record).await?;
     if turn.is_some()
-        && let Some(record) = api.store.job_face(shown_as).await?
+        && let Some(record) = api.store.job_listing(shown_as).await?
         && !record.hidden
-        && record.face.shown != Shown::Nothing
+        && record.listing.shown != Shown::Nothing
     {
         // The job's own title may say more than its submitter shows.
-        view.title = record.face.title;
+        view.title = record.listing.title;
     }
     Ok(Json(view))
 }

@@ -20,7 +20,7 @@ use axum::response::{IntoResponse as _, Response};
 use server::etag::has_etag;
 use shared::api::problem::Problem;
 use shared::ids::{Digest, JobId};
-use shared::job::{Face, Shown};
+use shared::job::{Listing, Shown};
 use shared::page::pixels::GrowingPicture;
 use shared::program::picture::PictureShape;
 use std::collections::BTreeMap;
@@ -80,9 +80,9 @@ pub(in super::super) async fn picture(
 pub(in super::super) async fn is_public(
     api: &Api,
     record: &JobRecord,
-    face: &Face,
+    listing: &Listing,
 ) -> Result<bool, ApiError> {
-    if !matches!(face.shown, Shown::Picture | Shown::Result) || record.blobs_deleted {
+    if !matches!(listing.shown, Shown::Picture | Shown::Result) || record.blobs_deleted {
         return Ok(false);
     }
     let notes = notes_of(api, record).await?;

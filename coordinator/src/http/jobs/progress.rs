@@ -10,16 +10,16 @@ use super::super::extract::Path;
 use super::super::recent::Slot;
 use super::super::shares::{JSON, Network};
 use super::program_notes::{notes_of, picture};
-use super::view::{Standing, reason, standing};
+use super::view::{TaskProgress, reason, task_progress};
 use super::{Sight, check_sight, seen_job, take_turn};
-use crate::store::{FaceRecord, JobRecord, JobStage};
+use crate::store::{JobRecord, JobStage, ListingRecord};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::Response;
 use shared::api::problem::Problem;
 use shared::api::public::{Helper, JobProgress, MAX_SQUARES, PublicJob};
 use shared::ids::JobId;
-use shared::job::{Face, Shown};
+use shared::job::{Listing, Shown};
 use shared::program::notes::Notes;
 use std::iter::once;
 use std::sync::Arc;
@@ -148,17 +148,17 @@ async fn read(
     let jobs: Vec<&JobRecord> = once(record).chain(&reruns).collect();
     api.store.count_helpers(&api.lease, &jobs).await?;
     let helpers = api.store.helpers(record.job.id).await?;
-    // A rerun has the face of the job whose tasks it runs again.
+    // A rerun has the listing of the job whose tasks it runs again.
     let shown_as = record.job.parent.unwrap_or(record.job.id);
-    let face = api.store.job_face(shown_as).await?;
-    let face = face.filter(|face| !face.hidden);
-    let mut standing = standing(api, record).await?;
-    standing.tasks = task_ends.correct(standing.tasks);
-    let waiting = standing.waiting;
+    let listing = api.store.job_listing(shown_as).await?;
+    let listing = listing.filter(|listing| !listing.hidden);
+    let mut progress = task_progress(api, record).await?;
+    progress.tasks = task_ends.correct(progress.tasks);
+    let waiting = progress.waiting;
     let (squares, tasks_per_square) = task_ends.squares(&begun_tasks(api, record).await?);
     let named = helpers.named.into_iter();
     Ok(JobProgress {
-        job: public_job(record, face.as_ref(), &notes, &standing, helpers.total)?,
+        job: public_job(record, listing.as_ref(), &notes, &progress, helpers.total)?,
         reason: reason(record),
         waiting,
         reruns: u32::try_from(reruns.len()).unwrap_or(u32::MAX),
@@ -167,7 +167,7 @@ async fn read(
         helpers: named
             .map(|(name, results)| Helper { name, results })
             .collect(),
-        face: face.map(|face| face.signed),
+        listing: listing.map(|listing| listing.signed),
     })
 }
 
@@ -181,16 +181,16 @@ async fn begun_tasks(api: &Api, record: &JobRecord) -> Result<Vec<bool>, ApiErro
     Ok(api.hub.begun_tasks(record.job.id, count).await?)
 }
 
-/// A job as the public list shows it. Without a face it has its own title.
+/// A job as the public list shows it. Without a listing it has its own title.
 pub(super) fn public_job(
     record: &JobRecord,
-    face: Option<&FaceRecord>,
+    listing: Option<&ListingRecord>,
     notes: &Notes,
-    standing: &Standing,
+    progress: &TaskProgress,
     helpers: u32,
 ) -> Result<PublicJob, ApiError> {
-    let (title, by, purpose, shown) = match face.map(|record| &record.face) {
-        Some(Face {
+    let (title, by, purpose, shown) = match listing.map(|record| &record.listing) {
+        Some(Listing {
             title,
             by,
             purpose,
@@ -213,10 +213,10 @@ pub(super) fn public_job(
         program: record.job.program.clone(),
         shown,
         state: record.stage.state(),
-        tasks: standing.tasks,
+        tasks: progress.tasks,
         task_count: record.job.task_count,
         helpers,
-        seconds_left: standing.seconds_left,
+        seconds_left: progress.seconds_left,
         created_at_ms: record.job.created_at_ms,
         ended_at_ms: record.ended_at_ms,
         picture: match shown {

@@ -68,30 +68,33 @@ pub(in super::super) async fn proof(
 ) -> Result<Response, ApiError> {
     let record = seen_job(&api, &viewer, id, Sight::Result).await?;
     let reader = reader.map(|Extension(ConnectInfo(reader))| reader.ip());
-    let wish = query.of(id, reader);
+    let request = query.of(id, reader);
     if let Some(min_size) = min_size
         && !viewer.may_see(record.job.submitter_key)
-        && let Some(bundle) = for_visitors(&api, &record, &wish, min_size).await?
+        && let Some(bundle) = for_visitors(&api, &record, &request, min_size).await?
     {
         let answer = api.shares.send(network, MEDIA_TYPE, bundle)?;
         return Ok(([(CACHE_CONTROL, "no-store")], answer).into_response());
     }
-    api.reads.bundle(&wish).await
+    api.reads.bundle(&request).await
 }
 
 /// A bundle that is made once for all visitors. `None` if it is too large for that, or broke off.
 async fn for_visitors(
     api: &Api,
     record: &JobRecord,
-    wish: &BundleRequest,
+    request: &BundleRequest,
     min_size: u64,
 ) -> Result<Option<Bytes>, ApiError> {
-    let Some(count) = wish.count.filter(|count| *count <= MAX_SHARED_BUNDLE_TASKS) else {
+    let Some(count) = request
+        .count
+        .filter(|count| *count <= MAX_SHARED_BUNDLE_TASKS)
+    else {
         return Ok(None);
     };
     let key = BundleKey {
-        policy: wish.policy,
-        first: wish.first,
+        policy: request.policy,
+        first: request.first,
         count,
     };
     let now = api.clock.steady_ms();
@@ -102,7 +105,7 @@ async fn for_visitors(
     {
         return Ok(Some(page.bytes.clone()));
     }
-    let body = api.reads.bundle(wish).await?.into_body();
+    let body = api.reads.bundle(request).await?.into_body();
     let Ok(bytes) = to_bytes(body, MAX_CACHED_BYTES).await else {
         return Ok(None);
     };

@@ -8,7 +8,7 @@ use super::super::shares::Network;
 use super::list::StateFilter;
 use super::program_notes::notes_of;
 use super::progress::{current, public_job};
-use super::view::standing;
+use super::view::task_progress;
 use crate::store::{JobRecord, PublicFilter};
 use axum::Json;
 use axum::extract::State;
@@ -103,16 +103,16 @@ async fn read(
     let reruns = api.store.job_subsets(&ids).await?;
     let mut programs = KnownNotes::default();
     let mut items = Vec::with_capacity(page.items.len());
-    for (record, face) in &page.items {
+    for (record, listing) in &page.items {
         let notes = programs.of(api, record).await?;
         let has_answers = record.failed > 0 && !notes.success_exit_codes.is_empty();
         // The counts of most jobs are in their records.
         items.push(if has_answers || reruns.contains_key(&record.job.id) {
             current(api, record).await?.job
         } else {
-            let standing = standing(api, record).await?;
+            let progress = task_progress(api, record).await?;
             let helpers = api.store.helper_count(record.job.id).await?;
-            public_job(record, Some(face), &notes, &standing, helpers)?
+            public_job(record, Some(listing), &notes, &progress, helpers)?
         });
     }
     if filter.failed {

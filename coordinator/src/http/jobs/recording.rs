@@ -12,7 +12,7 @@ use crate::store::{BlobRole, BlobUse, NewJob, ProgramRecord};
 use shared::api::problem::ProblemCode;
 use shared::ids::{Digest, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
-use shared::job::{DEFAULT_DEADLINE_MS, Job, Reuse, SignedJob};
+use shared::job::{DEFAULT_DEADLINE_MS, Job, ReuseMode, SignedJob};
 use shared::ledger::feature;
 
 /// Maximum number of jobs of one key that have not ended.
@@ -27,7 +27,7 @@ pub(in super::super) async fn record_signed(
     list: &[u8],
 ) -> Result<(), ApiError> {
     let job = signed.job();
-    if job.reuse != Reuse::Never {
+    if job.reuse != ReuseMode::Never {
         require(api, feature::REUSE).await?;
     }
     let (parent, inherited) = match leaves {

@@ -14,14 +14,14 @@ use std::sync::Arc;
 
 /// Current progress of a job.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Standing {
+pub(super) struct TaskProgress {
     pub(super) tasks: TaskCounts,
     pub(super) waiting: Option<WaitingReason>,
     pub(super) seconds_left: Option<[u64; 2]>,
 }
 
 /// Progress of a running job from the hub, of any other from its record.
-pub(super) async fn standing(api: &Api, record: &JobRecord) -> Result<Standing, ApiError> {
+pub(super) async fn task_progress(api: &Api, record: &JobRecord) -> Result<TaskProgress, ApiError> {
     if record.stage == JobStage::Running
         && let Some(live) = api.hub.job_live(record.job.id).await?
     {
@@ -30,7 +30,7 @@ pub(super) async fn standing(api: &Api, record: &JobRecord) -> Result<Standing, 
             waiting,
             seconds_left,
         } = live;
-        return Ok(Standing {
+        return Ok(TaskProgress {
             tasks: TaskCounts {
                 accepted: tasks.accepted.saturating_sub(record.stored),
                 stored: record.stored,
@@ -50,7 +50,7 @@ pub(super) async fn standing(api: &Api, record: &JobRecord) -> Result<Standing, 
             WaitingReason::StorageQuorum { late }
         }),
     };
-    Ok(Standing {
+    Ok(TaskProgress {
         tasks: record.counts(),
         waiting,
         seconds_left: None,
@@ -61,8 +61,8 @@ pub(super) async fn standing(api: &Api, record: &JobRecord) -> Result<Standing, 
 pub(super) async fn view(api: &Api, record: JobRecord) -> Result<JobView, ApiError> {
     let id = record.job.id;
     let subsets = api.store.job_subsets(&[id]).await?.remove(&id);
-    let news = program_news(api, &record.job.program).await?;
-    view_with(api, record, subsets.unwrap_or_default(), news).await
+    let status = program_status(api, &record.job.program).await?;
+    view_with(api, record, subsets.unwrap_or_default(), status).await
 }
 
 /// The complete views of several jobs, in the same order. Programs and subset jobs are looked up
@@ -70,19 +70,19 @@ pub(super) async fn view(api: &Api, record: JobRecord) -> Result<JobView, ApiErr
 pub(super) async fn views(api: &Api, records: Vec<JobRecord>) -> Result<Vec<JobView>, ApiError> {
     let ids: Vec<JobId> = records.iter().map(|record| record.job.id).collect();
     let mut subsets = api.store.job_subsets(&ids).await?;
-    let mut programs: BTreeMap<String, ProgramNews> = BTreeMap::new();
+    let mut programs: BTreeMap<String, ProgramStatus> = BTreeMap::new();
     let mut views = Vec::with_capacity(records.len());
     for record in records {
         let program = &record.job.program;
-        let news = if let Some(known) = programs.get(program) {
+        let status = if let Some(known) = programs.get(program) {
             known.clone()
         } else {
-            let news = program_news(api, program).await?;
-            programs.insert(program.clone(), news.clone());
-            news
+            let status = program_status(api, program).await?;
+            programs.insert(program.clone(), status.clone());
+            status
         };
         let subsets = subsets.remove(&record.job.id).unwrap_or_default();
-        views.push(view_with(api, record, subsets, news).await?);
+        views.push(view_with(api, record, subsets, status).await?);
     }
     Ok(views)
 }
@@ -91,10 +91,10 @@ async fn view_with(
     api: &Api,
     record: JobRecord,
     subsets: Vec<SubsetRecord>,
-    program: ProgramNews,
+    program: ProgramStatus,
 ) -> Result<JobView, ApiError> {
     let job = decode(&record)?;
-    let standing = standing(api, &record).await?;
+    let progress = task_progress(api, &record).await?;
     let answers = answers(api, &record, program.own.as_deref()).await?;
     let reason = reason(&record);
     let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
@@ -108,8 +108,8 @@ async fn view_with(
         args: job.arg_texts(),
         state: record.stage.state(),
         reason,
-        waiting: standing.waiting,
-        tasks: standing.tasks,
+        waiting: progress.waiting,
+        tasks: progress.tasks,
         task_count: record.job.task_count,
         answers,
         trust: job.trust,
@@ -122,8 +122,8 @@ async fn view_with(
         deadline_ms: record.job.deadline_ms,
         kept_until_ms: last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms)),
         outputs_expired: record.blobs_deleted,
-        seconds_left: standing.seconds_left,
-        order: record.order,
+        seconds_left: progress.seconds_left,
+        standing: record.standing,
         reuse: record.reuse,
         job: record.job.signed,
         leaves_sha256: record.job.leaves_sha256,
@@ -134,30 +134,30 @@ async fn view_with(
 
 /// What submitters must know about a version of a program.
 #[derive(Debug, Clone, Default)]
-pub(super) struct ProgramNews {
+pub(super) struct ProgramStatus {
     /// Its publication, which says why it was withdrawn.
     own: Option<Arc<ProgramRecord>>,
     /// The highest version that takes jobs, if it is a higher one.
     pub(super) newer: Option<String>,
 }
 
-impl ProgramNews {
+impl ProgramStatus {
     /// Why the version was withdrawn.
     pub(super) fn withdrawn(&self) -> Option<String> {
         self.own.as_ref()?.withdrawn.clone()
     }
 }
 
-pub(super) async fn program_news(api: &Api, program: &str) -> Result<ProgramNews, ApiError> {
+pub(super) async fn program_status(api: &Api, program: &str) -> Result<ProgramStatus, ApiError> {
     let Some((name, version)) = program.split_once('@') else {
-        return Ok(ProgramNews::default());
+        return Ok(ProgramStatus::default());
     };
     let own = api.store.program_by_name(name, Some(version)).await?;
     let highest = api.store.program_highest_version(name).await?;
-    let order = |version: &str| semver::Version::parse(version).ok();
-    Ok(ProgramNews {
+    let parsed = |version: &str| semver::Version::parse(version).ok();
+    Ok(ProgramStatus {
         own: own.map(Arc::new),
-        newer: highest.filter(|highest| order(highest) > order(version)),
+        newer: highest.filter(|highest| parsed(highest) > parsed(version)),
     })
 }
 

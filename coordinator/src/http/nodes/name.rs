@@ -25,9 +25,9 @@ pub(in super::super) async fn set(
     State(api): State<Arc<Api>>,
     network: Network,
     Path(key): Path<NodeKey>,
-    Json(wish): Json<NameNode>,
+    Json(request): Json<NameNode>,
 ) -> Result<axum::Json<NodeView>, ApiError> {
-    let name = check(&api, key, &wish.statement)?;
+    let name = check(&api, key, &request.statement)?;
     find(&api, key).await?;
     // Anybody can join and post names, and each is written to the disk at once.
     let _turn = api.shares.turn(network).await?;

@@ -19,7 +19,7 @@ pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
     Query(query): Query<PageQuery>,
 ) -> Result<Json<Page<ProgramView>>, ApiError> {
-    let after = cursor::read::<Place>(&query)?;
+    let after = cursor::read::<ProgramCursor>(&query)?;
     let after = after.map(|place| (place.name, place.version));
     let page = api.store.programs_page(after, query.size()).await?;
     let next = page.next.map(|(name, version)| format!("{name}@{version}"));
@@ -34,12 +34,12 @@ pub(in super::super) async fn list(
 }
 
 /// Decoded page token, `name@version`. A name contains no `@`.
-struct Place {
+struct ProgramCursor {
     name: String,
     version: String,
 }
 
-impl FromStr for Place {
+impl FromStr for ProgramCursor {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {

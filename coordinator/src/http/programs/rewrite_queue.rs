@@ -2,7 +2,7 @@
 //! times the memory of the module.
 
 use super::super::error::ApiError;
-use server::places::{Full, Place, Places};
+use server::slots::{Full, Slot, Slots};
 use shared::api::problem::ProblemCode;
 use shared::ids::SubmitterKey;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ const MAX_OF_KEY: usize = 2;
 /// Queue for the one rewriter.
 #[derive(Debug)]
 pub(in super::super) struct RewriteQueue {
-    places: Arc<Places<SubmitterKey>>,
+    slots: Arc<Slots<SubmitterKey>>,
     rewriter: Arc<Semaphore>,
 }
 
@@ -24,13 +24,13 @@ pub(in super::super) struct RewriteQueue {
 #[derive(Debug)]
 pub(super) struct RewritePermit {
     _rewriter: OwnedSemaphorePermit,
-    _place: Place<SubmitterKey>,
+    _slot: Slot<SubmitterKey>,
 }
 
 impl Default for RewriteQueue {
     fn default() -> Self {
         Self {
-            places: Places::new(MAX_AT_ONCE, MAX_OF_KEY),
+            slots: Slots::new(MAX_AT_ONCE, MAX_OF_KEY),
             rewriter: Arc::new(Semaphore::new(1)),
         }
     }
@@ -40,7 +40,7 @@ impl RewriteQueue {
     /// Waits until a publication of `key` may be rewritten. Fails with `Busy` or `RateLimited` if
     /// too many wait.
     pub(super) async fn turn(&self, key: SubmitterKey) -> Result<RewritePermit, ApiError> {
-        let place = self.places.take(Some(key)).map_err(|full| match full {
+        let slot = self.slots.take(Some(key)).map_err(|full| match full {
             Full::Total => {
                 let detail = "too many programs wait to be published; try again";
                 ApiError::later(ProblemCode::Busy, 5, detail)
@@ -53,7 +53,7 @@ impl RewriteQueue {
         let rewriter = self.rewriter.clone().acquire_owned().await;
         Ok(RewritePermit {
             _rewriter: rewriter.map_err(ApiError::internal)?,
-            _place: place,
+            _slot: slot,
         })
     }
 }

@@ -6,14 +6,14 @@
 use super::super::Api;
 use super::super::error::ApiError;
 use super::super::jobs::decode;
-use super::super::orders::view::status;
+use super::super::standing_jobs::view::status;
 use super::publish::origin::outputs;
-use crate::store::{JobRecord, OrderRecord, SourceRecord, WhichSource};
+use crate::store::{JobRecord, SourceRecord, StandingJobRecord, WhichSource};
 use shared::api::behind::{Behind, BehindCause, VersionName};
 use shared::api::chain::MAX_CHAIN_SOURCES;
 use shared::job::leaf::input_root;
-use shared::order::SignedOrder;
 use shared::source::Source;
+use shared::standing_job::SignedStandingJob;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of versions that one request checks: those of a picture, and as many inputs
@@ -81,7 +81,10 @@ async fn check(api: &Api, version: &Source) -> Result<Step, ApiError> {
         None => None,
     };
     let read = read.map(|read| read.source);
-    let reads = origin.order.as_ref().map(|order| &order.order.reads);
+    let reads = origin
+        .standing
+        .as_ref()
+        .map(|standing| &standing.posted.reads);
     let reads = reads.or(read.as_ref().map(|read| &read.name));
     // An owner may publish the outputs of a job as the next version of its own input.
     let input = match reads.filter(|name| **name != version.name) {
@@ -101,8 +104,8 @@ async fn check(api: &Api, version: &Source) -> Result<Step, ApiError> {
             ..because(version, BehindCause::Data)
         })
     };
-    if let (Some(behind), Some(order)) = (&mut behind, &origin.order) {
-        behind.order = Some(status(api, order).await?);
+    if let (Some(behind), Some(standing)) = (&mut behind, &origin.standing) {
+        behind.standing = Some(status(api, standing).await?);
     }
     Ok(Step { behind, input })
 }
@@ -116,7 +119,7 @@ struct Origin {
     /// For data that the owner has published over the outputs of a run, that run.
     latest: Option<JobRecord>,
     /// The standing job that has the present function.
-    order: Option<OrderRecord>,
+    standing: Option<StandingJobRecord>,
 }
 
 impl Origin {
@@ -126,17 +129,17 @@ impl Origin {
             Some(job) => store.job_get(job).await?,
             None => None,
         };
-        let made_for = match maker.as_ref().and_then(|maker| maker.order) {
-            Some(order) => store.order_get(order).await?,
+        let made_for = match maker.as_ref().and_then(|maker| maker.standing) {
+            Some(standing) => store.standing_get(standing).await?,
             None => None,
         };
         // The owner may have published the outputs of a run under another name.
-        let made_for = made_for.filter(|one| one.order.publishes.as_ref() == Some(&version.name));
-        let writer = store.order_writing(&version.name, version.owner_key, None);
+        let made_for = made_for.filter(|one| one.posted.publishes.as_ref() == Some(&version.name));
+        let writer = store.standing_writing(&version.name, version.owner_key, None);
         let writer = writer.await?.filter(|writer| {
             writer.end.is_none() || made_for.as_ref().is_some_and(|old| old.num < writer.num)
         });
-        let published = [&writer, &made_for].map(|order| order.as_ref()?.published);
+        let published = [&writer, &made_for].map(|standing| standing.as_ref()?.published);
         let published = published
             .into_iter()
             .flatten()
@@ -148,16 +151,17 @@ impl Origin {
         Ok(Self {
             maker,
             latest,
-            order: writer.or(made_for),
+            standing: writer.or(made_for),
         })
     }
 
     fn has_other_function(&self) -> Result<bool, ApiError> {
-        let (Some(maker), Some(order)) = (&self.maker, &self.order) else {
+        let (Some(maker), Some(standing)) = (&self.maker, &self.standing) else {
             return Ok(false);
         };
-        let order = SignedOrder::read(&order.order.signed).map_err(ApiError::internal)?;
-        let (old, new) = (decode(maker)?, &order.order().job);
+        let standing =
+            SignedStandingJob::read(&standing.posted.signed).map_err(ApiError::internal)?;
+        let (old, new) = (decode(maker)?, &standing.standing_job().job);
         Ok(old.module_sha256 != new.module_sha256
             || old.manifest_sha256 != new.manifest_sha256
             || old.args != new.args
@@ -170,7 +174,10 @@ impl Origin {
         let (Some(_), Some(job)) = (&self.maker, &self.latest) else {
             return Ok(false);
         };
-        let published = self.order.as_ref().and_then(|order| order.published);
+        let published = self
+            .standing
+            .as_ref()
+            .and_then(|standing| standing.published);
         let is_corrected = published.is_some_and(|run| {
             (run.job, run.taken_back, run.root) == (job.job.id, job.taken_back, version.root)
         });
@@ -187,7 +194,7 @@ fn because(version: &Source, cause: BehindCause) -> Behind {
         step: name_of(version),
         cause,
         newest: None,
-        order: None,
+        standing: None,
     }
 }
 

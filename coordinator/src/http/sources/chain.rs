@@ -4,11 +4,13 @@
 use super::super::Api;
 use super::super::error::ApiError;
 use super::super::extract::Path;
-use super::super::orders::view::view;
 use super::super::shares::Network;
+use super::super::standing_jobs::view::view;
 use super::behind::Steps;
 use super::reading::by_name;
-use crate::store::{OrderRecord, OrderStage, SourceRecord, WhichOrders, WhichSource};
+use crate::store::{
+    SourceRecord, StandingJobRecord, StandingJobStage, WhichSource, WhichStandingJobs,
+};
 use axum::Json;
 use axum::extract::State;
 use shared::api::behind::Behind;
@@ -19,9 +21,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// Newest standing jobs that are looked at for each source, in each direction.
-const ORDERS_OF_SOURCE: u32 = 100;
+const STANDING_JOBS_OF_SOURCE: u32 = 100;
 /// Maximum number of standing jobs of an answer. Each has its newest runs.
-const MAX_ORDERS: usize = 500;
+const MAX_STANDING_JOBS: usize = 500;
 
 /// The standing jobs around a source, with the sources between them.
 ///
@@ -41,9 +43,9 @@ pub(in super::super) async fn chain(
     for direction in [Direction::Origin, Direction::Use] {
         chain.follow(&api, &name, direction).await?;
     }
-    let mut orders = Vec::with_capacity(chain.orders.len());
-    for order in chain.orders.into_values() {
-        orders.push(view(&api, order).await?);
+    let mut standing_jobs = Vec::with_capacity(chain.standing_jobs.len());
+    for standing in chain.standing_jobs.into_values() {
+        standing_jobs.push(view(&api, standing).await?);
     }
     let mut sources = Vec::with_capacity(chain.sources.len());
     let mut steps = Steps::default();
@@ -54,7 +56,7 @@ pub(in super::super) async fn chain(
     }
     Ok(Json(ChainView {
         sources,
-        orders,
+        standing_jobs,
         cut: chain.cut,
     }))
 }
@@ -73,7 +75,7 @@ struct Chain {
     /// Newest versions by name.
     sources: BTreeMap<String, SourceRecord>,
     /// By their number in the store.
-    orders: BTreeMap<i64, OrderRecord>,
+    standing_jobs: BTreeMap<i64, StandingJobRecord>,
     cut: bool,
 }
 
@@ -92,30 +94,32 @@ impl Chain {
                 continue;
             }
             let which = match direction {
-                Direction::Origin => WhichOrders::Publishing(&name),
-                Direction::Use => WhichOrders::Reading(&name),
+                Direction::Origin => WhichStandingJobs::Publishing(&name),
+                Direction::Use => WhichStandingJobs::Reading(&name),
             };
-            let page = api.store.orders_page(which, None, ORDERS_OF_SOURCE);
+            let page = api
+                .store
+                .standing_jobs_page(which, None, STANDING_JOBS_OF_SOURCE);
             let page = page.await?;
             self.cut |= page.next.is_some();
-            for order in page.items {
-                if !is_shown(api, &order).await? {
+            for standing in page.items {
+                if !is_shown(api, &standing).await? {
                     continue;
                 }
-                if self.orders.len() >= MAX_ORDERS {
+                if self.standing_jobs.len() >= MAX_STANDING_JOBS {
                     self.cut = true;
                     break;
                 }
                 let next = match direction {
-                    Direction::Origin => Some(&order.order.reads),
-                    Direction::Use => order.order.publishes.as_ref(),
+                    Direction::Origin => Some(&standing.posted.reads),
+                    Direction::Use => standing.posted.publishes.as_ref(),
                 };
                 if let Some(next) = next
                     && seen.insert(next.clone())
                 {
                     waiting.push_back(next.clone());
                 }
-                self.orders.insert(order.num, order);
+                self.standing_jobs.insert(standing.num, standing);
             }
         }
         Ok(())
@@ -141,13 +145,15 @@ impl Chain {
 
 /// Whether a standing job belongs to the chain: it is on the ledger and has not ended, or the
 /// newest version of a source has its outputs.
-async fn is_shown(api: &Api, order: &OrderRecord) -> Result<bool, ApiError> {
-    match order.stage {
-        OrderStage::Uploading => return Ok(false),
-        OrderStage::Recording | OrderStage::Open | OrderStage::Closing => return Ok(true),
-        OrderStage::Ended => {}
+async fn is_shown(api: &Api, standing: &StandingJobRecord) -> Result<bool, ApiError> {
+    match standing.stage {
+        StandingJobStage::Uploading => return Ok(false),
+        StandingJobStage::Recording | StandingJobStage::Open | StandingJobStage::Closing => {
+            return Ok(true);
+        }
+        StandingJobStage::Ended => {}
     }
-    let (Some(name), Some(published)) = (&order.order.publishes, order.published) else {
+    let (Some(name), Some(published)) = (&standing.posted.publishes, standing.published) else {
         return Ok(false);
     };
     let newest = api.store.source_find(WhichSource::Newest(name)).await?;
@@ -161,7 +167,7 @@ async fn input_of(api: &Api, job: Option<JobId>) -> Result<Option<ChainInput>, A
         return Ok(None);
     };
     let run = api.store.job_get(job).await?;
-    let Some(id) = run.and_then(|run| run.order.and(run.job.source)) else {
+    let Some(id) = run.and_then(|run| run.standing.and(run.job.source)) else {
         return Ok(None);
     };
     let Some(read) = api.store.source_find(WhichSource::Id(id)).await? else {

@@ -8,7 +8,7 @@ mod asking;
 use super::super::Api;
 use super::super::auth::Caller;
 use super::super::error::ApiError;
-use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_place};
+use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_slot};
 use super::super::extract::Path;
 use super::reading::{DataReader, admit, by_name, check_not_taken_down, check_reader};
 use crate::standing_jobs::events::RunEvents;
@@ -18,8 +18,8 @@ use axum::extract::{ConnectInfo, State};
 use axum::http::request::Parts;
 use axum::response::sse::{Event, Sse};
 use futures_util::stream::{self, Stream, StreamExt as _};
-use server::places::Place;
 use server::rate::network;
+use server::slots::Slot;
 use shared::api::problem::Problem;
 use shared::api::sources::SourceEvent;
 use std::collections::VecDeque;
@@ -51,8 +51,8 @@ pub(in super::super) async fn events(
     let record = by_name(&api, &name).await?;
     let events = if let Some(key) = asking::key(&api, caller.as_ref(), &record).await? {
         // Anybody can make keys and ask with them.
-        let place = take_place(&api, network_of(&parts))?;
-        let asking = Asking::new(api, name, key, place);
+        let slot = take_slot(&api, network_of(&parts))?;
+        let asking = Asking::new(api, name, key, slot);
         stream::try_unfold(asking, Asking::next).left_stream()
     } else {
         let stream = SourceStream::begin(api, caller, &record, &parts, last_seen).await?;
@@ -65,8 +65,8 @@ fn is_of_owner(caller: Option<&Caller>, record: &VersionRecord) -> bool {
     matches!(caller, Some(Caller::Key(signer)) if signer.key == record.owner_key)
 }
 
-/// Who has the place of a stream: the caller, or the client's network if everybody may read the
-/// source. Otherwise a stranger could take all places, with many keys or with none.
+/// Who has the slot of a stream: the caller, or the client's network if everybody may read the
+/// source. Otherwise a stranger could take all slots, with many keys or with none.
 fn holder(caller: Option<&Caller>, record: &VersionRecord, parts: &Parts) -> Option<String> {
     match caller {
         Some(caller) if !record.everybody => Some(caller.name()),
@@ -90,11 +90,11 @@ struct SourceStream {
     seen: u64,
     queue: VecDeque<Event>,
     ended: bool,
-    news: watch::Receiver<()>,
+    changes: watch::Receiver<()>,
     requests: watch::Receiver<()>,
     /// Runs of standing jobs over the source.
     runs: RunEvents,
-    _place: Place<String>,
+    _slot: Slot<String>,
 }
 
 impl SourceStream {
@@ -108,13 +108,13 @@ impl SourceStream {
         admit(&api, caller.as_ref(), record).await?;
         let is_for_owner = is_of_owner(caller.as_ref(), record);
         if let Some(owner) = caller.as_ref().filter(|_| is_for_owner && record.everybody) {
-            // Everybody may read the source, but only its owner hears of wishes.
+            // Everybody may read the source, but only its owner hears of access requests.
             owner.read_once(&api)?;
         }
-        let place = take_place(&api, holder(caller.as_ref(), record, parts))?;
-        let news = api.store.source_news();
-        let requests = api.store.request_news();
-        let runs = api.order_news.follow(&record.source.name);
+        let slot = take_slot(&api, holder(caller.as_ref(), record, parts))?;
+        let changes = api.store.source_changes();
+        let requests = api.store.request_changes();
+        let runs = api.standing_events.follow(&record.source.name);
         let newest = api.store.source_last_event().await?;
         Ok(Self {
             caller,
@@ -124,11 +124,11 @@ impl SourceStream {
             seen: last_seen.map_or(newest, |seen| seen.min(newest)),
             queue: VecDeque::from([Event::default().comment("open")]),
             ended: false,
-            news,
+            changes,
             requests,
             runs,
             api,
-            _place: place,
+            _slot: slot,
         })
     }
 
@@ -137,12 +137,16 @@ impl SourceStream {
             if let Some(event) = self.queue.pop_front() {
                 return Ok(Some((event, self)));
             }
-            // Marked as seen before the store is read, so that news in between wake us again.
-            self.news.borrow_and_update();
+            // Marked as seen before the store is read, so that changes in between wake us again.
+            self.changes.borrow_and_update();
             self.read().await.map_err(|error| failure(&error))?;
             let is_quiet = self.queue.is_empty();
             if self.ended
-                || is_quiet && !self.until_news().await.map_err(|error| failure(&error))?
+                || is_quiet
+                    && !self
+                        .until_changed()
+                        .await
+                        .map_err(|error| failure(&error))?
             {
                 return Ok(None);
             }
@@ -151,9 +155,9 @@ impl SourceStream {
 
     /// Waits until there may be events, or queues that of a run. Returns `false` if the hub has
     /// stopped, or if the caller may not hear of the run.
-    async fn until_news(&mut self) -> Result<bool, ApiError> {
+    async fn until_changed(&mut self) -> Result<bool, ApiError> {
         tokio::select! {
-            goes_on = until_news(&self.api, &mut self.news) => Ok(goes_on),
+            goes_on = until_changed(&self.api, &mut self.changes) => Ok(goes_on),
             asked = self.requests.changed(), if self.is_for_owner => Ok(asked.is_ok()),
             run = self.runs.next() => {
                 self.queue.push_back(encode(&run, None)?);
@@ -204,9 +208,9 @@ impl SourceStream {
 /// Waits until there may be events. Returns `false` if the hub has stopped: a stream that stayed
 /// open would hold up the coordinator's end. The client then connects again, with the id of its
 /// last event.
-async fn until_news(api: &Api, news: &mut watch::Receiver<()>) -> bool {
+async fn until_changed(api: &Api, changes: &mut watch::Receiver<()>) -> bool {
     tokio::select! {
-        changed = news.changed() => changed.is_ok(),
+        seen = changes.changed() => seen.is_ok(),
         () = api.hub.stopped() => false,
     }
 }

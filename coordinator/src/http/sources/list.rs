@@ -47,8 +47,8 @@ pub(in super::super) async fn list(
         let detail = format!("search must have at most {MAX_SEARCH_CHARS} characters");
         return Err(ApiError::new(ProblemCode::InvalidRequest, detail));
     }
-    let after = cursor::read::<Place>(&query)?;
-    let after = after.map(|Place(name)| name);
+    let after = cursor::read::<SourceCursor>(&query)?;
+    let after = after.map(|SourceCursor(name)| name);
     let page = api
         .store
         .sources_page(&search, filter.owner, after, query.size());
@@ -60,9 +60,9 @@ pub(in super::super) async fn list(
 }
 
 /// Decoded page token: the name of a source.
-struct Place(String);
+struct SourceCursor(String);
 
-impl FromStr for Place {
+impl FromStr for SourceCursor {
     type Err = ();
 
     fn from_str(name: &str) -> Result<Self, ()> {

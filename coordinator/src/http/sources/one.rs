@@ -45,13 +45,13 @@ pub(in super::super) async fn one(
     };
     let writer = api
         .store
-        .order_writing(name, record.owner_key, None)
+        .standing_writing(name, record.owner_key, None)
         .await?;
     let writer = writer.filter(|writer| writer.end.is_none());
     let behind = Steps::default().behind(&api, &record).await?;
     Ok(Json(SourceView {
         behind: Some(behind),
-        written_by: writer.map(|writer| writer.order.id),
+        written_by: writer.map(|writer| writer.posted.id),
         copies: copies.into_iter().map(copy_view).collect(),
         made_with: made_with.map(|job| job.job.signed),
         signed_by: signed_by.map(|source| SignedVersion { source }).collect(),

@@ -29,9 +29,9 @@ pub(in super::super) async fn take_down(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
     Path(name): Path<String>,
-    Json(wish): Json<TakeDownSource>,
+    Json(request): Json<TakeDownSource>,
 ) -> Result<axum::Json<SourcePublished>, ApiError> {
-    check_reason(&wish.reason, MAX_ABOUT_BYTES)?;
+    check_reason(&request.reason, MAX_ABOUT_BYTES)?;
     let newest = by_name(&api, &name).await?;
     if newest.source.takes_down() {
         return Ok(axum::Json(complete(newest.id)));
@@ -42,7 +42,7 @@ pub(in super::super) async fn take_down(
         owner_key: api.leader.submitter_key(),
         copy_of: None,
         made_by: None,
-        about: wish.reason,
+        about: request.reason,
         chunk_count: 0,
         bytes: 0,
         root: empty_root(),

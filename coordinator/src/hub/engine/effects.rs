@@ -36,14 +36,17 @@ impl Engine {
                     return; // the job has ended since
                 };
                 let job = running.context.clone();
-                let lent = Seat::from(seat);
+                let assigned = Seat::from(seat);
                 let Some(entry) = self.nodes.get_mut(&node) else {
                     return; // the node has left since
                 };
                 if entry.unsent.is_empty() {
                     self.to_send.push(node);
                 }
-                entry.unsent.push(AssignedSeat { job, seat: lent });
+                entry.unsent.push(AssignedSeat {
+                    job,
+                    seat: assigned,
+                });
             }
             Effect::Cancel { node, nonce } => self.tell(node, Outgoing::Cancel(nonce)),
             Effect::NeedOutput {
@@ -71,7 +74,7 @@ impl Engine {
             }
             Effect::Idle { node, reason } => self.tell(node, Outgoing::Idle(reason)),
             Effect::Record { key, what } => self.record(key, &what),
-            Effect::Standing { key, standing } => self.on_standing(key, *standing),
+            Effect::Reputation { key, reputation } => self.on_reputation(key, *reputation),
             Effect::Referee {
                 job,
                 task,

@@ -217,8 +217,8 @@ impl Engine {
         let now = self.hub.time.now();
         let since = *running.waits_since.get_or_insert(now);
         let cases = self.scheduler.open_cases(id) + self.contradictions.of_job(id);
-        let patience = REFEREE_MS.max(since.since(running.started_at_ms));
-        if cases == 0 || now.since(since) > patience {
+        let timeout_ms = REFEREE_MS.max(since.since(running.started_at_ms));
+        if cases == 0 || now.since(since) > timeout_ms {
             if cases > 0 {
                 tracing::warn!(job.id = %id, cases, "a job ends before the referee has answered all that it was asked about it");
             }

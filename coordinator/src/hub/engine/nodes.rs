@@ -5,7 +5,7 @@ use super::{Engine, NewNode, Node, Outgoing};
 use crate::hub::job_context::Seat;
 use crate::hub::verify::Verified;
 use crate::hub::{AdminDecision, node_kinds};
-use crate::scheduler::{DoubleVote, Event, NodeFact, NodeId, NodeInfo, Standing, bug};
+use crate::scheduler::{DoubleVote, Event, NodeFact, NodeId, NodeInfo, Reputation, bug};
 use crate::store::{NodeDelta, TaskLogRecord};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{NodeKey, Signature, UnixMs};
@@ -32,7 +32,7 @@ impl Engine {
             node,
             joined,
             network,
-            standing,
+            reputation,
             pools,
             outgoing,
         } = new;
@@ -67,11 +67,11 @@ impl Engine {
             engines,
             machine,
             pools,
-            standing,
+            reputation,
         }));
         // The ban may be so new that the store did not have it when the node joined.
-        let standing = self.scheduler.standing(&key);
-        if standing.is_some_and(|standing| standing.is_banned(self.hub.clock.now())) {
+        let reputation = self.scheduler.reputation(&key);
+        if reputation.is_some_and(|reputation| reputation.is_banned(self.hub.clock.now())) {
             self.dismiss(node, RefuseReason::Banned);
         }
     }
@@ -170,9 +170,9 @@ impl Engine {
             let Some(entry) = self.nodes.get_mut(&node) else {
                 continue;
             };
-            let lendings = std::mem::take(&mut entry.unsent);
-            if !lendings.is_empty() {
-                self.tell(node, Outgoing::Assign(lendings));
+            let seats = std::mem::take(&mut entry.unsent);
+            if !seats.is_empty() {
+                self.tell(node, Outgoing::Assign(seats));
             }
         }
     }
@@ -189,10 +189,12 @@ impl Engine {
         if running.accused.len() >= MAX_ACCUSED || !running.accused.insert(seat.nonce) {
             return;
         }
-        let lent = Seat::from(seat);
+        let assigned = Seat::from(seat);
         let chain = self.hub.config.chain;
         let statement = |(outcome, signature): (Outcome, Signature)| {
-            let vote = running.context.vote(lent, input_sha256, outcome, node_key);
+            let vote = running
+                .context
+                .vote(assigned, input_sha256, outcome, node_key);
             let mut bytes = vote.encode(chain);
             bytes.extend_from_slice(&signature.0);
             bytes
@@ -205,23 +207,23 @@ impl Engine {
         self.batch.evidence(evidence.encode(chain));
     }
 
-    /// Queues a changed standing. A connected node that is banned by it has signed two votes,
+    /// Queues a changed reputation. A connected node that is banned by it has signed two votes,
     /// unless the next effect reports a refuted vote and replaces the reason.
-    pub(super) fn on_standing(&mut self, key: NodeKey, standing: Standing) {
-        if standing.is_banned(self.hub.clock.now()) && self.by_key.contains_key(&key) {
-            let until = standing.banned_until();
+    pub(super) fn on_reputation(&mut self, key: NodeKey, reputation: Reputation) {
+        if reputation.is_banned(self.hub.clock.now()) && self.by_key.contains_key(&key) {
+            let until = reputation.banned_until();
             let reason = TWO_VOTES;
             self.bans.insert(key, NewBan { until, reason });
         }
-        self.batch.standing(key, standing);
+        self.batch.reputation(key, reputation);
     }
 
     /// Puts new bans on the ledger, after their evidence, and disconnects the nodes.
     pub(super) fn apply_bans(&mut self) {
         for (node_key, NewBan { until, reason }) in std::mem::take(&mut self.bans) {
             tracing::warn!(node.id = %node_key, reason, "a node is banned");
-            if self.scheduler.standing(&node_key).is_none() {
-                // The scheduler no longer knows the node: only the store has its standing.
+            if self.scheduler.reputation(&node_key).is_none() {
+                // The scheduler no longer knows the node: only the store has its reputation.
                 self.batch.ban_forgotten_node(node_key, until);
             }
             self.ban_on_ledger(node_key, Some(until), reason.to_owned());
@@ -248,32 +250,32 @@ impl Engine {
         }
     }
 
-    /// Applies an admin's decision to a node. `stored` is its standing in the store, for a node
+    /// Applies an admin's decision to a node. `stored` is its reputation in the store, for a node
     /// that the scheduler does not know. `answer` is notified once the decision is committed.
     pub(super) fn on_admin_word(
         &mut self,
         key: NodeKey,
-        stored: Standing,
+        stored: Reputation,
         word: AdminDecision,
         answer: oneshot::Sender<()>,
     ) {
-        let known = self.scheduler.standing(&key).cloned();
-        let mut standing = known.unwrap_or(stored);
+        let known = self.scheduler.reputation(&key).cloned();
+        let mut reputation = known.unwrap_or(stored);
         match word {
-            AdminDecision::Trust(trusted) => standing.set_trusted(trusted),
+            AdminDecision::Trust(trusted) => reputation.set_trusted(trusted),
             AdminDecision::Ban { until, reason } => {
-                standing.ban_until(until);
+                reputation.ban_until(until);
                 self.ban_on_ledger(key, Some(until), reason);
             }
             AdminDecision::Unban { reason } => {
-                standing.ban_until(UnixMs(0));
+                reputation.ban_until(UnixMs(0));
                 self.ban_on_ledger(key, None, reason);
             }
         }
-        self.batch.standing(key, standing.clone());
+        self.batch.reputation(key, reputation.clone());
         self.batch.notify_when_committed(answer);
-        let is_banned = standing.is_banned(self.hub.clock.now());
-        self.event(Event::Stand { key, standing });
+        let is_banned = reputation.is_banned(self.hub.clock.now());
+        self.event(Event::Stand { key, reputation });
         if is_banned {
             self.disconnect_banned(key);
         }

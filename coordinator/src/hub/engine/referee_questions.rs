@@ -123,8 +123,8 @@ impl Engine {
         else {
             return;
         };
-        let lent = Seat::from(seat);
-        let vote = context.vote(lent, input_sha256, lie.outcome, key);
+        let assigned = Seat::from(seat);
+        let vote = context.vote(assigned, input_sha256, lie.outcome, key);
         let mut first = vote.encode(chain);
         first.extend_from_slice(&lie.signature.0);
         let ruling = referee_run::ruling(
@@ -213,9 +213,9 @@ impl Engine {
             return;
         }
         if self.hub.config.scheduler.defences.reputation {
-            let is_forgotten = |key: &&NodeKey| self.scheduler.standing(key).is_none();
+            let is_forgotten = |key: &&NodeKey| self.scheduler.reputation(key).is_none();
             for key in keys.iter().filter(is_forgotten) {
-                // Only the store has its standing.
+                // Only the store has its reputation.
                 self.batch.wrong_vote(*key, self.hub.clock.now());
             }
         }

@@ -2,7 +2,7 @@
 
 use super::referee_questions::MAX_WAITING as MAX_CONTRADICTIONS;
 use super::{Engine, Node, ToEngine};
-use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, standing_record};
+use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
 use crate::scheduler::{Event, NodeId, Scheduler};
 use crate::store::{Dropped, NodeRow, Store, Stored};
 use shared::api::jobs::{TaskCounts, TaskView, WaitingReason};
@@ -135,8 +135,8 @@ impl Hub {
     /// Applies an admin's decision to a recorded node. Returns once it is committed.
     pub async fn judge(&self, node: &NodeRow, word: AdminDecision) -> Result<(), HubStopped> {
         let key = node.node_key;
-        // A damaged standing is replaced by a new one with the admin's decision.
-        let stored = standing_record::read(node).unwrap_or_default();
+        // A damaged reputation is replaced by a new one with the admin's decision.
+        let stored = reputation_record::read(node).unwrap_or_default();
         let (answer, answered) = oneshot::channel();
         self.tell(move |engine| engine.on_admin_word(key, stored, word, answer))
             .await?;
@@ -307,7 +307,7 @@ fn nodes_live(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::{Network, NodeInfo, SchedulerConfig, Standing};
+    use crate::scheduler::{Network, NodeInfo, Reputation, SchedulerConfig};
     use rustix::time::{ClockId, clock_gettime};
     use shared::ids::UnixMs;
     use tokio::sync::mpsc;
@@ -352,7 +352,7 @@ mod tests {
                     engines: 1,
                     machine: 0,
                     pools: Vec::new(),
-                    standing: Standing::default(),
+                    reputation: Reputation::default(),
                 });
                 connected.scheduler.on_event(UnixMs(1), joined);
             }

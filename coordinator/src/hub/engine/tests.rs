@@ -4,13 +4,13 @@ mod world;
 
 use crate::hub::fixture::{context, decide_as, sharing, store_queue, submit};
 use crate::hub::load::LoadedJob;
-use crate::hub::standing_record;
+use crate::hub::reputation_record;
 use crate::store::ContradictionRecord;
 use crate::store::fixture::TestStore;
 use shared::api::jobs::{Computed, ReuseView};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, NodeKey};
-use shared::job::{NotReused, Reuse};
+use shared::job::{NotReused, ReuseMode};
 use shared::ledger::fixture::{BEGAN, id_of};
 use shared::vote::cert::Cert;
 use std::sync::Arc;
@@ -20,10 +20,10 @@ use world::{LIES, World, truth};
 async fn a_job_whose_results_are_all_there_ends_without_a_run() {
     let mut world = World::new().await;
     world.join(1..=3).await;
-    let first = world.submit(&sharing(1, 0, 20, Reuse::Full), "").await;
+    let first = world.submit(&sharing(1, 0, 20, ReuseMode::Full), "").await;
     assert_eq!(world.ended(first).await.accepted, 20);
     assert_eq!(world.runs(first).len(), 20);
-    let second = world.submit(&sharing(2, 0, 20, Reuse::Full), "").await;
+    let second = world.submit(&sharing(2, 0, 20, ReuseMode::Full), "").await;
     let record = world.ended(second).await;
     let reuse = ReuseView {
         taken: 20,
@@ -38,9 +38,9 @@ async fn a_job_whose_results_are_all_there_ends_without_a_run() {
 async fn after_an_edit_volunteers_run_new_tasks_and_one_audit() {
     let mut world = World::new().await;
     world.join(1..=3).await;
-    let first = world.submit(&sharing(1, 0, 20, Reuse::Full), "").await;
+    let first = world.submit(&sharing(1, 0, 20, ReuseMode::Full), "").await;
     world.ended(first).await;
-    let edited = world.submit(&sharing(2, 3, 20, Reuse::Full), "").await;
+    let edited = world.submit(&sharing(2, 3, 20, ReuseMode::Full), "").await;
     let record = world.ended(edited).await;
     let computed = |because, tasks| Computed { because, tasks };
     let reuse = ReuseView {
@@ -60,12 +60,14 @@ async fn after_an_edit_volunteers_run_new_tasks_and_one_audit() {
 async fn an_audit_finds_an_accepted_lie_and_every_job_that_took_it_runs_the_task_again() {
     let mut world = World::new().await;
     world.join(1..=3).await;
-    let lying = world.submit(&sharing(1, 0, 20, Reuse::Full), LIES).await;
+    let lying = world
+        .submit(&sharing(1, 0, 20, ReuseMode::Full), LIES)
+        .await;
     world.ended(lying).await;
     let lies = world.decisions(lying).await;
     let mut takers = Vec::new();
     for number in 2..=4 {
-        let job = sharing(number, 0, 20, Reuse::Full);
+        let job = sharing(number, 0, 20, ReuseMode::Full);
         let taker = world.submit(&job, "").await;
         world.ended(taker).await;
         assert!(world.runs(taker).is_empty());
@@ -73,7 +75,7 @@ async fn an_audit_finds_an_accepted_lie_and_every_job_that_took_it_runs_the_task
     }
 
     world.join(4..=9).await;
-    let edited = world.submit(&sharing(5, 0, 25, Reuse::Full), "").await;
+    let edited = world.submit(&sharing(5, 0, 25, ReuseMode::Full), "").await;
     world.ended(edited).await;
     let runs = world.runs(edited);
     assert_eq!(runs.len(), 6);
@@ -94,7 +96,7 @@ async fn an_audit_finds_an_accepted_lie_and_every_job_that_took_it_runs_the_task
 #[tokio::test]
 async fn certificates_that_were_not_compared_before_a_crash_are_compared_at_the_next_start() {
     let store = TestStore::new().await;
-    let [lying, other] = [1, 2].map(|number| sharing(number, 0, 1, Reuse::Fresh));
+    let [lying, other] = [1, 2].map(|number| sharing(number, 0, 1, ReuseMode::Fresh));
     for (job, output) in [(&lying, b"a lie".to_vec()), (&other, truth(0))] {
         submit(&store, job, "").await;
         store_queue(&store.store, &store.lease).await.unwrap();
@@ -123,7 +125,7 @@ async fn certificates_that_were_not_compared_before_a_crash_are_compared_at_the_
 #[tokio::test]
 async fn an_outdated_state_of_a_job_is_not_taken_up() {
     let mut world = World::new().await;
-    let job = sharing(1, 0, 20, Reuse::Full);
+    let job = sharing(1, 0, 20, ReuseMode::Full);
     let id = world.submit(&job, "").await;
     world.begun(id).await;
     let outdated = LoadedJob {
@@ -148,5 +150,5 @@ async fn an_outdated_state_of_a_job_is_not_taken_up() {
 
 async fn wrong_votes(world: &World, key: NodeKey) -> u32 {
     let node = world.store.store.node_get(key).await.unwrap().unwrap();
-    standing_record::read(&node).unwrap().votes().1
+    reputation_record::read(&node).unwrap().votes().1
 }

@@ -5,7 +5,7 @@ use crate::hub::fixture::{context, decide, sharing, store_queue, submit};
 use crate::store::fixture::TestStore;
 use shared::api::events::JobEvent;
 use shared::api::jobs::Computed;
-use shared::job::{Job, Reuse};
+use shared::job::{Job, ReuseMode};
 use shared::ledger::fixture::BEGAN;
 
 /// Looks results up for a job, as if it was loaded from the store.
@@ -73,8 +73,8 @@ fn a_result_is_taken_if_it_is_kept_for_another_day() {
 
 #[tokio::test]
 async fn ten_thousand_results_take_one_entry_and_one_event() {
-    let world = with_results(&sharing(1, 0, 10_000, Reuse::Fresh)).await;
-    let job = sharing(2, 0, 10_000, Reuse::Full);
+    let world = with_results(&sharing(1, 0, 10_000, ReuseMode::Fresh)).await;
+    let job = sharing(2, 0, 10_000, ReuseMode::Full);
     let id = begin(&world, &job).await;
     let before = world.store.job_last_seq(id).await.unwrap();
     look_up(&world, &job, true).await;
@@ -92,9 +92,9 @@ async fn ten_thousand_results_take_one_entry_and_one_event() {
 
 #[tokio::test]
 async fn after_an_edit_only_new_tasks_and_audits_are_left_also_after_a_crash() {
-    let world = with_results(&sharing(1, 0, 300, Reuse::Full)).await;
+    let world = with_results(&sharing(1, 0, 300, ReuseMode::Full)).await;
     // Ten inputs are gone and ten are new, so all others have another number.
-    let job = sharing(2, 10, 300, Reuse::Full);
+    let job = sharing(2, 10, 300, ReuseMode::Full);
     let id = begin(&world, &job).await;
     look_up(&world, &job, true).await;
     let expected = ReuseView {
@@ -119,8 +119,8 @@ async fn after_an_edit_only_new_tasks_and_audits_are_left_also_after_a_crash() {
 
 #[tokio::test]
 async fn a_job_that_computes_something_else_says_what_differs() {
-    let world = with_results(&sharing(1, 0, 5, Reuse::Full)).await;
-    let other = sharing(2, 0, 5, Reuse::Full);
+    let world = with_results(&sharing(1, 0, 5, ReuseMode::Full)).await;
+    let other = sharing(2, 0, 5, ReuseMode::Full);
     let stricter = Job {
         trust: 5,
         ..other.clone()

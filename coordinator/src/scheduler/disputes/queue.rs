@@ -6,7 +6,7 @@ use crate::scheduler::effect::Effect;
 use crate::scheduler::event::CaseId;
 use crate::scheduler::jobs::Task;
 use crate::scheduler::key_prefix::key_prefix;
-use crate::scheduler::reputation::Reputation;
+use crate::scheduler::reputation::Reputations;
 use crate::scheduler::votes::SeatedVote;
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::vote::outcome::Outcome;
@@ -100,10 +100,10 @@ impl Certificate {
     }
 
     /// Whether all nodes that agreed with it are resting or banned.
-    fn is_doubtful(&self, now: UnixMs, reputation: &Reputation) -> bool {
+    fn is_doubtful(&self, now: UnixMs, reputations: &Reputations) -> bool {
         let votes = self.votes.iter();
-        let mut agreeing = votes.filter(|vote| vote.ballot.outcome == self.outcome);
-        agreeing.all(|vote| reputation.is_resting(&vote.ballot.holder.key, now))
+        let mut agreeing = votes.filter(|vote| vote.counted.outcome == self.outcome);
+        agreeing.all(|vote| reputations.is_resting(&vote.counted.holder.key, now))
     }
 }
 
@@ -143,24 +143,24 @@ impl Disputes {
         &mut self,
         now: UnixMs,
         certificate: Certificate,
-        reputation: &mut Reputation,
+        reputations: &mut Reputations,
     ) -> Option<Effect> {
         let votes = certificate.votes.iter();
-        let differ = votes.filter(|vote| vote.ballot.outcome != certificate.outcome);
-        let differ: Vec<NodeKey> = differ.map(|vote| vote.ballot.holder.key).collect();
-        let is_news = differ
+        let differ = votes.filter(|vote| vote.counted.outcome != certificate.outcome);
+        let differ: Vec<NodeKey> = differ.map(|vote| vote.counted.holder.key).collect();
+        let is_new = differ
             .iter()
-            .any(|key| !self.accused.contains(key) && !reputation.is_banned(key, now));
-        let mut question = if is_news {
-            self.queue_review(certificate, Turn::InOrder, reputation)
-        } else if certificate.is_doubtful(now, reputation) {
-            self.queue_review(certificate, Turn::First, reputation)
+            .any(|key| !self.accused.contains(key) && !reputations.is_banned(key, now));
+        let mut question = if is_new {
+            self.queue_review(certificate, Turn::InOrder, reputations)
+        } else if certificate.is_doubtful(now, reputations) {
+            self.queue_review(certificate, Turn::First, reputations)
         } else {
             self.keep(certificate);
             None
         };
         for key in differ {
-            let next = self.review_doubtful_wins(now, &key, reputation);
+            let next = self.review_doubtful_wins(now, &key, reputations);
             question = question.or(next);
         }
         question
@@ -172,15 +172,15 @@ impl Disputes {
         &mut self,
         now: UnixMs,
         key: &NodeKey,
-        reputation: &mut Reputation,
+        reputations: &mut Reputations,
     ) -> Option<Effect> {
         let mut question = None;
         for at in self.won_by(key) {
             if let Some(recent) = self.recent.get_mut(at)
                 && let Some(certificate) =
-                    recent.take_if(|certificate| certificate.is_doubtful(now, reputation))
+                    recent.take_if(|certificate| certificate.is_doubtful(now, reputations))
             {
-                let next = self.queue_review(certificate, Turn::First, reputation);
+                let next = self.queue_review(certificate, Turn::First, reputations);
                 question = question.or(next);
             }
         }
@@ -191,12 +191,12 @@ impl Disputes {
     pub(super) fn review_wins(
         &mut self,
         liar: &NodeKey,
-        reputation: &mut Reputation,
+        reputations: &mut Reputations,
     ) -> Option<Effect> {
         let mut question = None;
         for at in self.won_by(liar) {
             if let Some(certificate) = self.recent.get_mut(at).and_then(Option::take) {
-                let next = self.queue_review(certificate, Turn::InOrder, reputation);
+                let next = self.queue_review(certificate, Turn::InOrder, reputations);
                 question = question.or(next);
             }
         }
@@ -208,7 +208,7 @@ impl Disputes {
         &mut self,
         certificate: Certificate,
         turn: Turn,
-        reputation: &mut Reputation,
+        reputations: &mut Reputations,
     ) -> Option<Effect> {
         let Certificate {
             job,
@@ -225,9 +225,9 @@ impl Disputes {
             return None;
         }
         for vote in &votes {
-            let key = vote.ballot.holder.key;
-            reputation.count_unsettled(&key, true);
-            if vote.ballot.outcome != outcome {
+            let key = vote.counted.holder.key;
+            reputations.count_unsettled(&key, true);
+            if vote.counted.outcome != outcome {
                 self.accused.insert(key);
             }
         }
@@ -290,7 +290,7 @@ impl Disputes {
     pub(super) fn backed(&mut self, place: (JobId, u32), task: &Task) -> Option<Refuted> {
         let refuted = self.refuted.remove(&place)?;
         let truth = refuted.answer.truth.outcome;
-        let is_backed = task.ballots().any(|vote| vote.outcome == truth);
+        let is_backed = task.counted_votes().any(|vote| vote.outcome == truth);
         is_backed.then_some(refuted)
     }
 
@@ -300,18 +300,18 @@ impl Disputes {
     }
 
     /// Releases the voters of a case that is answered or dropped.
-    pub(super) fn release_voters(&mut self, case: &Case, reputation: &mut Reputation) {
+    pub(super) fn release_voters(&mut self, case: &Case, reputations: &mut Reputations) {
         if let Matter::Certificate { votes, .. } = &case.matter {
             for vote in votes {
-                let key = &vote.ballot.holder.key;
+                let key = &vote.counted.holder.key;
                 self.accused.remove(key);
-                reputation.count_unsettled(key, false);
+                reputations.count_unsettled(key, false);
             }
         }
     }
 
     /// Drops everything about a job that has ended.
-    pub(crate) fn drop_job(&mut self, job: JobId, reputation: &mut Reputation) -> Option<Effect> {
+    pub(crate) fn drop_job(&mut self, job: JobId, reputations: &mut Reputations) -> Option<Effect> {
         self.void.retain(|(of, _), _| *of != job);
         self.refuted.retain(|(of, _), _| *of != job);
         self.urgent.retain(|case| case.job != job);
@@ -324,7 +324,7 @@ impl Disputes {
         self.reviews = left;
         dropped.extend(self.current.take_if(|case| case.job == job));
         for case in &dropped {
-            self.release_voters(case, reputation);
+            self.release_voters(case, reputations);
         }
         self.start_next()
     }
@@ -332,8 +332,8 @@ impl Disputes {
     fn keep(&mut self, certificate: Certificate) {
         let number = self.first_recent + self.recent.len() as u64;
         let votes = certificate.votes.iter();
-        let agreeing = votes.filter(|vote| vote.ballot.outcome == certificate.outcome);
-        let agreeing = agreeing.map(|vote| (number, key_prefix(&vote.ballot.holder.key.0)));
+        let agreeing = votes.filter(|vote| vote.counted.outcome == certificate.outcome);
+        let agreeing = agreeing.map(|vote| (number, key_prefix(&vote.counted.holder.key.0)));
         self.voters.extend(agreeing);
         self.recent.push_back(Some(certificate));
         if self.recent.len() > RECENT {

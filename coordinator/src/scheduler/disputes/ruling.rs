@@ -46,11 +46,13 @@ impl Ruling {
         let truth = answer.truth.outcome;
         let of = |is_meant: &dyn Fn(Outcome) -> bool| -> Vec<SeatedVote> {
             let votes = votes.iter().copied();
-            votes.filter(|vote| is_meant(vote.ballot.outcome)).collect()
+            votes
+                .filter(|vote| is_meant(vote.counted.outcome))
+                .collect()
         };
         let keys = |votes: Vec<SeatedVote>| -> Vec<NodeKey> {
             let votes = votes.iter();
-            votes.map(|vote| vote.ballot.holder.key).collect()
+            votes.map(|vote| vote.counted.holder.key).collect()
         };
         let right = of(&|voted| voted == truth);
         let mut ruling = Self {

@@ -69,7 +69,10 @@ impl TieBreaker {
             None => Self::Anyone,
             Some((at, node)) if node.free() > 0 => Self::Free(at),
             Some((_, node)) => {
-                let longest = task.ballots().filter_map(|ballot| ballot.ran_ms).max();
+                let longest = task
+                    .counted_votes()
+                    .filter_map(|counted| counted.ran_ms)
+                    .max();
                 let wait = longest.unwrap_or(0).saturating_mul(RUNS).max(LEAST_MS);
                 Self::Busy(TieBreak {
                     node: node.id,

@@ -3,7 +3,7 @@
 use super::census::Census;
 use super::plan::{JobPlan, TaskSet};
 use super::pool::{Pool, PoolPlace, Wants};
-use super::task::{Phase, Place, Task};
+use super::task::{Phase, Task, TaskQueue};
 use crate::scheduler::bugs::bug;
 use crate::scheduler::disputes::Answer;
 use crate::scheduler::draw::Draw;
@@ -40,9 +40,9 @@ pub(crate) struct Job {
     pub(crate) wall_ms: u32,
     unopened: TaskSet,
     open: FxHashMap<u32, Task>,
-    /// Open tasks with seats to lend.
+    /// Open tasks with seats to assign.
     pool: Pool,
-    /// Open tasks with seats to lend that no connected node may take.
+    /// Open tasks with seats to assign that no connected node may take.
     stuck: BTreeSet<u32>,
     /// Tasks whose shadow seat waits for a node.
     pub(crate) shadows: VecDeque<u32>,
@@ -59,17 +59,17 @@ pub(crate) struct Job {
     failed: u32,
     voted: u32,
     running: u32,
-    /// Number of seats that are lent.
-    lent: usize,
+    /// Number of seats that are assigned.
+    assigned: usize,
 }
 
 /// Result of the search for a task that a node can take now.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum SearchResult {
     Task(u32),
-    /// There are seats to lend, but none for this node.
+    /// There are seats to assign, but none for this node.
     NotForThisNode,
-    /// There is no seat to lend.
+    /// There is no seat to assign.
     NoWork,
 }
 
@@ -122,7 +122,7 @@ impl Job {
             failed: plan.failed,
             voted: 0,
             running: 0,
-            lent: 0,
+            assigned: 0,
         }
     }
 
@@ -141,7 +141,7 @@ impl Job {
         open
     }
 
-    /// Whether a node may find work here: a seat to lend or a task to open.
+    /// Whether a node may find work here: a seat to assign or a task to open.
     pub(crate) fn has_work(&self) -> bool {
         !self.pool.is_empty()
             || !self.shadows.is_empty()
@@ -156,8 +156,8 @@ impl Job {
     }
 
     /// Whether a node is running one of its tasks.
-    pub(crate) const fn is_lent_out(&self) -> bool {
-        self.lent > 0
+    pub(crate) const fn is_fully_assigned(&self) -> bool {
+        self.assigned > 0
     }
 
     /// Whether a node runs this task or has voted on it. That holds for decided tasks too.
@@ -279,24 +279,25 @@ impl Job {
             _ => {}
         }
         task.counted_running = is_running;
-        let lent = task.lent();
-        self.lent = self.lent + lent - std::mem::replace(&mut task.counted_lent, lent);
+        let assigned = task.assigned();
+        self.assigned =
+            self.assigned + assigned - std::mem::replace(&mut task.counted_assigned, assigned);
         let place = task.place;
         let wants = task.looks_for_nodes().then(|| task.wants());
         match (place, wants) {
-            (Place::Pool(at), Some(wants)) if at.wants == wants => return,
-            (Place::Nowhere, None) => return,
+            (TaskQueue::Pool(at), Some(wants)) if at.wants == wants => return,
+            (TaskQueue::Nowhere, None) => return,
             _ => {}
         }
-        task.place = wants.map_or(Place::Nowhere, |wants| {
-            Place::Pool(self.pool.file(number, wants))
+        task.place = wants.map_or(TaskQueue::Nowhere, |wants| {
+            TaskQueue::Pool(self.pool.file(number, wants))
         });
         match place {
-            Place::Pool(at) => self.leave_pool(at),
-            Place::Stuck => {
+            TaskQueue::Pool(at) => self.leave_pool(at),
+            TaskQueue::Stuck => {
                 self.stuck.remove(&number);
             }
-            Place::Nowhere => {}
+            TaskQueue::Nowhere => {}
         }
     }
 
@@ -304,16 +305,16 @@ impl Job {
         if let Some(moved) = self.pool.take(place)
             && let Some(task) = self.open.get_mut(&moved)
         {
-            task.place = Place::Pool(place);
+            task.place = TaskQueue::Pool(place);
         }
     }
 
     /// Takes a task out of the pool because no connected node may take its seats.
     pub(crate) fn set_stuck(&mut self, number: u32) {
         if let Some(task) = self.open.get_mut(&number)
-            && let Place::Pool(at) = task.place
+            && let TaskQueue::Pool(at) = task.place
         {
-            task.place = Place::Stuck;
+            task.place = TaskQueue::Stuck;
             self.stuck.insert(number);
             self.leave_pool(at);
         }

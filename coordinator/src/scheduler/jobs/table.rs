@@ -100,7 +100,7 @@ impl Jobs {
         jobs.take(places.min(most))
     }
 
-    /// Adds a job to the turns if it has something to lend.
+    /// Adds a job to the turns if it has something to assign.
     pub(crate) fn enlist(&mut self, at: usize) {
         if let Some(job) = self.slab.get_mut(at)
             && !job.enlisted
@@ -111,7 +111,7 @@ impl Jobs {
         }
     }
 
-    /// Whether no job has anything to lend.
+    /// Whether no job has anything to assign.
     pub(crate) fn are_idle(&self) -> bool {
         self.turns.is_empty()
     }

@@ -6,7 +6,7 @@ use crate::scheduler::disputes::{Answer, TieBreak};
 use crate::scheduler::event::SeatRef;
 use crate::scheduler::seats::Former;
 use crate::scheduler::shadows::Shadow;
-use crate::scheduler::votes::{Ballot, Holder};
+use crate::scheduler::votes::{CountedVote, Holder};
 use shared::ids::{Digest, NodeKey, SeatNonce, UnixMs};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
@@ -42,17 +42,17 @@ pub(crate) struct Task {
     /// The node that its next seat waits for.
     pub(crate) tie_break: Option<TieBreak>,
     /// Kept up to date by [`super::job::Job::refile`].
-    pub(crate) place: Place,
+    pub(crate) place: TaskQueue,
     /// Whether the job counts it as running.
     pub(crate) counted_running: bool,
-    /// How many of its seats the job counts as lent.
-    pub(crate) counted_lent: usize,
+    /// How many of its seats the job counts as assigned.
+    pub(crate) counted_assigned: usize,
 }
 
-/// Where a task with seats to lend waits for nodes.
+/// Where a task with seats to assign waits for nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Place {
-    /// It has no seat to lend.
+pub(crate) enum TaskQueue {
+    /// It has no seat to assign.
     Nowhere,
     /// At this position in the job's pool.
     Pool(PoolPlace),
@@ -69,12 +69,12 @@ pub(crate) struct Seat {
 
 #[derive(Debug)]
 pub(crate) enum SeatState {
-    /// Neither held nor to be lent.
+    /// Neither held nor to be assigned.
     Empty,
-    /// To be lent.
+    /// To be assigned.
     Wanted,
-    Lent(Holder),
-    Voted(Box<Ballot>),
+    Assigned(Holder),
+    Voted(Box<CountedVote>),
 }
 
 #[derive(Debug)]
@@ -122,18 +122,19 @@ impl Task {
             answer: None,
             cancelled: Vec::new(),
             tie_break: None,
-            place: Place::Nowhere,
+            place: TaskQueue::Nowhere,
             counted_running: false,
-            counted_lent: 0,
+            counted_assigned: 0,
         };
         task.want(majority(chosen));
         task
     }
 
-    /// Opens or closes seats so that `more` votes are on their way. Seats that are already lent
-    /// stay lent. Returns the number of new seats.
+    /// Opens or closes seats so that `more` votes are on their way. Seats that are already assigned
+    /// stay assigned. Returns the number of new seats.
     pub(crate) fn want(&mut self, more: u8) -> u8 {
-        let underway = |state: &SeatState| matches!(state, SeatState::Wanted | SeatState::Lent(_));
+        let underway =
+            |state: &SeatState| matches!(state, SeatState::Wanted | SeatState::Assigned(_));
         let mut underway: usize = self
             .seats
             .iter()
@@ -164,7 +165,7 @@ impl Task {
         opened
     }
 
-    /// Index of the first seat that is to be lent.
+    /// Index of the first seat that is to be assigned.
     pub(crate) fn wanted(&self) -> Option<usize> {
         if !matches!(self.phase, Phase::Voting) {
             return None;
@@ -175,7 +176,7 @@ impl Task {
 
     /// Whether its votes differ.
     pub(crate) fn is_contested(&self) -> bool {
-        let mut outcomes = self.ballots().map(|ballot| ballot.outcome);
+        let mut outcomes = self.counted_votes().map(|counted| counted.outcome);
         let first = outcomes.next();
         outcomes.any(|outcome| Some(outcome) != first)
     }
@@ -190,8 +191,8 @@ impl Task {
         }
     }
 
-    /// Number of seats that are to be lent.
-    pub(crate) fn to_lend(&self) -> usize {
+    /// Number of seats that are to be assigned.
+    pub(crate) fn to_assign(&self) -> usize {
         let is_wanted = |seat: &&Seat| matches!(seat.state, SeatState::Wanted);
         self.seats.iter().filter(is_wanted).count()
     }
@@ -213,16 +214,16 @@ impl Task {
             && self.seats.len() < usize::from(self.chosen)
     }
 
-    /// Opens an extra seat. The caller must lend it at once.
+    /// Opens an extra seat. The caller must assign it at once.
     pub(crate) fn open_early(&mut self) {
         let (attempt, state) = (self.attempt, SeatState::Wanted);
         self.seats.push(Seat { attempt, state });
     }
 
-    /// Number of its seats that are lent, including the shadow seat.
-    pub(crate) fn lent(&self) -> usize {
-        let is_lent = |state: &&SeatState| matches!(state, SeatState::Lent(_));
-        self.states().filter(is_lent).count()
+    /// Number of its seats that are assigned, including the shadow seat.
+    pub(crate) fn assigned(&self) -> usize {
+        let is_assigned = |state: &&SeatState| matches!(state, SeatState::Assigned(_));
+        self.states().filter(is_assigned).count()
     }
 
     /// All its seats, including the shadow seat.
@@ -240,16 +241,16 @@ impl Task {
     }
 
     /// The vote of its shadow seat.
-    pub(crate) fn shadow_ballot(&self) -> Option<&Ballot> {
+    pub(crate) fn shadow_vote(&self) -> Option<&CountedVote> {
         match &self.shadow.as_ref()?.state {
-            SeatState::Voted(ballot) => Some(ballot),
+            SeatState::Voted(counted) => Some(counted),
             _ => None,
         }
     }
 
-    pub(crate) fn ballots(&self) -> impl Iterator<Item = &Ballot> + Clone {
+    pub(crate) fn counted_votes(&self) -> impl Iterator<Item = &CountedVote> + Clone {
         self.seats.iter().filter_map(|seat| match &seat.state {
-            SeatState::Voted(ballot) => Some(&**ballot),
+            SeatState::Voted(counted) => Some(&**counted),
             _ => None,
         })
     }
@@ -257,20 +258,20 @@ impl Task {
     /// Nodes that hold a seat or have voted, without the shadow seat.
     pub(crate) fn holders(&self) -> impl Iterator<Item = &Holder> {
         self.seats.iter().filter_map(|seat| match &seat.state {
-            SeatState::Voted(ballot) => Some(&ballot.holder),
-            SeatState::Lent(holder) => Some(holder),
+            SeatState::Voted(counted) => Some(&counted.holder),
+            SeatState::Assigned(holder) => Some(holder),
             _ => None,
         })
     }
 
-    pub(crate) fn ballot_mut(&mut self, seat: &SeatRef) -> Option<&mut Ballot> {
+    pub(crate) fn counted_mut(&mut self, seat: &SeatRef) -> Option<&mut CountedVote> {
         let state = if seat.is_shadow {
             &mut self.shadow.as_mut()?.state
         } else {
             &mut self.seats.get_mut(usize::from(seat.seat))?.state
         };
         match state {
-            SeatState::Voted(ballot) => Some(ballot),
+            SeatState::Voted(counted) => Some(counted),
             _ => None,
         }
     }
@@ -279,8 +280,8 @@ impl Task {
     /// a seat is the exception: among three nodes, only that node can break a tie.
     pub(crate) fn is_held_by(&self, key: &NodeKey) -> bool {
         let has_shadow = |shadow: &Shadow| match &shadow.state {
-            SeatState::Voted(ballot) => !shadow.is_copy() && ballot.holder.key == *key,
-            SeatState::Lent(holder) => holder.key == *key,
+            SeatState::Voted(counted) => !shadow.is_copy() && counted.holder.key == *key,
+            SeatState::Assigned(holder) => holder.key == *key,
             SeatState::Empty | SeatState::Wanted => false,
         };
         self.holders().any(|holder| holder.key == *key)
@@ -326,7 +327,7 @@ impl Task {
         outcome.output_len == 0
             || self.outputs.contains(&outcome.output_sha256)
             || self
-                .ballots()
-                .any(|ballot| ballot.has_output && ballot.outcome == *outcome)
+                .counted_votes()
+                .any(|counted| counted.has_output && counted.outcome == *outcome)
     }
 }

@@ -1,4 +1,4 @@
-//! Turns: jobs with work to lend take turns, first by submitter and then by job.
+//! Turns: jobs with work to assign take turns, first by submitter and then by job.
 //!
 //! A submitter with a thousand jobs gets as many turns as one with a single job.
 
@@ -17,7 +17,7 @@ pub(crate) enum Turn<T> {
     Taken(T),
     /// It has work, but not for this node. It keeps its place.
     NotForThisNode,
-    /// It has nothing to lend. It leaves the round until it is enlisted again.
+    /// It has nothing to assign. It leaves the round until it is enlisted again.
     NoWork,
 }
 

@@ -98,12 +98,12 @@ pub(super) fn waiting_reason(
     }
     let counts = job.counts();
     if !job.has_work()
-        && !job.is_lent_out()
+        && !job.is_fully_assigned()
         && let Some(reason) = for_referee()
     {
         return Some(reason);
     }
-    let is_only_stuck = !job.has_work() && counts.voted == 0 && !job.is_lent_out();
+    let is_only_stuck = !job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
     if is_only_stuck && let Some(task) = job.stuck().first().and_then(|task| job.task(*task)) {
         return Some(stuck_reason(job, task, diversity));
     }
@@ -113,7 +113,7 @@ pub(super) fn waiting_reason(
             trust: u32::from(job.trust),
         });
     }
-    let is_waiting = job.has_work() && counts.voted == 0 && !job.is_lent_out();
+    let is_waiting = job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
     is_waiting.then_some(WaitingReason::AllBusy)
 }
 

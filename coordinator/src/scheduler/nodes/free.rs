@@ -20,7 +20,7 @@ impl Load {
 
 /// Position of a node in [`Free`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct FreeIndex {
     pub(crate) load: Load,
     pub(crate) proven: bool,
     at: usize,
@@ -64,15 +64,15 @@ impl Free {
         }
     }
 
-    pub(crate) fn file(&mut self, node: usize, load: Load, proven: bool) -> Place {
+    pub(crate) fn file(&mut self, node: usize, load: Load, proven: bool) -> FreeIndex {
         let list = self.list(load, proven);
         let at = list.len();
         list.push(node);
-        Place { load, proven, at }
+        FreeIndex { load, proven, at }
     }
 
     /// Removes a node. Returns the node that moved to its position, if any.
-    pub(crate) fn take(&mut self, place: Place) -> Option<usize> {
+    pub(crate) fn take(&mut self, place: FreeIndex) -> Option<usize> {
         let list = self.list(place.load, place.proven);
         if place.at < list.len() {
             list.swap_remove(place.at);

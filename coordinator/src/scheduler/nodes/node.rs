@@ -1,6 +1,6 @@
 //! One connected node: what it offers, what it holds, and how much more it may take.
 
-use super::free::{Load, Place};
+use super::free::{FreeIndex, Load};
 use super::share::RecentSeats;
 use super::speed::Speeds;
 use crate::scheduler::event::{Network, NodeId};
@@ -22,7 +22,7 @@ pub(crate) struct Node {
     pub(crate) machine: u8,
     /// Private groups that it belongs to.
     pub(crate) pools: Vec<String>,
-    /// As of the last update from its standing, like `streak` and `quota`.
+    /// As of the last update from its reputation, like `streak` and `quota`.
     pub(crate) proven: bool,
     pub(crate) streak: u32,
     pub(super) quota: u16,
@@ -44,7 +44,7 @@ pub(crate) struct Node {
     pub(crate) lately: RecentSeats,
     /// Settled assignments, oldest first.
     pub(super) settled: VecDeque<SeatNonce>,
-    pub(super) place: Option<Place>,
+    pub(super) place: Option<FreeIndex>,
 }
 
 /// An assignment that a node holds.
@@ -62,7 +62,7 @@ impl Node {
         self.window
     }
 
-    /// What its standing allows it to hold, if that is less than its window.
+    /// What its reputation allows it to hold, if that is less than its window.
     pub(crate) fn quota(&self) -> Option<u16> {
         (self.quota < self.window).then_some(self.quota)
     }

@@ -1,6 +1,6 @@
 //! Pairs of nodes that gave the same wrong answer, which may show that they collude.
 
-use crate::scheduler::votes::Ballot;
+use crate::scheduler::votes::CountedVote;
 use shared::ids::NodeKey;
 use shared::vote::outcome::Outcome;
 use std::collections::BTreeMap;
@@ -18,8 +18,12 @@ impl Pairs {
     }
 
     /// Counts the pairs of nodes that gave the same answer, other than `right`.
-    pub(crate) fn count<'a>(&mut self, ballots: impl Iterator<Item = &'a Ballot>, right: &Outcome) {
-        for pair in pairs_against(ballots, right) {
+    pub(crate) fn count<'a>(
+        &mut self,
+        counted_votes: impl Iterator<Item = &'a CountedVote>,
+        right: &Outcome,
+    ) {
+        for pair in pairs_against(counted_votes, right) {
             if self.0.len() < MAX_PAIRS || self.0.contains_key(&pair) {
                 *self.0.entry(pair).or_default() += 1;
             }
@@ -29,10 +33,10 @@ impl Pairs {
     /// Takes back what [`Pairs::count`] counted for an outcome that turned out to be wrong.
     pub(crate) fn uncount<'a>(
         &mut self,
-        ballots: impl Iterator<Item = &'a Ballot>,
+        counted_votes: impl Iterator<Item = &'a CountedVote>,
         wrong: &Outcome,
     ) {
-        for pair in pairs_against(ballots, wrong) {
+        for pair in pairs_against(counted_votes, wrong) {
             if let Some(count) = self.0.get_mut(&pair) {
                 *count -= 1;
                 if *count == 0 {
@@ -44,10 +48,12 @@ impl Pairs {
 }
 
 fn pairs_against<'a>(
-    ballots: impl Iterator<Item = &'a Ballot>,
+    counted_votes: impl Iterator<Item = &'a CountedVote>,
     outcome: &Outcome,
 ) -> Vec<(NodeKey, NodeKey)> {
-    let differ: Vec<&Ballot> = ballots.filter(|one| one.outcome != *outcome).collect();
+    let differ: Vec<&CountedVote> = counted_votes
+        .filter(|one| one.outcome != *outcome)
+        .collect();
     let mut pairs = Vec::new();
     for (at, one) in differ.iter().enumerate() {
         let others = differ.iter().skip(at + 1);

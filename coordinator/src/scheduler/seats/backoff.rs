@@ -38,7 +38,7 @@ pub(crate) struct Pauses(BinaryHeap<Reverse<(UnixMs, Pause)>>);
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Loss {
     pub(crate) key: NodeKey,
-    /// When the seat was lent.
+    /// When the seat was assigned.
     pub(crate) given_at: UnixMs,
     /// Whether the node may get the same task again.
     pub(crate) may_return: bool,

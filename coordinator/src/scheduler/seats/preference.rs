@@ -186,7 +186,7 @@ pub(crate) fn best_suit(job: &Job) -> u8 {
 /// Whether the next seat is the last chance to have a proven node among the first voters.
 fn wants_proven(job: &Job, task: &Task) -> bool {
     job.policy == Policy::Balanced
-        && task.to_lend() == 1
+        && task.to_assign() == 1
         && !task.holders().any(|holder| holder.proven)
 }
 

@@ -6,7 +6,7 @@ use crate::scheduler::draw::Draw;
 use crate::scheduler::event::SeatRef;
 use crate::scheduler::jobs::{Job, SeatState, Task, Wants};
 use crate::scheduler::nodes::{Load, Node, Roster};
-use crate::scheduler::reputation::Reputation;
+use crate::scheduler::reputation::Reputations;
 use crate::scheduler::seats::{Rules, keeps_networks_apart, limits_newcomers, sample};
 use crate::scheduler::votes::{Holder, SeatedVote};
 use shared::ids::{JobId, UnixMs};
@@ -52,16 +52,16 @@ impl Task {
     /// The vote of the shadow seat, as its node signed it.
     pub(crate) fn shadow_cast(&self, job: JobId, task: u32) -> Option<SeatedVote> {
         let shadow = self.shadow.as_ref()?;
-        let ballot = *self.shadow_ballot()?;
+        let counted = *self.shadow_vote()?;
         let seat = SeatRef {
-            nonce: ballot.holder.nonce,
+            nonce: counted.holder.nonce,
             job,
             task,
             attempt: shadow.attempt,
             seat: shadow.seat,
             is_shadow: true,
         };
-        Some(SeatedVote { seat, ballot })
+        Some(SeatedVote { seat, counted })
     }
 }
 
@@ -114,7 +114,7 @@ impl Job {
         number: u32,
         now: UnixMs,
         defences: Defences,
-        (roster, draw, reputation): (&Roster, &mut Draw, &Reputation),
+        (roster, draw, reputations): (&Roster, &mut Draw, &Reputations),
     ) -> Option<ShadowKind> {
         let (audits, shadows) = (usize::from(defences.audits), usize::from(defences.shadows));
         if audits + shadows == 0 || !self.may_hold_back() {
@@ -123,7 +123,7 @@ impl Job {
         let task = self.task_mut(number).filter(|task| task.shadow.is_none())?;
         let drawn = *task.shadow_draw.get_or_insert_with(|| draw.below(1000));
         let mostly_unproven = roster.proven() * 2 < roster.len();
-        let is_watched = |holder: &Holder| reputation.is_watched(holder.network, now);
+        let is_watched = |holder: &Holder| reputations.is_watched(holder.network, now);
         let times = if task.holders().any(is_watched) {
             WATCHED
         } else {

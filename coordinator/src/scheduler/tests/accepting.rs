@@ -1,7 +1,7 @@
 //! Acceptance: when an outcome is accepted, and what its certificate says.
 
 use super::world::{JOB, World, accepted, job, key, lie, node, truth};
-use crate::scheduler::{Decision, Diversity, Effect, NodeId, SchedulerConfig, Standing};
+use crate::scheduler::{Decision, Diversity, Effect, NodeId, Reputation, SchedulerConfig};
 use shared::api::jobs::AttemptReason;
 use shared::vote::cert::Relaxed;
 use shared::vote::fail::FailReason;
@@ -197,7 +197,7 @@ fn a_certificate_says_when_newcomers_alone_are_the_majority() {
     let mut world = World::new();
     world.join(
         (1..=3).map(|number| crate::scheduler::NodeInfo {
-            standing: Standing::default(),
+            reputation: Reputation::default(),
             ..node(number)
         }),
         1,
@@ -214,7 +214,7 @@ fn newcomers_that_are_outvoted_or_not_alone_do_not_mark_a_certificate() {
         ..Default::default()
     });
     let newcomer = |number| crate::scheduler::NodeInfo {
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     };
     world.join([newcomer(1), newcomer(2), node(3)], 1);

@@ -3,7 +3,7 @@
 use super::world::{JOB, job, key, lie, node, signature, truth};
 use crate::scheduler::{
     Decision, Defences, Diversity, Effect, Event, Network as NodeNetwork, NodeId, NodeInfo,
-    Refereed, Scheduler, SchedulerConfig, SeatRef, Standing,
+    Refereed, Reputation, Scheduler, SchedulerConfig, SeatRef,
 };
 use shared::ids::{NodeKey, SeatNonce, UnixMs};
 use shared::vote::outcome::Outcome;
@@ -32,7 +32,7 @@ fn is_colluder(number: u64) -> bool {
 fn newcomer(number: u64) -> NodeInfo {
     NodeInfo {
         slots: 2,
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     }
 }

@@ -2,32 +2,32 @@
 
 use super::world::{World, job, lie, node, truth};
 use crate::scheduler::{
-    Defences, Diversity, JobPlan, Network, NodeId, NodeInfo, SchedulerConfig, SeatRef, Standing,
+    Defences, Diversity, JobPlan, Network, NodeId, NodeInfo, Reputation, SchedulerConfig, SeatRef,
 };
 use shared::job::Policy;
 use std::collections::BTreeSet;
 
 fn newcomer(number: u64) -> NodeInfo {
     NodeInfo {
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     }
 }
 
 /// The nodes that had a seat of the same task before.
-fn others(lent: &[(NodeId, SeatRef)], at: (NodeId, SeatRef)) -> BTreeSet<NodeId> {
-    let same = lent.iter().filter(|(_, seat)| seat.task == at.1.task);
+fn others(assigned: &[(NodeId, SeatRef)], at: (NodeId, SeatRef)) -> BTreeSet<NodeId> {
+    let same = assigned.iter().filter(|(_, seat)| seat.task == at.1.task);
     let before = same.take_while(|other| **other != at);
     before.map(|(node, _)| *node).collect()
 }
 
 /// One of 20 newcomers answers at once, again and again, and then does `after`. Beyond its share of
 /// the seats it only gets those of tasks that no other node had. Returns the number of seats that
-/// were lent.
+/// were assigned.
 fn one_is_quick(world: &mut World, after: impl Fn(&mut World, NodeId)) -> usize {
     world.join((1..=20).map(newcomer), 1);
     world.submit(job(1000));
-    let mut lent = world.running.clone();
+    let mut assigned = world.running.clone();
     let quick = NodeId(1);
     for answer in 0..40 {
         let Some(at) = world.running.iter().find(|(at, _)| *at == quick).copied() else {
@@ -37,19 +37,19 @@ fn one_is_quick(world: &mut World, after: impl Fn(&mut World, NodeId)) -> usize 
         after(world, quick);
         let next = world.running.iter().find(|(at, _)| *at == quick).copied();
         if let Some(next) = next {
-            lent.push(next);
-            let others = others(&lent, next);
+            assigned.push(next);
+            let others = others(&assigned, next);
             assert!(answer < 3 || others.is_empty(), "{answer}: {others:?}");
         }
     }
-    lent.len()
+    assigned.len()
 }
 
 #[test]
 fn a_newcomer_with_more_than_its_share_of_the_seats_completes_no_majority_of_newcomers() {
     let mut world = World::new();
-    let lent = one_is_quick(&mut world, |world, quick| world.slots(quick, 1));
-    assert!(lent > 30, "it goes on with tasks that others complete");
+    let assigned = one_is_quick(&mut world, |world, quick| world.slots(quick, 1));
+    assert!(assigned > 30, "it goes on with tasks that others complete");
     world.work(|_, _| truth());
     assert_eq!(world.decisions().len(), 1000);
 }
@@ -84,12 +84,12 @@ fn contested(seed: u8) -> (World, u32) {
 
 #[test]
 fn who_decides_a_contested_task_is_not_who_has_nothing_to_do() {
-    let lent_at_once = (0..100).filter(|seed| {
+    let assigned_at_once = (0..100).filter(|seed| {
         let (world, task) = contested(*seed);
         world.running.iter().any(|(_, seat)| seat.task == task)
     });
     // Ten of the 38 others are free: 26 of 100, with a standard deviation of 4.4.
-    let count = lent_at_once.count();
+    let count = assigned_at_once.count();
     assert!((10..=42).contains(&count), "{count}");
 }
 
@@ -98,10 +98,10 @@ fn a_contested_task_waits_for_the_node_that_was_drawn_and_not_for_ever() {
     let mut has_waited = false;
     for seed in 0..20 {
         let (mut world, task) = contested(seed);
-        let is_lent = |world: &World| world.running.iter().any(|(_, seat)| seat.task == task);
-        has_waited |= !is_lent(&world);
+        let is_assigned = |world: &World| world.running.iter().any(|(_, seat)| seat.task == task);
+        has_waited |= !is_assigned(&world);
         let begun = world.now;
-        while !is_lent(&world) {
+        while !is_assigned(&world) {
             world.later(500);
             assert!(world.now.since(begun) < 40_000, "seed {seed}");
         }
@@ -183,9 +183,9 @@ fn who_comes_back_has_the_same_share_as_before() {
         defences,
         ..SchedulerConfig::default()
     });
-    let lent = one_is_quick(&mut world, |world, quick| {
+    let assigned = one_is_quick(&mut world, |world, quick| {
         world.leave(quick.0);
         world.join([newcomer(quick.0)], 1);
     });
-    assert!(lent > 30);
+    assert!(assigned > 30);
 }

@@ -2,7 +2,7 @@
 
 use super::world::{JOB, World, job, key, node, truth};
 use crate::scheduler::{
-    Event, JobPlan, Network, NodeId, NodeInfo, SchedulerConfig, Source, Standing,
+    Event, JobPlan, Network, NodeId, NodeInfo, Reputation, SchedulerConfig, Source,
 };
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, SubmitterKey, UnixMs};
@@ -11,13 +11,13 @@ use shared::vote::outcome::Outcome;
 
 /// A node with a streak. Each of its votes was for another submitter.
 fn with_streak(number: u64, streak: u8) -> NodeInfo {
-    let mut standing = Standing::default();
+    let mut reputation = Reputation::default();
     for submitter in 0..streak {
         let submitter = SubmitterKey([submitter; 32]);
-        standing.accepted(UnixMs(1_000_000), Source::Submitter(&submitter), 9);
+        reputation.accepted(UnixMs(1_000_000), Source::Submitter(&submitter), 9);
     }
     NodeInfo {
-        standing,
+        reputation,
         ..node(number)
     }
 }

@@ -2,8 +2,8 @@
 
 use super::world::{JOB, World, accepted, job, key, lie, node, truth};
 use crate::scheduler::{
-    Decision, Defences, Effect, Event, JobPlan, NodeId, NodeInfo, SchedulerConfig, SeatRef,
-    Standing,
+    Decision, Defences, Effect, Event, JobPlan, NodeId, NodeInfo, Reputation, SchedulerConfig,
+    SeatRef,
 };
 use shared::api::jobs::WaitingReason;
 use shared::ids::NodeKey;
@@ -121,7 +121,7 @@ fn accepted_lie() -> (World, Vec<NodeKey>, NodeKey) {
 }
 
 #[test]
-fn an_accepted_lie_is_declared_void_and_its_task_is_decided_anew_by_others() {
+fn an_accepted_lie_is_declared_void_and_its_task_is_decided_again_by_others() {
     let (mut world, liars, honest) = accepted_lie();
     world.referee(Some(truth()));
     assert_eq!(world.liars(), liars);
@@ -135,11 +135,11 @@ fn an_accepted_lie_is_declared_void_and_its_task_is_decided_anew_by_others() {
     assert_eq!(void.votes.len(), 1);
     assert_eq!(void.votes[0].vote.node_key, honest);
     // The honest node gets back what its vote cost.
-    let standing = effects.iter().rev().find_map(|effect| match effect {
-        Effect::Standing { key, standing } if *key == honest => Some(standing),
+    let reputation = effects.iter().rev().find_map(|effect| match effect {
+        Effect::Reputation { key, reputation } if *key == honest => Some(reputation),
         _ => None,
     });
-    assert_eq!(standing.unwrap().votes(), (0, 0));
+    assert_eq!(reputation.unwrap().votes(), (0, 0));
     assert_eq!(world.scheduler.void_certificates(JOB), 1);
     world.tell(Event::Voided { job: JOB, task: 0 });
     assert_eq!(world.scheduler.void_certificates(JOB), 0);
@@ -182,7 +182,7 @@ fn a_liar_on_a_shadow_seat_is_found_and_the_certificate_stands() {
 }
 
 #[test]
-fn a_lie_that_is_held_back_is_dropped_and_decided_anew_without_the_liars() {
+fn a_lie_that_is_held_back_is_dropped_and_decided_again_without_the_liars() {
     let mut world = with_referee(1000);
     let shadow = held(&mut world, lie(0));
     world.vote(shadow, truth());
@@ -296,7 +296,7 @@ fn a_certificate_of_nodes_that_all_lost_a_vote_elsewhere_is_looked_into_before_t
 }
 
 #[test]
-fn whom_only_the_referee_refutes_is_banned_once_the_task_is_decided_anew_as_it_said() {
+fn whom_only_the_referee_refutes_is_banned_once_the_task_is_decided_again_as_it_said() {
     let mut world = losers_who_had_won();
     world.referee(None);
     world.referee(Some(truth()));
@@ -379,10 +379,10 @@ fn the_referee_is_asked_one_question_at_a_time_and_none_on_a_job_that_has_ended(
 #[test]
 fn an_honest_newcomer_is_never_punished_for_what_the_referee_confirms() {
     let mut world = with_referee(1000);
-    let standing = Standing::default();
+    let reputation = Reputation::default();
     world.join(
         (1..=6).map(|number| NodeInfo {
-            standing: standing.clone(),
+            reputation: reputation.clone(),
             ..node(number)
         }),
         1,

@@ -2,8 +2,8 @@
 
 use super::world::{JOB, World, job, key, lie, node, truth};
 use crate::scheduler::{
-    Decision, Defences, Effect, Event, JobPlan, NodeFact, NodeId, NodeInfo, SchedulerConfig,
-    Standing,
+    Decision, Defences, Effect, Event, JobPlan, NodeFact, NodeId, NodeInfo, Reputation,
+    SchedulerConfig,
 };
 use shared::ids::SubmitterKey;
 use shared::volunteer::protocol::UnableReason;
@@ -24,7 +24,7 @@ fn guarded() -> World {
 fn newcomer(number: u64) -> NodeInfo {
     NodeInfo {
         slots: 8,
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     }
 }
@@ -34,13 +34,13 @@ fn held(world: &World, node: u64) -> usize {
     running.filter(|(at, _)| at.0 == node).count()
 }
 
-/// The last standing of a node that was to be stored.
-fn written(world: &mut World, node: u64) -> Option<Standing> {
+/// The last reputation of a node that was to be stored.
+fn written(world: &mut World, node: u64) -> Option<Reputation> {
     let of_node = |effect| match effect {
-        Effect::Standing {
+        Effect::Reputation {
             key: whose,
-            standing,
-        } if whose == key(node) => Some(*standing),
+            reputation,
+        } if whose == key(node) => Some(*reputation),
         _ => None,
     };
     world.take().into_iter().filter_map(of_node).next_back()
@@ -123,11 +123,11 @@ fn an_outvoted_node_rests_and_then_begins_again_with_one_task() {
             world.slots(NodeId(at), 3);
         }
     }
-    let standing = written(&mut world, 1).unwrap();
-    assert_eq!(standing.streak(world.now), 0);
+    let reputation = written(&mut world, 1).unwrap();
+    assert_eq!(reputation.streak(world.now), 0);
     assert_eq!(held(&world, 1), 0);
     assert!(held(&world, 2) > 0);
-    world.now = standing.rests_until();
+    world.now = reputation.rests_until();
     world.tell(Event::Tick);
     assert!(held(&world, 1) > 0);
 }
@@ -144,9 +144,9 @@ fn a_liar_that_leaves_before_the_verdict_and_comes_back_is_no_better_off() {
     world.work(|_, _| truth());
     world.take();
     world.commit(0);
-    let standing = written(&mut world, liar.0.0).unwrap();
-    assert!(standing.rests_until() > world.now);
-    // The store may not have that standing yet when the node returns.
+    let reputation = written(&mut world, liar.0.0).unwrap();
+    assert!(reputation.rests_until() > world.now);
+    // The store may not have that reputation yet when the node returns.
     let id = NodeId(50);
     world.join(
         [NodeInfo {
@@ -201,7 +201,7 @@ fn leaving_or_stopping_costs_nothing_and_want_of_memory_does() {
 }
 
 #[test]
-fn a_node_with_two_votes_on_one_nonce_is_banned_and_counts_in_no_certificate_any_more() {
+fn a_node_with_two_votes_on_one_nonce_is_banned_and_counts_in_no_later_certificate() {
     let mut world = guarded();
     world.join(
         (1..=5).map(|number| NodeInfo {
@@ -222,8 +222,8 @@ fn a_node_with_two_votes_on_one_nonce_is_banned_and_counts_in_no_certificate_any
         world.vote(*at, truth());
     }
     world.send_vote(of_liar[0], lie(0));
-    let standing = written(&mut world, 1).unwrap();
-    assert!(standing.is_banned(world.now));
+    let reputation = written(&mut world, 1).unwrap();
+    assert!(reputation.is_banned(world.now));
     world.work(|_, _| truth());
     let decisions = world.decisions();
     assert_eq!(decisions.len(), 6);
@@ -271,8 +271,8 @@ fn an_admins_word_counts_at_once() {
     });
     assert!(world.running.is_empty());
     for number in 1..=2 {
-        let (key, standing) = (key(number), Standing::trusted());
-        world.tell(Event::Stand { key, standing });
+        let (key, reputation) = (key(number), Reputation::trusted());
+        world.tell(Event::Stand { key, reputation });
     }
     let mut busy: Vec<u64> = world.running.iter().map(|(at, _)| at.0).collect();
     busy.sort_unstable();
@@ -308,9 +308,9 @@ fn each_vote_for_a_refuted_certificate_is_a_wrong_one() {
     let stranger = key(9);
     let keys = vec![key(1), key(2), stranger, key(1)];
     world.tell(Event::Refuted { keys });
-    let votes = |number| world.scheduler.standing(&key(number)).unwrap().votes();
+    let votes = |number| world.scheduler.reputation(&key(number)).unwrap().votes();
     assert_eq!([1, 2, 3].map(votes), [(0, 2), (0, 1), (0, 0)]);
-    assert!(world.scheduler.standing(&stranger).is_none());
+    assert!(world.scheduler.reputation(&stranger).is_none());
     // These nodes rest, and others get the work.
     world.submit(job(10));
     assert_eq!([1, 2].map(|number| held(&world, number)), [0, 0]);

@@ -2,8 +2,8 @@
 
 use super::world::{JOB, World, job, lie, node, truth};
 use crate::scheduler::{
-    Decision, Diversity, Effect, Event, JobPlan, Network, NodeId, NodeInfo, SchedulerConfig,
-    SeatRef, Standing,
+    Decision, Diversity, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Reputation,
+    SchedulerConfig, SeatRef,
 };
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, UnixMs};
@@ -242,7 +242,7 @@ fn however_often_all_volunteers_lose_their_connections_the_job_ends() {
     let behind_one_router = |number, id| NodeInfo {
         id: NodeId(id),
         network,
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     };
     world.join((1..=3).map(|number| behind_one_router(number, number)), 3);

@@ -1,7 +1,7 @@
 //! Seat rules: which node may have a seat of which task.
 
 use super::world::{World, job, lie, node};
-use crate::scheduler::{Diversity, JobPlan, Network, NodeInfo, SchedulerConfig, Standing};
+use crate::scheduler::{Diversity, JobPlan, Network, NodeInfo, Reputation, SchedulerConfig};
 use shared::ids::SubmitterKey;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -143,10 +143,10 @@ fn newcomers_get_fewer_seats_of_a_task_than_a_majority() {
     for seed in 0..20 {
         let mut world = World::seeded(SchedulerConfig::default(), [seed; 32]);
         let nodes = (1..=12).map(|number| NodeInfo {
-            standing: if number <= 3 {
-                Standing::trusted()
+            reputation: if number <= 3 {
+                Reputation::trusted()
             } else {
-                Standing::default()
+                Reputation::default()
             },
             ..node(number)
         });

@@ -9,7 +9,7 @@ use shared::vote::outcome::Outcome;
 const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
 
 /// One task and the two nodes that hold its seats. The other nodes are idle.
-fn lent(nodes: u64) -> (World, (NodeId, SeatRef), (NodeId, SeatRef)) {
+fn assigned(nodes: u64) -> (World, (NodeId, SeatRef), (NodeId, SeatRef)) {
     let mut world = World::new();
     world.join((1..=nodes).map(node), 1);
     world.submit(job(1));
@@ -20,7 +20,7 @@ fn lent(nodes: u64) -> (World, (NodeId, SeatRef), (NodeId, SeatRef)) {
 
 #[test]
 fn nothing_is_told_to_voters_before_the_commit() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, truth());
     world.vote(second, truth());
     assert_eq!(world.decisions().len(), 1);
@@ -42,7 +42,7 @@ fn nothing_is_told_to_voters_before_the_commit() {
 
 #[test]
 fn a_liar_is_told_that_it_was_outvoted_once_that_is_committed() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, lie(0));
     world.vote(second, truth());
     world.work(|_, _| truth());
@@ -59,7 +59,7 @@ fn a_liar_is_told_that_it_was_outvoted_once_that_is_committed() {
 
 #[test]
 fn a_vote_sent_again_is_settled_alike_and_a_replay_once_its_sender_was_told() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, truth());
     world.send_vote(first, truth());
     assert!(world.decisions().is_empty());
@@ -73,7 +73,7 @@ fn a_vote_sent_again_is_settled_alike_and_a_replay_once_its_sender_was_told() {
 
 #[test]
 fn of_two_different_votes_on_one_nonce_the_first_counts_and_both_are_kept() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, truth());
     world.send_vote(first, lie(0));
     let [NodeFact::DoubleVote(evidence)] = world.facts(first.0.0)[..] else {
@@ -88,7 +88,7 @@ fn of_two_different_votes_on_one_nonce_the_first_counts_and_both_are_kept() {
 
 #[test]
 fn a_second_different_vote_is_seen_after_the_settlement_too() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, truth());
     world.vote(second, truth());
     world.commit(0);
@@ -103,7 +103,7 @@ fn a_second_different_vote_is_seen_after_the_settlement_too() {
 
 #[test]
 fn a_vote_on_the_nonce_of_another_node_is_a_replay() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.send_vote((first.0, second.1), truth());
     assert_eq!(world.facts(first.0.0), [&NodeFact::Replayed]);
     world.vote(second, truth());
@@ -113,7 +113,7 @@ fn a_vote_on_the_nonce_of_another_node_is_a_replay() {
 
 #[test]
 fn a_vote_on_an_unknown_nonce_is_superseded() {
-    let (mut world, first, _) = lent(3);
+    let (mut world, first, _) = assigned(3);
     let nonce = shared::ids::SeatNonce([0; shared::ids::SeatNonce::LEN]);
     world.send_vote((first.0, SeatRef { nonce, ..first.1 }), truth());
     assert_eq!(
@@ -124,7 +124,7 @@ fn a_vote_on_an_unknown_nonce_is_superseded() {
 
 #[test]
 fn an_invalid_vote_gives_its_seat_to_another_node() {
-    let (mut world, first, _) = lent(3);
+    let (mut world, first, _) = assigned(3);
     world.running.remove(0);
     world.tell(Event::InvalidVote {
         node: first.0,
@@ -137,7 +137,7 @@ fn an_invalid_vote_gives_its_seat_to_another_node() {
 
 #[test]
 fn a_counted_vote_of_a_node_that_left_stays_counted() {
-    let (mut world, first, second) = lent(2);
+    let (mut world, first, second) = assigned(2);
     world.vote(first, truth());
     world.leave(first.0.0);
     world.vote(second, truth());
@@ -266,7 +266,7 @@ fn asked(world: &mut World) -> Vec<NodeId> {
 
 #[test]
 fn a_large_output_is_asked_for_after_the_tally_and_decides_once_it_is_there() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, large());
     assert!(asked(&mut world).is_empty());
     world.vote(second, large());
@@ -283,7 +283,7 @@ fn a_large_output_is_asked_for_after_the_tally_and_decides_once_it_is_there() {
 
 #[test]
 fn the_next_agreeing_voter_is_asked_when_one_does_not_deliver_or_leaves() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, large());
     world.vote(second, large());
     let one = asked(&mut world)[0];
@@ -293,7 +293,7 @@ fn the_next_agreeing_voter_is_asked_when_one_does_not_deliver_or_leaves() {
     let other = asked(&mut world)[0];
     assert_ne!(one, other);
 
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, large());
     world.vote(second, large());
     let one = asked(&mut world)[0];
@@ -302,8 +302,8 @@ fn the_next_agreeing_voter_is_asked_when_one_does_not_deliver_or_leaves() {
 }
 
 #[test]
-fn voters_that_do_not_deliver_their_output_count_as_unable_and_their_seats_are_lent_again() {
-    let (mut world, first, second) = lent(4);
+fn voters_that_do_not_deliver_their_output_count_as_unable_and_their_seats_are_assigned_again() {
+    let (mut world, first, second) = assigned(4);
     world.vote(first, large());
     world.vote(second, large());
     world.later(30_000);
@@ -332,7 +332,7 @@ fn voters_that_do_not_deliver_their_output_count_as_unable_and_their_seats_are_l
 
 #[test]
 fn a_task_whose_output_nobody_delivers_fails_after_twice_the_trust_level_of_voters() {
-    let (mut world, ..) = lent(9);
+    let (mut world, ..) = assigned(9);
     for _ in 0..3 {
         while let Some(at) = world.running.first().copied() {
             world.vote(at, large());
@@ -350,7 +350,7 @@ fn a_task_whose_output_nobody_delivers_fails_after_twice_the_trust_level_of_vote
 
 #[test]
 fn an_output_that_comes_too_late_for_its_voters_serves_those_after_them() {
-    let (mut world, first, second) = lent(4);
+    let (mut world, first, second) = assigned(4);
     world.vote(first, large());
     world.vote(second, large());
     world.later(30_000);
@@ -368,7 +368,7 @@ fn an_output_that_comes_too_late_for_its_voters_serves_those_after_them() {
 
 #[test]
 fn votes_on_a_job_that_ended_are_superseded_and_its_runs_are_called_back() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, truth());
     world.tell(Event::JobEnded { job: JOB });
     assert_eq!(
@@ -390,7 +390,7 @@ fn votes_on_a_job_that_ended_are_superseded_and_its_runs_are_called_back() {
 
 #[test]
 fn a_page_sees_who_voted_but_not_what_before_the_verdict() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     world.vote(first, truth());
     let view = world.scheduler.task_view(JOB, 0).unwrap();
     assert_eq!(view.seats.iter().filter(|seat| seat.voted).count(), 1);
@@ -421,7 +421,7 @@ fn a_late_vote_that_agrees_earns_credit_also_when_its_job_has_ended() {
 
 #[test]
 fn only_the_first_vote_on_an_assignment_is_awaited_and_outputs_until_the_task_is_decided() {
-    let (mut world, first, second) = lent(3);
+    let (mut world, first, second) = assigned(3);
     let nonce = first.1.nonce;
     let awaits = |world: &World| {
         let scheduler = &world.scheduler;
@@ -439,7 +439,7 @@ fn only_the_first_vote_on_an_assignment_is_awaited_and_outputs_until_the_task_is
 /// One of the two nodes compiles the program, the other interprets it.
 #[test]
 fn the_speed_of_a_job_is_the_mean_over_the_time_of_its_runs() {
-    let (mut world, compiled, interpreted) = lent(2);
+    let (mut world, compiled, interpreted) = assigned(2);
     assert_eq!(world.scheduler.job_speed(JOB), None);
     let outcome = Outcome::ok(&[], 11_000);
     world.later(10);

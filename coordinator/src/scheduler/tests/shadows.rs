@@ -2,8 +2,8 @@
 
 use super::world::{JOB, World, accepted, job, key, lie, node, truth};
 use crate::scheduler::{
-    Defences, Effect, JobPlan, Network, NodeFact, NodeId, NodeInfo, SchedulerConfig, SeatRef,
-    Source, Standing,
+    Defences, Effect, JobPlan, Network, NodeFact, NodeId, NodeInfo, Reputation, SchedulerConfig,
+    SeatRef, Source,
 };
 use shared::job::Policy;
 use shared::volunteer::protocol::Settlement;
@@ -137,7 +137,7 @@ fn an_audit_for_which_no_node_is_proven_holds_nothing_up_in_a_large_network() {
         ..Defences::default()
     };
     let newcomer = |number| NodeInfo {
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     };
     holds_nothing_up(audits, newcomer, Policy::Balanced);
@@ -194,9 +194,9 @@ fn an_audit_is_for_proven_nodes_of_other_networks() {
     world.leave(3);
     let network = Network(1_u64.to_be_bytes());
     let neighbour = NodeInfo { network, ..node(6) };
-    let standing = Standing::default();
+    let reputation = Reputation::default();
     let newcomer = NodeInfo {
-        standing,
+        reputation,
         ..node(4)
     };
     world.join([node(5)], 0);
@@ -297,14 +297,14 @@ fn a_copy_that_comes_back_is_run_after_the_votes_and_then_counts_as_no_canary() 
         }
         world.work(|_, _| truth());
         world.commit(0);
-        let mut standing = Standing::trusted();
-        standing.accepted(world.now, source, 3);
+        let mut reputation = Reputation::trusted();
+        reputation.accepted(world.now, source, 3);
         let key = key(tested.0);
         let effects = world.take();
         assert!(
-            effects.contains(&Effect::Standing {
+            effects.contains(&Effect::Reputation {
                 key,
-                standing: standing.into()
+                reputation: reputation.into()
             }),
             "{effects:?}"
         );
@@ -325,7 +325,7 @@ fn recognised_shadows(nodes: u64, proven: u64, only_late_shadows: bool) -> usize
     });
     world.join((0..proven).map(node), 1);
     let newcomer = |number| NodeInfo {
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     };
     world.join((proven..nodes).map(newcomer), 1);

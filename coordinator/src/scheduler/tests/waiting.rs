@@ -2,7 +2,7 @@
 
 use super::world::{JOB, World, job, key, lie, node, truth};
 use crate::scheduler::{
-    Diversity, Effect, Event, JobPlan, NodeId, NodeInfo, SchedulerConfig, Standing, TaskSet,
+    Diversity, Effect, Event, JobPlan, NodeId, NodeInfo, Reputation, SchedulerConfig, TaskSet,
 };
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, SubmitterKey};
@@ -77,7 +77,7 @@ fn under_strict_votes_that_differ_wait_for_a_proven_node_where_newcomers_would_d
         ..SchedulerConfig::default()
     });
     let newcomers = (2..=3).map(|number| NodeInfo {
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     });
     world.join([node(1)].into_iter().chain(newcomers), 1);
@@ -131,7 +131,7 @@ fn under_strict_a_job_says_that_it_waits_for_networks_or_proven_nodes() {
     let mut world = World::with(config);
     world.join(
         (1..=4).map(|number| NodeInfo {
-            standing: Standing::default(),
+            reputation: Reputation::default(),
             ..node(number)
         }),
         1,
@@ -263,7 +263,7 @@ fn no_seat_is_opened_early_unless_the_tail_is_on() {
 }
 
 #[test]
-fn after_a_restart_only_undecided_tasks_are_lent() {
+fn after_a_restart_only_undecided_tasks_are_assigned() {
     let mut undecided = TaskSet::full(5);
     undecided.remove(0);
     undecided.remove(3);
@@ -335,7 +335,7 @@ fn a_task_that_only_a_proven_node_may_take_goes_on_when_a_connected_one_is_prove
         ..SchedulerConfig::default()
     });
     let newcomer = |number| NodeInfo {
-        standing: Standing::default(),
+        reputation: Reputation::default(),
         ..node(number)
     };
     world.join([newcomer(1), newcomer(2), node(3)], 1);
@@ -359,7 +359,7 @@ fn a_task_that_only_a_proven_node_may_take_goes_on_when_a_connected_one_is_prove
     let other = 3 - voter.0.0;
     world.tell(Event::Stand {
         key: key(other),
-        standing: Standing::trusted(),
+        reputation: Reputation::trusted(),
     });
     world.later(1000);
     assert_eq!(world.running.len(), 1);

@@ -2,7 +2,7 @@
 
 use crate::scheduler::{
     CaseId, Decision, Effect, Event, JobPlan, Network, NodeFact, NodeId, NodeInfo, Refereed,
-    Scheduler, SchedulerConfig, SeatRef, Standing, TaskSet,
+    Reputation, Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::Policy;
@@ -30,7 +30,7 @@ pub(super) fn node(number: u64) -> NodeInfo {
         engines: 1,
         machine: 0,
         pools: Vec::new(),
-        standing: Standing::trusted(),
+        reputation: Reputation::trusted(),
     }
 }
 

@@ -7,7 +7,7 @@ use crate::scheduler::effect::Effect;
 use crate::scheduler::event::NodeId;
 use crate::scheduler::jobs::{OutputWait, Phase, SeatState, Task};
 use crate::scheduler::nodes::Roster;
-use crate::scheduler::votes::Ballot;
+use crate::scheduler::votes::CountedVote;
 use shared::ids::{JobId, UnixMs};
 use std::collections::VecDeque;
 
@@ -113,11 +113,11 @@ impl Task {
     fn next_to_ask(&self, wait: &OutputWait, roster: &Roster) -> Next {
         let mut next = Next::Nobody;
         for (at, seat) in self.seats.iter().enumerate() {
-            if let SeatState::Voted(ballot) = &seat.state
+            if let SeatState::Voted(counted) = &seat.state
                 && wait.asked & (1 << at) == 0
-                && ballot.outcome == wait.outcome
+                && counted.outcome == wait.outcome
             {
-                let node = ballot.holder.node;
+                let node = counted.holder.node;
                 if roster.find(node).is_some() {
                     return Next::Voter(at, node);
                 }
@@ -157,17 +157,17 @@ impl Task {
 
     /// Removes the votes for an output that no voter delivered. Returns them, and whether each
     /// voter was asked.
-    pub(super) fn void_undelivered(&mut self, wait: &OutputWait) -> Vec<(Ballot, bool)> {
+    pub(super) fn void_undelivered(&mut self, wait: &OutputWait) -> Vec<(CountedVote, bool)> {
         let mut voided = Vec::new();
         for at in 0..self.seats.len() {
-            if let Some(SeatState::Voted(ballot)) = self.seats.get(at).map(|seat| &seat.state)
-                && ballot.outcome == wait.outcome
+            if let Some(SeatState::Voted(counted)) = self.seats.get(at).map(|seat| &seat.state)
+                && counted.outcome == wait.outcome
             {
-                let (ballot, was_asked) = (**ballot, wait.asked & (1 << at) != 0);
-                voided.push((ballot, was_asked));
+                let (counted, was_asked) = (**counted, wait.asked & (1 << at) != 0);
+                voided.push((counted, was_asked));
                 self.vacate(at);
                 if was_asked {
-                    self.count_unable(&ballot.holder.key);
+                    self.count_unable(&counted.holder.key);
                 }
             }
         }

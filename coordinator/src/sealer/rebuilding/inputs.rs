@@ -42,9 +42,9 @@ impl Rebuilding {
                 None => break,
             }
         }
-        if gone > 0 && self.sources.has_troubles() {
-            let troubles = self.sources.troubles();
-            return Err(RebuildError::InputsGone { job: id, troubles });
+        if gone > 0 && self.sources.has_errors() {
+            let errors = self.sources.errors();
+            return Err(RebuildError::InputsGone { job: id, errors });
         }
         if gone > 0 {
             tracing::error!(
@@ -100,10 +100,10 @@ impl Rebuilding {
             tracing::info!(chunks, bytes, "fetching shared data");
             after = Some(last);
         }
-        if gone > 0 && self.sources.has_troubles() {
-            let troubles = self.sources.troubles();
+        if gone > 0 && self.sources.has_errors() {
+            let errors = self.sources.errors();
             let count = gone;
-            return Err(RebuildError::ChunksGone { count, troubles });
+            return Err(RebuildError::ChunksGone { count, errors });
         }
         if gone > 0 {
             tracing::error!(

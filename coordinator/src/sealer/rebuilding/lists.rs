@@ -7,8 +7,8 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, Digest, JobId, SourceId};
 use shared::job::leaf::{decode_chunk_list, decode_subset_list, input_root};
 use shared::job::{Input, Job, SignedError, SignedJob};
-use shared::order::{Publication, Run};
 use shared::source::{SignedSource, Source};
+use shared::standing_job::{PublishedOutputs, Run};
 use shared::submitter::subset;
 use std::collections::BTreeMap;
 use storage_node::Proven;
@@ -34,7 +34,7 @@ impl Listed {
             let is_range = matches!(signed.job().input, Input::Range(_));
             return Ok((!is_range).then(|| Self::Job(Box::new(signed))));
         }
-        if is(Source::LABEL) || is(Publication::LABEL) {
+        if is(Source::LABEL) || is(PublishedOutputs::LABEL) {
             let source = SignedSource::decode(chain, entry)?.into_source();
             return Ok((!source.takes_down()).then(|| Self::Source(Box::new(source))));
         }

@@ -10,26 +10,26 @@ use crate::sealer::block::new_block;
 use crate::sealer::waiting::in_queue;
 use crate::store::{
     Commit, Committed, Contradicted, EntryKind, GrantAdded, INLINE_BYTES, JobAdded, JobEnd,
-    NewDecision, NewJob, NewOrder, NewVersion, NodeDelta, OutputPlace, ProgramAdded, ProgramRecord,
-    PublishedRun, QueuedFact, SourceAdded, StoreError, Voided, WhichSource,
+    NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta, OutputPlace, ProgramAdded,
+    ProgramRecord, PublishedRun, QueuedFact, SourceAdded, StoreError, Voided, WhichSource,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::JobReason;
 use shared::api::nodes::NodeRecord;
-use shared::api::orders::OrderEnd;
+use shared::api::standing_jobs::StandingJobEnd;
 use shared::ids::{Digest, LeaderKey, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{DEFAULT_DEADLINE_MS, Input, Job, SignedJob};
 use shared::ledger::entry::Entry;
 use shared::ledger::entry::ban::Ban;
 use shared::ledger::entry::done::{Done, DoneReason};
-use shared::ledger::entry::same::Same;
+use shared::ledger::entry::reuse::Reuse;
 use shared::ledger::entry::void::Void;
 use shared::ledger::entry::withdraw::SignedWithdraw;
-use shared::order::{Publication, SignedOrder};
 use shared::program::Prog;
 use shared::source::difference::added;
 use shared::source::{SignedGrant, SignedSource};
+use shared::standing_job::{PublishedOutputs, SignedStandingJob};
 use shared::vote::cert::Cert;
 use storage_node::{Proven, VerifiedBlock, VoidPlace};
 
@@ -117,8 +117,8 @@ impl Rebuilding {
             Entry::Void(void) => return self.write_void(void, bytes, at).await,
             Entry::Source(source) => return self.write_source(source, bytes, at).await,
             Entry::Grant(signed) => return self.write_grant(signed, bytes, at).await,
-            Entry::Same(same) => return self.write_same(same, at).await,
-            Entry::Order(signed) => return self.write_order(signed, bytes, at).await,
+            Entry::Reuse(reuse) => return self.write_reuse(reuse, at).await,
+            Entry::StandingJob(signed) => return self.write_standing(signed, bytes, at).await,
             Entry::Cert(_) | Entry::Fail(_) | Entry::Header(_) => {
                 let words = format!("this version does not rebuild what a {} says", entry.kind());
                 return Err(at.does_not_fit(words));
@@ -134,7 +134,7 @@ impl Rebuilding {
         let banned = NodeDelta {
             node_key: ban.node_key,
             add: NodeRecord::default(),
-            standing: Some((self.with_ban)(node.as_ref(), ban)?),
+            reputation: Some((self.with_ban)(node.as_ref(), ban)?),
             ban_reason: Some(ban.reason.clone()),
         };
         Ok(self.store.nodes_apply(&[banned], at.time).await?)
@@ -206,8 +206,8 @@ impl Rebuilding {
         bytes: &[u8],
         at: &BlockContext<'_>,
     ) -> Result<(), RebuildError> {
-        if self.store.order_get(done.order_id()).await?.is_some() {
-            return self.write_order_done(done, bytes, at).await;
+        if self.store.standing_get(done.standing_id()).await?.is_some() {
+            return self.write_standing_done(done, bytes, at).await;
         }
         let (end, reason) = match done.reason {
             DoneReason::Complete => (JobEnd::Complete, None),
@@ -228,12 +228,12 @@ impl Rebuilding {
     }
 
     /// Takes the results that tasks took. Their certificates are in earlier blocks.
-    async fn write_same(&self, same: &Same, at: &BlockContext<'_>) -> Result<(), RebuildError> {
+    async fn write_reuse(&self, reuse: &Reuse, at: &BlockContext<'_>) -> Result<(), RebuildError> {
         let (store, lease) = (&self.store, &self.lease);
-        if store.results_take_again(lease, same, at.time).await? {
+        if store.results_take_again(lease, reuse, at.time).await? {
             return Ok(());
         }
-        let (job, of) = (same.job_id, same.of_job);
+        let (job, of) = (reuse.job_id, reuse.of_job);
         Err(at.does_not_fit(format!("job {job} cannot take results of job {of}")))
     }
 
@@ -307,7 +307,7 @@ impl Rebuilding {
         let bytes = bytes.ok_or_else(|| RebuildError::BlobGone {
             what,
             sha256,
-            troubles: self.sources.troubles(),
+            errors: self.sources.errors(),
         })?;
         self.store.blob_put(&bytes, self.clock.now()).await?;
         Ok(bytes)
@@ -413,14 +413,14 @@ impl Rebuilding {
         proof.log_note.clone()
     }
 
-    pub(super) async fn write_order(
+    pub(super) async fn write_standing(
         &self,
-        signed: &SignedOrder,
+        signed: &SignedStandingJob,
         bytes: &[u8],
         at: &BlockContext<'_>,
     ) -> Result<(), RebuildError> {
-        let (id, order) = (signed.id(), signed.order());
-        let first = match order.first_version() {
+        let (id, standing) = (signed.id(), signed.standing_job());
+        let first = match standing.first_version() {
             Some(first) => self.store.source_find(WhichSource::Id(first)).await?,
             None => None,
         };
@@ -429,35 +429,37 @@ impl Rebuilding {
                 "it has not the source that standing job {id} reads"
             ))
         })?;
-        let publishes = order.publishes.as_ref();
-        let new = NewOrder {
+        let publishes = standing.publishes.as_ref();
+        let new = NewStandingJob {
             id,
-            submitter_key: order.submitter_key(),
+            submitter_key: standing.submitter_key(),
             signed: bytes.to_vec(),
             // The ledger has no titles.
             title: String::new(),
-            program: self.program_of(&order.job, at).await?,
+            program: self.program_of(&standing.job, at).await?,
             reads: first.source.name,
             publishes: publishes.map(|published| published.name.clone()),
             version: first.source.version.saturating_sub(1),
             created_at_ms: at.time,
         };
-        Ok(self.store.order_add_again(&self.lease, &new).await?)
+        Ok(self.store.standing_add_again(&self.lease, &new).await?)
     }
 
     /// Ends a standing job, as its submitter or the operator did.
-    pub(super) async fn write_order_done(
+    pub(super) async fn write_standing_done(
         &self,
         done: &Done,
         bytes: &[u8],
         at: &BlockContext<'_>,
     ) -> Result<(), RebuildError> {
-        let id = done.order_id();
+        let id = done.standing_id();
         let end = match done.reason {
-            DoneReason::Cancelled => OrderEnd::Cancelled,
-            DoneReason::Complete | DoneReason::Expired | DoneReason::Stopped => OrderEnd::Stopped,
+            DoneReason::Cancelled => StandingJobEnd::Cancelled,
+            DoneReason::Complete | DoneReason::Expired | DoneReason::Stopped => {
+                StandingJobEnd::Stopped
+            }
         };
-        let ending = self.store.order_end(&self.lease, id, end, Some(bytes));
+        let ending = self.store.standing_end(&self.lease, id, end, Some(bytes));
         if ending.await? {
             return Ok(());
         }
@@ -467,7 +469,7 @@ impl Rebuilding {
     /// Records that the outputs of a run were published.
     pub(super) async fn write_publication(
         &self,
-        publication: &Publication,
+        publication: &PublishedOutputs,
     ) -> Result<(), RebuildError> {
         let job = publication.made_by;
         let run = self.store.job_get(job).await?;
@@ -477,20 +479,20 @@ impl Rebuilding {
             root: publication.root,
             taken_back: run.map_or(0, |run| run.taken_back),
         };
-        let id = publication.order.id();
-        let publishing = self.store.order_published(&self.lease, id, published);
+        let id = publication.standing.id();
+        let publishing = self.store.standing_published(&self.lease, id, published);
         Ok(publishing.await?)
     }
 
     /// Fetches the common files of standing jobs that have not ended.
     pub(super) async fn fetch_common_files(&self) -> Result<(), RebuildError> {
-        for record in self.store.orders_open().await? {
-            let order = record.order;
-            let signed = SignedOrder::read(&order.signed);
+        for record in self.store.standing_jobs_open().await? {
+            let standing = record.posted;
+            let signed = SignedStandingJob::read(&standing.signed);
             let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
-            let sha256 = signed.order().job.common_sha256;
+            let sha256 = signed.standing_job().job.common_sha256;
             if !sha256.is_none() {
-                self.fetch_common_file(&order, sha256).await?;
+                self.fetch_common_file(&standing, sha256).await?;
             }
         }
         Ok(())
@@ -498,16 +500,16 @@ impl Rebuilding {
 
     async fn fetch_common_file(
         &self,
-        order: &NewOrder,
+        standing: &NewStandingJob,
         sha256: Digest,
     ) -> Result<(), RebuildError> {
-        let owner = order.submitter_key;
+        let owner = standing.submitter_key;
         if self.store.blob_is_owned(owner, sha256).await? {
             return Ok(());
         }
         let Some(file) = self.fetch(sha256).await? else {
             tracing::error!(
-                order.id = %order.id,
+                order.id = %standing.id,
                 "no storage node has the common file of this standing job: its runs wait until its submitter uploads it \
                  again"
             );

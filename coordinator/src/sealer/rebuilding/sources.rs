@@ -16,7 +16,7 @@ pub(super) struct Sources {
     reach: RemoteAccess,
     nodes: Vec<Link>,
     /// Storage nodes that did not answer or gave wrong data, and why. They are not asked for blobs.
-    troubles: Mutex<BTreeMap<String, String>>,
+    errors: Mutex<BTreeMap<String, String>>,
 }
 
 impl Sources {
@@ -24,7 +24,7 @@ impl Sources {
         Self {
             reach,
             nodes,
-            troubles: Mutex::new(BTreeMap::new()),
+            errors: Mutex::new(BTreeMap::new()),
         }
     }
 
@@ -56,23 +56,23 @@ impl Sources {
         }
     }
 
-    /// Forgets all troubles, so that every storage node is asked again.
+    /// Forgets all errors, so that every storage node is asked again.
     pub(super) fn ask_all_again(&self) {
         self.lock().clear();
     }
 
-    /// The storage nodes in trouble, and why.
-    pub(super) fn troubles(&self) -> String {
-        let troubles = self.lock();
-        let words = troubles.iter().map(|(node, why)| format!("{node}: {why}"));
+    /// The storage nodes that failed, and why.
+    pub(super) fn errors(&self) -> String {
+        let errors = self.lock();
+        let words = errors.iter().map(|(node, why)| format!("{node}: {why}"));
         words.collect::<Vec<_>>().join("; ")
     }
 
-    pub(super) fn has_troubles(&self) -> bool {
+    pub(super) fn has_errors(&self) -> bool {
         !self.lock().is_empty()
     }
 
-    pub(super) fn note_trouble(&self, node: &Link, why: String) {
+    pub(super) fn note_error(&self, node: &Link, why: String) {
         tracing::warn!(
             storage.node = node.label(),
             why,
@@ -82,7 +82,7 @@ impl Sources {
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, String>> {
-        self.troubles.lock().unwrap_or_else(PoisonError::into_inner)
+        self.errors.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn working(&self) -> impl Iterator<Item = &Link> {
@@ -95,7 +95,7 @@ impl Sources {
         match node.read_blocks(&ReadBlocks { from }).await {
             Ok(answer) => answer.blocks,
             Err(error) => {
-                self.note_trouble(node, error.to_string());
+                self.note_error(node, error.to_string());
                 Vec::new()
             }
         }
@@ -109,7 +109,7 @@ impl Sources {
                 Ok(Some(bytes)) if Digest::of(&bytes) == sha256 => return Some(bytes),
                 Ok(_) => {}
                 Err(error @ LinkError::Unreachable { .. }) => {
-                    self.note_trouble(&node, error.to_string());
+                    self.note_error(&node, error.to_string());
                 }
                 Err(error) => {
                     tracing::debug!(storage.node = node.label(), %error, "reading a blob");

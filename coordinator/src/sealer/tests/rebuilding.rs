@@ -4,7 +4,7 @@
 mod reuse;
 
 use super::world::{AT_ONCE, Sealing, World, keys};
-use crate::sealer::{Rebuilding, StandingWithBan};
+use crate::sealer::{Rebuilding, ReputationWithBan};
 use crate::store::fixture::with_chunks;
 use crate::store::{
     BlobRole, BlobUse, GrantAdded, JobStage, Lease, NewJob, NewVersion, SourceAdded, SourceRecord,
@@ -38,7 +38,7 @@ pub(super) async fn rebuilding(world: &World, store: &Store) -> Rebuilding {
         key,
     };
     let (clock, links) = (world.clock.clone(), world.links());
-    let with_ban: StandingWithBan = |_, ban| Ok(ban.reason.clone());
+    let with_ban: ReputationWithBan = |_, ban| Ok(ban.reason.clone());
     let store = store.clone();
     Rebuilding::new(store, lease, clock, follower, reach, links, with_ban)
 }

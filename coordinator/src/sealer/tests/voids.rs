@@ -106,7 +106,7 @@ fn what_counts(record: &JobRecord) -> (u32, u32, u32, u64, u64, Option<u64>) {
 }
 
 #[tokio::test]
-async fn a_task_is_decided_anew_before_and_after_its_jobs_end_and_a_lost_store_learns_it() {
+async fn a_task_is_decided_again_before_and_after_its_jobs_end_and_a_lost_store_learns_it() {
     let world = World::new().await;
     let mut sealing = world.seal(AT_ONCE).await;
     let job = record(&world, &mut sealing).await;
@@ -125,8 +125,8 @@ async fn a_task_is_decided_anew_before_and_after_its_jobs_end_and_a_lost_store_l
     assert_eq!(sealing.stored().await.ended, [id]);
 
     contradict(&world, &mut sealing, &second).await;
-    let anew = fixture::cert(&job, 1, &[0, 1, 0]);
-    decide(&world, std::slice::from_ref(&anew)).await;
+    let redone = fixture::cert(&job, 1, &[0, 1, 0]);
+    decide(&world, std::slice::from_ref(&redone)).await;
     sealing.stored().await;
     assert!(matches!(
         close(&world.store, &world, id).await,
@@ -139,7 +139,7 @@ async fn a_task_is_decided_anew_before_and_after_its_jobs_end_and_a_lost_store_l
     let target = StoreTarget::Sqlite(world.folder.path().join("rebuilt.sqlite"));
     let rebuilt = Store::open(&target).await.unwrap();
     assert_eq!(rebuild(&world, &rebuilt).await.blocks, 9);
-    for (task, cert) in [(0, &truth), (1, &anew)] {
+    for (task, cert) in [(0, &truth), (1, &redone)] {
         let decided = rebuilt.decision_get(id, task).await.unwrap().unwrap();
         assert_eq!(decided.entry, cert.encode(fixture::chain()));
         let before = world.store.decision_get(id, task).await.unwrap().unwrap();

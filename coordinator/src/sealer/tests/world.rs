@@ -24,7 +24,7 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 /// Timeout of each step: far more than it needs, and less than a storage node may be silent.
-const PATIENCE: Duration = Duration::from_secs(45);
+const TIMEOUT: Duration = Duration::from_secs(45);
 /// Block timeout for entries that must not wait for others.
 pub(super) const AT_ONCE: Duration = Duration::ZERO;
 /// Block timeout for entries that must not be cut because of the time.
@@ -181,7 +181,7 @@ impl World {
 
 impl Sealing {
     pub(super) async fn report(&mut self) -> Report {
-        let report = tokio::time::timeout(PATIENCE, self.reports.recv());
+        let report = tokio::time::timeout(TIMEOUT, self.reports.recv());
         let report = report.await.expect("the sealer reports in time");
         report.expect("the sealer goes on")
     }

@@ -5,7 +5,7 @@ use crate::store::column::{Columns as _, big, concat, with_digests};
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, StoreError};
 use shared::api::jobs::JobState;
-use shared::ids::{Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
+use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
 use std::collections::BTreeMap;
@@ -33,7 +33,7 @@ const PAGE_OF: &str = select_jobs!(
 );
 
 /// With a range, as in `order::reading`.
-const OF_ORDER: &str =
+const OF_STANDING: &str =
     select_jobs!("AND order_id >= $1 AND order_id <= $1 ORDER BY order_id DESC, num DESC LIMIT $2");
 
 const STORED: &str =
@@ -105,8 +105,10 @@ impl Store {
     }
 
     /// Runs of a standing job, newest first.
-    pub async fn order_runs(&self, id: OrderId, limit: u32) -> Result<Vec<JobRecord>> {
-        let query = sqlx::query(OF_ORDER).bind(&id.0[..]).bind(i64::from(limit));
+    pub async fn standing_runs(&self, id: StandingJobId, limit: u32) -> Result<Vec<JobRecord>> {
+        let query = sqlx::query(OF_STANDING)
+            .bind(&id.0[..])
+            .bind(i64::from(limit));
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(record).collect()
     }
@@ -182,7 +184,7 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
         helpers_seq: row.number("helpers_seq")?,
         taken_back: row.number("taken_back")?,
         reuse: row.json_or_null("reuse")?,
-        order: row.array_or_null("order_id")?.map(OrderId),
+        standing: row.array_or_null("order_id")?.map(StandingJobId),
     })
 }
 

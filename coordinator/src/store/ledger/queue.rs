@@ -12,7 +12,7 @@ const ADD_PROGRAM: &str = "INSERT INTO ledger_queue (kind, name, version) VALUES
 const ADD_NAMED: &str =
     "INSERT INTO ledger_queue (kind, name, version, body) VALUES ($1, $2, $3, $4)";
 const ADD_SOURCE: &str = "INSERT INTO ledger_queue (kind, source, body) VALUES ($1, $2, $3)";
-const ADD_ORDER: &str = "INSERT INTO ledger_queue (kind, order_num, body) VALUES ($1, $2, $3)";
+const ADD_STANDING: &str = "INSERT INTO ledger_queue (kind, order_num, body) VALUES ($1, $2, $3)";
 const ADD: &str = "INSERT INTO ledger_queue (kind, body) VALUES ($1, $2)";
 const ADD_OF_TASK: &str =
     "INSERT INTO ledger_queue (kind, job, task, body) VALUES ($1, $2, $3, $4)";
@@ -57,15 +57,15 @@ pub(super) async fn add_void(tx: &mut Tx, job: i64, task: u32, body: &[u8]) -> R
     Ok(())
 }
 
-/// Queues a Same of the job that takes the results. `tasks` is how many it takes.
-pub(in crate::store) async fn add_same(
+/// Queues a Reuse entry of the job that takes the results. `tasks` is how many it takes.
+pub(in crate::store) async fn add_reuse(
     tx: &mut Tx,
     job: i64,
     tasks: u32,
     body: &[u8],
 ) -> Result<()> {
     let add = sqlx::query(ADD_OF_TASK)
-        .bind(EntryKind::Same.number())
+        .bind(EntryKind::Reuse.number())
         .bind(job)
         .bind(i64::from(tasks))
         .bind(body);
@@ -73,14 +73,14 @@ pub(in crate::store) async fn add_same(
     Ok(())
 }
 
-/// Queues an Order or the Done of a standing job. `num` is its number in `orders`.
-pub(in crate::store) async fn add_order(
+/// Queues a standing job or its Done. `num` is its number in `orders`.
+pub(in crate::store) async fn add_standing(
     tx: &mut Tx,
     kind: EntryKind,
     num: i64,
     body: &[u8],
 ) -> Result<()> {
-    let add = sqlx::query(ADD_ORDER)
+    let add = sqlx::query(ADD_STANDING)
         .bind(kind.number())
         .bind(num)
         .bind(body);

@@ -60,7 +60,7 @@ pub enum QueuedFact {
         leaves_sha256: Option<Digest>,
     },
     /// Tasks of the job take results of an earlier one.
-    Same {
+    Reuse {
         job: JobId,
     },
     /// Any other entry.
@@ -79,8 +79,8 @@ pub struct NamedBlob {
 /// Selects the sizes of entries, so that entries which do not fit into the block are never read. An
 /// entry's bytes are in the table of its fact or, if it has none, in the queue.
 ///
-/// Each task of a Same (kind 12) counts as 32 bytes more, because storage nodes check and record it
-/// like a certificate. Otherwise one block could have millions of them.
+/// Each task of a Reuse entry (kind 12) counts as 32 bytes more, because storage nodes check and
+/// record it like a certificate. Otherwise one block could have millions of them.
 macro_rules! select_sizes {
     ($($which:tt)*) => {
         concat!(
@@ -176,9 +176,9 @@ impl Store {
                         let (job, task) = (row.job_id("job")?, row.number("task")?);
                         decided(&row, QueuedFact::Fail { job, task })?
                     }
-                    EntryKind::Same => Queued {
+                    EntryKind::Reuse => Queued {
                         num: row.signed("num")?,
-                        fact: QueuedFact::Same {
+                        fact: QueuedFact::Reuse {
                             job: row.job_id("job")?,
                         },
                         body: row.bytes("entry")?,

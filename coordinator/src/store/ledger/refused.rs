@@ -1,11 +1,11 @@
 //! Refused entries: takes back the fact behind an entry that the storage nodes refuse for good, and
 //! what depends on it.
 
-use super::{EntryKind, same, void};
+use super::{EntryKind, reuse, void};
 use crate::store::column::{Columns as _, at, text};
 use crate::store::job::{record_job_state, returning_job_state};
 use crate::store::reuse::forget;
-use crate::store::{Lease, Result, Store, StoreError, Tx, event, order, source};
+use crate::store::{Lease, Result, Store, StoreError, Tx, event, source, standing_job};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::ids::{JobId, UnixMs};
@@ -80,8 +80,8 @@ impl Store {
     /// - Prog: the program is not offered, and jobs that wait to run it are stopped.
     /// - Withdraw: the program is offered again.
     /// - Source, Grant: the version is not published, and the permission does not count.
-    /// - Same: the tasks are undecided again.
-    /// - Order, and the Done of a standing job: the standing job has ended.
+    /// - Reuse: the tasks are undecided again.
+    /// - StandingJob, and its Done: the standing job has ended.
     ///
     /// Fails with [`StoreError::NotQueued`] if a decision is refused whose job has its Done in a
     /// block.
@@ -123,9 +123,9 @@ impl Store {
                 source::recording::refused(&mut tx, row.signed("source")?).await?;
                 Dropped::Entry(kind)
             }
-            EntryKind::Same => same::refused(&mut tx, &row, now).await?,
-            EntryKind::Order | EntryKind::OrderDone => {
-                order::recording::refused(&mut tx, row.signed("order_num")?, rule).await?;
+            EntryKind::Reuse => reuse::refused(&mut tx, &row, now).await?,
+            EntryKind::StandingJob | EntryKind::StandingJobDone => {
+                standing_job::recording::refused(&mut tx, row.signed("order_num")?, rule).await?;
                 Dropped::Entry(kind)
             }
             EntryKind::Grant => {

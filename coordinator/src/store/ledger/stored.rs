@@ -1,11 +1,11 @@
 //! Handles a block that has its storage quorum: facts get their ledger indexes, and jobs start or
 //! end.
 
-use super::{EntryKind, policy, same, taken, void};
+use super::{EntryKind, policy, reuse, taken, void};
 use crate::store::batch::Batch;
 use crate::store::column::{Columns as _, at, big, text};
 use crate::store::job::{JobStage, record_job_state, returning_job_state};
-use crate::store::{Lease, Result, Store, StoreError, Tx, event, hour, order, source};
+use crate::store::{Lease, Result, Store, StoreError, Tx, event, hour, source, standing_job};
 use shared::api::events::JobEvent;
 use shared::ids::{JobId, UnixMs};
 use sqlx::any::AnyRow;
@@ -115,7 +115,7 @@ impl Store {
         }
         let index_of: BTreeMap<i64, u64> = entries.iter().copied().collect();
         let others = sqlx::query(OTHERS).bind(big(height));
-        let mut has_news = false;
+        let mut has_events = false;
         for row in others.fetch_all(tx.conn()).await? {
             let index = index_of.get(&row.signed("num")?);
             let index = big(*index.ok_or(StoreError::NotQueued)?);
@@ -127,17 +127,19 @@ impl Store {
                 Some(EntryKind::Source) => {
                     let version = row.signed("source")?;
                     source::recording::stored(&mut tx, version, index, now).await?;
-                    has_news = true;
+                    has_events = true;
                 }
-                Some(EntryKind::Order) => {
-                    order::recording::stored(&mut tx, row.signed("order_num")?, index).await?;
-                    has_news = true;
+                Some(EntryKind::StandingJob) => {
+                    standing_job::recording::stored(&mut tx, row.signed("order_num")?, index)
+                        .await?;
+                    has_events = true;
                 }
-                Some(EntryKind::OrderDone) => {
-                    order::recording::ended(&mut tx, row.signed("order_num")?, index).await?;
+                Some(EntryKind::StandingJobDone) => {
+                    standing_job::recording::ended(&mut tx, row.signed("order_num")?, index)
+                        .await?;
                 }
-                Some(EntryKind::Same) => {
-                    let took = same::stored(&mut tx, &row, index, cut_at, now).await?;
+                Some(EntryKind::Reuse) => {
+                    let took = reuse::stored(&mut tx, &row, index, cut_at, now).await?;
                     if let Some((job, has_done)) = took {
                         stored.reused.push(job);
                         again.extend(has_done.then_some(row.signed("job")?));
@@ -159,8 +161,8 @@ impl Store {
             stored.ended.extend(ended.map(|(job, _)| job));
         }
         tx.commit().await?;
-        if has_news {
-            self.source_news.send_replace(());
+        if has_events {
+            self.source_changes.send_replace(());
         }
         Ok(stored)
     }

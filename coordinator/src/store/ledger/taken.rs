@@ -14,7 +14,7 @@ use shared::api::jobs::AttemptReason;
 use shared::ids::{JobId, UnixMs};
 use std::collections::BTreeMap;
 
-/// The ledger counts a task as accepted if any Same about it is stored, also an earlier one.
+/// The ledger counts a task as accepted if any Reuse entry about it is stored, also an earlier one.
 const LOSE: &str = "INSERT INTO lost (job, task, seq, of_job, of_task, idx, output) \
      SELECT job, task, seq, of_job, of_task, idx, output FROM decisions WHERE of_job = $1 AND of_task = $2 \
      ON CONFLICT (job, task) DO UPDATE SET seq = excluded.seq, of_job = excluded.of_job, of_task = excluded.of_task, \

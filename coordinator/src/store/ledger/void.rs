@@ -8,7 +8,7 @@ use super::{Dropped, EntryKind, queue, taken};
 use crate::store::column::{Columns as _, at, big};
 use crate::store::job::helpers;
 use crate::store::job::{record_job_state, returning_job_state};
-use crate::store::{Lease, Result, Store, Tx, event, order};
+use crate::store::{Lease, Result, Store, Tx, event, standing_job};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::ids::{JobId, UnixMs};
@@ -138,7 +138,7 @@ impl Store {
         let again = taken::revoke(&mut tx, num, task, now).await?;
         self.commit_queued(tx).await?;
         // Standing jobs whose runs run again publish corrected outputs.
-        self.source_news.send_replace(());
+        self.source_changes.send_replace(());
         Ok(Voided::Declared { runs, again })
     }
 
@@ -164,7 +164,7 @@ pub(super) async fn reopen(tx: &mut Tx, job: i64, now: UnixMs) -> Result<bool> {
         return Ok(false);
     };
     record_job_state(tx, &row, now).await?;
-    order::recording::reopen(tx, job).await?;
+    standing_job::recording::reopen(tx, job).await?;
     Ok(true)
 }
 

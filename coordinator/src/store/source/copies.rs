@@ -1,6 +1,6 @@
 //! Copies of sources, and whether their newest versions are equal to those of the originals.
 
-use super::news;
+use super::events;
 use crate::store::column::{Columns as _, at};
 use crate::store::{Lease, Result, Store, StoreError, Tx};
 use shared::api::sources::{CopyDifference, CopyView, SourceEvent};
@@ -139,12 +139,12 @@ impl Store {
                 SourceEvent::Agrees { copy }
             };
             for source in ["copy", "original"] {
-                news::insert(&mut tx, row.signed(source)?, &event, now).await?;
+                events::insert(&mut tx, row.signed(source)?, &event, now).await?;
             }
         }
         tx.commit().await?;
         if !rows.is_empty() {
-            self.source_news.send_replace(());
+            self.source_changes.send_replace(());
         }
         Ok(())
     }

@@ -110,7 +110,7 @@ impl Store {
         ledger::queue::add_grant(&mut tx, name, grant.number, signed).await?;
         self.commit_queued(tx).await?;
         // Wakes keys that asked, and ends the streams of those who may no longer read.
-        self.source_news.send_replace(());
+        self.source_changes.send_replace(());
         Ok(GrantAdded::New)
     }
 

@@ -1,7 +1,7 @@
 //! Updates versions and Grants when their ledger entries are stored or refused.
 
 use super::forgetting::{abandon, release};
-use super::{copies, news};
+use super::{copies, events};
 use crate::store::column::{Columns as _, at, big};
 use crate::store::{Result, Tx};
 use shared::api::sources::SourceEvent;
@@ -52,7 +52,7 @@ pub(in crate::store) async fn stored(tx: &mut Tx, num: i64, index: i64, now: Uni
         version: version.unsigned_abs(),
         source_id: SourceId(row.array("id")?),
     };
-    news::insert(tx, source, &event, now).await?;
+    events::insert(tx, source, &event, now).await?;
     copies::compare(tx, source, row.bytes_or_null("copy_of")?, now).await
 }
 

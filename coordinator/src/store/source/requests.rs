@@ -1,31 +1,31 @@
-//! Requests to read a source, which the API calls wishes.
+//! Requests to read a source.
 
-use super::news;
+use super::events;
 use crate::store::column::{Columns as _, at, text};
 use crate::store::{Result, Store};
-use shared::api::sources::{SourceEvent, WishView};
+use shared::api::sources::{AccessRequestView, SourceEvent};
 use shared::ids::{SubmitterKey, UnixMs};
 use tokio::sync::watch;
 
 /// Maximum number of open requests for a source, and of those from one network. A class shares one
 /// address.
-const MAX_WISHES: i64 = 1000;
-const MAX_WISHES_OF_NETWORK: i64 = 50;
+const MAX_REQUESTS: i64 = 1000;
+const MAX_REQUESTS_OF_NETWORK: i64 = 50;
 
-const WISH: &str = "INSERT INTO source_wishes (source, reader_key, note, asked_at_ms, network) SELECT s.num, $2, $3, $4, $6 \
+const ADD_REQUEST: &str = "INSERT INTO source_wishes (source, reader_key, note, asked_at_ms, network) SELECT s.num, $2, $3, $4, $6 \
      FROM sources s WHERE s.name = $1 AND s.version > 0 AND \
      (SELECT COUNT(*) FROM source_wishes w WHERE w.source = s.num) < $5 AND \
      (SELECT COUNT(*) FROM source_wishes w WHERE w.source = s.num AND w.network = $6) < $7 \
      ON CONFLICT (source, reader_key) DO NOTHING RETURNING source";
-const WISHES: &str = "SELECT w.reader_key, w.note, w.asked_at_ms FROM sources s JOIN source_wishes w ON w.source = s.num \
+const REQUESTS: &str = "SELECT w.reader_key, w.note, w.asked_at_ms FROM sources s JOIN source_wishes w ON w.source = s.num \
      WHERE s.name = $1 ORDER BY w.asked_at_ms DESC, w.reader_key";
 const DECLINE: &str = "DELETE FROM source_wishes WHERE source = (SELECT num FROM sources WHERE name = $1) \
      AND (length($2) = 0 OR reader_key = $2)";
 
 impl Store {
     /// Changes when somebody asks to read any source. Only owners need to know.
-    pub fn request_news(&self) -> watch::Receiver<()> {
-        self.request_news.subscribe()
+    pub fn request_changes(&self) -> watch::Receiver<()> {
+        self.request_changes.subscribe()
     }
 
     /// Deletes the request of a key, or all requests. Returns how many there were.
@@ -35,7 +35,7 @@ impl Store {
         let declined = decline.execute(&self.writer).await?.rows_affected();
         if declined > 0 {
             // Ends the streams of those who asked.
-            self.source_news.send_replace(());
+            self.source_changes.send_replace(());
         }
         Ok(declined)
     }
@@ -51,40 +51,40 @@ impl Store {
         now: UnixMs,
     ) -> Result<bool> {
         let mut tx = self.tx("source_ask").await?;
-        let wish = sqlx::query(WISH)
+        let insert = sqlx::query(ADD_REQUEST)
             .bind(name)
             .bind(&key.0[..])
             .bind(text(note))
             .bind(at(now))
-            .bind(MAX_WISHES)
+            .bind(MAX_REQUESTS)
             .bind(network)
-            .bind(MAX_WISHES_OF_NETWORK);
-        let Some(row) = wish.fetch_optional(tx.conn()).await? else {
+            .bind(MAX_REQUESTS_OF_NETWORK);
+        let Some(row) = insert.fetch_optional(tx.conn()).await? else {
             return Ok(false);
         };
-        let wish = WishView {
+        let request = AccessRequestView {
             key,
             note: text(note),
             asked_at_ms: now,
         };
-        let event = SourceEvent::Wish { wish };
-        news::insert(&mut tx, row.signed("source")?, &event, now).await?;
+        let event = SourceEvent::AccessRequest { request };
+        events::insert(&mut tx, row.signed("source")?, &event, now).await?;
         tx.commit().await?;
-        self.request_news.send_replace(());
+        self.request_changes.send_replace(());
         Ok(true)
     }
 
     /// Who asks to read a source, newest first.
-    pub async fn source_wishes(&self, name: &str) -> Result<Vec<WishView>> {
-        let rows = sqlx::query(WISHES).bind(name).fetch_all(&self.reader);
+    pub async fn access_requests(&self, name: &str) -> Result<Vec<AccessRequestView>> {
+        let rows = sqlx::query(REQUESTS).bind(name).fetch_all(&self.reader);
         let rows = rows.await?;
-        let wishes = rows.iter().map(|row| {
-            Ok(WishView {
+        let requests = rows.iter().map(|row| {
+            Ok(AccessRequestView {
                 key: row.submitter_key("reader_key")?,
                 note: row.string("note")?,
                 asked_at_ms: row.time("asked_at_ms")?,
             })
         });
-        wishes.collect()
+        requests.collect()
     }
 }

@@ -1,7 +1,7 @@
 //! Random numbers of a local run. They follow the input, as in a job that shares its results.
 
 use super::*;
-use shared::job::Reuse;
+use shared::job::ReuseMode;
 use shared::ledger::fixture::sharing;
 
 /// Length of an output, bytes.
@@ -45,7 +45,7 @@ fn equal_chunks_get_equal_numbers_wherever_they_are() {
 #[test]
 fn volunteers_draw_the_same_for_a_job_that_shares_its_results() {
     let local = job_of(DRAW, Reduce::None);
-    let signed = sharing(1, Reuse::Full);
+    let signed = sharing(1, ReuseMode::Full);
     let chunk = b"a".to_vec();
     let (seed, number) = signed.randomness(7, Digest::of(&chunk));
     let spec = RunSpec::task(Vec::new(), chunk, seed, number, &local.limits);

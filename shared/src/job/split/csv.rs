@@ -3,7 +3,7 @@
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum CsvState {
     /// A quote here begins a quoted field.
     FieldStart,
     Unquoted,
@@ -16,7 +16,7 @@ enum Place {
 /// Finds the ends of records in a stream.
 #[derive(Debug)]
 pub(super) struct CsvScanner {
-    place: Place,
+    place: CsvState,
     /// Number of bytes at the start of the file that match a byte order mark; 3 once another byte
     /// came.
     mark: usize,
@@ -25,7 +25,7 @@ pub(super) struct CsvScanner {
 impl CsvScanner {
     pub(super) const fn new() -> Self {
         Self {
-            place: Place::FieldStart,
+            place: CsvState::FieldStart,
             mark: 0,
         }
     }
@@ -40,7 +40,7 @@ impl CsvScanner {
 
     /// Whether the bytes so far end inside a quoted field.
     pub(super) fn is_in_quotes(&self) -> bool {
-        self.place == Place::Quoted
+        self.place == CsvState::Quoted
     }
 
     fn ends_record(&mut self, byte: u8) -> bool {
@@ -50,14 +50,16 @@ impl CsvScanner {
         }
         self.mark = BYTE_ORDER_MARK.len();
         self.place = match (self.place, byte) {
-            (Place::Quoted, b'"') => Place::QuoteInQuoted,
-            (Place::Quoted, _) | (Place::FieldStart | Place::QuoteInQuoted, b'"') => Place::Quoted,
+            (CsvState::Quoted, b'"') => CsvState::QuoteInQuoted,
+            (CsvState::Quoted, _) | (CsvState::FieldStart | CsvState::QuoteInQuoted, b'"') => {
+                CsvState::Quoted
+            }
             (_, b'\n') => {
-                self.place = Place::FieldStart;
+                self.place = CsvState::FieldStart;
                 return true;
             }
-            (_, b',' | b';' | b'\t') => Place::FieldStart,
-            _ => Place::Unquoted,
+            (_, b',' | b';' | b'\t') => CsvState::FieldStart,
+            _ => CsvState::Unquoted,
         };
         false
     }

@@ -6,7 +6,7 @@ use super::{FastaFacts, Position, Sink, SplitError};
 pub(super) const UNIT: &str = "FASTA record (or a piece of it)";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum FastaState {
     /// A `>` here begins a record, a `;` a comment.
     LineStart,
     Comment,
@@ -41,7 +41,7 @@ pub(super) struct Fasta {
     size: usize,
     overlap: usize,
     limit: usize,
-    place: Place,
+    place: FastaState,
     /// Whole records, then the current record or piece.
     chunk: Vec<u8>,
     /// Start of the current record in `chunk`; `None` before the first record of the file.
@@ -67,7 +67,7 @@ impl Fasta {
             size,
             overlap,
             limit,
-            place: Place::LineStart,
+            place: FastaState::LineStart,
             chunk: Vec::new(),
             record: None,
             header_len: 0,
@@ -105,30 +105,30 @@ impl Fasta {
     fn byte(&mut self, byte: u8, sink: &mut Sink<'_>) -> Result<(), SplitError> {
         let is_blank = byte.is_ascii_whitespace();
         match self.place {
-            Place::LineStart if byte == b'>' => {
+            FastaState::LineStart if byte == b'>' => {
                 self.end_record(sink)?;
                 self.record = Some(self.chunk.len());
                 self.record_at = self.at;
-                self.place = Place::Header;
+                self.place = FastaState::Header;
                 self.put(byte, sink)
             }
-            Place::LineStart if byte == b';' => {
+            FastaState::LineStart if byte == b';' => {
                 self.facts.comment_lines = self.facts.comment_lines.saturating_add(1);
-                self.place = Place::Comment;
+                self.place = FastaState::Comment;
                 Ok(())
             }
-            Place::Comment => {
+            FastaState::Comment => {
                 if byte == b'\n' {
-                    self.place = Place::LineStart;
+                    self.place = FastaState::LineStart;
                 }
                 Ok(())
             }
-            Place::Header => self.header_byte(byte, sink),
-            Place::LineStart | Place::InLine => {
+            FastaState::Header => self.header_byte(byte, sink),
+            FastaState::LineStart | FastaState::InLine => {
                 self.place = if byte == b'\n' {
-                    Place::LineStart
+                    FastaState::LineStart
                 } else {
-                    Place::InLine
+                    FastaState::InLine
                 };
                 match (self.record.is_some(), is_blank) {
                     (true, true) => self.put(byte, sink),
@@ -147,7 +147,7 @@ impl Fasta {
         self.put(byte, sink)?;
         if byte == b'\n' {
             self.header_len = self.record_text().len();
-            self.place = Place::LineStart;
+            self.place = FastaState::LineStart;
         }
         Ok(())
     }

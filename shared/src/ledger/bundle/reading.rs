@@ -11,10 +11,10 @@ use crate::ledger::entry::Entry;
 use crate::ledger::entry::done::Done;
 use crate::ledger::entry::header::Header;
 use crate::ledger::entry::policy::PolicyEntry;
-use crate::ledger::entry::same::{Same, SameRange};
+use crate::ledger::entry::reuse::{Reuse, ReuseRange};
 use crate::ledger::entry::void::Void;
 use crate::ledger::facts::Facts;
-use crate::ledger::rules::{self, Standing};
+use crate::ledger::rules::{self, EntryContext};
 use crate::submitter::subset;
 use crate::submitter::verified_job::Verdict;
 use crate::vote::cert::Cert;
@@ -59,7 +59,7 @@ pub(super) struct RecordReader<'a> {
 impl<'a> RecordReader<'a> {
     /// Starts before the first record. `facts` hold only the ledger's id, `policies` the known
     /// policies by index, `voided` the indexes that Voids name, and `lenders` the earlier jobs that
-    /// Sames name.
+    /// Reuse entries name.
     pub(super) const fn new(
         bundle: &'a ProofBundle,
         own_leaves: &'a BTreeMap<JobId, Vec<u8>>,
@@ -109,8 +109,8 @@ impl<'a> RecordReader<'a> {
             }
             Entry::Void(void) => self.void(index, entry, void),
             Entry::Done(done) => self.done(index, entry, done),
-            Entry::Same(same) if self.bundle.format == BundleFormat::V2 => {
-                self.same(index, entry, same)
+            Entry::Reuse(reuse) if self.bundle.format == BundleFormat::V2 => {
+                self.reuse(index, entry, reuse)
             }
             Entry::Policy(_) => Ok(()),
             _ => BundlePlace::Record(index).broken(
@@ -127,13 +127,13 @@ impl<'a> RecordReader<'a> {
         entry: &Entry,
         time_ms: UnixMs,
     ) -> Result<(), BundleFault> {
-        let standing = Standing {
+        let context = EntryContext {
             index,
             time_ms,
             leader_key: self.header.leader_key,
             referee_key: self.referee_key(index),
         };
-        let checked = rules::check_entry(&mut self.facts, entry, standing, &Strict);
+        let checked = rules::check_entry(&mut self.facts, entry, context, &Strict);
         BundlePlace::Record(index).of(checked)
     }
 
@@ -164,7 +164,7 @@ impl<'a> RecordReader<'a> {
             self.facts.trust_source(source, job);
         }
         if let Some(run) = signed.run() {
-            self.facts.trust_order(run);
+            self.facts.trust_standing(run);
         }
         self.check(index, entry, UnixMs(0))?;
         let signed = signed.clone();
@@ -329,11 +329,11 @@ impl<'a> RecordReader<'a> {
             let counted = CountedTask {
                 job_id,
                 index: decision.index,
-                same: None,
+                reuse: None,
                 verdict: decision.verdict,
                 input_checked: decision.input_checked,
             };
-            let rank = |one: &CountedTask| (is_ok(&one.verdict), one.same.unwrap_or(one.index));
+            let rank = |one: &CountedTask| (is_ok(&one.verdict), one.reuse.unwrap_or(one.index));
             if tasks
                 .get(&task)
                 .is_none_or(|old| rank(old) < rank(&counted))
@@ -367,8 +367,8 @@ fn signed_error(error: DecodeError) -> SignedError {
 
 /// Where the result of a task comes from.
 pub(super) struct TakenResult {
-    /// Index of the Same.
-    same: u64,
+    /// Index of the Reuse entry.
+    reuse: u64,
     /// The earlier job and its task.
     of: (JobId, u32),
 }
@@ -376,28 +376,28 @@ pub(super) struct TakenResult {
 /// The jobs whose results a job takes.
 pub(super) fn lenders(entries: &[(u64, Entry)], job: JobId) -> BTreeSet<JobId> {
     let lenders = entries.iter().filter_map(|(_, entry)| match entry {
-        Entry::Same(same) if same.job_id == job => Some(same.of_job),
+        Entry::Reuse(reuse) if reuse.job_id == job => Some(reuse.of_job),
         _ => None,
     });
     lenders.collect()
 }
 
 impl RecordReader<'_> {
-    pub(super) fn same(
+    pub(super) fn reuse(
         &mut self,
         index: u64,
         entry: &Entry,
-        same: &Same,
+        reuse: &Reuse,
     ) -> Result<(), BundleFault> {
         let place = BundlePlace::Record(index);
         let own = self.bundle.job_id;
-        if same.job_id != own {
-            let words = format!("it is about job {}", same.job_id);
+        if reuse.job_id != own {
+            let words = format!("it is about job {}", reuse.job_id);
             return place.broken("bundle_record", words);
         }
         self.check(index, entry, self.header.time_ms)?;
-        for (task, of_task) in same.ranges.iter().flat_map(SameRange::pairs) {
-            let of = (same.of_job, of_task);
+        for (task, of_task) in reuse.ranges.iter().flat_map(ReuseRange::pairs) {
+            let of = (reuse.of_job, of_task);
             // A bundle of some tasks lacks the Certs of the others.
             let Some(Verdict::Accepted(cert)) = self.decisions.get(&of).map(|one| &one.verdict)
             else {
@@ -410,7 +410,7 @@ impl RecordReader<'_> {
                 let words = format!("task {task} took a result for another input");
                 return place.broken("input", words);
             }
-            self.taken.insert(task, TakenResult { same: index, of });
+            self.taken.insert(task, TakenResult { reuse: index, of });
         }
         Ok(())
     }
@@ -423,13 +423,13 @@ impl RecordReader<'_> {
         let own = self.bundle.job_id;
         let counted = self.taken.iter().filter_map(|(task, taken)| {
             // The Cert is missing if it is void. A newer one is not the one that was taken.
-            let lent = decisions.get(&taken.of);
-            let lent = lent.filter(|lent| lent.index < taken.same)?;
+            let reused = decisions.get(&taken.of);
+            let reused = reused.filter(|reused| reused.index < taken.reuse)?;
             let counted = CountedTask {
                 job_id: taken.of.0,
-                index: lent.index,
-                same: Some(taken.same),
-                verdict: lent.verdict.clone(),
+                index: reused.index,
+                reuse: Some(taken.reuse),
+                verdict: reused.verdict.clone(),
                 input_checked: self.facts.input_sha256(own, *task).is_some(),
             };
             Some((*task, counted))

@@ -22,7 +22,7 @@ struct UsedEntry {
     /// Its claimed index in the log.
     index: u64,
     entry: Digest,
-    /// Whether it is the Cert of an earlier job. `index` is then that of the Same.
+    /// Whether it is the Cert of an earlier job. `index` is then that of the Reuse entry.
     is_taken: bool,
 }
 
@@ -38,12 +38,13 @@ impl UsedEntries {
         });
     }
 
-    /// Notes the Cert of an earlier job whose result a task took. `same` is the claimed index of
-    /// the Same. The Cert does not name the task, so the bundle must say that it took this one.
-    pub fn note_taken(&mut self, task: u32, cert: &[u8], same: u64) {
+    /// Notes the Cert of an earlier job whose result a task took. `reuse` is the claimed index of
+    /// the Reuse entry. The Cert does not name the task, so the bundle must say that it took this
+    /// one.
+    pub fn note_taken(&mut self, task: u32, cert: &[u8], reuse: u64) {
         self.0.push(UsedEntry {
             task,
-            index: same,
+            index: reuse,
             entry: Digest::of(cert),
             is_taken: true,
         });

@@ -52,8 +52,8 @@ pub struct CountedTask {
     pub job_id: JobId,
     /// Index of the Cert or Fail in the log.
     pub index: u64,
-    /// Index of the Same with which the result was taken from an earlier job.
-    pub same: Option<u64>,
+    /// Index of the Reuse entry with which the result was taken from an earlier job.
+    pub reuse: Option<u64>,
     /// The Cert or Fail. Its task number is that of the deciding job.
     pub verdict: Verdict,
     /// Whether the task's leaf was known, so that the input was checked.
@@ -106,7 +106,7 @@ impl CountedTask {
             }
             Verdict::Failed(_) => rules.push("reason"),
         }
-        if self.same.is_some() {
+        if self.reuse.is_some() {
             rules.extend(["same_equal", "same_result"]);
         }
         if self.input_checked {

@@ -1,7 +1,7 @@
 //! Done: the end of a job (LEDGER.md section 2, Done).
 
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var16};
-use crate::ids::{JobId, OrderId};
+use crate::ids::{JobId, StandingJobId};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,7 +87,7 @@ impl Canonical for Done {
 
 impl Done {
     /// The standing job that it ends, if it ends one.
-    pub const fn order_id(&self) -> OrderId {
-        OrderId(self.job_id.0)
+    pub const fn standing_id(&self) -> StandingJobId {
+        StandingJobId(self.job_id.0)
     }
 }

@@ -7,15 +7,15 @@ use super::evidence::Evidence;
 use super::header::Header;
 use super::plain;
 use super::policy::PolicyEntry;
-use super::same::Same;
+use super::reuse::Reuse;
 use super::void::Void;
 use super::withdraw::Withdraw;
 use crate::crypto::codec::Canonical as _;
-use crate::ids::{ChainId, Digest, JobId, OrderId, SourceId};
+use crate::ids::{ChainId, Digest, JobId, SourceId, StandingJobId};
 use crate::job::{Job, SignedError, read_signed};
-use crate::order::{Order, Publication, Run};
 use crate::program::Prog;
 use crate::source::{Grant, Source};
+use crate::standing_job::{PublishedOutputs, Run, StandingJob};
 use crate::vote::cert::Cert;
 use crate::vote::fail::Fail;
 
@@ -29,11 +29,11 @@ pub enum Statement {
     Fail(Box<Fail>),
     Done(Done),
     Void(Box<Void>),
-    Same(Box<Same>),
-    Order(OrderId, Box<Order>),
+    Reuse(Box<Reuse>),
+    StandingJob(StandingJobId, Box<StandingJob>),
     Prog(Box<Prog>),
     Withdraw(Withdraw),
-    /// Also that of a Publ.
+    /// Also that of a PublishedOutputs entry.
     Source(SourceId, Box<Source>),
     Grant(Grant),
     Ban(Ban),
@@ -65,10 +65,10 @@ impl Statement {
             Fail::LABEL => Self::Fail(Box::new(plain(chain, bytes)?)),
             Done::LABEL => Self::Done(plain(chain, bytes)?),
             Void::LABEL => Self::Void(Box::new(plain(chain, bytes)?)),
-            Same::LABEL => Self::Same(Box::new(plain(chain, bytes)?)),
-            Order::LABEL => {
-                let (order, body, _) = read_signed(chain, bytes)?;
-                Self::Order(OrderId(Digest::of(body).0), Box::new(order))
+            Reuse::LABEL => Self::Reuse(Box::new(plain(chain, bytes)?)),
+            StandingJob::LABEL => {
+                let (standing, body, _) = read_signed(chain, bytes)?;
+                Self::StandingJob(StandingJobId(Digest::of(body).0), Box::new(standing))
             }
             Prog::LABEL => Self::Prog(Box::new(read_signed(chain, bytes)?.0)),
             Withdraw::LABEL => Self::Withdraw(read_signed(chain, bytes)?.0),
@@ -76,8 +76,8 @@ impl Statement {
                 let (source, body, _) = read_signed(chain, bytes)?;
                 Self::Source(SourceId(Digest::of(body).0), Box::new(source))
             }
-            Publication::LABEL => {
-                let source = plain::<Publication>(chain, bytes)?.source()?;
+            PublishedOutputs::LABEL => {
+                let source = plain::<PublishedOutputs>(chain, bytes)?.source()?;
                 Self::Source(source.id(chain), Box::new(source))
             }
             Grant::LABEL => Self::Grant(read_signed(chain, bytes)?.0),

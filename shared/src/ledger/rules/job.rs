@@ -87,8 +87,8 @@ impl<S: Signatures> At<'_, S> {
 
     pub(super) fn done(self, done: &Done) -> Result<(), LedgerRule> {
         let id = done.job_id;
-        if self.facts.orders.contains_key(&done.order_id()) {
-            return self.order_done(done);
+        if self.facts.standing_jobs.contains_key(&done.standing_id()) {
+            return self.standing_done(done);
         }
         let chain = self.facts.chain;
         let Some(fact) = self.facts.jobs.get_mut(&id) else {
@@ -125,9 +125,9 @@ impl<S: Signatures> At<'_, S> {
     }
 
     /// Ends a standing job, so that no run follows. Runs that have begun go on.
-    fn order_done(self, done: &Done) -> Result<(), LedgerRule> {
+    fn standing_done(self, done: &Done) -> Result<(), LedgerRule> {
         let chain = self.facts.chain;
-        let Some(fact) = self.facts.orders.get_mut(&done.order_id()) else {
+        let Some(fact) = self.facts.standing_jobs.get_mut(&done.standing_id()) else {
             return broken("job_known", "the standing job is not earlier");
         };
         if let Some(index) = fact.done {

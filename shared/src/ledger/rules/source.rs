@@ -34,8 +34,8 @@ impl<S: Signatures> At<'_, S> {
         }
         if let Some(publication) = source.publication() {
             let run = self.publication(publication)?;
-            if let Some(order) = self.facts.orders.get_mut(&publication.order.id()) {
-                order.published = Some((run, source.root));
+            if let Some(standing) = self.facts.standing_jobs.get_mut(&publication.standing.id()) {
+                standing.published = Some((run, source.root));
             }
         }
         let fact = SourceFact {

@@ -4,10 +4,10 @@
 mod blocks;
 mod jobs;
 mod nodes;
-mod orders;
 mod programs;
 mod reuse;
 mod sources;
+mod standing_jobs;
 mod tasks;
 
 use crate::crypto::codec::Canonical as _;

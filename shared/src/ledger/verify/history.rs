@@ -77,7 +77,7 @@ pub enum CheckpointRelation {
         found: String,
     },
     /// Same size and same root.
-    Same,
+    Reuse,
     /// A larger log. Its consistency proof must still be checked.
     NewerCheckpoint(NewerCheckpoint),
     Contradiction(Box<Contradiction>),
@@ -133,7 +133,7 @@ pub fn compare_checkpoints(
     if new.root != old.root {
         return contradiction(ContradictionKind::Fork);
     }
-    Ok(CheckpointRelation::Same)
+    Ok(CheckpointRelation::Reuse)
 }
 
 impl NewerCheckpoint {

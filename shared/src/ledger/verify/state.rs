@@ -4,14 +4,14 @@
 use super::{Ended, LedgerVerifier};
 use crate::crypto::codec::{Canonical, DecodeError};
 use crate::crypto::merkle::{FrontierError, TreeHasher};
-use crate::ids::{ChainId, Digest, JobId, OrderId, SourceId, SubmitterKey, UnixMs};
+use crate::ids::{ChainId, Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use crate::job::Job;
 use crate::ledger::cut::Tip;
 use crate::ledger::entry::ban::Ban;
 use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::facts::{
-    Facts, Head, JobFact, OrderFact, PolicyInForce, ProgramFact, ReusedRange, SourceFact, TaskFact,
-    VersionFact,
+    Facts, Head, JobFact, PolicyInForce, ProgramFact, ReusedRange, SourceFact, StandingJobFact,
+    TaskFact, VersionFact,
 };
 use crate::ledger::log::note::{Note, NoteError};
 use serde::{Deserialize, Serialize};
@@ -99,9 +99,9 @@ struct SavedSources {
 #[derive(Serialize, Deserialize)]
 struct SavedReuse {
     reused: BTreeMap<(JobId, u32), ReusedRange>,
-    /// Tasks that were decided again by a Same, with the tasks whose results they took.
+    /// Tasks that were decided again by a Reuse entry, with the tasks whose results they took.
     taken: BTreeMap<(JobId, u32), (JobId, u32)>,
-    orders: BTreeMap<OrderId, OrderFact>,
+    standing_jobs: BTreeMap<StandingJobId, StandingJobFact>,
 }
 
 impl LedgerVerifier {
@@ -153,7 +153,7 @@ impl LedgerVerifier {
             taken: tasks
                 .filter_map(|(at, fact)| Some((*at, fact.of?)))
                 .collect(),
-            orders: facts.orders.clone(),
+            standing_jobs: facts.standing_jobs.clone(),
         };
         let reuse = postcard::to_allocvec(&reuse).ok()?;
         Some([vec![FORMAT], body, sources, reuse].concat())
@@ -185,7 +185,7 @@ impl LedgerVerifier {
         if *format >= FORMAT {
             let (saved, end): (SavedReuse, _) = next_part(rest)?;
             facts.reused = saved.reused;
-            facts.orders = saved.orders;
+            facts.standing_jobs = saved.standing_jobs;
             taken = saved.taken;
             rest = end;
         }

@@ -4,7 +4,7 @@ mod history;
 
 use super::*;
 use crate::crypto::Strict;
-use crate::job::Reuse;
+use crate::job::ReuseMode;
 use crate::ledger::entry::ban::Ban;
 use crate::ledger::entry::done::{Done, DoneReason};
 use crate::ledger::entry::withdraw::Withdraw;
@@ -174,20 +174,23 @@ fn a_kept_state_knows_sources_and_their_readers() {
 
 #[test]
 fn a_kept_state_knows_taken_results_and_standing_jobs() {
-    let (lender, taker) = (sharing(10, Reuse::Fresh), sharing(11, Reuse::Full));
+    let (lender, taker) = (sharing(10, ReuseMode::Fresh), sharing(11, ReuseMode::Full));
     let mut book = TestLedger::with_job();
     book.facts.knows_leaves = false;
     book.add(&[source_entry(&source(1)), grant_entry(&grant(1, None))]);
-    book.add(&[order_entry(&order()), run_entry(&order(), &source(1))]);
+    book.add(&[
+        standing_entry(&standing_job()),
+        run_entry(&standing_job(), &source(1)),
+    ]);
     book.add(&[job_entry(&lender), job_entry(&taker)]);
     let wrong = cert(&lender, 0, &[0, 0, 1]);
     let index = book.size();
     book.add(&[wrong.encode(chain())]);
-    book.add(&[same_entry(&taker, &lender, 0, 0, 1)]);
+    book.add(&[reuse_entry(&taker, &lender, 0, 0, 1)]);
     book.add(&[void(&wrong, index).encode(chain())]);
     // The job takes the second answer, too.
     book.add(&[wrong.encode(chain())]);
-    book.add(&[same_entry(&taker, &lender, 0, 0, 1)]);
+    book.add(&[reuse_entry(&taker, &lender, 0, 0, 1)]);
 
     let mut verifier = LedgerVerifier::new(chain());
     read(&mut verifier, &book).unwrap();
@@ -195,7 +198,7 @@ fn a_kept_state_knows_taken_results_and_standing_jobs() {
     let state = verifier.state().unwrap();
     let again = LedgerVerifier::restore(&state).unwrap();
     assert_eq!(again.state(), Some(state));
-    assert_eq!(again.facts.orders.len(), 1);
+    assert_eq!(again.facts.standing_jobs.len(), 1);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Progress messages while a browser verifies the whole ledger.
 
-use super::Trouble;
+use super::CheckError;
 use crate::ids::UnixMs;
 use crate::page::submit::Fault;
 use serde::{Deserialize, Serialize};
@@ -39,5 +39,5 @@ pub enum VerificationState {
         fault: Fault,
     },
     /// It cannot continue.
-    Failed(Trouble),
+    Failed(CheckError),
 }

@@ -1,6 +1,6 @@
 //! Command line for a draft: the `manyhands job submit` command that posts the same job.
 
-use super::FaceDraft;
+use super::ListingDraft;
 use super::draft::{Draft, InputDraft, ProgramChoice};
 use crate::job::Shown;
 
@@ -44,7 +44,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     words.extend(limits.map(|(name, value)| option("limit", &format!("{name}={value}"))));
     words.extend(given("seed", &draft.seed));
     words.extend(given("title", &draft.title));
-    words.extend(face_options(&draft.face));
+    words.extend(listing_options(&draft.listing));
     words.push("--wait --output result".to_owned());
     let plain: Vec<_> = draft.plain_args.lines().map(quoted).collect();
     if !plain.is_empty() {
@@ -54,8 +54,8 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
 }
 
 /// What everybody may see of the job. A job that shows nothing needs no options.
-fn face_options(face: &FaceDraft) -> impl Iterator<Item = String> {
-    let shown = match face.shown {
+fn listing_options(listing: &ListingDraft) -> impl Iterator<Item = String> {
+    let shown = match listing.shown {
         Shown::Nothing => None,
         // `job submit` finds out by itself whether the program draws a picture.
         Shown::Progress | Shown::Picture => Some("progress"),
@@ -64,8 +64,8 @@ fn face_options(face: &FaceDraft) -> impl Iterator<Item = String> {
     let options = shown.map(|shown| {
         [
             Some(option("show", shown)),
-            given("by", &face.by),
-            given("purpose", &face.purpose),
+            given("by", &listing.by),
+            given("purpose", &listing.purpose),
         ]
     });
     options.into_iter().flatten().flatten()

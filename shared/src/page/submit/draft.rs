@@ -1,6 +1,6 @@
 //! Draft of a job, and what the page knows about programs, files and tasks.
 
-use super::FaceDraft;
+use super::ListingDraft;
 use crate::guest::rewrite::Changes;
 use crate::ids::Digest;
 use crate::job::Policy;
@@ -26,9 +26,9 @@ pub struct Draft {
     pub plain_args: String,
     /// Plain text.
     pub title: String,
-    /// What everybody may see of the job.
-    #[serde(default)]
-    pub face: FaceDraft,
+    /// What everybody may see of the job. Browsers have stored it as `face`.
+    #[serde(default, rename = "face")]
+    pub listing: ListingDraft,
     /// Volunteers for each task.
     pub trust: u8,
     /// Selection policy as text (see [`Policy`]); empty means [`DEFAULT_POLICY`].

@@ -1,7 +1,7 @@
 //! Ledger messages between a page and its submitter worker. The page stores what this browser has
 //! pinned. The worker checks bundles, which would block the page for too long.
 
-use super::Trouble;
+use super::PageError;
 use crate::ids::{JobId, UnixMs};
 use crate::ledger::bundle::VerifiedBundle;
 use crate::ledger::entry::done::DoneReason;
@@ -60,7 +60,7 @@ pub enum HeadCheck {
     /// The head breaks a rule. Nothing under it can be trusted.
     Broken(Fault),
     /// The head could not be checked.
-    Unknown(Trouble),
+    Unknown(PageError),
 }
 
 /// Results of the open job that were found on the ledger.

@@ -2,9 +2,9 @@
 //! is public about a source needs no key, so pages read that themselves. Only the chain comes from
 //! the worker, because pages need its whole types.
 
-use super::Trouble;
+use super::PageError;
 use crate::api::chain::ChainView;
-use crate::api::sources::{SourceAccess, WishView};
+use crate::api::sources::{AccessRequestView, SourceAccess};
 use crate::ids::{DAY_MS, SourceId, SubmitterKey, UnixMs};
 use crate::source::Grant;
 use serde::{Deserialize, Serialize};
@@ -91,9 +91,9 @@ pub struct VersionDraft {
 /// Answer to a [`SourceRequest`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum SourceNews {
+pub enum SourceUpdate {
     /// What the key may do with a source.
-    Standing(SourceStanding),
+    Rights(SourceRights),
     /// The owner's decision about a reader, or to take the source down, was recorded.
     Decided,
     /// Progress of a publication. Once all bytes are uploaded, the version waits for the ledger.
@@ -119,7 +119,7 @@ pub enum SourceNews {
     NotPublished {
         /// Name of the source.
         name: String,
-        trouble: Trouble,
+        error: PageError,
     },
     /// The standing jobs around a source.
     Chain {
@@ -146,13 +146,13 @@ pub enum SourceNews {
 
 /// What a key may do with a source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SourceStanding {
+pub struct SourceRights {
     /// Name of the source.
     pub name: String,
     /// `None` if the source belongs to the key.
     pub access: Option<SourceAccess>,
     /// Who asks to read it. Empty unless the source belongs to the key.
-    pub wishes: Vec<WishView>,
+    pub requests: Vec<AccessRequestView>,
 }
 
 #[cfg(test)]

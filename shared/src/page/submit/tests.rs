@@ -105,7 +105,7 @@ fn the_line_shows_to_others_what_the_draft_shows() {
     let with = |shown| Draft {
         trust: 3,
         title: "Words".into(),
-        face: FaceDraft {
+        listing: ListingDraft {
             purpose: "It's for\nour class".into(),
             by: " Ana ".into(),
             shown,
@@ -146,4 +146,12 @@ fn limits_are_typed_as_they_are_read_back() {
         let read: Vec<LimitArg> = read.collect();
         assert_eq!(job_request::limits(Limits::default(), &read), limits);
     }
+}
+
+#[test]
+fn a_draft_that_a_released_page_stored_keeps_its_listing() {
+    let mut stored = serde_json::to_value(Draft::default()).unwrap();
+    stored["face"]["by"] = "Ana".into();
+    let draft: Draft = serde_json::from_value(stored).unwrap();
+    assert_eq!(draft.listing.by, "Ana");
 }

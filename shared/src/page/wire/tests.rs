@@ -8,19 +8,21 @@ use crate::api::jobs::{
     WaitingReason,
 };
 use crate::api::ledger::BlockView;
-use crate::api::orders::{OrderProblem, OrderState, OrderView, RunView};
 use crate::api::public::{FailureGroup, Helper, JobProgress, PublicJob};
+use crate::api::standing_jobs::{RunView, StandingJobProblem, StandingJobState, StandingJobView};
 use crate::api::status::ServerLimits;
 use crate::guest::exit_codes::SuccessCodes;
-use crate::ids::{Digest, JobId, LeaderKey, NodeKey, OrderId, SubmitterKey, UnixMs};
+use crate::ids::{Digest, JobId, LeaderKey, NodeKey, StandingJobId, SubmitterKey, UnixMs};
 use crate::job::input::{InputNote, Remark, RemarkedFiles};
-use crate::job::{Face, NotReused, Shown};
-use crate::page::ledger::{Answer, Found, ListedBlock, Listing, PinnedLedger, Question, Trouble};
+use crate::job::{Listing, NotReused, Shown};
+use crate::page::ledger::{
+    Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question,
+};
 use crate::page::submit::{
-    Checked, ColumnKind, Draft, FaceDraft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
-    LimitsDraft, OnLedger, OrderBounds, OrderDraft, OrderNews, OrderRequest, OutputsDraft,
-    Permission, ProgramChoice, ProgramLine, ResultState, RowsPage, RowsQuery, SourceNews,
-    SourceRequest, SplitFacts, TaskEstimate, ToSubmitter,
+    Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
+    LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine,
+    ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts, StandingJobBounds,
+    StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate, ToSubmitter,
 };
 use crate::program::notes::ChartNotes;
 use crate::program::picture::PictureShape;
@@ -45,7 +47,7 @@ fn what_a_page_asks_is_read_back() {
             source: "logs@7".into(),
         },
         args: vec![("width".into(), "7".into())],
-        face: face_draft(),
+        listing: listing_draft(),
         limits: LimitsDraft::default(),
         trust: 3,
         ..Draft::default()
@@ -73,10 +75,10 @@ fn what_a_page_asks_is_read_back() {
             reader: SubmitterKey([2; 32]),
             permission: Permission::Days(3),
         }),
-        ToSubmitter::Order(OrderRequest::Begin(Box::new(OrderDraft {
+        ToSubmitter::StandingJob(StandingJobRequest::Begin(Box::new(StandingJobDraft {
             job: JobId([1; 32]),
             reads: "logs".into(),
-            bounds: OrderBounds {
+            bounds: StandingJobBounds {
                 days: 30,
                 runs: 1_000,
                 most_tasks: None,
@@ -88,7 +90,7 @@ fn what_a_page_asks_is_read_back() {
         }))),
         ToSubmitter::Publish {
             title: "Words".into(),
-            face: face_draft(),
+            listing: listing_draft(),
         },
         ToSubmitter::OpenJob {
             number: 7,
@@ -105,8 +107,8 @@ fn what_a_page_asks_is_read_back() {
     messages.iter().for_each(assert_read_back);
 }
 
-fn face_draft() -> FaceDraft {
-    FaceDraft {
+fn listing_draft() -> ListingDraft {
+    ListingDraft {
         purpose: "For our class\nof 2026".into(),
         by: "Ana".into(),
         shown: Shown::Progress,
@@ -147,7 +149,7 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
 }
 
 #[test]
-fn the_progress_of_a_job_is_read_back_with_its_face_and_its_failures() {
+fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
     let job = PublicJob {
         job_id: JobId([1; 32]),
         number: Some(7),
@@ -183,10 +185,10 @@ fn the_progress_of_a_job_is_read_back_with_its_face_and_its_failures() {
         squares: "x0".into(),
         tasks_per_square: 1,
         helpers: vec![helper],
-        face: Some(vec![1; 3]),
+        listing: Some(vec![1; 3]),
     };
     assert_read_back(&progress);
-    (progress.waiting, progress.face) = (None, None);
+    (progress.waiting, progress.listing) = (None, None);
     assert_read_back(&progress);
     assert_read_back(&FailureGroup {
         outcome: Some(Outcome::exit(3, b"", 9)),
@@ -300,12 +302,12 @@ fn answers_about_the_ledger_are_read_back() {
         view: view.clone(),
         checked,
     });
-    let listing = Listing {
+    let block_page = BlockPage {
         blocks: blocks.into(),
         next: Some(1),
     };
-    let broken = Trouble::Broken(Fault::new("fork", "it was rewritten"));
-    for found in [Ok(Found::Blocks(listing)), Err(broken)] {
+    let broken = CheckError::Broken(Fault::new("fork", "it was rewritten"));
+    for found in [Ok(Found::Blocks(block_page)), Err(broken)] {
         assert_read_back(&FromSubmitter::Ledger {
             number: 7,
             answer: Box::new(Answer { kept: None, found }),
@@ -322,8 +324,8 @@ const PICTURE: PictureShape = PictureShape {
 };
 
 #[test]
-fn the_open_job_is_read_back_with_its_face_and_its_failures() {
-    let FaceDraft { purpose, by, shown } = face_draft();
+fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
+    let ListingDraft { purpose, by, shown } = listing_draft();
     let group = FailureGroup {
         outcome: Some(Outcome::exit(2, b"", 9)),
         reason: "ended with exit code 2".into(),
@@ -341,11 +343,11 @@ fn the_open_job_is_read_back_with_its_face_and_its_failures() {
     let update = JobUpdate {
         view: JobView {
             reuse: Some(reuse),
-            order: Some(OrderId([2; 32])),
+            standing: Some(StandingJobId([2; 32])),
             ..job()
         },
         reader: JobReader::Link,
-        face: Some(Face {
+        listing: Some(Listing {
             job_id: JobId([0x11; 32]),
             time_ms: UnixMs(3),
             shown,
@@ -388,14 +390,14 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
         ended_at_ms: Some(UnixMs(2)),
         published: Some(3),
     };
-    let order = OrderView {
-        order_id: OrderId([2; 32]),
+    let standing = StandingJobView {
+        standing_id: StandingJobId([2; 32]),
         submitter_key: SubmitterKey([3; 32]),
         program: "wordcount@1.0.0".into(),
         reads: "logs".into(),
         publishes: Some("counts".into()),
-        state: OrderState::Blocked,
-        problem: Some(OrderProblem::TooManyTasks {
+        state: StandingJobState::Blocked,
+        problem: Some(StandingJobProblem::TooManyTasks {
             found: 30,
             most: 20,
         }),
@@ -405,7 +407,7 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
         until_ms: UnixMs(4),
         created_at_ms: UnixMs(1),
         newest_runs: vec![run],
-        order: vec![1; 3],
+        standing: vec![1; 3],
     };
     let source = ChainSource {
         name: "logs".into(),
@@ -424,18 +426,20 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
     };
     let chain = ChainView {
         sources: vec![source],
-        orders: vec![order.clone()],
+        standing_jobs: vec![standing.clone()],
         cut: false,
     };
-    assert_read_back(&FromSubmitter::Order(OrderNews::Listed(vec![order])));
-    assert_read_back(&FromSubmitter::Source(SourceNews::Chain {
+    assert_read_back(&FromSubmitter::StandingJob(StandingJobEvent::Listed(vec![
+        standing,
+    ])));
+    assert_read_back(&FromSubmitter::Source(SourceUpdate::Chain {
         name: "logs".into(),
         chain,
     }));
 }
 
 #[test]
-fn progress_is_read_back_with_helpers_and_with_or_without_a_face() {
+fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
     let job = PublicJob {
         job_id: JobId([1; 32]),
         number: Some(7),
@@ -453,7 +457,7 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_face() {
         ended_at_ms: None,
         picture: Some(PICTURE),
     };
-    for face in [None, Some(vec![1, 2, 3])] {
+    for listing in [None, Some(vec![1, 2, 3])] {
         let progress = JobProgress {
             job: job.clone(),
             reason: None,
@@ -465,7 +469,7 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_face() {
                 name: "Ana".into(),
                 results: 2,
             }],
-            face,
+            listing,
         };
         assert_read_back(&FromSubmitter::Progress(Box::new(progress)));
     }

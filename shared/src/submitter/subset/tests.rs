@@ -5,7 +5,7 @@ use crate::crypto::SecretKey;
 use crate::crypto::codec::DecodeError;
 use crate::ids::{ChainId, Digest, JobSeed, SubmitterKey};
 use crate::job::leaf::{RangeInput, encode_list};
-use crate::job::{ArgvMode, Policy, Reuse, SignedJob};
+use crate::job::{ArgvMode, Policy, ReuseMode, SignedJob};
 use crate::submitter::verified_job::{VerifiedJob, VerifyError};
 use crate::vote::outcome::Outcome;
 use proptest::collection::{btree_set, vec};
@@ -40,7 +40,7 @@ fn parent() -> Job {
         trust: 3,
         policy: Policy::Balanced,
         referee_allowed: false,
-        reuse: Reuse::Never,
+        reuse: ReuseMode::Never,
         limits: Limits::default(),
         seed: JobSeed([4; 32]),
         deadline_ms: UnixMs(0),

@@ -4,7 +4,7 @@ use super::*;
 use crate::crypto::SecretKey;
 use crate::ids::{JobNonce, JobSeed, Signature, SourceId, UnixMs};
 use crate::job::leaf::{RangeInput, encode_list};
-use crate::job::{ArgvMode, Limits, Policy, Reuse};
+use crate::job::{ArgvMode, Limits, Policy, ReuseMode};
 use crate::ledger::fixture;
 use crate::vote::cert::Relaxed;
 use crate::vote::outcome::Outcome;
@@ -29,7 +29,7 @@ fn job(input: Input, task_count: u32, root: Digest) -> SignedJob {
         trust: 3,
         policy: Policy::Balanced,
         referee_allowed: false,
-        reuse: Reuse::Never,
+        reuse: ReuseMode::Never,
         limits: Limits::default(),
         seed: JobSeed([0; 32]),
         deadline_ms: UnixMs(0),
@@ -97,7 +97,7 @@ fn a_certificate_of_two_signed_votes_of_three_is_accepted() {
 }
 
 /// The chunk job, with results that later jobs can take.
-fn sharing(reuse: Reuse, change: impl FnOnce(&mut Job)) -> VerifiedJob {
+fn sharing(reuse: ReuseMode, change: impl FnOnce(&mut Job)) -> VerifiedJob {
     let mut job = Job {
         reuse,
         ..chunk_job().job().clone()
@@ -110,23 +110,27 @@ fn sharing(reuse: Reuse, change: impl FnOnce(&mut Job)) -> VerifiedJob {
 
 #[test]
 fn a_result_of_an_earlier_job_is_accepted_if_it_is_the_same() {
-    let earlier = sharing(Reuse::Fresh, |job| job.nonce.0[0] ^= 1);
+    let earlier = sharing(ReuseMode::Fresh, |job| job.nonce.0[0] ^= 1);
     // The second chunk of the job is the earlier job's task 1, too.
-    let lent = cert(&earlier, &[10, 11], b"out");
+    let original = cert(&earlier, &[10, 11], b"out");
     let taken = TaskResult {
         earlier_job: Some(earlier.job().encode(chain())),
-        ..result(&lent)
+        ..result(&original)
     };
-    let job = sharing(Reuse::Full, |_| {});
-    assert_eq!(job.check(&taken), Ok(Verdict::Accepted(lent)));
+    let job = sharing(ReuseMode::Full, |_| {});
+    assert_eq!(job.check(&taken), Ok(Verdict::Accepted(original)));
 
     let refused = |job: &VerifiedJob, taken: &TaskResult, rule: &str| {
         let error = job.check(taken).unwrap_err().to_string();
         assert!(error.contains(rule), "{rule}: {error}");
     };
-    let other = sharing(Reuse::Full, |job| job.args = vec![b"a=1".to_vec()]);
+    let other = sharing(ReuseMode::Full, |job| job.args = vec![b"a=1".to_vec()]);
     refused(&other, &taken, "rule same_equal");
-    refused(&sharing(Reuse::Fresh, |_| {}), &taken, "rule same_equal");
+    refused(
+        &sharing(ReuseMode::Fresh, |_| {}),
+        &taken,
+        "rule same_equal",
+    );
     let of_first = TaskResult {
         task: 0,
         ..taken.clone()
@@ -139,23 +143,23 @@ fn a_result_of_an_earlier_job_is_accepted_if_it_is_the_same() {
 
 #[test]
 fn taken_results_over_data_that_the_reader_may_not_read_are_checked_without_its_list() {
-    let earlier = sharing(Reuse::Fresh, |job| job.nonce.0[0] ^= 1);
-    let lent = cert(&earlier, &[10, 11], b"out");
+    let earlier = sharing(ReuseMode::Fresh, |job| job.nonce.0[0] ^= 1);
+    let original = cert(&earlier, &[10, 11], b"out");
     let taken = TaskResult {
         earlier_job: Some(earlier.job().encode(chain())),
-        ..result(&lent)
+        ..result(&original)
     };
     let over_source = Job {
         input: Input::Source {
             source: SourceId([7; 32]),
         },
-        reuse: Reuse::Full,
+        reuse: ReuseMode::Full,
         ..chunk_job().job().clone()
     };
     let signed = over_source.sign(chain(), &SecretKey::from_seed(&[1; 32]));
     let signed = signed.unwrap();
     let shown = VerifiedJob::shown(chain(), signed.id(), &signed.encode(), None).unwrap();
-    assert_eq!(shown.check(&taken), Ok(Verdict::Accepted(lent)));
+    assert_eq!(shown.check(&taken), Ok(Verdict::Accepted(original)));
     let beyond = TaskResult { task: 2, ..taken };
     let error = shown.check(&beyond).unwrap_err().to_string();
     assert!(error.contains("rule entry_range"), "{error}");

@@ -5,7 +5,7 @@ use crate::error::{Result, StorageError};
 use crate::node::log::{Log, damaged};
 use bytes::Bytes;
 use futures_util::stream::{self, Stream, StreamExt as _};
-use server::places::Place;
+use server::slots::Slot;
 use shared::ledger::bundle::Record;
 use std::fmt::Write as _;
 use std::net::IpAddr;
@@ -31,7 +31,7 @@ pub struct BundleText {
     hashes: Hashes,
     /// The block that was read last: the next record is often in it too.
     block: Option<OpenBlock>,
-    _place: Place<IpAddr>,
+    _slot: Slot<IpAddr>,
 }
 
 #[derive(Debug)]
@@ -54,7 +54,7 @@ impl BundleText {
         opening: String,
         indexes: Vec<u64>,
         hashes: Hashes,
-        place: Place<IpAddr>,
+        slot: Slot<IpAddr>,
     ) -> Self {
         Self {
             log,
@@ -63,20 +63,20 @@ impl BundleText {
             indexes: indexes.into_iter(),
             hashes,
             block: None,
-            _place: place,
+            _slot: slot,
         }
     }
 
-    /// The pieces of the text in order. `patience` is that of [`paced`].
+    /// The pieces of the text in order. `max_pause` is that of [`paced`].
     pub fn into_pieces(
         self,
-        patience: Duration,
+        max_pause: Duration,
     ) -> impl Stream<Item = Result<Bytes>> + Send + use<> {
         let pieces = stream::try_unfold(self, |mut text| async move {
             let piece = text.next().await?;
             Ok(piece.map(|piece| (piece, text)))
         });
-        paced(pieces, patience)
+        paced(pieces, max_pause)
     }
 
     async fn next(&mut self) -> Result<Option<Bytes>> {
@@ -114,15 +114,15 @@ impl BundleText {
 }
 
 /// Forwards pieces to a reader. An error ends them in the middle. So does a reader that is slower
-/// than [`SLOWEST`], apart from pauses of `patience` in total, as others wait for its place.
+/// than [`SLOWEST`], apart from pauses of `max_pause` in total, as others wait for its slot.
 fn paced(
     pieces: impl Stream<Item = Result<Bytes>> + Send + 'static,
-    patience: Duration,
+    max_pause: Duration,
 ) -> impl Stream<Item = Result<Bytes>> + Send {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
         let mut pieces = pin!(pieces);
-        let mut left = patience;
+        let mut left = max_pause;
         loop {
             let piece = pieces.next().await.transpose();
             let text = piece.as_ref().ok().and_then(Option::as_ref);
@@ -182,7 +182,7 @@ mod tests {
         let mut read = Box::pin(paced(pieces(made.clone()), Duration::ZERO));
         assert!(read.next().await.unwrap().is_ok());
         tokio::time::sleep(Duration::from_secs(1)).await;
-        assert_eq!(Arc::strong_count(&made), 1, "the place is still held");
+        assert_eq!(Arc::strong_count(&made), 1, "the slot is still held");
         let error = read.try_collect::<Vec<_>>().await.unwrap_err();
         assert!(error.to_string().contains("too slowly"), "{error}");
     }

@@ -8,7 +8,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::guest::rewrite::rewrite;
 use shared::ids::{ChainId, Digest, JobNonce, JobSeed, UnixMs};
 use shared::job::leaf::{RangeInput, input_root, range_line};
-use shared::job::{ArgvMode, Input, Limits, Policy, Reuse};
+use shared::job::{ArgvMode, Input, Limits, Policy, ReuseMode};
 use shared::ledger::fixture;
 use shared::program::manifest::Reduce;
 use shared::submitter::verified_job::VerifiedJob;
@@ -67,7 +67,7 @@ impl Sample {
             trust: 3,
             policy: Policy::Balanced,
             referee_allowed: false,
-            reuse: Reuse::Never,
+            reuse: ReuseMode::Never,
             limits: Limits::default(),
             seed: JobSeed([0; 32]),
             deadline_ms: UnixMs(0),

@@ -165,7 +165,7 @@ fn names(chain: ChainId, entry: &[u8], hash: &Digest) -> bool {
     let id = match Entry::decode(chain, entry) {
         Err(_) | Ok(Entry::Evidence(_) | Entry::Policy(_) | Entry::Header(_)) => return false,
         Ok(Entry::Job(signed)) => Some(signed.id().0),
-        Ok(Entry::Order(signed)) => Some(signed.id().0),
+        Ok(Entry::StandingJob(signed)) => Some(signed.id().0),
         Ok(_) => None,
     };
     // Entries contain keys and other ids byte for byte.

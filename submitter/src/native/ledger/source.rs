@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// How long to retry while the server does not answer.
-const PATIENCE: Duration = Duration::from_secs(2);
+const RETRY_TIME: Duration = Duration::from_secs(2);
 
 /// Time for a storage node that was away: 10 seconds.
 const CATCH_UP: CatchUp = CatchUp {
@@ -45,7 +45,7 @@ impl LogSource {
         ca: Option<PathBuf>,
         notice: Notice,
     ) -> Result<Self, ClientError> {
-        let settings = Settings::anonymous(address, ca, PATIENCE, notice);
+        let settings = Settings::anonymous(address, ca, RETRY_TIME, notice);
         let transport = HttpTransport::new(settings)?;
         Ok(Self::Server(Box::new(ServerLog(transport))))
     }
@@ -55,11 +55,12 @@ impl LogSource {
         let Settings {
             address,
             ca,
-            patience,
+            retry_time,
             notice,
             ..
         } = &client.transport().settings;
-        let settings = Settings::anonymous(address.clone(), ca.clone(), *patience, notice.clone());
+        let settings =
+            Settings::anonymous(address.clone(), ca.clone(), *retry_time, notice.clone());
         let transport = HttpTransport::new(settings)?;
         Ok(Self::Server(Box::new(ServerLog(transport))))
     }

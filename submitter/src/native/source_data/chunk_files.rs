@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 /// Where the bytes of a chunk are in a file. A table has its header only once, so that of a chunk
 /// may be far before its rows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct ChunkSpan {
     /// Where the bytes begin that the chunk shares with earlier ones.
     header_at: u64,
     /// Their number; 0 if the chunk is in one piece.
@@ -24,7 +24,7 @@ pub(super) struct Place {
     rest_len: u64,
 }
 
-impl Place {
+impl ChunkSpan {
     /// A file with nothing but a chunk.
     pub(super) const fn whole_file(len: u64) -> Self {
         Self {
@@ -63,7 +63,7 @@ impl Place {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Record {
     pub(super) sha256: Digest,
-    pub(super) place: Place,
+    pub(super) place: ChunkSpan,
 }
 
 impl Record {
@@ -88,7 +88,7 @@ impl Record {
         let mut reader = Reader::new(bytes);
         Ok(Self {
             sha256: Digest(reader.array("sha256")?),
-            place: Place {
+            place: ChunkSpan {
                 header_at: reader.u64("header_at")?,
                 header_len: reader.u64("header_len")?,
                 rest_at: reader.u64("rest_at")?,
@@ -139,7 +139,7 @@ impl ChunkJoiner {
     }
 
     /// Sets `out` to what the next chunk adds to the joined data.
-    pub(super) fn join(&mut self, chunk: &[u8], out: &mut Vec<u8>) -> Place {
+    pub(super) fn join(&mut self, chunk: &[u8], out: &mut Vec<u8>) -> ChunkSpan {
         out.clear();
         self.assembly.append(chunk, out);
         self.len += out.len() as u64;
@@ -150,7 +150,7 @@ impl ChunkJoiner {
         if rest_len == whole {
             self.whole_at = rest_at;
         }
-        Place {
+        ChunkSpan {
             header_at: self.whole_at,
             header_len: whole - rest_len,
             rest_at,
@@ -215,7 +215,7 @@ fn has_only(path: &Path, records: &[Record]) -> bool {
 #[derive(Debug)]
 pub(super) struct ChunkFiles {
     files: Files,
-    chunks: BTreeMap<Digest, (u32, Place)>,
+    chunks: BTreeMap<Digest, (u32, ChunkSpan)>,
 }
 
 impl ChunkFiles {

@@ -1,6 +1,6 @@
 //! Writes the chunks of a version to files.
 
-use super::chunk_files::{ChunkFiles, ChunkJoiner, Files, Place, Record};
+use super::chunk_files::{ChunkFiles, ChunkJoiner, ChunkSpan, Files, Record};
 use platform::private_file;
 use shared::ids::Digest;
 use shared::job::leaf::Leaf;
@@ -106,7 +106,7 @@ impl VersionWriter {
             place
         } else {
             fs::write(self.files.path(self.written), chunk)?;
-            Place::whole_file(chunk.len() as u64)
+            ChunkSpan::whole_file(chunk.len() as u64)
         };
         let record = Record { sha256, place };
         self.list.write_all_at(&record.encode(), self.list_len())?;

@@ -24,8 +24,8 @@ fn public_jobs_are_found_by_title_person_number_and_state_and_ones_own_with_the_
     browser.until_text("#task-count", "task");
 
     let public = |title: &str, by: &str| {
-        let face = ["--title", title, "--by", by, "--show", "progress"];
-        cluster.count_words("lines:16KiB", &face)
+        let listing = ["--title", title, "--by", by, "--show", "progress"];
+        cluster.count_words("lines:16KiB", &listing)
     };
     let letters = public("Letters home", "Ines Moreau");
     let songs = public("Folk songs", "Folk archive");
@@ -97,8 +97,8 @@ fn a_job_whose_tasks_failed_is_not_called_done() {
     let submit = |title: &str, lines: &str| {
         cluster.user.file("lines.txt", lines);
         let program = ["--program", "copying.wasm", "--input", "lines.txt"];
-        let face = ["--title", title, "--show", "progress"];
-        cluster.submit(&[program, face].concat())
+        let listing = ["--title", title, "--show", "progress"];
+        cluster.submit(&[program, listing].concat())
     };
     let jobs = [
         submit("All wrong", "x wrong\nx wrong too\n"),

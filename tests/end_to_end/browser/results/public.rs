@@ -132,7 +132,7 @@ fn shows_growing_picture(teacher: &Browser) {
 }
 
 #[test]
-fn whoever_has_the_link_sees_the_result_until_it_is_taken_back() {
+fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
     cluster.text_file_of_few_words(20_000);

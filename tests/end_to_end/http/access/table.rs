@@ -1,6 +1,6 @@
 //! The table: for each route, requests and the callers that get an answer to them.
 
-use super::super::orders::{body, signed_cancel};
+use super::super::standing_jobs::{body, signed_cancel};
 use super::world::Caller::{
     self, Admin, JobsRead, JobsWrite, Link, MetricsRead, Nobody, NodesWrite, OtherKey, Owner,
     ProgramsWrite, Reader, ReaderExpired, ReaderTakenBack, RevokedKey,
@@ -9,7 +9,7 @@ use super::world::{CHUNK, COMMON, INPUT, NEXT_CHUNK, OLD_CHUNK, OUTPUT, World, l
 use serde::Serialize;
 use serde_json::{Value, json};
 use shared::api::programs::SignedNotes;
-use shared::ids::{Digest, OrderId};
+use shared::ids::{Digest, StandingJobId};
 use shared::job::Shown;
 use shared::program::notes::NotesStatement;
 use std::fmt::Display;
@@ -218,7 +218,7 @@ impl Table<'_> {
         self.open("GET /readyz").or(&[503]);
         self.open("GET programs/{program}").of("nothing");
         self.open("GET orders/{id}")
-            .of(world.order.id(world.server.chain));
+            .of(world.standing.id(world.server.chain));
         let node = world.volunteer.key.node_key();
         self.open("GET nodes/{key}").of(node);
         // Only the volunteer's signature in the body counts.
@@ -252,7 +252,7 @@ impl Table<'_> {
             owner,
             program,
             jobs,
-            order,
+            standing,
             ..
         } = self.world;
         self.row("GET jobs", &[KEYS, OWN].concat());
@@ -311,8 +311,8 @@ impl Table<'_> {
             .body(json!({"shared": true}));
         self.row("POST jobs/{id}/face", WRITERS)
             .of(id)
-            .body(owner.face(id, Shown::Progress));
-        let cancel = signed_cancel(owner, OrderId(id.0));
+            .body(owner.listing(id, Shown::Progress));
+        let cancel = signed_cancel(owner, StandingJobId(id.0));
         self.row("POST jobs/{id}/cancel", WRITERS)
             .of(id)
             .body(cancel)
@@ -323,8 +323,9 @@ impl Table<'_> {
             .body(json!({}))
             .or(&[400]);
 
-        let id = order.id(server.chain);
-        self.row("POST orders", WRITERS).signed(body(owner, order));
+        let id = standing.id(server.chain);
+        self.row("POST orders", WRITERS)
+            .signed(body(owner, standing));
         self.row("POST orders/{id}/cancel", WRITERS)
             .of(id)
             .body(signed_cancel(owner, id))

@@ -1,18 +1,18 @@
 //! A server with every kind of caller, and with one key's private things in every state.
 
-use super::super::order_outputs::nth_run;
-use super::super::order_runs::{begun, end, voters};
-use super::super::orders::{order, post, published_as, signed_cancel, until};
+use super::super::standing_jobs::{post, published_as, signed_cancel, standing_job, until};
+use super::super::standing_outputs::nth_run;
+use super::super::standing_runs::{begun, end, voters};
 use coordinator::store::JobEnd;
 use platform::clock::Clock;
 use serde_json::{Value, json};
 use shared::api::sources::AskToRead;
 use shared::api::status::Submitters;
 use shared::api::tokens::{Scope, TokenCreated};
-use shared::ids::{Digest, JobId, OrderId, UnixMs};
+use shared::ids::{Digest, JobId, StandingJobId, UnixMs};
 use shared::job::Shown;
-use shared::order::{Order, PublishedAs};
 use shared::source::{Grant, Reach};
+use shared::standing_job::{PublishedAs, StandingJob};
 use std::collections::BTreeMap;
 use tests::decided::Voters;
 use tests::peer::Peer;
@@ -70,7 +70,7 @@ pub(super) struct World {
     /// The newest version of the source `kept`. Its first one was dropped, and its next one waits
     /// for a chunk. The source `removed` was taken down, and a standing job publishes `outputs`.
     pub(super) kept: VersionBuilder,
-    pub(super) order: Order,
+    pub(super) standing: StandingJob,
     pub(super) volunteer: Peer,
     /// The id of a token that nobody uses.
     pub(super) spare_token: String,
@@ -89,9 +89,9 @@ impl World {
             owner.upload(blob).await;
         }
         let kept = sources(&owner).await;
-        let mut order = order(&server, &owner, &program, kept.id(&owner));
-        order.job.common_sha256 = Digest::of(COMMON);
-        order.publishes = Some(PublishedAs {
+        let mut standing = standing_job(&server, &owner, &program, kept.id(&owner));
+        standing.job.common_sha256 = Digest::of(COMMON);
+        standing.publishes = Some(PublishedAs {
             reach: Reach::Readers,
             ..published_as("outputs")
         });
@@ -106,7 +106,7 @@ impl World {
             program,
             jobs,
             kept,
-            order,
+            standing,
             volunteer,
             spare_token,
         };
@@ -135,7 +135,7 @@ impl World {
 
     async fn add_run(&mut self) {
         let (server, owner) = (&self.server, &self.owner);
-        let id = post(owner, &self.order).await.order_id;
+        let id = post(owner, &self.standing).await.standing_id;
         let run = nth_run(owner, id, 1).await;
         let voters = voters(server, &begun(owner, run).await).await;
         voters.accept(0, CHUNK, OUTPUT, None).await;
@@ -152,7 +152,7 @@ impl World {
             self.add(state, &self.job_over(&[INPUT, b"missing"])).await;
         }
         let cancelled = self.jobs["cancelled"];
-        let cancel = signed_cancel(&self.owner, OrderId(cancelled.0));
+        let cancel = signed_cancel(&self.owner, StandingJobId(cancelled.0));
         let path = format!("jobs/{cancelled}/cancel");
         self.owner.post(&path, &cancel).await.ok::<Value>();
         for (state, how) in [
@@ -198,7 +198,7 @@ impl World {
         }
         let store = &self.server.store;
         let hidden = store.job_get(self.jobs["hidden"]).await.unwrap().unwrap();
-        assert!(store.job_face_hide(&hidden, true).await.unwrap());
+        assert!(store.job_listing_hide(&hidden, true).await.unwrap());
         for caller in [Caller::LinkTakenBack, Caller::Link] {
             self.owner.share(self.jobs["shared"], false).await;
             let link = self.owner.share(self.jobs["shared"], true).await.link;

@@ -146,7 +146,7 @@ on_both_databases! {
         assert_eq!(db.store.ledger_unsealed().await.unwrap(), 3, "cut is not stored");
     }
 
-    async fn a_block_that_is_not_stored_is_taken_apart_or_cut_anew(db) {
+    async fn a_block_that_is_not_stored_is_taken_apart_or_cut_again(db) {
         let lease = full_queue(&db).await;
         let nums = nums(&db).await;
         let done = CutEntry { num: nums[3], body: Some(b"done".to_vec()) };
@@ -172,10 +172,10 @@ on_both_databases! {
         db.store.ledger_cut(&lease, &block(0, 1), &[whole(queued[0].num)]).await.unwrap();
         db.store.ledger_uncut_block(&lease, 0).await.unwrap();
         let queued = db.store.ledger_uncut(1000, u64::MAX).await.unwrap();
-        assert_eq!(queued[0].body, b"ban", "only the bytes of a Done are made anew");
+        assert_eq!(queued[0].body, b"ban", "only the bytes of a Done are made again");
     }
 
-    async fn whoever_cuts_blocks_is_woken_by_what_is_queued(db) {
+    async fn the_sealer_is_woken_by_what_is_queued(db) {
         let lease = db.lease().await;
         let long = Duration::from_mins(1);
         db.store.ledger_add(&lease, EntryKind::Ban, b"ban").await.unwrap();
@@ -187,7 +187,7 @@ on_both_databases! {
         woken.unwrap();
     }
 
-    async fn whoever_lost_the_lease_writes_nothing_of_the_ledger(db) {
+    async fn a_leader_that_lost_the_lease_writes_nothing_of_the_ledger(db) {
         let stale = full_queue(&db).await;
         let (block, entries) = playing_sealer::cut(&db.store, &stale, NOW).await.unwrap();
         let later = NOW.plus(60_000);

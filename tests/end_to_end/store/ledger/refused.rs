@@ -98,7 +98,7 @@ on_both_databases! {
         assert_eq!(reason.as_deref(), Some("the storage nodes refused its end: seat used twice"));
     }
 
-    async fn a_refused_program_is_not_offered_and_may_be_published_anew(db) {
+    async fn a_refused_program_is_not_offered_and_may_be_published_again(db) {
         let lease = db.lease().await;
         db.store.blob_put(b"module", NOW).await.unwrap();
         let wordcount = program(ANN, "wordcount", "1.0.0", b"module");

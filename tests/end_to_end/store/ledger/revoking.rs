@@ -9,7 +9,7 @@ use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
-use shared::job::{Job, Reuse};
+use shared::job::{Job, ReuseMode};
 use shared::ledger::fixture::{chain, id_of, void};
 
 /// Accepts these outputs of tasks.
@@ -23,7 +23,7 @@ async fn accept(db: &Database, job: &Job, outputs: &[(u32, &[u8])]) {
 
 /// Two tasks, of which the first has a wrong result.
 async fn lender(db: &Database, book: &mut Book) -> Job {
-    let job = sharing(1, 2, Reuse::Fresh);
+    let job = sharing(1, 2, ReuseMode::Fresh);
     db.submit(&job).await;
     book.store_all(db).await;
     accept(db, &job, &[(0, b"lie"), (1, b"x")]).await;
@@ -33,7 +33,7 @@ async fn lender(db: &Database, book: &mut Book) -> Job {
 
 /// A job that takes both results. They are still queued.
 async fn taker(db: &Database, book: &mut Book, number: u8, lender: &Job) -> Job {
-    let job = sharing(number, 2, Reuse::Full);
+    let job = sharing(number, 2, ReuseMode::Full);
     let id = db.submit(&job).await;
     book.store_all(db).await;
     assert_eq!(db.take(id, id_of(lender), 0..2).await, 2);
@@ -130,7 +130,7 @@ on_both_databases! {
     async fn the_end_of_a_job_counts_results_that_became_void_as_the_ledger_does(db) {
         let mut book = Book::new();
         let lender = lender(&db, &mut book).await;
-        let [stored, ending, queued] = [2, 3, 4].map(|number| id_of(&sharing(number, 2, Reuse::Full)));
+        let [stored, ending, queued] = [2, 3, 4].map(|number| id_of(&sharing(number, 2, ReuseMode::Full)));
         taker(&db, &mut book, 2, &lender).await;
         taker(&db, &mut book, 3, &lender).await;
         taker(&db, &mut book, 4, &lender).await;
@@ -152,7 +152,7 @@ on_both_databases! {
         }
         assert_eq!(stage(&db, ending).await, JobStage::Running);
         assert_eq!(db.store.lost_tasks(ending).await.unwrap(), [0]);
-        accept(&db, &sharing(3, 2, Reuse::Full), &[(0, b"truth")]).await;
+        accept(&db, &sharing(3, 2, ReuseMode::Full), &[(0, b"truth")]).await;
         book.store_all(&db).await;
         assert!(matches!(close(&db, ending, JobEnd::Complete).await, Some(JobClosed::Ended(_))));
     }
@@ -161,7 +161,7 @@ on_both_databases! {
         let mut book = Book::new();
         let lender = lender(&db, &mut book).await;
         let taker = id_of(&taker(&db, &mut book, 2, &lender).await);
-        let auditor = sharing(3, 2, Reuse::Full);
+        let auditor = sharing(3, 2, ReuseMode::Full);
         db.submit(&auditor).await;
         book.store_all(&db).await;
         accept(&db, &auditor, &[(0, b"truth")]).await;

@@ -80,7 +80,7 @@ async fn two_of_three(db: &Database) -> JobId {
 }
 
 on_both_databases! {
-    async fn a_task_whose_certificate_is_void_is_decided_anew_and_only_that_answer_is_read(db) {
+    async fn a_task_whose_certificate_is_void_is_decided_again_and_only_that_answer_is_read(db) {
         let job = two_of_three(&db).await;
         let before = record(&db, job).await;
         assert_eq!(counts(&before), (2, 2, 0, 6, 2));
@@ -102,7 +102,7 @@ on_both_databases! {
         let expected = [(0, Some(b"truth".to_vec())), (1, Some(b"x".to_vec()))];
         assert_eq!(results(&db, job).await, expected);
         let known = db.store.certificate_at(job, 0, index).await.unwrap();
-        assert_eq!(known, Some(bytes(0)), "whoever rebuilds the ledger still finds it");
+        assert_eq!(known, Some(bytes(0)), "a rebuild of the ledger still finds it");
     }
 
     async fn a_job_that_was_complete_runs_again_and_has_one_done(db) {
@@ -193,15 +193,15 @@ on_both_databases! {
         let (lease, job) = (db.lease().await, db.running_job("job", 1).await);
         decide(&db, decisions([cert(job, 0, b"x")])).await;
         db.end(job, JobEnd::Complete).await;
-        for decided_anew in [false, true] {
+        for decided_again in [false, true] {
             let before = record(&db, job).await;
             contradict(&db, job, 0).await;
-            if decided_anew {
+            if decided_again {
                 decide(&db, decisions([cert(job, 0, b"other")])).await;
             }
             let num = db.store.ledger_uncut(10, u64::MAX).await.unwrap()[0].num;
             let dropped = db.store.ledger_drop(&lease, num, "void_referee", NOW).await.unwrap();
-            let expected = if decided_anew {
+            let expected = if decided_again {
                 Dropped::Decision { job, task: 0 }
             } else {
                 Dropped::Entry(EntryKind::Void)

@@ -2,8 +2,8 @@
 
 use crate::browser;
 use crate::components::command::Command;
+use crate::components::error::english_details;
 use crate::components::key_file::key_file_button;
-use crate::components::trouble::english_details;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::route::use_query_value;
 use crate::texts::{Texts, use_texts};

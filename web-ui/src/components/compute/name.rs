@@ -1,6 +1,6 @@
 //! The name under which public jobs list this volunteer. Without one, they only count it.
 
-use crate::components::trouble::english_details;
+use crate::components::error::english_details;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::texts::{Texts, use_texts};
 use shared::page::volunteer::NameState;

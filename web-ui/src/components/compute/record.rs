@@ -71,7 +71,7 @@ fn accepted_now(recorded: u64, verified_then: u64, verified: u64) -> u64 {
 }
 
 fn sentences(texts: &Texts, node: &NodeView, accepted: u64) -> Vec<String> {
-    let (record, standing) = (&node.record, &node.standing);
+    let (record, reputation) = (&node.record, &node.reputation);
     let mut lines = vec![texts.say_with(
         "home-record-votes",
         [
@@ -79,8 +79,8 @@ fn sentences(texts: &Texts, node: &NodeView, accepted: u64) -> Vec<String> {
             ("outvoted", record.outvoted.into()),
         ],
     )];
-    if let Some(until) = standing.banned_until_ms {
-        let reason = standing.ban_reason.as_deref().unwrap_or_default();
+    if let Some(until) = reputation.banned_until_ms {
+        let reason = reputation.ban_reason.as_deref().unwrap_or_default();
         lines.push(if until.0 > LAST_DAY_MS {
             texts.say_with("home-record-banned", [("reason", reason.into())])
         } else {
@@ -95,20 +95,20 @@ fn sentences(texts: &Texts, node: &NodeView, accepted: u64) -> Vec<String> {
     if node.proven {
         lines.push(texts.say("home-record-proven"));
     } else {
-        let missing = standing.missing.into();
+        let missing = reputation.missing.into();
         lines.push(texts.say_with("home-record-missing", [("missing", missing)]));
-        if standing.needs_another_submitter {
+        if reputation.needs_another_submitter {
             lines.push(texts.say("home-record-another"));
         }
-        if let Some(from) = standing.proven_from_ms {
+        if let Some(from) = reputation.proven_from_ms {
             let from = texts.time(from).into();
             lines.push(texts.say_with("home-record-known", [("from", from)]));
         }
     }
-    if let Some(until) = standing.rests_until_ms {
+    if let Some(until) = reputation.rests_until_ms {
         let until = texts.time(until).into();
         lines.push(texts.say_with("home-record-rests", [("until", until)]));
-    } else if let Some(quota) = standing.quota {
+    } else if let Some(quota) = reputation.quota {
         let why = quota_reason([record.outvoted, record.unable, record.accepted], quota);
         lines.push(texts.say_with(
             "home-record-quota",

@@ -1,13 +1,13 @@
 //! Whether this browser's key may read a source that is not for everybody, and how to ask the
 //! owner.
 
+use crate::components::error::ErrorBox;
 use crate::components::submit::input_value;
 use crate::components::submit::key::Key;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use shared::api::sources::{MAX_NOTE_CHARS, SourceAccess};
-use shared::page::submit::{SourceRequest, Trouble};
+use shared::page::submit::{PageError, SourceRequest};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -18,7 +18,7 @@ pub(crate) struct AccessProps {
     /// What the key may do; `None` until the server has said it.
     pub(crate) access: Option<SourceAccess>,
     /// Why the server could not say it.
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) error: Option<PageError>,
     /// Gets the request to read the source.
     pub(crate) on_ask: Callback<SourceRequest>,
 }
@@ -38,18 +38,18 @@ pub(crate) fn Access(props: &AccessProps) -> Html {
                 <Key card={card.clone()} />
             }
             if let Some(access) = props.access {
-                { standing(&texts, props, access) }
-            } else if card.key.is_some() && props.trouble.is_none() {
+                { rights(&texts, props, access) }
+            } else if card.key.is_some() && props.error.is_none() {
                 <p role="status">{ texts.say("data-access-looking") }</p>
             }
-            if let Some(trouble) = props.trouble.clone() {
-                <TroubleBox {trouble} />
+            if let Some(error) = props.error.clone() {
+                <ErrorBox {error} />
             }
         </section>
     }
 }
 
-fn standing(texts: &Texts, props: &AccessProps, access: SourceAccess) -> Html {
+fn rights(texts: &Texts, props: &AccessProps, access: SourceAccess) -> Html {
     let said = match (access.may_read, access.until_ms, access.asked_at_ms) {
         (true, None, _) => texts.say("data-access-granted"),
         (true, Some(until), _) => {

@@ -1,7 +1,7 @@
 //! Warning that a published result is not that of the newest data and the present function.
 
 use crate::components::icon::{IconName, state_mark};
-use crate::components::order::words::{order_problem, order_state};
+use crate::components::standing_job::words::{standing_problem, standing_state};
 use crate::texts::Texts;
 use shared::api::behind::{Behind, BehindCause};
 use shared::api::sources::SourceView;
@@ -17,13 +17,13 @@ pub(crate) fn behind_warning(texts: &Texts, source: &SourceView) -> Html {
         html! {
             <div class="tight">
                 { behind_mark(texts, &source.version.name, behind) }
-                if let Some(order) = &behind.order {
+                if let Some(standing) = &behind.standing {
                     <p>
                         { texts.say_with("data-behind-job", [("name", behind.step.name.as_str().into())]) }
-                        { " " }{ order_state(texts, order) }
+                        { " " }{ standing_state(texts, standing) }
                     </p>
-                    if let Some(problem) = &order.problem {
-                        { order_problem(texts, problem) }
+                    if let Some(problem) = &standing.problem {
+                        { standing_problem(texts, problem) }
                     }
                 }
             </div>

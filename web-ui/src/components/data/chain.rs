@@ -4,15 +4,17 @@
 use super::behind::behind_mark;
 use crate::browser;
 use crate::components::icon::{IconName, state_mark};
-use crate::components::order::words::{newest_run, order_problem, order_runs, order_state};
+use crate::components::standing_job::words::{
+    newest_run, standing_problem, standing_runs, standing_state,
+};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView};
-use shared::api::orders::OrderView;
-use shared::page::submit::{FromSubmitter, SourceNews, SourceRequest, ToSubmitter};
+use shared::api::standing_jobs::StandingJobView;
+use shared::page::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -32,7 +34,7 @@ pub(crate) struct ChainProps {
 pub(crate) fn Chain(ChainProps { name }: &ChainProps) -> Html {
     let texts = use_texts();
     let chain = use_chain(name);
-    let Some(chain) = chain.filter(|chain| !chain.orders.is_empty()) else {
+    let Some(chain) = chain.filter(|chain| !chain.standing_jobs.is_empty()) else {
         return Html::default();
     };
     html! {
@@ -69,7 +71,7 @@ fn branches(texts: &Texts, rows: &[ChainRow<'_>], shown: &str) -> Html {
 fn row(texts: &Texts, row: &ChainRow<'_>, shown: &str) -> Html {
     match row.item {
         ChainItem::Source(source) => source_box(texts, source, row.is_repeated, shown),
-        ChainItem::Order(order) => order_box(texts, order),
+        ChainItem::StandingJob(standing) => standing_box(texts, standing),
     }
 }
 
@@ -118,16 +120,16 @@ fn cause(texts: &Texts, source: &ChainSource) -> Html {
     html! { <p class="note">{ made }</p> }
 }
 
-fn order_box(texts: &Texts, order: &OrderView) -> Html {
+fn standing_box(texts: &Texts, standing: &StandingJobView) -> Html {
     html! {
         <div class="chain-job">
-            <p><strong>{ &order.program }</strong></p>
-            <p class="note">{ order_state(texts, &order.status()) }{ " · " }{ order_runs(texts, order) }</p>
-            if let Some(run) = order.newest_runs.first() {
+            <p><strong>{ &standing.program }</strong></p>
+            <p class="note">{ standing_state(texts, &standing.status()) }{ " · " }{ standing_runs(texts, standing) }</p>
+            if let Some(run) = standing.newest_runs.first() {
                 { newest_run(texts, run, false) }
             }
-            if let Some(problem) = &order.problem {
-                { order_problem(texts, problem) }
+            if let Some(problem) = &standing.problem {
+                { standing_problem(texts, problem) }
             }
         </div>
     }
@@ -142,7 +144,7 @@ fn use_chain(name: &str) -> Option<Rc<ChainView>> {
     use_effect_with(name.to_owned(), move |name| {
         let (wanted, request) = (name.clone(), SourceRequest::GetChain { name: name.clone() });
         let subscription = submitter.subscribe(move |message, _| {
-            if let FromSubmitter::Source(SourceNews::Chain { name, chain }) = message
+            if let FromSubmitter::Source(SourceUpdate::Chain { name, chain }) = message
                 && *name == wanted
             {
                 setter.set(Some(Rc::new(chain.clone())));

@@ -2,16 +2,16 @@
 
 use crate::browser;
 use crate::components::bytes::bytes;
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::job::preview::ResultPreview;
 use crate::components::job::result::ending;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::api::sources::SourceView;
 use shared::ids::Digest;
 use shared::page::submit::{
-    FromSubmitter, RequestKind, SourceNews, SourceRequest, ToSubmitter, Trouble,
+    FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
 };
 use shared::program::notes::ChartNotes;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -35,7 +35,7 @@ enum Combining {
         media_type: String,
         file: Blob,
     },
-    Failed(Trouble),
+    Failed(PageError),
 }
 
 /// Shows nothing if no job has made the data.
@@ -67,7 +67,7 @@ pub(crate) fn Combine(CombineProps { source }: &CombineProps) -> Html {
             }
             { match &combining {
                 Combining::Idle | Combining::Running(..) => Html::default(),
-                Combining::Failed(trouble) => html! { <TroubleBox trouble={trouble.clone()} is_final=true /> },
+                Combining::Failed(error) => html! { <ErrorBox error={error.clone()} is_final=true /> },
                 Combining::Ready { version, media_type, file } => result(&texts, version, media_type, file),
             } }
         </section>
@@ -140,9 +140,9 @@ fn use_combining() -> (Combining, Callback<Option<String>>) {
             if !*running.borrow() {
                 return;
             }
-            if let Some(news) = news(message, attached) {
-                running.replace(matches!(news, Combining::Running(..)));
-                setter.set(news);
+            if let Some(update) = update(message, attached) {
+                running.replace(matches!(update, Combining::Running(..)));
+                setter.set(update);
             }
         });
         move || {
@@ -156,14 +156,14 @@ fn use_combining() -> (Combining, Callback<Option<String>>) {
 }
 
 /// What a message of the worker says about the reduction. `attached` is the file that came with it.
-fn news(message: &FromSubmitter, attached: &JsValue) -> Option<Combining> {
+fn update(message: &FromSubmitter, attached: &JsValue) -> Option<Combining> {
     Some(match message {
-        FromSubmitter::Source(SourceNews::Reducing {
+        FromSubmitter::Source(SourceUpdate::Reducing {
             done_bytes,
             total_bytes,
             ..
         }) => Combining::Running(*done_bytes, *total_bytes),
-        FromSubmitter::Source(SourceNews::Reduced {
+        FromSubmitter::Source(SourceUpdate::Reduced {
             version,
             media_type,
         }) => Combining::Ready {
@@ -173,8 +173,8 @@ fn news(message: &FromSubmitter, attached: &JsValue) -> Option<Combining> {
         },
         FromSubmitter::Failed {
             what: RequestKind::Reduce | RequestKind::Worker,
-            trouble,
-        } => Combining::Failed(trouble.clone()),
+            error,
+        } => Combining::Failed(error.clone()),
         _ => return None,
     })
 }

@@ -22,7 +22,7 @@ pub(crate) fn LetIn(LetInProps { name, on_decide }: &LetInProps) -> Html {
     let typed = use_state(String::new);
     let (permission, days) = use_days("reader-days");
     let reader = typed.trim().parse::<SubmitterKey>().ok();
-    let wish: Option<(SubmitterKey, Permission)> = reader.zip(permission);
+    let choice: Option<(SubmitterKey, Permission)> = reader.zip(permission);
     let oninput = {
         let typed = typed.setter();
         Callback::from(move |event: InputEvent| typed.set(input_value(&event)))
@@ -31,7 +31,7 @@ pub(crate) fn LetIn(LetInProps { name, on_decide }: &LetInProps) -> Html {
         let (name, on_decide) = (name.clone(), on_decide.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            if let Some((reader, permission)) = wish {
+            if let Some((reader, permission)) = choice {
                 on_decide.emit(SourceRequest::Allow {
                     name: name.clone(),
                     reader,
@@ -49,7 +49,7 @@ pub(crate) fn LetIn(LetInProps { name, on_decide }: &LetInProps) -> Html {
                 <span id="reader-key-what" class="note">{ texts.say("data-reader-key-what") }</span>
             </div>
             { days }
-            <button id="let-in-now" disabled={wish.is_none()}>{ texts.say("data-let-in") }</button>
+            <button id="let-in-now" disabled={choice.is_none()}>{ texts.say("data-let-in") }</button>
         </form>
     }
 }

@@ -4,13 +4,13 @@ mod keep;
 mod publication;
 
 use crate::components::bytes::bytes;
+use crate::components::error::ErrorBox;
 use crate::components::file_button::FileButton;
 use crate::components::ledger::joined;
 use crate::components::short::short;
 use crate::components::submit::files::files_summary;
 use crate::components::submit::key::{Key, use_key};
 use crate::components::submit::{chosen_files, file_facts, input_value};
-use crate::components::trouble::TroubleBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
@@ -207,8 +207,8 @@ fn fields(texts: &Texts, draft: &UseStateHandle<VersionDraft>, asks_name: bool) 
 fn render(texts: &Texts, progress: &Progress) -> Html {
     let said = match progress {
         Progress::Idle => return Html::default(),
-        Progress::Failed(trouble) => {
-            return html! { <TroubleBox trouble={trouble.clone()} is_final=true /> };
+        Progress::Failed(error) => {
+            return html! { <ErrorBox error={error.clone()} is_final=true /> };
         }
         Progress::Reading => texts.say("data-reading"),
         Progress::Uploading(done, total) if done < total => {

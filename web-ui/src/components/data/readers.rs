@@ -4,7 +4,7 @@ use super::days::use_days;
 use super::let_in::LetIn;
 use crate::components::short::short;
 use crate::texts::use_texts;
-use shared::api::sources::{ReaderView, WishView};
+use shared::api::sources::{AccessRequestView, ReaderView};
 use shared::ids::SubmitterKey;
 use shared::page::submit::{Permission, SourceRequest};
 use yew::prelude::*;
@@ -67,11 +67,11 @@ pub(crate) fn Readers(props: &ReadersProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct WishesProps {
+pub(crate) struct AccessRequestsProps {
     /// Name of the source.
     pub(crate) name: String,
     /// Newest first, as the server sends them.
-    pub(crate) wishes: Vec<WishView>,
+    pub(crate) requests: Vec<AccessRequestView>,
     /// Gets the owner's decisions.
     pub(crate) on_decide: Callback<SourceRequest>,
 }
@@ -79,15 +79,15 @@ pub(crate) struct WishesProps {
 /// Who asks to read a source of this browser's key, with a button to let them in. Shows nothing if
 /// nobody asks.
 #[component]
-pub(crate) fn Wishes(props: &WishesProps) -> Html {
+pub(crate) fn AccessRequests(props: &AccessRequestsProps) -> Html {
     let texts = use_texts();
     let allow = allow(&props.name, &props.on_decide);
     let (permission, days) = use_days("days");
-    if props.wishes.is_empty() {
+    if props.requests.is_empty() {
         return Html::default();
     }
-    let card = |wish: &WishView| {
-        let (key, allow) = (wish.key, allow.clone());
+    let card = |request: &AccessRequestView| {
+        let (key, allow) = (request.key, allow.clone());
         let let_in = Callback::from(move |_: MouseEvent| {
             if let Some(permission) = permission {
                 allow.emit((key, permission));
@@ -96,15 +96,15 @@ pub(crate) fn Wishes(props: &WishesProps) -> Html {
         let key = key.to_string();
         html! {
             <li key={key.as_str()} class="panel">
-                <p>{ &wish.note }</p>
-                <p class="note"><code title={key.clone()}>{ short(&key) }</code>{ " · " }{ texts.time(wish.asked_at_ms) }</p>
+                <p>{ &request.note }</p>
+                <p class="note"><code title={key.clone()}>{ short(&key) }</code>{ " · " }{ texts.time(request.asked_at_ms) }</p>
                 <button type="button" class="let-in" disabled={permission.is_none()} onclick={let_in}>{ texts.say("data-let-in") }</button>
             </li>
         }
     };
     // Oldest first. Otherwise a new request would move its button to where the owner is about to
     // click.
-    let cards = props.wishes.iter().rev().map(card);
+    let cards = props.requests.iter().rev().map(card);
     html! {
         <section class="stack" aria-labelledby="wishes-heading">
             <h2 id="wishes-heading">{ texts.say("data-wishes") }</h2>

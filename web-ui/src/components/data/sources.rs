@@ -37,7 +37,7 @@ fn row(texts: &Texts, source: &SourceView, props: &SourceTableProps) -> Html {
     let version = &source.version;
     let (name, newest) = (&version.name, source.newest);
     let at = texts.time(version.published_at_ms);
-    let is_news = props.followed.seen(name).is_some_and(|seen| seen < newest);
+    let is_new = props.followed.seen(name).is_some_and(|seen| seen < newest);
     let to = Route::Source { name: name.clone() };
     html! {
         <tr key={name.as_str()}>
@@ -47,7 +47,7 @@ fn row(texts: &Texts, source: &SourceView, props: &SourceTableProps) -> Html {
             </th>
             <td data-label={texts.say("data-newest")}>
                 { texts.say_with("data-version-at", [("version", newest.into()), ("at", at.into())]) }
-                if is_news {
+                if is_new {
                     { " " }<strong class="is-done">{ texts.say("data-is-new") }</strong>
                 }
             </td>

@@ -8,7 +8,7 @@ use crate::components::grid::TaskGrid;
 use crate::components::icon::{Icon, IconName};
 use crate::components::tiles::{Tiles, own_tasks};
 use crate::compute::{NodeLocation, use_compute};
-use crate::public_jobs::{PublicNews, ShownJob};
+use crate::public_jobs::{PublicFeed, ShownJob};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -18,11 +18,11 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct HeroProps {
-    pub(crate) news: PublicNews,
+    pub(crate) feed: PublicFeed,
 }
 
 #[component]
-pub(crate) fn Hero(HeroProps { news }: &HeroProps) -> Html {
+pub(crate) fn Hero(HeroProps { feed }: &HeroProps) -> Html {
     let texts = use_texts();
     let view = use_compute().view;
     let runs = view.location != NodeLocation::NotRunning;
@@ -32,7 +32,7 @@ pub(crate) fn Hero(HeroProps { news }: &HeroProps) -> Html {
         Phase::Paused | Phase::Distributing => texts.say("home-heading-paused"),
         _ => texts.say("home-heading-ready"),
     };
-    let is_idle = news.running.as_ref().is_some_and(|jobs| jobs.is_empty());
+    let is_idle = feed.running.as_ref().is_some_and(|jobs| jobs.is_empty());
     let idle = is_idle.then(|| no_job_words(&texts, runs));
     html! {
         <section class="hero">
@@ -40,7 +40,7 @@ pub(crate) fn Hero(HeroProps { news }: &HeroProps) -> Html {
                 <ReasonLine />
                 <PageTitle class="display" text={heading} title={texts.say("home-title")} />
                 if runs {
-                    <Now jobs={news.running.clone()} />
+                    <Now jobs={feed.running.clone()} />
                 } else {
                     <p class="lead">{ texts.say("home-lead") }</p>
                 }
@@ -50,7 +50,7 @@ pub(crate) fn Hero(HeroProps { news }: &HeroProps) -> Html {
                 }
                 <Limits />
             </div>
-            if let Some(shown) = &news.shown {
+            if let Some(shown) = &feed.shown {
                 { job_figure(&texts, shown, &view.snapshot, idle) }
             } else {
                 { no_job(&texts, idle) }

@@ -3,11 +3,11 @@
 use super::cancel::Cancel;
 use super::share::Share;
 use super::visibility::Visibility;
-use crate::components::trouble::TroubleBox;
+use crate::components::error::ErrorBox;
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::{JobUpdate, ToSubmitter, Trouble};
+use shared::page::submit::{JobUpdate, PageError, ToSubmitter};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -19,7 +19,7 @@ pub(crate) struct ActionsProps {
     /// Address of this site, as others open it.
     pub(crate) address: AttrValue,
     /// Why the last action failed.
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) error: Option<PageError>,
 }
 
 #[component]
@@ -46,8 +46,8 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
                     <Cancel />
                 }
             </ul>
-            if let Some(trouble) = props.trouble.clone() {
-                <TroubleBox {trouble} is_final=true />
+            if let Some(error) = props.error.clone() {
+                <ErrorBox {error} is_final=true />
             }
             if is_whole {
                 <Visibility update={props.update.clone()} />

@@ -29,8 +29,8 @@ pub(crate) fn Details(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                     if let Some(source) = &update.source {
                         { pair(texts.say("job-data"), source_link(source)) }
                     }
-                    if let Some(order) = &view.order {
-                        { pair(texts.say("entry-order"), html! { <code id="job-order">{ order.to_string() }</code> }) }
+                    if let Some(standing) = &view.standing {
+                        { pair(texts.say("entry-order"), html! { <code id="job-order">{ standing.to_string() }</code> }) }
                     }
                     { pair(texts.say("job-tasks"), html! { texts.number(view.task_count) }) }
                     { pair(texts.say("job-trust"), html! { texts.number(view.trust) }) }
@@ -40,15 +40,15 @@ pub(crate) fn Details(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                     if let Some(at) = view.kept_until_ms { { pair(texts.say("job-kept-until"), time(at)) } }
                     { pair(texts.say("job-id"), html! { <code id="job-id">{ view.job_id.to_string() }</code> }) }
                 </dl>
-                { program_news(&texts, view) }
+                { program_notice(&texts, view) }
             </div>
         </details>
     }
 }
 
 /// Whether the program was withdrawn since the job was posted, or has a newer version.
-fn program_news(texts: &Texts, view: &JobView) -> Html {
-    let news = match (&view.program_withdrawn, &view.program_newer) {
+fn program_notice(texts: &Texts, view: &JobView) -> Html {
+    let notice = match (&view.program_withdrawn, &view.program_newer) {
         (Some(reason), _) => texts.say_with(
             "job-program-withdrawn",
             [("reason", reason.as_str().into())],
@@ -58,7 +58,7 @@ fn program_news(texts: &Texts, view: &JobView) -> Html {
         }
         (None, None) => return Html::default(),
     };
-    html! { <p class="note" id="program-news">{ news }</p> }
+    html! { <p class="note" id="program-news">{ notice }</p> }
 }
 
 /// Link to the page of a source, of which this is `NAME@VERSION`.

@@ -3,8 +3,8 @@
 use super::known::{KnownJob, KnownJobProps, decided};
 use super::reason::reason_words;
 use crate::browser;
+use crate::components::error::error_sentence;
 use crate::components::headline::headline;
-use crate::components::trouble::trouble_sentence;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::page::submit::ToSubmitter;
@@ -19,14 +19,14 @@ pub(crate) fn Head(KnownJobProps { job }: &KnownJobProps) -> Html {
     let submitter = use_submitter();
     let retry = Callback::from(move |_: MouseEvent| submitter.send(&ToSubmitter::RetryNow));
     let stale = job.update.as_ref().and_then(|update| {
-        let (trouble, again_at) = update.stale.as_ref()?;
-        Some((trouble.code, *again_at, update.at_ms))
+        let (error, again_at) = update.stale.as_ref()?;
+        Some((error.code, *again_at, update.at_ms))
     });
     html! {
         <div class="tight">
             if let Some((code, again_at, at)) = stale {
                 <div role="alert" class="notice ends">
-                    <p>{ trouble_sentence(&texts, code) }{ " " }
+                    <p>{ error_sentence(&texts, code) }{ " " }
                         { texts.say_with("job-stale", [("at", texts.time(at).into()), ("seconds", browser::seconds_until(again_at).into())]) }</p>
                     <button type="button" onclick={retry}>{ texts.say("job-retry") }</button>
                 </div>

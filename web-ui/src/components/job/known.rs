@@ -26,9 +26,9 @@ impl KnownJob {
     /// The title, unless it is empty.
     pub(crate) fn title(&self) -> Option<&str> {
         let update = self.update.as_deref();
-        let face = update.and_then(|update| update.face.as_ref());
+        let listing = update.and_then(|update| update.listing.as_ref());
         let titles = [
-            face.map(|face| face.title.as_str()),
+            listing.map(|listing| listing.title.as_str()),
             update.map(|update| update.view.title.as_str()),
             self.progress.as_ref().map(|known| known.job.title.as_str()),
         ];
@@ -41,8 +41,10 @@ impl KnownJob {
     pub(crate) fn by_and_purpose(&self) -> (&str, &str) {
         match (&self.update, &self.progress) {
             (Some(update), _) => {
-                let face = update.face.as_ref();
-                face.map_or(("", ""), |face| (face.by.as_str(), face.purpose.as_str()))
+                let listing = update.listing.as_ref();
+                listing.map_or(("", ""), |listing| {
+                    (listing.by.as_str(), listing.purpose.as_str())
+                })
             }
             (None, Some(known)) => (known.job.by.as_str(), known.job.purpose.as_str()),
             (None, None) => ("", ""),
@@ -197,7 +199,7 @@ mod tests {
             squares: String::new(),
             tasks_per_square: 1,
             helpers: Vec::new(),
-            face: None,
+            listing: None,
         };
         KnownJob {
             progress: Some(Rc::new(progress)),

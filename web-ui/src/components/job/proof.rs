@@ -4,12 +4,12 @@ use super::known::JobUpdateProps;
 use super::result::file_name;
 use crate::browser;
 use crate::components::command::Command;
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::{FromSubmitter, RequestKind, ResultState, ToSubmitter, Trouble};
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
 use wasm_bindgen::JsCast as _;
 use web_sys::Blob;
 use yew::prelude::*;
@@ -20,7 +20,7 @@ enum SaveState {
     Preparing,
     /// The policy to check the bundle with.
     Saved(String),
-    Failed(Trouble),
+    Failed(PageError),
 }
 
 /// Shows nothing until the job has ended and all its results are found on the ledger.
@@ -45,8 +45,8 @@ pub(crate) fn SaveProof(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                 }
                 FromSubmitter::Failed {
                     what: RequestKind::Proof,
-                    trouble,
-                } => state.set(SaveState::Failed(trouble.clone())),
+                    error,
+                } => state.set(SaveState::Failed(error.clone())),
                 _ => {}
             });
             move || drop(subscription)
@@ -85,7 +85,7 @@ pub(crate) fn SaveProof(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                         <Command id="proof-line" line={format!("manyhands ledger verify --proof {name} --policy {policy_name}")} />
                     </>
                 },
-                SaveState::Failed(trouble) => html! { <TroubleBox trouble={trouble.clone()} /> },
+                SaveState::Failed(error) => html! { <ErrorBox error={error.clone()} /> },
             } }
             if let ResultState::Ready { sha256, .. } = &update.result {
                 <p class="note">{ texts.say("job-proof-result") }</p>

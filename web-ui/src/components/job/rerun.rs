@@ -3,10 +3,10 @@
 use super::known::JobUpdateProps;
 use super::state::state_word;
 use crate::components::bytes::bytes;
+use crate::components::error::ErrorBox;
 use crate::components::fuel::instructions;
 use crate::components::short::short_id;
 use crate::components::submit::input_value;
-use crate::components::trouble::TroubleBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
@@ -15,7 +15,7 @@ use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
 use shared::page::submit::{
-    FromSubmitter, JobReader, LimitsDraft, RequestKind, SubsetUpdate, ToSubmitter, Trouble,
+    FromSubmitter, JobReader, LimitsDraft, PageError, RequestKind, SubsetUpdate, ToSubmitter,
 };
 use shared::submitter::subset::FailureCounts;
 use yew::prelude::*;
@@ -103,7 +103,7 @@ fn Form(props: &FormProps) -> Html {
     let raised = lacking.raise(last, &props.offered);
     let limits = (*edited).clone();
     let limits = limits.unwrap_or_else(|| LimitsDraft::of(&raised));
-    let (rerun, is_posting, trouble) = use_rerun();
+    let (rerun, is_posting, error) = use_rerun();
     let post = {
         let limits = limits.clone();
         Callback::from(move |event: SubmitEvent| {
@@ -176,8 +176,8 @@ fn Form(props: &FormProps) -> Html {
                     <span role="status">{ texts.say("again-posting") }</span>
                 }
             </div>
-            if let Some(trouble) = trouble {
-                <TroubleBox {trouble} is_final=true />
+            if let Some(error) = error {
+                <ErrorBox {error} is_final=true />
             }
         </form>
     }
@@ -185,34 +185,33 @@ fn Form(props: &FormProps) -> Html {
 
 /// Posts the failed tasks again. Also returns whether that is going on, and why it has failed.
 #[hook]
-fn use_rerun() -> (Callback<LimitsDraft>, bool, Option<Trouble>) {
+fn use_rerun() -> (Callback<LimitsDraft>, bool, Option<PageError>) {
     let submitter = use_submitter();
     let is_posting = use_state(|| false);
-    let trouble = use_state(|| None::<Trouble>);
+    let error = use_state(|| None::<PageError>);
     {
-        let (submitter, posting, trouble) =
-            (submitter.clone(), is_posting.setter(), trouble.setter());
+        let (submitter, posting, error) = (submitter.clone(), is_posting.setter(), error.setter());
         use_effect_with((), move |()| {
             let subscription = submitter.subscribe(move |message, _| {
                 if let FromSubmitter::Failed {
                     what: RequestKind::Rerun,
-                    trouble: why,
+                    error: why,
                 } = message
                 {
                     posting.set(false);
-                    trouble.set(Some(why.clone()));
+                    error.set(Some(why.clone()));
                 }
             });
             move || drop(subscription)
         });
     }
     let post = {
-        let (posting, trouble) = (is_posting.setter(), trouble.setter());
+        let (posting, error) = (is_posting.setter(), error.setter());
         Callback::from(move |limits: LimitsDraft| {
             posting.set(true);
-            trouble.set(None);
+            error.set(None);
             submitter.send(&ToSubmitter::Rerun { limits });
         })
     };
-    (post, *is_posting, (*trouble).clone())
+    (post, *is_posting, (*error).clone())
 }

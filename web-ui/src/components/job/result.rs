@@ -3,15 +3,15 @@
 use super::preview::ResultPreview;
 use crate::browser;
 use crate::components::bytes::bytes;
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use js_sys::Array;
 use shared::api::jobs::Warning;
-use shared::page::submit::{JobUpdate, ResultState, ToSubmitter, TroubleCode};
+use shared::page::submit::{ErrorCode, JobUpdate, ResultState, ToSubmitter};
 use shared::program::notes::header_line;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
@@ -80,11 +80,11 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
                 if checked.good > 0 { { partial() } }
             </div>
         },
-        ResultState::Failed(trouble) => html! {
+        ResultState::Failed(error) => html! {
             <div class="stack">
-                <TroubleBox trouble={trouble.clone()} />
+                <ErrorBox error={error.clone()} />
                 // Without the user or the browser in the way, the same work may succeed.
-                if matches!(trouble.code, TroubleCode::Stopped | TroubleCode::Browser) {
+                if matches!(error.code, ErrorCode::Stopped | ErrorCode::Browser) {
                     <button type="button" id="fold-again" onclick={on_click(ToSubmitter::FoldPartial)}>{ texts.say("job-result-again") }</button>
                 }
             </div>

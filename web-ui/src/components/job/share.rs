@@ -1,14 +1,14 @@
 //! Link with which others see a job and its result, but change nothing.
 
 use crate::components::copy::CopyField;
+use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
 use crate::components::shared_outputs::shared_outputs;
-use crate::components::trouble::TroubleBox;
 use crate::route::Route;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use shared::ids::JobId;
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, Trouble};
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::RefCell;
 use yew::prelude::*;
 use yew_router::prelude::Routable as _;
@@ -29,7 +29,7 @@ struct JobLinkState {
     /// Whether the server was asked for it.
     is_known: bool,
     /// Why the last request failed.
-    trouble: Option<Trouble>,
+    error: Option<PageError>,
 }
 
 #[component]
@@ -70,8 +70,8 @@ pub(crate) fn Share(
         <li id="sharing" tabindex="-1" ref={place}>
             <h3>{ texts.say("job-share") }</h3>
             { body }
-            if let Some(trouble) = state.trouble.clone() {
-                <TroubleBox {trouble} is_final=true />
+            if let Some(error) = state.error.clone() {
+                <ErrorBox {error} is_final=true />
             }
             <p class="note">{ texts.say("job-share-what") }</p>
             { shared_outputs(&texts, outputs) }
@@ -92,12 +92,12 @@ fn use_link_state(id: JobId) -> JobLinkState {
             match message {
                 FromSubmitter::Link { link } => {
                     latest.link.clone_from(link);
-                    latest.trouble = None;
+                    latest.error = None;
                 }
                 FromSubmitter::Failed {
                     what: RequestKind::Link,
-                    trouble,
-                } => latest.trouble = Some(trouble.clone()),
+                    error,
+                } => latest.error = Some(error.clone()),
                 _ => return,
             }
             latest.is_known = true;

@@ -1,14 +1,14 @@
 //! Result with rows and columns. The worker sorts and searches it, and returns a page of rows.
 
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::input_value;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
 use shared::ids::Digest;
 use shared::page::submit::{
-    ColumnKind, FromSubmitter, RequestKind, RowsPage, RowsQuery, ToSubmitter, Trouble,
+    ColumnKind, FromSubmitter, PageError, RequestKind, RowsPage, RowsQuery, ToSubmitter,
 };
 use shared::program::notes::ChartNotes;
 use std::rc::Rc;
@@ -41,10 +41,10 @@ pub(crate) fn Table(
         sort: chart.map(|chart| (chart.value, true)),
         ..RowsQuery::default()
     });
-    let (page, trouble) = use_rows(*sha256, (*query).clone());
+    let (page, error) = use_rows(*sha256, (*query).clone());
     let Some(page) = page else {
-        return match trouble {
-            Some(trouble) => html! { <TroubleBox {trouble} is_final=true /> },
+        return match error {
+            Some(error) => html! { <ErrorBox {error} is_final=true /> },
             None => {
                 html! { <p class="note" role="status">{ texts.say("job-preview-loading") }</p> }
             }
@@ -84,8 +84,8 @@ pub(crate) fn Table(
                     </table>
                 </div>
                 { turning(&texts, &page, &ask) }
-                if let Some(trouble) = trouble {
-                    <TroubleBox {trouble} is_final=true />
+                if let Some(error) = error {
+                    <ErrorBox {error} is_final=true />
                 }
             </div>
         </div>
@@ -95,11 +95,11 @@ pub(crate) fn Table(
 /// The rows that the worker has found, and why it has not found the last ones that it was asked
 /// for.
 #[hook]
-fn use_rows(sha256: Digest, query: RowsQuery) -> (Option<Rc<RowsPage>>, Option<Trouble>) {
+fn use_rows(sha256: Digest, query: RowsQuery) -> (Option<Rc<RowsPage>>, Option<PageError>) {
     let texts = use_texts();
     let submitter = use_submitter();
     let page = use_state(|| None::<Rc<RowsPage>>);
-    let failed = use_state(|| None::<Trouble>);
+    let failed = use_state(|| None::<PageError>);
     {
         let (submitter, page, failed) = (submitter.clone(), page.setter(), failed.setter());
         use_effect_with((), move |()| {
@@ -110,8 +110,8 @@ fn use_rows(sha256: Digest, query: RowsQuery) -> (Option<Rc<RowsPage>>, Option<T
                 }
                 FromSubmitter::Failed {
                     what: RequestKind::Rows,
-                    trouble,
-                } => failed.set(Some(trouble.clone())),
+                    error,
+                } => failed.set(Some(error.clone())),
                 _ => {}
             });
             move || drop(subscription)

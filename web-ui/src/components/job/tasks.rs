@@ -3,15 +3,15 @@
 use super::dispute::{DisputeBox, seat_table};
 use super::dissent::outcome_details;
 use crate::browser;
+use crate::components::error::ErrorBox;
 use crate::components::ledger::words::relaxed;
 use crate::components::outcome::failure_words;
 use crate::components::short::short;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use shared::api::jobs::{SeatView, TaskCounts, TaskLog, TaskState, TaskView};
 use shared::guest::exit_codes::SuccessCodes;
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, Trouble};
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use shared::vote::cert::Relaxed;
 use web_sys::Element;
 use yew::prelude::*;
@@ -36,7 +36,7 @@ struct TaskListState {
     next: String,
     open: Option<(TaskView, Option<TaskLog>)>,
     /// Why the last request failed.
-    trouble: Option<Trouble>,
+    error: Option<PageError>,
 }
 
 /// A closed section. The tasks are asked for when the reader opens it.
@@ -111,11 +111,11 @@ fn TaskList(
                     <span>{ texts.say("job-tasks-failed-only") }</span>
                 </label>
             }
-            if let Some(trouble) = list.trouble.clone() {
-                <TroubleBox {trouble} is_final=true />
+            if let Some(error) = list.error.clone() {
+                <ErrorBox {error} is_final=true />
             }
             { match &list.tasks {
-                None if list.trouble.is_some() => Html::default(),
+                None if list.error.is_some() => Html::default(),
                 None => html! { <p class="note" role="status">{ texts.say("job-tasks-loading") }</p> },
                 Some(tasks) if tasks.is_empty() => html! { <p class="note">{ texts.say("job-tasks-none") }</p> },
                 Some(tasks) => table(&texts, tasks, success, &open),
@@ -165,14 +165,14 @@ fn use_task_list(
                     }
                     FromSubmitter::Failed {
                         what: RequestKind::Tasks,
-                        trouble,
+                        error,
                     } => {
-                        latest.trouble = Some(trouble.clone());
+                        latest.error = Some(error.clone());
                         return setter.set(latest.clone());
                     }
                     _ => return,
                 }
-                latest.trouble = None;
+                latest.error = None;
                 setter.set(latest.clone());
             });
             if let Some(task) = *selected {

@@ -1,35 +1,35 @@
 //! What everybody may see of a job. Its submitter signs that.
 
 use super::known::JobUpdateProps;
+use crate::components::error::ErrorBox;
 use crate::components::shared_outputs::shared_outputs;
-use crate::components::submit::face::FaceFields;
 use crate::components::submit::input_value;
-use crate::components::trouble::TroubleBox;
+use crate::components::submit::listing::ListingFields;
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
 use shared::page::submit::{
-    FaceDraft, FromSubmitter, JobUpdate, RequestKind, ToSubmitter, Trouble,
+    FromSubmitter, JobUpdate, ListingDraft, PageError, RequestKind, ToSubmitter,
 };
 use yew::prelude::*;
 
 /// The title, and everything else of the form.
-type Typed = (String, FaceDraft);
+type Typed = (String, ListingDraft);
 
 /// What the form has before anybody types: what the job shows now.
 fn shown_now(update: &JobUpdate) -> Typed {
-    match &update.face {
-        Some(face) => {
-            let draft = FaceDraft {
-                purpose: face.purpose.clone(),
-                by: face.by.clone(),
-                shown: face.shown,
+    match &update.listing {
+        Some(listing) => {
+            let draft = ListingDraft {
+                purpose: listing.purpose.clone(),
+                by: listing.by.clone(),
+                shown: listing.shown,
             };
-            (face.title.clone(), draft)
+            (listing.title.clone(), draft)
         }
-        None => (update.view.title.clone(), FaceDraft::default()),
+        None => (update.view.title.clone(), ListingDraft::default()),
     }
 }
 
@@ -46,30 +46,30 @@ fn shown_words(texts: &Texts, shown: Shown) -> String {
 #[component]
 pub(crate) fn Visibility(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let texts = use_texts();
-    let signed_at = update.face.as_ref().map(|face| face.time_ms);
+    let signed_at = update.listing.as_ref().map(|listing| listing.time_ms);
     let posting = use_posting();
     // `None` until somebody types.
     let typed = use_state(|| None::<Typed>);
     {
         let typed = typed.setter();
-        // A new face is what was typed, or what another page has published.
+        // A new listing is what was typed, or what another page has published.
         use_effect_with(signed_at, move |_| typed.set(None));
     }
     let now = shown_now(update);
-    let (title, face) = (*typed).clone().unwrap_or_else(|| now.clone());
-    let needs_title = face.shown != Shown::Nothing && title.trim().is_empty();
+    let (title, listing) = (*typed).clone().unwrap_or_else(|| now.clone());
+    let needs_title = listing.shown != Shown::Nothing && title.trim().is_empty();
     let retitle = {
-        let (typed, face) = (typed.setter(), face.clone());
+        let (typed, listing) = (typed.setter(), listing.clone());
         Callback::from(move |event: InputEvent| {
-            typed.set(Some((input_value(&event), face.clone())));
+            typed.set(Some((input_value(&event), listing.clone())));
         })
     };
     let on_change = {
         let (typed, title) = (typed.setter(), title.clone());
-        Callback::from(move |face: FaceDraft| typed.set(Some((title.clone(), face))))
+        Callback::from(move |listing: ListingDraft| typed.set(Some((title.clone(), listing))))
     };
     let publish = {
-        let (begin, typed) = (posting.begin.clone(), (title.clone(), face.clone()));
+        let (begin, typed) = (posting.begin.clone(), (title.clone(), listing.clone()));
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             begin.emit(typed.clone());
@@ -87,7 +87,7 @@ pub(crate) fn Visibility(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                         <p id="face-title-needed" class="note">{ texts.say("job-shown-needs-title") }</p>
                     }
                 </div>
-                <FaceFields {face} draws={update.picture.is_some()} {on_change}
+                <ListingFields {listing} draws={update.picture.is_some()} {on_change}
                     outputs={shared_outputs(&texts, &preview_output(&update.first_output))} />
                 <div class="row">
                     <button type="submit" id="publish-face" disabled={posting.is_running || needs_title}>{ texts.say("job-shown-save") }</button>
@@ -95,36 +95,36 @@ pub(crate) fn Visibility(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                         <span role="status">{ texts.say("job-shown-saving") }</span>
                     }
                 </div>
-                if let Some(trouble) = posting.trouble {
-                    <TroubleBox {trouble} is_final=true />
+                if let Some(error) = posting.error {
+                    <ErrorBox {error} is_final=true />
                 }
             </form>
         </details>
     }
 }
 
-/// A face on its way to the server.
+/// A listing on its way to the server.
 struct Posting {
     begin: Callback<Typed>,
     is_running: bool,
     /// Why the last one was not taken.
-    trouble: Option<Trouble>,
+    error: Option<PageError>,
 }
 
-/// Posts faces.
+/// Posts listings.
 #[hook]
 fn use_posting() -> Posting {
     let submitter = use_submitter();
-    let shown = use_state(|| (false, None::<Trouble>));
+    let shown = use_state(|| (false, None::<PageError>));
     {
         let (submitter, setter) = (submitter.clone(), shown.setter());
         use_effect_with((), move |()| {
             let subscription = submitter.subscribe(move |message, _| match message {
-                FromSubmitter::FaceRecorded => setter.set((false, None)),
+                FromSubmitter::ListingRecorded => setter.set((false, None)),
                 FromSubmitter::Failed {
-                    what: RequestKind::Face,
-                    trouble,
-                } => setter.set((false, Some(trouble.clone()))),
+                    what: RequestKind::Listing,
+                    error,
+                } => setter.set((false, Some(error.clone()))),
                 _ => {}
             });
             move || drop(subscription)
@@ -132,15 +132,15 @@ fn use_posting() -> Posting {
     }
     let begin = {
         let setter = shown.setter();
-        Callback::from(move |(title, face): Typed| {
+        Callback::from(move |(title, listing): Typed| {
             setter.set((true, None));
-            submitter.send(&ToSubmitter::Publish { title, face });
+            submitter.send(&ToSubmitter::Publish { title, listing });
         })
     };
-    let (is_running, trouble) = (*shown).clone();
+    let (is_running, error) = (*shown).clone();
     Posting {
         begin,
         is_running,
-        trouble,
+        error,
     }
 }

@@ -4,17 +4,17 @@
 use super::joined;
 use super::steps::{Step, StepState, Steps};
 use super::words::done_reason;
+use crate::components::error::ErrorBox;
 use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::submit::{chosen_files, listed_files};
-use crate::components::trouble::TroubleBox;
 use crate::ledger::policies;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::page::submit::{
-    BundleCheck, BundleFacts, FromSubmitter, RequestKind, ToSubmitter, Trouble,
+    BundleCheck, BundleFacts, FromSubmitter, PageError, RequestKind, ToSubmitter,
 };
 use std::cell::Cell;
 use std::rc::Rc;
@@ -29,9 +29,14 @@ const MAX_BYTES: f64 = 268_435_456.0;
 enum BundleState {
     Empty,
     TooLarge,
-    Checking { name: String },
-    Checked { name: String, news: Rc<BundleCheck> },
-    Failed(Trouble),
+    Checking {
+        name: String,
+    },
+    Checked {
+        name: String,
+        check: Rc<BundleCheck>,
+    },
+    Failed(PageError),
 }
 
 /// Drop zone for the files, and the steps of the check.
@@ -96,16 +101,16 @@ fn use_check() -> (BundleState, Callback<Vec<File>>) {
             // Starts the worker now: a bundle may be dropped when the server is gone.
             submitter.start();
             let subscription = submitter.subscribe(move |message, _| match message {
-                FromSubmitter::Bundle { number, news } if *number == newest.0.get() => {
+                FromSubmitter::Bundle { number, check } if *number == newest.0.get() => {
                     state.set(BundleState::Checked {
                         name: newest.1.take(),
-                        news: Rc::new(news.clone()),
+                        check: Rc::new(check.clone()),
                     });
                 }
                 FromSubmitter::Failed {
                     what: RequestKind::Worker,
-                    trouble,
-                } => state.set(BundleState::Failed(trouble.clone())),
+                    error,
+                } => state.set(BundleState::Failed(error.clone())),
                 _ => {}
             });
             move || drop(subscription)
@@ -134,19 +139,19 @@ fn use_check() -> (BundleState, Callback<Vec<File>>) {
 }
 
 fn render(texts: &Texts, state: &BundleState) -> Html {
-    let (name, news) = match state {
+    let (name, check) = match state {
         BundleState::Empty => return Html::default(),
         BundleState::TooLarge => {
             return html! { <p role="alert">{ state_mark(IconName::Failed, &texts.say("ledger-bundle-too-large")) }</p> };
         }
-        BundleState::Failed(trouble) => return html! { <TroubleBox trouble={trouble.clone()} /> },
+        BundleState::Failed(error) => return html! { <ErrorBox error={error.clone()} /> },
         BundleState::Checking { name } => {
             let words = texts.say_with("ledger-bundle-checking", [("name", name.as_str().into())]);
             return html! { <p role="status">{ words }</p> };
         }
-        BundleState::Checked { name, news } => (name, &**news),
+        BundleState::Checked { name, check } => (name, &**check),
     };
-    let shown = match news {
+    let shown = match check {
         BundleCheck::Unreadable => {
             return html! { <p role="alert">{ state_mark(IconName::Failed, &texts.say("ledger-bundle-unreadable")) }</p> };
         }
@@ -179,7 +184,7 @@ fn render(texts: &Texts, state: &BundleState) -> Html {
         <>
             <h3>{ texts.say_with("ledger-bundle-of", [("name", name.as_str().into())]) }</h3>
             <Steps id="bundle-steps" steps={shown} good={texts.say("ledger-bundle-good")} />
-            if let BundleCheck::Verified(proven) = news {
+            if let BundleCheck::Verified(proven) = check {
                 { facts(texts, proven) }
             }
         </>

@@ -9,16 +9,16 @@ use crate::components::outcome::outcome_words;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::ids::{Digest, JobId, OrderId, SourceId, UnixMs};
+use shared::ids::{Digest, JobId, SourceId, StandingJobId, UnixMs};
 use shared::job::{Input, Job};
 use shared::ledger::entry::ban::Ban;
 use shared::ledger::entry::header::Header;
 use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::entry::statement::Statement;
 use shared::ledger::entry::void::{Void, VoidReason};
-use shared::order::Order;
 use shared::program::Prog;
 use shared::source::{Grant, KEEP_ALL, Reach, Source};
+use shared::standing_job::StandingJob;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Outcome;
 use yew::prelude::*;
@@ -82,12 +82,12 @@ fn pairs(texts: &Texts, statement: &Statement) -> Vec<Pair> {
             ),
         ],
         Statement::Void(void) => of_void(texts, void),
-        Statement::Same(same) => vec![
-            job(texts, same.job_id),
-            found(texts.say("entry-earlier-job"), &Digest(same.of_job.0)),
-            number(texts.say("entry-tasks"), texts, same.task_count()),
+        Statement::Reuse(reuse) => vec![
+            job(texts, reuse.job_id),
+            found(texts.say("entry-earlier-job"), &Digest(reuse.of_job.0)),
+            number(texts.say("entry-tasks"), texts, reuse.task_count()),
         ],
-        Statement::Order(id, order) => of_order(texts, *id, order),
+        Statement::StandingJob(id, standing) => of_standing(texts, *id, standing),
         Statement::Prog(prog) => of_prog(texts, prog),
         Statement::Withdraw(withdraw) => vec![
             (texts.say("entry-name"), withdraw.name.clone().into()),
@@ -156,19 +156,22 @@ fn of_job(texts: &Texts, id: JobId, spec: &Job) -> Vec<Pair> {
     ]
 }
 
-fn of_order(texts: &Texts, id: OrderId, order: &Order) -> Vec<Pair> {
+fn of_standing(texts: &Texts, id: StandingJobId, standing: &StandingJob) -> Vec<Pair> {
     let mut pairs = vec![
         digest(texts.say("entry-order-id"), Digest(id.0)),
-        number(texts.say("entry-order-runs"), texts, order.runs),
-        (texts.say("entry-order-until"), time(texts, order.until_ms)),
+        number(texts.say("entry-order-runs"), texts, standing.runs),
+        (
+            texts.say("entry-order-until"),
+            time(texts, standing.until_ms),
+        ),
     ];
-    let published = order.publishes.iter();
+    let published = standing.publishes.iter();
     pairs.extend(published.map(|published| {
         let name = published.name.clone();
         (texts.say("entry-order-publishes"), name.into())
     }));
     // Its job has no id of its own, as only the runs are jobs.
-    let of_job = of_job(texts, JobId(id.0), &order.job).into_iter();
+    let of_job = of_job(texts, JobId(id.0), &standing.job).into_iter();
     pairs.extend(of_job.skip(1));
     pairs
 }

@@ -38,7 +38,7 @@ impl Subject {
             Statement::Cert(cert) => Self::Job(cert.job_id),
             Statement::Fail(fail) => Self::Job(fail.job_id),
             Statement::Done(done) => Self::Job(done.job_id),
-            Statement::Same(same) => Self::Job(same.job_id),
+            Statement::Reuse(reuse) => Self::Job(reuse.job_id),
             Statement::Prog(prog) => Self::Program(format!("{} {}", prog.name, prog.version)),
             Statement::Withdraw(withdraw) => {
                 Self::Program(format!("{} {}", withdraw.name, withdraw.version))
@@ -48,7 +48,7 @@ impl Subject {
             Statement::Ban(ban) => Self::Volunteer(ban.node_key),
             Statement::Policy(policy) => Self::Policy(policy.version),
             Statement::Void(_)
-            | Statement::Order(..)
+            | Statement::StandingJob(..)
             | Statement::Evidence(_)
             | Statement::Header(_) => return None,
         })

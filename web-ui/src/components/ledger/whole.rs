@@ -5,7 +5,7 @@ use crate::ledger::use_ledger_verification;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::ledger::{Head, Trouble, VerificationState, VerifiedRange};
+use shared::page::ledger::{CheckError, Head, VerificationState, VerifiedRange};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -34,8 +34,8 @@ pub(crate) fn WholeLedger(WholeLedgerProps { head }: &WholeLedgerProps) -> Html 
                     { fault_line(&texts, fault) }
                 </div>
             }
-            if let Some(VerificationState::Failed(trouble)) = &verification.state {
-                <div class="problem stack" role="alert" id="whole-failed">{ failed(&texts, trouble) }</div>
+            if let Some(VerificationState::Failed(error)) = &verification.state {
+                <div class="problem stack" role="alert" id="whole-failed">{ failed(&texts, error) }</div>
             }
             if is_running {
                 <progress aria-labelledby="whole" max={head.size.to_string()} value={done.to_string()} />
@@ -64,9 +64,9 @@ fn verified(texts: &Texts, range: VerifiedRange) -> String {
     )
 }
 
-fn failed(texts: &Texts, trouble: &Trouble) -> Html {
-    match trouble {
-        Trouble::Broken(fault) => fault_line(texts, fault),
+fn failed(texts: &Texts, error: &CheckError) -> Html {
+    match error {
+        CheckError::Broken(fault) => fault_line(texts, fault),
         _ => html! { <p>{ texts.say("ledger-whole-failed") }</p> },
     }
 }

@@ -19,8 +19,8 @@ pub(crate) fn kind_word(texts: &Texts, statement: &Statement) -> String {
         Statement::Fail(_) => texts.say("entry-fail"),
         Statement::Done(_) => texts.say("entry-done"),
         Statement::Void(_) => texts.say("entry-void"),
-        Statement::Same(_) => texts.say("entry-same"),
-        Statement::Order(..) => texts.say("entry-order"),
+        Statement::Reuse(_) => texts.say("entry-same"),
+        Statement::StandingJob(..) => texts.say("entry-order"),
         Statement::Prog(_) => texts.say("entry-prog"),
         Statement::Withdraw(_) => texts.say("entry-withdraw"),
         Statement::Source(..) => texts.say("entry-source"),
@@ -111,16 +111,16 @@ pub(crate) fn entry_line(texts: &Texts, titles: &JobTitles, statement: &Statemen
         Statement::Void(void) => {
             texts.say_with("entry-void-line", [("index", void.cert_index.into())])
         }
-        Statement::Same(same) => texts.say_with(
+        Statement::Reuse(reuse) => texts.say_with(
             "entry-same-line",
             [
-                ("tasks", same.task_count().into()),
-                ("job", titles.name(same.job_id).into()),
-                ("earlier", titles.name(same.of_job).into()),
+                ("tasks", reuse.task_count().into()),
+                ("job", titles.name(reuse.job_id).into()),
+                ("earlier", titles.name(reuse.of_job).into()),
             ],
         ),
-        Statement::Order(_, order) => {
-            texts.say_with("entry-order-line", [("runs", order.runs.into())])
+        Statement::StandingJob(_, standing) => {
+            texts.say_with("entry-order-line", [("runs", standing.runs.into())])
         }
         Statement::Prog(prog) => texts.say_with(
             "entry-prog-line",

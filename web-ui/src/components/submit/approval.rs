@@ -4,14 +4,14 @@ use super::PartProps;
 use super::key::use_key;
 use crate::browser;
 use crate::components::command::Command;
-use crate::components::trouble::TroubleBox;
+use crate::components::error::ErrorBox;
 use crate::route::Route;
 use crate::site::url_on_its_machine;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use gloo_timers::callback::Interval;
 use shared::ids::SubmitterKey;
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::Cell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -33,7 +33,7 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     // Whether the user has come with the operator's link, or was told to wait.
     let has_waited = use_memo((), |()| Cell::new(false));
     use_operators_link(&has_waited);
-    let link_trouble = use_link_trouble();
+    let link_error = use_link_error();
     // The answer about the link comes first.
     let can_ask = card.is_looked_up() && (form.may_post.is_some() || !has_waited.get());
     use_checks(can_ask, key, is_refused);
@@ -52,8 +52,8 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     html! {
         <section class="panel" id="approval" aria-labelledby="approval-heading">
             <h2 id="approval-heading">{ texts.say("submit-approval") }</h2>
-            if let Some(trouble) = link_trouble {
-                <TroubleBox {trouble} />
+            if let Some(error) = link_error {
+                <ErrorBox {error} />
             }
             <p>{ texts.say("submit-approval-what") }</p>
             if let Some(key) = key {
@@ -102,24 +102,24 @@ fn use_operators_link(has_waited: &Rc<Cell<bool>>) {
 
 /// Why the operator's link was refused.
 #[hook]
-fn use_link_trouble() -> Option<Trouble> {
+fn use_link_error() -> Option<PageError> {
     let submitter = use_submitter();
-    let trouble = use_state(|| None::<Trouble>);
-    let setter = trouble.setter();
+    let error = use_state(|| None::<PageError>);
+    let setter = error.setter();
     use_effect_with((), move |()| {
         let subscription = submitter.subscribe(move |message, _| {
             if let FromSubmitter::Failed {
                 what: RequestKind::Posting,
-                trouble,
+                error,
             } = message
-                && trouble.code == TroubleCode::NotApproved
+                && error.code == ErrorCode::NotApproved
             {
-                setter.set(Some(trouble.clone()));
+                setter.set(Some(error.clone()));
             }
         });
         move || drop(subscription)
     });
-    (*trouble).clone()
+    (*error).clone()
 }
 
 /// Asks whether the key may post, and again and again while it may not.

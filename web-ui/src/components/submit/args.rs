@@ -2,10 +2,10 @@
 
 use super::select::Select;
 use super::{PartProps, input_value};
+use crate::components::error::error_sentence;
 use crate::components::icon::{IconName, state_mark};
-use crate::components::trouble::trouble_sentence;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use shared::page::submit::{ArgFacts, ArgKindFacts, Draft, ProgramFacts, TroubleCode};
+use shared::page::submit::{ArgFacts, ArgKindFacts, Draft, ErrorCode, ProgramFacts};
 use yew::prelude::*;
 
 /// Shows nothing for programs without arguments, and for the user's own function.
@@ -53,7 +53,7 @@ fn field(props: &PartProps, texts: &Texts, program: &ProgramFacts, arg: &ArgFact
     let value = value.unwrap_or_default();
     let id = format!("arg-{}", arg.name);
     let help = format!("{id}-help");
-    let wrong = props.form.trouble_with(TroubleCode::Args, &arg.name);
+    let wrong = props.form.error_with(ErrorCode::Args, &arg.name);
     let why = format!("{id}-wrong");
     let described = match wrong {
         Some(_) => format!("{why} {help}"),
@@ -151,8 +151,6 @@ fn correction(texts: &Texts, kind: &ArgKindFacts) -> String {
             }
         }
         ArgKindFacts::Text { .. } => texts.say("submit-args-too-long"),
-        ArgKindFacts::Choice(_) | ArgKindFacts::Boolean => {
-            trouble_sentence(texts, TroubleCode::Args)
-        }
+        ArgKindFacts::Choice(_) | ArgKindFacts::Boolean => error_sentence(texts, ErrorCode::Args),
     }
 }

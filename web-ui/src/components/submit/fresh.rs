@@ -2,7 +2,7 @@
 
 use super::PartProps;
 use crate::texts::use_texts;
-use shared::job::Reuse;
+use shared::job::ReuseMode;
 use yew::prelude::*;
 
 /// Shows nothing on a server whose jobs share no results.
@@ -11,8 +11,8 @@ pub(super) fn Fresh(props: &PartProps) -> Html {
     let texts = use_texts();
     let form = &props.form;
     let status = form.status.as_ref();
-    let reuse = status.map(|status| Reuse::on(&status.ledger_features, false));
-    if reuse != Some(Reuse::Full) {
+    let reuse = status.map(|status| ReuseMode::on(&status.ledger_features, false));
+    if reuse != Some(ReuseMode::Full) {
         return Html::default();
     }
     let toggle = props.edit(|draft, _: Event| draft.fresh = !draft.fresh);

@@ -1,8 +1,8 @@
 //! The submitter's key: made, saved and loaded here. Also shown on the list of jobs.
 
 use crate::browser;
+use crate::components::error::ErrorBox;
 use crate::components::key_file::key_file_button;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::form::KeyCard;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
@@ -26,7 +26,7 @@ pub(crate) fn use_key() -> KeyCard {
                     FromSubmitter::Key(key) => {
                         latest.key.clone_from(key);
                         latest.is_known = true;
-                        latest.trouble = None;
+                        latest.error = None;
                     }
                     FromSubmitter::KeyFile { text } => {
                         browser::download("manyhands-submitter.key", text);
@@ -34,8 +34,8 @@ pub(crate) fn use_key() -> KeyCard {
                     }
                     FromSubmitter::Failed {
                         what: RequestKind::Key | RequestKind::Worker,
-                        trouble,
-                    } => latest.trouble = Some(trouble.clone()),
+                        error,
+                    } => latest.error = Some(error.clone()),
                     _ => return,
                 }
                 setter.set(latest.clone());
@@ -87,7 +87,7 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
         <div class="key stack">
             <p>{ texts.say("submit-key-what") }</p>
             { match &card.key {
-                None if !card.is_known && card.trouble.is_some() => Html::default(),
+                None if !card.is_known && card.error.is_some() => Html::default(),
                 None if !card.is_known => html! { <p class="note" role="status">{ texts.say("submit-key-looking") }</p> },
                 None if !can_make => Html::default(),
                 None => html! {
@@ -125,8 +125,8 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                     </ul>
                 </details>
             }
-            if let Some(trouble) = card.trouble.clone() {
-                <TroubleBox {trouble} />
+            if let Some(error) = card.error.clone() {
+                <ErrorBox {error} />
             }
         </div>
     }

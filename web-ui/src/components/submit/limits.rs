@@ -3,7 +3,7 @@
 use super::{PartProps, input_value};
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::use_texts;
-use shared::page::submit::{Draft, TroubleCode};
+use shared::page::submit::{Draft, ErrorCode};
 use yew::prelude::*;
 
 #[component]
@@ -21,7 +21,7 @@ pub(super) fn Limits(props: &PartProps) -> Html {
                  hint: String,
                  set: fn(&mut Draft, String)| {
         let oninput = props.edit(move |draft, event: InputEvent| set(draft, input_value(&event)));
-        let wrong = form.trouble_with(TroubleCode::Limits, name);
+        let wrong = form.error_with(ErrorCode::Limits, name);
         let why = format!("{id}-wrong");
         html! {
             <div class="field">

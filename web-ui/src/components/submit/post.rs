@@ -1,20 +1,20 @@
 //! Last step: title, who may see the job, its price, and the button that posts it.
 
-use super::face::FaceFields;
+use super::listing::ListingFields;
 use super::preview::missing_input;
 use super::trust::{odds_of, price_of};
 use super::try_here::{TryButton, TryResult};
 use super::{PartProps, input_value};
 use crate::browser;
 use crate::components::bytes::bytes;
+use crate::components::error::ErrorBox;
 use crate::components::shared_outputs::shared_outputs;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
-use shared::page::submit::{FaceDraft, ToSubmitter};
+use shared::page::submit::{ListingDraft, ToSubmitter};
 use yew::prelude::*;
 
 #[component]
@@ -24,7 +24,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
     let is_understood = use_state(|| false);
     let form = &props.form;
     let title = props.edit(|draft, event: InputEvent| draft.title = input_value(&event));
-    let on_face = props.edit(|draft, face: FaceDraft| draft.face = face);
+    let on_listing = props.edit(|draft, listing: ListingDraft| draft.listing = listing);
     let understand = {
         let is_understood = is_understood.clone();
         Callback::from(move |_: Event| is_understood.set(!*is_understood))
@@ -42,10 +42,10 @@ pub(crate) fn Post(props: &PartProps) -> Html {
         })
     };
     let draws = form.program.as_ref().is_some_and(|program| program.draws);
-    let face = FaceDraft {
+    let listing = ListingDraft {
         // The user may have chosen another program since.
-        shown: form.draft.face.shown.of_job(draws),
-        ..form.draft.face.clone()
+        shown: form.draft.listing.shown.of_job(draws),
+        ..form.draft.listing.clone()
     };
     // The outputs of a picture are its tiles, and say no more than the picture.
     let outputs = html! { if !draws { <TriedOutputs form={form.clone()} /> } };
@@ -59,7 +59,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                             oninput={title} aria-describedby="job-title-note" />
                         <span id="job-title-note" class="note">{ texts.say("submit-job-title-what") }</span>
                     </div>
-                    <FaceFields {face} {draws} {outputs} on_change={on_face} />
+                    <ListingFields {listing} {draws} {outputs} on_change={on_listing} />
                     <label class="choice">
                         <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
                         <span>{ texts.say("submit-who-understood") }</span>
@@ -84,8 +84,8 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                             <progress id="uploading" max={total.max(1).to_string()} value={done.to_string()} />
                         </div>
                     }
-                    if let Some(trouble) = form.submit_trouble.clone() {
-                        <TroubleBox {trouble} is_final=true />
+                    if let Some(error) = form.submit_error.clone() {
+                        <ErrorBox {error} is_final=true />
                     }
                 </div>
             </div>
@@ -123,7 +123,7 @@ fn TriedOutputs(PartProps { form }: &PartProps) -> Html {
 fn missing_step(texts: &Texts, form: &Form, is_understood: bool) -> String {
     if form.split.is_none() {
         missing_input(texts, form)
-    } else if form.draft.face.shown != Shown::Nothing && form.draft.title.trim().is_empty() {
+    } else if form.draft.listing.shown != Shown::Nothing && form.draft.title.trim().is_empty() {
         texts.say("submit-lacks-title")
     } else if !is_understood {
         texts.say("submit-lacks-consent")

@@ -3,10 +3,10 @@
 use super::PartProps;
 use super::input_notes::{note_class, note_words};
 use crate::components::bytes::bytes;
-use crate::components::trouble::{TroubleBox, trouble_sentence};
+use crate::components::error::{ErrorBox, error_sentence};
 use crate::submitter::form::Form;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{SplitFacts, Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, PageError, SplitFacts};
 use yew::prelude::*;
 
 /// The number of tasks, progress of counting them, or why there are none.
@@ -30,12 +30,12 @@ pub(super) fn Preview(props: &PartProps) -> Html {
                 <progress id="cutting" max={total.to_string()} value={done.to_string()} />
             </div>
         }
-    } else if let Some(trouble) = form.trouble.clone().filter(|trouble| !trouble.is_missing()) {
-        if is_wrong_arg(&trouble) {
+    } else if let Some(error) = form.error.clone().filter(|error| !error.is_missing()) {
+        if is_wrong_arg(&error) {
             // The field says what to enter.
             html! { <p role="alert" class="problem">{ missing_input(&texts, form) }</p> }
         } else {
-            html! { <TroubleBox {trouble} /> }
+            html! { <ErrorBox {error} /> }
         }
     } else {
         html! { <p class="note" role="status">{ missing_input(&texts, form) }</p> }
@@ -45,30 +45,30 @@ pub(super) fn Preview(props: &PartProps) -> Html {
 
 /// Why there are no tasks yet.
 pub(super) fn missing_input(texts: &Texts, form: &Form) -> String {
-    let Some(trouble) = &form.trouble else {
+    let Some(error) = &form.error else {
         return if form.is_being_checked() {
             texts.say("submit-preview-working")
         } else {
             texts.say("submit-lacks-program")
         };
     };
-    match (trouble.code, &trouble.arg) {
-        (TroubleCode::NoInput, _) => texts.say("submit-lacks-data"),
-        (TroubleCode::NoArg, Some(name)) => {
+    match (error.code, &error.arg) {
+        (ErrorCode::NoInput, _) => texts.say("submit-lacks-data"),
+        (ErrorCode::NoArg, Some(name)) => {
             let label = label(texts, form, name);
             texts.say_with("submit-lacks-arg", [("name", label.into())])
         }
-        (TroubleCode::Args, Some(name)) => {
+        (ErrorCode::Args, Some(name)) => {
             let label = label(texts, form, name);
             texts.say_with("submit-wrong-arg", [("name", label.into())])
         }
-        (TroubleCode::NoArg, None) => texts.say("submit-lacks-function"),
-        (code, _) => trouble_sentence(texts, code),
+        (ErrorCode::NoArg, None) => texts.say("submit-lacks-function"),
+        (code, _) => error_sentence(texts, code),
     }
 }
 
-fn is_wrong_arg(trouble: &Trouble) -> bool {
-    trouble.code == TroubleCode::Args && trouble.arg.is_some()
+fn is_wrong_arg(error: &PageError) -> bool {
+    error.code == ErrorCode::Args && error.arg.is_some()
 }
 
 /// What the form calls an argument of the program.

@@ -6,9 +6,9 @@ use super::select::Select;
 use super::upload::{self, OwnModule};
 use crate::browser;
 use crate::components::bytes::bytes;
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::tabs::Tabs;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
@@ -73,11 +73,11 @@ pub(crate) fn Program(props: &PartProps) -> Html {
                 { programs(&texts, form, &choose) }
                 <OwnModule form={form.clone()} />
             }
-            if let Some(trouble) = form.programs_trouble.clone() {
-                <TroubleBox {trouble} />
+            if let Some(error) = form.programs_error.clone() {
+                <ErrorBox {error} />
             }
-            if let Some(trouble) = form.program_trouble.clone() {
-                <TroubleBox {trouble} />
+            if let Some(error) = form.program_error.clone() {
+                <ErrorBox {error} />
             }
             if let Some(program) = form.program.as_ref().filter(|_| !is_own) {
                 { facts(&texts, program) }

@@ -4,9 +4,9 @@ use super::PartProps;
 use super::function::EDITOR;
 use super::function_trial::{has_reduce_failed, hints, mapped};
 use crate::browser;
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::components::outcome::outcome_words;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::form::Form;
 use crate::submitter::function::{ErrorPlace, FunctionLanguage};
 use crate::submitter::use_submitter;
@@ -55,8 +55,8 @@ pub(super) fn TryButton(props: &PartProps) -> Html {
 pub(super) fn TryResult(props: &PartProps) -> Html {
     let texts = use_texts();
     let form = &props.form;
-    if let Some(trouble) = form.try_trouble.clone() {
-        return html! { <TroubleBox {trouble} /> };
+    if let Some(error) = form.try_error.clone() {
+        return html! { <ErrorBox {error} /> };
     }
     let Some((report, output)) = &form.tried else {
         return Html::default();

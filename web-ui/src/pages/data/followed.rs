@@ -11,7 +11,7 @@ use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-/// Time between two looks for news, ms.
+/// Time between two looks for updates, ms.
 const REFRESH_MS: u32 = 10_000;
 /// Pause before another try, ms.
 const RETRY_MS: u32 = 5_000;

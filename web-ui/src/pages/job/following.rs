@@ -6,7 +6,7 @@ use crate::components::job::known::KnownJob;
 use crate::submitter::form::KeyCard;
 use crate::submitter::{Submitter, Subscription, use_submitter};
 use shared::ids::JobId;
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, Trouble, TroubleCode};
+use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
 use shared::program::picture::PictureShape;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -20,9 +20,9 @@ pub(super) struct JobPageState {
     pub(super) job: KnownJob,
     pub(super) result: Option<Blob>,
     /// Why the page has nothing newer, or nothing at all.
-    pub(super) trouble: Option<Trouble>,
+    pub(super) error: Option<PageError>,
     /// Why the last action failed.
-    pub(super) act_trouble: Option<Trouble>,
+    pub(super) act_error: Option<PageError>,
     /// Progress of an upload: bytes sent, and all bytes.
     pub(super) uploading: Option<(u64, u64)>,
     pub(super) is_duplicated: bool,
@@ -36,13 +36,13 @@ impl JobPageState {
                 self.job.update = Some(Rc::new((**update).clone()));
                 self.job.is_visit = false;
                 self.result = result.or_else(|| self.result.take());
-                self.trouble = None;
+                self.error = None;
                 self.uploading = None;
             }
             FromSubmitter::Progress(progress) => {
                 self.job.progress = Some(Rc::new((**progress).clone()));
                 // The server answers again.
-                self.trouble.take_if(|trouble| trouble.is_temporary());
+                self.error.take_if(|error| error.is_temporary());
             }
             // It comes with each poll.
             FromSubmitter::OnlyProgress if self.job.is_visit => return false,
@@ -52,16 +52,16 @@ impl JobPageState {
                 total_bytes,
             } => self.uploading = Some((*done_bytes, *total_bytes)),
             FromSubmitter::Duplicated => self.is_duplicated = true,
-            FromSubmitter::FaceRecorded => self.act_trouble = None,
-            FromSubmitter::Failed { what, trouble } => match what {
-                RequestKind::Job | RequestKind::Worker => self.trouble = Some(trouble.clone()),
+            FromSubmitter::ListingRecorded => self.act_error = None,
+            FromSubmitter::Failed { what, error } => match what {
+                RequestKind::Job | RequestKind::Worker => self.error = Some(error.clone()),
                 RequestKind::Cancel | RequestKind::Duplicate => {
-                    self.act_trouble = Some(trouble.clone());
+                    self.act_error = Some(error.clone());
                 }
                 // The job was just posted, without what everybody shall see. Later the form for
                 // that says it.
-                RequestKind::Face if self.job.update.is_none() => {
-                    self.act_trouble = Some(trouble.clone());
+                RequestKind::Listing if self.job.update.is_none() => {
+                    self.act_error = Some(error.clone());
                 }
                 _ => return false,
             },
@@ -70,24 +70,24 @@ impl JobPageState {
         true
     }
 
-    pub(super) fn has_trouble(&self, codes: &[TroubleCode]) -> bool {
-        let trouble = self.trouble.as_ref();
-        trouble.is_some_and(|trouble| codes.contains(&trouble.code))
+    pub(super) fn has_error(&self, codes: &[ErrorCode]) -> bool {
+        let error = self.error.as_ref();
+        error.is_some_and(|error| codes.contains(&error.code))
     }
 
     /// Why the page has nothing newer.
-    pub(super) fn stale(&self) -> Option<TroubleCode> {
+    pub(super) fn stale(&self) -> Option<ErrorCode> {
         let update = self.job.update.as_ref();
         let stale = update.and_then(|update| update.stale.as_ref());
-        let stale = stale.map(|(trouble, _)| trouble);
-        stale.or(self.trouble.as_ref()).map(|trouble| trouble.code)
+        let stale = stale.map(|(error, _)| error);
+        stale.or(self.error.as_ref()).map(|error| error.code)
     }
 
     /// Whether the reader may see nothing of the job. If a part of it is missing that was shown
     /// before, that has another reason.
     pub(super) fn is_of_others(&self) -> bool {
         let is_known = self.job.update.is_some() || self.job.progress.is_some();
-        !is_known && self.has_trouble(&[TroubleCode::NotFound, TroubleCode::NoKey])
+        !is_known && self.has_error(&[ErrorCode::NotFound, ErrorCode::NoKey])
     }
 
     /// The picture that the job draws, if the reader may see its parts.
@@ -271,7 +271,7 @@ mod tests {
         let part = FromSubmitter::Part { task: 1 };
         let failed = |what| FromSubmitter::Failed {
             what,
-            trouble: Trouble::new(TroubleCode::Browser, ""),
+            error: PageError::new(ErrorCode::Browser, ""),
         };
         assert!(!opening.lets_in(&part) && !opening.lets_in(&failed(RequestKind::Job)));
         assert!(

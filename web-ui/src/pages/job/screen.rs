@@ -2,11 +2,11 @@
 //! join.
 
 use crate::browser;
+use crate::components::error::error_sentence;
 use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
 use crate::components::job::known::KnownJob;
 use crate::components::job::progress::drawing;
-use crate::components::trouble::trouble_sentence;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -14,7 +14,7 @@ use crate::site::SiteAddress;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::ids::{JobId, UnixMs};
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, TroubleCode};
+use shared::page::submit::{ErrorCode, FromSubmitter, RequestKind, ToSubmitter};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 
@@ -29,7 +29,7 @@ pub(super) struct ScreenProps {
     /// Address of this site, as others open it.
     pub(super) address: SiteAddress,
     /// Why there is no newer report.
-    pub(super) trouble: Option<TroubleCode>,
+    pub(super) error: Option<ErrorCode>,
 }
 
 /// The frame leaves its header and footer away and gives the main part the class `present`.
@@ -49,8 +49,8 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                     <small>{ texts.say_with("job-done-of", [("count", count.into())]) }</small>
                 </p>
                 // Nobody at the projector would notice that the picture stands still.
-                if let Some(code) = props.trouble {
-                    <p role="alert" id="screen-trouble">{ trouble_sentence(&texts, code) }</p>
+                if let Some(code) = props.error {
+                    <p role="alert" id="screen-trouble">{ error_sentence(&texts, code) }</p>
                 }
                 <Names job={job.clone()} />
                 <div class="join tight">

@@ -4,7 +4,7 @@ use shared::api::jobs::{Headline, JobState, JobView};
 
 /// What became of a job, as users look for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(super) enum StateFilter {
     Running,
     /// All tasks are decided, with or without a result.
     Ended,
@@ -13,7 +13,7 @@ pub(super) enum Standing {
     Cancelled,
 }
 
-impl Standing {
+impl StateFilter {
     pub(super) const ALL: [Self; 4] = [Self::Running, Self::Ended, Self::Failed, Self::Cancelled];
 
     /// Value in the address of the page.
@@ -26,7 +26,7 @@ impl Standing {
 
     pub(super) fn of_text(text: &str) -> Option<Self> {
         let mut all = Self::ALL.into_iter();
-        all.find(|standing| standing.as_str() == text)
+        all.find(|state| state.as_str() == text)
     }
 
     const fn state(self) -> JobState {
@@ -51,13 +51,13 @@ impl Standing {
     }
 }
 
-/// A search term and a standing. Both are in the address of the page, so that the user finds the
-/// same list when going back from a job.
+/// A search term and a state. Both are in the address of the page, so that the user finds the same
+/// list when going back from a job.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Filter {
     pub(super) search: String,
     /// `None` for all jobs.
-    pub(super) standing: Option<Standing>,
+    pub(super) state: Option<StateFilter>,
 }
 
 impl Filter {
@@ -80,23 +80,20 @@ impl Filter {
 
     /// Whether jobs with this headline are wanted.
     pub(super) fn takes(&self, headline: Headline) -> bool {
-        let standing = self.standing;
-        standing.is_none_or(|standing| standing.takes(headline))
+        let state = self.state;
+        state.is_none_or(|state| state.takes(headline))
     }
 
     /// Parameters of the page's address, besides the tab.
     pub(super) fn parameters(&self) -> Vec<(&'static str, String)> {
-        self.with_search([("state", self.standing.map(Standing::as_str))])
+        self.with_search([("state", self.state.map(StateFilter::as_str))])
     }
 
     /// Parameters of `GET jobs/public`.
     pub(super) fn api_parameters(&self) -> Vec<(&'static str, String)> {
-        let failed = self.standing == Some(Standing::Failed);
+        let failed = self.state == Some(StateFilter::Failed);
         self.with_search([
-            (
-                "state",
-                self.standing.map(|standing| standing.state().as_str()),
-            ),
+            ("state", self.state.map(|state| state.state().as_str())),
             ("failed", failed.then_some("true")),
         ])
     }
@@ -120,7 +117,7 @@ mod tests {
     fn search(text: &str) -> Filter {
         Filter {
             search: text.to_owned(),
-            standing: None,
+            state: None,
         }
     }
 
@@ -140,7 +137,7 @@ mod tests {
     fn the_address_has_only_what_was_chosen() {
         assert!(Filter::default().parameters().is_empty());
         let filter = Filter {
-            standing: Some(Standing::Failed),
+            state: Some(StateFilter::Failed),
             ..search("city air")
         };
         let owned = |(name, value): (&'static str, &str)| (name, value.to_owned());
@@ -157,11 +154,11 @@ mod tests {
     #[test]
     fn a_job_of_which_a_part_failed_is_found_among_the_failed_and_the_finished_ones() {
         let some_failed = Headline::SomeFailed { failed: 1 };
-        let found = Standing::ALL.map(|standing| standing.takes(some_failed));
+        let found = StateFilter::ALL.map(|state| state.takes(some_failed));
         assert_eq!(found, [false, true, true, false]);
-        assert!(!Standing::Failed.takes(Headline::Done));
-        for standing in Standing::ALL {
-            assert_eq!(Standing::of_text(standing.as_str()), Some(standing));
+        assert!(!StateFilter::Failed.takes(Headline::Done));
+        for state in StateFilter::ALL {
+            assert_eq!(StateFilter::of_text(state.as_str()), Some(state));
         }
     }
 }

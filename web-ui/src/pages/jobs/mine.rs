@@ -1,17 +1,17 @@
 //! The jobs of this browser's key, and the key itself.
 
 use super::filter::Filter;
-use super::programs::program_news;
+use super::programs::program_notice;
 use super::table::{JobTable, Row};
 use crate::browser;
+use crate::components::error::ErrorBox;
 use crate::components::submit::key::Key;
-use crate::components::trouble::TroubleBox;
 use crate::submitter::form::KeyCard;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use shared::api::jobs::JobView;
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter, Trouble};
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::RefCell;
 use yew::prelude::*;
 
@@ -22,7 +22,7 @@ const REFRESH_MS: u32 = 5_000;
 struct JobListState {
     /// The jobs, and whether there are more. `None` while they load.
     jobs: Option<(Vec<JobView>, bool)>,
-    trouble: Option<Trouble>,
+    error: Option<PageError>,
 }
 
 #[derive(Properties, PartialEq)]
@@ -36,17 +36,17 @@ pub(super) fn MyJobs(MyJobsProps { card, filter }: &MyJobsProps) -> Html {
     let texts = use_texts();
     let state = use_jobs(card.key.as_ref().map(|key| key.key.to_string()));
     let has_no_key = card.is_known && card.key.is_none();
-    let is_key_unreadable = !card.is_known && card.trouble.is_some();
+    let is_key_unreadable = !card.is_known && card.error.is_some();
     // A new key must be saved. A visitor without a key needs none yet.
-    let needs_attention = card.trouble.is_some() || (card.key.is_some() && card.needs_key());
+    let needs_attention = card.error.is_some() || (card.key.is_some() && card.needs_key());
     html! {
         <>
-            if let Some(trouble) = state.trouble.clone() {
-                <TroubleBox {trouble} />
+            if let Some(error) = state.error.clone() {
+                <ErrorBox {error} />
             }
             { match &state.jobs {
                 _ if has_no_key => no_jobs(&texts),
-                None if state.trouble.is_some() || is_key_unreadable => Html::default(),
+                None if state.error.is_some() || is_key_unreadable => Html::default(),
                 None => html! { <p role="status" class="note">{ texts.say("jobs-loading") }</p> },
                 Some((jobs, _)) if jobs.is_empty() => no_jobs(&texts),
                 Some((jobs, is_truncated)) => list(&texts, jobs, *is_truncated, filter),
@@ -74,7 +74,7 @@ fn list(texts: &Texts, jobs: &[JobView], is_truncated: bool, filter: &Filter) ->
     let rows: Vec<Row> = rows.filter(|row| filter.takes(row.headline)).collect();
     html! {
         <>
-            { program_news(texts, jobs) }
+            { program_notice(texts, jobs) }
             if rows.is_empty() {
                 <p role="status">{ texts.say("jobs-none-found") }</p>
             } else {
@@ -102,12 +102,12 @@ fn use_jobs(key: Option<String>) -> JobListState {
                 match message {
                     FromSubmitter::Jobs { jobs, truncated } => {
                         latest.jobs = Some((jobs.clone(), *truncated));
-                        latest.trouble = None;
+                        latest.error = None;
                     }
                     FromSubmitter::Failed {
                         what: RequestKind::Jobs | RequestKind::Worker,
-                        trouble,
-                    } => latest.trouble = Some(trouble.clone()),
+                        error,
+                    } => latest.error = Some(error.clone()),
                     _ => return,
                 }
                 setter.set(latest.clone());

@@ -6,16 +6,16 @@ use std::collections::BTreeSet;
 use yew::prelude::*;
 
 /// Programs that were withdrawn or have a newer version, once each. Shows nothing without them.
-pub(super) fn program_news(texts: &Texts, jobs: &[JobView]) -> Html {
-    let news = jobs.iter().filter_map(|job| news_of(texts, job));
-    let news: BTreeSet<String> = news.collect();
-    if news.is_empty() {
+pub(super) fn program_notice(texts: &Texts, jobs: &[JobView]) -> Html {
+    let notices = jobs.iter().filter_map(|job| notice_of(texts, job));
+    let notices: BTreeSet<String> = notices.collect();
+    if notices.is_empty() {
         return Html::default();
     }
-    html! { <ul class="tight" role="list" id="program-news">{ for news.iter().map(|one| html! { <li>{ one }</li> }) }</ul> }
+    html! { <ul class="tight" role="list" id="program-news">{ for notices.iter().map(|one| html! { <li>{ one }</li> }) }</ul> }
 }
 
-fn news_of(texts: &Texts, job: &JobView) -> Option<String> {
+fn notice_of(texts: &Texts, job: &JobView) -> Option<String> {
     let program = job.program.as_str();
     match (&job.program_withdrawn, &job.program_newer) {
         (None, None) => None,

@@ -1,8 +1,8 @@
 //! One block of the ledger: its header and its entries.
 
+use crate::components::ledger::error::CheckErrorBox;
 use crate::components::ledger::fields::of_header;
 use crate::components::ledger::titles::{JobTitles, use_job_titles};
-use crate::components::ledger::trouble::LedgerTrouble;
 use crate::components::ledger::words::{entry_line, kind_word};
 use crate::ledger::{read_block, use_head};
 use crate::route::Route;
@@ -12,7 +12,7 @@ use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::ids::ChainId;
 use shared::ledger::entry::statement::Statement;
-use shared::page::ledger::{Block, Head, RawEntry, Trouble};
+use shared::page::ledger::{Block, CheckError, Head, RawEntry};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -44,13 +44,13 @@ pub(crate) fn BlockPage(BlockPageProps { height }: &BlockPageProps) -> Html {
                     <PageLink to={Route::Block { height: height.saturating_add(1) }} class="button">{ texts.say("ledger-block-after") }</PageLink>
                 </nav>
             </header>
-            if let Some(trouble) = now.trouble.clone() {
-                <LedgerTrouble {trouble} retry={now.retry.clone()} />
+            if let Some(error) = now.error.clone() {
+                <CheckErrorBox {error} retry={now.retry.clone()} />
             }
             { match (&now.head, read) {
                 (Some(head), Some(Ok(block))) => render(&texts, &titles, head.chain(), &block),
-                (Some(_), Some(Err(trouble))) => html! { <LedgerTrouble {trouble} retry={now.retry.clone()} /> },
-                _ if newest && now.trouble.is_some() => Html::default(),
+                (Some(_), Some(Err(error))) => html! { <CheckErrorBox {error} retry={now.retry.clone()} /> },
+                _ if newest && now.error.is_some() => Html::default(),
                 _ => html! { <p role="status" class="note">{ texts.say("ledger-loading") }</p> },
             } }
         </>
@@ -151,9 +151,9 @@ fn kind_of(texts: &Texts, entry: Option<&Statement>) -> String {
 
 /// The block, verified under the head. It is read again until the head covers it.
 #[hook]
-fn use_block(head: Option<Rc<Head>>, height: u64) -> Option<Result<Block, Trouble>> {
+fn use_block(head: Option<Rc<Head>>, height: u64) -> Option<Result<Block, CheckError>> {
     let submitter = use_submitter();
-    let read = use_state(|| None::<(u64, Result<Block, Trouble>)>);
+    let read = use_state(|| None::<(u64, Result<Block, CheckError>)>);
     let of_this = (*read).clone().filter(|(of, _)| *of == height);
     let is_whole = matches!(&of_this, Some((_, Ok(block))) if block.entries.is_some());
     let setter = read.setter();

@@ -1,11 +1,11 @@
 //! One entry of the ledger: its fields, its bytes, and the steps of its verification.
 
 use crate::browser;
+use crate::components::ledger::error::CheckErrorBox;
 use crate::components::ledger::fields::Fields;
 use crate::components::ledger::joined;
 use crate::components::ledger::steps::{Step, StepState, Steps};
 use crate::components::ledger::titles::use_job_titles;
-use crate::components::ledger::trouble::LedgerTrouble;
 use crate::components::ledger::words::entry_line;
 use crate::ledger::{AlarmState, entry, read_steps, use_alarm, use_head};
 use crate::route::Route;
@@ -18,7 +18,7 @@ use shared::api::ledger::EntryView;
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::to_hex;
 use shared::ledger::entry::statement::Statement;
-use shared::page::ledger::{EntryStep, Head, NotFetched, Trouble};
+use shared::page::ledger::{CheckError, EntryStep, Head, NotFetched};
 use shared::page::submit::Fault;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -45,7 +45,7 @@ struct EntryState {
     /// Why a step has failed.
     fault: Option<Fault>,
     /// Why the entry could not be loaded or verified.
-    trouble: Option<Trouble>,
+    error: Option<CheckError>,
 }
 
 #[component]
@@ -64,7 +64,7 @@ pub(crate) fn EntryPage(EntryPageProps { index }: &EntryPageProps) -> Html {
     let is_read = state.waits || !state.done.is_empty();
     let statement = state.view.as_ref().zip(chain).filter(|_| is_read);
     let statement = statement.and_then(|(view, chain)| Statement::read(chain, &view.entry));
-    let trouble = now.trouble.clone().or_else(|| state.trouble.clone());
+    let error = now.error.clone().or_else(|| state.error.clone());
     html! {
         <>
             <header class="page-head stack">
@@ -84,8 +84,8 @@ pub(crate) fn EntryPage(EntryPageProps { index }: &EntryPageProps) -> Html {
                     <PageLink to={Route::Entry { index: index.saturating_add(1) }} class="button">{ texts.say("ledger-entry-after") }</PageLink>
                 </nav>
             </header>
-            if let Some(trouble) = trouble {
-                <LedgerTrouble {trouble} retry={now.retry.clone()} />
+            if let Some(error) = error {
+                <CheckErrorBox {error} retry={now.retry.clone()} />
             } else if state.view.is_none() {
                 <p role="status" class="note">{ texts.say("ledger-loading") }</p>
             }
@@ -127,7 +127,7 @@ fn steps(texts: &Texts, state: &EntryState) -> Vec<Step> {
     let done = state.done.len();
     let lines = names.into_iter().enumerate().map(|(at, name)| Step {
         name,
-        state: match (at.cmp(&done), &state.fault, &state.trouble) {
+        state: match (at.cmp(&done), &state.fault, &state.error) {
             (std::cmp::Ordering::Less, _, _) => StepState::Good,
             (std::cmp::Ordering::Equal, Some(fault), _) => StepState::Bad(fault.clone()),
             (std::cmp::Ordering::Equal, None, None) if !state.waits => StepState::Running,
@@ -234,12 +234,12 @@ async fn check(
     let view = match entry(state.index).await {
         Ok(view) if view.index == state.index => view,
         Ok(_) => {
-            state.record_trouble(NotFetched::Unreachable.into(), alarm);
+            state.record_error(NotFetched::Unreachable.into(), alarm);
             show(&state);
             return;
         }
         Err(error) => {
-            state.record_trouble(error.into(), alarm);
+            state.record_error(error.into(), alarm);
             show(&state);
             return;
         }
@@ -249,7 +249,7 @@ async fn check(
     if !show(&state) || state.waits {
         return;
     }
-    let (steps, trouble) = read_steps(submitter, view, head.before).await;
+    let (steps, error) = read_steps(submitter, view, head.before).await;
     for step in steps {
         state.done.push(step);
         if !show(&state) {
@@ -259,18 +259,18 @@ async fn check(
             TimeoutFuture::new(STEP_MS).await;
         }
     }
-    if let Some(trouble) = trouble {
-        state.record_trouble(trouble, alarm);
+    if let Some(error) = error {
+        state.record_error(error, alarm);
         show(&state);
     }
 }
 
 impl EntryState {
-    fn record_trouble(&mut self, trouble: Trouble, alarm: &AlarmState) {
-        match trouble {
-            Trouble::Broken(fault) => self.fault = Some(fault),
-            Trouble::Alarm(found) => alarm.raise(*found),
-            trouble => self.trouble = Some(trouble),
+    fn record_error(&mut self, error: CheckError, alarm: &AlarmState) {
+        match error {
+            CheckError::Broken(fault) => self.fault = Some(fault),
+            CheckError::Alarm(found) => alarm.raise(*found),
+            error => self.error = Some(error),
         }
     }
 }

@@ -3,18 +3,18 @@
 use crate::submitter::use_submitter;
 use shared::ids::SubmitterKey;
 use shared::page::submit::{
-    FromSubmitter, RequestKind, SourceNews, SourceRequest, SourceStanding, ToSubmitter, Trouble,
+    FromSubmitter, PageError, RequestKind, SourceRequest, SourceRights, SourceUpdate, ToSubmitter,
 };
 use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Answers {
-    pub(super) standing: Option<SourceStanding>,
+    pub(super) rights: Option<SourceRights>,
     /// Why the server could not say last time what the key may do.
-    pub(super) trouble: Option<Trouble>,
+    pub(super) error: Option<PageError>,
     /// Why the last act of the user failed. See [`Change::Act`].
-    pub(super) act_trouble: Option<Trouble>,
+    pub(super) act_error: Option<PageError>,
     /// Whether that act is not answered yet.
     is_acting: bool,
     /// Number of changes that this page has made.
@@ -28,27 +28,27 @@ pub(super) enum Change {
     Key,
     /// The user asks to read the source, decides about a reader, or takes the source down.
     Act,
-    Standing(SourceStanding),
+    Rights(SourceRights),
     /// A decision of the owner was recorded.
     Decided,
     /// A version was published.
     Published,
-    Failed(Trouble),
+    Failed(PageError),
 }
 
 impl Change {
     /// What a message of the worker changes for the source with this name.
     fn of(message: &FromSubmitter, name: &str) -> Option<Self> {
         match message {
-            FromSubmitter::Source(SourceNews::Standing(standing)) if standing.name == name => {
-                Some(Self::Standing(standing.clone()))
+            FromSubmitter::Source(SourceUpdate::Rights(rights)) if rights.name == name => {
+                Some(Self::Rights(rights.clone()))
             }
-            FromSubmitter::Source(SourceNews::Decided) => Some(Self::Decided),
-            FromSubmitter::Source(SourceNews::Published { .. }) => Some(Self::Published),
+            FromSubmitter::Source(SourceUpdate::Decided) => Some(Self::Decided),
+            FromSubmitter::Source(SourceUpdate::Published { .. }) => Some(Self::Published),
             FromSubmitter::Failed {
                 what: RequestKind::Source,
-                trouble,
-            } => Some(Self::Failed(trouble.clone())),
+                error,
+            } => Some(Self::Failed(error.clone())),
             _ => None,
         }
     }
@@ -75,16 +75,16 @@ impl Answers {
             }
             Change::Act => {
                 self.is_acting = true;
-                self.act_trouble = None;
+                self.act_error = None;
             }
-            Change::Standing(standing) => {
-                let before = self.standing.as_ref().map(|before| before.access);
-                // The answer to somebody who asks to read the source is a new standing.
-                if before.is_some_and(|before| before != standing.access) {
+            Change::Rights(rights) => {
+                let before = self.rights.as_ref().map(|before| before.access);
+                // The answer to somebody who asks to read the source changes their rights.
+                if before.is_some_and(|before| before != rights.access) {
                     self.end_act(None);
                 }
-                self.standing = Some(standing);
-                self.trouble = None;
+                self.rights = Some(rights);
+                self.error = None;
             }
             Change::Decided => {
                 self.end_act(None);
@@ -93,14 +93,14 @@ impl Answers {
             Change::Published => self.changes = self.changes.wrapping_add(1),
             // The worker does not say which request failed. If it was not the act, the answer to
             // the act still follows.
-            Change::Failed(trouble) if self.is_acting => self.end_act(Some(trouble)),
-            Change::Failed(trouble) => self.trouble = Some(trouble),
+            Change::Failed(error) if self.is_acting => self.end_act(Some(error)),
+            Change::Failed(error) => self.error = Some(error),
         }
     }
 
-    fn end_act(&mut self, trouble: Option<Trouble>) {
+    fn end_act(&mut self, error: Option<PageError>) {
         self.is_acting = false;
-        self.act_trouble = trouble;
+        self.act_error = error;
     }
 }
 
@@ -137,25 +137,25 @@ mod tests {
     use super::*;
     use shared::api::sources::SourceAccess;
     use shared::ids::UnixMs;
-    use shared::page::submit::TroubleCode;
+    use shared::page::submit::ErrorCode;
 
     /// The answer to a look at the source, and to somebody who asks to read it.
-    fn standing(asked_at_ms: Option<UnixMs>) -> FromSubmitter {
-        FromSubmitter::Source(SourceNews::Standing(SourceStanding {
+    fn rights(asked_at_ms: Option<UnixMs>) -> FromSubmitter {
+        FromSubmitter::Source(SourceUpdate::Rights(SourceRights {
             name: "logs".to_owned(),
             access: Some(SourceAccess {
                 may_read: false,
                 until_ms: None,
                 asked_at_ms,
             }),
-            wishes: Vec::new(),
+            requests: Vec::new(),
         }))
     }
 
     fn failed() -> FromSubmitter {
         FromSubmitter::Failed {
             what: RequestKind::Source,
-            trouble: Trouble::new(TroubleCode::Busy, "later"),
+            error: PageError::new(ErrorCode::Busy, "later"),
         }
     }
 
@@ -168,32 +168,32 @@ mod tests {
     #[test]
     fn why_an_act_failed_is_shown_until_the_user_tries_again() {
         let mut answers = Answers::default();
-        hear(&mut answers, &[standing(None)]);
+        hear(&mut answers, &[rights(None)]);
         answers.apply(Change::Act);
-        hear(&mut answers, &[failed(), standing(None), standing(None)]);
-        assert!(answers.act_trouble.is_some());
+        hear(&mut answers, &[failed(), rights(None), rights(None)]);
+        assert!(answers.act_error.is_some());
         answers.apply(Change::Act);
-        assert_eq!(answers.act_trouble, None);
+        assert_eq!(answers.act_error, None);
     }
 
     #[test]
     fn an_act_that_succeeds_leaves_no_error_even_if_a_look_fails_meanwhile() {
-        let decided = FromSubmitter::Source(SourceNews::Decided);
-        for answer in [decided, standing(Some(UnixMs(7)))] {
+        let decided = FromSubmitter::Source(SourceUpdate::Decided);
+        for answer in [decided, rights(Some(UnixMs(7)))] {
             let mut answers = Answers::default();
-            hear(&mut answers, &[standing(None)]);
+            hear(&mut answers, &[rights(None)]);
             answers.apply(Change::Act);
             hear(&mut answers, &[failed(), answer]);
-            assert_eq!(answers.act_trouble, None);
+            assert_eq!(answers.act_error, None);
         }
     }
 
     #[test]
     fn why_a_look_failed_is_shown_until_the_next_one_succeeds() {
         let mut answers = Answers::default();
-        hear(&mut answers, &[standing(None), failed()]);
-        assert!(answers.trouble.is_some());
-        hear(&mut answers, &[standing(None)]);
-        assert_eq!((answers.trouble, answers.act_trouble), (None, None));
+        hear(&mut answers, &[rights(None), failed()]);
+        assert!(answers.error.is_some());
+        hear(&mut answers, &[rights(None)]);
+        assert_eq!((answers.error, answers.act_error), (None, None));
     }
 }

@@ -137,11 +137,11 @@ fn data_that_could_not_be_read_is_tried_again_with_another_key() {
     assert_eq!(same.version, chosen.version, "nothing is wrong");
     let refusal = FromSubmitter::NotPrepared {
         number: chosen.version,
-        trouble: Trouble::new(TroubleCode::Refused, ""),
+        error: PageError::new(ErrorCode::Refused, ""),
     };
     let refused = told(&chosen, refusal);
-    assert!(refused.trouble.is_some());
+    assert!(refused.error.is_some());
     let again = told(&refused, key());
     assert_ne!(again.version, refused.version);
-    assert!(again.trouble.is_none());
+    assert!(again.error.is_none());
 }

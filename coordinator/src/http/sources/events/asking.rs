@@ -5,10 +5,10 @@ use super::super::super::auth::Caller;
 use super::super::super::error::ApiError;
 use super::super::super::event_stream::failure;
 use super::super::reading::{access, by_name};
-use super::until_news;
+use super::until_changed;
 use crate::store::VersionRecord;
 use axum::response::sse::Event;
-use server::places::Place;
+use server::slots::Slot;
 use shared::api::sources::SourceEvent;
 use shared::ids::SubmitterKey;
 use std::sync::Arc;
@@ -33,9 +33,9 @@ pub(super) struct Asking {
     /// Name of the source.
     name: String,
     key: SubmitterKey,
-    news: watch::Receiver<()>,
+    changes: watch::Receiver<()>,
     next: Next,
-    _place: Place<String>,
+    _slot: Slot<String>,
 }
 
 /// What the stream sends next.
@@ -48,19 +48,14 @@ enum Next {
 }
 
 impl Asking {
-    pub(super) fn new(
-        api: Arc<Api>,
-        name: String,
-        key: SubmitterKey,
-        place: Place<String>,
-    ) -> Self {
+    pub(super) fn new(api: Arc<Api>, name: String, key: SubmitterKey, slot: Slot<String>) -> Self {
         Self {
-            news: api.store.source_news(),
+            changes: api.store.source_changes(),
             api,
             name,
             key,
             next: Next::Open,
-            _place: place,
+            _slot: slot,
         }
     }
 
@@ -84,8 +79,8 @@ impl Asking {
     /// was taken down, or if the hub has stopped.
     async fn grant(&mut self) -> Result<Option<Event>, ApiError> {
         loop {
-            // Marked as seen before the store is read, so that news in between wake us again.
-            self.news.borrow_and_update();
+            // Marked as seen before the store is read, so that changes in between wake us again.
+            self.changes.borrow_and_update();
             let access = access(&self.api, &self.name, self.key).await?;
             if access.may_read {
                 let until_ms = access.until_ms;
@@ -95,7 +90,7 @@ impl Asking {
             }
             let is_kept = by_name(&self.api, &self.name).await?.is_kept();
             let is_asking = is_kept && access.asked_at_ms.is_some();
-            if !is_asking || !until_news(&self.api, &mut self.news).await {
+            if !is_asking || !until_changed(&self.api, &mut self.changes).await {
                 return Ok(None);
             }
         }

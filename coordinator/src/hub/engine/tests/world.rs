@@ -8,7 +8,7 @@ use crate::hub::job_context::TaskInput;
 use crate::hub::verify::Verified;
 use crate::hub::{Hub, HubConfig};
 use crate::referee::{RefereeResult, RefereeTask};
-use crate::scheduler::{Defences, Event, Network, NodeId, SchedulerConfig, Standing};
+use crate::scheduler::{Defences, Event, Network, NodeId, Reputation, SchedulerConfig};
 use crate::store::fixture::TestStore;
 use crate::store::{DecisionRecord, JobRecord, JobStage, Lease, Store};
 use futures_util::future::BoxFuture;
@@ -32,7 +32,7 @@ use tokio_util::sync::CancellationToken;
 /// Title of a job in which nodes 1 to 3 lie. All nodes tell the truth otherwise.
 pub(super) const LIES: &str = "lies";
 /// Timeout of each step: far more than it needs.
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 const SLOTS: u16 = 100;
 
 pub(super) struct World {
@@ -56,11 +56,14 @@ fn outcome(output: &[u8]) -> Outcome {
 }
 
 /// Runs a task for the referee.
-fn run_task(order: RefereeTask, _: Duration) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
+fn run_task(
+    request: RefereeTask,
+    _: Duration,
+) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
     Box::pin(async move {
         Ok(RefereeResult {
-            outcome: outcome(&order.input),
-            output: order.input,
+            outcome: outcome(&request.input),
+            output: request.input,
         })
     })
 }
@@ -143,7 +146,7 @@ impl World {
                 node: volunteer.id(),
                 joined,
                 network: Network([number; 8]),
-                standing: Standing::trusted(),
+                reputation: Reputation::trusted(),
                 pools: Vec::new(),
                 outgoing,
             };
@@ -178,7 +181,7 @@ impl World {
                 changes.changed().await.unwrap();
             }
         };
-        let waited = tokio::time::timeout(PATIENCE, waits).await;
+        let waited = tokio::time::timeout(TIMEOUT, waits).await;
         waited.expect("the job begins in time");
     }
 
@@ -194,7 +197,7 @@ impl World {
                 changes.changed().await.unwrap();
             }
         };
-        let waited = tokio::time::timeout(PATIENCE, waits).await;
+        let waited = tokio::time::timeout(TIMEOUT, waits).await;
         waited.expect("the job ends in time")
     }
 

@@ -3,22 +3,22 @@
 use super::super::world::{AT_ONCE, Sealing, World};
 use super::{allow, new_store, queue, rebuilding, record, signed};
 use crate::store::{
-    Commit, Committed, Contradicted, JobClosed, JobEnd, JobRecord, NewDecision, NewOrder,
-    OrderRecord, OrderStage, OutputPlace, Store, Voided,
+    Commit, Committed, Contradicted, JobClosed, JobEnd, JobRecord, NewDecision, NewStandingJob,
+    OutputPlace, StandingJobRecord, StandingJobStage, Store, Voided,
 };
-use shared::api::orders::OrderEnd;
+use shared::api::standing_jobs::StandingJobEnd;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{Digest, JobId, OrderId, UnixMs};
-use shared::job::{Job, Reuse, SignedJob};
+use shared::ids::{Digest, JobId, StandingJobId, UnixMs};
+use shared::job::{Job, ReuseMode, SignedJob};
 use shared::ledger::entry::done::{Done, DoneReason};
-use shared::ledger::entry::same::Taken;
+use shared::ledger::entry::reuse::Taken;
 use shared::ledger::fixture::{self, BEGAN, chain};
-use shared::order::Order;
 use shared::program::Prog;
+use shared::standing_job::StandingJob;
 use shared::vote::cert::Cert;
 
 /// The range job with shared results, for a program that is on the ledger.
-fn sharing(prog: &Prog, number: u8, reuse: Reuse) -> Job {
+fn sharing(prog: &Prog, number: u8, reuse: ReuseMode) -> Job {
     Job {
         module_sha256: prog.module_sha256,
         manifest_sha256: prog.manifest_sha256,
@@ -65,12 +65,12 @@ async fn a_lost_store_learns_which_results_were_taken_and_which_of_them_are_void
     let mut sealing = world.seal(AT_ONCE).await;
     let prog = world.publish("count", 100).await;
     sealing.stored().await;
-    let lender = sharing(&prog, 1, Reuse::Fresh);
+    let lender = sharing(&prog, 1, ReuseMode::Fresh);
     let of_job = record(&world, &mut sealing, &signed(&lender), &[], &[]).await;
     let certs = [0, 1, 2].map(|task| fixture::cert(&lender, task, &[0, 0, 0]));
     decide(&world, &mut sealing, &certs).await;
 
-    let job = sharing(&prog, 2, Reuse::Full);
+    let job = sharing(&prog, 2, ReuseMode::Full);
     let id = record(&world, &mut sealing, &signed(&job), &[], &[]).await;
     let taken = [0, 1, 2].map(|task| Taken {
         task,
@@ -137,8 +137,8 @@ async fn a_lost_store_learns_which_results_were_taken_and_which_of_them_are_void
     assert_eq!(found, known(&world.store).await);
 }
 
-async fn order(store: &Store, id: OrderId) -> OrderRecord {
-    store.order_get(id).await.unwrap().unwrap()
+async fn standing_job(store: &Store, id: StandingJobId) -> StandingJobRecord {
+    store.standing_get(id).await.unwrap().unwrap()
 }
 
 #[tokio::test]
@@ -155,20 +155,20 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
 
     let mut ids = Vec::new();
     for runs in [1, 2] {
-        let order = fixture::order();
-        let order = Order {
+        let standing = fixture::standing_job();
+        let standing = StandingJob {
             runs,
             job: Job {
                 module_sha256: prog.module_sha256,
                 manifest_sha256: prog.manifest_sha256,
-                ..order.job
+                ..standing.job
             },
-            ..order
+            ..standing
         };
-        let signed = fixture::signed_order(&order);
-        let new = NewOrder {
+        let signed = fixture::signed_standing(&standing);
+        let new = NewStandingJob {
             id: signed.id(),
-            submitter_key: order.submitter_key(),
+            submitter_key: standing.submitter_key(),
             signed: signed.encode(),
             title: String::new(),
             program: "count@1.0.0".to_owned(),
@@ -177,10 +177,10 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
             version: 0,
             created_at_ms: BEGAN,
         };
-        store.order_add(&new).await.unwrap();
-        assert!(store.order_begin(lease, new.id).await.unwrap());
+        store.standing_add(&new).await.unwrap();
+        assert!(store.standing_begin(lease, new.id).await.unwrap());
         sealing.stored().await;
-        let run = SignedJob::of_run(fixture::run(&order, &source)).unwrap();
+        let run = SignedJob::of_run(fixture::run(&standing, &source)).unwrap();
         record(&world, &mut sealing, &run, &chunks, &chunks).await;
         ids.push(new.id);
     }
@@ -192,7 +192,7 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
         cancel: Vec::new(),
     };
     let done = done.encode(chain());
-    let ending = store.order_end(lease, ids[1], OrderEnd::Stopped, Some(&done));
+    let ending = store.standing_end(lease, ids[1], StandingJobEnd::Stopped, Some(&done));
     assert!(ending.await.unwrap());
     sealing.stored().await;
     drop(sealing);
@@ -201,13 +201,16 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
     let mut rebuilding = rebuilding(&world, &rebuilt).await;
     rebuilding.read().await.unwrap();
     rebuilding.fetch_inputs().await.unwrap();
-    for (id, stage) in ids.into_iter().zip([OrderStage::Open, OrderStage::Ended]) {
-        let mut found = order(&rebuilt, id).await;
+    for (id, stage) in ids
+        .into_iter()
+        .zip([StandingJobStage::Open, StandingJobStage::Ended])
+    {
+        let mut found = standing_job(&rebuilt, id).await;
         assert_eq!((found.stage, found.runs, found.last_version), (stage, 1, 1));
         // A rebuilt store has the time of the block.
-        found.order.created_at_ms = BEGAN;
-        assert_eq!(found, order(store, id).await);
-        let runs = rebuilt.order_runs(id, 10).await.unwrap();
+        found.posted.created_at_ms = BEGAN;
+        assert_eq!(found, standing_job(store, id).await);
+        let runs = rebuilt.standing_runs(id, 10).await.unwrap();
         assert_eq!(runs.len(), 1);
     }
 }

@@ -1,23 +1,23 @@
 //! Bundles of a job that took all results from an earlier one.
 
 use super::*;
-use crate::job::Reuse;
+use crate::job::ReuseMode;
 
 fn lender() -> Job {
-    sharing(10, Reuse::Fresh)
+    sharing(10, ReuseMode::Fresh)
 }
 
 fn taker() -> Job {
-    sharing(11, Reuse::Full)
+    sharing(11, ReuseMode::Full)
 }
 
-/// The earlier job is entry 5 with its Certs at 8 to 10. The other job is entry 6, its Same 12 and
-/// its Done 14.
+/// The earlier job is entry 5 with its Certs at 8 to 10. The other job is entry 6, its Reuse entry
+/// 12 and its Done 14.
 fn finished() -> TestLedger {
     let mut book = TestLedger::with_job();
     book.add(&[job_entry(&lender()), job_entry(&taker())]);
     book.add(&[0, 1, 2].map(|task| cert(&lender(), task, &[0, 0, 1]).encode(chain())));
-    book.add(&[same_entry(&taker(), &lender(), 0, 0, 3)]);
+    book.add(&[reuse_entry(&taker(), &lender(), 0, 0, 3)]);
     let done = Done {
         job_id: id_of(&taker()),
         accepted: 3,
@@ -43,7 +43,7 @@ fn parts(book: &TestLedger, indexes: &[u64]) -> BundleParts {
 fn taken_results_are_proven_by_the_certificates_of_the_earlier_job() {
     let verified = verified(parts(&finished(), &FINISHED));
     let counted = &verified.tasks[&1];
-    assert_eq!((counted.index, counted.same), (9, Some(12)));
+    assert_eq!((counted.index, counted.reuse), (9, Some(12)));
     assert_eq!(counted.job_id, id_of(&lender()));
     assert!(counted.input_checked);
     for rule in ["same_equal", "same_result", "majority", "input"] {
@@ -78,8 +78,8 @@ fn only_the_result_that_a_task_took_may_be_used_for_it() {
     let verified = text.verify(&quorum_policy(), &BTreeMap::new()).unwrap();
     let check = |task, of_task| {
         let mut used = UsedEntries::default();
-        let lent = cert(&lender(), of_task, &[0, 0, 1]).encode(chain());
-        used.note_taken(task, &lent, 12);
+        let reused = cert(&lender(), of_task, &[0, 0, 1]).encode(chain());
+        used.note_taken(task, &reused, 12);
         used.check(&(0..3), &text, &verified)
     };
     check(1, 1).unwrap();
@@ -107,7 +107,7 @@ fn a_taken_result_is_void_with_its_certificate() {
     let text = bundle(parts(&book, &indexes));
     let verified = text.verify(&quorum_policy(), &BTreeMap::new()).unwrap();
     let counted = &verified.tasks[&0];
-    assert_eq!((counted.index, counted.same), (18, None));
+    assert_eq!((counted.index, counted.reuse), (18, None));
     let check = |entry: &[u8], index| {
         let mut used = UsedEntries::default();
         used.note(0, entry, index);

@@ -1,14 +1,14 @@
-//! Sames: results that jobs take from earlier jobs.
+//! Reuse entries: results that jobs take from earlier jobs.
 
 use super::*;
 use crate::ids::JobId;
-use crate::job::{Job, Reuse};
+use crate::job::{Job, ReuseMode};
 use crate::ledger::entry::done::{Done, DoneReason};
 
 /// A job that has computed all of its tasks, and one that takes them. The Cert of task 0 is entry
 /// 8.
-fn lent() -> (TestLedger, Job, Job) {
-    let (lender, taker) = (sharing(10, Reuse::Fresh), sharing(11, Reuse::Full));
+fn reused() -> (TestLedger, Job, Job) {
+    let (lender, taker) = (sharing(10, ReuseMode::Fresh), sharing(11, ReuseMode::Full));
     let mut book = TestLedger::with_job();
     book.add(&[job_entry(&lender), job_entry(&taker)]);
     let good = |task| cert(&lender, task, &[0, 0, 1]).encode(chain());
@@ -33,8 +33,8 @@ fn done(job: &Job, accepted: u32) -> Vec<u8> {
 
 #[test]
 fn a_job_is_complete_with_results_that_were_there() {
-    let (mut book, lender, taker) = lent();
-    book.add(&[same_entry(&taker, &lender, 0, 0, 3)]);
+    let (mut book, lender, taker) = reused();
+    book.add(&[reuse_entry(&taker, &lender, 0, 0, 3)]);
     assert_eq!(accepted(&book, &taker), 3);
     assert_eq!(book.facts.tasks.len(), 3, "the three of the earlier job");
     book.add(&[done(&taker, 3)]);
@@ -42,12 +42,12 @@ fn a_job_is_complete_with_results_that_were_there() {
 
 #[test]
 fn a_void_lets_every_job_decide_its_task_again() {
-    let (mut book, lender, taker) = lent();
-    let second = sharing(12, Reuse::Full);
+    let (mut book, lender, taker) = reused();
+    let second = sharing(12, ReuseMode::Full);
     book.add(&[job_entry(&second)]);
     book.add(&[
-        same_entry(&taker, &lender, 0, 0, 3),
-        same_entry(&second, &lender, 0, 0, 3),
+        reuse_entry(&taker, &lender, 0, 0, 3),
+        reuse_entry(&second, &lender, 0, 0, 3),
     ]);
     book.add(&[done(&taker, 3), done(&second, 3)]);
     let own = |job: &Job, task| cert(job, task, &[0, 0, 1]).encode(chain());
@@ -60,7 +60,7 @@ fn a_void_lets_every_job_decide_its_task_again() {
     book.add(&[own(&taker, 0)]);
     assert_eq!(accepted(&book, &taker), 3, "it counts once");
     assert_eq!(book.refuses(&[own(&taker, 0)]), "task_once");
-    book.add(&[same_entry(&second, &taker, 0, 0, 1)]);
+    book.add(&[reuse_entry(&second, &taker, 0, 0, 1)]);
     assert_eq!(accepted(&book, &second), 3);
     assert_eq!(book.refuses(&[own(&second, 0)]), "task_once");
 
@@ -80,8 +80,8 @@ fn a_void_lets_every_job_decide_its_task_again() {
 
 #[test]
 fn a_check_asks_for_the_certificates_behind_taken_results() {
-    let (mut book, lender, taker) = lent();
-    book.add(&[same_entry(&taker, &lender, 0, 0, 3)]);
+    let (mut book, lender, taker) = reused();
+    book.add(&[reuse_entry(&taker, &lender, 0, 0, 3)]);
     let block = [cert(&taker, 1, &[0, 0, 1]).encode(chain())];
     let decoded = crate::ledger::rules::decode(&book.facts, &block).unwrap();
     let needs = crate::ledger::facts::needs(&book.facts, &decoded);

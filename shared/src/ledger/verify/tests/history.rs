@@ -51,7 +51,7 @@ fn a_log_that_grows_goes_on_from_what_was_kept() {
         &book.certified(8),
         &book.cosigned(8, &[2]),
     );
-    assert_eq!(same, Ok(CheckpointRelation::Same));
+    assert_eq!(same, Ok(CheckpointRelation::Reuse));
 }
 
 #[test]

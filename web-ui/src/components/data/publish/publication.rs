@@ -2,7 +2,7 @@
 
 use crate::submitter::use_submitter;
 use shared::ids::SourceId;
-use shared::page::submit::{FromSubmitter, RequestKind, SourceNews, Trouble};
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, SourceUpdate};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -30,7 +30,7 @@ pub(super) enum Progress {
         /// The version that the source is no longer marked as a copy of.
         lost_original: Option<SourceId>,
     },
-    Failed(Trouble),
+    Failed(PageError),
 }
 
 impl Progress {
@@ -52,12 +52,12 @@ impl Change {
     /// What a message of the worker says about a publication.
     fn of(message: &FromSubmitter) -> Option<Self> {
         let (name, progress) = match message {
-            FromSubmitter::Source(SourceNews::Publishing {
+            FromSubmitter::Source(SourceUpdate::Publishing {
                 name,
                 done_bytes,
                 total_bytes,
             }) => (Some(name), Progress::Uploading(*done_bytes, *total_bytes)),
-            FromSubmitter::Source(SourceNews::Published {
+            FromSubmitter::Source(SourceUpdate::Published {
                 name,
                 version,
                 is_new,
@@ -70,13 +70,13 @@ impl Change {
                 };
                 (Some(name), done)
             }
-            FromSubmitter::Source(SourceNews::NotPublished { name, trouble }) => {
-                (Some(name), Progress::Failed(trouble.clone()))
+            FromSubmitter::Source(SourceUpdate::NotPublished { name, error }) => {
+                (Some(name), Progress::Failed(error.clone()))
             }
             FromSubmitter::Failed {
                 what: RequestKind::Publish | RequestKind::Worker,
-                trouble,
-            } => (None, Progress::Failed(trouble.clone())),
+                error,
+            } => (None, Progress::Failed(error.clone())),
             _ => return None,
         };
         Some(Self::Progress(name.cloned(), progress))
@@ -141,14 +141,14 @@ pub(super) fn use_publication() -> UseReducerHandle<Publication> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::page::submit::TroubleCode;
+    use shared::page::submit::ErrorCode;
 
-    fn heard(news: SourceNews) -> Change {
-        Change::of(&FromSubmitter::Source(news)).unwrap()
+    fn heard(update: SourceUpdate) -> Change {
+        Change::of(&FromSubmitter::Source(update)).unwrap()
     }
 
     fn published(name: &str, lost_original: Option<SourceId>) -> Change {
-        heard(SourceNews::Published {
+        heard(SourceUpdate::Published {
             name: name.to_owned(),
             version: 1,
             is_new: true,
@@ -171,16 +171,16 @@ mod tests {
     }
 
     #[test]
-    fn a_form_shows_only_news_of_its_own_source() {
+    fn a_form_shows_only_updates_of_its_own_source() {
         let name = || "other".to_owned();
-        let uploading = SourceNews::Publishing {
+        let uploading = SourceUpdate::Publishing {
             name: name(),
             done_bytes: 1,
             total_bytes: 2,
         };
-        let failed = SourceNews::NotPublished {
+        let failed = SourceUpdate::NotPublished {
             name: name(),
-            trouble: Trouble::new(TroubleCode::Busy, "later"),
+            error: PageError::new(ErrorCode::Busy, "later"),
         };
         for change in [heard(uploading), heard(failed), published("other", None)] {
             let publication = begun("logs").reduce(change);

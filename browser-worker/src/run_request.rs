@@ -1,0 +1,119 @@
+//! Messages between a sandbox and the worker that started it, as JavaScript arrays.
+//!
+//! Request: [`RunRequest`] as JSON, bridge, guest, input pieces, common file or null. Report:
+//! [`Report`] as JSON, output, end of stderr. Bytes stay outside the JSON, so that they can be
+//! transferred.
+
+use js_sys::{Array, Uint8Array};
+use serde::{Deserialize, Serialize};
+use shared::guest::rewrite::RunnableModule;
+use shared::ids::JobSeed;
+use shared::volunteer::protocol::UnableReason;
+use shared::vote::outcome::Outcome;
+use wasm_bindgen::{JsCast as _, JsValue};
+
+/// Settings of one run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunRequest {
+    /// Arguments, `argv[0]` first, as `shared::guest::argv` makes them.
+    pub argv: Vec<Vec<u8>>,
+    /// Seed of `random_get`.
+    pub seed: JobSeed,
+    /// Task number of `random_get`.
+    pub random_task: u32,
+    /// Fuel limit.
+    pub fuel: u64,
+    /// Memory limit, pages of 64 KiB.
+    pub memory_pages: u32,
+    /// Output limit, bytes.
+    pub output_limit: u64,
+    /// The checker's result for the module.
+    pub runnable: RunnableModule,
+}
+
+/// How a run ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Report {
+    Finished {
+        /// What to vote for.
+        outcome: Outcome,
+        /// Memory of the guest at its end, pages of 64 KiB.
+        memory_pages: u32,
+        /// Run time of the guest, microseconds, without compiling and instantiating.
+        guest_us: u64,
+    },
+    /// The guest could not run to its end. The sandbox must not be used again.
+    Unable(UnableReason),
+}
+
+/// A request with its module and data.
+#[derive(Debug, Clone)]
+pub struct FullRequest {
+    pub request: RunRequest,
+    /// The compiled guest.
+    pub guest: JsValue,
+    /// Standard input in pieces.
+    pub input: Vec<Uint8Array>,
+    /// The file `/common`.
+    pub common: Option<Uint8Array>,
+}
+
+/// A report with its data.
+#[derive(Debug, Clone)]
+pub struct FullReport {
+    pub report: Report,
+    /// The output that the outcome names.
+    pub output: Uint8Array,
+    /// End of the guest's standard error.
+    pub stderr_tail: Vec<u8>,
+}
+
+impl FullRequest {
+    /// The message, and the buffers to transfer instead of copying: the input.
+    pub fn message(&self, bridge: &JsValue) -> Option<(Array, Array)> {
+        let text = serde_json::to_string(&self.request).ok()?;
+        let (pieces, moved) = (Array::new(), Array::new());
+        for piece in &self.input {
+            pieces.push(piece);
+            moved.push(&piece.buffer());
+        }
+        let common = self.common.clone().map_or(JsValue::NULL, JsValue::from);
+        let message = Array::of5(&text.into(), bridge, &self.guest, &pieces, &common);
+        Some((message, moved))
+    }
+
+    /// Reads a message. Returns the bridge and the request.
+    pub fn read(message: &JsValue) -> Option<(JsValue, Self)> {
+        let parts = message.dyn_ref::<Array>()?;
+        let request = serde_json::from_str(&parts.get(0).as_string()?).ok()?;
+        let pieces = parts.get(3).dyn_into::<Array>().ok()?;
+        let input = pieces.iter().map(|piece| piece.dyn_into().ok());
+        let full = Self {
+            request,
+            guest: parts.get(2),
+            input: input.collect::<Option<_>>()?,
+            common: parts.get(4).dyn_into().ok(),
+        };
+        Some((parts.get(1), full))
+    }
+}
+
+impl FullReport {
+    /// The message, and the buffers to transfer instead of copying: the output.
+    pub fn message(&self) -> Option<(Array, Array)> {
+        let text = serde_json::to_string(&self.report).ok()?;
+        let stderr = Uint8Array::from(self.stderr_tail.as_slice());
+        let message = Array::of3(&text.into(), &self.output, &stderr);
+        Some((message, Array::of1(&self.output.buffer())))
+    }
+
+    pub fn read(message: &JsValue) -> Option<Self> {
+        let parts = message.dyn_ref::<Array>()?;
+        Some(Self {
+            report: serde_json::from_str(&parts.get(0).as_string()?).ok()?,
+            output: parts.get(1).dyn_into().ok()?,
+            stderr_tail: parts.get(2).dyn_into::<Uint8Array>().ok()?.to_vec(),
+        })
+    }
+}

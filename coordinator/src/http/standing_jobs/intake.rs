@@ -1,0 +1,80 @@
+//! Gives the engine of standing jobs the checks that the handlers apply to jobs and versions.
+
+use super::super::Api;
+use super::super::blobs::put::own;
+use super::super::error::ApiError;
+use super::super::jobs::check::{CheckedLeaves, check_limits};
+use super::super::jobs::recording::record_signed;
+use super::super::sources::publish;
+use super::super::sources::reading::access;
+use super::super::start_job::start_jobs;
+use super::begin::begin;
+use super::check::check_submitter;
+use crate::standing_jobs::{Context, Intake, engine};
+use crate::store::{BlobInfo, StandingJobRecord};
+use shared::ids::{JobId, SourceId, SubmitterKey};
+use shared::job::SignedJob;
+use shared::job::leaf::{Leaf, encode_list};
+use shared::source::Source;
+use std::sync::Arc;
+
+/// Runs the engine of standing jobs. Never returns.
+pub async fn run_standing_jobs(api: Arc<Api>) {
+    let context = Context {
+        store: &api.store,
+        hub: &api.hub,
+        lease: &api.lease,
+        clock: &api.clock,
+        chain: api.chain,
+        events: &api.standing_events,
+        intake: &*api,
+    };
+    engine::run(&context).await;
+}
+
+impl Intake for Api {
+    async fn begin_standing(&self, standing: &StandingJobRecord) -> Result<(), ApiError> {
+        begin(self, standing).await.map(drop)
+    }
+
+    async fn may_read(&self, source: &str, key: SubmitterKey) -> Result<bool, ApiError> {
+        Ok(access(self, source, key).await?.may_read)
+    }
+
+    async fn record_run(
+        &self,
+        run: &SignedJob,
+        of: &StandingJobRecord,
+        version: SourceId,
+    ) -> Result<(), ApiError> {
+        check_submitter(self, run.job().submitter_key).await?;
+        check_limits(run.job(), &self.config.limits)?;
+        let title = of.posted.title.clone();
+        record_signed(self, run, title, &CheckedLeaves::Source(version), &[]).await
+    }
+
+    async fn start_run(&self, run: JobId) -> Result<(), ApiError> {
+        start_jobs(self, &[run]).await
+    }
+
+    async fn outputs(&self, run: JobId) -> Result<Vec<Leaf>, ApiError> {
+        publish::origin::outputs(self, run).await
+    }
+
+    async fn record_version(
+        &self,
+        source: &Source,
+        entry: &[u8],
+        chunks: &[Leaf],
+    ) -> Result<(), ApiError> {
+        publish::record(self, source, entry, encode_list(chunks)).await
+    }
+
+    async fn own_blob(&self, owner: SubmitterKey, blob: &BlobInfo) -> Result<(), ApiError> {
+        own(self, owner, blob).await
+    }
+
+    async fn begin_version(&self, version: SourceId) -> Result<(), ApiError> {
+        publish::begin(self, version).await.map(drop)
+    }
+}

@@ -1,0 +1,61 @@
+//! Lists the caller's standing jobs (`GET orders`).
+
+use super::super::Api;
+use super::super::auth::{Caller, Reader};
+use super::super::cursor;
+use super::super::error::ApiError;
+use super::super::extract::Query;
+use super::view::view;
+use crate::store::WhichStandingJobs;
+use axum::Json;
+use axum::extract::State;
+use serde::Deserialize;
+use shared::api::problem::{Problem, ProblemCode};
+use shared::api::standing_jobs::{StandingJobState, StandingJobView};
+use shared::api::{Page, PageQuery};
+use std::sync::Arc;
+
+/// Filter by state.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(in super::super) struct StandingJobFilter {
+    /// Only standing jobs in this state. A page may then have few entries, or none, and still be
+    /// followed by others. If absent, all states.
+    #[param(inline)]
+    state: Option<StandingJobState>,
+}
+
+/// The caller's standing jobs, newest first.
+#[utoipa::path(get, path = "/api/v1/orders", tag = "orders", params(PageQuery, StandingJobFilter),
+    security(("signature" = [])),
+    responses((status = 200, body = Page<StandingJobView>), (status = 401, body = Problem)))]
+pub(in super::super) async fn list(
+    State(api): State<Arc<Api>>,
+    Reader(caller): Reader,
+    Query(query): Query<PageQuery>,
+    Query(filter): Query<StandingJobFilter>,
+) -> Result<Json<Page<StandingJobView>>, ApiError> {
+    let Caller::Key(signer) = &caller else {
+        let detail = "a token has no standing jobs of its own: sign the request";
+        return Err(ApiError::new(ProblemCode::Unauthenticated, detail));
+    };
+    let before = cursor::read(&query)?;
+    let own = WhichStandingJobs::Of(signer.key);
+    let page = api
+        .store
+        .standing_jobs_page(own, before, query.size())
+        .await?;
+    if !page.items.is_empty() {
+        caller.read_once(&api)?;
+    }
+    let mut items = Vec::with_capacity(page.items.len());
+    for standing in page.items {
+        let view = view(&api, standing).await?;
+        if filter.state.is_none_or(|state| state == view.state) {
+            items.push(view);
+        }
+    }
+    Ok(Json(Page {
+        items,
+        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
+    }))
+}

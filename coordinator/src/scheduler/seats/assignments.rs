@@ -1,0 +1,186 @@
+//! Assignments by nonce: which node holds which seat, until when, and what became of its vote.
+
+use crate::scheduler::event::{NodeId, SeatRef};
+use crate::scheduler::nodes::HeldSeat;
+use rustc_hash::FxHashMap;
+use shared::ids::{NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
+use shared::volunteer::protocol::Settlement;
+use shared::vote::outcome::Outcome;
+use std::collections::VecDeque;
+
+/// An assignment, from its start until its vote is forgotten.
+#[derive(Debug)]
+pub(crate) struct Assignment {
+    pub(crate) seat: SeatRef,
+    /// The node that got the seat.
+    pub(crate) key: NodeKey,
+    /// Index of the job. May be outdated once the assignment is cancelled or settled.
+    pub(crate) job: usize,
+    pub(crate) state: AssignmentState,
+}
+
+#[derive(Debug)]
+pub(crate) enum AssignmentState {
+    Assigned(Lease),
+    /// The vote is counted and waits for the verdict.
+    Voted,
+    /// The verdict came before the vote.
+    Cancelled(Box<Cancelled>),
+    /// The vote is settled. Kept in case the node sends it again.
+    Settled(Box<SettledVote>),
+}
+
+/// A seat stays assigned while its node sends heartbeats, up to a limit.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Lease {
+    /// Index of the node.
+    pub(crate) node: usize,
+    pub(crate) given_at: UnixMs,
+    pub(crate) until: UnixMs,
+    /// Heartbeats cannot extend the lease beyond this.
+    pub(crate) hold_until: UnixMs,
+}
+
+/// An assignment that was cancelled before its vote came.
+#[derive(Debug)]
+pub(crate) struct Cancelled {
+    /// Until then an agreeing vote earns credit.
+    pub(crate) until: UnixMs,
+    pub(crate) verdict: Option<Outcome>,
+    /// The job's submitter, kept because the job may have ended when the vote comes.
+    pub(crate) submitter: SubmitterKey,
+    pub(crate) is_committed: bool,
+    /// A vote that came before the commit: its connection, and whether it agrees.
+    pub(crate) late: Option<(NodeId, bool)>,
+}
+
+#[derive(Debug)]
+pub(crate) struct SettledVote {
+    /// The connection that was told the result. An honest node does not repeat the vote there.
+    pub(crate) told: NodeId,
+    pub(crate) outcome: Outcome,
+    pub(crate) signature: Signature,
+    pub(crate) settlement: Settlement,
+}
+
+/// A vote on a cancelled assignment, whose result its node may now be told.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LateVote {
+    pub(crate) node: NodeId,
+    pub(crate) key: NodeKey,
+    pub(crate) nonce: SeatNonce,
+    pub(crate) agrees: bool,
+    /// Fuel that an agreeing vote earns.
+    pub(crate) credit: u64,
+    pub(crate) submitter: SubmitterKey,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Assignments {
+    by_nonce: FxHashMap<SeatNonce, Assignment>,
+    /// Cancelled assignments, by the time until which a vote on them earns credit.
+    cancelled: VecDeque<(UnixMs, SeatNonce)>,
+}
+
+impl Assignments {
+    pub(crate) fn insert(&mut self, assignment: Assignment) {
+        self.by_nonce.insert(assignment.seat.nonce, assignment);
+    }
+
+    pub(crate) fn get(&self, nonce: SeatNonce) -> Option<&Assignment> {
+        self.by_nonce.get(&nonce)
+    }
+
+    pub(crate) fn get_mut(&mut self, nonce: SeatNonce) -> Option<&mut Assignment> {
+        self.by_nonce.get_mut(&nonce)
+    }
+
+    pub(crate) fn remove(&mut self, nonce: SeatNonce) -> Option<Assignment> {
+        self.by_nonce.remove(&nonce)
+    }
+
+    /// The lease of a seat that is assigned and has no vote yet.
+    pub(crate) fn lease(&self, nonce: SeatNonce) -> Option<Lease> {
+        match self.get(nonce)?.state {
+            AssignmentState::Assigned(lease) => Some(lease),
+            _ => None,
+        }
+    }
+
+    /// Removes an assignment that waits for its vote.
+    pub(crate) fn take_assigned(&mut self, nonce: SeatNonce) -> Option<(Assignment, Lease)> {
+        let lease = self.lease(nonce)?;
+        Some((self.by_nonce.remove(&nonce)?, lease))
+    }
+
+    /// Extends the lease of an assignment that a node still holds.
+    pub(crate) fn renew(&mut self, node: usize, nonce: SeatNonce, until: UnixMs) {
+        if let Some(assignment) = self.by_nonce.get_mut(&nonce)
+            && let AssignmentState::Assigned(lease) = &mut assignment.state
+            && lease.node == node
+        {
+            lease.until = until.min(lease.hold_until);
+        }
+    }
+
+    /// Those of a node's assignments whose leases have expired, and when the next one will.
+    pub(crate) fn expired(&self, now: UnixMs, held: &[HeldSeat]) -> (Vec<SeatNonce>, UnixMs) {
+        let (mut expired, mut next) = (Vec::new(), UnixMs(u64::MAX));
+        for held in held {
+            match self.lease(held.nonce) {
+                Some(lease) if lease.until > now => next = next.min(lease.until),
+                _ => expired.push(held.nonce),
+            }
+        }
+        (expired, next)
+    }
+
+    /// Cancels an assignment that waits for its vote. Returns the index of its node.
+    pub(crate) fn cancel(&mut self, nonce: SeatNonce, cancelled: Cancelled) -> Option<usize> {
+        self.cancelled.push_back((cancelled.until, nonce));
+        let assignment = self.by_nonce.get_mut(&nonce)?;
+        let cancelled = AssignmentState::Cancelled(Box::new(cancelled));
+        match std::mem::replace(&mut assignment.state, cancelled) {
+            AssignmentState::Assigned(lease) => Some(lease.node),
+            _ => None,
+        }
+    }
+
+    /// Records that the verdict on a cancelled assignment is committed. Returns the vote that came
+    /// meanwhile, if any.
+    pub(crate) fn commit_cancelled(&mut self, now: UnixMs, nonce: SeatNonce) -> Option<LateVote> {
+        let assignment = self.by_nonce.get_mut(&nonce)?;
+        let AssignmentState::Cancelled(cancelled) = &mut assignment.state else {
+            return None;
+        };
+        cancelled.is_committed = true;
+        let late = cancelled.late.map(|(node, agrees)| LateVote {
+            node,
+            key: assignment.key,
+            nonce,
+            agrees,
+            credit: cancelled.verdict.map_or(0, |outcome| outcome.fuel),
+            submitter: cancelled.submitter,
+        });
+        if late.is_some() || cancelled.until < now {
+            self.by_nonce.remove(&nonce);
+        }
+        late
+    }
+
+    /// Forgets cancelled assignments whose time for credit is over. One with a vote that waits for
+    /// the commit is kept.
+    pub(crate) fn forget_cancelled(&mut self, now: UnixMs) {
+        while let Some((until, nonce)) = self.cancelled.front().copied()
+            && until < now
+        {
+            self.cancelled.pop_front();
+            let is_over = self.get(nonce).is_some_and(|assignment| {
+                matches!(&assignment.state, AssignmentState::Cancelled(one) if one.late.is_none())
+            });
+            if is_over {
+                self.by_nonce.remove(&nonce);
+            }
+        }
+    }
+}

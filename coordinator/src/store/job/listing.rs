@@ -1,0 +1,130 @@
+//! Listings of jobs: what submitters show to everybody. The public list has the jobs that show
+//! something.
+
+use crate::store::column::{Columns as _, at, big, containing, text};
+use crate::store::job::{JobRecord, JobStage};
+use crate::store::page::{Page, one_more};
+use crate::store::{Result, Store, StoreError};
+use shared::api::jobs::JobState;
+use shared::crypto::codec::Canonical as _;
+use shared::ids::JobId;
+use shared::job::Listing;
+use sqlx::any::AnyRow;
+
+/// The latest listing of a job.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListingRecord {
+    pub listing: Listing,
+    /// The listing with its signature, encoded as in LEDGER.md.
+    pub signed: Vec<u8>,
+    /// Whether the operator hides it.
+    pub hidden: bool,
+}
+
+/// Which jobs of the public list are wanted.
+#[derive(Debug, Clone, Copy)]
+pub struct PublicFilter<'a> {
+    /// Text in a listing or in the name of the program. Empty: any.
+    pub search: &'a str,
+    /// Empty: all states.
+    pub states: &'a [JobState],
+    /// Ledger index of the Job.
+    pub index: Option<u64>,
+    /// Whether only jobs with failed tasks are wanted.
+    pub failed: bool,
+}
+
+const SET: &str = "INSERT INTO job_faces (job, signed, at_ms, shown, text) VALUES ($1, $2, $3, $4, $5) \
+     ON CONFLICT (job) DO UPDATE SET signed = excluded.signed, at_ms = excluded.at_ms, shown = excluded.shown, \
+     text = excluded.text WHERE job_faces.at_ms <= excluded.at_ms";
+const HIDE: &str = "UPDATE job_faces SET hidden = $2 WHERE job = $1";
+const GET: &str =
+    "SELECT signed, hidden FROM job_faces WHERE job = (SELECT num FROM jobs WHERE id = $1)";
+/// Few jobs are public, so their listings are read first. An index on states would lead SQLite to
+/// read all jobs instead: it has none on `state || ''`.
+const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id FROM job_faces f JOIN jobs j ON j.num = f.job \
+     WHERE f.shown > 0 AND f.hidden = 0 AND f.job < $1 AND f.text LIKE $2 ESCAPE '!' AND ($3 < 0 OR j.idx = $3) \
+     AND (j.state || '') IN ($4, $5, $6, $7, $8, $9, $10, $11) AND j.failed >= $13 ORDER BY f.job DESC LIMIT $12";
+
+impl Store {
+    /// Sets the listing of a job. Returns `false` if the job has a later one.
+    pub async fn job_listing_set(
+        &self,
+        job: &JobRecord,
+        listing: &Listing,
+        signed: &[u8],
+    ) -> Result<bool> {
+        let words = [
+            &listing.title,
+            &listing.by,
+            &listing.purpose,
+            &job.job.program,
+        ];
+        let words = words.map(|word| word.to_lowercase());
+        let set = sqlx::query(SET)
+            .bind(job.num)
+            .bind(signed)
+            .bind(at(listing.time_ms))
+            .bind(i64::from(listing.shown.number()))
+            .bind(text(&words.join("\n")));
+        Ok(self.change_audience(set).await? == 1)
+    }
+
+    /// Hides the listing of a job and all later ones, or shows it again. Returns `false` if the job
+    /// has none.
+    pub async fn job_listing_hide(&self, job: &JobRecord, hidden: bool) -> Result<bool> {
+        let hide = sqlx::query(HIDE).bind(job.num).bind(i64::from(hidden));
+        Ok(self.change_audience(hide).await? == 1)
+    }
+
+    /// The latest listing of a job, hidden or not.
+    pub async fn job_listing(&self, job: JobId) -> Result<Option<ListingRecord>> {
+        let query = sqlx::query(GET).bind(&job.0[..]);
+        let row = query.fetch_optional(&self.reader).await?;
+        row.as_ref().map(record).transpose()
+    }
+
+    /// Jobs that show something to everybody, newest first. The cursor is their `num`.
+    pub async fn public_jobs(
+        &self,
+        filter: PublicFilter<'_>,
+        before: Option<i64>,
+        limit: u32,
+    ) -> Result<Page<(JobRecord, ListingRecord), i64>> {
+        let mut query = sqlx::query(PAGE)
+            .bind(before.unwrap_or(i64::MAX))
+            .bind(containing(filter.search))
+            .bind(filter.index.map_or(-1, big));
+        for stage in JobStage::ALL {
+            let wanted = filter.states.is_empty() || filter.states.contains(&stage.state());
+            query = query.bind(if wanted { stage.word() } else { "" });
+        }
+        let query = query.bind(one_more(limit)).bind(i64::from(filter.failed));
+        let rows = query.fetch_all(&self.reader).await?;
+        let page = Page::cut(rows, limit, |last| last.signed("job"));
+        let ids = page.items.iter().map(|row| row.job_id("id"));
+        let ids: Vec<JobId> = ids.collect::<Result<_>>()?;
+        let mut jobs = self.jobs_by_id(&ids).await?;
+        let public = ids.iter().zip(&page.items).map(|(id, row)| {
+            let job = jobs.remove(id).ok_or(StoreError::Corrupt("jobs.state"))?;
+            Ok((job, record(row)?))
+        });
+        Ok(Page {
+            items: public.collect::<Result<_>>()?,
+            next: page.next.transpose()?,
+        })
+    }
+}
+
+/// Reads a listing that was checked when it was set.
+fn record(row: &AnyRow) -> Result<ListingRecord> {
+    let signed = row.bytes("signed")?;
+    let body = signed.split_last_chunk::<64>().map(|(body, _)| body);
+    let listing = body.and_then(|body| Listing::decode(body).ok());
+    let (_, listing) = listing.ok_or(StoreError::Corrupt("job_faces.signed"))?;
+    Ok(ListingRecord {
+        listing,
+        signed,
+        hidden: row.flag("hidden")?,
+    })
+}

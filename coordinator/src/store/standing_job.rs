@@ -1,0 +1,395 @@
+//! Standing jobs (docs/spec/SOURCES.md section 6). Their runs are jobs like any other.
+
+pub(super) mod recording;
+
+use super::column::{Columns as _, at, big, text};
+use super::page::{Page, one_more};
+use super::{Lease, Result, Store, StoreError, Tx, ledger};
+use recording::release_file;
+use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem};
+use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
+use shared::standing_job::SignedStandingJob;
+use sqlx::any::AnyRow;
+
+/// A run counts once its Job is stored or queued. Each is over a newer version than those before it.
+///
+/// The range keeps PostgreSQL on the index of runs. With `=`, it reads all jobs backwards if most
+/// of them belong to one standing job.
+macro_rules! select_standing_jobs {
+    ($tail:literal) => {
+        concat!(
+            "SELECT o.num, o.id, o.submitter_key, o.signed, o.title, o.program, o.reads, o.publishes, o.version, \
+             o.created_at_ms, o.state, o.problem, o.end_reason, o.published_job, o.published_version, o.published_root, \
+             o.published_taken_back, o.stored_runs + (SELECT COUNT(*) FROM jobs j \
+             WHERE j.order_id = o.id AND j.idx IS NULL AND j.state IN ('recording', 'closing')) AS runs, \
+             COALESCE((SELECT v.version FROM jobs j JOIN source_versions v ON v.id = j.source \
+             WHERE j.order_id >= o.id AND j.order_id <= o.id AND (j.idx IS NOT NULL OR j.state IN ('recording', 'closing')) \
+             ORDER BY j.order_id DESC, j.num DESC LIMIT 1), o.version) AS last_version FROM orders o WHERE ",
+            $tail
+        )
+    };
+}
+
+const GET: &str = select_standing_jobs!("o.id = $1");
+const OPEN: &str = select_standing_jobs!("o.state <> 'ended' ORDER BY o.num");
+const OF: &str =
+    select_standing_jobs!("o.submitter_key = $1 AND o.num < $2 ORDER BY o.num DESC LIMIT $3");
+const READING: &str =
+    select_standing_jobs!("o.reads = $1 AND o.num < $2 ORDER BY o.num DESC LIMIT $3");
+const PUBLISHING: &str =
+    select_standing_jobs!("o.publishes = $1 AND o.num < $2 ORDER BY o.num DESC LIMIT $3");
+const WRITER: &str = select_standing_jobs!(
+    "o.publishes = $1 AND o.submitter_key = $2 AND o.num < $3 AND (o.idx IS NOT NULL OR o.state = 'recording') \
+     AND (o.end_reason IS NULL OR o.end_reason IN ($4, $5)) ORDER BY o.num DESC LIMIT 1"
+);
+/// The time counts too, as a standing job may wait long for its common file.
+const PRECEDES: &str = "SELECT 1 AS yes FROM orders o, source_versions v WHERE o.id = $1 AND v.id = $2 \
+     AND (o.idx < v.idx OR o.created_at_ms < v.added_at_ms)";
+
+/// A standing job to be recorded.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewStandingJob {
+    pub id: StandingJobId,
+    pub submitter_key: SubmitterKey,
+    /// The signed standing job.
+    pub signed: Vec<u8>,
+    pub title: String,
+    /// `name@version`.
+    pub program: String,
+    /// Name of the source.
+    pub reads: String,
+    pub publishes: Option<String>,
+    /// Number of the version before the first run.
+    pub version: u64,
+    pub created_at_ms: UnixMs,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StandingJobStage {
+    /// Waits for its common file.
+    Uploading,
+    /// Its entry waits for the storage quorum.
+    Recording,
+    Open,
+    /// Its Done waits for the storage quorum.
+    Closing,
+    Ended,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StandingJobRecord {
+    pub posted: NewStandingJob,
+    /// Grows with each recorded standing job; the cursor of [`Store::standing_jobs_page`].
+    pub num: i64,
+    pub stage: StandingJobStage,
+    /// Number of runs that are on the ledger or on their way there.
+    pub runs: u32,
+    /// The newest version that was run.
+    pub last_version: u64,
+    pub published: Option<PublishedRun>,
+    /// Why it does not run, or did not publish.
+    pub problem: Option<StandingJobProblem>,
+    pub end: Option<StandingJobEnd>,
+}
+
+/// Outputs that were published.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PublishedRun {
+    pub job: JobId,
+    pub version: u64,
+    pub root: Digest,
+    /// `JobRecord::taken_back` then.
+    pub taken_back: u64,
+}
+
+impl StandingJobStage {
+    const ALL: [Self; 5] = [
+        Self::Uploading,
+        Self::Recording,
+        Self::Open,
+        Self::Closing,
+        Self::Ended,
+    ];
+
+    /// The value in the database.
+    const fn word(self) -> &'static str {
+        match self {
+            Self::Uploading => "uploading",
+            Self::Recording => "recording",
+            Self::Open => "open",
+            Self::Closing => "closing",
+            Self::Ended => "ended",
+        }
+    }
+
+    fn of_word(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|stage| stage.word() == word)
+    }
+}
+
+const ADD: &str = "INSERT INTO orders (id, submitter_key, signed, title, program, reads, publishes, version, \
+     common_sha256, created_at_ms, state) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, 'uploading') \
+     ON CONFLICT (id) DO NOTHING";
+/// Takes an upload that came before the standing job out of the submitter's quota.
+const REFER: &str = "UPDATE blob_owners SET referenced = 1 WHERE owner = $1 AND sha256 = $2";
+const BEGIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND state = 'uploading' \
+     AND (common_sha256 IS NULL OR EXISTS (SELECT 1 FROM blob_owners b \
+     WHERE b.owner = orders.submitter_key AND b.sha256 = orders.common_sha256)) RETURNING num, signed";
+const BEGIN_AGAIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND state = 'uploading' \
+     RETURNING num, signed";
+const SET_PROBLEM: &str = "UPDATE orders SET problem = $2 WHERE id = $1";
+const SET_PUBLISHED: &str = "UPDATE orders SET published_job = $2, published_version = $3, published_root = $4, \
+     published_taken_back = $5 WHERE id = $1";
+/// Only a standing job that is on the ledger, or on its way there, can have a Done. One that ended
+/// by itself ($4, $5) has none yet, and could still publish corrected outputs.
+const END: &str = "UPDATE orders SET end_reason = $2, \
+     state = CASE WHEN $3 = 1 AND state <> 'uploading' THEN 'closing' ELSE 'ended' END \
+     WHERE id = $1 AND (state IN ('uploading', 'recording', 'open') \
+     OR ($3 = 1 AND state = 'ended' AND idx IS NOT NULL AND end_reason IN ($4, $5))) RETURNING num, state";
+
+impl Store {
+    /// Adds a standing job. The same one again changes nothing.
+    pub async fn standing_add(&self, standing: &NewStandingJob) -> Result<()> {
+        let mut tx = self.tx("order_add").await?;
+        add(&mut tx, standing).await?;
+        tx.commit().await
+    }
+
+    /// Queues its entry if it has its common file. Returns whether it waited until now.
+    pub async fn standing_begin(&self, lease: &Lease, id: StandingJobId) -> Result<bool> {
+        let mut tx = self.tx("order_begin").await?;
+        lease.check(&mut tx).await?;
+        let begun = begin(&mut tx, BEGIN, id).await?;
+        if begun {
+            self.commit_queued(tx).await?;
+        }
+        Ok(begun)
+    }
+
+    /// Adds a standing job whose entry is on the ledger and queues that again, to rebuild a store.
+    /// Its common file may be missing.
+    pub(crate) async fn standing_add_again(
+        &self,
+        lease: &Lease,
+        standing: &NewStandingJob,
+    ) -> Result<()> {
+        let mut tx = self.tx("order_add_again").await?;
+        lease.check(&mut tx).await?;
+        add(&mut tx, standing).await?;
+        begin(&mut tx, BEGIN_AGAIN, standing.id).await?;
+        self.commit_queued(tx).await
+    }
+
+    /// Records why the standing job does not run or did not publish, or that there is no problem.
+    pub async fn standing_problem(
+        &self,
+        lease: &Lease,
+        id: StandingJobId,
+        problem: Option<&StandingJobProblem>,
+    ) -> Result<()> {
+        let mut tx = self.tx("order_problem").await?;
+        lease.check(&mut tx).await?;
+        let set = sqlx::query(SET_PROBLEM)
+            .bind(&id.0[..])
+            .bind(problem.map(json));
+        set.execute(tx.conn()).await?;
+        tx.commit().await
+    }
+
+    /// Records the outputs that were published last.
+    pub async fn standing_published(
+        &self,
+        lease: &Lease,
+        id: StandingJobId,
+        published: PublishedRun,
+    ) -> Result<()> {
+        let mut tx = self.tx("order_published").await?;
+        lease.check(&mut tx).await?;
+        let set = sqlx::query(SET_PUBLISHED)
+            .bind(&id.0[..])
+            .bind(&published.job.0[..])
+            .bind(big(published.version))
+            .bind(&published.root.0[..])
+            .bind(big(published.taken_back));
+        set.execute(tx.conn()).await?;
+        tx.commit().await
+    }
+
+    /// Ends it. `done` is the Done to queue; `None` if runs or time are used up, which needs none.
+    /// A standing job that still waits for its common file ends without one. One whose runs or time
+    /// are used up still takes a Done. Returns `false` if nothing was left to end.
+    pub async fn standing_end(
+        &self,
+        lease: &Lease,
+        id: StandingJobId,
+        end: StandingJobEnd,
+        done: Option<&[u8]>,
+    ) -> Result<bool> {
+        let mut tx = self.tx("order_end").await?;
+        lease.check(&mut tx).await?;
+        let ending = sqlx::query(END)
+            .bind(&id.0[..])
+            .bind(json(&end))
+            .bind(i64::from(done.is_some()))
+            .bind(json(&StandingJobEnd::Runs))
+            .bind(json(&StandingJobEnd::Until));
+        let Some(row) = ending.fetch_optional(tx.conn()).await? else {
+            return Ok(false);
+        };
+        let num = row.signed("num")?;
+        match done {
+            Some(done) if row.string("state")? == StandingJobStage::Closing.word() => {
+                ledger::queue::add_standing(&mut tx, ledger::EntryKind::StandingJobDone, num, done)
+                    .await?;
+            }
+            _ => release_file(&mut tx, num).await?,
+        }
+        self.commit_queued(tx).await?;
+        Ok(true)
+    }
+
+    /// The newest standing job before the number `before` that publishes the source `name` of
+    /// `owner`. It has begun, and nobody has cancelled it. Its runs or its time may be used up.
+    pub async fn standing_writing(
+        &self,
+        name: &str,
+        owner: SubmitterKey,
+        before: Option<i64>,
+    ) -> Result<Option<StandingJobRecord>> {
+        let query = sqlx::query(WRITER)
+            .bind(text(name))
+            .bind(&owner.0[..])
+            .bind(before.unwrap_or(i64::MAX))
+            .bind(json(&StandingJobEnd::Runs))
+            .bind(json(&StandingJobEnd::Until));
+        let row = query.fetch_optional(&self.reader).await?;
+        row.as_ref().map(record).transpose()
+    }
+
+    /// Whether a standing job was posted before this version was published.
+    pub async fn standing_precedes(&self, id: StandingJobId, version: SourceId) -> Result<bool> {
+        let query = sqlx::query(PRECEDES).bind(&id.0[..]).bind(&version.0[..]);
+        Ok(query.fetch_optional(&self.reader).await?.is_some())
+    }
+
+    pub async fn standing_get(&self, id: StandingJobId) -> Result<Option<StandingJobRecord>> {
+        let query = sqlx::query(GET).bind(&id.0[..]);
+        let row = query.fetch_optional(&self.reader).await?;
+        row.as_ref().map(record).transpose()
+    }
+
+    /// Standing jobs that have not ended, oldest first.
+    pub async fn standing_jobs_open(&self) -> Result<Vec<StandingJobRecord>> {
+        let rows = sqlx::query(OPEN).fetch_all(&self.reader).await?;
+        rows.iter().map(record).collect()
+    }
+
+    /// Standing jobs before the number `before`, newest first, also those that have ended.
+    pub async fn standing_jobs_page(
+        &self,
+        which: WhichStandingJobs<'_>,
+        before: Option<i64>,
+        limit: u32,
+    ) -> Result<Page<StandingJobRecord, i64>> {
+        let query = match which {
+            WhichStandingJobs::Of(key) => sqlx::query(OF).bind(key.0.to_vec()),
+            WhichStandingJobs::Reading(name) => sqlx::query(READING).bind(text(name)),
+            WhichStandingJobs::Publishing(name) => sqlx::query(PUBLISHING).bind(text(name)),
+        };
+        let query = query.bind(before.unwrap_or(i64::MAX)).bind(one_more(limit));
+        let rows = query.fetch_all(&self.reader).await?;
+        let standing_jobs = rows.iter().map(record).collect::<Result<_>>()?;
+        Ok(Page::cut(
+            standing_jobs,
+            limit,
+            |last: &StandingJobRecord| last.num,
+        ))
+    }
+}
+
+async fn add(tx: &mut Tx, standing: &NewStandingJob) -> Result<()> {
+    let signed = SignedStandingJob::read(&standing.signed);
+    let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
+    let common = signed.standing_job().job.common_sha256;
+    let common = Some(common).filter(|common| !common.is_none());
+    let add = sqlx::query(ADD)
+        .bind(&standing.id.0[..])
+        .bind(&standing.submitter_key.0[..])
+        .bind(standing.signed.as_slice())
+        .bind(text(&standing.title))
+        .bind(text(&standing.program))
+        .bind(text(&standing.reads))
+        .bind(standing.publishes.as_deref().map(text))
+        .bind(big(standing.version))
+        .bind(common.map(|common| common.0.to_vec()))
+        .bind(at(standing.created_at_ms));
+    let is_new = add.execute(tx.conn()).await?.rows_affected() == 1;
+    if let Some(common) = common.filter(|_| is_new) {
+        let refer = sqlx::query(REFER)
+            .bind(&standing.submitter_key.0[..])
+            .bind(&common.0[..]);
+        refer.execute(tx.conn()).await?;
+    }
+    Ok(())
+}
+
+/// Queues its entry. Returns `false` if the standing job does not wait for that.
+async fn begin(tx: &mut Tx, sql: &'static str, id: StandingJobId) -> Result<bool> {
+    let begin = sqlx::query(sql).bind(&id.0[..]);
+    let Some(row) = begin.fetch_optional(tx.conn()).await? else {
+        return Ok(false);
+    };
+    let (num, signed) = (row.signed("num")?, row.bytes("signed")?);
+    ledger::queue::add_standing(tx, ledger::EntryKind::StandingJob, num, &signed).await?;
+    Ok(true)
+}
+
+fn json(value: &impl serde::Serialize) -> String {
+    serde_json::to_string(value).expect("it has no map keys or floats")
+}
+
+fn record(row: &AnyRow) -> Result<StandingJobRecord> {
+    let stage = StandingJobStage::of_word(&row.string("state")?);
+    Ok(StandingJobRecord {
+        posted: NewStandingJob {
+            id: StandingJobId(row.array("id")?),
+            submitter_key: row.submitter_key("submitter_key")?,
+            signed: row.bytes("signed")?,
+            title: row.string("title")?,
+            program: row.string("program")?,
+            reads: row.string("reads")?,
+            publishes: row.string_or_null("publishes")?,
+            version: row.number("version")?,
+            created_at_ms: row.time("created_at_ms")?,
+        },
+        num: row.signed("num")?,
+        stage: stage.ok_or(StoreError::Corrupt("orders.state"))?,
+        runs: row.number("runs")?,
+        last_version: row.number("last_version")?,
+        published: published(row)?,
+        problem: row.json_or_null("problem")?,
+        end: row.json_or_null("end_reason")?,
+    })
+}
+
+fn published(row: &AnyRow) -> Result<Option<PublishedRun>> {
+    let Some(job) = row.array_or_null("published_job")? else {
+        return Ok(None);
+    };
+    Ok(Some(PublishedRun {
+        job: JobId(job),
+        version: row.number("published_version")?,
+        root: row.digest("published_root")?,
+        taken_back: row.number("published_taken_back")?,
+    }))
+}
+
+/// Which standing jobs a page has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WhichStandingJobs<'a> {
+    Of(SubmitterKey),
+    /// Those that read the source with this name.
+    Reading(&'a str),
+    /// Those whose outputs are versions of the source with this name.
+    Publishing(&'a str),
+}

@@ -1,0 +1,221 @@
+//! State of the open job: what the coordinator reports, and what this browser has verified.
+
+use super::{Fault, OnLedger, PageError};
+use crate::api::jobs::{JobState, JobView, JobWarnings, TaskCounts};
+use crate::api::public::FailureGroup;
+use crate::api::status::ServerLimits;
+use crate::guest::exit_codes::SuccessCodes;
+use crate::ids::{Digest, JobId, NodeKey, UnixMs};
+use crate::job::{Limits, Listing};
+use crate::program::notes::{ChartNotes, ColumnNames, column_names};
+use crate::program::picture::PictureShape;
+use crate::submitter::job_results::NoOutput;
+use crate::submitter::subset::FailureCounts;
+use crate::vote::outcome::Outcome;
+use serde::{Deserialize, Serialize};
+
+/// Maximum number of dissents in the list. All of them are counted.
+pub const MAX_DISSENTS: usize = 100;
+
+/// With which rights this browser reads the open job.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JobReader {
+    /// Its submitter, who may do everything.
+    Owner,
+    /// Somebody who has its link.
+    Link,
+    /// Anybody, because its submitter shows the result.
+    Anyone,
+}
+
+/// Update on the open job.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobUpdate {
+    /// The coordinator's last report. Only the signed job in it is verified.
+    pub view: JobView,
+    pub reader: JobReader,
+    /// What its submitter shows to everybody, as signed. `None` if that was never said, or if the
+    /// operator has hidden it.
+    pub listing: Option<Listing>,
+    /// The shared data that the tasks read, as `NAME@VERSION`.
+    pub source: Option<String>,
+    /// When the report arrived, by this machine's clock.
+    pub at_ms: UnixMs,
+    /// Why there is no newer report, and when the next try is.
+    pub stale: Option<(PageError, UnixMs)>,
+    /// Media type of the result, from the program's manifest.
+    pub media_type: String,
+    /// Names of the result's columns, from the program's notes.
+    pub columns: ColumnNames,
+    /// Whether the first line of a tab-separated result names its columns.
+    pub has_header: bool,
+    /// Columns of the result that make a chart.
+    pub chart: Option<ChartNotes>,
+    /// The picture that the outputs are tiles of, if they are.
+    pub picture: Option<PictureShape>,
+    /// Exit codes that count as success.
+    pub success: SuccessCodes,
+    /// Results that this browser has verified.
+    pub checked: Checked,
+    /// How many of these results are on the ledger. Only they count as verified.
+    pub ledger: OnLedger,
+    /// State of the result.
+    pub result: ResultState,
+    /// Why tasks have no output, as verified here. Tasks that ran again are included.
+    pub lacking: FailureCounts,
+    /// The coordinator's limits.
+    pub offered: ServerLimits,
+    /// Jobs that run tasks of this one again, oldest first.
+    pub subsets: Vec<SubsetUpdate>,
+    /// What its guests wrote to stderr, unverified. Empty until the job has ended.
+    pub warnings: JobWarnings,
+    /// Why tasks failed, as the coordinator says. Only its submitter gets this.
+    pub failures: Vec<FailureGroup>,
+    /// The beginning of a task's output, to show its submitter what readers get. Empty for others.
+    pub first_output: Vec<u8>,
+}
+
+impl JobUpdate {
+    /// Names of the result's columns, in this language if there are some. Empty if there are none.
+    pub fn columns_in(&self, language: &str) -> &[String] {
+        column_names(&self.columns, language)
+    }
+
+    /// Decided tasks without an output, as verified here.
+    pub const fn without_output(&self) -> u32 {
+        self.checked.not_good.saturating_add(self.checked.failed)
+    }
+
+    /// Whether this browser has verified every task, with or without an output.
+    pub const fn is_checked(&self) -> bool {
+        let checked = self.without_output().saturating_add(self.checked.good);
+        checked >= self.view.task_count
+    }
+
+    /// Number of tasks in each state. The coordinator counts every exit code but 0 as a failure.
+    /// Once all tasks are verified here, those with a success code count as stored.
+    pub fn tasks(&self) -> TaskCounts {
+        if self.is_checked() && self.subsets.is_empty() {
+            with_answers(self.view.tasks, self.without_output())
+        } else {
+            self.view.tasks
+        }
+    }
+}
+
+/// Counts the tasks with a success code as stored, not as failed.
+fn with_answers(counts: TaskCounts, without_output: u32) -> TaskCounts {
+    let answers = counts.failed.saturating_sub(without_output);
+    TaskCounts {
+        stored: counts.stored.saturating_add(answers),
+        failed: counts.failed - answers,
+        ..counts
+    }
+}
+
+/// A job that runs tasks of the open job again, as the coordinator reports it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SubsetUpdate {
+    pub job_id: JobId,
+    pub state: JobState,
+    /// Tasks with a good answer that is stored.
+    pub accepted: u32,
+    pub task_count: u32,
+    pub limits: Limits,
+}
+
+/// Results verified here. Every number counts only entries whose rules and signatures were checked
+/// in this browser.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Checked {
+    /// Tasks with an accepted good answer.
+    pub good: u32,
+    /// Tasks among these whose exit code is not 0 but counts as success.
+    pub answers: u32,
+    /// Tasks whose accepted answer is that the guest failed.
+    pub not_good: u32,
+    /// Tasks without an accepted answer.
+    pub failed: u32,
+    /// Number of votes.
+    pub votes: u64,
+    /// Votes among these that were outvoted.
+    pub outvoted: u64,
+    /// Different node keys among the agreeing votes.
+    pub keys: u32,
+    /// Fewest agreeing votes of an accepted task.
+    pub least_agree: u8,
+    /// Tasks in which one network held two seats, as the coordinator states.
+    pub one_network: u32,
+    /// Tasks decided by a majority of unproven volunteers, as the coordinator states.
+    pub unproven: u32,
+    /// The first dissents, at most [`MAX_DISSENTS`].
+    pub dissents: Vec<DissentLine>,
+    /// Tasks whose outputs are already reduced.
+    pub folded: u32,
+}
+
+/// An outvoted vote, or a vote on a task without a majority.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DissentLine {
+    pub task: u32,
+    pub node_key: NodeKey,
+    /// The outcome that the node signed.
+    pub said: Outcome,
+    /// The outcome that the majority signed; `None` when there was no majority.
+    pub accepted: Option<Outcome>,
+}
+
+/// State of the result.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ResultState {
+    /// Some tasks are still open. It also stays like this if the reduce stage needs a common file
+    /// that this reader may not have.
+    Waiting,
+    /// The last reduction is running.
+    Folding,
+    /// The result is ready. Its bytes came with the first message that said so.
+    Ready {
+        /// Length in bytes.
+        bytes: u64,
+        sha256: Digest,
+        /// Tasks that are missing in it.
+        missing: u32,
+    },
+    /// The job has ended, and some tasks have no output.
+    Incomplete {
+        /// Number of these tasks.
+        missing: u32,
+        /// The first of them.
+        first: u32,
+        why: NoOutput,
+    },
+    /// The result belongs to the result of another job.
+    PartOf {
+        /// The job whose tasks this one runs again.
+        parent: JobId,
+    },
+    /// The reduce stage failed, or something else went wrong in this browser.
+    Failed(PageError),
+    /// Data from the coordinator breaks a rule. Nothing about this job can be trusted.
+    Broken(Fault),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_task_without_output_counts_once_and_an_answer_is_no_failure() {
+        let counts = TaskCounts {
+            stored: 1,
+            failed: 2,
+            ..TaskCounts::default()
+        };
+        for (without_output, expected) in [(2, (1, 2)), (1, (2, 1)), (0, (3, 0))] {
+            let counts = with_answers(counts, without_output);
+            assert_eq!((counts.stored, counts.failed), expected);
+        }
+    }
+}

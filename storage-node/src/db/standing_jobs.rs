@@ -1,0 +1,86 @@
+//! Standing jobs, as the committed entries about them say.
+
+use super::{Columns as _, Db, Tx, big};
+use crate::error::Result;
+use shared::ids::{Digest, StandingJobId, SubmitterKey, UnixMs};
+use shared::ledger::entry::Entry;
+use shared::ledger::facts::{Facts, Needs, StandingJobFact};
+use shared::ledger::rules::Block;
+use std::collections::BTreeMap;
+
+const GET: &str = "SELECT idx, submitter_key, until_ms, source, runs, version, published_idx, published_root, \
+     done_idx FROM orders WHERE id = ?";
+const PUT: &str = "INSERT INTO orders (id, idx, submitter_key, until_ms, source, runs, version, published_idx, \
+     published_root, done_idx, common) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) \
+     ON CONFLICT (id) DO UPDATE SET runs = excluded.runs, version = excluded.version, \
+     published_idx = excluded.published_idx, published_root = excluded.published_root, \
+     done_idx = excluded.done_idx";
+
+impl Db {
+    /// Loads the standing jobs that the check looks up.
+    pub(super) async fn load_standing_jobs(&self, facts: &mut Facts, needs: &Needs) -> Result<()> {
+        for id in &needs.standing_jobs {
+            let query = sqlx::query(GET).bind(&id.0[..]);
+            let Some(row) = query.fetch_optional(&self.reader).await? else {
+                continue;
+            };
+            let published = match row.number_or_null("published_idx")? {
+                Some(index) => Some((index, row.digest("published_root")?)),
+                None => None,
+            };
+            let standing = StandingJobFact {
+                index: row.number("idx")?,
+                submitter_key: SubmitterKey(row.array("submitter_key")?),
+                until_ms: UnixMs(row.number("until_ms")?),
+                source: row.string_or_null("source")?.unwrap_or_default(),
+                runs: row.number("runs")?,
+                version: row.number("version")?,
+                published,
+                done: row.number_or_null("done_idx")?,
+            };
+            facts.standing_jobs.insert(*id, standing);
+        }
+        Ok(())
+    }
+}
+
+impl Tx {
+    /// Records what a committed block says about standing jobs. `facts` are those after it.
+    pub(super) async fn record_standing_jobs(
+        &mut self,
+        facts: &Facts,
+        needs: &Needs,
+        block: &Block,
+    ) -> Result<()> {
+        let commons = common_files(block);
+        for id in &needs.standing_jobs {
+            let Some(standing) = facts.standing_jobs.get(id) else {
+                continue;
+            };
+            let (published, root) = standing.published.unzip();
+            let put = sqlx::query(PUT)
+                .bind(&id.0[..])
+                .bind(big(standing.index))
+                .bind(&standing.submitter_key.0[..])
+                .bind(big(standing.until_ms.0))
+                .bind(&standing.source)
+                .bind(i64::from(standing.runs))
+                .bind(big(standing.version))
+                .bind(published.map(big))
+                .bind(root.map(|root| root.0.to_vec()))
+                .bind(standing.done.map(big))
+                .bind(commons.get(id).map(|common| common.0.to_vec()));
+            put.execute(self.conn()).await?;
+        }
+        Ok(())
+    }
+}
+
+/// The common files of standing jobs that begin in the block.
+fn common_files(block: &Block) -> BTreeMap<StandingJobId, Digest> {
+    let commons = block.entries.iter().filter_map(|entry| match entry {
+        Entry::StandingJob(signed) => Some((signed.id(), signed.standing_job().job.common_sha256)),
+        _ => None,
+    });
+    commons.filter(|(_, common)| !common.is_none()).collect()
+}

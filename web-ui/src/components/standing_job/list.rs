@@ -1,0 +1,224 @@
+//! The standing jobs of this browser's key, with buttons to renew and to end them.
+
+use super::action::{ActionState, use_action};
+use super::renew::Renew;
+use super::words::{newest_run, standing_problem, standing_runs, standing_state};
+use crate::browser;
+use crate::components::error::ErrorBox;
+use crate::components::focus::use_focus_after_press;
+use crate::route::Route;
+use crate::shell::link::PageLink;
+use crate::submitter::use_submitter;
+use crate::texts::{Texts, use_texts};
+use gloo_timers::callback::Interval;
+use shared::api::standing_jobs::{StandingJobState, StandingJobView};
+use shared::ids::{StandingJobId, SubmitterKey};
+use shared::page::submit::{
+    FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
+};
+use std::cell::RefCell;
+use yew::prelude::*;
+
+/// Time between two requests, ms.
+const REFRESH_MS: u32 = 10_000;
+
+/// The standing jobs, and why the last request failed. `None` until they are known.
+type Known = (Option<Vec<StandingJobView>>, Option<PageError>);
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct StandingJobsProps {
+    /// `None` if this browser has no key.
+    pub(crate) own_key: Option<SubmitterKey>,
+}
+
+#[component]
+pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) -> Html {
+    let texts = use_texts();
+    let (action, on_act) = use_action();
+    let (standing_jobs, error) = use_standing_jobs(*own_key, action == ActionState::Recorded);
+    let renewed = use_state(|| None::<StandingJobId>);
+    {
+        let renewed = renewed.setter();
+        use_effect_with(action == ActionState::Recorded, move |is_recorded| {
+            if *is_recorded {
+                renewed.set(None);
+            }
+        });
+    }
+    let on_renew = {
+        let renewed = renewed.clone();
+        Callback::from(move |id: StandingJobId| {
+            renewed.set(Some(id).filter(|_| *renewed != Some(id)));
+        })
+    };
+    let place = use_node_ref();
+    let is_open = |standing: &&StandingJobView| standing.state != StandingJobState::Ended;
+    let (open, ended): (Vec<_>, Vec<_>) = standing_jobs.iter().flatten().partition(is_open);
+    // The button is gone once it was pressed.
+    let without_button = ended
+        .iter()
+        .filter(|standing| !has_end_button(standing))
+        .count();
+    let pressed = use_focus_after_press(place.clone(), without_button);
+    let on_end = on_act.reform(move |standing: StandingJobId| {
+        pressed.emit(());
+        StandingJobRequest::Cancel { standing }
+    });
+    let is_acting = action == ActionState::Running;
+    let item = |standing: &StandingJobView| {
+        let form = (*renewed == Some(standing.standing_id)).then(|| {
+            html! { <Renew standing={standing.clone()} on_act={on_act.clone()} /> }
+        });
+        html! {
+            <li key={standing.standing_id.to_string()} class="stack">
+                <div class="ends">
+                    { facts(&texts, standing) }
+                    { buttons(&texts, standing, is_acting, &on_end, &on_renew) }
+                </div>
+                { form.unwrap_or_default() }
+            </li>
+        }
+    };
+    let list = |standing_jobs: &[&StandingJobView]| {
+        let items = standing_jobs.iter().map(|standing| item(standing));
+        html! { <ul class="lines" role="list">{ for items }</ul> }
+    };
+    let shown = match &standing_jobs {
+        None if own_key.is_some() && error.is_none() => {
+            html! { <p role="status" class="note">{ texts.say("jobs-loading") }</p> }
+        }
+        None if own_key.is_some() => Html::default(),
+        Some(standing_jobs) if !standing_jobs.is_empty() => html! {
+            <>
+                if !open.is_empty() {
+                    { list(&open) }
+                }
+                if !ended.is_empty() {
+                    <details open={open.is_empty()}>
+                        <summary>{ texts.say("standing-ended-ones") }</summary>
+                        { list(&ended) }
+                    </details>
+                }
+            </>
+        },
+        _ => html! {
+            <div class="panel" id="no-standing">
+                <p><strong>{ texts.say("standing-none") }</strong></p>
+                <p>{ texts.say("standing-none-what") }</p>
+            </div>
+        },
+    };
+    html! {
+        <section class="stack" id="standing-jobs" aria-label={texts.say("standing-jobs")} tabindex="-1" ref={place}>
+            if let ActionState::Failed(error) = action {
+                <ErrorBox {error} is_final=true />
+            }
+            if let Some(error) = error {
+                <ErrorBox {error} />
+            }
+            { shown }
+        </section>
+    }
+}
+
+/// What it runs, on which data, how far it is, and what is wrong.
+fn facts(texts: &Texts, standing: &StandingJobView) -> Html {
+    let source = |name: &str| {
+        let to = Route::Source {
+            name: name.to_owned(),
+        };
+        html! { <PageLink {to}>{ name }</PageLink> }
+    };
+    let until = texts.time(standing.until_ms);
+    html! {
+        <div class="tight">
+            <p><strong>{ &standing.program }</strong>{ " " }{ standing_state(texts, &standing.status()) }</p>
+            <p class="note">
+                { texts.say("standing-reads") }{ " " }{ source(&standing.reads) }
+                if let Some(name) = &standing.publishes {
+                    { " · " }{ texts.say("standing-gives") }{ " " }{ source(name) }
+                }
+                { " · " }{ standing_runs(texts, standing) }
+                { " · " }{ texts.say_with("data-until", [("until", until.into())]) }
+            </p>
+            if let Some(problem) = &standing.problem {
+                { standing_problem(texts, problem) }
+            }
+            if let Some(run) = standing.newest_runs.first() {
+                { newest_run(texts, run, true) }
+            }
+        </div>
+    }
+}
+
+/// Whether the standing job may still run, or publish corrected outputs.
+fn has_end_button(standing: &StandingJobView) -> bool {
+    let may_correct = standing.publishes.is_some() && standing.runs > 0 && !standing.is_revoked();
+    standing.state != StandingJobState::Ended || may_correct
+}
+
+fn buttons(
+    texts: &Texts,
+    standing: &StandingJobView,
+    is_acting: bool,
+    on_end: &Callback<StandingJobId>,
+    on_renew: &Callback<StandingJobId>,
+) -> Html {
+    let id = standing.standing_id;
+    let renew = on_renew.reform(move |_: MouseEvent| id);
+    let end = on_end.reform(move |_: MouseEvent| id);
+    html! {
+        <div class="row">
+            <button type="button" class="renew" disabled={is_acting} onclick={renew}>{ texts.say("standing-renew") }</button>
+            if has_end_button(standing) {
+                <button type="button" class="end danger" disabled={is_acting} onclick={end}>{ texts.say("standing-cancel") }</button>
+            }
+        </div>
+    }
+}
+
+/// The standing jobs of a key. They are asked for again while the page is visible, and when
+/// `is_changed` changes.
+#[hook]
+fn use_standing_jobs(key: Option<SubmitterKey>, is_changed: bool) -> Known {
+    let submitter = use_submitter();
+    let known = use_state(Known::default);
+    {
+        let (submitter, setter) = (submitter.clone(), known.setter());
+        use_effect_with(key, move |key| {
+            let latest = RefCell::new(Known::default());
+            setter.set(Known::default());
+            let subscription = submitter.subscribe(move |message, _| {
+                let mut latest = latest.borrow_mut();
+                match message {
+                    FromSubmitter::StandingJob(StandingJobEvent::Listed(standing_jobs)) => {
+                        *latest = (Some(standing_jobs.clone()), None);
+                    }
+                    FromSubmitter::Failed {
+                        what: RequestKind::StandingJobs | RequestKind::Worker,
+                        error,
+                    } => latest.1 = Some(error.clone()),
+                    _ => return,
+                }
+                setter.set(latest.clone());
+            });
+            let polling = key.is_some().then(|| {
+                Interval::new(REFRESH_MS, move || {
+                    if !browser::document().hidden() {
+                        submitter.send(&ToSubmitter::StandingJob(StandingJobRequest::List));
+                    }
+                })
+            });
+            move || {
+                drop(polling);
+                drop(subscription);
+            }
+        });
+    }
+    use_effect_with((key, is_changed), move |(key, _)| {
+        if key.is_some() {
+            submitter.send(&ToSubmitter::StandingJob(StandingJobRequest::List));
+        }
+    });
+    (*known).clone()
+}

@@ -1,0 +1,281 @@
+//! Polls the public jobs that the home page shows, while it is visible.
+
+use super::picture::PublicPicture;
+use super::public_jobs;
+use crate::api::{self, NotRead};
+use crate::browser;
+use gloo_timers::future::TimeoutFuture;
+use shared::api::public::{JobProgress, PublicJob};
+use shared::api::status::Status;
+use shared::ids::JobId;
+use std::cell::{Cell, RefCell};
+use std::cmp::Reverse;
+use std::rc::Rc;
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+/// Time between two requests, ms.
+const REFRESH_MS: u32 = 5_000;
+/// What changes slowly is asked for every third time: a school may have hundreds of pages behind
+/// one address.
+const SLOW_EVERY: u32 = 3;
+/// Which finished jobs are asked for: as many as the page has room for.
+const FINISHED: &str = "state=complete&page_size=7";
+
+/// What the server says about its public jobs.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct PublicFeed {
+    /// Running ones, newest first. `None` until the server has answered.
+    pub(crate) running: Option<Rc<Vec<PublicJob>>>,
+    /// Jobs with a result, the one that was finished last first. Only asked for while none is
+    /// running.
+    pub(crate) finished: Rc<Vec<PublicJob>>,
+    /// The job that the page draws.
+    pub(crate) shown: Option<ShownJob>,
+    pub(crate) status: Option<Rc<Status>>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct ShownJob {
+    pub(crate) progress: Rc<JobProgress>,
+    /// Its picture, if it draws one.
+    pub(crate) picture: Option<Rc<PublicPicture>>,
+}
+
+/// Feed of the public jobs. `number` is that of the job to draw; without one, or if that job is not
+/// public, the newest job with a picture is drawn, or else one that was finished. `computing` are
+/// the jobs whose tasks run in this browser.
+#[hook]
+pub(crate) fn use_public_feed(number: Option<u64>, computing: Vec<JobId>) -> PublicFeed {
+    let feed = use_state_eq(PublicFeed::default);
+    let latest = use_mut_ref(Vec::new);
+    *latest.borrow_mut() = computing;
+    {
+        let setter = feed.setter();
+        use_effect_with(number, move |number| {
+            let is_shown = Rc::new(Cell::new(true));
+            let follower = Follower {
+                number: *number,
+                looks: 0,
+                feed: PublicFeed::default(),
+            };
+            spawn_local(follower.follow(latest, setter, Rc::clone(&is_shown)));
+            move || is_shown.set(false)
+        });
+    }
+    (*feed).clone()
+}
+
+struct Follower {
+    /// The job that the user came for. `None` once it is not public.
+    number: Option<u64>,
+    /// How often the server was asked.
+    looks: u32,
+    feed: PublicFeed,
+}
+
+impl Follower {
+    async fn follow(
+        mut self,
+        computing: Rc<RefCell<Vec<JobId>>>,
+        feed: UseStateSetter<PublicFeed>,
+        is_shown: Rc<Cell<bool>>,
+    ) {
+        let mut is_first = true;
+        while is_shown.get() {
+            // Load once even if the page is opened in the background.
+            if is_first || !browser::document().hidden() {
+                is_first = false;
+                let computing = computing.borrow().clone();
+                self.look(&computing).await;
+                if !is_shown.get() {
+                    return;
+                }
+                feed.set(self.feed.clone());
+            }
+            TimeoutFuture::new(REFRESH_MS).await;
+        }
+    }
+
+    /// Asks the server. Without an answer, the feed stays as it is.
+    async fn look(&mut self, computing: &[JobId]) {
+        if let Ok(running) = public_jobs("state=running").await {
+            self.feed.running = Some(Rc::new(running.items));
+        }
+        if self.looks.is_multiple_of(SLOW_EVERY) {
+            self.look_back().await;
+        }
+        self.looks = self.looks.wrapping_add(1);
+        if let Some(id) = self.choose(computing).await {
+            self.show(id).await;
+        }
+    }
+
+    /// Asks what has happened before.
+    async fn look_back(&mut self) {
+        let running = self.feed.running.as_deref();
+        if running.is_some_and(|running| !running.is_empty()) {
+            self.feed.finished = Rc::default();
+        } else if let Ok(complete) = public_jobs(FINISHED).await {
+            self.feed.finished = Rc::new(last_first(complete.items));
+        }
+        if let Some(status) = api::status().await {
+            self.feed.status = Some(Rc::new(status));
+        }
+    }
+
+    /// The job to draw from now on.
+    async fn choose(&mut self, computing: &[JobId]) -> Option<JobId> {
+        let current = self
+            .feed
+            .shown
+            .as_ref()
+            .map(|shown| shown.progress.job.job_id);
+        if let Some(number) = self.number {
+            if current.is_some() {
+                return current;
+            }
+            let found = public_jobs(&format!("number={number}")).await.ok()?;
+            if let Some(job) = found.items.first() {
+                return Some(job.job_id);
+            }
+            self.number = None;
+        }
+        let running = self.feed.running.as_deref()?;
+        let running = most_interesting(running, computing, current);
+        // A job that has ended stays until there is another one.
+        let shown = running.or(current);
+        shown.or_else(|| best_finished(&self.feed.finished))
+    }
+
+    async fn show(&mut self, id: JobId) {
+        let progress: JobProgress = match api::json(&format!("jobs/{id}/progress")).await {
+            Ok(progress) => progress,
+            Err(NotRead::Unreachable) => return,
+            // Its submitter shows it no longer.
+            Err(NotRead::NotFound) => {
+                self.feed.shown = None;
+                return;
+            }
+        };
+        let before = self.feed.shown.take();
+        let known = before.filter(|shown| shown.progress.job.job_id == id);
+        let known = known.and_then(|shown| shown.picture);
+        let picture = match progress.job.picture {
+            Some(_) => PublicPicture::newest(id, known).await,
+            None => None,
+        };
+        self.feed.shown = Some(ShownJob {
+            progress: Rc::new(progress),
+            picture,
+        });
+    }
+}
+
+/// The job that is worth looking at: one with a picture, if possible one for which this browser
+/// computes, if possible the current one, else the newest.
+fn most_interesting(
+    running: &[PublicJob],
+    computing: &[JobId],
+    current: Option<JobId>,
+) -> Option<JobId> {
+    let best = running.iter().min_by_key(|job| {
+        let draws = job.picture.is_some();
+        let is_own = computing.contains(&job.job_id);
+        (!draws, !is_own, current != Some(job.job_id))
+    });
+    best.map(|job| job.job_id)
+}
+
+/// Jobs that have a result, in the order of their ends, the last one first.
+fn last_first(mut complete: Vec<PublicJob>) -> Vec<PublicJob> {
+    complete.retain(|job| job.tasks.stored > 0);
+    complete.sort_by_key(|job| Reverse(job.ended_at_ms));
+    complete
+}
+
+/// Of the finished jobs the first one with a picture, else the first one.
+fn best_finished(finished: &[PublicJob]) -> Option<JobId> {
+    let best = finished.iter().min_by_key(|job| job.picture.is_none());
+    best.map(|job| job.job_id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::api::jobs::{JobState, TaskCounts};
+    use shared::ids::UnixMs;
+    use shared::job::Shown;
+    use shared::program::picture::PictureShape;
+
+    fn job(id: u8, height: Option<u32>) -> PublicJob {
+        PublicJob {
+            job_id: JobId([id; 32]),
+            shown: Shown::Picture,
+            number: None,
+            title: "Draw".to_owned(),
+            by: String::new(),
+            purpose: String::new(),
+            program: "mandelbrot@1.0.0".to_owned(),
+            state: JobState::Running,
+            tasks: TaskCounts::default(),
+            task_count: 4,
+            helpers: 0,
+            seconds_left: None,
+            created_at_ms: UnixMs(0),
+            ended_at_ms: None,
+            picture: height.map(|height| PictureShape {
+                width: 100,
+                height,
+                columns: 1,
+                rows: height,
+                tiles_per_task: 1,
+            }),
+        }
+    }
+
+    #[test]
+    fn the_newest_picture_is_shown_until_it_ends_or_this_browser_computes_another() {
+        let all = [
+            job(1, None),
+            job(2, None),
+            job(3, Some(60)),
+            job(4, Some(60)),
+        ];
+        let id = |id: u8| JobId([id; 32]);
+        for (running, computing, current, expected) in [
+            (&all[..], &[][..], None, Some(id(3))),
+            (&all[..], &[][..], Some(id(4)), Some(id(4))),
+            (&all[..], &[id(4)][..], Some(id(3)), Some(id(4))),
+            (&all[..], &[id(1)][..], Some(id(3)), Some(id(3))),
+            (&all[..2], &[][..], None, Some(id(1))),
+            (&[][..], &[][..], None, None),
+        ] {
+            assert_eq!(most_interesting(running, computing, current), expected);
+        }
+    }
+
+    #[test]
+    fn of_finished_jobs_the_last_one_with_a_picture_is_shown() {
+        let complete = |id: u8, height, ended: u64, stored| PublicJob {
+            ended_at_ms: Some(UnixMs(ended)),
+            tasks: TaskCounts {
+                stored,
+                ..TaskCounts::default()
+            },
+            ..job(id, height)
+        };
+        let finished = last_first(vec![
+            complete(1, Some(60), 10, 4),
+            complete(2, None, 30, 4),
+            complete(3, Some(60), 20, 4),
+            // All its tasks failed.
+            complete(4, Some(60), 40, 0),
+        ]);
+        let ids: Vec<_> = finished.iter().map(|job| job.job_id.0[0]).collect();
+        assert_eq!(ids, [2, 3, 1]);
+        assert_eq!(best_finished(&finished), Some(JobId([3; 32])));
+        assert_eq!(best_finished(&finished[..1]), Some(JobId([2; 32])));
+        assert_eq!(best_finished(&[]), None);
+    }
+}
