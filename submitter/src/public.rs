@@ -13,7 +13,7 @@ use shared::api::jobs::JobView;
 use shared::api::nodes::NodeView;
 use shared::api::problem::ProblemCode;
 use shared::api::public::{
-    Hide, JobFailures, JobLink, JobProgress, NameNode, PublicJob, SetListing, ShareJob,
+    Hide, JobFailures, JobLink, JobProgress, PublicJob, SetListing, ShareJob,
 };
 use shared::ids::{ChainId, JobId, NodeKey, SubmitterKey};
 use shared::job::SignedJob;
@@ -95,13 +95,6 @@ impl<T: Transport> Client<T> {
         leaves.map(Some)
     }
 
-    /// Names a volunteer. The node's own signature is in the request.
-    pub async fn name_node(&self, node: NodeKey, body: &NameNode) -> Result<NodeView, ClientError> {
-        let path = format!("nodes/{node}/name");
-        let call = Call::with_json(Method::POST, Caller::Anyone, &path, body);
-        self.json(&call).await
-    }
-
     /// Hides the name of a volunteer, or shows it again.
     pub async fn hide_name(&self, node: NodeKey, body: &Hide) -> Result<NodeView, ClientError> {
         let path = format!("admin/nodes/{node}/name");
@@ -140,7 +133,7 @@ mod tests {
     #[test]
     fn each_call_asks_its_route_with_its_credentials() {
         let refusals = std::iter::repeat_with(|| ScriptedAnswer::refused(ProblemCode::NotFound));
-        let transport = Scripted::new(refusals.take(10));
+        let transport = Scripted::new(refusals.take(9));
         let asking = async {
             let client = Client::open(transport).await.unwrap();
             let (job, node) = (JobId([0x11; 32]), NodeKey([0x22; 32]));
@@ -148,17 +141,13 @@ mod tests {
             client.public_jobs("").await.unwrap_err();
             client.public_jobs(" a&b ").await.unwrap_err();
             client.progress(job).await.unwrap_err();
-            let listing = SetListing {
-                listing: bytes.clone(),
-            };
+            let listing = SetListing { listing: bytes };
             client.set_listing(job, &listing).await.unwrap_err();
             client.hide_job(job, &hide).await.unwrap_err();
             client.link(job).await.unwrap_err();
             let share = ShareJob { shared: true };
             client.share(job, &share).await.unwrap_err();
             client.failures(job).await.unwrap_err();
-            let name = NameNode { statement: bytes };
-            client.name_node(node, &name).await.unwrap_err();
             client.hide_name(node, &hide).await.unwrap_err();
             let callers = client.transport().requests.borrow();
             let callers: Vec<_> = callers.iter().map(|(caller, _)| *caller).collect();
@@ -179,7 +168,6 @@ mod tests {
             (Caller::Submitter, format!("GET jobs/{job}/link")),
             (Caller::Submitter, format!("POST jobs/{job}/link")),
             (Caller::Submitter, format!("GET jobs/{job}/failures")),
-            (Caller::Anyone, format!("POST nodes/{node}/name")),
             (Caller::Admin, format!("PUT admin/nodes/{node}/name")),
         ];
         let found: Vec<_> = callers.into_iter().zip(asked).collect();

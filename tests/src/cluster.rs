@@ -348,6 +348,12 @@ impl Cluster {
             .stdout
     }
 
+    /// Waits for the result of a job, which must be that of `wordcount` over `input.txt`.
+    #[track_caller]
+    pub fn assert_wordcount(&self, job: &str) {
+        assert_eq!(self.result(job), self.local("wordcount", "input.txt"));
+    }
+
     /// Waits until `condition` returns something.
     #[track_caller]
     pub fn until<T>(&self, what: &str, mut condition: impl FnMut(&Self) -> Option<T>) -> T {

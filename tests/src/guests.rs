@@ -12,10 +12,8 @@ pub enum Guest {
     Headed,
 }
 
-/// Standard error of a guest that ends with [`EXIT_CODE`], because its input begins with an `x`.
+/// Standard error of a guest that ends with exit code 3, because its input begins with an `x`.
 pub const LAST_WORDS: &str = "no line may begin so";
-/// Exit code of a guest that refuses its input.
-pub const EXIT_CODE: u32 = 3;
 
 /// Copies the common file and its input to its output. Its reduce stage writes a PNG of 4 times 3
 /// pixels.

@@ -7,8 +7,8 @@ use axum::http::{StatusCode, Uri};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::NodeKey;
 use shared::ledger::entry::ban::Ban;
-use shared::ledger::entry::done::{Done, DoneReason};
-use shared::ledger::fixture::{TestLedger, cert, chain, fail, id_of, job, policy};
+use shared::ledger::entry::done::DoneReason;
+use shared::ledger::fixture::{TestLedger, cert, chain, done_of, fail, id_of, job, policy};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -40,13 +40,7 @@ pub fn book() -> TestLedger {
     book.add(&[policy(1).encode(chain())]);
     book.add(&(0..300).map(ban).collect::<Vec<_>>());
     book.add(&[fail(&job(), 2).encode(chain())]);
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted: 2,
-        failed: 1,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = done_of(id_of(&job()), 2, 1, DoneReason::Complete);
     book.add(&[done.encode(chain())]);
     book
 }

@@ -22,9 +22,7 @@ use shared::ids::{
     ChainId, Digest, JobId, JobNonce, JobSeed, RequestNonce, SourceId, SubmitterKey, UnixMs,
 };
 use shared::job::leaf::{Leaf, RangeInput, encode_list, input_root};
-use shared::job::{
-    ArgvMode, Input, Job, Limits, Listing, MAX_TASKS, Policy, ReuseMode, Shown, SignedJob,
-};
+use shared::job::{Input, Job, Listing, MAX_TASKS, Shown, SignedJob};
 use shared::program::notes::NotesStatement;
 use shared::source::{Grant, Source};
 use shared::submitter::subset;
@@ -300,21 +298,15 @@ impl JobBuilder {
             submitter_key: SubmitterKey([0; 32]),
             module_sha256: Digest::of(&program.running()),
             manifest_sha256: Digest::of(&program.manifest),
-            argv_mode: ArgvMode::Staged,
             args: programs::DEFAULT_ARGS
                 .map(|arg| arg.as_bytes().to_vec())
                 .to_vec(),
-            common_sha256: Digest::NONE,
             input,
             task_count: count,
             input_root: root,
-            trust: 3,
-            policy: Policy::Balanced,
             referee_allowed: false,
-            reuse: ReuseMode::Never,
-            limits: Limits::default(),
             seed: JobSeed(random_bytes()),
-            deadline_ms: UnixMs(0),
+            ..shared::ledger::fixture::job()
         };
         Self {
             job,

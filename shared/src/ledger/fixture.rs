@@ -11,6 +11,8 @@ pub mod statements;
 use super::bundle::{BundleFormat, BundleParts, Certification, Record};
 use super::cut::Tip;
 use super::entry::Entry;
+use super::entry::ban::Ban;
+use super::entry::done::{Done, DoneReason};
 use super::entry::policy::{AckMember, PolicyEntry};
 use super::facts::Facts;
 use super::log::checkpoint::Checkpoint;
@@ -22,7 +24,7 @@ use super::rules::{self, Block, Refusal};
 use crate::crypto::codec::Canonical as _;
 use crate::crypto::merkle::{Plan, TreeHasher, leaf_hash, tree_hash};
 use crate::crypto::{SecretKey, Strict};
-use crate::ids::{AckKey, ChainId, Digest, JobId, JobNonce, JobSeed, SeatNonce, UnixMs};
+use crate::ids::{AckKey, ChainId, Digest, JobId, JobNonce, JobSeed, NodeKey, SeatNonce, UnixMs};
 use crate::job::leaf::{RangeInput, input_root};
 use crate::job::{ArgvMode, Input, Job, Limits, Policy, ReuseMode};
 use crate::program::Prog;
@@ -111,6 +113,16 @@ pub fn policy(version: u32) -> PolicyEntry {
             })
             .collect(),
         text: quorum_policy().to_string(),
+    }
+}
+
+/// The fixture's policy where all three storage nodes must cosign.
+pub fn policy_of_three(version: u32) -> PolicyEntry {
+    let old = quorum_policy();
+    let text = QuorumPolicy::new(old.log().clone(), old.witnesses().to_vec(), "storage", 3);
+    PolicyEntry {
+        text: text.expect("three of three is a quorum").to_string(),
+        ..policy(version)
     }
 }
 
@@ -281,6 +293,29 @@ pub fn fail(job: &Job, task: u32) -> Fail {
         module_sha256: task_of.module_sha256,
         votes: Vec::new(),
     }
+}
+
+/// The end of a job that its submitter has not cancelled.
+pub fn done_of(job_id: JobId, accepted: u32, failed: u32, reason: DoneReason) -> Done {
+    Done {
+        job_id,
+        accepted,
+        failed,
+        reason,
+        cancel: Vec::new(),
+    }
+}
+
+/// A small entry.
+pub fn ban(number: u8) -> Vec<u8> {
+    let ban = Ban {
+        node_key: NodeKey([number; 32]),
+        banned: true,
+        until_ms: None,
+        evidence_index: None,
+        reason: "lies".to_owned(),
+    };
+    ban.encode(chain())
 }
 
 /// A ledger in memory that checks every block it adds.

@@ -6,7 +6,7 @@ use super::over_http::serve;
 use super::world::{World, cert, chain, job, policy_of, prog};
 use crate::fixture::link;
 use crate::wire::{Certificate, CommitProof, Heartbeat, LeafList};
-use crate::{BundleRequest, http, reads};
+use crate::{BundleRequest, reads};
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::http::{Request, StatusCode};
@@ -16,7 +16,7 @@ use shared::ids::{Digest, JobId, JobNonce};
 use shared::job::Job;
 use shared::job::leaf::encode_list;
 use shared::ledger::bundle::{BundleFault, ProofBundle, VerifiedBundle};
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture::{self, id_of};
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::submitter::subset;
@@ -45,14 +45,6 @@ impl World {
             };
             node.heartbeat(&heartbeat).await.unwrap();
         }
-    }
-
-    pub(super) fn router(&self) -> Router {
-        http::router(
-            self.nodes[0].clone(),
-            Router::new(),
-            http::ServerSettings::default(),
-        )
     }
 
     /// The bundle of the fixture's job.
@@ -94,14 +86,7 @@ pub(super) async fn bundle_of(router: &Router, job: JobId, query: &str) -> Proof
 }
 
 fn done(accepted: u32, reason: DoneReason) -> Vec<u8> {
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted,
-        failed: 0,
-        reason,
-        cancel: Vec::new(),
-    };
-    done.encode(chain())
+    fixture::done_of(id_of(&job()), accepted, 0, reason).encode(chain())
 }
 
 /// A finished job of three tasks. One of its Certs is in a block of its own.

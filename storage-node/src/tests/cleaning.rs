@@ -8,19 +8,12 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, Digest};
 use shared::job::Job;
 use shared::job::leaf::encode_list;
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture;
 use shared::submitter::subset;
 
 pub(super) fn done(job: &Job, accepted: u32) -> Vec<u8> {
-    let done = Done {
-        job_id: fixture::id_of(job),
-        accepted,
-        failed: 0,
-        reason: DoneReason::Stopped,
-        cancel: Vec::new(),
-    };
-    done.encode(chain())
+    fixture::done_of(fixture::id_of(job), accepted, 0, DoneReason::Stopped).encode(chain())
 }
 
 pub(super) async fn put(world: &World, bytes: &'static [u8]) -> Digest {

@@ -4,7 +4,7 @@ use super::bundles::prog_of;
 use super::over_http::serve;
 use super::world::World;
 use crate::fixture::link;
-use crate::{Links, http, reads};
+use crate::{Links, reads};
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, VARY};
@@ -43,11 +43,7 @@ fn decompress(bundle: &[u8]) -> Vec<u8> {
 #[tokio::test]
 async fn a_full_bundle_is_compressed_once_for_all_who_accept_that() {
     let world = world().await;
-    let router = http::router(
-        world.nodes[0].clone(),
-        Router::new(),
-        http::ServerSettings::default(),
-    );
+    let router = world.router();
     let (headers, plain) = tile(&router, "entries/000", "identity, gzip;q=0").await;
     assert!(!headers.contains_key(CONTENT_ENCODING));
     assert_eq!(headers[VARY], "accept-encoding");
@@ -69,11 +65,7 @@ async fn a_full_bundle_is_compressed_once_for_all_who_accept_that() {
 #[tokio::test]
 async fn a_coordinator_without_a_node_of_its_own_passes_compressed_bundles_on() {
     let world = world().await;
-    let own = http::router(
-        world.nodes[0].clone(),
-        Router::new(),
-        http::ServerSettings::default(),
-    );
+    let own = world.router();
     let (_, plain) = tile(&own, "entries/000", "identity").await;
     let node = serve(world.nodes[0].clone()).await;
     let links = Links::new(vec![link(node, Some(world.first().ack_key()))]);

@@ -1,7 +1,7 @@
 //! Evidence against a leader that signs two histories. Anyone can check it.
 
-use super::world::{Made, World, cert, chain, proof_of};
-use crate::wire::{AppendAnswer, Heartbeat, HeartbeatAnswer};
+use super::world::{Made, World, cert, chain, heartbeat_of, proof_of};
+use crate::wire::{AppendAnswer, HeartbeatAnswer};
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
 
@@ -66,10 +66,7 @@ async fn two_checkpoints_of_one_size_are_kept_as_evidence_that_counts_on_the_led
     let [first, second] = two_blocks(&world, [1, 1]);
     let acks = world.acks(&[0], 1, &first).await;
     world.commit(0, &proof_of(&first, acks)).await;
-    let heartbeat = Heartbeat {
-        certificate: proof_of(&second, Vec::new()).log_note,
-        policies: Vec::new(),
-    };
+    let heartbeat = heartbeat_of(proof_of(&second, Vec::new()).log_note);
     let beaten = world.first().heartbeat(&heartbeat).await.unwrap();
     assert!(matches!(beaten, HeartbeatAnswer::Invalid(_)), "{beaten:?}");
     let evidence = found(&world).await;

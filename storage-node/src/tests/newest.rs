@@ -2,9 +2,8 @@
 
 use super::damage::change_of;
 use super::over_http::serve;
-use super::world::{World, cert, chain};
+use super::world::{World, cert, chain, heartbeat_of};
 use crate::fixture::link;
-use crate::wire::Heartbeat;
 use crate::{Links, reads};
 use axum::Router;
 use axum::body::{Body, to_bytes};
@@ -36,10 +35,7 @@ async fn liar() -> Address {
 async fn with_heartbeat() -> World {
     let mut world = World::with_job(3).await;
     let proof = world.add_at(&[0, 1, 2], 1, &[cert(0)]).await;
-    let heartbeat = Heartbeat {
-        certificate: world.certificate(&proof, &[1, 2]).await,
-        policies: Vec::new(),
-    };
+    let heartbeat = heartbeat_of(world.certificate(&proof, &[1, 2]).await);
     for node in &world.nodes {
         node.heartbeat(&heartbeat).await.unwrap();
     }
@@ -65,10 +61,7 @@ async fn a_storage_node_that_was_away_does_not_set_the_checkpoint_back_and_a_lia
     for (nodes, task) in [(&[0, 1, 2][..], 0), (&[1, 2], 1)] {
         let proof = world.add_at(nodes, 1, &[cert(task)]).await;
         let certificate = world.certificate(&proof, &[1, 2]).await;
-        let heartbeat = Heartbeat {
-            certificate,
-            policies: Vec::new(),
-        };
+        let heartbeat = heartbeat_of(certificate);
         for node in nodes {
             world.nodes[*node].heartbeat(&heartbeat).await.unwrap();
         }

@@ -1,10 +1,9 @@
 //! The storage protocol over real sockets: requests and answers are signed, and only members may
 //! ask.
 
-use super::world::{World, cert, chain, proof_of};
+use super::world::{World, cert, chain, heartbeat_of, proof_of};
 use crate::wire::{
-    self, AppendAnswer, Committed, Heartbeat, IsApproved, Prepare, ReadBlocks, Refusal,
-    WhichMissing,
+    self, AppendAnswer, Committed, IsApproved, Prepare, ReadBlocks, Refusal, WhichMissing,
 };
 use crate::{Link, LinkError, RemoteNode, RemoteSettings, StorageNode, http};
 use axum::Router;
@@ -86,10 +85,7 @@ async fn a_leader_does_everything_over_http() {
         panic!("cosigned");
     };
     let certificate = proof.log_note.clone() + &cosignature;
-    let heartbeat = Heartbeat {
-        certificate,
-        policies: Vec::new(),
-    };
+    let heartbeat = heartbeat_of(certificate);
     link.heartbeat(&heartbeat).await.unwrap();
     assert_eq!(link.ledger_features().await.unwrap(), feature::known());
     world.tip = made.tip;

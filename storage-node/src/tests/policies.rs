@@ -1,8 +1,8 @@
 //! Policies: approval, Policy 0, and a change of the policy.
 
-use super::world::{World, cert, chain, open, policy_of, proof_of, settings};
+use super::world::{World, cert, chain, heartbeat_of, open, policy_of, proof_of, settings};
 use crate::wire::{
-    Append, AppendAnswer, CommitProof, Committed, Heartbeat, HeartbeatAnswer, Prepare, Refusal,
+    Append, AppendAnswer, CommitProof, Committed, HeartbeatAnswer, Prepare, Refusal,
 };
 use crate::{Approvals, Link, NodeSettings, StorageError, approve};
 use platform::clock::Clock;
@@ -102,10 +102,7 @@ async fn a_changed_policy_is_certified_by_the_old_one_and_counts_from_the_next_b
     world.restart(0).await;
     assert_eq!(world.first().view().leaders, [next.leader_key]);
     // The head is the policy's own block, which the old policy certifies.
-    let heartbeat = Heartbeat {
-        certificate: proof.log_note.clone(),
-        policies: Vec::new(),
-    };
+    let heartbeat = heartbeat_of(proof.log_note.clone());
     let beaten = world.first().heartbeat(&heartbeat).await.unwrap();
     assert!(matches!(beaten, HeartbeatAnswer::Cosigned(_)), "{beaten:?}");
 }
@@ -219,10 +216,7 @@ async fn the_head_is_cosigned_again_and_its_certificate_is_kept() {
     world.clock.advance(60_000);
     let beat = |certificate: String| {
         let node = world.nodes[0].clone();
-        let heartbeat = Heartbeat {
-            certificate,
-            policies: Vec::new(),
-        };
+        let heartbeat = heartbeat_of(certificate);
         async move { node.heartbeat(&heartbeat).await.unwrap() }
     };
     let HeartbeatAnswer::Cosigned(line) = beat(certificate.clone()).await else {

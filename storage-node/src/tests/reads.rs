@@ -1,10 +1,10 @@
 //! Public routes: everything that they return leads to the cosigned checkpoint.
 
 use super::damage::{FLIP_BLOCK_3, damage_rows};
-use super::world::{World, cert, chain, job, policy_of, proof_of};
+use super::world::{World, cert, chain, heartbeat_of, job, policy_of, proof_of};
 use crate::fixture::link;
-use crate::wire::{Committed, Heartbeat};
-use crate::{Link, http, reads};
+use crate::wire::Committed;
+use crate::{Link, reads};
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::extract::ConnectInfo;
@@ -33,16 +33,9 @@ async fn world() -> (World, Router) {
     };
     world.go_on(&made);
     let certificate = proof.log_note + &line;
-    let heartbeat = Heartbeat {
-        certificate,
-        policies: Vec::new(),
-    };
+    let heartbeat = heartbeat_of(certificate);
     world.first().heartbeat(&heartbeat).await.unwrap();
-    let router = http::router(
-        world.nodes[0].clone(),
-        Router::new(),
-        http::ServerSettings::default(),
-    );
+    let router = world.router();
     (world, router)
 }
 
@@ -116,11 +109,7 @@ async fn checkpoint_tiles_and_entries_fit_together() {
 #[tokio::test]
 async fn the_policy_certifies_the_newest_checkpoint_also_when_that_ends_with_a_newer_policy() {
     let mut world = World::with_job(3).await;
-    let router = http::router(
-        world.nodes[0].clone(),
-        Router::new(),
-        http::ServerSettings::default(),
-    );
+    let router = world.router();
     let (first, next) = (world.policy.text.clone(), policy_of(&world.nodes[..2], 1));
     let mut served = Vec::new();
     for entry in [next.encode(chain()), cert(0)] {
@@ -129,10 +118,7 @@ async fn the_policy_certifies_the_newest_checkpoint_also_when_that_ends_with_a_n
         let proof = proof_of(&made, acks);
         let certificate = world.certificate(&proof, &[0, 1]).await;
         world.go_on(&made);
-        let heartbeat = Heartbeat {
-            certificate,
-            policies: Vec::new(),
-        };
+        let heartbeat = heartbeat_of(certificate);
         world.first().heartbeat(&heartbeat).await.unwrap();
         let policy = String::from_utf8(ok(&router, "policy").await).unwrap();
         let checkpoint = Note::parse(&ok(&router, "checkpoint").await).unwrap();
@@ -376,11 +362,7 @@ async fn a_coordinator_without_a_node_of_its_own_passes_reads_on() {
 async fn readers_are_asked_to_wait_until_the_first_block_is_certified() {
     let mut world = World::new(3).await;
     let coordinator = coordinator(world.links(&[0, 1, 2]));
-    let alone = http::router(
-        world.nodes[0].clone(),
-        Router::new(),
-        http::ServerSettings::default(),
-    );
+    let alone = world.router();
     for path in ["checkpoint", "policy"] {
         let later = StatusCode::SERVICE_UNAVAILABLE;
         assert_eq!(get(&coordinator, path).await.0, later, "{path}");
@@ -395,10 +377,7 @@ async fn readers_are_asked_to_wait_until_the_first_block_is_certified() {
         assert_eq!(status, StatusCode::SERVICE_UNAVAILABLE);
     }
     let certificate = world.certificate(&proof, &[0, 1]).await;
-    let heartbeat = Heartbeat {
-        certificate: certificate.clone(),
-        policies: Vec::new(),
-    };
+    let heartbeat = heartbeat_of(certificate.clone());
     world.first().heartbeat(&heartbeat).await.unwrap();
     for router in [&coordinator, &alone] {
         assert_eq!(ok(router, "checkpoint").await, certificate.as_bytes());

@@ -6,7 +6,7 @@ use super::world::{World, cert, chain, chunk_job, open, policy_of, prog, proof_o
 use crate::fixture::link;
 use crate::peers::Peers;
 use crate::wire::{
-    self, AppendAnswer, Blocks, CommitProof, Committed, CommittedBlock, LeafList, Prepare, Refusal,
+    self, AppendAnswer, Blocks, Committed, CommittedBlock, LeafList, Prepare, Refusal,
 };
 use crate::{Link, ScrubReport, StorageError};
 use axum::Router;
@@ -27,24 +27,6 @@ impl World {
             .iter()
             .map(|node| Link::Embedded(self.nodes[*node].clone()));
         links.collect()
-    }
-
-    /// Commits a block on these nodes only and returns its proof.
-    pub(super) async fn add_at(
-        &mut self,
-        nodes: &[usize],
-        ballot: u64,
-        entries: &[Vec<u8>],
-    ) -> CommitProof {
-        let made = self.make(ballot, entries);
-        let acks = self.acks(nodes, ballot, &made).await;
-        let proof = proof_of(&made, acks);
-        for node in nodes {
-            let committed = self.commit(*node, &proof).await;
-            assert!(matches!(committed, Committed::Cosigned(_)), "{committed:?}");
-        }
-        self.go_on(&made);
-        proof
     }
 
     /// Deletes a node's database but keeps its keys.

@@ -165,13 +165,12 @@ async fn what_the_rules_need_is_found_again_after_a_restart() {
     let made = world.make(1, &[cert(2), cert(1)]);
     let appended = world.append(0, 1, &made).await;
     assert_eq!(refused(appended), (1, "task_once".to_owned()));
-    let done = shared::ledger::entry::done::Done {
-        job_id: fixture::id_of(&job()),
-        accepted: 3,
-        failed: 0,
-        reason: shared::ledger::entry::done::DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = fixture::done_of(
+        fixture::id_of(&job()),
+        3,
+        0,
+        shared::ledger::entry::done::DoneReason::Complete,
+    );
     world.add(1, &[cert(2), done.encode(chain())]).await;
     let again = world.make(1, &[fixture::job_entry(&job())]);
     let appended = world.append(0, 1, &again).await;

@@ -8,7 +8,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, Digest, JobId};
 use shared::job::Job;
 use shared::job::leaf::{Leaf, input_root};
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture::{
     self, chunks, grant, grant_entry, id_of, publication, reuse_entry, run, run_entry,
     signed_standing, source, source_entry, standing_entry, standing_job,
@@ -185,13 +185,12 @@ async fn the_common_file_of_a_standing_job_stays_until_it_ends() {
     world.clock.advance(10 * DAY_MS);
     assert_eq!(world.first().clean(7).await.unwrap().blobs, 0);
 
-    let end = Done {
-        job_id: JobId(signed_standing(&standing_jobs[0]).id().0),
-        accepted: 0,
-        failed: 0,
-        reason: DoneReason::Stopped,
-        cancel: Vec::new(),
-    };
+    let end = fixture::done_of(
+        JobId(signed_standing(&standing_jobs[0]).id().0),
+        0,
+        0,
+        DoneReason::Stopped,
+    );
     world.add(1, &[end.encode(chain())]).await;
     assert_eq!(world.first().clean(7).await.unwrap().blobs, 1);
     assert_eq!(world.first().blobs.missing(&[over]).await.unwrap(), []);

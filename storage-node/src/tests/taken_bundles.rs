@@ -7,20 +7,13 @@ use super::world::{World, chain};
 use shared::crypto::codec::Canonical as _;
 use shared::job::Job;
 use shared::ledger::bundle::VerifiedBundle;
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::entry::reuse::{Reuse, ReuseRange};
 use shared::ledger::fixture::{self, id_of, job_entry, reuse_entry};
 
 /// The taker's end.
 fn done(accepted: u32, failed: u32) -> Vec<u8> {
-    let done = Done {
-        job_id: id_of(&taker()),
-        accepted,
-        failed,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
-    done.encode(chain())
+    fixture::done_of(id_of(&taker()), accepted, failed, DoneReason::Complete).encode(chain())
 }
 
 async fn verified(world: &World, job: &Job, query: &str) -> VerifiedBundle {

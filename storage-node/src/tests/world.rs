@@ -1,7 +1,10 @@
 //! Test fixture: a small ledger on storage nodes in a temporary folder. The test acts as leader.
 
-use crate::wire::{Append, AppendAnswer, CommitProof, Committed, LeafList, Prepare, PrepareAnswer};
-use crate::{Approvals, NodeSettings, StorageNode};
+use crate::wire::{
+    Append, AppendAnswer, CommitProof, Committed, Heartbeat, LeafList, Prepare, PrepareAnswer,
+};
+use crate::{Approvals, NodeSettings, StorageNode, http};
+use axum::Router;
 use platform::clock::Clock;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
@@ -220,16 +223,35 @@ impl World {
 
     /// Makes a block, appends it to all nodes and commits it.
     pub(super) async fn add(&mut self, ballot: u64, entries: &[Vec<u8>]) -> CommitProof {
-        let made = self.make(ballot, entries);
         let all: Vec<usize> = (0..self.nodes.len()).collect();
-        let acks = self.acks(&all, ballot, &made).await;
+        self.add_at(&all, ballot, entries).await
+    }
+
+    /// Commits a block on these nodes only and returns its proof.
+    pub(super) async fn add_at(
+        &mut self,
+        nodes: &[usize],
+        ballot: u64,
+        entries: &[Vec<u8>],
+    ) -> CommitProof {
+        let made = self.make(ballot, entries);
+        let acks = self.acks(nodes, ballot, &made).await;
         let proof = proof_of(&made, acks);
-        for node in all {
-            let committed = self.commit(node, &proof).await;
+        for node in nodes {
+            let committed = self.commit(*node, &proof).await;
             assert!(matches!(committed, Committed::Cosigned(_)), "{committed:?}");
         }
         self.go_on(&made);
         proof
+    }
+
+    /// The routes of the first node.
+    pub(super) fn router(&self) -> Router {
+        http::router(
+            self.nodes[0].clone(),
+            Router::new(),
+            http::ServerSettings::default(),
+        )
     }
 
     /// Takes this block as the end of the committed log.
@@ -310,4 +332,11 @@ pub(super) fn ack_by(key: &SecretKey, ballot: u64, made: &Made) -> Vec<u8> {
 /// The time `ms` after the fixture's ledger began.
 pub(super) fn later(ms: u64) -> UnixMs {
     BEGAN.plus(ms)
+}
+
+pub(super) fn heartbeat_of(certificate: String) -> Heartbeat {
+    Heartbeat {
+        certificate,
+        policies: Vec::new(),
+    }
 }

@@ -8,16 +8,14 @@ use crate::error::ClientError;
 use bytes::Bytes;
 use futures_util::FutureExt as _;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{Digest, NodeKey, UnixMs};
-use shared::ledger::entry::ban::Ban;
-use shared::ledger::entry::policy::PolicyEntry;
+use shared::ids::{Digest, UnixMs};
 use shared::ledger::fixture::{
-    ORIGIN, ShownLedger, TestLedger, chain, cosign_key, leader, log_key, policy, quorum_policy,
+    ORIGIN, ShownLedger, TestLedger, ban, chain, cosign_key, leader, log_key, policy,
+    policy_of_three, quorum_policy,
 };
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::cosignature::cosign;
 use shared::ledger::log::pinned::PinnedLedger;
-use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::restore_notice::{Restoration, RestoreNotice};
 use shared::ledger::verify::{Contradiction, ContradictionKind};
 use std::cell::Cell;
@@ -47,17 +45,6 @@ impl LogPaths for ShownLedger {
 fn at_once<T>(future: impl Future<Output = T>) -> T {
     let output = future.now_or_never();
     output.expect("the test's ledger answers at once")
-}
-
-fn ban(number: u8) -> Vec<u8> {
-    let ban = Ban {
-        node_key: NodeKey([number; 32]),
-        banned: true,
-        until_ms: None,
-        evidence_index: None,
-        reason: "lies".to_owned(),
-    };
-    ban.encode(chain())
 }
 
 /// A ledger with a job and a block for each of these bans.
@@ -134,7 +121,7 @@ impl LogPaths for ChangingLedger {
 fn a_policy_that_changes_during_the_first_visit_is_read_again() {
     let changing = ChangingLedger {
         shown: ledger(&[1]),
-        first_policy: Cell::new(Some(policy_of_three().text)),
+        first_policy: Cell::new(Some(policy_of_three(1).text)),
     };
     let (found, accepted) = at_once(accept_newest(&changing, None, NOW)).unwrap();
     assert_eq!(found.to_string(), changing.shown.head());
@@ -207,23 +194,13 @@ fn another_ledger_is_not_taken_for_the_kept_one() {
     assert!(matches!(refused, Err(HeadError::OtherLedger { .. })));
 }
 
-/// The fixture's policy where all three storage nodes must cosign.
-fn policy_of_three() -> PolicyEntry {
-    let old = quorum_policy();
-    let text = QuorumPolicy::new(old.log().clone(), old.witnesses().to_vec(), "storage", 3);
-    PolicyEntry {
-        text: text.unwrap().to_string(),
-        ..policy(1)
-    }
-}
-
 #[test]
 fn a_newer_policy_counts_only_with_the_certificate_of_the_old_one() {
     let mut shown = ledger(&[1]);
     let first = visit(None, &shown).unwrap();
     let kept = visit(Some(&first), &shown).unwrap();
     assert!(kept.newest.is_some(), "the search begins at this block");
-    shown.book.add(&[policy_of_three().encode(chain())]);
+    shown.book.add(&[policy_of_three(1).encode(chain())]);
     let changed = shown.book.size();
     shown.book.add(&[ban(2)]);
     // Without its certificate the old policy stays in force.
@@ -245,7 +222,7 @@ fn a_newer_policy_counts_only_with_the_certificate_of_the_old_one() {
     let new = visit(Some(&kept), &shown).unwrap();
     assert_eq!(
         new.texts(),
-        [quorum_policy().to_string(), policy_of_three().text]
+        [quorum_policy().to_string(), policy_of_three(1).text]
     );
     // The command line keeps no block, and a browser none from its first visit.
     assert_eq!(first.newest, None);

@@ -14,10 +14,7 @@ fn browsers_compute_for_a_server_that_made_its_certificate_itself() {
     });
     cluster.text_file(40_000);
     let job = cluster.count_words("lines:16KiB", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     for browser in browsers {
         browser.until("its receipts have come", |browser| {
             (browser.verified() > 0).then_some(())

@@ -2,11 +2,8 @@
 //! another policy.
 
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{NodeKey, UnixMs};
-use shared::ledger::entry::ban::Ban;
-use shared::ledger::entry::policy::PolicyEntry;
-use shared::ledger::fixture::{TestLedger, chain, policy, quorum_policy};
-use shared::ledger::log::policy_text::QuorumPolicy;
+use shared::ids::UnixMs;
+use shared::ledger::fixture::{TestLedger, ban, chain, policy_of_three};
 use shared::ledger::log::restore_notice::RestoreNotice;
 use std::sync::{Arc, Mutex};
 use tests::between::between;
@@ -16,18 +13,6 @@ use tests::shown_ledger::{ShownLedger, deed};
 
 /// Elements that a page shows only for a verified ledger.
 const BELIEVED: &str = ".checked, .check-good, .step-good";
-
-/// A small entry.
-fn ban(number: u8) -> Vec<u8> {
-    let ban = Ban {
-        node_key: NodeKey([number; 32]),
-        banned: true,
-        until_ms: None,
-        evidence_index: None,
-        reason: "lies".to_owned(),
-    };
-    ban.encode(chain())
-}
 
 /// A ledger with a job and a block for each of these entries.
 fn book(bans: &[u8]) -> TestLedger {
@@ -293,16 +278,6 @@ fn the_page_of_a_job_believes_no_other_ledger_and_raises_the_alarm_over_a_rewrit
     assert!(!browser.has_had("#verified, #result-ready"));
 }
 
-/// The fixture's policy where all three storage nodes must cosign.
-fn policy_of_three() -> PolicyEntry {
-    let old = quorum_policy();
-    let text = QuorumPolicy::new(old.log().clone(), old.witnesses().to_vec(), "storage", 3);
-    PolicyEntry {
-        text: text.expect("three of three is a quorum").to_string(),
-        ..policy(1)
-    }
-}
-
 #[test]
 fn a_newer_policy_counts_only_with_the_certificate_of_the_old_one() {
     let cluster = Cluster::start(&[]);
@@ -316,7 +291,7 @@ fn a_newer_policy_counts_only_with_the_certificate_of_the_old_one() {
     until_size(&browser, before.book.size());
 
     let mut after = before;
-    after.book.add(&[policy_of_three().encode(chain())]);
+    after.book.add(&[policy_of_three(1).encode(chain())]);
     let changed = after.book.size();
     after.book.add(&[ban(2)]);
     after.cosigners = vec![1, 2, 3];

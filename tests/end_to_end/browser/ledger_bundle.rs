@@ -5,10 +5,10 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::ReuseMode;
 use shared::ledger::bundle::{BundleFormat, BundleParts, ProofBundle};
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture::{
-    TestLedger, broken, cert, chain, fail, id_of, job, job_entry, quorum_policy, reuse_entry,
-    sharing,
+    TestLedger, broken, cert, chain, done_of, fail, id_of, job, job_entry, quorum_policy,
+    reuse_entry, sharing,
 };
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -22,13 +22,7 @@ fn finished() -> TestLedger {
     let mut book = TestLedger::with_job();
     let good = |task| cert(&job(), task, &[0, 0, 1]).encode(chain());
     book.add(&[good(0), good(1), fail(&job(), 2).encode(chain())]);
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted: 2,
-        failed: 1,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = done_of(id_of(&job()), 2, 1, DoneReason::Complete);
     book.add(&[done.encode(chain())]);
     book
 }
@@ -42,13 +36,7 @@ fn with_taken_results() -> (JobId, String) {
     book.add(&[0, 1, 2].map(|task| cert(&lender, task, &[0, 0, 1]).encode(chain())));
     book.add(&[reuse_entry(&taker, &lender, 0, 0, 3)]);
     let job_id = id_of(&taker);
-    let done = Done {
-        job_id,
-        accepted: 3,
-        failed: 0,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = done_of(job_id, 3, 0, DoneReason::Complete);
     book.add(&[done.encode(chain())]);
     let bundle = ProofBundle::new(BundleParts {
         format: BundleFormat::V2,

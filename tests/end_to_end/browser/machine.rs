@@ -62,10 +62,7 @@ fn a_node_that_the_browser_froze_says_so_and_computes_on() {
     cluster.volunteer("ann", &[]);
     cluster.text_file(5_000);
     let job = cluster.count_words("lines:2KiB", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     browser.until("its receipts have come", |browser| {
         (browser.verified() > 0).then_some(())
     });

@@ -66,10 +66,7 @@ fn a_job_finishes_on_three_browsers_and_each_sees_its_verified_tasks() {
     let browsers: [Browser; 3] = browsers(&cluster);
     cluster.text_file(10_000);
     let job = cluster.count_words("lines:2KiB", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     cluster.two_votes_were_enough(&job);
     // Two quick browsers may have done all of that. This job needs the votes of all three.
     let job = cluster.count_words("lines:16KiB", &["--trust", "5"]);
@@ -132,10 +129,7 @@ fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
     cluster.kill_volunteer("sue");
     kill_browser_with_seat(&cluster);
     let [second] = browsers(&cluster);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     first.close();
     second.close();
 }
@@ -155,10 +149,7 @@ fn later_volunteers_finish_the_job_of_a_browser_that_was_killed() {
     assert!(cluster.decided(&job) < cluster.job(&job).task_count);
     cluster.kill_volunteer("eve");
     cluster.add_volunteers(&["ann", "bob"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     first.close();
 }
 
@@ -186,10 +177,7 @@ fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
     }
     cluster.start_server();
     cluster.volunteer("ann", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     for browser in &browsers {
         browser.until_connected();
     }

@@ -83,10 +83,7 @@ fn run_job(mut user: CommandLine, prefix: &Path, files: &[&str]) {
     }
     cluster.text_file(20_000);
     let job = cluster.count_words("lines:4KiB", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
 }
 
 #[test]

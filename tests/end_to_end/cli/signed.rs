@@ -7,7 +7,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::guest::rewrite::{REWRITER, rewrite};
 use shared::ids::{ChainId, Digest, JobNonce, JobSeed, UnixMs};
 use shared::job::leaf::{Leaf, encode_list, input_root};
-use shared::job::{ArgvMode, Input, Job, Limits, Policy, ReuseMode, SignedJob};
+use shared::job::{Input, Job, ReuseMode, SignedJob};
 use shared::ledger::fixture;
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::Outcome;
@@ -58,19 +58,13 @@ impl SignedWork {
             submitter_key: key.submitter_key(),
             module_sha256: Digest::of(&module),
             manifest_sha256: Digest::of(MANIFEST.as_bytes()),
-            argv_mode: ArgvMode::Staged,
-            args: Vec::new(),
-            common_sha256: Digest::NONE,
             input: Input::Chunks,
             task_count: 2,
             input_root: input_root(leaves()),
-            trust: 3,
-            policy: Policy::Balanced,
             referee_allowed: false,
             reuse,
-            limits: Limits::default(),
             seed: JobSeed([0; 32]),
-            deadline_ms: UnixMs(0),
+            ..fixture::job()
         };
         let job = job.sign(ChainId::of_origin(ORIGIN), &key).unwrap();
         Self { job, module }

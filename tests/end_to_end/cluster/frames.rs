@@ -127,10 +127,7 @@ async fn frames_that_break_the_protocol_end_their_own_connection_and_disturb_nob
     }
     // It gets an early seat of the first task.
     cluster.volunteer("eve", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     for name in ["ann", "bob", "eve"] {
         let record = cluster.node(name).expect("it is listed").record;
         assert_eq!(record.returned, 0, "{name} stayed connected");
@@ -222,10 +219,7 @@ async fn who_sends_one_vote_thousands_of_times_must_go_and_the_job_goes_on() {
     }
     assert_eq!(refusal(&mut peer).await, Some(RefuseReason::Protocol));
     cluster.add_volunteers(&["bob", "joe"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
 }
 
 #[tokio::test]
@@ -264,10 +258,7 @@ async fn three_invalid_votes_close_the_socket_and_the_job_goes_on() {
     }
     assert_eq!(refusal(&mut peer).await, Some(RefuseReason::InvalidVotes));
     cluster.volunteer("bob", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     let node = cluster.node_of_key(peer.key.node_key());
     assert_eq!(node.expect("it is listed").record.invalid, 3);
 }

@@ -43,10 +43,7 @@ fn a_guest_process_that_is_killed_costs_no_job() {
         let log = fs::read_to_string(cluster.user.home().join("ann.log")).ok()?;
         log.contains("could not be run").then_some(())
     });
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     let ann = cluster.node("ann").unwrap();
     assert!(ann.slots > 0, "it is still connected");
 }

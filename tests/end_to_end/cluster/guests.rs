@@ -39,10 +39,7 @@ fn guests_that_end_badly_fail_visibly_and_the_volunteers_go_on() {
 
     cluster.text_file(40_000);
     let job = cluster.submit(&["--program", "wordcount", "--input", "input.txt"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
 }
 
 /// The bytes of an output over the inline limit are asked for after the vote, and once for all

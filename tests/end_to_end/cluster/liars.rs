@@ -17,10 +17,7 @@ fn one_liar_among_four_is_outvoted_and_shown() {
     // The others come later, or they could decide every task before the liar votes.
     until_voted(&cluster, "eve", cluster.job(&job).task_count);
     cluster.add_volunteers(&["bob", "joe"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     let view = cluster.job(&job);
     assert!(view.dissent > 0, "eve was given seats");
     let eve = cluster.node("eve").unwrap().record;
@@ -63,10 +60,7 @@ fn every_misbehaviour_leaves_the_result_right_and_is_seen() {
     }
     cluster.text_file(300_000);
     let job = cluster.count_words(SPLIT, &["--trust", "5"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     for (kind, seen) in KINDS {
         cluster.until(&format!("{kind} is seen"), |cluster| {
             (seen(&cluster.node(kind)?.record) > 0).then_some(())
@@ -113,10 +107,7 @@ fn who_does_not_answer_in_time_loses_the_task_and_the_next_volunteer_gets_it() {
             (cluster.node(kind)?.record.expired > 0).then_some(())
         });
         cluster.volunteer("bob", &[]);
-        assert_eq!(
-            cluster.result(&job),
-            cluster.local("wordcount", "input.txt")
-        );
+        cluster.assert_wordcount(&job);
     }
 }
 

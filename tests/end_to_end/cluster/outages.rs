@@ -57,8 +57,5 @@ fn two_volunteers_that_are_killed_in_the_middle_of_tasks_and_started_again_finis
         cluster.kill_volunteer(name);
     }
     cluster.add_volunteers(&["ann", "bob"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
 }

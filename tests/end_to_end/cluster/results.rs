@@ -23,10 +23,7 @@ fn a_volunteer_that_is_killed_in_the_middle_changes_nothing() {
     store_all_but_first_task(&mut cluster, "eve", &job);
     cluster.kill_volunteer("eve");
     cluster.volunteer("bob", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
 }
 
 #[test]

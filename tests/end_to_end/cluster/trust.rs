@@ -43,10 +43,7 @@ fn a_liar_is_banned_with_the_evidence_on_the_ledger_and_may_not_come_back() {
     // The others come later, or they could decide every task before the liar votes.
     until_voted(&cluster, "eve", cluster.job(&job).task_count);
     cluster.add_volunteers(&["bob", "joe"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     cluster.until("eve is banned", |cluster| {
         is_banned(cluster, "eve").then_some(())
     });
@@ -184,10 +181,7 @@ fn the_referee_settles_what_15_volunteers_cannot_agree_on_where_the_job_lets_it(
     }
     cluster.text_file(3000);
     let job = cluster.count_words(SPLIT, &["--trust", "15", "--referee"]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     for number in 1..=9 {
         let name = format!("liar{number}");
         assert!(
@@ -212,10 +206,7 @@ fn a_pool_job_runs_on_its_members_only() {
         let add = ["node", "pool", "add", &key(&cluster, name), "lab"];
         let _ = cluster.run_as_admin(&add).ended(0);
     }
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     assert_eq!(cluster.node("ann").unwrap().record.assigned, 0);
 }
 
@@ -234,10 +225,7 @@ fn a_job_for_proven_volunteers_says_that_it_waits_for_them_and_the_admins_word_i
         let trust = ["node", "trust", &key(&cluster, name)];
         let _ = cluster.run_as_admin(&trust).ended(0);
     }
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     assert_eq!(cluster.node("joe").unwrap().record.assigned, 0);
 }
 

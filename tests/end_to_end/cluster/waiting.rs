@@ -35,10 +35,7 @@ fn a_job_with_fewer_volunteers_than_a_majority_says_so_and_goes_on_when_another_
         (cluster.status()?.waiting.len() == 1).then_some(())
     });
     cluster.volunteer("bob", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     assert_eq!(cluster.job(&job).state, JobState::Complete);
 }
 
@@ -87,10 +84,7 @@ fn job_for_neighbours(diversity: &str) -> (Cluster, String) {
 #[test]
 fn under_auto_new_volunteers_of_one_network_compute_and_every_certificate_says_what_was_relaxed() {
     let (cluster, job) = job_for_neighbours("auto");
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     let relaxed = Relaxed::NETWORK.with(Relaxed::UNPROVEN);
     let certs = cluster.certs();
     assert!(!certs.is_empty() && certs.iter().all(|cert| cert.relaxed == relaxed));
@@ -130,9 +124,6 @@ fn a_volunteer_never_computes_for_its_owner() {
         (cluster.job(&job).waiting == Some(wanted)).then_some(())
     });
     cluster.volunteer("bob", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     assert_eq!(cluster.node("mine").unwrap().record.assigned, 0);
 }

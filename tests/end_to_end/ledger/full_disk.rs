@@ -50,10 +50,7 @@ fn after_a_full_disk_everything_goes_on_by_itself() {
     let submitted = submitting.wait().expect("our own process");
     assert!(submitted.success(), "it tries until there is room again");
     let second = cluster.count_words("lines:32KiB", &[]);
-    assert_eq!(
-        cluster.result(&second),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&second);
 }
 
 #[test]

@@ -14,10 +14,7 @@ fn volunteers(cluster: &mut Cluster) {
 
 fn is_right(cluster: &Cluster) {
     let job = cluster.count_words("lines:24KiB", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
 }
 
 /// Runs `ledger policy …` as the admin.

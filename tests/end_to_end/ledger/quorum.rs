@@ -13,7 +13,7 @@ fn cluster() -> (Cluster, StorageNodes) {
 }
 
 fn is_right(cluster: &Cluster, job: &str) {
-    assert_eq!(cluster.result(job), cluster.local("wordcount", "input.txt"));
+    cluster.assert_wordcount(job);
     assert_eq!(cluster.job(job).state, JobState::Complete);
 }
 

@@ -98,10 +98,7 @@ fn a_lost_database_is_rebuilt_from_storage_nodes_elsewhere_and_jobs_go_on() {
     cluster.set_serve_args(&[]);
     cluster.start_server();
     let next = cluster.count_words("lines:24KiB", &[]);
-    assert_eq!(
-        cluster.result(&next),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&next);
 }
 
 #[test]
@@ -165,10 +162,7 @@ fn an_older_copy_keeps_what_is_not_on_the_ledger_and_learns_the_rest() {
     start_again(&mut cluster);
     assert_eq!(cluster.job(&before).title, "before the copy");
     are_right(&cluster, &[before, ended]);
-    assert_eq!(
-        cluster.result(&running),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&running);
 }
 
 fn copy(from: &Path, to: &Path) {

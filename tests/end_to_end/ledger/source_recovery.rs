@@ -54,10 +54,7 @@ fn share(cluster: &mut Cluster) -> Shared {
     let newest = owner.publish(cluster, owner.next_version(&first), &texts);
     let job = reader.wait(count_words(&reader, &newest));
     let job = job.expect("a reader may run jobs");
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     Shared {
         before: told(&owner),
         owner,
@@ -160,10 +157,7 @@ fn is_there_again(cluster: &Cluster, shared: &Shared) {
     assert_eq!(data, input(cluster).into_bytes());
     let refused = stranger.wait(read(stranger)).expect_err("it may not read");
     assert_eq!(refused.code(), Some(ProblemCode::Forbidden), "{refused}");
-    assert_eq!(
-        cluster.result(&shared.job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&shared.job);
 
     let texts = ["the last words\n".to_owned()];
     owner.publish(cluster, owner.next_version(&shared.newest), &texts);

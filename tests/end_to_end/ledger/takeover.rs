@@ -142,10 +142,7 @@ fn both_coordinators_outlive_their_database_and_a_former_leader_leads_again() {
     cluster.until_ready();
     cluster.add_volunteers(&["ann", "bob"]);
     let job = cluster.count_words("lines:1KiB", &[]);
-    assert_eq!(
-        cluster.result(&job),
-        cluster.local("wordcount", "input.txt")
-    );
+    cluster.assert_wordcount(&job);
     listing.until_done();
     let tokens = cluster.run_as_admin(&["token", "list"]).ended(0).json();
     assert!(

@@ -1,6 +1,7 @@
 //! fractal: the picture compared with points computed here, for every size of chunks.
 
 use crate::programs::job::{Job, assert_refused};
+use crate::programs::mandelbrot::stays;
 
 const ARGS: [(&str, &str); 5] = [
     ("place", "whole"),
@@ -55,18 +56,6 @@ fn all_stay(column: u32, row: u32) -> bool {
         (c_x, (99.5 - f64::from(y)) * step)
     });
     points.all(stays)
-}
-
-/// The definition.
-fn stays((c_x, c_y): (f64, f64)) -> bool {
-    let (mut x, mut y) = (0.0_f64, 0.0_f64);
-    for _ in 0..300 {
-        if x * x + y * y > 4.0 {
-            return false;
-        }
-        (x, y) = (x * x - y * y + c_x, 2.0 * x * y + c_y);
-    }
-    true
 }
 
 #[test]

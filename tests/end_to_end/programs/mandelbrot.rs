@@ -38,7 +38,7 @@ fn map_writes_each_rows_number_and_its_pixels_and_those_of_the_set_are_black() {
 }
 
 /// The definition.
-fn stays((c_x, c_y): (f64, f64)) -> bool {
+pub(super) fn stays((c_x, c_y): (f64, f64)) -> bool {
     let (mut x, mut y) = (0.0_f64, 0.0_f64);
     for _ in 0..300 {
         if x * x + y * y > 4.0 {

@@ -11,7 +11,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, StandingJobId};
 use shared::job::SignedJob;
 use shared::job::leaf::encode_list;
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture::{self, chain};
 use shared::standing_job::StandingJob;
 
@@ -119,13 +119,7 @@ on_both_databases! {
         let figures = db.store.figures().await.unwrap();
         assert_eq!(figures.standing_jobs, [("running".to_owned(), 1)]);
 
-        let done = Done {
-            job_id: JobId(id.0),
-            accepted: 0,
-            failed: 0,
-            reason: DoneReason::Stopped,
-            cancel: Vec::new(),
-        };
+        let done = fixture::done_of(JobId(id.0), 0, 0, DoneReason::Stopped);
         let done = done.encode(chain());
         let end = async |end, done| db.store.standing_end(&lease, id, end, done).await.unwrap();
         assert!(end(StandingJobEnd::Stopped, Some(&done[..])).await);

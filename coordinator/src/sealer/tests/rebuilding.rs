@@ -78,7 +78,7 @@ async fn queue(
     assert!(store.source_begin(lease, new.id).await.unwrap());
 }
 
-async fn allow(world: &World, sealing: &mut Sealing, grant: Grant) {
+pub(super) async fn allow(world: &World, sealing: &mut Sealing, grant: Grant) {
     let signed = fixture::grant_entry(&grant);
     let added = world.store.source_grant(&world.lease, &grant, &signed);
     assert_eq!(added.await.unwrap(), GrantAdded::New);

@@ -1,10 +1,10 @@
 //! Tests that a Source is stored only when a quorum holds its chunks, and that its readers run jobs
 //! over it.
 
-use super::world::{AT_ONCE, Sealing, World, evidence};
+use super::rebuilding::allow;
+use super::world::{AT_ONCE, World, evidence};
 use crate::store::{
-    BlobRole, BlobUse, GrantAdded, NewJob, NewVersion, SourceAdded, SourceRecord, Stored,
-    WhichSource,
+    BlobRole, BlobUse, NewJob, NewVersion, SourceAdded, SourceRecord, Stored, WhichSource,
 };
 use shared::ids::Digest;
 use shared::job::Job;
@@ -69,15 +69,6 @@ async fn a_version_is_published_when_a_quorum_holds_its_chunks() {
     assert!(holders >= 2, "{holders} storage nodes have the chunks");
 }
 
-/// Lets the submitter read the test's source.
-async fn allow(world: &World, sealing: &mut Sealing) {
-    let grant = fixture::grant(1, None);
-    let signed = fixture::grant_entry(&grant);
-    let added = world.store.source_grant(&world.lease, &grant, &signed);
-    assert_eq!(added.await.unwrap(), GrantAdded::New);
-    sealing.stored().await;
-}
-
 #[tokio::test]
 async fn a_reader_runs_a_job_over_a_source() {
     let world = World::new().await;
@@ -86,7 +77,7 @@ async fn a_reader_runs_a_job_over_a_source() {
     sealing.stored().await;
     let list = begin(&world, 3).await;
     sealing.stored().await;
-    allow(&world, &mut sealing).await;
+    allow(&world, &mut sealing, fixture::grant(1, None)).await;
 
     let job = Job {
         module_sha256: prog.module_sha256,

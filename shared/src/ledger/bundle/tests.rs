@@ -10,7 +10,6 @@ use crate::crypto::codec::Canonical as _;
 use crate::ids::{JobNonce, NodeKey};
 use crate::job::{Input, Job};
 use crate::ledger::entry::done::{Done, DoneReason};
-use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::fixture::*;
 use crate::ledger::log::policy_text::QuorumPolicy;
 use crate::submitter::subset;
@@ -32,14 +31,7 @@ fn refused(parts: BundleParts) -> String {
 }
 
 fn done(accepted: u32, failed: u32, reason: DoneReason) -> Vec<u8> {
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted,
-        failed,
-        reason,
-        cancel: Vec::new(),
-    };
-    done.encode(chain())
+    done_of(id_of(&job()), accepted, failed, reason).encode(chain())
 }
 
 fn good(task: u32) -> Vec<u8> {
@@ -241,16 +233,6 @@ fn a_new_policy_is_certified_by_the_one_before_and_certifies_what_follows() {
         .map(|index| book.record(*index, 13))
         .collect();
     assert_eq!(refused(not_in_force), "policy_block");
-}
-
-/// The test policy, except that all three storage nodes must cosign.
-fn policy_of_three(version: u32) -> PolicyEntry {
-    let old = quorum_policy();
-    let text = QuorumPolicy::new(old.log().clone(), old.witnesses().to_vec(), "storage", 3);
-    PolicyEntry {
-        text: text.unwrap().to_string(),
-        ..policy(version)
-    }
 }
 
 fn other_prog() -> crate::program::Prog {

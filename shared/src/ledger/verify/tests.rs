@@ -6,7 +6,7 @@ use super::*;
 use crate::crypto::Strict;
 use crate::job::ReuseMode;
 use crate::ledger::entry::ban::Ban;
-use crate::ledger::entry::done::{Done, DoneReason};
+use crate::ledger::entry::done::DoneReason;
 use crate::ledger::entry::withdraw::Withdraw;
 use crate::ledger::fixture::*;
 
@@ -15,14 +15,7 @@ fn good(task: u32) -> Vec<u8> {
 }
 
 fn done(accepted: u32, failed: u32) -> Vec<u8> {
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted,
-        failed,
-        reason: DoneReason::Stopped,
-        cancel: Vec::new(),
-    };
-    done.encode(chain())
+    done_of(id_of(&job()), accepted, failed, DoneReason::Stopped).encode(chain())
 }
 
 /// Blocks 0 to 6 end at the log sizes 2, 5, 8, 10, 12, 16 and 18. The Cert of task 0 is entry 5, a

@@ -5,7 +5,7 @@ use crate::crypto::SecretKey;
 use crate::crypto::codec::DecodeError;
 use crate::ids::{ChainId, Digest, JobSeed, SubmitterKey};
 use crate::job::leaf::{RangeInput, encode_list};
-use crate::job::{ArgvMode, Policy, ReuseMode, SignedJob};
+use crate::job::{ArgvMode, Policy, SignedJob};
 use crate::submitter::verified_job::{VerifiedJob, VerifyError};
 use crate::vote::outcome::Outcome;
 use proptest::collection::{btree_set, vec};
@@ -27,23 +27,14 @@ fn parent() -> Job {
         chunk: 2,
     };
     Job {
-        nonce: JobNonce([2; 16]),
         submitter_key: key().submitter_key(),
         module_sha256: Digest::of(b"module"),
-        manifest_sha256: Digest::of(b"manifest"),
-        argv_mode: ArgvMode::Staged,
         args: vec![b"width=1".to_vec()],
-        common_sha256: Digest::NONE,
         input: Input::Range(range),
         task_count: 6,
         input_root: input_root(range.leaves()),
-        trust: 3,
-        policy: Policy::Balanced,
         referee_allowed: false,
-        reuse: ReuseMode::Never,
-        limits: Limits::default(),
-        seed: JobSeed([4; 32]),
-        deadline_ms: UnixMs(0),
+        ..crate::ledger::fixture::job()
     }
 }
 

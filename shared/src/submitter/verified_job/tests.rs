@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::crypto::SecretKey;
-use crate::ids::{JobNonce, JobSeed, Signature, SourceId, UnixMs};
+use crate::ids::{JobNonce, JobSeed, Signature, SourceId};
+use crate::job::ReuseMode;
 use crate::job::leaf::{RangeInput, encode_list};
-use crate::job::{ArgvMode, Limits, Policy, ReuseMode};
 use crate::ledger::fixture;
 use crate::vote::cert::Relaxed;
 use crate::vote::outcome::Outcome;
@@ -16,23 +16,14 @@ fn chain() -> ChainId {
 fn job(input: Input, task_count: u32, root: Digest) -> SignedJob {
     let key = SecretKey::from_seed(&[1; 32]);
     let job = Job {
-        nonce: JobNonce([2; 16]),
         submitter_key: key.submitter_key(),
         module_sha256: Digest::of(b"module"),
-        manifest_sha256: Digest::of(b"manifest"),
-        argv_mode: ArgvMode::Staged,
-        args: Vec::new(),
-        common_sha256: Digest::NONE,
         input,
         task_count,
         input_root: root,
-        trust: 3,
-        policy: Policy::Balanced,
         referee_allowed: false,
-        reuse: ReuseMode::Never,
-        limits: Limits::default(),
         seed: JobSeed([0; 32]),
-        deadline_ms: UnixMs(0),
+        ..fixture::job()
     };
     job.sign(chain(), &key).unwrap()
 }

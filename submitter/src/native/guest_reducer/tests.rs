@@ -6,9 +6,9 @@ use shared::api::jobs::TaskResult;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::guest::rewrite::rewrite;
-use shared::ids::{ChainId, Digest, JobNonce, JobSeed, UnixMs};
+use shared::ids::{ChainId, Digest, JobSeed};
+use shared::job::Input;
 use shared::job::leaf::{RangeInput, input_root, range_line};
-use shared::job::{ArgvMode, Input, Limits, Policy, ReuseMode};
 use shared::ledger::fixture;
 use shared::program::manifest::Reduce;
 use shared::submitter::verified_job::VerifiedJob;
@@ -54,23 +54,14 @@ impl Sample {
             chunk: 1,
         };
         let job = Job {
-            nonce: JobNonce([2; 16]),
             submitter_key: key.submitter_key(),
             module_sha256: Digest::of(&module),
-            manifest_sha256: Digest::of(b"manifest"),
-            argv_mode: ArgvMode::Staged,
-            args: Vec::new(),
-            common_sha256: Digest::NONE,
             input: Input::Range(range),
             task_count: tasks,
             input_root: input_root(range.leaves()),
-            trust: 3,
-            policy: Policy::Balanced,
             referee_allowed: false,
-            reuse: ReuseMode::Never,
-            limits: Limits::default(),
             seed: JobSeed([0; 32]),
-            deadline_ms: UnixMs(0),
+            ..fixture::job()
         };
         let signed = job.sign(chain(), &key).unwrap();
         let job = VerifiedJob::new(chain(), signed.id(), &signed.encode(), &[]).unwrap();

@@ -10,7 +10,7 @@ use shared::api::standing_jobs::StandingJobEnd;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, StandingJobId, UnixMs};
 use shared::job::{Job, ReuseMode, SignedJob};
-use shared::ledger::entry::done::{Done, DoneReason};
+use shared::ledger::entry::done::DoneReason;
 use shared::ledger::entry::reuse::Taken;
 use shared::ledger::fixture::{self, BEGAN, chain};
 use shared::program::Prog;
@@ -184,13 +184,7 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
         record(&world, &mut sealing, &run, &chunks, &chunks).await;
         ids.push(new.id);
     }
-    let done = Done {
-        job_id: JobId(ids[1].0),
-        accepted: 0,
-        failed: 0,
-        reason: DoneReason::Stopped,
-        cancel: Vec::new(),
-    };
+    let done = fixture::done_of(JobId(ids[1].0), 0, 0, DoneReason::Stopped);
     let done = done.encode(chain());
     let ending = store.standing_end(lease, ids[1], StandingJobEnd::Stopped, Some(&done));
     assert!(ending.await.unwrap());

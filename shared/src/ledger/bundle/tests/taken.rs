@@ -18,13 +18,7 @@ fn finished() -> TestLedger {
     book.add(&[job_entry(&lender()), job_entry(&taker())]);
     book.add(&[0, 1, 2].map(|task| cert(&lender(), task, &[0, 0, 1]).encode(chain())));
     book.add(&[reuse_entry(&taker(), &lender(), 0, 0, 3)]);
-    let done = Done {
-        job_id: id_of(&taker()),
-        accepted: 3,
-        failed: 0,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = done_of(id_of(&taker()), 3, 0, DoneReason::Complete);
     book.add(&[done.encode(chain())]);
     book
 }

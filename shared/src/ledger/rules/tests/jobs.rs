@@ -14,13 +14,7 @@ fn with(change: impl FnOnce(&mut Job)) -> Vec<u8> {
 }
 
 fn done(accepted: u32, failed: u32, reason: DoneReason) -> Done {
-    Done {
-        job_id: id_of(&job()),
-        accepted,
-        failed,
-        reason,
-        cancel: Vec::new(),
-    }
+    done_of(id_of(&job()), accepted, failed, reason)
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::*;
 use crate::ids::JobId;
 use crate::job::{Job, ReuseMode};
-use crate::ledger::entry::done::{Done, DoneReason};
+use crate::ledger::entry::done::DoneReason;
 
 /// A job that has computed all of its tasks, and one that takes them. The Cert of task 0 is entry
 /// 8.
@@ -21,14 +21,7 @@ fn accepted(book: &TestLedger, job: &Job) -> u32 {
 }
 
 fn done(job: &Job, accepted: u32) -> Vec<u8> {
-    let done = Done {
-        job_id: id_of(job),
-        accepted,
-        failed: 0,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
-    done.encode(chain())
+    done_of(id_of(job), accepted, 0, DoneReason::Complete).encode(chain())
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::*;
 use crate::ids::{JobNonce, SubmitterKey, UnixMs};
 use crate::job::Job;
-use crate::ledger::entry::done::{Done, DoneReason};
+use crate::ledger::entry::done::DoneReason;
 use crate::source::{Grant, KEEP_ALL, Reach, Source};
 use crate::submitter::subset;
 
@@ -131,13 +131,7 @@ fn the_outputs_of_a_complete_job_are_published_as_made_by_it() {
     };
     let made = made.sign(chain(), &submitter()).unwrap();
     assert_eq!(book.refuses(std::slice::from_ref(&made)), "source_made_by");
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted: 3,
-        failed: 0,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = done_of(id_of(&job()), 3, 0, DoneReason::Complete);
     book.add(&[done.encode(chain()), made]);
 }
 

@@ -22,13 +22,7 @@ fn complete(book: &mut TestLedger, standing: &StandingJob, version: u64) -> Job 
     book.add(&[run.encode(chain())]);
     let job = run.job().unwrap();
     let answers = (0..job.task_count).map(|task| cert(&job, task, &[0, 0, 1]).encode(chain()));
-    let done = Done {
-        job_id: id_of(&job),
-        accepted: job.task_count,
-        failed: 0,
-        reason: DoneReason::Complete,
-        cancel: Vec::new(),
-    };
+    let done = done_of(id_of(&job), job.task_count, 0, DoneReason::Complete);
     let entries: Vec<_> = answers.chain([done.encode(chain())]).collect();
     book.add(&entries);
     job

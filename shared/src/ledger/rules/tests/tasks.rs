@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::ledger::entry::ban::Ban;
-use crate::ledger::entry::done::{Done, DoneReason};
+use crate::ledger::entry::done::DoneReason;
 use crate::vote::cert::Cert;
 
 fn good(task: u32) -> Cert {
@@ -39,13 +39,7 @@ fn a_void_lets_its_task_be_decided_once_more_even_after_the_end() {
     let mut book = TestLedger::with_job();
     let index = book.log.len() as u64;
     book.add(&[good(0).encode(chain())]);
-    let done = Done {
-        job_id: id_of(&job()),
-        accepted: 1,
-        failed: 0,
-        reason: DoneReason::Stopped,
-        cancel: Vec::new(),
-    };
+    let done = done_of(id_of(&job()), 1, 0, DoneReason::Stopped);
     book.add(&[done.encode(chain())]);
     book.add(&[void_at(index)]);
     assert_eq!(book.facts.jobs[&id_of(&job())].accepted, 0);
