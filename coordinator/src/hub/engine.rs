@@ -315,7 +315,7 @@ impl Engine {
         if let NodeFact::DoubleVote(votes) = fact {
             self.queue_double_vote(key, votes);
         }
-        facts::add(self.batch.node(key), fact);
+        nodes::add_fact(self.batch.node(key), fact);
     }
 
     fn start_commit(&mut self) {

@@ -32,7 +32,7 @@ pub struct Damage {
     name: String,
     data: Arc<DataDir>,
     /// Starts the next scrub early.
-    found_damage: Notify,
+    found: Notify,
     scrub_counts: Mutex<ScrubCounts>,
     /// Cancelled when the database is damaged and only opening the node again helps.
     given_up: CancellationToken,
@@ -43,7 +43,7 @@ impl Damage {
         Self {
             name,
             data,
-            found_damage: Notify::new(),
+            found: Notify::new(),
             scrub_counts: Mutex::default(),
             given_up: CancellationToken::new(),
         }
@@ -53,7 +53,7 @@ impl Damage {
     /// record to accept blocks. A malformed database is marked as damaged.
     pub(super) fn report<T>(&self, result: Result<T>) -> Result<T> {
         match &result {
-            Err(StorageError::Damaged { .. }) => self.found_damage.notify_one(),
+            Err(StorageError::Damaged { .. }) => self.found.notify_one(),
             Err(error) if error.is_malformed() => {
                 self.mark_database_damaged(&error.to_string(), None);
             }
@@ -106,7 +106,7 @@ impl Damage {
             let why = format!("it refuses a block that a quorum has committed: {why}");
             self.mark_database_damaged(&why, last);
         } else {
-            self.found_damage.notify_one();
+            self.found.notify_one();
         }
     }
 
@@ -147,6 +147,6 @@ impl Damage {
 
     /// Waits until a request finds a damaged record, or a reason to look for one.
     pub async fn wait_for_record(&self) {
-        self.found_damage.notified().await;
+        self.found.notified().await;
     }
 }

@@ -10,8 +10,8 @@ use futures_util::FutureExt as _;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, UnixMs};
 use shared::ledger::fixture::{
-    ORIGIN, ShownLedger, TestLedger, ban, chain, cosign_key, leader, log_key, policy,
-    policy_of_three, quorum_policy,
+    ORIGIN, ShownLedger, TestLedger, ban, chain, cosign_key, leader, log_key, policy_of_three,
+    quorum_policy,
 };
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::cosignature::cosign;

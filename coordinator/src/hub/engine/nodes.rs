@@ -283,7 +283,7 @@ impl Engine {
 }
 
 /// Adds one fact to the pending changes of a node's record.
-pub(super) fn add(node: &mut NodeDelta, fact: &NodeFact) {
+pub(super) fn add_fact(node: &mut NodeDelta, fact: &NodeFact) {
     let record = &mut node.add;
     match fact {
         NodeFact::Assigned => record.assigned += 1,

@@ -10,6 +10,23 @@ use shared::ids::{Digest, JobId, SourceId, UnixMs};
 use sqlx::any::AnyRow;
 use std::sync::LazyLock;
 
+/// Selects entries that need not wait. A Policy is always cut alone. A Job and a Source wait until
+/// a storage quorum holds their inputs (`digests` lists their ids), and a subset job also waits for
+/// the Job of its parent. A Done waits until the job's Job is stored. A Withdraw waits for the
+/// program's Jobs that were queued earlier.
+macro_rules! if_ready {
+    () => {
+        "q.height IS NULL AND q.kind <> 8 AND (q.kind <> 3 OR EXISTS \
+         (SELECT 1 FROM jobs o WHERE o.num = q.job AND o.idx IS NOT NULL)) \
+         AND (q.kind <> 0 OR j.id IN (SELECT d.sha256 FROM digests d) AND NOT EXISTS \
+         (SELECT 1 FROM jobs o WHERE o.id = j.parent AND o.idx IS NULL AND o.state IN ('recording', 'closing'))) \
+         AND (q.kind <> 10 OR EXISTS (SELECT 1 FROM source_versions v JOIN digests d ON d.sha256 = v.id \
+         WHERE v.num = q.source)) \
+         AND (q.kind <> 5 OR NOT EXISTS (SELECT 1 FROM ledger_queue e JOIN jobs o ON o.num = e.job \
+         WHERE e.kind = 0 AND e.height IS NULL AND e.num < q.num AND o.program = q.name || '@' || q.version))"
+    };
+}
+
 const SIZES: &str = with_digests!(select_sizes!(if_ready!(), " ORDER BY q.num LIMIT $3"));
 const UNTIL: &str = with_digests!(select_queued!(if_ready!(), " AND q.num <= $3"));
 const POLICY: &str = select_queued!("q.height IS NULL AND q.kind = 8");
@@ -299,23 +316,6 @@ impl InputsOf {
             Self::Source(id) => Digest(id.0),
         }
     }
-}
-
-/// Selects entries that need not wait. A Policy is always cut alone. A Job and a Source wait until
-/// a storage quorum holds their inputs (`digests` lists their ids), and a subset job also waits for
-/// the Job of its parent. A Done waits until the job's Job is stored. A Withdraw waits for the
-/// program's Jobs that were queued earlier.
-macro_rules! if_ready {
-    () => {
-        "q.height IS NULL AND q.kind <> 8 AND (q.kind <> 3 OR EXISTS \
-         (SELECT 1 FROM jobs o WHERE o.num = q.job AND o.idx IS NOT NULL)) \
-         AND (q.kind <> 0 OR j.id IN (SELECT d.sha256 FROM digests d) AND NOT EXISTS \
-         (SELECT 1 FROM jobs o WHERE o.id = j.parent AND o.idx IS NULL AND o.state IN ('recording', 'closing'))) \
-         AND (q.kind <> 10 OR EXISTS (SELECT 1 FROM source_versions v JOIN digests d ON d.sha256 = v.id \
-         WHERE v.num = q.source)) \
-         AND (q.kind <> 5 OR NOT EXISTS (SELECT 1 FROM ledger_queue e JOIN jobs o ON o.num = e.job \
-         WHERE e.kind = 0 AND e.height IS NULL AND e.num < q.num AND o.program = q.name || '@' || q.version))"
-    };
 }
 
 /// Binds a list of ids. An empty one is bound as one empty id, which nothing has, because

@@ -9,9 +9,8 @@ use super::*;
 use crate::crypto::codec::Canonical as _;
 use crate::ids::{JobNonce, NodeKey};
 use crate::job::{Input, Job};
-use crate::ledger::entry::done::{Done, DoneReason};
+use crate::ledger::entry::done::DoneReason;
 use crate::ledger::fixture::*;
-use crate::ledger::log::policy_text::QuorumPolicy;
 use crate::submitter::subset;
 use crate::submitter::verified_job::Verdict;
 
