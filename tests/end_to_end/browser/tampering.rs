@@ -141,3 +141,20 @@ fn an_upload_that_broke_off_goes_on_where_it_was() {
     assert!(withheld.is_subset(&passed), "what failed was sent again");
     assert_eq!(passed.len(), uploads.len(), "nothing else was sent twice");
 }
+
+#[test]
+fn an_answer_with_a_renamed_field_is_an_error_and_not_an_empty_list() {
+    let cluster = Cluster::start(&[]);
+    let (deed, url) = tamper_with(&cluster, "/jobs/public");
+    *deed.lock().expect("nobody panics with it") = Deed::Instead(br#"{"jobs": []}"#);
+    let browser = Browser::start();
+    browser.open(&url);
+    browser.until_text("#malformed", "cannot read an answer");
+    browser.assert_is_in_order("home-malformed");
+    *deed.lock().expect("nobody panics with it") = Deed::Honest;
+    browser.press("Jobs");
+    browser.until_text("h1", "Jobs");
+    browser.until("the error is gone", |browser| {
+        (!browser.has("#malformed")).then_some(())
+    });
+}
