@@ -292,9 +292,9 @@ mod tests {
 
     #[test]
     fn the_size_of_a_page_includes_all_files_of_its_part_and_the_texts_of_a_language() {
-        let scratch = tempfile::tempdir().unwrap();
-        let folder = scratch.path().join("size");
-        let check = |job_bytes: usize| {
+        let check = |first_bytes: usize, job_bytes: usize| {
+            let scratch = tempfile::tempdir().unwrap();
+            let folder = scratch.path().join("size");
             let mut assets = Assets::new(0);
             let shared = "shared.wasm".to_owned();
             let parts = BTreeMap::from([
@@ -305,7 +305,7 @@ mod tests {
             let page = format!(r#"<link href="/assets/{loader}"><link href="/assets/first.wasm">"#);
             assets.add_page("index.html", page.into_bytes());
             for (name, bytes) in [
-                ("first.wasm", 280_000),
+                ("first.wasm", first_bytes),
                 ("zh-CN.ftl", 20_000),
                 ("shared.wasm", 100_000),
                 ("job.wasm", job_bytes),
@@ -313,14 +313,14 @@ mod tests {
                 assets.add_page(&format!("assets/{name}"), vec![0; bytes]);
             }
             assets.write(&folder).unwrap();
-            let checked = check_size(&folder);
-            std::fs::remove_dir_all(&folder).unwrap();
-            checked
+            check_size(&folder)
         };
-        check(49_000).unwrap();
-        let error = check(51_000).unwrap_err().to_string();
+        check(280_000, 299_000).unwrap();
+        let error = check(301_000, 0).unwrap_err().to_string();
+        assert!(error.contains("the home page"), "{error}");
+        let error = check(280_000, 301_000).unwrap_err().to_string();
         assert!(
-            error.contains("451 kB") && error.contains("`job`"),
+            error.contains("701 kB") && error.contains("`job`"),
             "{error}"
         );
     }
