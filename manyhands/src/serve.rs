@@ -99,7 +99,7 @@ pub(super) struct ServeArgs {
     /// Whether this machine runs a task itself when volunteers disagree
     #[arg(long, value_name = "ON|OFF", default_value = "on")]
     referee: Switch,
-    /// Percentage of decided tasks that one more volunteer runs before the result is published
+    /// Percentage of tasks that one more volunteer runs before the result is published
     #[arg(long, value_name = "PERCENT", default_value = "5", value_parser = clap::value_parser!(u16).range(0..=50))]
     shadows: u16,
     /// Percentage of decided tasks that a proven volunteer of another network runs again before the

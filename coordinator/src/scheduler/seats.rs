@@ -30,7 +30,7 @@ use eligible::search_order;
 use preference::{best_suit, choose, find_preferred, pick, suits};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, NodeKey, SeatNonce};
-use shared::volunteer::protocol::UnableReason;
+use shared::volunteer::protocol::{Settlement, UnableReason};
 use shared::vote::fail::FailReason;
 
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
@@ -240,7 +240,12 @@ impl Scheduler {
             seat: u8::try_from(place).expect("a task has at most 15 seats"),
             is_shadow: false,
         };
+        // No node checks its own vote.
+        let own_copy = task.void_copy(|key| *key == holder.key);
         job.refile(number);
+        if let Some(vote) = own_copy {
+            self.settle(&vote, Settlement::Superseded, Some(NodeFact::Superseded));
+        }
         self.assign(at, job_at, holder, seat);
         self.copy_seat(job_at, seat, wants);
         if waited {
@@ -312,11 +317,12 @@ impl Scheduler {
         };
         if !assignment.seat.is_shadow {
             task.vacate(usize::from(assignment.seat.seat));
-        } else if task.shadow.as_ref().is_some_and(|one| one.has_held_task) {
+        } else if task.early_copy().is_none() {
             self.pauses.begin(self.now, job, number, loss);
             return self.shadow_returned(job_at, number);
         } else {
-            // The task gets another with its next seat, or after the votes.
+            // The task gets another with its next seat, or after the votes. The loss counts like
+            // that of a real seat, because the task may need this node.
             task.shadow = None;
         }
         self.effects.push(Effect::Attempt {

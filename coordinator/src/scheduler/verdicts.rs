@@ -88,7 +88,8 @@ impl Scheduler {
         let Some(task) = self.jobs.task_mut(job_at, number) else {
             return bug("votes are tallied without a task");
         };
-        let mut void = Vec::new();
+        let copy = task.void_copy(|key| self.reputations.is_banned(key, self.now));
+        let mut void = Vec::from_iter(copy);
         for at in 0..task.seats.len() {
             if let Some(SeatState::Voted(counted)) = task.seats.get(at).map(|seat| &seat.state)
                 && self.reputations.is_banned(&counted.holder.key, self.now)

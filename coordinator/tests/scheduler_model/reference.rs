@@ -221,11 +221,7 @@ impl Reference {
                 other.seat.is_shadow || seat.is_shadow || other.seat.seat != seat.seat,
                 "one seat was assigned to two nodes"
             );
-            let follows_shadow = other.seat.is_shadow && other.vote.is_some() && !seat.is_shadow;
-            assert!(
-                other.to.key != node.key || follows_shadow,
-                "one node has two seats of a task"
-            );
+            assert_ne!(other.to.key, node.key, "one node has two seats of a task");
         }
         let (to, vote) = (node.clone(), None);
         let assignment = Assignment {
@@ -385,6 +381,11 @@ impl Reference {
             assignment.vote.is_some() && !assignment.is_void && !self.decided.contains(&task);
         let has_output = |outcome| self.outputs.contains(&(task.0, task.1, outcome));
         let is_told_early = match settlement {
+            Settlement::Superseded if is_open && assignment.seat.is_shadow => {
+                // Its node gets a real seat instead.
+                self.stop(nonce, true);
+                false
+            }
             Settlement::Superseded
                 if is_open && !is_connected && !assignment.vote.is_some_and(has_output) =>
             {

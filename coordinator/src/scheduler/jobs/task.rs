@@ -280,7 +280,7 @@ impl Task {
     /// a seat is the exception: among three nodes, only that node can break a tie.
     pub(crate) fn is_held_by(&self, key: &NodeKey) -> bool {
         let has_shadow = |shadow: &Shadow| match &shadow.state {
-            SeatState::Voted(counted) => !shadow.is_copy() && counted.holder.key == *key,
+            SeatState::Voted(counted) => shadow.has_held_task && counted.holder.key == *key,
             SeatState::Assigned(holder) => holder.key == *key,
             SeatState::Empty | SeatState::Wanted => false,
         };

@@ -28,6 +28,10 @@ pub(super) fn has_candidate(
     let Some(task) = job.task(number) else {
         return bug("a task waits for nodes that is not open");
     };
+    // The node that runs the copy of a seat is a candidate after its vote.
+    if matches!(task.early_copy(), Some(SeatState::Assigned(_))) {
+        return true;
+    }
     let nodes = roster.places();
     let from = draw.below(nodes);
     let is_for_some = |rules: Rules| {

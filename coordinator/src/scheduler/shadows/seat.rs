@@ -8,8 +8,8 @@ use crate::scheduler::jobs::{Job, SeatState, Task, Wants};
 use crate::scheduler::nodes::{Load, Node, Roster};
 use crate::scheduler::reputation::Reputations;
 use crate::scheduler::seats::{Rules, keeps_networks_apart, limits_newcomers, sample};
-use crate::scheduler::votes::{Holder, SeatedVote};
-use shared::ids::{JobId, UnixMs};
+use crate::scheduler::votes::{CountedVote, Holder, SeatedVote};
+use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::job::Policy;
 use std::collections::{BTreeSet, VecDeque};
 
@@ -49,6 +49,23 @@ pub(super) enum ShadowKind {
 }
 
 impl Task {
+    /// The copy of a seat, as long as the task has not been held back for it.
+    pub(crate) fn early_copy(&self) -> Option<&SeatState> {
+        let shadow = self.shadow.as_ref()?;
+        (!shadow.has_held_task).then_some(&shadow.state)
+    }
+
+    /// Removes the vote on that copy if `is_void` holds for its node. The task can then get another
+    /// shadow seat.
+    pub(crate) fn void_copy(&mut self, is_void: impl Fn(&NodeKey) -> bool) -> Option<CountedVote> {
+        let vote = match self.early_copy()? {
+            SeatState::Voted(vote) if is_void(&vote.holder.key) => **vote,
+            _ => return None,
+        };
+        self.shadow = None;
+        Some(vote)
+    }
+
     /// The vote of the shadow seat, as its node signed it.
     pub(crate) fn shadow_cast(&self, job: JobId, task: u32) -> Option<SeatedVote> {
         let shadow = self.shadow.as_ref()?;

@@ -283,6 +283,45 @@ fn among_three_nodes_the_one_that_ran_the_copy_breaks_the_tie() {
 }
 
 #[test]
+fn a_node_that_ran_the_copy_and_then_a_real_seat_is_checked_by_another() {
+    let (mut world, [first, second, copy]) = copied();
+    world.vote(first, lie(0));
+    world.vote(copy, lie(0));
+    world.leave(second.0.0);
+    world.slots(copy.0, 1);
+    world.join([node(9)], 1);
+    assert_eq!(
+        world.settlements(),
+        [(copy.0, copy.1.nonce, Settlement::Superseded)]
+    );
+    world.work(|node, _| if node == copy.0 { lie(0) } else { truth() });
+    world.referee(Some(truth()));
+    assert_eq!(world.liars().len(), 2);
+}
+
+#[test]
+fn the_copy_of_a_node_that_was_banned_since_checks_nothing() {
+    let (mut world, [_, _, copy]) = copied();
+    world.vote(copy, truth());
+    world.send_vote(copy, lie(0));
+    world.join([node(9)], 1);
+    assert_eq!(held(&mut world).0, NodeId(9));
+}
+
+#[test]
+fn a_tie_waits_for_the_node_with_the_copy_before_a_seat_rule_is_relaxed() {
+    let (mut world, [first, second, copy]) = copied();
+    let network = node(second.0.0).network;
+    world.join([NodeInfo { network, ..node(9) }], 1);
+    world.vote(first, truth());
+    world.vote(second, lie(0));
+    for _ in 0..5 {
+        world.later(1000);
+    }
+    assert_eq!(world.running, [copy]);
+}
+
+#[test]
 fn a_copy_that_comes_back_is_run_after_the_votes_and_then_counts_as_no_canary() {
     let submitter = job(6).submitter_key;
     for (comes_back, source) in [
