@@ -6,6 +6,7 @@
 
 mod archive;
 mod layout;
+mod leftover;
 pub mod mark;
 mod restoring;
 mod snapshot;

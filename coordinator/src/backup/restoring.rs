@@ -6,6 +6,7 @@
 use super::Progress;
 use super::archive::{ABOUT, About, FORMAT, HashingStream, SUMS};
 use super::layout::{DATABASE, LEADER_KEY, STORAGE_DATABASE};
+use super::leftover;
 use super::mark::CopyMark;
 use crate::store::{Permission, PermissionKind};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
@@ -89,6 +90,7 @@ pub async fn restore(
         .permissions(fs::Permissions::from_mode(0o700))
         .tempdir_in(directory)
         .with_context(|| format!("cannot make a folder in {}", directory.display()))?;
+    let (_leftover, unpacked) = leftover::watch(unpacked);
     let about = tokio::task::block_in_place(|| unpack(file, unpacked.path(), stop, progress));
     let about = about.with_context(|| format!("cannot restore {}", backup.display()))?;
     let next = prepare(unpacked.path()).await?;
