@@ -156,7 +156,7 @@ impl Scheduler {
             Event::Committed { job, task } => self.committed(job, task),
             Event::Refereed { case, result, .. } => self.refereed(case, result),
             Event::Voided { job, task } => self.voided(job, task),
-            Event::Stand { key, reputation } => self.replace_reputation(&key, reputation),
+            Event::SetReputation { key, reputation } => self.replace_reputation(&key, reputation),
             Event::Pools { key, pools } => self.regroup(&key, pools),
             Event::Held(held) => self.set_held(held),
             Event::StoreFailed => self.store_failed_at = Some(now),

@@ -100,7 +100,7 @@ pub enum Event {
     /// decided again.
     Voided { job: JobId, task: u32 },
     /// An admin has changed a node's reputation: trusted it, banned it or lifted a ban.
-    Stand {
+    SetReputation {
         key: NodeKey,
         reputation: Reputation,
     },

@@ -236,7 +236,7 @@ async fn only_the_latest_listing_by_the_submitter_of_this_job_counts() {
         .await
         .ok::<JobProgress>();
     for (body, words) in [
-        (older, "has a later face already"),
+        (older, "has a later listing already"),
         (signed_at(3_600_000), "signed in the future"),
         (
             serde_json::to_value(eve.listing(id, Shown::Nothing)).unwrap(),

@@ -9,37 +9,37 @@ use yew::prelude::*;
 
 pub(crate) fn error_sentence(texts: &Texts, code: ErrorCode) -> String {
     match code {
-        ErrorCode::Unreachable => texts.say("trouble-unreachable"),
-        ErrorCode::Busy => texts.say("trouble-busy"),
-        ErrorCode::NotFound => texts.say("trouble-not-found"),
+        ErrorCode::Unreachable => texts.say("error-unreachable"),
+        ErrorCode::Busy => texts.say("error-busy"),
+        ErrorCode::NotFound => texts.say("error-not-found"),
         ErrorCode::Expired {
             kept_until_ms: Some(until),
-        } => texts.say_with("trouble-expired", [("until", texts.time(until).into())]),
+        } => texts.say_with("error-expired", [("until", texts.time(until).into())]),
         ErrorCode::Expired {
             kept_until_ms: None,
-        } => texts.say("trouble-expired-some-time"),
-        ErrorCode::NotApproved => texts.say("trouble-not-approved"),
-        ErrorCode::Refused => texts.say("trouble-refused"),
-        ErrorCode::NotUnderstood => texts.say("trouble-not-understood"),
-        ErrorCode::OtherLedger => texts.say("trouble-other-ledger"),
-        ErrorCode::Tampered => texts.say("trouble-tampered"),
-        ErrorCode::NoKey => texts.say("trouble-no-key"),
-        ErrorCode::Key => texts.say("trouble-key"),
-        ErrorCode::KeyUnreadable => texts.say("trouble-key-unreadable"),
-        ErrorCode::Program => texts.say("trouble-program"),
-        ErrorCode::NoProgram => texts.say("trouble-no-program"),
-        ErrorCode::NoInput => texts.say("trouble-no-input"),
-        ErrorCode::NoArg => texts.say("trouble-no-arg"),
-        ErrorCode::TooLarge => texts.say("trouble-too-large"),
-        ErrorCode::Split => texts.say("trouble-split"),
-        ErrorCode::Args => texts.say("trouble-args"),
-        ErrorCode::Policy => texts.say("trouble-policy"),
-        ErrorCode::Limits => texts.say("trouble-limits"),
-        ErrorCode::Job => texts.say("trouble-job"),
-        ErrorCode::InputChanged => texts.say("trouble-input-changed"),
-        ErrorCode::Guest => texts.say("trouble-guest"),
-        ErrorCode::Stopped => texts.say("trouble-stopped"),
-        ErrorCode::Browser => texts.say("trouble-browser"),
+        } => texts.say("error-expired-some-time"),
+        ErrorCode::NotApproved => texts.say("error-not-approved"),
+        ErrorCode::Refused => texts.say("error-refused"),
+        ErrorCode::NotUnderstood => texts.say("error-not-understood"),
+        ErrorCode::OtherLedger => texts.say("error-other-ledger"),
+        ErrorCode::Tampered => texts.say("error-tampered"),
+        ErrorCode::NoKey => texts.say("error-no-key"),
+        ErrorCode::Key => texts.say("error-key"),
+        ErrorCode::KeyUnreadable => texts.say("error-key-unreadable"),
+        ErrorCode::Program => texts.say("error-program"),
+        ErrorCode::NoProgram => texts.say("error-no-program"),
+        ErrorCode::NoInput => texts.say("error-no-input"),
+        ErrorCode::NoArg => texts.say("error-no-arg"),
+        ErrorCode::TooLarge => texts.say("error-too-large"),
+        ErrorCode::Split => texts.say("error-split"),
+        ErrorCode::Args => texts.say("error-args"),
+        ErrorCode::Policy => texts.say("error-policy"),
+        ErrorCode::Limits => texts.say("error-limits"),
+        ErrorCode::Job => texts.say("error-job"),
+        ErrorCode::InputChanged => texts.say("error-input-changed"),
+        ErrorCode::Guest => texts.say("error-guest"),
+        ErrorCode::Stopped => texts.say("error-stopped"),
+        ErrorCode::Browser => texts.say("error-browser"),
     }
 }
 
@@ -56,7 +56,7 @@ pub(crate) fn ErrorBox(props: &ErrorBoxProps) -> Html {
     let texts = use_texts();
     let error = &props.error;
     let sentence = if props.is_final && error.is_temporary() {
-        texts.say("trouble-try-again")
+        texts.say("error-try-again")
     } else {
         error_sentence(&texts, error.code)
     };
@@ -87,7 +87,7 @@ pub(crate) fn english_details(texts: &Texts, words: &str) -> Html {
     }
     html! {
         <details>
-            <summary>{ texts.say("trouble-details") }</summary>
+            <summary>{ texts.say("error-details") }</summary>
             { details }
         </details>
     }

@@ -56,7 +56,7 @@ pub(in super::super) async fn set(
         .await?
     {
         return Err(refused(
-            "the job has a later face already; sign this one again",
+            "the job has a later listing already; sign this one again",
         ));
     }
     Ok(Json(progress::renewed(&api, id).await?))
@@ -65,17 +65,17 @@ pub(in super::super) async fn set(
 /// Reads a listing that the submitter of this job has signed for it.
 fn check(api: &Api, record: &JobRecord, signed: &[u8]) -> Result<Listing, ApiError> {
     let listing = Listing::decode_signed(api.chain, record.job.submitter_key, signed);
-    let listing = listing.map_err(|error| refused(format!("the signed face: {error}")))?;
+    let listing = listing.map_err(|error| refused(format!("the signed listing: {error}")))?;
     if listing.job_id != record.job.id {
-        return Err(refused("the signed face names another job"));
+        return Err(refused("the signed listing names another job"));
     }
     if let Some(parent) = record.job.parent {
-        let detail = format!("this job runs tasks of job {parent} again and has its face");
+        let detail = format!("this job runs tasks of job {parent} again and has its listing");
         return Err(refused(detail));
     }
     // A listing from the future would block all others until that time.
     if listing.time_ms.since(api.clock.now()) > MAX_SKEW_MS {
-        let detail = "the face is signed in the future; check this machine's clock";
+        let detail = "the listing is signed in the future; check this machine's clock";
         return Err(refused(detail));
     }
     Ok(listing)

@@ -275,7 +275,7 @@ impl Engine {
         self.batch.reputation(key, reputation.clone());
         self.batch.notify_when_committed(answer);
         let is_banned = reputation.is_banned(self.hub.clock.now());
-        self.event(Event::Stand { key, reputation });
+        self.event(Event::SetReputation { key, reputation });
         if is_banned {
             self.disconnect_banned(key);
         }

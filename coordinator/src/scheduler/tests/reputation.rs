@@ -272,7 +272,7 @@ fn an_admins_word_counts_at_once() {
     assert!(world.running.is_empty());
     for number in 1..=2 {
         let (key, reputation) = (key(number), Reputation::trusted());
-        world.tell(Event::Stand { key, reputation });
+        world.tell(Event::SetReputation { key, reputation });
     }
     let mut busy: Vec<u64> = world.running.iter().map(|(at, _)| at.0).collect();
     busy.sort_unstable();

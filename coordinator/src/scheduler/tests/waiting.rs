@@ -357,7 +357,7 @@ fn a_task_that_only_a_proven_node_may_take_goes_on_when_a_connected_one_is_prove
         "another newcomer would be a majority"
     );
     let other = 3 - voter.0.0;
-    world.tell(Event::Stand {
+    world.tell(Event::SetReputation {
         key: key(other),
         reputation: Reputation::trusted(),
     });
