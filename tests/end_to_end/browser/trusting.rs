@@ -247,14 +247,15 @@ fn a_volunteer_with_few_tasks_reads_what_took_the_others() {
     let browser = Browser::start();
     // A rest of ten minutes comes before the state that is shown here.
     browser.before_every_page(
-        "const parse = JSON.parse;
-        JSON.parse = text => {
-            const found = parse(text);
-            if (found?.standing) {
-                found.standing.quota = 1;
-                Object.assign(found.record, window.testRecord);
-            }
-            return found;
+        "const fetch = window.fetch;
+        window.fetch = async (...request) => {
+            const answer = await fetch(...request);
+            if (!answer.url.includes('/nodes/')) return answer;
+            const found = await answer.clone().json();
+            if (!found.standing) return answer;
+            found.standing.quota = 1;
+            Object.assign(found.record, window.testRecord);
+            return Response.json(found);
         }",
     );
     browser.volunteers(&cluster.url());
