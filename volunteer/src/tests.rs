@@ -53,7 +53,7 @@ const LIMITS: NodeLimits = NodeLimits {
 struct Running {
     shutdown: CancellationToken,
     ended: JoinHandle<Result<()>>,
-    _data: TempDir,
+    data: TempDir,
 }
 
 /// [`start`] sets the data directory.
@@ -84,7 +84,7 @@ fn start_with(clock: Clock, data: TempDir, mut config: VolunteerConfig) -> Runni
     Running {
         shutdown,
         ended,
-        _data: data,
+        data,
     }
 }
 
@@ -396,7 +396,7 @@ async fn it_connects_from_the_address_that_it_is_bound_to_and_keeps_its_key() {
     assert_eq!(node.from.ip().to_string(), "127.0.2.1");
     running.shutdown.cancel();
     running.ended.await.unwrap().unwrap();
-    let running = start(bound);
+    let running = start_with(Clock::System, running.data, bound);
     assert_eq!(coordinator.welcome(LIMITS).await.key, node.key);
     running.stop().await.unwrap();
 }
