@@ -5,7 +5,7 @@
 use libfuzzer_sys::fuzz_target;
 use shared::crypto::codec::Canonical;
 use shared::job::leaf::{decode_chunk_list, encode_list};
-use shared::job::{Listing, Job};
+use shared::job::{Job, Listing};
 use shared::program::Prog;
 use shared::source::{Grant, Source};
 use shared::volunteer::name::NodeName;
