@@ -1,11 +1,11 @@
 //! Custom sections: names and debug information. Volunteers need none of them.
 
-use crate::module_check::MANIFEST_SECTION;
+use crate::module_check::{MANIFEST_SECTION, MAX_MODULE_BYTES};
 use wasm_encoder::{Module, RawSection};
 use wasmparser::{Encoding, Parser, Payload};
 
 /// Maximum size of a module's file, bytes. Custom sections are often larger than the rest.
-pub const MAX_FILE_BYTES: usize = 128 << 20;
+pub const MAX_FILE_BYTES: usize = 2 * MAX_MODULE_BYTES;
 
 /// The module without its custom sections, apart from the program manifest. Bytes that are no
 /// module stay as they are.

@@ -2,6 +2,7 @@
 //! that is not on the list is refused, so that a program means the same in every engine. A refusal
 //! says what is wrong, at which offset, and what to do about it.
 
+mod bounds;
 mod exports;
 mod features;
 mod functions;
@@ -11,6 +12,7 @@ mod refusal;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use bounds::Bounds;
 pub(crate) use features::is_vector;
 pub use refusal::ModuleRefusal;
 
@@ -19,18 +21,25 @@ use functions::FunctionChecks;
 use std::ops::Range;
 use wasmparser::{Encoding, Parser, Payload, Validator, WasmFeatures};
 
-/// Maximum size of a module, bytes.
-pub const MAX_MODULE_BYTES: usize = 16 << 20;
+/// Maximum size of a module as it is uploaded, bytes.
+pub const MAX_MODULE_BYTES: usize = 128 << 20;
+/// Maximum size of a rewritten module, bytes.
+pub const MAX_REWRITTEN_BYTES: usize = 2 * MAX_MODULE_BYTES;
+/// Maximum size of a module, uploaded or rewritten, for versions 1 and 2 of the rewriter and for the
+/// volunteers of 0.1.0 and 0.2.0, bytes.
+pub const SMALL_MODULE_BYTES: usize = 16 << 20;
 /// Maximum number of functions, imported ones included.
-pub const MAX_FUNCTIONS: u32 = 50_000;
+pub const MAX_FUNCTIONS: u32 = 100_000;
 /// Maximum number of locals in a function, without parameters.
 pub const MAX_LOCALS: u64 = 5_000;
 /// Maximum number of targets of a `br_table`.
 pub const MAX_BR_TABLE_TARGETS: u32 = 65_520;
 /// Maximum number of elements in all tables together.
 pub const MAX_TABLE_ELEMENTS: u64 = 1_000_000;
-/// Maximum memory of a program, pages: 1 GiB.
-pub const MAX_MODULE_PAGES: u64 = 16_384;
+/// Maximum memory of a program, pages: 2 GiB.
+pub const MAX_MODULE_PAGES: u64 = 32_768;
+/// The same for versions 1 and 2 of the rewriter: 1 GiB.
+pub const SMALL_MODULE_PAGES: u64 = 16_384;
 /// Name of the custom section that may hold the program manifest.
 pub const MANIFEST_SECTION: &str = "manyhands";
 
@@ -68,46 +77,28 @@ pub struct ModuleFacts {
     pub manifest: Option<Range<usize>>,
 }
 
-/// Limits on what grows when a program is rewritten.
-#[derive(Debug, Clone, Copy)]
-struct Bounds {
-    functions: u32,
-    locals: u64,
-    /// See [`FunctionChecks::check_width`].
-    work: u64,
+/// Whether the volunteers of 0.1.0 and 0.2.0 accept a rewritten module of this size. The size
+/// decides it, because the rewriter makes no small module that breaks another of their limits.
+pub const fn runs_on_every_release(rewritten_bytes: u64) -> bool {
+    rewritten_bytes <= SMALL_MODULE_BYTES as u64
 }
-
-/// For uploaded modules.
-const UPLOADED: Bounds = Bounds {
-    functions: MAX_FUNCTIONS,
-    locals: MAX_LOCALS,
-    work: 1 << 30,
-};
-
-/// For rewritten modules: they have a wrapper for each import, a few more functions and locals, and
-/// longer code.
-const REWRITTEN: Bounds = Bounds {
-    functions: 2 * MAX_FUNCTIONS + 100,
-    locals: MAX_LOCALS + 100,
-    work: 1 << 32,
-};
 
 /// Checks an uploaded module.
 pub fn check_module(bytes: &[u8]) -> Result<ModuleFacts, ModuleRefusal> {
-    check(bytes, UPLOADED)
+    check(bytes, Bounds::upload(bytes.len()))
 }
 
 /// Checks a module that should come from the rewriter.
 pub(crate) fn check_rewritten(bytes: &[u8]) -> Result<ModuleFacts, ModuleRefusal> {
-    check(bytes, REWRITTEN)
+    check(bytes, Bounds::rewritten(bytes.len()))
 }
 
-fn check(bytes: &[u8], bounds: Bounds) -> Result<ModuleFacts, ModuleRefusal> {
-    if bytes.len() > MAX_MODULE_BYTES {
+pub(crate) fn check(bytes: &[u8], bounds: Bounds) -> Result<ModuleFacts, ModuleRefusal> {
+    if bytes.len() > bounds.bytes {
         return Err(ModuleRefusal::limit(
             "the module's bytes",
             bytes.len() as u64,
-            MAX_MODULE_BYTES as u64,
+            bounds.bytes as u64,
             0,
         ));
     }
@@ -131,7 +122,7 @@ impl Check {
     fn new(bytes: &[u8], bounds: Bounds) -> Self {
         Self {
             bounds,
-            validator: Validator::new_with_features(FEATURES),
+            validator: Validator::new_with_features(bounds.features),
             functions: FunctionChecks::new(bounds),
             imports: Vec::new(),
             exports: exports::Exports::default(),
@@ -152,7 +143,7 @@ impl Check {
 
     fn run(mut self, bytes: &[u8]) -> Result<ModuleFacts, ModuleRefusal> {
         let mut parser = Parser::new(0);
-        parser.set_features(FEATURES);
+        parser.set_features(self.bounds.features);
         for payload in parser.parse_all(bytes) {
             if let Some(facts) = self.payload(&payload?)? {
                 return Ok(facts);

@@ -22,7 +22,10 @@ pub use injected::{
 };
 pub use runnable::{RunnableModule, RunnableModuleError};
 
-use crate::module_check::{FEATURES, MAX_MODULE_BYTES, ModuleFacts, ModuleRefusal, check_module};
+use crate::module_check::{
+    Bounds, FEATURES, MAX_REWRITTEN_BYTES, ModuleFacts, ModuleRefusal, SMALL_MODULE_BYTES, check,
+    check_module, check_rewritten,
+};
 use crate::wasi::WasiFunction;
 use sections::Sections;
 use wasm_encoder::reencode;
@@ -30,7 +33,7 @@ use wasmparser::Validator;
 
 /// Newest version of the rewriter and its cost table. Each Prog entry names the version it was made
 /// with. What a version makes of a module never changes, because publishers have signed it.
-pub const REWRITER: u16 = 2;
+pub const REWRITER: u16 = 3;
 /// Engines refuse larger functions (`limits.rs` of wasmparser).
 const MAX_FUNCTION_BYTES: usize = 7_654_321;
 /// Oldest version of the rewriter.
@@ -39,6 +42,10 @@ pub const FIRST_REWRITER: u16 = 1;
 const WITH_FILES: u16 = 2;
 /// First version that charges [`by_path`] instead of [`by_loop`].
 const BY_PATH: u16 = 2;
+/// First version whose programs can run in jobs with files: see [`RunnableModule::files_switch`].
+pub const WITH_FILE_SYSTEM: u16 = 3;
+/// First version that takes modules of more than 16 MiB, and allows more than 1 GiB of memory.
+pub const WITH_HIGH_LIMITS: u16 = 3;
 
 /// Whether programs made by this version answer `function` themselves, because the host does not
 /// support it.
@@ -76,9 +83,11 @@ pub enum RewriteError {
     #[error(transparent)]
     Refused(#[from] ModuleRefusal),
     #[error(
-        "made deterministic and metered the module has {found} bytes, at most {MAX_MODULE_BYTES} are allowed"
+        "made deterministic and metered the module has {found} bytes, at most {limit} are allowed"
     )]
-    TooLarge { found: usize },
+    TooLarge { found: usize, limit: usize },
+    #[error("made deterministic and metered, {0}")]
+    Outgrown(ModuleRefusal),
     #[error(
         "made deterministic and metered a function has {found} bytes, at most {MAX_FUNCTION_BYTES} are allowed"
     )]
@@ -115,17 +124,24 @@ pub fn rewrite_by(version: u16, module: &[u8]) -> Result<RewrittenModule, Rewrit
     if !(FIRST_REWRITER..=REWRITER).contains(&version) {
         return Err(RewriteError::UnknownVersion(version));
     }
-    let facts = check_module(module)?;
-    let names = InjectedNames::unused(&facts.exports);
+    let (facts, limit) = if version >= WITH_HIGH_LIMITS {
+        (check_module(module)?, MAX_REWRITTEN_BYTES)
+    } else {
+        (check(module, Bounds::SMALL_UPLOAD)?, SMALL_MODULE_BYTES)
+    };
+    let names = InjectedNames::unused(&facts.exports, version >= WITH_FILE_SYSTEM);
     let sections = Sections::new(&facts, version).read(module)?;
     let changes = sections.changes;
     let rewritten = sections.finish(&facts, &names);
-    if rewritten.len() > MAX_MODULE_BYTES {
-        return Err(RewriteError::TooLarge {
-            found: rewritten.len(),
-        });
+    let found = rewritten.len();
+    if found > limit {
+        return Err(RewriteError::TooLarge { found, limit });
     }
-    Validator::new_with_features(FEATURES).validate_all(&rewritten)?;
+    if version >= WITH_HIGH_LIMITS {
+        check_rewritten(&rewritten).map_err(RewriteError::Outgrown)?;
+    } else {
+        Validator::new_with_features(FEATURES).validate_all(&rewritten)?;
+    }
     Ok(RewrittenModule {
         module: rewritten,
         facts,

@@ -47,7 +47,7 @@ impl FunctionChecks {
 
     /// Limits the time that validation takes. An instruction takes time for each value of its type,
     /// so the time for a module is bounded by (parameters and results of the widest type) times
-    /// (bytes of code). With 16 MiB of code, a type in an uploaded module may have 64 of them.
+    /// (bytes of code). A type in an uploaded module may always have 64 of them.
     pub(super) fn check_width(&self, code_bytes: u64, offset: u64) -> Result<(), ModuleRefusal> {
         let work = self.widest.saturating_mul(code_bytes);
         if work > self.bounds.work {

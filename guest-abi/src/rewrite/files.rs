@@ -1,11 +1,13 @@
 //! File access layer that becomes part of the program: it handles names that begin with `./`, the
 //! directory itself, and renumbered descriptors (GUEST.md section 3, item 7). Because it is in the
-//! program, volunteers of every release answer alike.
+//! program, volunteers of every release answer alike. In jobs with files the host does all of this
+//! itself, and turns the layer off.
 
+use super::injected::mutable;
 use crate::wasi::{Errno, WasiFunction};
 use wasm_encoder::{
-    BlockType, CodeSection, ConstExpr, Function, FunctionSection, GlobalSection, GlobalType,
-    InstructionSink, MemArg, MemArgTarget, TypeSection, ValType,
+    BlockType, CodeSection, ConstExpr, Function, FunctionSection, GlobalSection, InstructionSink,
+    MemArg, MemArgTarget, TypeSection, ValType,
 };
 
 const SLOTS: i32 = 16;
@@ -106,11 +108,7 @@ impl Files {
     }
 
     pub(super) fn add_global(globals: &mut GlobalSection) {
-        let ty = GlobalType {
-            val_type: ValType::I64,
-            mutable: true,
-            shared: false,
-        };
+        let ty = mutable(ValType::I64);
         globals.global(ty, &ConstExpr::i64_const(AT_START.cast_signed()));
     }
 

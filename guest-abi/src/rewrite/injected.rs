@@ -5,7 +5,7 @@ use crate::wasi::WasiFunction;
 use std::collections::BTreeSet;
 use wasm_encoder::{
     BlockType, CodeSection, ConstExpr, ExportKind, ExportSection, Function, FunctionSection,
-    GlobalSection, GlobalType, Instruction, TypeSection, ValType,
+    GlobalSection, GlobalType, Instruction, InstructionSink, TypeSection, ValType,
 };
 use wasmparser::Operator;
 
@@ -24,6 +24,7 @@ pub const FLAG_OUT_OF_FUEL: i32 = 3;
 const FUEL: &str = "manyhands_fuel";
 const CAP: &str = "manyhands_cap";
 const FLAG: &str = "manyhands_flag";
+const FILES: &str = "manyhands_files";
 /// Stack budget of a run, words. It allows at most 4,096 frames, and a few small ones that do not
 /// count.
 const STACK_WORDS: i64 = 32_768;
@@ -60,6 +61,15 @@ pub(super) const fn unit_of(operator: &Operator<'_>) -> Option<i64> {
     }
 }
 
+/// Type of a global that the program can set.
+pub(super) const fn mutable(val_type: ValType) -> GlobalType {
+    GlobalType {
+        val_type,
+        mutable: true,
+        shared: false,
+    }
+}
+
 /// Names of the exported globals.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct InjectedNames {
@@ -70,11 +80,13 @@ pub struct InjectedNames {
     /// i32: one of [`FLAG_NOTHING`], [`FLAG_GROW_REFUSED`], [`FLAG_HOST_REFUSED`],
     /// [`FLAG_OUT_OF_FUEL`].
     pub flag: String,
+    /// See [`super::RunnableModule::files_switch`].
+    pub(super) files_switch: Option<String>,
 }
 
 impl InjectedNames {
     /// Chooses names that the program does not export.
-    pub(super) fn unused(exports: &[String]) -> Self {
+    pub(super) fn unused(exports: &[String], has_files_switch: bool) -> Self {
         let exports: BTreeSet<_> = exports.iter().map(String::as_str).collect();
         let unused = |stem: &str| {
             let mut name = stem.to_owned();
@@ -87,18 +99,33 @@ impl InjectedNames {
             fuel: unused(FUEL),
             cap: unused(CAP),
             flag: unused(FLAG),
+            files_switch: has_files_switch.then(|| unused(FILES)),
         }
     }
 
-    /// Whether the names have the form that [`unused`](Self::unused) gives them.
-    pub(super) fn are_injected(&self) -> bool {
-        let is = |name: &str, stem| name.trim_end_matches('_') == stem;
-        is(&self.fuel, FUEL) && is(&self.cap, CAP) && is(&self.flag, FLAG)
+    /// Finds the names at the end of a rewritten module's exports. `None` if they do not have the
+    /// form that [`unused`](Self::unused) gives them.
+    pub(super) fn find(exports: &[String]) -> Option<Self> {
+        let mut last = exports.iter().rev();
+        let mut previous = |stem: &str| {
+            let name = last.next()?;
+            (name.trim_end_matches('_') == stem).then(|| name.clone())
+        };
+        Some(Self {
+            flag: previous(FLAG)?,
+            cap: previous(CAP)?,
+            fuel: previous(FUEL)?,
+            files_switch: previous(FILES),
+        })
     }
 
-    /// Exports the counters. `globals` is the number of the program's own globals.
+    /// Exports the globals. `globals` is the number of the program's own ones. Volunteers of every
+    /// release take the last three exports for the counters.
     pub(super) fn add_exports(&self, exports: &mut ExportSection, globals: u32) {
         let at = Globals::after(globals);
+        if let Some(name) = &self.files_switch {
+            exports.export(name, ExportKind::Global, at.files_switch);
+        }
         exports.export(&self.fuel, ExportKind::Global, at.fuel);
         exports.export(&self.cap, ExportKind::Global, at.cap);
         exports.export(&self.flag, ExportKind::Global, at.flag);
@@ -114,6 +141,8 @@ pub(super) struct Globals {
     flag: u32,
     /// For [`Files`], if the program has them.
     pub(super) slots: u32,
+    /// Since version 3, where every program has `slots` too.
+    files_switch: u32,
 }
 
 impl Globals {
@@ -125,6 +154,7 @@ impl Globals {
             cap: own + 2,
             flag: own + 3,
             slots: own + 4,
+            files_switch: own + 5,
         }
     }
 }
@@ -167,15 +197,10 @@ impl Injected {
     }
 
     pub(super) fn add_globals(globals: &mut GlobalSection) {
-        let ty = |val_type| GlobalType {
-            val_type,
-            mutable: true,
-            shared: false,
-        };
-        globals.global(ty(ValType::I64), &ConstExpr::i64_const(0));
-        globals.global(ty(ValType::I64), &ConstExpr::i64_const(STACK_WORDS));
-        globals.global(ty(ValType::I32), &ConstExpr::i32_const(0));
-        globals.global(ty(ValType::I32), &ConstExpr::i32_const(FLAG_NOTHING));
+        globals.global(mutable(ValType::I64), &ConstExpr::i64_const(0));
+        globals.global(mutable(ValType::I64), &ConstExpr::i64_const(STACK_WORDS));
+        globals.global(mutable(ValType::I32), &ConstExpr::i32_const(0));
+        globals.global(mutable(ValType::I32), &ConstExpr::i32_const(FLAG_NOTHING));
     }
 
     pub(super) fn add_code(&self, code: &mut CodeSection, globals: u32, max_pages: u64) {
@@ -276,13 +301,14 @@ impl Injected {
     }
 
     /// Replaces an imported function wherever the program names it. It charges fuel and then calls
-    /// the import, through [`Files`] if the program has them.
+    /// the import, through [`Files`] if the program has them and no switch turns them off.
     pub(super) fn wrapper(
         &self,
         import: u32,
         params: usize,
         globals: u32,
         files: Option<(&Files, WasiFunction)>,
+        has_files_switch: bool,
     ) -> Function {
         let at = Globals::after(globals);
         let params = u32::try_from(params).unwrap_or(u32::MAX);
@@ -293,13 +319,22 @@ impl Injected {
             .instruction(&Instruction::GlobalGet(at.fuel))
             .instruction(&Instruction::I64Const(HOST_CALL_COST));
         self.charge(&mut function, at, params);
-        if let Some((files, wasi)) = files {
-            files.call(&mut function.instructions(), wasi, import, params);
-        } else {
+        let call_host = |to: &mut InstructionSink<'_>| {
             for param in 0..params {
-                function.instruction(&Instruction::LocalGet(param));
+                to.local_get(param);
             }
-            function.instruction(&Instruction::Call(import));
+            to.call(import);
+        };
+        let to = &mut function.instructions();
+        if let Some((files, wasi)) = files {
+            if has_files_switch {
+                to.global_get(at.files_switch).if_(BlockType::Empty);
+                call_host(to);
+                to.return_().end();
+            }
+            files.call(to, wasi, import, params);
+        } else {
+            call_host(to);
         }
         function.instruction(&Instruction::End);
         function

@@ -29,21 +29,18 @@ impl RunnableModule {
     /// of the wrong type ends the run.
     pub fn read(module: &[u8]) -> Result<Self, RunnableModuleError> {
         let facts = check_rewritten(module)?;
-        let [.., fuel, cap, flag] = facts.exports.as_slice() else {
-            return Err(RunnableModuleError::NotRewritten);
-        };
-        let names = InjectedNames {
-            fuel: fuel.clone(),
-            cap: cap.clone(),
-            flag: flag.clone(),
-        };
-        if !names.are_injected() {
-            return Err(RunnableModuleError::NotRewritten);
-        }
+        let names = InjectedNames::find(&facts.exports).ok_or(RunnableModuleError::NotRewritten)?;
         Ok(Self {
             initial_pages: facts.memory_pages,
             names,
         })
+    }
+
+    /// Name of an exported i32 global, which hosts set to 1 before a run with files. The program
+    /// then passes its calls about files to the host unchanged. Every program since version
+    /// [`super::WITH_FILE_SYSTEM`] has it.
+    pub fn files_switch(&self) -> Option<&str> {
+        self.names.files_switch.as_deref()
     }
 }
 
@@ -73,6 +70,7 @@ mod tests {
             assert_eq!(runnable.names.fuel, fuel);
             assert_eq!(runnable.names.cap, "manyhands_cap");
             assert_eq!(runnable.names.flag, flag);
+            assert_eq!(runnable.files_switch(), Some("manyhands_files"));
         }
     }
 

@@ -4,16 +4,18 @@ use super::by_loop::{self, Planner};
 use super::by_path::{self, Flow, SmallFunctions};
 use super::code::{Context, Indices};
 use super::files::Files;
-use super::injected::{Globals, Injected, InjectedNames};
+use super::injected::{Globals, Injected, InjectedNames, mutable};
 use super::reading::Shape;
-use super::{BY_PATH, Changes, MAX_FUNCTION_BYTES, RewriteError, WITH_FILES};
-use crate::module_check::{FEATURES, MANIFEST_SECTION, MAX_MODULE_PAGES, ModuleFacts};
+use super::{BY_PATH, Changes, MAX_FUNCTION_BYTES, RewriteError, WITH_FILES, WITH_HIGH_LIMITS};
+use crate::module_check::{
+    FEATURES, MANIFEST_SECTION, MAX_MODULE_PAGES, ModuleFacts, SMALL_MODULE_PAGES,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use wasm_encoder::reencode::Reencode as _;
 use wasm_encoder::{
-    BlockType, CodeSection, CustomSection, DataCountSection, DataSection, ElementSection,
-    ExportSection, Function, FunctionSection, GlobalSection, ImportSection, MemorySection,
-    MemoryType, Module, TableSection, TypeSection, ValType,
+    BlockType, CodeSection, ConstExpr, CustomSection, DataCountSection, DataSection,
+    ElementSection, ExportSection, Function, FunctionSection, GlobalSection, ImportSection,
+    MemorySection, MemoryType, Module, TableSection, TypeSection, ValType,
 };
 use wasmparser::{
     CompositeInnerType, ExternalKind, FuncValidatorAllocations, FunctionBody, Parser, Payload,
@@ -47,7 +49,7 @@ pub(super) struct Sections {
     exported: BTreeSet<u32>,
     /// Block types with several results, by these results. Only version 1 needs them.
     block_types: BTreeMap<Vec<ValType>, u32>,
-    is_by_path: bool,
+    version: u16,
     indices: Indices,
     injected: Injected,
     files: Option<Files>,
@@ -78,7 +80,7 @@ impl Sections {
             function_types: Vec::new(),
             exported: BTreeSet::new(),
             block_types: BTreeMap::new(),
-            is_by_path: version >= BY_PATH,
+            version,
             indices: Indices { imported, wrappers },
             injected: Injected::at(first_free),
             files: files.filter(|_| version >= WITH_FILES),
@@ -101,7 +103,7 @@ impl Sections {
                 let mut validator = function.into_validator(std::mem::take(&mut allocations));
                 let signature = self.next_signature();
                 let params = u32::try_from(signature.params.len()).unwrap_or(u32::MAX);
-                if self.is_by_path {
+                if self.version >= BY_PATH {
                     let is_exported = self.exported.contains(&validator.index());
                     let mut flow = Flow::new(self.indices.imported, is_exported);
                     let shape = Shape::read(&mut validator, &body, params, &mut flow)?;
@@ -203,7 +205,7 @@ impl Sections {
         for ty in own {
             let results = signature(&self.signatures, *ty).results;
             let is_new = results.len() > 1 && !self.block_types.contains_key(&results);
-            if is_new && !self.is_by_path {
+            if is_new && self.version < BY_PATH {
                 self.block_types.insert(results.clone(), self.types.len());
                 self.types.ty().function([], results);
             }
@@ -294,8 +296,12 @@ impl Sections {
 
     pub(super) fn finish(mut self, facts: &ModuleFacts, names: &InjectedNames) -> Vec<u8> {
         let pages = facts.memory_pages;
-        let max = facts.memory_max_pages.unwrap_or(MAX_MODULE_PAGES);
-        let max = max.min(MAX_MODULE_PAGES).max(pages);
+        let most = if self.version >= WITH_HIGH_LIMITS {
+            MAX_MODULE_PAGES
+        } else {
+            SMALL_MODULE_PAGES
+        };
+        let max = facts.memory_max_pages.unwrap_or(most).min(most).max(pages);
         self.memories.memory(MemoryType {
             minimum: pages,
             maximum: Some(max),
@@ -305,17 +311,26 @@ impl Sections {
         });
         let globals = self.globals.len();
         self.injected.add_code(&mut self.code, globals, max);
+        let has_switch = names.files_switch.is_some();
         let imports = (0..self.imports.len()).zip(&self.function_types);
         for ((import, ty), function) in imports.zip(&facts.imports) {
             let params = signature(&self.signatures, *ty).params.len();
             let files = self.files.as_ref().map(|files| (files, *function));
-            let wrapper = self.injected.wrapper(import, params, globals, files);
+            let wrapper = self
+                .injected
+                .wrapper(import, params, globals, files, has_switch);
             self.code.function(&wrapper);
         }
         Injected::add_globals(&mut self.globals);
         if let Some(files) = &self.files {
             files.add_code(&mut self.code, Globals::after(globals).slots);
+        }
+        if self.files.is_some() || has_switch {
             Files::add_global(&mut self.globals);
+        }
+        if has_switch {
+            let off = ConstExpr::i32_const(0);
+            self.globals.global(mutable(ValType::I32), &off);
         }
         names.add_exports(&mut self.exports, globals);
 

@@ -1,7 +1,7 @@
 //! A program before it is published: a module with its manifest, both checked.
 
 use crate::guest::custom_sections::without_custom_sections;
-use crate::guest::module_check::{MAX_MODULE_BYTES, ModuleFacts};
+use crate::guest::module_check::{ModuleFacts, SMALL_MODULE_BYTES};
 use crate::guest::rewrite::{Changes, REWRITER, RewriteError, rewrite_by};
 use crate::ids::{Digest, SubmitterKey};
 use crate::program::manifest::{Manifest, ManifestError, MediaType};
@@ -17,7 +17,7 @@ pub enum LocalProgramError {
 
 #[derive(Debug, Clone)]
 pub struct LocalProgram {
-    /// The module as its author built it. One that is too large has lost its custom sections.
+    /// The module as its author built it. One of more than 16 MiB has lost its custom sections.
     pub original: Vec<u8>,
     /// The rewritten module, which volunteers run.
     pub module: Vec<u8>,
@@ -47,7 +47,7 @@ impl LocalProgram {
         manifest: Option<Vec<u8>>,
     ) -> Result<Self, LocalProgramError> {
         // Smaller ones keep them, because a publication names the hash of the whole upload.
-        let original = if original.len() > MAX_MODULE_BYTES {
+        let original = if original.len() > SMALL_MODULE_BYTES {
             without_custom_sections(original)
         } else {
             original
@@ -143,7 +143,7 @@ mod tests {
         let module = wat::parse_str(MODULE).unwrap();
         // A custom section: its size in bytes, 2 more than 16 MiB, and its name.
         let mut large = [&module[..], b"\0\x82\x80\x80\x08\x01d"].concat();
-        large.resize(large.len() + MAX_MODULE_BYTES, 0);
+        large.resize(large.len() + SMALL_MODULE_BYTES, 0);
         assert_eq!(LocalProgram::new(large, None).unwrap().original, module);
         let small = [&module[..], b"\0\x02\x01d"].concat();
         let program = LocalProgram::new(small.clone(), None).unwrap();

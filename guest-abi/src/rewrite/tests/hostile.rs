@@ -80,7 +80,7 @@ fn growth(module: &[u8]) -> Option<f64> {
     match rewrite(module) {
         #[expect(clippy::cast_precision_loss, reason = "a ratio")]
         Ok(rewritten) => Some(rewritten.module.len() as f64 / module.len() as f64),
-        Err(RewriteError::TooLarge { found } | RewriteError::FunctionTooLarge { found }) => {
+        Err(RewriteError::TooLarge { found, .. } | RewriteError::FunctionTooLarge { found }) => {
             assert!(found < 40 * module.len(), "it became {found} bytes");
             None
         }
