@@ -146,6 +146,7 @@ fn request(program: &ProgramView, trust: u8, reuse: ReuseMode) -> JobRequest {
         argv_mode: ArgvMode::Staged,
         args: Vec::new(),
         common_sha256: Digest::NONE,
+        files: false,
         trust,
         policy: Policy::Random,
         referee_allowed: false,

@@ -2,7 +2,7 @@
 
 use shared::guest::wasi::{REDUCE_RANDOM_TASK, Stdin};
 use shared::ids::JobSeed;
-use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES};
+use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL};
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use std::sync::Arc;
@@ -66,7 +66,7 @@ impl RunSpec {
             seed,
             random_task: REDUCE_RANDOM_TASK,
             fuel: MAX_FUEL,
-            memory_pages: MAX_MEMORY_PAGES,
+            memory_pages: BASE_MEMORY_PAGES,
             output_limit: u64::MAX,
             wall: None,
             stop: Arc::default(),

@@ -30,8 +30,13 @@ pub const MIN_TRUST: u8 = 3;
 pub const MAX_TRUST: u8 = 15;
 /// Maximum fuel of a task: 2^63 - 1.
 pub const MAX_FUEL: u64 = i64::MAX as u64;
-/// Maximum memory of a task, in pages of 64 KiB: 1 GiB.
-pub const MAX_MEMORY_PAGES: u32 = 16_384;
+/// Maximum memory of a task, in pages of 64 KiB: 2 GiB.
+pub const MAX_MEMORY_PAGES: u32 = 32_768;
+/// Memory that every ledger allows, in pages: 1 GiB. More needs the feature
+/// [`FILES`](crate::ledger::feature::FILES).
+pub const BASE_MEMORY_PAGES: u32 = 16_384;
+/// Longest wall-clock limit that an operator can allow, ms: six hours.
+pub const MAX_WALL_MS: u32 = 6 * 3_600_000;
 /// Maximum output of one task, bytes: 64 MiB.
 pub const MAX_OUTPUT_BYTES: u32 = 64 << 20;
 /// Maximum number of arguments of a job.
@@ -90,7 +95,7 @@ impl Input {
 pub struct Limits {
     /// Fuel, 1 to 2^63 - 1.
     pub fuel: u64,
-    /// Memory in pages of 64 KiB, at most 16,384.
+    /// Memory in pages of 64 KiB, at most 32,768.
     pub memory_pages: u32,
     /// Output bytes, at most 64 MiB.
     pub output_bytes: u32,
@@ -125,6 +130,8 @@ pub struct Job {
     pub args: Vec<Vec<u8>>,
     /// SHA-256 of the common file, or [`Digest::NONE`].
     pub common_sha256: Digest,
+    /// Whether tasks have a file system. `common_sha256` is then the hash of the file list.
+    pub files: bool,
     pub input: Input,
     /// Number of tasks, 1 to 1,048,576.
     pub task_count: u32,
@@ -145,6 +152,7 @@ pub struct Job {
 }
 
 const FLAG_REFEREE: u16 = 1;
+const FLAG_FILES: u16 = 8;
 
 impl Canonical for Job {
     const LABEL: &'static [u8; 16] = b"manyhands/jobs/1";
@@ -189,7 +197,8 @@ impl Canonical for Job {
         } else {
             0
         };
-        let flags = referee | self.reuse.flags();
+        let files = if self.files { FLAG_FILES } else { 0 };
+        let flags = referee | self.reuse.flags() | files;
         out.extend_from_slice(&flags.to_be_bytes());
         out.extend_from_slice(&self.limits.fuel.to_be_bytes());
         out.extend_from_slice(&self.limits.memory_pages.to_be_bytes());
@@ -219,8 +228,8 @@ impl Canonical for Job {
         let trust = reader.u8("trust")?;
         let policy = Policy::from_parts(reader.u8("policy")?, reader.text8("pool")?)?;
         let flags = reader.u16("flags")?;
-        if flags & !(FLAG_REFEREE | ReuseMode::FLAGS) != 0 {
-            let rule = "only bits 0 to 2 are known";
+        if flags & !(FLAG_REFEREE | ReuseMode::FLAGS | FLAG_FILES) != 0 {
+            let rule = "only bits 0 to 3 are known";
             return Err(DecodeError::value("flags", flags, rule));
         }
         let job = Self {
@@ -231,6 +240,7 @@ impl Canonical for Job {
             argv_mode,
             args,
             common_sha256,
+            files: flags & FLAG_FILES != 0,
             input,
             task_count,
             input_root,
@@ -305,6 +315,16 @@ impl Job {
         self.args.iter().filter_map(pair).collect()
     }
 
+    /// SHA-256 of the file list, if this is a job with files.
+    pub fn file_list_sha256(&self) -> Option<Digest> {
+        self.files.then_some(self.common_sha256)
+    }
+
+    /// Whether only storage nodes that know [`FILES`](crate::ledger::feature::FILES) accept it.
+    pub const fn needs_files_feature(&self) -> bool {
+        self.files || self.limits.memory_pages > BASE_MEMORY_PAGES
+    }
+
     /// The args as text, for people. Invalid UTF-8 is replaced.
     pub fn arg_texts(&self) -> Vec<String> {
         let args = self.args.iter();
@@ -337,6 +357,13 @@ impl Job {
                 );
             }
         }
+        if self.files && self.common_sha256.is_none() {
+            return bad(
+                "common_sha256",
+                &"zero",
+                "a job with files needs a file list",
+            );
+        }
         if self.task_count == 0 || self.task_count > MAX_TASKS {
             return bad("task_count", &self.task_count, "must be 1 to 1,048,576");
         }
@@ -366,7 +393,7 @@ impl Job {
             return bad(
                 "memory_pages",
                 &self.limits.memory_pages,
-                "at most 16,384 (1 GiB)",
+                "at most 32,768 (2 GiB)",
             );
         }
         if self.limits.output_bytes > MAX_OUTPUT_BYTES {
@@ -400,6 +427,7 @@ pub(crate) mod tests {
             argv_mode: ArgvMode::Staged,
             args: vec![b"width=10".to_vec()],
             common_sha256: Digest::NONE,
+            files: false,
             input: Input::Range(RangeInput {
                 start: -5,
                 end: 6,
@@ -470,7 +498,11 @@ pub(crate) mod tests {
         let mut bytes = job.encode(CHAIN);
         let flags_at = bytes.len() - (2 + 8 + 4 + 4 + 4 + 32 + 8);
         assert_eq!(&bytes[flags_at..flags_at + 2], &[0, 1]);
-        for (flags, rule) in [(9, "only bits 0 to 2"), (5, "only with bit 1")] {
+        for (flags, rule) in [
+            (17, "only bits 0 to 3"),
+            (9, "needs a file list"),
+            (5, "only with bit 1"),
+        ] {
             bytes[flags_at + 1] = flags;
             let error = Job::decode(&bytes).unwrap_err().to_string();
             assert!(error.contains(rule), "{error}");

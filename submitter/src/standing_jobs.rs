@@ -12,7 +12,7 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::sources::{VerifiedSource, path_of};
 use crate::transport::Transport;
-use crate::upload::SubmitError;
+use crate::upload::{SubmitError, upload_files};
 use bytes::Bytes;
 use http::Method;
 use shared::api::chain::ChainView;
@@ -23,6 +23,7 @@ use shared::api::standing_jobs::{
     PostStandingJob, StandingJobPosted, StandingJobState, StandingJobView,
 };
 use shared::crypto::codec::Canonical as _;
+use shared::guest::files::FileList;
 use shared::ids::{Digest, JobId, JobNonce, SourceId, StandingJobId, UnixMs};
 use shared::job::split::SplitSpec;
 use shared::job::{Cancel, Job, ReuseMode, SignedJob};
@@ -52,6 +53,7 @@ pub fn request_of(job: &Job) -> JobRequest {
         argv_mode: job.argv_mode,
         args: job.args,
         common_sha256: job.common_sha256,
+        files: job.files,
         trust: job.trust,
         policy: job.policy,
         referee_allowed: job.referee_allowed,
@@ -133,6 +135,24 @@ impl<T: Transport> Client<T> {
         title: String,
         common: Option<&[u8]>,
     ) -> Result<StandingJobPosted, SubmitError> {
+        let gone = |_| std::future::ready(Err(SubmitError::FilesGone));
+        self.post_standing_with_files(standing, title, common, gone, drop)
+            .await
+    }
+
+    /// Like [`Client::post_standing`]. If the job has files, `common` is their list, and missing
+    /// chunks are uploaded as in [`JobUpload::upload_files`](crate::upload::JobUpload::upload_files).
+    pub async fn post_standing_with_files<F>(
+        &self,
+        standing: &StandingJob,
+        title: String,
+        common: Option<&[u8]>,
+        read: impl Fn(usize) -> F,
+        on_uploaded: impl Fn(u64),
+    ) -> Result<StandingJobPosted, SubmitError>
+    where
+        F: Future<Output = Result<Vec<u8>, SubmitError>>,
+    {
         self.check_standing_jobs()?;
         standing.check()?;
         let signed = self.sign(standing.encode(self.chain())).await?;
@@ -143,14 +163,23 @@ impl<T: Transport> Client<T> {
             standing: signed,
             title,
         };
+        if let Some(list) = common.filter(|_| standing.job.files) {
+            self.put_blob(Digest::of(list), Bytes::copy_from_slice(list))
+                .await?;
+        }
         let posted = self.begin_standing(id, &request).await?;
         let Some(missing) = posted.missing else {
             return Ok(posted);
         };
-        let common = common.filter(|bytes| Digest::of(bytes) == missing);
-        let common = common.ok_or(SubmitError::CommonGone)?;
-        self.put_blob(missing, Bytes::copy_from_slice(common))
-            .await?;
+        if standing.job.files {
+            let list = FileList::decode(common.ok_or(SubmitError::FilesGone)?)?;
+            upload_files(self, &list, &posted.missing_chunks, read, on_uploaded).await?;
+        } else {
+            let common = common.filter(|bytes| Digest::of(bytes) == missing);
+            let common = common.ok_or(SubmitError::CommonGone)?;
+            self.put_blob(missing, Bytes::copy_from_slice(common))
+                .await?;
+        }
         let posted = self.begin_standing(id, &request).await?;
         match posted.missing {
             None => Ok(posted),

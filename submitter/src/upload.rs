@@ -1,5 +1,9 @@
 //! Submits signed jobs and uploads the inputs that the coordinator is missing.
 
+mod files;
+
+pub(crate) use files::upload_files;
+
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
@@ -7,6 +11,7 @@ use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _, TryStreamExt as _};
 use shared::api::jobs::{JobSubmitted, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
+use shared::guest::files::{FileList, FilesError};
 use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
 use shared::job::{Job, SignedError, SignedJob};
@@ -58,6 +63,9 @@ pub enum SubmitError {
     /// The coordinator no longer has the common file of an earlier standing job.
     #[error("the coordinator no longer has the common file of this standing job: give it again")]
     CommonGone,
+    /// The coordinator no longer has the files of an earlier standing job.
+    #[error("the coordinator no longer has the files of this standing job: post it as a new one")]
+    FilesGone,
     /// The source that a standing job would read has no data.
     #[error("{0} was taken down: there is nothing to run for")]
     TakenDown(String),
@@ -66,6 +74,12 @@ pub enum SubmitError {
     /// The input has changed since it was hashed. Holds the number of the first changed task.
     #[error("the input changed while it was read: task {0} has other bytes now; submit it again")]
     InputChanged(u32),
+    /// The files of the job have changed since they were hashed.
+    #[error("the files of the job changed while they were read; submit it again")]
+    FilesChanged,
+    /// The file list breaks a rule.
+    #[error("these files are not allowed: {0}")]
+    FileList(#[from] FilesError),
     /// The coordinator still reports missing blobs after they were uploaded.
     #[error("the coordinator still misses {0} uploaded blobs; look at its log")]
     StillMissing(u64),
@@ -85,11 +99,14 @@ impl From<SubmitError> for PageError {
             | SubmitError::VersionWaits
             | SubmitError::NoStandingJobs
             | SubmitError::CommonGone
+            | SubmitError::FilesGone
             | SubmitError::StillMissing(_) => ErrorCode::Refused,
-            SubmitError::Job(_) | SubmitError::Again(_) => ErrorCode::Job,
+            SubmitError::Job(_) | SubmitError::Again(_) | SubmitError::FileList(_) => {
+                ErrorCode::Job
+            }
             SubmitError::TakenDown(_) => ErrorCode::NoInput,
             SubmitError::NoKey => ErrorCode::NoKey,
-            SubmitError::InputChanged(_) => ErrorCode::InputChanged,
+            SubmitError::InputChanged(_) | SubmitError::FilesChanged => ErrorCode::InputChanged,
         };
         Self::new(code, error.to_string())
     }
@@ -129,7 +146,7 @@ pub struct JobUpload {
 }
 
 impl JobUpload {
-    /// Signs a job with the client's key. `common` is its common file.
+    /// Signs a job with the client's key. `common` is its common file, or its file list.
     pub async fn sign<T: Transport>(
         client: &Client<T>,
         job: Job,
@@ -201,7 +218,37 @@ impl JobUpload {
         &self,
         client: &Client<T>,
     ) -> Result<JobSubmitted, ClientError> {
+        if let Some(list) = self.file_list() {
+            client
+                .put_blob(self.job().common_sha256, list.clone())
+                .await?;
+        }
         submit(client, self.id, &self.request).await
+    }
+
+    fn file_list(&self) -> Option<&Bytes> {
+        self.common.as_ref().filter(|_| self.job().files)
+    }
+
+    /// Uploads the chunks of files that the coordinator is missing, and returns what is missing
+    /// then. `read` gets the index of a chunk in the file list. `on_uploaded` gets the length of
+    /// each chunk that is uploaded or needs no upload.
+    pub async fn upload_files<T: Transport, F>(
+        &self,
+        client: &Client<T>,
+        submitted: JobSubmitted,
+        read: impl Fn(usize) -> F,
+        on_uploaded: impl Fn(u64),
+    ) -> Result<JobSubmitted, SubmitError>
+    where
+        F: Future<Output = Result<Vec<u8>, SubmitError>>,
+    {
+        let Some(list) = self.file_list() else {
+            return Ok(submitted);
+        };
+        let list = FileList::decode(list)?;
+        upload_files(client, &list, &submitted.missing, read, on_uploaded).await?;
+        Ok(submit(client, self.id, &self.request).await?)
     }
 
     /// Uploads what the coordinator is missing. `read` is called for each round and returns the
@@ -232,7 +279,7 @@ impl JobUpload {
             if !self.chunks.is_empty() {
                 upload_chunks(client, &self.chunks, read()?, missing, &on_uploaded).await?;
             }
-            submitted = self.submit(client).await?;
+            submitted = submit(client, self.id, &self.request).await?;
             if submitted.missing_total >= before {
                 break;
             }

@@ -2,7 +2,7 @@
 
 use super::Language;
 use ::tests::guest_case::Case;
-use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES};
+use shared::job::{BASE_MEMORY_PAGES, MAX_FUEL};
 use std::path::Path;
 use std::{fs, iter};
 
@@ -12,7 +12,7 @@ pub(super) fn program(path: &Path) -> Case {
     let module = fs::read(path).unwrap_or_else(|error| panic!("{name}: {error}"));
     let mut program = Case::new(name, &module);
     program.fuel = MAX_FUEL;
-    program.memory_pages = MAX_MEMORY_PAGES;
+    program.memory_pages = BASE_MEMORY_PAGES;
     program
 }
 

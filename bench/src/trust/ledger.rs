@@ -55,6 +55,7 @@ pub(super) fn job(submitter: u8, task_count: u32, trust: u8, policy: Policy) -> 
         argv_mode: ArgvMode::Staged,
         args: Vec::new(),
         common_sha256: Digest::NONE,
+        files: false,
         input: Input::Range(range),
         task_count,
         input_root: Digest::NONE,

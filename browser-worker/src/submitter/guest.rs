@@ -9,7 +9,7 @@ use js_sys::{Function, Promise, Uint8Array};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::wasi::REDUCE_RANDOM_TASK;
 use shared::ids::JobSeed;
-use shared::job::{ArgvMode, Job, Limits, MAX_FUEL, MAX_MEMORY_PAGES};
+use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job, Limits, MAX_FUEL};
 use shared::page::submit::{Cause, ErrorCode, PageError};
 use shared::vote::outcome::Outcome;
 use std::cell::RefCell;
@@ -110,7 +110,7 @@ impl Runner {
                 seed: self.seed,
                 random_task: REDUCE_RANDOM_TASK,
                 fuel: MAX_FUEL,
-                memory_pages: MAX_MEMORY_PAGES,
+                memory_pages: BASE_MEMORY_PAGES,
                 output_limit: u64::MAX,
                 runnable: self.program.runnable.clone(),
             },

@@ -252,6 +252,7 @@ fn request_of(
         argv_mode: manifest.argv_mode,
         args,
         common_sha256: common.map_or(Digest::NONE, Digest::of),
+        files: false,
         trust: draft.trust,
         policy: draft
             .chosen_policy()

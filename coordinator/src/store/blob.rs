@@ -12,6 +12,7 @@ use super::column::{Columns as _, at, big};
 use super::{Result, Store, StoreError, Tx};
 use bytes::Bytes;
 use futures_util::stream::{self, Stream};
+use shared::guest::files::{FileList, MAX_LIST_BYTES};
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
 
 /// Largest blob that is stored as one row. Larger ones are cut into pieces of
@@ -136,6 +137,12 @@ impl Store {
             reading = next;
         }
         Ok(Some(bytes))
+    }
+
+    /// Reads the file list of a job. Returns `None` if the blob is not stored or is no file list.
+    pub async fn file_list(&self, sha256: Digest) -> Result<Option<FileList>> {
+        let bytes = self.blob_bytes(sha256, MAX_LIST_BYTES as u64).await?;
+        Ok(bytes.and_then(|bytes| FileList::decode(&bytes).ok()))
     }
 
     /// Whether `key` may read the blob: it uploaded it, or the blob is the leaf list or an output

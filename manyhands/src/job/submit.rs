@@ -355,6 +355,7 @@ impl SubmitArgs {
             trust: self.trust.unwrap_or(MIN_TRUST),
             policy: self.policy.clone().unwrap_or(Policy::Balanced),
             referee_allowed: self.referee,
+            files: false,
             reuse: self.reuse.on(&status.ledger_features),
             limits: job_request::limits(manifest.limits, &self.limits),
             seed: self.seed,

@@ -35,6 +35,9 @@ pub struct StandingJobPosted {
     /// The common file, if this key must still upload it before the first run.
     #[serde(default)]
     pub missing: Option<Digest>,
+    /// Of a job with files: all chunks that its key must still upload. `missing` is the first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missing_chunks: Vec<Digest>,
     /// An older standing job that publishes the same source and has not ended. It begins no more
     /// runs, unless the new one is cancelled.
     #[serde(default)]

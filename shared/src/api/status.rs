@@ -1,9 +1,11 @@
 //! Public status of the coordinator: `GET status`.
 
 use super::jobs::{TaskCounts, WaitingReason};
+use crate::guest::files::MAX_FILES_BYTES;
+use crate::guest::module_check::MAX_MODULE_BYTES;
 use crate::guest::rewrite::FIRST_REWRITER;
 use crate::ids::{ChainId, JobId, LeaderKey, UnixMs};
-use crate::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES};
+use crate::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_WALL_MS};
 use serde::{Deserialize, Serialize};
 
 /// Status of the coordinator.
@@ -131,6 +133,66 @@ pub struct ServerLimits {
     /// Maximum number of bytes of the sources of one key, over all versions that are kept.
     #[serde(default = "source_bytes")]
     pub source_bytes: u64,
+    /// Highest memory limit, in pages of 64 KiB.
+    #[serde(default = "base_memory_pages")]
+    pub memory_pages: u32,
+    /// Maximum size of the files of a job together, bytes. 0 if the server knows no jobs with
+    /// files.
+    #[serde(default)]
+    pub files_bytes: u64,
+}
+
+/// A job or program asks for more than the operator allows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "{what} is {asked} {unit}: this coordinator takes at most {offered} {unit}; its operator sets that with `manyhands serve {flag}`"
+)]
+pub struct OverLimit {
+    what: &'static str,
+    asked: u64,
+    offered: u64,
+    unit: &'static str,
+    flag: &'static str,
+}
+
+/// A unit for people, and how many bytes or milliseconds it has.
+type Unit = (&'static str, u64);
+
+fn check_limit(
+    what: &'static str,
+    asked: u64,
+    offered: u64,
+    (unit, size): Unit,
+    flag: &'static str,
+) -> Result<(), OverLimit> {
+    if asked <= offered {
+        return Ok(());
+    }
+    Err(OverLimit {
+        what,
+        asked: asked.div_ceil(size),
+        offered: offered / size,
+        unit,
+        flag,
+    })
+}
+
+fn check_size(
+    what: &'static str,
+    asked: u64,
+    offered: u64,
+    flag: &'static str,
+) -> Result<(), OverLimit> {
+    let unit = if offered < 1 << 20 {
+        ("bytes", 1)
+    } else {
+        ("MiB", 1 << 20)
+    };
+    check_limit(what, asked, offered, unit, flag)
+}
+
+const fn base_memory_pages() -> u32 {
+    BASE_MEMORY_PAGES
 }
 
 const fn source_chunks() -> u32 {
@@ -142,12 +204,43 @@ const fn source_bytes() -> u64 {
 }
 
 impl ServerLimits {
+    /// Checks the limits that a job asks for.
+    pub fn check_limits(&self, asked: &Limits) -> Result<(), OverLimit> {
+        let [memory, most] =
+            [asked.memory_pages, self.memory_pages].map(|pages| u64::from(pages) << 16);
+        check_size("the limit `memory`", memory, most, "--max-memory")?;
+        let [output, most] = [asked.output_bytes, self.output_bytes].map(u64::from);
+        check_size("the limit `output`", output, most, "--max-output")?;
+        let [wall, most] = [asked.wall_ms, self.wall_ms].map(u64::from);
+        check_limit("the limit `wall`", wall, most, ("s", 1000), "--max-wall")
+    }
+
+    /// Checks the size of all files of a job together.
+    pub fn check_files(&self, bytes: u64) -> Result<(), OverLimit> {
+        check_size(
+            "the size of the files",
+            bytes,
+            self.files_bytes,
+            "--max-files",
+        )
+    }
+
+    /// Checks the size of a module, before or after it is rewritten.
+    pub fn check_module(&self, bytes: u64) -> Result<(), OverLimit> {
+        check_size(
+            "the size of the module",
+            bytes,
+            self.module_bytes,
+            "--max-module",
+        )
+    }
+
     /// Whether tasks cannot get more of a limit than `limits` give them. `name` is that of
     /// `--limit`.
     pub fn is_highest(&self, name: &str, limits: &Limits) -> bool {
         match name {
             "fuel" => limits.fuel >= MAX_FUEL,
-            "memory" => limits.memory_pages >= MAX_MEMORY_PAGES,
+            "memory" => limits.memory_pages >= self.memory_pages,
             "output" => limits.output_bytes >= self.output_bytes,
             _ => limits.wall_ms >= self.wall_ms,
         }
@@ -158,16 +251,18 @@ impl Default for ServerLimits {
     /// The defaults of docs/operations/limits.md.
     fn default() -> Self {
         Self {
-            module_bytes: 16 << 20,
+            module_bytes: MAX_MODULE_BYTES as u64,
             chunk_bytes: 16 << 20,
             output_bytes: 16 << 20,
-            wall_ms: 120_000,
+            wall_ms: MAX_WALL_MS,
             tasks: crate::job::MAX_TASKS,
             unreferenced_bytes: 1 << 30,
             unreferenced_blobs: 10_000,
             keep_days: 30,
             source_chunks: source_chunks(),
             source_bytes: source_bytes(),
+            memory_pages: MAX_MEMORY_PAGES,
+            files_bytes: MAX_FILES_BYTES,
         }
     }
 }

@@ -147,7 +147,7 @@ impl Job {
             (NotReused::Args, self.args == earlier.args),
             (
                 NotReused::CommonFile,
-                self.common_sha256 == earlier.common_sha256,
+                (self.common_sha256, self.files) == (earlier.common_sha256, earlier.files),
             ),
             (NotReused::Seed, self.seed == earlier.seed),
             (NotReused::Memory, ours.memory_pages == theirs.memory_pages),
@@ -243,7 +243,7 @@ mod tests {
 
     #[test]
     fn results_are_taken_only_if_the_job_would_compute_the_same() {
-        let changes: [(NotReused, Change); 14] = [
+        let changes: [(NotReused, Change); 15] = [
             (NotReused::NotShared, |job| {
                 job.submitter_key = SubmitterKey([7; 32]);
             }),
@@ -259,6 +259,7 @@ mod tests {
             (NotReused::CommonFile, |job| {
                 job.common_sha256 = Digest::of(b"file");
             }),
+            (NotReused::CommonFile, |job| job.files = true),
             (NotReused::Seed, |job| job.seed = JobSeed([9; 32])),
             (NotReused::Memory, |job| job.limits.memory_pages += 1),
             (NotReused::Policy, |job| job.policy = Policy::Proven),

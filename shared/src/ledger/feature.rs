@@ -10,8 +10,11 @@ pub const REUSE: &str = "reuse";
 /// Empty versions of sources, also as the outputs of a run.
 pub const EMPTY: &str = "empty";
 
+/// Jobs with files, more than 1 GiB of memory, and modules of more than 16 MiB.
+pub const FILES: &str = "files";
+
 /// All features that this version knows.
-pub const KNOWN: &[&str] = &[SOURCES, REUSE, EMPTY];
+pub const KNOWN: &[&str] = &[SOURCES, REUSE, EMPTY, FILES];
 
 /// The features that this version knows, as a status lists them.
 pub fn known() -> Vec<String> {

@@ -166,6 +166,7 @@ pub fn job() -> Job {
         argv_mode: ArgvMode::Staged,
         args: Vec::new(),
         common_sha256: Digest::NONE,
+        files: false,
         input: Input::Range(RANGE),
         task_count: 3,
         input_root: input_root(RANGE.leaves()),

@@ -25,6 +25,8 @@ pub struct JobRequest {
     pub args: Vec<Vec<u8>>,
     /// SHA-256 of the common file, or [`Digest::NONE`].
     pub common_sha256: Digest,
+    /// Whether tasks have a file system. `common_sha256` is then the hash of the file list.
+    pub files: bool,
     /// Volunteers for each task.
     pub trust: u8,
     pub policy: Policy,
@@ -90,6 +92,7 @@ impl JobRequest {
             argv_mode: self.argv_mode,
             args: self.args.clone(),
             common_sha256: self.common_sha256,
+            files: self.files,
             input,
             task_count,
             input_root,
@@ -426,6 +429,7 @@ mod tests {
             argv_mode: ArgvMode::Staged,
             args: Vec::new(),
             common_sha256: Digest::NONE,
+            files: false,
             trust: MIN_TRUST,
             policy: Policy::Balanced,
             referee_allowed: false,

@@ -4,7 +4,7 @@
 use crate::api::status::ServerLimits;
 use crate::ids::{JobId, JobNonce, UnixMs};
 use crate::job::leaf::{Leaf, input_root};
-use crate::job::{Input, Job, Limits, MAX_FUEL, MAX_MEMORY_PAGES};
+use crate::job::{Input, Job, Limits, MAX_FUEL};
 use crate::submitter::job_results::{Decisions, TaskFate};
 use crate::vote::fail::FailReason;
 use crate::vote::outcome::Status;
@@ -108,6 +108,7 @@ pub fn check(
         ("seed", subset.seed == parent.seed),
         // A subset job uses the same random numbers as its parent, and takes no earlier results.
         ("flags", subset.reuse == parent.reuse.of_rerun()),
+        ("flags", subset.files == parent.files),
     ];
     if let Some((field, _)) = equal.into_iter().find(|(_, is_equal)| !is_equal) {
         return Err(SubsetError::Differs { field });
@@ -229,21 +230,30 @@ impl FailureCounts {
     /// Limits with which the tasks should get through: more than `limits` of what was lacking, and
     /// at most what the server offers.
     ///
-    /// High limits of output and time cost nothing unless they are used. Volunteers with less
-    /// memory than the limit get no tasks, so that is only doubled.
+    /// A high limit of output costs nothing unless it is used. Volunteers that offer less memory or
+    /// time than the limit get no tasks, so these grow in steps.
     pub fn raise(&self, limits: Limits, offered: &ServerLimits) -> Limits {
         let mut raised = limits;
         if self.fuel > 0 {
             raised.fuel = limits.fuel.saturating_mul(10).min(MAX_FUEL);
         }
         if self.memory > 0 {
-            raised.memory_pages = limits.memory_pages.saturating_mul(2).min(MAX_MEMORY_PAGES);
+            raised.memory_pages = limits
+                .memory_pages
+                .saturating_mul(2)
+                .min(offered.memory_pages);
         }
         if self.output > 0 {
             raised.output_bytes = limits.output_bytes.max(offered.output_bytes);
         }
         if self.unable > 0 {
-            raised.wall_ms = limits.wall_ms.max(offered.wall_ms);
+            let usual = Limits::default().wall_ms;
+            let longer = if limits.wall_ms < usual {
+                usual
+            } else {
+                limits.wall_ms.saturating_mul(5)
+            };
+            raised.wall_ms = longer.min(offered.wall_ms);
         }
         raised
     }

@@ -97,6 +97,7 @@ pub(super) fn chunks_job() -> Job {
         argv_mode: ArgvMode::Staged,
         args: Vec::new(),
         common_sha256: Digest::NONE,
+        files: false,
         input: Input::Chunks,
         task_count: 5,
         input_root: digest("root.chunks"),

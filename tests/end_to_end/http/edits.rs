@@ -148,6 +148,7 @@ impl Computation {
             argv_mode: manifest.argv_mode,
             args,
             common_sha256: Digest::NONE,
+            files: false,
             trust: MIN_TRUST,
             policy: Policy::Balanced,
             referee_allowed: false,

@@ -102,6 +102,7 @@ async fn count_words(user: &DataUser, source: &Source) -> Result<String, SubmitE
         argv_mode: manifest.argv_mode,
         args: Vec::new(),
         common_sha256: Digest::NONE,
+        files: false,
         trust: MIN_TRUST,
         policy: Policy::Balanced,
         referee_allowed: false,

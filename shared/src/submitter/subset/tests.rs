@@ -100,6 +100,7 @@ fn every_rule_of_subset_jobs_is_refused_by_name() {
     equal("argv_mode", &|job| job.argv_mode = ArgvMode::Plain);
     equal("args", &|job| job.args[0].push(b'0'));
     equal("common_sha256", &|job| job.common_sha256 = Digest([9; 32]));
+    equal("flags", &|job| job.files = true);
     equal("seed", &|job| job.seed = JobSeed([9; 32]));
     let same = |_: &mut Job| {};
     refused(
@@ -222,10 +223,10 @@ fn only_what_was_lacking_is_raised_and_never_above_what_is_offered() {
     };
     assert_eq!(lacking.raise(low, &offered), raised);
     let highest = Limits {
-        memory_pages: MAX_MEMORY_PAGES,
+        memory_pages: offered.memory_pages,
         ..low
     };
-    assert_eq!(lacking.raise(highest, &offered).memory_pages, 16_384);
+    assert_eq!(lacking.raise(highest, &offered).memory_pages, 32_768);
 }
 
 /// The state of a task, where `Ok` contains the number of the job.
