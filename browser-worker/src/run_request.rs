@@ -1,8 +1,8 @@
 //! Messages between a sandbox and the worker that started it, as JavaScript arrays.
 //!
-//! Request: [`RunRequest`] as JSON, bridge, guest, input pieces, common file or null. Report:
-//! [`Report`] as JSON, output, end of stderr. Bytes stay outside the JSON, so that they can be
-//! transferred.
+//! Request: [`RunRequest`] as JSON, bridge, guest, input pieces, common file or null, and for a
+//! job with files their list and chunks. Report: [`Report`] as JSON, output, end of stderr. Bytes
+//! stay outside the JSON, so that they can be transferred.
 
 use js_sys::{Array, Uint8Array};
 use serde::{Deserialize, Serialize};
@@ -11,6 +11,7 @@ use shared::ids::JobSeed;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::Blob;
 
 /// Settings of one run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,6 +58,28 @@ pub struct FullRequest {
     pub input: Vec<Uint8Array>,
     /// The file `/common`.
     pub common: Option<Uint8Array>,
+    /// The files of a job with files. `common` is then `None`.
+    pub files: Option<RequestFiles>,
+}
+
+/// The read-only files of a job. A message does not copy the bytes of a `Blob`.
+#[derive(Debug, Clone)]
+pub struct RequestFiles {
+    /// The encoded `FileList`.
+    pub list: Uint8Array,
+    /// One for each chunk of the list, in its order. The sender has verified them.
+    pub chunks: Vec<Blob>,
+}
+
+impl RequestFiles {
+    fn read(list: Uint8Array, chunks: &JsValue) -> Option<Self> {
+        let chunks = chunks.dyn_ref::<Array>()?.iter();
+        let chunks = chunks.map(|chunk| chunk.dyn_into().ok());
+        Some(Self {
+            list,
+            chunks: chunks.collect::<Option<_>>()?,
+        })
+    }
 }
 
 /// A report with its data.
@@ -80,6 +103,10 @@ impl FullRequest {
         }
         let common = self.common.clone().map_or(JsValue::NULL, JsValue::from);
         let message = Array::of5(&text.into(), bridge, &self.guest, &pieces, &common);
+        if let Some(files) = &self.files {
+            message.push(&files.list);
+            message.push(&files.chunks.iter().collect::<Array>());
+        }
         Some((message, moved))
     }
 
@@ -94,6 +121,10 @@ impl FullRequest {
             guest: parts.get(2),
             input: input.collect::<Option<_>>()?,
             common: parts.get(4).dyn_into().ok(),
+            files: match parts.get(5).dyn_into() {
+                Ok(list) => Some(RequestFiles::read(list, &parts.get(6))?),
+                Err(_) => None,
+            },
         };
         Some((parts.get(1), full))
     }

@@ -8,6 +8,7 @@
 
 pub mod cpython;
 pub mod custom_sections;
+pub mod files;
 pub mod module_check;
 pub mod rewrite;
 pub mod wasi;

@@ -26,6 +26,7 @@ pub use memory::{Fault, GuestMemory};
 pub use random::REDUCE_RANDOM_TASK;
 pub use stdio::{STDERR_TAIL_BYTES, Stdin};
 
+use crate::files::JobFiles;
 use clock::VirtualClock;
 use descriptors::Descriptors;
 use random::RandomStream;
@@ -39,8 +40,12 @@ pub struct WasiConfig {
     pub argv: Vec<Vec<u8>>,
     /// What descriptor 0 reads.
     pub stdin: Stdin,
-    /// Content of `/common`, if the job has a common file.
+    /// Content of `/common`, if the job has a common file. A job with files has it among them.
     pub common: Option<Arc<[u8]>>,
+    /// The read-only files of a job with files. Only such a job has a file system.
+    pub files: Option<JobFiles>,
+    /// The job's memory limit, pages of 64 KiB. Written files may take as much.
+    pub memory_pages: u32,
     /// Seed of `random_get`: the job's.
     pub seed: [u8; 32],
     /// Task number for `random_get`: the parent's for a subset job, [`REDUCE_RANDOM_TASK`] for
@@ -63,6 +68,10 @@ pub enum WasiResult {
     OutOfFuel,
     /// End the run with status 4: the guest wrote more output than it may.
     OutputTooLarge,
+    /// End the run with status 5: the guest's files would take more memory than they may.
+    OutOfMemory,
+    /// End the run without an outcome: the host cannot read the job's files.
+    Unreadable,
 }
 
 impl<E: Into<Errno>> From<E> for WasiResult {
@@ -74,7 +83,10 @@ impl<E: Into<Errno>> From<E> for WasiResult {
 /// Output of a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Written {
+    /// For a map of a job with files, the encoded [`crate::files::TaskOutput`].
     pub stdout: Vec<u8>,
+    /// Whether the output passes the limit with its files. `stdout` is then empty.
+    pub too_large: bool,
     /// The last [`STDERR_TAIL_BYTES`] of standard error.
     pub stderr_tail: Vec<u8>,
 }
@@ -124,6 +136,7 @@ impl Wasi {
     pub fn finish(self) -> Written {
         Written {
             stdout: self.stdout.into_bytes(),
+            too_large: false,
             stderr_tail: self.stderr.into_bytes(),
         }
     }

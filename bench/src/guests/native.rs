@@ -20,6 +20,8 @@ pub(super) fn wasi(rounds: u32) -> Wasi {
         argv: vec![b"program".to_vec(), rounds.to_string().into_bytes()],
         stdin: Stdin::default(),
         common: None,
+        files: None,
+        memory_pages: 16,
         seed: [0; 32],
         random_task: 0,
         output_limit: 1 << 10,

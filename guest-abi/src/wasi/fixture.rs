@@ -27,6 +27,8 @@ impl World {
                 .to_vec(),
             stdin: Stdin::default(),
             common: None,
+            files: None,
+            memory_pages: 16,
             seed: SEED,
             random_task: TASK,
             output_limit: 1 << 20,

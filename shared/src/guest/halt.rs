@@ -2,6 +2,7 @@
 //! its own counters (GUEST.md section 3).
 
 use crate::guest::rewrite::{FLAG_GROW_REFUSED, FLAG_HOST_REFUSED, FLAG_OUT_OF_FUEL};
+use crate::guest::wasi::Written;
 use crate::vote::outcome::{Outcome, Status};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,9 +15,22 @@ pub enum Halt {
     OutOfFuel,
     /// The guest wrote more output than it may.
     OutputTooLarge,
+    /// The guest's files would take more memory than they may.
+    OutOfMemory,
     /// The guest trapped, whatever the engine's message is. If the engine itself ran out of stack
     /// or memory, the run has no outcome.
     Trapped,
+}
+
+impl Halt {
+    /// Applies the output limit to the files below `out/`, which count when the guest has ended.
+    #[must_use]
+    pub const fn with_output(self, written: &Written) -> Self {
+        match self {
+            Self::Returned | Self::Exit(_) if written.too_large => Self::OutputTooLarge,
+            _ => self,
+        }
+    }
 }
 
 /// Counters of a rewritten program after its run.
@@ -58,6 +72,7 @@ pub fn outcome_of(
         Halt::Returned | Halt::Exit(0) => Outcome::ok(stdout, used),
         Halt::OutOfFuel => all_used,
         Halt::OutputTooLarge => Outcome::failed(Status::OutputTooLarge, used),
+        Halt::OutOfMemory => Outcome::failed(Status::OutOfMemory, used),
         Halt::Exit(_) | Halt::Trapped if was_refused => Outcome::failed(Status::OutOfMemory, used),
         Halt::Exit(code) => Outcome::exit(code, stdout, used),
         Halt::Trapped => Outcome::failed(Status::Trap, used),
