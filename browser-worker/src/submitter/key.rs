@@ -1,69 +1,11 @@
-//! The submitter's key for its page: made, saved to a file, or loaded from one.
+//! The submitter's key in the browser's storage: made, loaded, or taken from a file.
 
 use crate::keys::{self, KeyError, ProfileKey, SUBMITTER};
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
-use shared::page::submit::{Cause, ErrorCode, KeyFacts, PageError};
+use shared::page::submit::{Cause, ErrorCode, PageError};
 use shared::page::volunteer::{CHANNEL, ChannelMessage};
 use web_sys::BroadcastChannel;
-
-/// The current key, after the browser's storage was read.
-#[derive(Debug, Default)]
-pub(super) struct Key {
-    current: Option<ProfileKey>,
-    is_loaded: bool,
-    /// Whether the user got the key file.
-    is_saved: bool,
-    /// Earlier keys that are still stored.
-    earlier: Vec<SubmitterKey>,
-}
-
-impl Key {
-    /// Whether the browser's storage was read.
-    pub(super) const fn is_loaded(&self) -> bool {
-        self.is_loaded
-    }
-
-    /// Sets the current key and the earlier ones.
-    pub(super) fn set(&mut self, key: Option<ProfileKey>, earlier: Vec<SubmitterKey>) {
-        *self = Self {
-            current: key,
-            is_loaded: true,
-            is_saved: false,
-            earlier,
-        };
-    }
-
-    pub(super) fn get(&self) -> Option<&ProfileKey> {
-        self.current.as_ref()
-    }
-
-    /// Facts for the page.
-    pub(super) fn facts(&self) -> Option<KeyFacts> {
-        self.current.as_ref().map(|key| KeyFacts {
-            key: SubmitterKey(key.public),
-            storage: key.storage,
-            can_save: key.unsaved.is_some(),
-            is_saved: self.is_saved,
-            earlier: self.earlier.clone(),
-        })
-    }
-
-    /// The text of the key file, and marks the key as saved. `None` if the seed is no longer in
-    /// memory.
-    pub(super) fn hand_out(&mut self) -> Option<String> {
-        let secret = self.current.as_ref()?.unsaved.as_ref()?;
-        self.is_saved = true;
-        Some(key_file::write(KeyRole::Submitter, secret))
-    }
-
-    /// Removes the seed from memory. The key can no longer be saved to a file.
-    pub(super) fn forget_seed(&mut self) {
-        if let Some(key) = &mut self.current {
-            key.unsaved = None;
-        }
-    }
-}
 
 pub(super) async fn load() -> Result<Option<ProfileKey>, PageError> {
     keys::load(SUBMITTER)

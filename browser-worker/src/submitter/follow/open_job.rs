@@ -1,13 +1,16 @@
 //! The open job. Requests of the page use it to reach the task that follows the job.
 
+use crate::submitter::port::Port;
 use crate::submitter::stop::{Notifier, Stop};
 use crate::submitter::table::ResultRows;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
+use shared::page::submit::FromSubmitter;
 use shared::submitter::verified_job::VerifiedJob;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
+use wasm_bindgen::JsValue;
 
 /// The verified job, and its decided tasks without output.
 type Verified = (Arc<VerifiedJob>, Arc<[u32]>);
@@ -22,6 +25,7 @@ pub(in crate::submitter) struct OpenJob {
     pub(in crate::submitter) stop: Stop,
     /// Whether the page is hidden. Shared with the session, because the page may open another job.
     is_page_hidden: Rc<Cell<bool>>,
+    port: Port,
     is_closed: Cell<bool>,
     /// Whether the user has changed the job since it was last read.
     pub(super) is_changed: Cell<bool>,
@@ -37,11 +41,13 @@ pub(in crate::submitter) struct OpenJob {
 
 impl OpenJob {
     pub(in crate::submitter) fn new(
+        port: Port,
         id: JobId,
         link: Option<String>,
         is_page_hidden: Rc<Cell<bool>>,
     ) -> Self {
         Self {
+            port,
             id,
             link,
             notifier: Notifier::default(),
@@ -66,6 +72,17 @@ impl OpenJob {
 
     pub(in crate::submitter) fn is_closed(&self) -> bool {
         self.is_closed.get()
+    }
+
+    /// Sends a message about the open job, unless the page has left it.
+    pub(in crate::submitter) fn post(&self, message: &FromSubmitter) {
+        self.post_with(message, &JsValue::UNDEFINED);
+    }
+
+    pub(in crate::submitter) fn post_with(&self, message: &FromSubmitter, attached: &JsValue) {
+        if !self.is_closed() {
+            self.port.post_with(message, attached);
+        }
     }
 
     pub(super) fn is_hidden(&self) -> bool {

@@ -1,0 +1,277 @@
+//! Requests of a job's page.
+
+use super::account::Account;
+use crate::submitter::api::{Api, connect};
+use crate::submitter::draft;
+use crate::submitter::duplicate::draft_of;
+use crate::submitter::follow::{OpenJob, follow};
+use crate::submitter::listing;
+use crate::submitter::pinned::Pinned;
+use crate::submitter::port::Port;
+use crate::submitter::rerun::rerun_tasks;
+use crate::transport::FetchTransport;
+use shared::api::jobs::CancelJob;
+use shared::api::public::ShareJob;
+use shared::crypto::codec::Canonical as _;
+use shared::ids::JobId;
+use shared::job::{Cancel, Input};
+use shared::page::submit::{
+    ErrorCode, FromSubmitter, LimitsDraft, ListingDraft, PageError, RequestKind, RowsQuery,
+};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use wasm_bindgen_futures::spawn_local;
+
+/// Pause before the first attempt to reconnect, ms. It doubles each time.
+const FIRST_WAIT_MS: u32 = 2_000;
+/// Longest pause between attempts to reconnect, ms.
+const LONGEST_WAIT_MS: u32 = 15_000;
+
+#[derive(Debug)]
+pub(super) struct JobPage {
+    port: Port,
+    account: Rc<Account>,
+    pinned: Rc<Pinned>,
+    open: RefCell<Option<Rc<OpenJob>>>,
+    /// A job that was just posted, and why it does not show what everybody should see. Its page
+    /// says so.
+    not_shown: RefCell<Option<(JobId, PageError)>>,
+    is_page_hidden: Rc<Cell<bool>>,
+}
+
+impl JobPage {
+    pub(super) fn new(port: Port, account: Rc<Account>, pinned: Rc<Pinned>) -> Self {
+        Self {
+            port,
+            account,
+            pinned,
+            open: RefCell::default(),
+            not_shown: RefCell::default(),
+            is_page_hidden: Rc::default(),
+        }
+    }
+
+    pub(super) fn set_not_shown(&self, not_shown: Option<(JobId, PageError)>) {
+        self.not_shown.replace(not_shown);
+    }
+
+    pub(super) fn set_hidden(&self, hidden: bool) {
+        self.is_page_hidden.set(hidden);
+        if !hidden {
+            self.with_open(|open| open.notifier.notify());
+        }
+    }
+
+    /// Opens a job, with its link if the page was opened with one. `number` is that of the page's
+    /// request.
+    pub(super) fn open(self: &Rc<Self>, number: u32, id: JobId, link: Option<String>) {
+        self.close();
+        self.port.post(&FromSubmitter::Opened { number });
+        let not_shown = self.not_shown.borrow_mut().take_if(|(job, _)| *job == id);
+        if let Some((_, error)) = not_shown {
+            let what = RequestKind::Listing;
+            self.port.post(&FromSubmitter::Failed { what, error });
+        }
+        let is_page_hidden = Rc::clone(&self.is_page_hidden);
+        let open = Rc::new(OpenJob::new(self.port.clone(), id, link, is_page_hidden));
+        self.open.replace(Some(Rc::clone(&open)));
+        let page = Rc::clone(self);
+        spawn_local(async move { page.follow(open).await });
+    }
+
+    async fn follow(&self, open: Rc<OpenJob>) {
+        let mut wait_ms = FIRST_WAIT_MS;
+        while !open.is_closed() {
+            match self.reader(&open).await {
+                Ok(api) => return follow(api, Rc::clone(&self.pinned), open).await,
+                Err(_) if open.is_closed() => return,
+                Err(error) => {
+                    let what = RequestKind::Job;
+                    let is_temporary = error.is_temporary();
+                    self.port.post(&FromSubmitter::Failed { what, error });
+                    if !is_temporary {
+                        return;
+                    }
+                    open.notifier.wait(Some(wait_ms)).await;
+                    wait_ms = wait_ms.saturating_mul(2).min(LONGEST_WAIT_MS);
+                }
+            }
+        }
+    }
+
+    /// The client with the best rights that this browser has on the job.
+    async fn reader(&self, open: &OpenJob) -> Result<Rc<Api>, PageError> {
+        if let Some(link) = open.link.as_ref().filter(|link| is_link(link)) {
+            let transport = FetchTransport::of_visitor(Some(link.clone()));
+            let api = connect(transport).await?;
+            let is_visitor = match api.job(open.id).await {
+                Ok(view) => !self.account.has_key(view.submitter_key).await,
+                Err(error) if error.is_temporary() => return Err(error.into()),
+                // The link was taken back. Perhaps everybody may see the job.
+                Err(_) => false,
+            };
+            if is_visitor {
+                return Ok(Rc::new(api));
+            }
+        }
+        let loaded = self.account.load_key().await;
+        if self.account.key().is_some() {
+            return self.account.api().await;
+        }
+        let api = connect(FetchTransport::of_visitor(None)).await?;
+        if let Err(error) = loaded {
+            // Nobody needs a key to see a public job.
+            match api.progress(open.id).await {
+                Ok(_) => {}
+                Err(error) if error.is_temporary() => return Err(error.into()),
+                Err(_) => return Err(error),
+            }
+        }
+        Ok(Rc::new(api))
+    }
+
+    pub(super) async fn list_tasks(
+        &self,
+        failed_only: bool,
+        page_token: &str,
+    ) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let page = api.tasks(open.id, failed_only, page_token).await?;
+        let tasks = FromSubmitter::Tasks {
+            tasks: page.items,
+            next_page_token: page.next_page_token,
+        };
+        open.post(&tasks);
+        Ok(())
+    }
+
+    pub(super) async fn find_task(&self, task: u32) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let view = Box::new(api.task(open.id, task).await?);
+        // Most tasks have no log. Show the task even if its log cannot be read.
+        let log = api.task_log(open.id, task).await.ok();
+        open.post(&FromSubmitter::Task { view, log });
+        Ok(())
+    }
+
+    pub(super) async fn find_rows(&self, query: &RowsQuery) -> Result<(), PageError> {
+        let open = self.open_job()?;
+        let rows = open
+            .rows()
+            .ok_or_else(|| PageError::new(ErrorCode::NotFound, "there is no result yet"))?;
+        let page = Box::new(rows.page(query).await?);
+        open.post(&FromSubmitter::Rows(page));
+        Ok(())
+    }
+
+    pub(super) async fn duplicate(&self) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let copy = draft_of(&api, open.id).await?;
+        // Otherwise it would replace what the user types in the form meanwhile.
+        if !open.is_closed() {
+            draft::keep_copy(shared_id(&open), &copy).await;
+            open.post(&FromSubmitter::Duplicated);
+        }
+        Ok(())
+    }
+
+    pub(super) async fn cancel(&self) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let cancel = Cancel {
+            job_id: open.id,
+            time_ms: api.now(),
+        };
+        let cancel = api.sign(cancel.encode(api.chain())).await?;
+        api.cancel(open.id, &CancelJob { cancel }).await?;
+        open.changed(None);
+        Ok(())
+    }
+
+    /// Runs the failed tasks of the open job again, as a new job. The page shows it at once.
+    pub(super) async fn rerun(&self, limits: &LimitsDraft) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let (job, failed) = open
+            .verified()
+            .ok_or_else(|| PageError::new(ErrorCode::NotFound, "the job is not verified yet"))?;
+        rerun_tasks(&api, &job, &failed, limits).await?;
+        open.changed(None);
+        Ok(())
+    }
+
+    pub(super) fn open_job(&self) -> Result<Rc<OpenJob>, PageError> {
+        let open = self.open.borrow().clone();
+        open.ok_or_else(|| PageError::new(ErrorCode::NotFound, "no job is open"))
+    }
+
+    pub(super) fn with_open(&self, then: impl FnOnce(&OpenJob)) {
+        if let Some(open) = &*self.open.borrow() {
+            then(open);
+        }
+    }
+
+    pub(super) fn close(&self) {
+        if let Some(open) = self.open.take() {
+            open.close();
+        }
+    }
+
+    /// Signs and posts what everybody may see of the open job.
+    pub(super) async fn show_job(
+        &self,
+        title: &str,
+        draft: &ListingDraft,
+    ) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let id = shared_id(&open);
+        let listing = listing::sign(&api, id, title, draft).await?;
+        let progress = api.set_listing(id, &listing).await?;
+        open.post(&FromSubmitter::ListingRecorded);
+        open.changed(Some(progress).filter(|progress| progress.job.job_id == open.id));
+        Ok(())
+    }
+
+    /// Makes the link of the open job or takes it back, and tells the page. `None` only looks.
+    pub(super) async fn link_job(&self, shared: Option<bool>) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        let id = shared_id(&open);
+        let found = match shared {
+            Some(shared) => api.share(id, &ShareJob { shared }).await?,
+            None => api.link(id).await?,
+        };
+        open.post(&FromSubmitter::Link { link: found.link });
+        Ok(())
+    }
+}
+
+/// Whether a text from the page's address has the form of a link: `mhl_` and 32 hex digits. Others
+/// are not sent.
+fn is_link(text: &str) -> bool {
+    let secret = text.strip_prefix("mhl_");
+    secret.is_some_and(|secret| {
+        secret.len() == 32 && secret.bytes().all(|byte| byte.is_ascii_hexdigit())
+    })
+}
+
+/// The open job, or its parent if it runs tasks again: both have one listing and one link.
+fn shared_id(open: &OpenJob) -> JobId {
+    let verified = open.verified();
+    match verified.map(|(job, _)| job.job().input) {
+        Some(Input::Subset { parent }) => parent,
+        _ => open.id,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_link;
+
+    #[test]
+    fn only_texts_of_the_right_form_are_sent_as_links() {
+        assert!(is_link(&format!("mhl_{}", "0f".repeat(16))));
+        for text in ["", "mhl_", "mh_0f", "task=7"] {
+            assert!(!is_link(text), "{text}");
+        }
+        assert!(!is_link(&format!("mhl_{}\n", "0f".repeat(16))));
+        assert!(!is_link(&format!("mhl_{}", "0g".repeat(16))));
+    }
+}
