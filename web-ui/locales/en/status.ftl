@@ -3,8 +3,8 @@
 status-heading = Server status
 status-lead = Public numbers, updated every two seconds.
 status-loading = Loading the status…
-status-unreachable = The server does not answer. This page keeps trying.
-status-stale = The server does not answer. These numbers are from { $at }. This page keeps trying.
+status-unreachable = The server does not answer properly. This page keeps trying.
+status-stale = The server does not answer properly. These numbers are from { $at }. This page keeps trying.
 status-volunteers = Volunteers
 status-computing =
     { $slots ->

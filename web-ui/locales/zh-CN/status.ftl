@@ -3,8 +3,8 @@
 status-heading = 服务器状态
 status-lead = 公开的数字，每两秒更新一次。
 status-loading = 正在读取状态…
-status-unreachable = 服务器没有响应。本页会继续重试。
-status-stale = 服务器没有响应。显示的是 { $at } 的数据。本页会继续重试。
+status-unreachable = 服务器没有正常响应。本页会继续重试。
+status-stale = 服务器没有正常响应。显示的是 { $at } 的数据。本页会继续重试。
 status-volunteers = 志愿者
 status-computing = { $computing } 名计算中 · { $slots } 个任务位
 status-networks = 网络
