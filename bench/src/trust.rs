@@ -19,15 +19,12 @@ mod months;
 mod odds;
 mod plot;
 mod population;
-mod referee;
 mod shown;
 mod simulation;
 #[cfg(test)]
 mod tests;
-mod visiting;
 mod volunteer;
 mod vote;
-mod working;
 
 use defence::{Attack, Defended, Deployment};
 use ending::Ending;
