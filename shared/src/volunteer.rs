@@ -5,8 +5,9 @@
 //! [`Volunteer::next_wake`] is due.
 
 use crate::ids::{Digest, NodeKey, UnixMs};
-use protocol::{Capabilities, IdleReason};
+use protocol::{Capabilities, Capacity, IdleReason};
 
+mod capacity;
 mod connection;
 mod event;
 mod link;
@@ -15,6 +16,7 @@ pub mod protocol;
 mod queue;
 mod record;
 pub mod refusal;
+mod resume;
 mod speed;
 #[cfg(test)]
 mod tests;
@@ -29,6 +31,7 @@ pub use votes::{MAX_UNSETTLED, REMEMBERED_NONCES};
 
 use link::{AfterClose, Backoff, Ledger, Link, ServerClock};
 use queue::Queue;
+use resume::Resumable;
 use speed::Speed;
 use votes::Votes;
 
@@ -38,6 +41,8 @@ pub struct Settings {
     pub node_key: NodeKey,
     /// What the coordinator is told. `slots` is the number of guests that run at once.
     pub capabilities: Capabilities,
+    /// Which tasks it takes, until [`Event::Capacity`].
+    pub capacity: Capacity,
     /// How many times the job's wall-clock limit a guest may take here at least; 1 to
     /// [`MAX_WALL_FACTOR`]. It may take longer if the node turns out to be slower.
     pub least_wall_factor: u32,
@@ -53,6 +58,10 @@ pub const MAX_WALL_FACTOR: u32 = 20;
 pub struct Volunteer {
     settings: Settings,
     link: Link,
+    /// Whether the coordinator has sent [`protocol::ToNode::Extended`] on the newest socket.
+    is_extended: bool,
+    resumable: Option<Resumable>,
+    file_lists: Vec<Digest>,
     backoff: Backoff,
     ledger: Option<Ledger>,
     server_clock: ServerClock,
@@ -83,6 +92,9 @@ impl Volunteer {
             speed: Speed::at_least(settings.least_wall_factor),
             settings,
             link: Link::Off,
+            is_extended: false,
+            resumable: None,
+            file_lists: Vec::new(),
             backoff: Backoff::default(),
             ledger: None,
             server_clock: ServerClock::default(),
@@ -119,7 +131,12 @@ impl Volunteer {
             Link::Joined(joined) if !self.queue.is_empty() => Some(joined.renew_at()),
             _ => None,
         };
-        let times = [self.link.deadline(), renew, self.queue.next_limit()];
+        let times = [
+            self.link.deadline(),
+            renew,
+            self.resume_until(),
+            self.queue.next_limit(),
+        ];
         times.into_iter().flatten().min()
     }
 
@@ -129,6 +146,8 @@ impl Volunteer {
             Event::Start => self.start(now),
             Event::Stop => self.stop(),
             Event::Take(intake) => self.take(intake),
+            Event::Capacity(capacity) => self.set_capacity(capacity),
+            Event::FileLists(lists) => self.set_file_lists(lists),
             Event::Retry => self.retry(now),
             Event::Opened => self.opened(now),
             Event::Closed { why, jitter } => self.closed(now, why, jitter),
@@ -149,6 +168,7 @@ impl Volunteer {
             Event::Tick => {} // the checks below run after every event
         }
         self.check_link(now);
+        self.check_resumable(now);
         self.check_leases(now);
         self.fill_slots(now);
     }
@@ -158,6 +178,7 @@ impl Volunteer {
     pub fn take_effects(&mut self) -> Vec<Effect> {
         if matches!(self.link, Link::Joined(_)) {
             self.send_votes();
+            self.send_capacity();
             self.send_slots();
         }
         std::mem::take(&mut self.effects)

@@ -133,6 +133,7 @@ fn assignment(number: u8, module: Digest, input: AssignedInput) -> Assignment {
         input,
         limits: Limits::default(),
         seed: JobSeed([0; 32]),
+        files: false,
         random_task: number.into(),
     }
 }

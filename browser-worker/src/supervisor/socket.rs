@@ -2,7 +2,7 @@
 
 use crate::supervisor::{Fact, Supervisor};
 use js_sys::{ArrayBuffer, Uint8Array};
-use shared::volunteer::protocol::NODE_PATH;
+use shared::volunteer::protocol::{EXTENDED_QUERY, NODE_PATH};
 use wasm_bindgen::prelude::*;
 use web_sys::{BinaryType, CloseEvent, MessageEvent, WebSocket, WorkerGlobalScope};
 
@@ -46,7 +46,8 @@ impl Socket {
         } else {
             "ws"
         };
-        let socket = WebSocket::new(&format!("{scheme}://{}{NODE_PATH}", location.host()))?;
+        let host = location.host();
+        let socket = WebSocket::new(&format!("{scheme}://{host}{NODE_PATH}?{EXTENDED_QUERY}"))?;
         socket.set_binary_type(BinaryType::Arraybuffer);
         let reporter = |supervisor: &Supervisor| {
             let supervisor = supervisor.clone();

@@ -175,6 +175,7 @@ impl JobContext {
             limits: self.job.limits,
             seed,
             random_task,
+            files: self.job.files,
         })
     }
 

@@ -1,6 +1,6 @@
 //! The address of a coordinator: `http://HOST:PORT` or `https://HOST[:PORT]`, without a path.
 
-use shared::volunteer::protocol::NODE_PATH;
+use shared::volunteer::protocol::{EXTENDED_QUERY, NODE_PATH};
 use std::fmt;
 use std::str::FromStr;
 use url::{Host, Url};
@@ -67,7 +67,7 @@ impl Address {
         let scheme = if self.is_tls() { "wss" } else { "ws" };
         let text = self.text();
         let rest = text.split_once(':').map_or("", |(_, rest)| rest);
-        format!("{scheme}:{rest}{NODE_PATH}")
+        format!("{scheme}:{rest}{NODE_PATH}?{EXTENDED_QUERY}")
     }
 
     /// Host name or IP address. IPv6 addresses have no brackets, because resolvers do not accept

@@ -35,6 +35,7 @@ impl Volunteer {
     }
 
     fn open(&mut self, now: UnixMs) {
+        self.is_extended = false;
         self.link = Link::Opening {
             until: now.plus(HANDSHAKE_MS),
         };
@@ -49,8 +50,8 @@ impl Volunteer {
         }
     }
 
-    /// Closes the socket and gives up every assignment. The coordinator assigns them to others at
-    /// once.
+    /// Closes the socket and gives up the assignments, which the coordinator assigns to others. Long
+    /// tasks go on if the connection may be resumed.
     pub(super) fn close(&mut self, then: AfterClose) {
         if matches!(
             self.link,
@@ -62,12 +63,16 @@ impl Volunteer {
             }
             return;
         }
-        self.drop_all();
+        match then {
+            AfterClose::Retry { .. } => self.suspend(),
+            AfterClose::End(_) => self.drop_all(),
+        }
         self.link = Link::Closing { then };
         self.effects.push(Effect::Close);
     }
 
     pub(super) fn closed(&mut self, now: UnixMs, why: String, jitter: u16) {
+        self.suspend();
         let (why, refused) = match std::mem::replace(&mut self.link, Link::Off) {
             Link::Closing {
                 then: AfterClose::End(end),
@@ -82,7 +87,6 @@ impl Volunteer {
             }
             _ => (why, None),
         };
-        self.drop_all();
         self.votes.resend_all();
         self.shown = None;
         let retry_ms = self.backoff.failed(jitter);
@@ -128,6 +132,7 @@ impl Volunteer {
             // These need no answer. The heartbeat has already reset the silence timeout.
             (Link::Off | Link::Waiting { .. } | Link::Closing { .. }, _) | (_, ToNode::Beat) => {}
             (_, ToNode::Refuse { reason }) => self.refused(reason),
+            (Link::Unchallenged { .. }, ToNode::Extended) => self.is_extended = true,
             (
                 Link::Unchallenged { .. },
                 ToNode::Challenge {
@@ -156,6 +161,12 @@ impl Volunteer {
             }
             (_, ToNode::Notice { text }) => self.report(Report::Notice(text)),
             (Link::Joined(_), ToNode::Assign(assignments)) => self.assigned(now, assignments),
+            (Link::Joined(_), ToNode::AssignWithFiles(mut assignments)) => {
+                for assignment in &mut assignments {
+                    assignment.files = true;
+                }
+                self.assigned(now, assignments);
+            }
             (Link::Joined(_), ToNode::NeedOutput { sha256 }) => self.output_needed(sha256),
             (Link::Joined(_), ToNode::Cancel { assignment }) => self.cancelled(assignment),
             (
@@ -174,6 +185,9 @@ impl Volunteer {
     }
 
     fn refused(&mut self, reason: RefuseReason) {
+        if matches!(self.link, Link::Joined(_)) {
+            self.drop_all(); // the coordinator has ended this connection for good
+        }
         let then = if refusal::is_final(reason) {
             AfterClose::End(End::Refused(reason))
         } else {
@@ -197,6 +211,7 @@ impl Volunteer {
             None => self.settings.known_origin.take(),
         };
         if before.as_ref() != Some(&origin) {
+            self.drop_all();
             for output in self.votes.clear() {
                 self.effects.push(Effect::Forget(output));
             }
@@ -222,6 +237,7 @@ impl Volunteer {
         self.link = Link::Joining {
             until: now.plus(HANDSHAKE_MS),
         };
+        self.ask_to_resume();
         self.effects.push(Effect::Send(ToCoordinator::Join {
             node_key: self.settings.node_key,
             signature: proof.signature,
@@ -234,6 +250,7 @@ impl Volunteer {
     fn welcomed(&mut self, now: UnixMs, blob_token: String, limits: NodeLimits) {
         self.backoff.succeeded();
         self.link = Link::Joined(Joined::new(limits, now));
+        self.resume(&blob_token);
         self.effects.push(Effect::Admit { blob_token, limits });
         if let Some(ledger) = &self.ledger {
             let origin = ledger.origin.clone();

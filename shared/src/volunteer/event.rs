@@ -2,7 +2,7 @@
 
 use crate::ids::{ChainId, ChallengeNonce, Digest, SeatNonce, Signature};
 use crate::volunteer::protocol::{
-    Assignment, FrameError, IdleReason, NodeLimits, OwnerProof, RefuseReason, Settlement,
+    Assignment, Capacity, FrameError, IdleReason, NodeLimits, OwnerProof, RefuseReason, Settlement,
     SignedVote, ToCoordinator, ToNode, UnableReason,
 };
 use crate::vote::Vote;
@@ -18,6 +18,11 @@ pub enum Event {
     Stop,
     /// How much work to take from now on, connected or not.
     Take(Intake),
+    /// Which tasks to take from now on, connected or not. Assignments that are held go on.
+    Capacity(Capacity),
+    /// Hashes of all file lists whose files the shell holds, most recently used first. The
+    /// coordinator hears them, so name only those that came from its address.
+    FileLists(Vec<Digest>),
     /// Reconnect now: the user asks for it, or the network is back.
     Retry,
     Opened,

@@ -71,6 +71,8 @@ pub(super) struct Joined {
     pub(super) reported_free: Option<u16>,
     /// Value of `heard_at` when Slots was last sent.
     pub(super) reported_at: UnixMs,
+    /// Whether the present capacity and file lists were sent.
+    pub(super) knows_capacity: bool,
 }
 
 impl Joined {
@@ -81,6 +83,7 @@ impl Joined {
             heard_at: now,
             reported_free: None,
             reported_at: now,
+            knows_capacity: false,
         }
     }
 
@@ -97,9 +100,11 @@ impl Joined {
         self.heard_at.since(self.reported_at) >= SLOTS_MS
     }
 
-    /// Whether every lease has expired, because the machine slept or the browser froze the page.
-    pub(super) fn has_lapsed(&self, now: UnixMs) -> bool {
-        now.since(self.renewed_at) > self.limits.lease_ms
+    /// For how long the leases of short tasks have been expired, ms, because the machine slept or
+    /// the browser froze the page.
+    pub(super) fn lapsed_ms(&self, now: UnixMs) -> u64 {
+        now.since(self.renewed_at)
+            .saturating_sub(self.limits.lease_ms)
     }
 }
 

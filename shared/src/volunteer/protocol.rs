@@ -17,6 +17,16 @@
 //!            ◀─────────────────── Output, in pieces
 //!            ◀─────────────────── Goodbye
 //! ```
+//!
+//! Versions 0.1.0 and 0.2.0 close the socket at a message that they do not know. So a node asks for
+//! the newer ones with [`EXTENDED_QUERY`], and sends them only after the coordinator has agreed:
+//!
+//! ```text
+//!   Extended ────────────────────▶            before the Challenge
+//!            ◀─────────────────── Resume, before the Join, if it still holds long tasks
+//!            ◀─────────────────── Capacity, before the first Slots and after each change
+//!   AssignWithFiles ─────────────▶            only to a node that has sent Capacity
+//! ```
 
 use crate::ids::{
     ChainId, ChallengeNonce, Digest, JobId, JobSeed, NodeKey, SeatNonce, Signature, SubmitterKey,
@@ -31,6 +41,8 @@ use serde::{Deserialize, Serialize};
 pub const VERSION: u8 = 1;
 /// Path of the WebSocket.
 pub const NODE_PATH: &str = "/api/v1/node";
+/// Query of the WebSocket's address, with which a node asks for [`ToNode::Extended`].
+pub const EXTENDED_QUERY: &str = "extended";
 /// Largest frame, bytes.
 pub const MAX_FRAME_BYTES: usize = 1 << 20;
 /// Largest input or output that is sent inside a frame, bytes.
@@ -47,6 +59,13 @@ pub const LEASE_MS: u64 = 60_000;
 pub const ALIVE_MS: u64 = 15_000;
 /// How often the coordinator pings, ms. Two missed pings close the socket.
 pub const PING_MS: u64 = 20_000;
+/// A task with a higher wall-clock limit is a long task, ms. Versions 0.1.0 and 0.2.0 had none.
+pub const SHORT_WALL_MS: u32 = 120_000;
+/// How much longer the lease of a long task is, so that its node can reconnect, ms. A router
+/// restarts in this time.
+pub const RESUME_MS: u64 = 300_000;
+/// Maximum number of file lists that a node may name.
+pub const MAX_FILE_LISTS: usize = 32;
 
 /// Message from the coordinator to a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,6 +114,10 @@ pub enum ToNode {
     },
     /// Heartbeat. It is sent beside each ping, because scripts in a browser cannot see pings.
     Beat,
+    /// The coordinator reads [`ToCoordinator::Capacity`] and [`ToCoordinator::Resume`].
+    Extended,
+    /// Tasks of jobs with files. The receiver sets [`Assignment::files`].
+    AssignWithFiles(Vec<Assignment>),
 }
 
 /// Limits of what the coordinator sends to a node.
@@ -165,6 +188,17 @@ pub struct Assignment {
     pub seed: JobSeed,
     /// Task number for `random_get`. A subset job uses the number in its parent.
     pub random_task: u32,
+    /// Whether the job has files. Then `common_sha256` names its file list, and the blob token also
+    /// reads the chunks of that list. Not serialised: the kind of message says it.
+    #[serde(skip)]
+    pub files: bool,
+}
+
+impl Assignment {
+    /// Whether this is a long task, which goes on while its node reconnects.
+    pub const fn is_long(&self) -> bool {
+        self.limits.wall_ms > SHORT_WALL_MS
+    }
 }
 
 /// Input of an assigned task.
@@ -289,6 +323,40 @@ pub enum ToCoordinator {
     },
     /// The node leaves, and its assignments are returned.
     Goodbye,
+    /// Which tasks the node takes from now on.
+    Capacity {
+        capacity: Capacity,
+        /// Hashes of the file lists whose files it has from this coordinator, at most
+        /// [`MAX_FILE_LISTS`].
+        file_lists: Vec<Digest>,
+    },
+    /// Asks to continue a lost connection. If the Welcome has the same token, the node sends its
+    /// votes, and then an Alive with all that it still holds. Otherwise its assignments are void.
+    Resume {
+        /// Token of the lost connection.
+        blob_token: String,
+    },
+}
+
+/// The largest tasks that a node takes, apart from [`Capabilities::memory_pages`]. A node that does
+/// not say this gets only what version 0.2.0 can run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Capacity {
+    /// Largest module, bytes.
+    pub module_bytes: u64,
+    /// Largest sum of a job's files that it would fetch, bytes. Files that it holds may be larger.
+    pub files_bytes: u64,
+    /// Highest wall-clock limit of a job, ms. A slow node runs a task for longer than that limit.
+    pub wall_ms: u32,
+}
+
+impl Capacity {
+    /// Takes every task.
+    pub const UNLIMITED: Self = Self {
+        module_bytes: u64::MAX,
+        files_bytes: u64::MAX,
+        wall_ms: u32::MAX,
+    };
 }
 
 /// Proof that a submitter key owns the node: its signature over OwnerAuth.
@@ -359,7 +427,7 @@ impl std::fmt::Display for UnableReason {
             Self::Stopped => "it was stopped",
             Self::Fetch => "its program or input could not be fetched",
             Self::Engine => "the engine cannot run its program",
-            Self::Capability => "it needs more memory than is offered",
+            Self::Capability => "it needs more memory, room or time than is offered",
             Self::OutputMissing => "its output never came",
         })
     }

@@ -100,6 +100,20 @@ impl Queue {
         self.order.iter().copied().collect()
     }
 
+    /// The nonces of all but the long tasks, in the order of arrival.
+    pub(super) fn short_nonces(&self) -> Vec<SeatNonce> {
+        let mut nonces = self.nonces();
+        nonces.retain(|nonce| {
+            self.get(*nonce)
+                .is_some_and(|held| !held.assignment.is_long())
+        });
+        nonces
+    }
+
+    pub(super) fn has_long(&self) -> bool {
+        self.held.values().any(|held| held.assignment.is_long())
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.held.is_empty()
     }

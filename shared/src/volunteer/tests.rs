@@ -32,6 +32,7 @@ fn settings() -> Settings {
             agent: "test".into(),
             memory_pages: 4096,
         },
+        capacity: Capacity::UNLIMITED,
         least_wall_factor: 2,
         known_origin: None,
     }
@@ -89,6 +90,7 @@ fn assignment(number: u8) -> Assignment {
         limits: Limits::default(),
         seed: JobSeed([0; 32]),
         random_task: number.into(),
+        files: false,
     }
 }
 

@@ -4,7 +4,9 @@ use super::link::Link;
 use super::queue::{HeldAssignment, MAX_HELD, Stage};
 use super::{Effect, Intake, Report, ReportedActivity, RunEnd, Volunteer};
 use crate::ids::{Digest, SeatNonce, Signature, UnixMs};
-use crate::volunteer::protocol::{Assignment, IdleReason, Settlement, ToCoordinator, UnableReason};
+use crate::volunteer::protocol::{
+    Assignment, IdleReason, RESUME_MS, Settlement, ToCoordinator, UnableReason,
+};
 use crate::vote::Vote;
 use crate::vote::outcome::Outcome;
 use std::sync::Arc;
@@ -27,7 +29,7 @@ impl Volunteer {
             }
             if self.intake != Intake::Open {
                 self.unable(&assignment, UnableReason::Stopped); // our last Slots came too late
-            } else if assignment.limits.memory_pages > self.settings.capabilities.memory_pages {
+            } else if !self.can_run(&assignment) {
                 self.unable(&assignment, UnableReason::Capability);
             } else if !self.queue.push(Arc::clone(&assignment)) {
                 self.unable(&assignment, UnableReason::HostMemory);
@@ -184,15 +186,20 @@ impl Volunteer {
         let Link::Joined(joined) = &mut self.link else {
             return;
         };
-        if self.queue.is_empty() {
-            joined.renewed_at = now;
-        } else if joined.has_lapsed(now) {
-            joined.renewed_at = now;
-            for nonce in self.queue.nonces() {
-                self.give_up(nonce, UnableReason::Frozen);
-            }
-        } else if joined.renew_at() <= now {
-            joined.renewed_at = now;
+        let lapsed_ms = joined.lapsed_ms(now);
+        if !self.queue.is_empty() && lapsed_ms == 0 && now < joined.renew_at() {
+            return;
+        }
+        joined.renewed_at = now;
+        let expired = match lapsed_ms {
+            0 => Vec::new(),
+            1..=RESUME_MS => self.queue.short_nonces(),
+            _ => self.queue.nonces(),
+        };
+        for nonce in expired {
+            self.give_up(nonce, UnableReason::Frozen);
+        }
+        if !self.queue.is_empty() {
             let running = self.queue.nonces();
             self.effects
                 .push(Effect::Send(ToCoordinator::Alive { running }));
@@ -284,6 +291,7 @@ impl Volunteer {
 
     /// Gives up every assignment without telling the coordinator.
     pub(super) fn drop_all(&mut self) {
+        self.resumable = None;
         for nonce in self.queue.nonces() {
             self.let_go(nonce);
         }
@@ -298,10 +306,12 @@ impl Volunteer {
 
     fn unable(&mut self, assignment: &Arc<Assignment>, reason: UnableReason) {
         self.record.unable = self.record.unable.saturating_add(1);
-        self.effects.push(Effect::Send(ToCoordinator::Unable {
-            assignment: assignment.nonce,
-            reason,
-        }));
+        if matches!(self.link, Link::Joined(_)) {
+            self.effects.push(Effect::Send(ToCoordinator::Unable {
+                assignment: assignment.nonce,
+                reason,
+            }));
+        }
         self.report(Report::Unable {
             assignment: Arc::clone(assignment),
             reason,
@@ -309,7 +319,7 @@ impl Volunteer {
     }
 
     /// Removes an assignment, and ends whatever its stage had started.
-    fn let_go(&mut self, nonce: SeatNonce) -> Option<Arc<Assignment>> {
+    pub(super) fn let_go(&mut self, nonce: SeatNonce) -> Option<Arc<Assignment>> {
         let held = self.queue.remove(nonce)?;
         match held.stage {
             Stage::Waiting => {}

@@ -18,7 +18,9 @@ fn bytes(hex: &str) -> Vec<u8> {
 fn check<T: Serialize + DeserializeOwned + Debug>(hex: &str, meaning: &str) {
     let message: T = decode(&bytes(hex)).unwrap_or_else(|error| panic!("{meaning}: {error}"));
     // Without this, two variants of the same shape could change places.
-    assert_eq!(format!("{message:?}"), meaning);
+    // An assignment has one more field now, which is false in every released frame.
+    let printed = format!("{message:?}").replace(", files: false }", " }");
+    assert_eq!(printed, meaning);
     assert_eq!(to_hex(&encode(&message)), hex, "{meaning}");
 }
 
