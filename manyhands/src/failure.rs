@@ -230,7 +230,9 @@ fn of_client(error: &ClientError) -> Exit {
     match error {
         ClientError::BadUrl(_) => Exit::Usage,
         ClientError::Unreachable { .. } => Exit::Unreachable,
-        ClientError::OtherLedger(_) | ClientError::WrongBytes { .. } => Exit::VerificationFailed,
+        ClientError::OtherLedger(_)
+        | ClientError::WrongBytes { .. }
+        | ClientError::BadOutput { .. } => Exit::VerificationFailed,
         ClientError::NoToken { .. }
         | ClientError::ProofUnknown { .. }
         | ClientError::PlainToken { .. } => Exit::Auth,

@@ -2,8 +2,10 @@
 
 pub mod event_stream;
 pub mod folding;
+pub mod job_files;
 pub mod job_request;
 pub mod job_results;
+pub mod output_tree;
 pub mod subset;
 pub mod time_estimate;
 pub mod upload_list;

@@ -2,8 +2,10 @@
 
 mod entry_checklist;
 mod part;
+mod unpacking;
 
 pub use entry_checklist::{EntryChecklist, Publication};
+pub use unpacking::store_output;
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -16,7 +18,8 @@ use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId};
 use shared::page::submit::Checked;
 use shared::submitter::folding::Piece;
-use shared::submitter::job_results::{TaskFate, Votes};
+use shared::submitter::job_results::{Decisions, TaskFate, Votes};
+use shared::submitter::output_tree::StoredOutput;
 use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf};
 use shared::submitter::verified_job::{
     Verdict, VerifiedJob, VerifyError, check_received, must_fetch_output,
@@ -42,6 +45,9 @@ pub trait Host: Debug {
 
     /// `sha256` is the verified hash of the output.
     fn store(&mut self, output: &[u8], sha256: Digest) -> Result<Self::Piece, ClientError>;
+
+    /// Reads stored bytes back.
+    fn load(&self, piece: &Self::Piece) -> impl Future<Output = Result<Vec<u8>, ClientError>>;
 
     /// Checks the entries of decided tasks. Other work must go on meanwhile.
     fn check(
@@ -172,12 +178,43 @@ impl<H: Host> Collection<H> {
     }
 
     /// State of each task, in task order. The newest good answer of the job and its subset jobs
-    /// counts.
+    /// counts. Its piece is the standard output.
     pub fn tasks(&self) -> &[TaskFate<H::Piece>] {
         match self.parts.as_slice() {
             [own] => own.results.tasks(),
             _ => &self.merged,
         }
+    }
+
+    /// The good answers among [`tasks`](Self::tasks), with their labels and files.
+    pub fn outputs(&self) -> Vec<StoredOutput<H::Piece>> {
+        let fates: Vec<_> = self.parts.iter().map(Part::outputs).collect();
+        let mut parts = self.parts.iter().zip(&fates).map(|(part, fates)| {
+            let indexes = part.results.decisions().indexes;
+            (part.job.parent_tasks(), Decisions { fates, indexes })
+        });
+        let (_, own) = parts.next().expect("the job itself is the first part");
+        let merged = merge_by_leaf(&own, parts).into_iter().zip(0..);
+        let outputs = merged.filter_map(|(fate, task)| match fate {
+            TaskFate::Ok(output) => Some(StoredOutput { task, ..output }),
+            _ => None,
+        });
+        outputs.collect()
+    }
+
+    /// Whether the tasks have parameters. Known once a task has an output.
+    pub fn is_sweep(&self) -> bool {
+        let first = self.unpacked().next();
+        first.is_some_and(|output| !output.label.parameters.is_empty())
+    }
+
+    /// Whether a task has written a file below `out/`.
+    pub fn has_written_files(&self) -> bool {
+        self.unpacked().any(|output| !output.files.is_empty())
+    }
+
+    fn unpacked(&self) -> impl Iterator<Item = &StoredOutput<H::Piece>> {
+        self.parts.iter().flat_map(|part| part.unpacked.values())
     }
 
     /// Updates [`tasks`](Self::tasks) and everything that is counted after results were taken.
@@ -384,7 +421,13 @@ impl<H: Host> Collection<H> {
         let piece = match verdict {
             Verdict::Accepted(cert) if self.success.accept(&cert.outcome) => {
                 let sha256 = cert.outcome.output_sha256;
-                Some(self.host.store(output.unwrap_or_default(), sha256)?)
+                let (has_files, output) = (part.job.job().files, output.unwrap_or_default());
+                let stored = store_output(&mut self.host, has_files, cert.task, output, sha256)?;
+                let stdout = stored.stdout.clone();
+                if has_files {
+                    part.unpacked.insert(cert.task, stored);
+                }
+                Some(stdout)
             }
             _ => None,
         };

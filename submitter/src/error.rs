@@ -2,6 +2,7 @@
 
 use http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};
+use shared::guest::files::FilesError;
 use shared::ids::{ChainId, Digest};
 use shared::page::submit::{ErrorCode, PageError};
 use std::path::PathBuf;
@@ -51,6 +52,9 @@ pub enum ClientError {
     /// A blob does not have the requested hash.
     #[error("rule blob_hash: the coordinator gave other bytes than those with SHA-256 {sha256}")]
     WrongBytes { sha256: Digest },
+    /// A majority has signed an output that no program can have made.
+    #[error("the volunteers of task {task} signed an output that is not valid: {reason}")]
+    BadOutput { task: u32, reason: FilesError },
     /// A local file cannot be read or written.
     #[error("{path}: {reason}")]
     File { path: PathBuf, reason: String },
@@ -153,7 +157,7 @@ impl From<ClientError> for PageError {
             ClientError::NotUnderstood { reason, .. } => {
                 return Self::new(ErrorCode::NotUnderstood, reason);
             }
-            ClientError::WrongBytes { .. } => ErrorCode::Tampered,
+            ClientError::WrongBytes { .. } | ClientError::BadOutput { .. } => ErrorCode::Tampered,
             ClientError::OtherLedger(_) => ErrorCode::OtherLedger,
             _ => ErrorCode::Refused,
         };

@@ -5,12 +5,16 @@ use crate::error::ClientError;
 use crate::transport::Transport;
 use bytes::Bytes;
 use shared::api::programs::{ProgramView, PublishProgram, SignedNotes};
+use shared::api::status::OverLimit;
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::ids::Digest;
 use shared::page::submit::{ErrorCode, PageError};
 use shared::program::local::{LocalProgram, LocalProgramError};
 use shared::program::notes::{Notes, NotesError, NotesStatement};
 use std::borrow::Cow;
+
+/// Section 0 with a length of 6 bytes, which are its name.
+const EMPTY_CUSTOM_SECTION: &[u8] = b"\0\x06\x05files";
 
 #[derive(Debug, thiserror::Error)]
 pub enum PublishError {
@@ -19,6 +23,8 @@ pub enum PublishError {
     /// The module cannot be prepared for this coordinator.
     #[error(transparent)]
     Program(#[from] LocalProgramError),
+    #[error(transparent)]
+    TooLarge(#[from] OverLimit),
     #[error(transparent)]
     Notes(#[from] NotesError),
     #[error("a publication is signed with a submitter key, and there is none")]
@@ -32,9 +38,10 @@ impl From<PublishError> for PageError {
         let code = match error {
             PublishError::Client(error) => return error.into(),
             PublishError::NoKey => ErrorCode::NoKey,
-            PublishError::Prog(_) | PublishError::Program(_) | PublishError::Notes(_) => {
-                ErrorCode::Program
-            }
+            PublishError::Prog(_)
+            | PublishError::Program(_)
+            | PublishError::TooLarge(_)
+            | PublishError::Notes(_) => ErrorCode::Program,
         };
         Self::new(code, error.to_string())
     }
@@ -48,6 +55,8 @@ pub async fn publish<T: Transport>(
     ad_hoc: bool,
 ) -> Result<ProgramView, PublishError> {
     let key = client.submitter_key().ok_or(PublishError::NoKey)?;
+    let limits = &client.status().limits;
+    limits.check_module(program.original.len() as u64)?;
     let program = known_to(client.status().rewriter, program)?;
     let prog = program.publication(key, ad_hoc);
     prog.check()?;
@@ -59,6 +68,24 @@ pub async fn publish<T: Transport>(
     let original = Bytes::from(program.original.clone());
     client.put_blob(prog.original_sha256, original).await?;
     Ok(client.publish(&publication).await?)
+}
+
+/// Publishes a module ad hoc, for a job with files or with more than 1 GiB of memory.
+///
+/// An earlier publication of the same module keeps its older rewriter, and the ledger derives the
+/// name from the module. So the module then gets an empty custom section, and with it a new name.
+pub async fn publish_for_files<T: Transport>(
+    program: &LocalProgram,
+    client: &Client<T>,
+) -> Result<ProgramView, PublishError> {
+    let view = publish(program, client, true).await?;
+    // A new name must not undo the operator's withdrawal.
+    if view.rewriter >= program.rewriter.min(client.status().rewriter) || view.withdrawn.is_some() {
+        return Ok(view);
+    }
+    let original = [program.original.as_slice(), EMPTY_CUSTOM_SECTION].concat();
+    let renamed = LocalProgram::new(original, Some(program.manifest_bytes.clone()))?;
+    publish(&renamed, client, true).await
 }
 
 /// The program in a form that an older coordinator accepts: rewritten by the version that it knows.

@@ -159,6 +159,10 @@ impl Host for Unverified {
         Ok(Self)
     }
 
+    async fn load(&self, _piece: &Self) -> Result<Vec<u8>, ClientError> {
+        Ok(Vec::new())
+    }
+
     async fn check(
         _job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,

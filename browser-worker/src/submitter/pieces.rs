@@ -55,6 +55,11 @@ impl Host for Outputs {
         })
     }
 
+    async fn load(&self, piece: &Piece) -> Result<Vec<u8>, ClientError> {
+        let arrays = read_joined(Joining::Bytes, std::slice::from_ref(piece)).await?;
+        Ok(arrays.iter().flat_map(Uint8Array::to_vec).collect())
+    }
+
     async fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,

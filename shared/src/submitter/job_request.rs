@@ -221,7 +221,7 @@ impl FromStr for LimitArg {
     fn from_str(text: &str) -> Result<Self, String> {
         let (name, value) = text
             .split_once('=')
-            .ok_or("a limit is fuel=N, memory=SIZE, output=SIZE or wall=SECONDS")?;
+            .ok_or("a limit is fuel=N, memory=SIZE, output=SIZE or wall=TIME")?;
         match name {
             "fuel" => count(value).map(Self::Fuel),
             "memory" => {
@@ -230,7 +230,7 @@ impl FromStr for LimitArg {
                 pages
                     .filter(|pages| (1..=MAX_MEMORY_PAGES).contains(pages))
                     .map(Self::MemoryPages)
-                    .ok_or_else(|| "memory must be 64KiB to 1GiB".into())
+                    .ok_or_else(|| "memory must be 64KiB to 2GiB".into())
             }
             "output" => u32::try_from(size(value)?)
                 .ok()
@@ -240,9 +240,10 @@ impl FromStr for LimitArg {
             "wall" => {
                 let seconds: Option<u32> = value.strip_suffix('s').unwrap_or(value).parse().ok();
                 let ms = seconds.and_then(|seconds| seconds.checked_mul(1000));
+                let ms = ms.or_else(|| u32::try_from(duration_ms(value).ok()?).ok());
                 ms.filter(|ms| *ms > 0)
                     .map(Self::WallMs)
-                    .ok_or_else(|| "wall is a number of seconds, such as wall=120".into())
+                    .ok_or_else(|| "wall is a number of seconds, such as wall=120, or a time such as 30min or 6h".into())
             }
             _ => Err(format!(
                 "unknown limit {name:?}; use fuel, memory, output or wall"
@@ -251,7 +252,8 @@ impl FromStr for LimitArg {
     }
 }
 
-/// Applies the submitter's limits to those of the program.
+/// Applies the submitter's limits to those of the program. Unless the submitter names the fuel, it
+/// grows with a wall-clock limit above the default, so that tasks can use their time.
 pub fn limits(base: Limits, requested: &[LimitArg]) -> Limits {
     let mut limits = base;
     for limit in requested {
@@ -261,6 +263,13 @@ pub fn limits(base: Limits, requested: &[LimitArg]) -> Limits {
             LimitArg::OutputBytes(bytes) => limits.output_bytes = bytes,
             LimitArg::WallMs(ms) => limits.wall_ms = ms,
         }
+    }
+    let names_fuel = requested
+        .iter()
+        .any(|limit| matches!(limit, LimitArg::Fuel(_)));
+    if !names_fuel && limits.wall_ms > Limits::default().wall_ms {
+        let factor = limits.wall_ms.div_ceil(base.wall_ms.max(1));
+        limits.fuel = base.fuel.saturating_mul(factor.into()).min(MAX_FUEL);
     }
     limits
 }
@@ -382,6 +391,8 @@ mod tests {
         assert_eq!("memory=1".parse(), Ok(LimitArg::MemoryPages(1)));
         assert_eq!("output=16M".parse(), Ok(LimitArg::OutputBytes(16 << 20)));
         assert_eq!("wall=120".parse(), Ok(LimitArg::WallMs(120_000)));
+        assert_eq!("wall=6h".parse(), Ok(LimitArg::WallMs(21_600_000)));
+        assert_eq!("memory=2GiB".parse(), Ok(LimitArg::MemoryPages(32_768)));
         assert_eq!("wall=5s".parse(), Ok(LimitArg::WallMs(5000)));
         for bad in [
             "fuel",
@@ -389,7 +400,7 @@ mod tests {
             "fuel=-1",
             "fuel=1e30",
             "fuel=1e19",
-            "memory=2GiB",
+            "memory=2049MiB",
             "memory=0",
             "memory=1kb",
             "output=65MiB",
@@ -399,6 +410,15 @@ mod tests {
         ] {
             assert!(bad.parse::<LimitArg>().is_err(), "{bad}");
         }
+    }
+
+    #[test]
+    fn fuel_grows_with_a_long_wall_limit_unless_it_is_named() {
+        let base = Limits::default();
+        let hour = LimitArg::WallMs(3_600_000);
+        assert_eq!(limits(base, &[hour]).fuel, 30 * base.fuel);
+        assert_eq!(limits(base, &[LimitArg::Fuel(7), hour]).fuel, 7);
+        assert_eq!(limits(base, &[LimitArg::WallMs(1000)]).fuel, base.fuel);
     }
 
     #[test]

@@ -1,19 +1,23 @@
 //! Verified tasks of one job, and what is counted of them for people.
 
+use shared::guest::files::TaskLabel;
 use shared::ids::NodeKey;
 use shared::page::submit::{Checked, DissentLine, MAX_DISSENTS};
 use shared::submitter::job_results::{JobResults, TaskFate};
+use shared::submitter::output_tree::StoredOutput;
 use shared::submitter::verified_job::{Verdict, VerifiedJob};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::fail::Fail;
 use shared::vote::outcome::Status;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 #[derive(Debug)]
 pub(super) struct Part<P> {
     pub(super) job: Arc<VerifiedJob>,
     pub(super) results: JobResults<P>,
+    /// The outputs of a job with files, by task.
+    pub(super) unpacked: BTreeMap<u32, StoredOutput<P>>,
     pub(super) checked: Checked,
     /// Keys of the volunteers whose votes agreed.
     keys: BTreeSet<NodeKey>,
@@ -24,6 +28,7 @@ impl<P> Part<P> {
         Self {
             results: JobResults::new(job.job().task_count),
             job,
+            unpacked: BTreeMap::new(),
             checked: Checked::default(),
             keys: BTreeSet::new(),
         }
@@ -31,6 +36,25 @@ impl<P> Part<P> {
 
     pub(super) fn is_complete(&self) -> bool {
         self.results.decided() == self.job.job().task_count
+    }
+
+    /// The whole output of each task. Tasks without one are open here.
+    pub(super) fn outputs(&self) -> Vec<TaskFate<StoredOutput<P>>>
+    where
+        P: Clone,
+    {
+        let tasks = self.results.tasks().iter().zip(0_u32..);
+        let outputs = tasks.map(|(fate, task)| match (fate, self.unpacked.get(&task)) {
+            (_, Some(output)) => TaskFate::Ok(output.clone()),
+            (TaskFate::Ok(stdout), None) => TaskFate::Ok(StoredOutput {
+                task,
+                label: TaskLabel::default(),
+                stdout: stdout.clone(),
+                files: Vec::new(),
+            }),
+            _ => TaskFate::Open,
+        });
+        outputs.collect()
     }
 
     /// Adds a verified task. `piece` is the place of its output, if that counts.

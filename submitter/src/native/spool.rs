@@ -132,6 +132,10 @@ impl Host for Spool {
         })
     }
 
+    async fn load(&self, piece: &Piece) -> Result<Vec<u8>, ClientError> {
+        self.read(Joining::Bytes, &[*piece])
+    }
+
     async fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,

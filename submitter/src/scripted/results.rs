@@ -35,6 +35,10 @@ impl Host for Memory {
         Ok(Output(output.to_vec()))
     }
 
+    async fn load(&self, piece: &Output) -> Result<Vec<u8>, ClientError> {
+        Ok(piece.0.clone())
+    }
+
     async fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,

@@ -1,0 +1,74 @@
+//! Submitter's rules for a job with files: the paths that tasks see, and what the server and the
+//! program must support.
+
+use crate::api::programs::ProgramView;
+use crate::api::status::Status;
+use crate::guest::rewrite::WITH_FILE_SYSTEM;
+use crate::ledger::feature;
+
+/// Why a job with files cannot be posted.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Unsupported {
+    #[error(
+        "this coordinator takes no jobs with files or sweeps, because it or one of its storage nodes is of an older release; ask its operator to upgrade"
+    )]
+    Server,
+    /// Holds `NAME@VERSION`.
+    #[error(
+        "{0} was published with an older release and takes no files or sweeps; publish it again under a higher version, or use its .wasm file"
+    )]
+    Program(String),
+}
+
+/// Fails unless the coordinator and all storage nodes know jobs with files.
+pub fn check_server(status: &Status) -> Result<(), Unsupported> {
+    let mut features = status.ledger_features.iter();
+    if features.any(|known| known == feature::FILES) {
+        return Ok(());
+    }
+    Err(Unsupported::Server)
+}
+
+/// Fails unless this program can run in a job with files on this server.
+pub fn check_support(status: &Status, program: &ProgramView) -> Result<(), Unsupported> {
+    check_server(status)?;
+    if program.rewriter >= WITH_FILE_SYSTEM {
+        return Ok(());
+    }
+    let ProgramView { name, version, .. } = program;
+    Err(Unsupported::Program(format!("{name}@{version}")))
+}
+
+/// The relative path under which tasks see a file of the user. A task's working directory is also
+/// its root, so `/` and `../` at the beginning are dropped.
+pub fn task_path(path: &str) -> String {
+    let mut names = Vec::new();
+    for name in path.split('/') {
+        match name {
+            "" | "." => {}
+            ".." => {
+                names.pop();
+            }
+            name => names.push(name),
+        }
+    }
+    names.join("/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_stay_below_the_working_directory() {
+        for path in [
+            "data/a",
+            "./data//a",
+            "/data/a",
+            "../../data/a",
+            "data/b/../a",
+        ] {
+            assert_eq!(task_path(path), "data/a", "{path}");
+        }
+    }
+}

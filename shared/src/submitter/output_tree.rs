@@ -1,0 +1,98 @@
+//! Where the outputs of tasks go below a folder or in a zip (docs/files.md, "Results as files").
+
+mod portable_names;
+#[cfg(test)]
+mod tests;
+
+use crate::guest::files::TaskLabel;
+use crate::submitter::folding::Piece;
+use portable_names::PortableNames;
+use std::collections::BTreeMap;
+
+/// Name of a task's standard output beside the files that it has written.
+const STDOUT: &str = "stdout";
+
+/// The verified output of a task, unpacked. `P` is the place of stored bytes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoredOutput<P> {
+    pub task: u32,
+    pub label: TaskLabel,
+    pub stdout: P,
+    /// Paths below `out/`, and contents.
+    pub files: Vec<(String, P)>,
+}
+
+/// A file of the result.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OutputFile<P> {
+    /// Relative on every system, with `/` between its names.
+    pub path: String,
+    /// Its content, to be joined like the outputs of the job.
+    pub pieces: Vec<P>,
+}
+
+/// The files for `outputs`, which are in task order. No two paths differ only by case, and none is
+/// the folder of another.
+///
+/// Tasks are named by their input and parameters, otherwise by their number. If no task has written
+/// a file, that name is a file with their standard output. Otherwise it is a folder.
+pub fn lay_out<P: Piece>(outputs: &[StoredOutput<P>], task_count: u32) -> Vec<OutputFile<P>> {
+    let digits = task_count.saturating_sub(1).to_string().len();
+    let number = |output: &StoredOutput<P>| format!("{:0digits$}", output.task);
+    let mut groups: BTreeMap<Vec<String>, Vec<&StoredOutput<P>>> = BTreeMap::new();
+    for output in outputs {
+        let mut names = names_of(&output.label);
+        if names.is_empty() && task_count > 1 {
+            names.push(number(output));
+        }
+        groups.entry(names).or_default().push(output);
+    }
+    let has_files = outputs.iter().any(|output| !output.files.is_empty());
+    let mut taken = PortableNames::default();
+    let mut files = Vec::new();
+    for (names, group) in &groups {
+        let mut add = |below: &[&str], pieces: Vec<P>| {
+            let wanted = names
+                .iter()
+                .map(String::as_str)
+                .chain(below.iter().copied());
+            let path = taken.add_file(wanted);
+            files.push(OutputFile { path, pieces });
+        };
+        for output in group {
+            // The tasks of one input write files of the same names.
+            let folder = (group.len() > 1).then(|| number(output));
+            for (path, content) in &output.files {
+                let below: Vec<_> = folder
+                    .as_deref()
+                    .into_iter()
+                    .chain(path.split('/'))
+                    .collect();
+                add(&below, vec![content.clone()]);
+            }
+        }
+        let stdout: Vec<P> = group.iter().map(|output| output.stdout.clone()).collect();
+        if !has_files && !names.is_empty() {
+            add(&[], stdout);
+        } else if !has_files || stdout.iter().any(|piece| piece.len_bytes() > 0) {
+            add(&[STDOUT], stdout);
+        }
+    }
+    files
+}
+
+/// The names in the path of the input, then one for all parameters.
+fn names_of(label: &TaskLabel) -> Vec<String> {
+    let names = label.name.split('/').map(str::to_owned);
+    let names = names.chain([point_text(label)]);
+    names.filter(|name| !name.is_empty()).collect()
+}
+
+/// The parameters of a task, such as `rate=0.1,seed=7`.
+pub fn point_text(label: &TaskLabel) -> String {
+    let pairs = label.parameters.iter();
+    let pairs: Vec<_> = pairs
+        .map(|(name, value)| format!("{name}={value}"))
+        .collect();
+    pairs.join(",")
+}

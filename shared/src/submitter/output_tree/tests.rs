@@ -1,0 +1,105 @@
+//! Tests of the names of result files.
+
+use super::*;
+
+/// Input name, value of the parameter `n`, standard output, and paths of written files.
+type Task<'a> = (&'a str, Option<&'a str>, &'a str, &'a [&'a str]);
+
+/// Each file as `path: content`. A written file contains the number of its task.
+fn laid_out(tasks: &[Task<'_>], task_count: u32) -> Vec<String> {
+    let mut outputs = Vec::new();
+    for (&(name, value, stdout, files), task) in tasks.iter().zip(0_u32..) {
+        let parameter = value.map(|value| ("n".to_owned(), value.to_owned()));
+        let file = |path: &&str| ((*path).to_owned(), task.to_string().into_bytes());
+        outputs.push(StoredOutput {
+            task,
+            label: TaskLabel {
+                name: name.to_owned(),
+                parameters: parameter.into_iter().collect(),
+            },
+            stdout: stdout.as_bytes().to_vec(),
+            files: files.iter().map(file).collect(),
+        });
+    }
+    let line = |file: OutputFile<Vec<u8>>| {
+        format!(
+            "{}: {}",
+            file.path,
+            String::from_utf8_lossy(&file.pieces.concat())
+        )
+    };
+    lay_out(&outputs, task_count)
+        .into_iter()
+        .map(line)
+        .collect()
+}
+
+#[test]
+fn standard_output_is_named_by_input_parameters_or_number() {
+    let tasks: [Task<'_>; 5] = [
+        ("", None, "v", &[]),
+        ("in/a", Some("1"), "w", &[]),
+        ("in/b", None, "", &[]),
+        ("in/a", Some("1"), "x", &[]),
+        ("", Some("2"), "y", &[]),
+    ];
+    assert_eq!(
+        laid_out(&tasks, 11),
+        ["00: v", "in/a/n=1: wx", "in/b: ", "n=2: y"]
+    );
+    assert_eq!(laid_out(&tasks[..1], 1), ["stdout: v"]);
+}
+
+#[test]
+fn written_files_are_in_a_folder_of_their_task() {
+    let tasks: [Task<'_>; 4] = [
+        ("a", None, "", &["d/x"]),
+        ("b", None, "w", &["x"]),
+        ("b", None, "x", &["x"]),
+        ("c", None, "y", &["stdout"]),
+    ];
+    let expected = [
+        "a/d/x: 0",
+        "b/1/x: 1",
+        "b/2/x: 2",
+        "b/stdout: wx",
+        "c/stdout: 3",
+        "c/stdout (2): y",
+    ];
+    assert_eq!(laid_out(&tasks, 4), expected);
+    assert_eq!(laid_out(&[("", None, "", &["d/x"])], 1), ["d/x: 0"]);
+}
+
+#[test]
+fn names_differ_also_without_case() {
+    let files = ["A (2).txt", "A.txt", "D", "a.txt", "d/x", "d/y", "ς", "σ"];
+    let expected = [
+        "A (2).txt",
+        "A.txt",
+        "D",
+        "a (3).txt",
+        "d (2)/x",
+        "d (2)/y",
+        "ς",
+        "σ (2)",
+    ];
+    let expected = expected.map(|path| format!("{path}: 0"));
+    assert_eq!(laid_out(&[("", None, "", &files)], 1), expected);
+}
+
+#[test]
+fn no_name_leaves_the_folder_or_means_a_device() {
+    let long = "é".repeat(200);
+    for (name, value, expected) in [
+        ("../x", None, ".._/x"),
+        ("C:/x. ", None, "C_/x. _"),
+        ("aux.txt/Com1", None, "_aux.txt/_Com1"),
+        ("", Some("/../..\\x\n"), "n=_.._.._x_"),
+        (long.as_str(), None, &long[..240]),
+    ] {
+        assert_eq!(
+            laid_out(&[(name, value, "", &[])], 1),
+            [format!("{expected}: ")]
+        );
+    }
+}
