@@ -9,6 +9,7 @@ mod policy;
 mod reuse;
 mod signed;
 pub mod split;
+pub mod sweep;
 
 pub use cancel::Cancel;
 pub use listing::{Listing, MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};

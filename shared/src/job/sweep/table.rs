@@ -1,0 +1,212 @@
+//! The result of a sweep: a table with the parameters beside the answers.
+
+use super::number;
+use crate::guest::files::TaskOutput;
+use crate::text::plain::plain_lines;
+use serde::de::IgnoredAny;
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+
+/// An answer that needs columns beyond these stays in one cell. Otherwise objects with ever new
+/// keys would make the table grow with the square of its rows.
+const MAX_COLUMNS: usize = 256;
+/// Column of answers that are no objects.
+const RESULT: &str = "result";
+/// Column with the name of a task's input file.
+const INPUT: &str = "input";
+
+/// How a table is written.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum TableFormat {
+    /// Without quotes. A tab or line feed in a cell becomes `\t` or `\n`.
+    #[default]
+    Tsv,
+    /// With the quotes of RFC 4180.
+    Csv,
+}
+
+impl TableFormat {
+    /// The format that a spreadsheet expects in a file of this name.
+    pub fn of_file(name: &str) -> Self {
+        match name.rsplit_once('.') {
+            Some((_, ending)) if ending.eq_ignore_ascii_case("csv") => Self::Csv,
+            _ => Self::Tsv,
+        }
+    }
+
+    pub(super) fn line(self, cells: impl Iterator<Item = impl AsRef<str>>) -> String {
+        let cells: Vec<_> = cells.map(|cell| self.escape(cell.as_ref())).collect();
+        cells.join(if self == Self::Csv { "," } else { "\t" }) + "\n"
+    }
+
+    fn escape(self, cell: &str) -> String {
+        match self {
+            Self::Tsv => cell.replace('\t', "\\t").replace('\n', "\\n"),
+            Self::Csv if cell.contains([',', ';', '\t', '"', '\n', '\r']) => {
+                format!("\"{}\"", cell.replace('"', "\"\""))
+            }
+            Self::Csv => cell.to_owned(),
+        }
+    }
+}
+
+/// Columns of tasks come before those of answers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Origin {
+    Input,
+    Parameter,
+    Answer,
+}
+
+/// Texts with the number of their column.
+type Cells = Vec<(usize, String)>;
+
+/// Collects the outputs of a sweep, because the last one may still add a column.
+///
+/// Each line of an output is a row. The fields of a JSON object are columns, and so are the parts
+/// of another line between its tabs. A task without output has one row.
+#[derive(Debug, Default)]
+pub struct SweepTable {
+    /// Each column with a number, in the order in which they were first seen.
+    columns: BTreeMap<(Origin, String), usize>,
+    /// For each task, the cells of its label and those of each answer.
+    tasks: Vec<(Cells, Vec<Cells>)>,
+}
+
+impl SweepTable {
+    /// Adds the rows of the next task.
+    pub fn push(&mut self, output: &TaskOutput<'_>) {
+        let (input, parameters) = (&output.label.name, &output.label.parameters);
+        let mut label = Cells::new();
+        if !input.is_empty() {
+            label.push((self.column(Origin::Input, INPUT), input.clone()));
+        }
+        for (name, value) in parameters {
+            label.push((self.column(Origin::Parameter, name), value.clone()));
+        }
+        let no_text = format!("({} bytes that are not UTF-8)", output.stdout.len());
+        let text = str::from_utf8(output.stdout).unwrap_or(&no_text);
+        // Tools may print one object over several lines.
+        let lines = if text.trim().is_empty() || object_fields(text).is_some() {
+            vec![text.trim()]
+        } else {
+            text.lines().filter(|line| !line.is_empty()).collect()
+        };
+        let answers = lines.into_iter().map(|line| self.answer(line, parameters));
+        let answers = answers.collect();
+        self.tasks.push((label, answers));
+    }
+
+    fn answer(&mut self, line: &str, parameters: &[(String, String)]) -> Cells {
+        let mut fields = object_fields(line).unwrap_or_else(|| tab_fields(line));
+        fields.retain(|field| !parameters.iter().any(|given| repeats(field, given)));
+        let keys = fields
+            .iter()
+            .map(|(name, _)| (Origin::Answer, name.clone()));
+        let added = keys.filter(|key| !self.columns.contains_key(key)).count();
+        if added > MAX_COLUMNS.saturating_sub(self.columns.len()) {
+            fields = vec![(RESULT.to_owned(), line.to_owned())];
+        }
+        let cell = |(name, text): (String, String)| (self.column(Origin::Answer, &name), text);
+        fields.into_iter().map(cell).collect()
+    }
+
+    fn column(&mut self, origin: Origin, name: &str) -> usize {
+        let next = self.columns.len();
+        *self
+            .columns
+            .entry((origin, name.to_owned()))
+            .or_insert(next)
+    }
+
+    /// Writes the header and all rows.
+    pub fn write(&self, format: TableFormat, out: &mut dyn Write) -> io::Result<()> {
+        let mut columns: Vec<_> = self.columns.iter().collect();
+        columns.sort_by_key(|((origin, _), column)| (*origin, **column));
+        let mut header = Vec::new();
+        for ((_, name), _) in &columns {
+            let mut name = as_text(name);
+            while header.contains(&name) {
+                name.push_str(" (2)");
+            }
+            header.push(name);
+        }
+        out.write_all(format.line(header.iter()).as_bytes())?;
+        for (label, answers) in &self.tasks {
+            for answer in answers {
+                let cells = label.iter().chain(answer);
+                let mut row: BTreeMap<usize, String> = cells
+                    .map(|(column, text)| (*column, as_text(text)))
+                    .collect();
+                let cells = columns
+                    .iter()
+                    .map(|(_, column)| row.remove(*column).unwrap_or_default());
+                out.write_all(format.line(cells).as_bytes())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether a field only repeats a parameter, as in `return { ...row, score }`.
+fn repeats((field, text): &(String, String), (name, value): &(String, String)) -> bool {
+    let is_same_fraction = || {
+        value.contains(['.', 'e', 'E']) && number(text).is_some() && number(text) == number(value)
+    };
+    field == name && (text == value || is_same_fraction())
+}
+
+/// A cell that neither a terminal nor a spreadsheet executes. An apostrophe goes before what could
+/// be a formula, also behind a quote, which a spreadsheet removes.
+fn as_text(cell: &str) -> String {
+    let start = cell.trim_start_matches(|char: char| char.is_whitespace() || char == '"');
+    let is_formula = start.starts_with(['=', '+', '-', '@']) && cell.trim().parse::<f64>().is_err();
+    let mark = if is_formula { "'" } else { "" };
+    format!("{mark}{}", plain_lines(cell))
+}
+
+fn tab_fields(line: &str) -> Vec<(String, String)> {
+    let field = |(index, text): (usize, &str)| match index {
+        0 => (RESULT.to_owned(), text.to_owned()),
+        _ => (format!("{RESULT} {}", index + 1), text.to_owned()),
+    };
+    line.split_terminator('\t')
+        .take(MAX_COLUMNS + 1)
+        .enumerate()
+        .map(field)
+        .collect()
+}
+
+/// The fields of a JSON object, in their order. Numbers keep all their digits, which they would not
+/// as a `serde_json::Value`.
+fn object_fields(text: &str) -> Option<Vec<(String, String)>> {
+    let mut rest = text.trim().strip_prefix('{')?.strip_suffix('}')?;
+    let mut fields = Vec::new();
+    loop {
+        let (name, after) = split_value(rest)?;
+        let (value, after) = split_value(after.strip_prefix(':')?)?;
+        let cell = serde_json::from_str::<Option<String>>(value);
+        let cell = cell.map_or_else(|_| value.to_owned(), Option::unwrap_or_default);
+        fields.push((serde_json::from_str(name).ok()?, cell));
+        if after.is_empty() {
+            return Some(fields);
+        }
+        rest = after.strip_prefix(',')?;
+    }
+}
+
+/// The JSON value with which a text begins, and what follows it.
+fn split_value(text: &str) -> Option<(&str, &str)> {
+    /// Python's `json.dumps` writes these too.
+    const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
+    let text = text.trim_start();
+    let len = if let Some(word) = NOT_FINITE.into_iter().find(|word| text.starts_with(word)) {
+        word.len()
+    } else {
+        let mut values = serde_json::Deserializer::from_str(text).into_iter::<IgnoredAny>();
+        values.next()?.ok()?;
+        values.byte_offset()
+    };
+    let (value, rest) = text.split_at_checked(len)?;
+    Some((value, rest.trim_start()))
+}

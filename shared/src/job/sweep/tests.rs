@@ -1,0 +1,159 @@
+//! Tests of sweeps: their points, files of parameters, and the table.
+
+use super::*;
+use crate::guest::files::TaskOutput;
+
+fn sweep(axes: &[&str]) -> Result<Sweep, SweepError> {
+    Sweep::new(
+        axes.iter()
+            .map(|axis| axis.parse())
+            .collect::<Result<_, _>>()?,
+    )
+}
+
+fn shown(sweep: &Sweep) -> String {
+    let point = |point: Point| {
+        let pairs = point
+            .parameters
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"));
+        pairs.collect::<Vec<_>>().join(" ")
+    };
+    sweep.points().map(point).collect::<Vec<_>>().join("|")
+}
+
+#[test]
+fn points_are_all_combinations_and_a_range_lacks_its_end() {
+    let sweep = sweep(&["a=0.1, ../x", "b=-1..1,7"]).unwrap();
+    let expected = "a=0.1 b=-1|a=0.1 b=0|a=0.1 b=7|a=../x b=-1|a=../x b=0|a=../x b=7";
+    assert_eq!(shown(&sweep), expected);
+}
+
+#[test]
+fn one_more_value_leaves_the_inputs_of_the_other_points() {
+    let inputs = |axes: &[&str]| -> BTreeSet<_> {
+        sweep(axes)
+            .unwrap()
+            .points()
+            .map(Point::function_input)
+            .collect()
+    };
+    let before = inputs(&["a=1,3", "b=x;y,z"]);
+    assert_eq!(
+        inputs(&["a=1,2,3", "b=x;y,z"]).difference(&before).count(),
+        2
+    );
+    let input = sweep(&["a=1", "b=x;\"y"])
+        .unwrap()
+        .point(0)
+        .function_input();
+    assert_eq!(TaskLabel::split(&input).unwrap().1, b"a,b\n1,\"x;\"\"y\"\n");
+}
+
+#[test]
+fn a_mistyped_or_huge_sweep_is_refused_with_the_cause() {
+    for (axes, cause) in [
+        (&["a"][..], "NAME=VALUES"),
+        (&["=1"], "cannot name"),
+        (&["a=1,,2"], "is empty"),
+        (&["a=0.1..0.5"], "whole numbers"),
+        (&["a=1..=5"], "whole numbers"),
+        (&["a=5..5"], "is empty"),
+        (&["a=1", "a=2"], "twice"),
+        (&["a=0..9000000000000"], "fewer values"),
+        (&["a=0..1025", "b=0..1024"], "fewer values"),
+    ] {
+        let error = sweep(axes).unwrap_err().to_string();
+        assert!(error.contains(cause), "{axes:?}: {error}");
+    }
+}
+
+#[test]
+fn a_tool_must_use_a_parameter_and_have_no_reduce_stage() {
+    let manifest = include_bytes!("../../../../programs/grep/manifest.json");
+    let mut manifest = Manifest::parse(manifest).unwrap();
+    let sweep = sweep(&["a=1", "b=2"]).unwrap();
+    assert_eq!(
+        sweep.check(&manifest, &[], true),
+        Err(SweepError::Reduces("grep".into()))
+    );
+    manifest.reduce = Reduce::None;
+    let check = |arg: &str| sweep.check(&manifest, &[arg.into()], true);
+    assert_eq!(check("-n{a}"), Ok(vec!["b".to_owned()]));
+    assert_eq!(check("{c}"), Err(SweepError::Unused("a".into())));
+}
+
+#[test]
+fn a_file_gives_the_same_points_however_it_was_saved() {
+    for text in [
+        "rate,kind\n0.5,\"a,b\"\n2,c",
+        "\u{feff}rate, kind\r\n0.5, \"a,b\"\r\n\r\n2, c\r\n,\r\n",
+        "My runs;;\n;;\nrate;kind;\n0,5;a,b;\n2;c;\n",
+        "rate\tkind\r0,5\ta,b\r2\tc\r",
+        ",rate,kind\n0,0.5,\"a,b\"\n1,2,c\n",
+    ] {
+        let axis = Axis::from_csv("p.csv", text.as_bytes()).unwrap();
+        let points = shown(&Sweep::new(vec![axis]).unwrap());
+        assert_eq!(points, "rate=0.5 kind=a,b|rate=2 kind=c", "{text}");
+    }
+}
+
+#[test]
+fn a_doubtful_file_is_refused_with_the_cause() {
+    for (text, cause) in [
+        (&b"a,b\n"[..], "a row for each point"),
+        (b"1,2\n3,4\n", "must have names"),
+        (b"a,b\n1,2\n0,5,2\n", "row 2 below the header"),
+        (b"a,b\n1,\"2\n", "never closed"),
+        (b"a;b\n0,5;1.200\n", "write 1200 or 1.2000"),
+        (b"a\nK\xf6ln\n", "not UTF-8"),
+    ] {
+        let error = Axis::from_csv("p.csv", text).unwrap_err().to_string();
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+/// The table of outputs for n=0, n=1 and so on.
+fn table_of(format: TableFormat, outputs: &[&str]) -> String {
+    let mut table = SweepTable::default();
+    for (n, stdout) in outputs.iter().enumerate() {
+        table.push(&TaskOutput {
+            label: TaskLabel {
+                name: String::new(),
+                parameters: vec![("n".into(), n.to_string())],
+            },
+            stdout: stdout.as_bytes(),
+            files: Vec::new(),
+        });
+    }
+    let mut text = Vec::new();
+    table.write(format, &mut text).unwrap();
+    String::from_utf8(text).unwrap()
+}
+
+#[test]
+fn lines_are_rows_and_fields_are_columns() {
+    let lines = table_of(TableFormat::Csv, &["a\nb\tc\n", ""]);
+    assert_eq!(lines, "n,result,result 2\n0,a,\n0,b,c\n1,,\n");
+    let objects = [
+        r#"{"n":0,"z":123456789012345678901234567890,"a":[1,2]}"#,
+        "{\n \"a\": NaN,\n \"z\": null, \"n\": \"x\"\n}\n",
+    ];
+    let expected = "n,z,a,n (2)\n0,123456789012345678901234567890,\"[1,2]\",\n1,,NaN,x\n";
+    assert_eq!(table_of(TableFormat::Csv, &objects), expected);
+}
+
+#[test]
+fn no_answer_becomes_a_formula_another_cell_or_a_command_for_the_terminal() {
+    let outputs = [r#"{"@a":"=1+1","b":-1.5,"c":"x\t=1\n\u001b","d":"\"=1\""}"#];
+    let expected = "n\t'@a\tb\tc\td\n0\t'=1+1\t-1.5\tx\\t=1\\n\u{fffd}\t'\"=1\"\n";
+    assert_eq!(table_of(TableFormat::Tsv, &outputs), expected);
+}
+
+#[test]
+fn ever_new_keys_stop_adding_columns() {
+    let lines: Vec<_> = (0..300).map(|key| format!("{{\"k{key}\":1}}")).collect();
+    let text = table_of(TableFormat::Tsv, &[&lines.join("\n")]);
+    assert!(text.lines().next().unwrap().ends_with("\tk254\tresult"));
+    assert!(text.ends_with("\t{\"k299\":1}\n"));
+}
