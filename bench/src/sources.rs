@@ -215,6 +215,7 @@ async fn publish(client: &ApiClient, folder: &Path, data: &str) -> Result<Verifi
     let split = SplitSpec::Lines {
         size: LINE_BYTES,
         steady: false,
+        count: None,
     };
     let limit = client.status().limits.chunk_bytes;
     let files = Arc::new(InputFiles::open(&[path], split.clone(), limit)?);

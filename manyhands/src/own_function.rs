@@ -170,6 +170,7 @@ fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
     let cutter = InputCutter::whole(&SplitSpec::Lines {
         size: 1,
         steady: false,
+        count: None,
     });
     let mut cutter = cutter.map_err(|error| unfit(error.into()))?;
     cutter.open(&name, file).map_err(unfit)?;

@@ -9,7 +9,7 @@ use shared::job::split::{SplitSpec, begins_with_header};
 use shared::page::submit::{Cause, ErrorCode, PageError, SourceUpdate, VersionDraft};
 use shared::program::function::TABLE_SPLIT;
 use shared::source::next_version::{Changes, Earlier, next_version};
-use shared::source::split::{has_table_name, next_split};
+use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{Reach, Source, empty_chunk};
 use submitter::sources::SourceUpload;
 use submitter::upload::SubmitError;
@@ -100,10 +100,9 @@ fn are_tables(files: &[Blob], chunk_limit: u64) -> bool {
 /// How the files are cut: as typed, but so that an edit changes few chunks, or else as last time.
 fn split_of(typed: &str, earlier: Option<&Earlier>) -> Result<SplitSpec, PageError> {
     let named = Some(typed.trim()).filter(|typed| !typed.is_empty());
-    let named = named.map(str::parse::<SplitSpec>).transpose();
-    let named = named.map_err(|error| {
-        PageError::new(ErrorCode::Split, error.to_string()).caused_by(Cause::Split)
-    })?;
+    let named = named.map(parse_split).transpose();
+    let named =
+        named.map_err(|error| PageError::new(ErrorCode::Split, error).caused_by(Cause::Split))?;
     Ok(next_split(named, earlier.and_then(Earlier::split)))
 }
 

@@ -17,7 +17,7 @@ use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::source::assembly::Assembly;
 use shared::source::next_version::{Changes, Earlier, next_version};
-use shared::source::split::{has_table_name, next_split};
+use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{KEEP_ALL, Reach, Source, bytes_of, empty_chunk};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -57,7 +57,7 @@ pub(crate) struct PublishArgs {
     /// How to cut the data into chunks, which are the tasks of jobs: lines:SIZE, bytes:SIZE,
     /// records:SEP:SIZE, csv:SIZE, fasta:SIZE[:overlap=N] or files [default: as before, at first
     /// lines:1MiB]
-    #[arg(long, value_name = "SPLIT")]
+    #[arg(long, value_name = "SPLIT", value_parser = parse_split)]
     split: Option<SplitSpec>,
     /// Title in plain text [default: as before]
     #[arg(long)]

@@ -15,6 +15,7 @@ mod units;
 mod tests;
 
 pub use halves::halves;
+pub(crate) use halves::unit_bounds;
 pub use header::begins_with_header;
 pub(crate) use header::titles_len;
 pub use spec::{MAX_SEPARATOR_BYTES, ParseSplitError, SplitSpec};
@@ -76,8 +77,13 @@ pub enum SplitError {
     },
     #[error("this is not FASTA: {problem} in line {} (byte {})", at.line, at.offset)]
     NotFasta { problem: &'static str, at: Position },
-    #[error("the input comes to more than {MAX_TASKS} tasks: use a larger SIZE")]
+    #[error("the input comes to more than {MAX_TASKS} tasks: use a larger SIZE or count")]
     TooManyTasks,
+    #[error(
+        "in line {}, a task grows beyond the limit of {limit} bytes: give the split a lower count",
+        at.line
+    )]
+    CountTooHigh { at: Position, limit: usize },
     /// There is no chunk, but a job has at least one task.
     #[error("the input is empty: it has no {missing} to make a task of")]
     Empty {
@@ -125,6 +131,7 @@ pub struct FastaFacts {
 ///   one may lack its end.
 /// - With `:steady`, the content decides where a chunk of `lines`, `records` or `csv` ends. Chunks
 ///   are smaller then, on average two thirds of SIZE.
+/// - With `count=N`, a chunk of `lines` or `csv` ends after N lines or records at the latest.
 /// - `bytes`: a chunk has SIZE bytes, and the last one of a file has the rest.
 /// - For these three kinds, the joined chunks are the input.
 /// - `csv`: the first record is the header. Every chunk begins with it, and it counts towards SIZE.
@@ -197,21 +204,24 @@ impl Splitter {
                 size: wanted,
                 limit: chunk_limit,
             })?;
+        // With a count alone, no number of bytes ends a chunk.
+        let size = spec.size().map_or(usize::MAX, |_| size);
+        let count = spec.count();
         let steady = spec.is_steady().then(|| SteadyCuts::new(size));
         let (kind, missing) = match spec {
             SplitSpec::Bytes { .. } => (Kind::Fixed(Fixed::new(size)), "bytes"),
             SplitSpec::Files => (Kind::WholeFile(WholeFile::new(chunk_limit)), "file"),
             SplitSpec::Lines { .. } => {
-                let units = Units::new(Scanner::lines(), size, chunk_limit, steady);
+                let units = Units::new(Scanner::lines(), size, chunk_limit, steady, count);
                 (Kind::Units(units), "lines")
             }
             SplitSpec::Records { separator, .. } => {
                 let scanner = Scanner::records(separator);
-                let units = Units::new(scanner, size, chunk_limit, steady);
+                let units = Units::new(scanner, size, chunk_limit, steady, count);
                 (Kind::Units(units), "records")
             }
             SplitSpec::Csv { .. } => {
-                let units = Units::new(Scanner::csv(), size, chunk_limit, steady);
+                let units = Units::new(Scanner::csv(), size, chunk_limit, steady, count);
                 (Kind::Units(units), "records behind the CSV header")
             }
             SplitSpec::Fasta { overlap, .. } => {

@@ -11,13 +11,16 @@ use crate::job::split::SplitSpec;
 
 /// Arg with the script, if the job has no common file. Version 1.0.0 has no other arg.
 pub const CODE_ARG: &str = "code";
-/// Args that follow from the job: its seed, and whether its split is `csv`.
-pub const JOB_ARGS: [&str; 2] = ["seed", "table"];
+/// Args that follow from the job: its seed, whether its split is `csv`, and its [`FunctionInput`].
+pub const JOB_ARGS: [&str; 3] = ["seed", "table", "input"];
+/// Numbers of a range for each task, unless the work is heavy. Each can give 256 bytes of output.
+pub const RANGE_CHUNK: u64 = 1 << 16;
 
 /// Split of tables, unless the user names another one.
 pub const TABLE_SPLIT: SplitSpec = SplitSpec::Csv {
     size: 1 << 20,
     steady: false,
+    count: None,
 };
 
 /// Why a function cannot run as asked.
@@ -54,10 +57,23 @@ pub fn mistakes_header(manifest: &Manifest, job: &Job, split: &SplitSpec) -> boo
     runs_functions(manifest) && manifest.splits.takes(split) && expects_header != has_header
 }
 
+/// What a function is called with.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum FunctionInput {
+    /// Lines or rows.
+    #[default]
+    Data,
+    /// The numbers of a range.
+    Range,
+    /// The points of a sweep.
+    Sweep,
+}
+
 /// What a job must know about its function. For other programs it changes nothing.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FunctionNeeds {
     reads_rows: bool,
+    input: FunctionInput,
 }
 
 impl FunctionNeeds {
@@ -66,11 +82,20 @@ impl FunctionNeeds {
         let script = script.filter(|_| runs_functions(manifest));
         Self {
             reads_rows: script.is_some_and(|script| reads_rows(&String::from_utf8_lossy(script))),
+            input: FunctionInput::Data,
         }
+    }
+
+    #[must_use]
+    pub const fn with_input(self, input: FunctionInput) -> Self {
+        Self { input, ..self }
     }
 
     /// The split if the user names none.
     pub fn default_split(self, manifest: &Manifest) -> DefaultSplit {
+        if self.input == FunctionInput::Range && runs_functions(manifest) {
+            return DefaultSplit::Range { chunk: RANGE_CHUNK };
+        }
         if self.reads_rows && manifest.splits.takes(&TABLE_SPLIT) {
             return DefaultSplit::Data(TABLE_SPLIT);
         }
@@ -88,13 +113,20 @@ impl FunctionNeeds {
         if !runs_functions(manifest) {
             return Ok(());
         }
-        let is_table = matches!(split, Some(SplitSpec::Csv { .. }));
+        let input = match self.input {
+            FunctionInput::Data => None,
+            FunctionInput::Range => Some("range".to_owned()),
+            FunctionInput::Sweep => Some("sweep".to_owned()),
+        };
+        let is_table =
+            self.input == FunctionInput::Sweep || matches!(split, Some(SplitSpec::Csv { .. }));
         let values = [
             ("a seed", (seed.0 != [0; 32]).then(|| seed.to_string())),
             (
                 "tables",
                 (is_table || self.reads_rows).then(|| true.to_string()),
             ),
+            ("ranges and sweeps", input),
         ];
         for (name, (feature, value)) in JOB_ARGS.into_iter().zip(values) {
             let mut known = manifest.args.iter().zip(&mut *args);

@@ -7,9 +7,21 @@ use crate::job::split::SplitSpec;
 pub const DEFAULT_SPLIT: SplitSpec = SplitSpec::Lines {
     size: 1 << 20,
     steady: true,
+    count: None,
 };
 /// [`DEFAULT_SPLIT`] as text, for pages, which have no code that prints splits.
 pub const DEFAULT_SPLIT_TEXT: &str = "lines:1MiB:steady";
+
+/// Reads the split that an owner has named. It has no count: one new line would change all later
+/// chunks, and older releases could not put the data together.
+pub fn parse_split(text: &str) -> Result<SplitSpec, String> {
+    match text.parse::<SplitSpec>() {
+        Ok(split) if split.count().is_some() => {
+            Err("shared data is cut by SIZE, not by count".to_owned())
+        }
+        parsed => parsed.map_err(|error| error.to_string()),
+    }
+}
 
 /// Split of the next version: the one that its owner has `named`, with steady cuts, or else that of
 /// the version before. `last` is its text, which may be anything.
@@ -45,6 +57,7 @@ mod tests {
             assert_eq!(next(Some(named), Some("bytes:7")), split);
         }
         assert_eq!(next(None, Some("csv:7")), "csv:7");
+        assert!(parse_split("csv:7").is_ok() && parse_split("csv:count=7").is_err());
         for unknown in [None, Some(""), Some("by hand")] {
             assert_eq!(next(None, unknown), DEFAULT_SPLIT_TEXT);
         }

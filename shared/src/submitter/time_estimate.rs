@@ -15,6 +15,10 @@ const GOOD_TASK_MS: [u64; 2] = [2_000, 20_000];
 /// Advice for larger tasks leaves at least this many, because more volunteers may come.
 const FEWEST_TASKS: u64 = 16;
 
+/// Fuel that a core uses in a second, for compiled programs. The size of tasks follows from it, so
+/// with another value jobs would not reuse earlier results.
+pub const USUAL_FUEL_PER_SECOND: u64 = 4_000_000_000;
+
 impl ProgramSpeed {
     /// Fuel for a task with so many bytes or numbers, lowest and highest.
     pub fn fuel(&self, parts: u64) -> [u64; 2] {
@@ -29,7 +33,7 @@ impl ProgramSpeed {
 }
 
 /// `value * times / by` without overflow in between.
-fn scaled(value: u64, times: u64, by: u64) -> u64 {
+pub(super) fn scaled(value: u64, times: u64, by: u64) -> u64 {
     let scaled = u128::from(value) * u128::from(times) / u128::from(by.max(1));
     u64::try_from(scaled).unwrap_or(u64::MAX)
 }
@@ -87,6 +91,31 @@ pub fn job_seconds(
     let shares = f64::from(crew.other_jobs) + 1.0;
     let to = to.saturating_add(HANDING_OUT_MS);
     Some([seconds(from, 0.75), seconds(to, 1.5 * shares) + END_SECONDS])
+}
+
+/// Time that a volunteer needs for this much fuel, ms, also if none has run the program yet.
+pub fn volunteer_ms(fuel: u64, speed: Option<ProgramSpeed>) -> u64 {
+    let per_second = speed.map_or(USUAL_FUEL_PER_SECOND, |speed| speed.fuel_per_second);
+    scaled(fuel, 1000, per_second).max(1)
+}
+
+/// Estimated time for `program run` on so many cores, seconds, lowest and highest. The time of a
+/// trial would mislead, as most of it is interpreted. So a core counts as a usual one, or as a
+/// volunteer's if those are faster.
+pub fn local_seconds(
+    task_fuel: u64,
+    speed: Option<ProgramSpeed>,
+    tasks: u32,
+    cores: u32,
+) -> [u64; 2] {
+    let task_ms = volunteer_ms(task_fuel, speed).min(volunteer_ms(task_fuel, None));
+    let ms = task_ms.saturating_mul(tasks.div_ceil(cores.max(1)).into());
+    [scaled(ms, 3, 4000), scaled(ms, 3, 2000) + 1]
+}
+
+/// Whether the first of two estimates is the shorter one, by their middles.
+pub const fn is_faster([from, to]: [u64; 2], [other_from, other_to]: [u64; 2]) -> bool {
+    from.midpoint(to) < other_from.midpoint(other_to)
 }
 
 /// How an input is cut into tasks.
@@ -161,7 +190,7 @@ impl Cut<'_> {
     /// none.
     pub fn advice(&self, task_ms: [u64; 2], tasks: u32, slots: u64) -> Option<SplitAdvice> {
         let (size, most) = match self {
-            Self::Data { split, most, .. } => (split.size()?, *most),
+            Self::Data { split, most, .. } => (split.count().or(split.size())?, *most),
             Self::Range(_) => (self.parts(tasks), u64::MAX),
         };
         let better = better_size(size, most, task_ms, tasks, slots)?;
@@ -170,6 +199,9 @@ impl Cut<'_> {
             task_ms: if larger { to } else { from },
             larger,
             split: match self {
+                Self::Data { split, .. } if split.count().is_some() => {
+                    (*split).clone().with_count(better).to_string()
+                }
                 Self::Data { split, .. } => (*split).clone().with_size(better).to_string(),
                 Self::Range(_) => better.to_string(),
             },
@@ -218,6 +250,21 @@ mod tests {
         assert_eq!(job(crew(10, 1)), Some([15, 123]), "another job may end");
         // However many volunteers there are, one task takes its time.
         assert_eq!(job(crew(100_000, 0)), Some([0, 6]));
+    }
+
+    #[test]
+    fn this_machine_is_faster_until_volunteers_have_twice_its_cores() {
+        let fuel = 10 * USUAL_FUEL_PER_SECOND;
+        let here = local_seconds(fuel, None, 80, 8);
+        assert_eq!(here, [75, 151]);
+        let there = |slots| {
+            let crew = VolunteerCapacity {
+                slots,
+                other_jobs: 0,
+            };
+            job_seconds([volunteer_ms(fuel, None); 2], 80, 2.1, crew).unwrap()
+        };
+        assert!(is_faster(here, there(16)) && !is_faster(here, there(18)));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Cuts a chunk in two, so that a trial can see whether a result depends on the cut.
+//! Cuts a chunk again, so that a trial can see what its parts cost and give.
 
 use super::units::Scanner;
 use super::{SplitSpec, csv_header_len};
@@ -22,6 +22,25 @@ pub fn halves(chunk: &[u8], split: &SplitSpec) -> Option<[Vec<u8>; 2]> {
     }
     let (first, second) = units.split_at(cut);
     (cut > 0).then(|| [first, second].map(|half| [header, half].concat()))
+}
+
+/// Where each line or row of a chunk begins, and where the last one ends. A chunk of another split
+/// is one unit.
+pub(crate) fn unit_bounds(chunk: &[u8], split: &SplitSpec) -> Vec<usize> {
+    let (mut scanner, mut at) = match split {
+        SplitSpec::Lines { .. } => (Scanner::lines(), 0),
+        SplitSpec::Csv { .. } => (Scanner::csv(), csv_header_len(chunk)),
+        _ => return vec![0, chunk.len()],
+    };
+    let mut bounds = vec![at];
+    while let Some(len) = chunk.get(at..).and_then(|rest| scanner.unit_end(rest))
+        && at + len < chunk.len()
+    {
+        at += len;
+        bounds.push(at);
+    }
+    bounds.push(chunk.len());
+    bounds
 }
 
 #[cfg(test)]

@@ -9,14 +9,17 @@ use serde::{Deserialize, Serialize};
 pub const MAX_SEPARATOR_BYTES: usize = 255;
 
 const FORMS: &str = "lines:SIZE[:steady], bytes:SIZE, records:SEP:SIZE[:steady], csv:SIZE[:steady], \
-     fasta:SIZE[:overlap=N] or files";
+     lines:count=N, csv:count=N, fasta:SIZE[:overlap=N] or files";
+/// The `size` of a split that has only a count.
+const ANY_SIZE: u64 = u64::MAX;
 /// End of a split whose cuts follow the content.
 const STEADY: &str = ":steady";
 
 /// How an input is cut into tasks (GUEST.md section 1).
 ///
 /// The forms are `lines:SIZE[:steady]`, `bytes:SIZE`, `records:SEP:SIZE[:steady]`,
-/// `csv:SIZE[:steady]`, `fasta:SIZE[:overlap=N]` and `files`.
+/// `csv:SIZE[:steady]`, `fasta:SIZE[:overlap=N]` and `files`. `lines[:SIZE]:count=N` and
+/// `csv[:SIZE]:count=N` end a chunk after N lines or rows.
 ///
 /// SIZE is a decimal number of at least 1, in bytes. A suffix changes the unit: `K` or `KiB`
 /// (1024), `M` or `MiB` (1024²), `G` or `GiB` (1024³). Other suffixes (`k`, `KB`, `MB`) are
@@ -26,7 +29,7 @@ const STEADY: &str = ":steady";
 /// `\t`, `\\`, `\:` and `\xHH` (one byte). Other escapes are refused. SIZE begins after the last
 /// colon, so a colon in SEP needs no escape. SEP has at most 255 bytes.
 ///
-/// N is a decimal number of residues, below SIZE.
+/// The overlap is a decimal number of residues, below SIZE.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum SplitSpec {
@@ -36,6 +39,8 @@ pub enum SplitSpec {
         size: u64,
         /// Whether the content decides where chunks end, so that an edit changes few of them.
         steady: bool,
+        /// Most lines of a chunk. Not for steady cuts.
+        count: Option<u64>,
     },
     /// Exactly `size` bytes. The last chunk of a file may have fewer.
     Bytes {
@@ -58,6 +63,8 @@ pub enum SplitSpec {
         size: u64,
         /// As for lines.
         steady: bool,
+        /// Most records of a chunk, without the header. Not for steady cuts.
+        count: Option<u64>,
     },
     /// Whole FASTA records, as many as fit into `size` bytes. A record of more than `size` residues
     /// is cut.
@@ -84,16 +91,43 @@ impl SplitSpec {
         }
     }
 
-    /// SIZE; `None` for `files`.
+    /// SIZE; `None` for `files`, and for a split that has only a count.
     pub const fn size(&self) -> Option<u64> {
         match self {
+            Self::Lines {
+                size: ANY_SIZE,
+                count: Some(_),
+                ..
+            }
+            | Self::Csv {
+                size: ANY_SIZE,
+                count: Some(_),
+                ..
+            }
+            | Self::Files => None,
             Self::Lines { size, .. }
             | Self::Bytes { size }
             | Self::Records { size, .. }
             | Self::Csv { size, .. }
             | Self::Fasta { size, .. } => Some(*size),
-            Self::Files => None,
         }
+    }
+
+    /// Most lines or rows of a chunk, if the split counts them.
+    pub const fn count(&self) -> Option<u64> {
+        match self {
+            Self::Lines { count, .. } | Self::Csv { count, .. } => *count,
+            _ => None,
+        }
+    }
+
+    /// Returns the split with at most so many lines or rows in a chunk, if this kind counts them.
+    #[must_use]
+    pub fn with_count(mut self, new: u64) -> Self {
+        if let Self::Lines { count, steady, .. } | Self::Csv { count, steady, .. } = &mut self {
+            (*count, *steady) = (Some(new), false);
+        }
+        self
     }
 
     /// Whether the content decides where chunks end.
@@ -109,9 +143,17 @@ impl SplitSpec {
     /// Returns the split with cuts that follow the content, if this kind has them.
     #[must_use]
     pub fn with_steady_cuts(mut self) -> Self {
-        if let Self::Lines { steady, .. }
+        if let Self::Lines {
+            steady,
+            count: None,
+            ..
+        }
         | Self::Records { steady, .. }
-        | Self::Csv { steady, .. } = &mut self
+        | Self::Csv {
+            steady,
+            count: None,
+            ..
+        } = &mut self
         {
             *steady = true;
         }
@@ -180,17 +222,25 @@ fn parse(text: &str) -> Result<SplitSpec, String> {
         "bytes" | "fasta" if steady => {
             return Err(format!("{kind} cannot be steady"));
         }
-        "lines" => SplitSpec::Lines {
-            size: parse_size(rest)?,
-            steady,
-        },
+        "lines" => {
+            let (size, count) = parse_size_and_count(rest, steady)?;
+            SplitSpec::Lines {
+                size,
+                steady,
+                count,
+            }
+        }
         "bytes" => SplitSpec::Bytes {
             size: parse_size(rest)?,
         },
-        "csv" => SplitSpec::Csv {
-            size: parse_size(rest)?,
-            steady,
-        },
+        "csv" => {
+            let (size, count) = parse_size_and_count(rest, steady)?;
+            SplitSpec::Csv {
+                size,
+                steady,
+                count,
+            }
+        }
         "records" => {
             let (separator, size) = rest
                 .rsplit_once(':')
@@ -205,6 +255,20 @@ fn parse(text: &str) -> Result<SplitSpec, String> {
         "files" => return Err("files takes no SIZE".to_owned()),
         _ => return Err(format!("{kind:?} is no kind of split")),
     })
+}
+
+/// Reads `SIZE`, `count=N` or `SIZE:count=N`.
+fn parse_size_and_count(text: &str, steady: bool) -> Result<(u64, Option<u64>), String> {
+    let (size, count) = match (text.strip_prefix("count="), text.split_once(":count=")) {
+        (Some(count), _) => (ANY_SIZE, count),
+        (None, Some((size, count))) => (parse_size(size)?, count),
+        (None, None) => return Ok((parse_size(text)?, None)),
+    };
+    match parse_number(count)? {
+        0 => Err("the count must be at least 1".to_owned()),
+        _ if steady => Err("a split with a count cannot be steady".to_owned()),
+        count => Ok((size, Some(count))),
+    }
 }
 
 fn parse_fasta(rest: &str) -> Result<SplitSpec, String> {
@@ -318,6 +382,9 @@ impl fmt::Display for SplitSpec {
         if let Some(size) = self.size() {
             write_size(f, size)?;
         }
+        if let Some(count) = self.count() {
+            write!(f, ":count={count}")?;
+        }
         match self {
             Self::Fasta { overlap, .. } if *overlap > 0 => write!(f, ":overlap={overlap}"),
             _ if self.is_steady() => f.write_str(STEADY),
@@ -356,7 +423,14 @@ mod tests {
         ] {
             let spec: SplitSpec = format!("lines:{text}").parse().unwrap();
             let steady = false;
-            assert_eq!(spec, SplitSpec::Lines { size, steady });
+            assert_eq!(
+                spec,
+                SplitSpec::Lines {
+                    size,
+                    steady,
+                    count: None
+                }
+            );
         }
     }
 
@@ -439,6 +513,17 @@ mod tests {
         assert!(problem("lines:steady").contains("number"));
     }
 
+    #[test]
+    fn lines_and_csv_can_have_a_count_with_or_without_a_size() {
+        for (text, size) in [("lines:count=7", None), ("csv:1KiB:count=7", Some(1024))] {
+            let spec: SplitSpec = text.parse().unwrap();
+            assert_eq!((spec.size(), spec.count()), (size, Some(7)));
+            assert_eq!(spec.to_string(), text);
+        }
+        assert!(problem("lines:count=0").contains("at least 1"));
+        assert!(problem("lines:count=2:steady").contains("cannot be steady"));
+    }
+
     fn specs() -> impl Strategy<Value = SplitSpec> {
         let size = prop_oneof![1u64.., (1u64..1 << 20).prop_map(|size| size << 20)];
         (
@@ -449,14 +534,22 @@ mod tests {
             any::<bool>(),
         )
             .prop_map(|(kind, size, separator, overlap, steady)| match kind {
-                0 => SplitSpec::Lines { size, steady },
+                0 => SplitSpec::Lines {
+                    size,
+                    steady,
+                    count: None,
+                },
                 1 => SplitSpec::Bytes { size },
                 2 => SplitSpec::Records {
                     separator,
                     size,
                     steady,
                 },
-                3 => SplitSpec::Csv { size, steady },
+                3 => SplitSpec::Csv {
+                    size,
+                    steady,
+                    count: None,
+                },
                 4 => SplitSpec::Fasta {
                     size,
                     overlap: overlap % size,

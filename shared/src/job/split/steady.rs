@@ -107,7 +107,15 @@ mod tests {
 
     /// Like [`cut`], with steady cuts or with chunks that are as full as possible.
     fn cut_as(steady: bool, lines: &[String], size: u64, piece: usize) -> Vec<String> {
-        let mut splitter = Splitter::new(&SplitSpec::Lines { size, steady }, 10_000).unwrap();
+        let mut splitter = Splitter::new(
+            &SplitSpec::Lines {
+                size,
+                steady,
+                count: None,
+            },
+            10_000,
+        )
+        .unwrap();
         let mut chunks = Vec::new();
         let mut emit = |chunk| chunks.push(String::from_utf8(chunk).unwrap());
         for piece in lines.concat().as_bytes().chunks(piece) {

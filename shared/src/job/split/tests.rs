@@ -435,3 +435,23 @@ proptest! {
         prop_assert_eq!(records, whole);
     }
 }
+
+#[test]
+fn a_count_ends_a_chunk_after_so_many_lines_or_rows() {
+    let counted = |spec: &str, input: &str| -> Result<String, SplitError> {
+        let mut chunks = Vec::new();
+        let mut splitter = Splitter::new(&spec.parse().unwrap(), 12)?;
+        splitter.push(input.as_bytes(), |chunk| chunks.push(chunk))?;
+        splitter.finish(|chunk| chunks.push(chunk))?;
+        Ok(String::from_utf8(chunks.join(&b'|')).unwrap())
+    };
+    for (spec, input, expected) in [
+        ("lines:count=2", "1\nlong\n3\n4\n5", "1\nlong\n|3\n4\n|5"),
+        ("lines:6:count=2", "long\n2\n3\n4\n", "long\n|2\n3\n|4\n"),
+        ("csv:count=2", "h\n\"\n\"\n2\n3\n", "h\n\"\n\"\n2\n|h\n3\n"),
+    ] {
+        assert_eq!(counted(spec, input).unwrap(), expected);
+    }
+    let too_long = counted("lines:count=3", "long\nlong\nlong\n");
+    assert!(matches!(too_long, Err(SplitError::CountTooHigh { .. })));
+}

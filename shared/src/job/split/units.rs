@@ -114,6 +114,10 @@ pub(super) struct Units {
     limit: usize,
     /// Set if the content decides where chunks end.
     steady: Option<SteadyCuts>,
+    /// Most units of a chunk. Never set together with `steady`.
+    count: Option<u64>,
+    /// Units that have ended since the last chunk.
+    ended: u64,
     /// The CSV header, with which every chunk begins. Empty for other kinds.
     header: Vec<u8>,
     /// The header, whole units, then the beginning of the current unit.
@@ -131,12 +135,15 @@ impl Units {
         size: usize,
         limit: usize,
         steady: Option<SteadyCuts>,
+        count: Option<u64>,
     ) -> Self {
         Self {
             scanner,
             size,
             limit,
             steady,
+            count,
+            ended: 0,
             header: Vec::new(),
             chunk: Vec::new(),
             whole: 0,
@@ -192,6 +199,12 @@ impl Units {
         while self.chunk.len() + piece.len() > self.size && self.whole > self.header.len() {
             self.emit_full_chunk(sink)?;
         }
+        if self.chunk.len() + piece.len() > self.limit {
+            return Err(SplitError::CountTooHigh {
+                at: self.unit_at,
+                limit: self.limit,
+            });
+        }
         self.chunk.extend_from_slice(piece);
         self.at.advance(piece);
         Ok(())
@@ -205,9 +218,10 @@ impl Units {
             self.header.clone_from(&self.chunk);
             return Ok(());
         }
+        self.ended += 1;
         if let Some(steady) = &mut self.steady {
             steady.push(self.chunk.get(begin..).unwrap_or_default());
-        } else if self.whole >= self.size {
+        } else if self.whole >= self.size || Some(self.ended) == self.count {
             self.emit_full_chunk(sink)?;
         }
         Ok(())
@@ -227,6 +241,7 @@ impl Units {
         if end == self.header.len() {
             return Ok(());
         }
+        self.ended = 0;
         let others = self.chunk.split_off(end);
         let mut next = self.header.clone();
         next.extend_from_slice(&others);

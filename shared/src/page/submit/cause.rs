@@ -70,7 +70,9 @@ pub enum Cause {
 impl Cause {
     pub const fn of_split(error: &SplitError) -> Self {
         match error {
-            SplitError::Size { .. } | SplitError::Overlap { .. } => Self::Split,
+            SplitError::Size { .. }
+            | SplitError::Overlap { .. }
+            | SplitError::CountTooHigh { .. } => Self::Split,
             SplitError::TooLong { at, .. } => Self::LongPart { line: at.line },
             SplitError::OpenQuote { at } => Self::OpenQuote { line: at.line },
             SplitError::NotFasta { at, .. } => Self::NotFasta { line: at.line },

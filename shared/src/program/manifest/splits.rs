@@ -118,10 +118,14 @@ impl AcceptedSplits {
 
 fn parse_default(text: &str) -> Result<DefaultSplit, String> {
     let Some(chunk) = text.strip_prefix("range:") else {
-        let split = text.parse::<SplitSpec>();
-        return split
-            .map(DefaultSplit::Data)
-            .map_err(|error| error.to_string());
+        return match text.parse::<SplitSpec>() {
+            // Older releases could not read such a manifest.
+            Ok(split) if split.count().is_some() => {
+                Err("only the split of a job can have a count".to_owned())
+            }
+            Ok(split) => Ok(DefaultSplit::Data(split)),
+            Err(error) => Err(error.to_string()),
+        };
     };
     match chunk.parse() {
         Ok(0) | Err(_) => Err(format!("{text:?} should be range:CHUNK, CHUNK at least 1")),

@@ -23,7 +23,11 @@ const LINES: SplitSpec = lines(10);
 
 const fn lines(size: u64) -> SplitSpec {
     let steady = false;
-    SplitSpec::Lines { size, steady }
+    SplitSpec::Lines {
+        size,
+        steady,
+        count: None,
+    }
 }
 
 fn open(path: &Path, split: SplitSpec) -> InputFiles {
