@@ -18,6 +18,7 @@ mod decision;
 mod dispute;
 mod event;
 mod figures;
+mod files;
 #[cfg(test)]
 pub(crate) mod fixture;
 mod gc;

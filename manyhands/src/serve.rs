@@ -20,7 +20,10 @@ use joining::joining;
 use platform::clock::Clock;
 use platform::remote::address::{Address, AddressError};
 use shared::api::status::{ServerLimits, Submitters};
+use shared::guest::files::MAX_FILES_BYTES;
+use shared::guest::module_check::MAX_MODULE_BYTES;
 use shared::ids::from_hex;
+use shared::job::{MAX_MEMORY_PAGES, MAX_WALL_MS};
 use shared::ledger::log::restore_notice::MAX_REASON_BYTES;
 use shared::submitter::job_request;
 use shared::text::plain::is_plain;
@@ -36,6 +39,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands serve --data ./data --listen 127.0.0.1:8080\n  \
     manyhands serve --listen 0.0.0.0:8443 --tls self-signed\n  \
     manyhands serve --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem";
+
+const PAGES_PER_MIB: u32 = 16;
 
 #[derive(Debug, Args)]
 pub(super) struct ServeArgs {
@@ -128,9 +133,21 @@ pub(super) struct ServeArgs {
     /// Reverse proxy, or network of proxies, whose X-Forwarded-For is trusted; can be repeated
     #[arg(long, value_name = "ADDRESS[/BITS]")]
     trusted_proxy: Vec<TrustedProxy>,
-    /// Largest input chunk, module or common file, in MiB
+    /// Largest input chunk or common file, in MiB
     #[arg(long, value_name = "MIB", default_value = "16", value_parser = clap::value_parser!(u64).range(1..=64))]
     max_chunk: u64,
+    /// Largest module of a program, in MiB
+    #[arg(long, value_name = "MIB", default_value = "128", value_parser = clap::value_parser!(u64).range(1..=MAX_MODULE_BYTES as u64 >> 20))]
+    max_module: u64,
+    /// Largest size of all files of a job together, in MiB
+    #[arg(long, value_name = "MIB", default_value = "1024", value_parser = clap::value_parser!(u64).range(1..=MAX_FILES_BYTES >> 20))]
+    max_files: u64,
+    /// Most memory that a job may ask for each task, in MiB
+    #[arg(long, value_name = "MIB", default_value = "2048", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_MEMORY_PAGES / PAGES_PER_MIB)))]
+    max_memory: u32,
+    /// Most time that a job may ask for each task, in seconds
+    #[arg(long, value_name = "SECONDS", default_value = "21600", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_WALL_MS / 1000)))]
+    max_wall: u32,
     /// Largest output of a task, in MiB
     #[arg(long, value_name = "MIB", default_value = "16", value_parser = clap::value_parser!(u32).range(1..=64))]
     max_output: u32,
@@ -306,7 +323,10 @@ impl ServeArgs {
             config.approval_code = code;
         }
         config.limits = ServerLimits {
-            module_bytes: self.max_chunk << 20,
+            module_bytes: self.max_module << 20,
+            files_bytes: self.max_files << 20,
+            memory_pages: self.max_memory * PAGES_PER_MIB,
+            wall_ms: self.max_wall * 1000,
             chunk_bytes: self.max_chunk << 20,
             output_bytes: self.max_output << 20,
             keep_days: self.keep_days,

@@ -7,6 +7,7 @@ mod decisions;
 mod evidence;
 mod expiry;
 mod facts;
+mod files;
 mod find;
 mod job_entries;
 mod leaves;
@@ -51,6 +52,7 @@ static MIGRATIONS: LazyLock<Migrator> = LazyLock::new(|| {
         "0005_common_files.sql",
         "0006_sources.sql",
         "0007_reuse.sql",
+        "0008_files.sql",
     ]
 });
 

@@ -3,14 +3,15 @@
 
 use super::error::LinkError;
 use super::wire::{
-    self, BLOBS, CHAIN_HEADER, Identity, MAX_MESSAGE_BYTES, MEDIA_TYPE, PROTOCOL, Refusal,
+    self, BLOBS, CHAIN_HEADER, Identity, MAX_BLOB_BYTES, MAX_MESSAGE_BYTES, MEDIA_TYPE, PROTOCOL,
+    Refusal,
 };
 use bytes::{Bytes, BytesMut};
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
 use platform::remote::address::Address;
-use platform::remote::http_client;
-use platform::remote::tls::TlsError;
+use platform::remote::http_client::HttpClient;
+pub use platform::remote::http_client::HttpClientError as RemoteError;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use reqwest::{Method, Response};
 use serde::Serialize;
@@ -20,14 +21,11 @@ use shared::crypto::SecretKey;
 use shared::crypto::http_answer::{Answer, HEADER};
 use shared::crypto::http_auth::{Credentials, DIGEST_HEADER, Http, digest_header};
 use shared::ids::{AckKey, ChainId, Digest, RequestNonce};
-use shared::job::MAX_OUTPUT_BYTES;
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
 const IDENTITY: &str = "/api/v1/storage/identity";
 const MAX_PROBLEM_BYTES: usize = 64 * 1024;
-/// Largest blob: modules, outputs and inputs have at most this size, leaf lists are smaller.
-const MAX_BLOB_BYTES: usize = MAX_OUTPUT_BYTES as usize;
 
 /// How to reach a storage node, and which keys to use.
 #[derive(Debug, Clone)]
@@ -48,17 +46,8 @@ pub struct RemoteSettings {
 pub struct RemoteNode {
     settings: RemoteSettings,
     label: String,
-    http: reqwest::Client,
+    http: HttpClient,
     ack_key: OnceLock<AckKey>,
-}
-
-/// Why no client can be made.
-#[derive(Debug, thiserror::Error)]
-pub enum RemoteError {
-    #[error(transparent)]
-    Tls(#[from] TlsError),
-    #[error("cannot make a client for storage nodes: {0}")]
-    Client(#[from] reqwest::Error),
 }
 
 /// The header by which a client chooses between the forms of a public answer.
@@ -84,14 +73,14 @@ type Result<T, E = LinkError> = std::result::Result<T, E>;
 impl RemoteNode {
     /// Makes the client. Nothing is sent yet.
     pub fn new(settings: RemoteSettings) -> Result<Self, RemoteError> {
-        let http = http_client::builder(&settings.address, settings.ca.as_deref())?;
+        let http = HttpClient::new(&settings.address, settings.ca.as_deref())?;
         let ack_key = OnceLock::new();
         if let Some(key) = settings.ack_key {
             ack_key.get_or_init(|| key);
         }
         Ok(Self {
             label: settings.address.text(),
-            http: http.build()?,
+            http,
             ack_key,
             settings,
         })
@@ -172,7 +161,7 @@ impl RemoteNode {
         if answer.body_sha256 != sha256 {
             return Err(self.bad_answer("these are not the bytes that were asked for".to_owned()));
         }
-        Ok(Some(body.to_vec()))
+        Ok(Some(body.into()))
     }
 
     /// Reads a public route, whose answer is not signed.
@@ -236,7 +225,11 @@ impl RemoteNode {
         let credentials = Credentials::sign(settings.chain, &settings.key, &request);
         let sending = self
             .http
-            .request(call.method.clone(), settings.address.join(&request.target))
+            .request(
+                call.method.clone(),
+                settings.address.join(&request.target),
+                call.body.len(),
+            )
             .header(AUTHORIZATION, credentials.header())
             .header(DIGEST_HEADER, digest_header(body_sha256))
             .header(CHAIN_HEADER, settings.chain.to_string())

@@ -3,6 +3,7 @@
 use crate::checks::Checks;
 use crate::http::ServerSettings;
 use crate::wire::Identity;
+use crate::wire::MAX_BLOB_BYTES;
 use crate::{Approvals, MaintenanceIntervals, NodeSettings, Peers, StorageNode, http, name};
 use anyhow::{Context as _, Result, anyhow};
 use bundle::web::{self, Behind};
@@ -15,7 +16,6 @@ use server::listener::{
 };
 use server::outage;
 use server::trusted_proxy::TrustedProxy;
-use shared::job::MAX_OUTPUT_BYTES;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -69,7 +69,7 @@ pub async fn run_storage(
         approvals: Approvals::of_operator(&config.data),
         directory: config.data,
         name: name::resolve(&data, config.name)?,
-        max_blob_bytes: u64::from(MAX_OUTPUT_BYTES),
+        max_blob_bytes: MAX_BLOB_BYTES as u64,
         goes_on_from_copies: config.declare_restored,
     };
     let checks = Arc::new(Checks::with_built_ins());

@@ -21,6 +21,8 @@ pub const MEDIA_TYPE: &str = "application/octet-stream";
 pub const VERSION: u8 = 1;
 /// Largest message in bytes: enough for a block of 2 MiB, its small blobs and one entry more.
 pub const MAX_MESSAGE_BYTES: usize = 16 << 20;
+/// Largest blob, bytes: a rewritten module. Outputs, inputs and lists are smaller.
+pub const MAX_BLOB_BYTES: usize = shared::guest::module_check::MAX_REWRITTEN_BYTES;
 /// Largest ballot: databases store signed numbers.
 pub const MAX_BALLOT: u64 = i64::MAX as u64;
 /// Maximum number of digests in one request.

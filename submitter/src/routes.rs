@@ -105,7 +105,7 @@ impl<T: Transport> Client<T> {
     /// Downloads a module by its hash.
     pub async fn module_of(&self, sha256: Digest) -> Result<Bytes, ClientError> {
         let call = Call::get(Caller::Anyone, &format!("programs/{sha256}.wasm"));
-        let max = self.status().limits.module_bytes;
+        let max = self.status().limits.rewritten_bytes();
         self.hashed(&call, sha256, max).await
     }
 

@@ -14,6 +14,7 @@ use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use std::sync::Arc;
 use std::time::Duration;
+use storage_node::wire::MAX_BLOB_BYTES;
 use storage_node::{
     Approvals, Checks, Link, MaintenanceIntervals, NodeSettings, Peers, RemoteAccess, StorageNode,
 };
@@ -23,8 +24,6 @@ use tokio_util::sync::CancellationToken;
 const EMBEDDED: [&str; 3] = ["s1", "s2", "s3"];
 /// Folder of the embedded nodes in the data directory.
 pub(super) const FOLDER: &str = "storage";
-/// Largest blob of an embedded node, bytes.
-const MAX_BLOB_BYTES: u64 = 64 << 20;
 /// Delay before a founding storage node that did not answer is asked again.
 const RETRY: Duration = Duration::from_secs(1);
 
@@ -241,7 +240,7 @@ impl Opening<'_> {
             directory: self.data.join(FOLDER).join(name),
             name: name.to_owned(),
             approvals: Approvals::Automatic,
-            max_blob_bytes: MAX_BLOB_BYTES,
+            max_blob_bytes: MAX_BLOB_BYTES as u64,
             goes_on_from_copies: false,
         };
         let opened = StorageNode::open(settings, self.clock.clone(), self.checks.clone()).await;

@@ -7,6 +7,7 @@ pub(super) mod check;
 mod disputes;
 pub(super) mod events;
 pub(super) mod failures;
+pub(super) mod files;
 pub(super) mod link;
 pub(super) mod list;
 pub(super) mod listing;
@@ -54,8 +55,10 @@ pub(super) enum Sight {
     Progress,
     /// Its outputs, and what proves them. A picture is made of them.
     Result,
-    /// The common file, without which some results cannot be reduced.
+    /// The common file and the file list, without which some results cannot be reduced.
     CommonFile,
+    /// The contents of its other files. No listing shows them.
+    Files,
 }
 
 /// The job, if the viewer may see this of it: the submitter and readers of all jobs may see
@@ -92,7 +95,7 @@ async fn check_sight(
     Ok(())
 }
 
-fn withheld(viewer: &Viewer) -> ApiError {
+pub(super) fn withheld(viewer: &Viewer) -> ApiError {
     match viewer {
         Viewer::Anyone => no_credentials(),
         Viewer::Caller(_) | Viewer::Link(_) => ApiError::not_found("job"),

@@ -138,7 +138,7 @@ async fn join(
     let limits = NodeLimits {
         window,
         lease_ms: hub.config.scheduler.lease_ms,
-        module_bytes: hub.config.limits.module_bytes,
+        module_bytes: hub.config.limits.rewritten_bytes(),
         input_bytes: hub.config.limits.chunk_bytes,
     };
     send(

@@ -113,6 +113,7 @@ impl StorageMembership {
             feature::SOURCES => self.store.has_sources().await,
             feature::REUSE => self.store.has_reuse().await,
             feature::EMPTY => self.store.has_empty_version().await,
+            feature::FILES => self.store.uses_files_feature().await,
             _ => Ok(false),
         }
     }

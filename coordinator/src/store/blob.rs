@@ -12,8 +12,8 @@ use super::column::{Columns as _, at, big};
 use super::{Result, Store, StoreError, Tx};
 use bytes::Bytes;
 use futures_util::stream::{self, Stream};
-use shared::guest::files::{FileList, MAX_LIST_BYTES};
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
+use std::collections::BTreeSet;
 
 /// Largest blob that is stored as one row. Larger ones are cut into pieces of
 /// [`PIECE_BYTES`](super::PIECE_BYTES).
@@ -23,19 +23,23 @@ pub const INLINE_BYTES: usize = 64 * 1024;
 /// the version says.
 const OWN: &str = "INSERT INTO blob_owners (owner, sha256, len, uploaded_at_ms, referenced) VALUES ($1, $2, $3, $4, \
      CASE WHEN EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE b.sha256 = $2 AND j.submitter_key = $1) THEN 1 WHEN EXISTS (SELECT 1 FROM orders o \
-     WHERE o.common_sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended') THEN 1 \
+     WHERE b.sha256 = $2 AND j.submitter_key = $1) THEN 1 WHEN EXISTS (SELECT 1 FROM order_blobs k \
+     JOIN orders o ON o.num = k.order_num WHERE k.sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended') THEN 1 \
      WHEN EXISTS (SELECT 1 FROM source_chunks c \
      JOIN sources s ON s.num = c.source WHERE c.sha256 = $2 AND c.len = $3 AND c.waiting = 1 AND s.owner_key = $1) \
      THEN 2 ELSE 0 END) \
      ON CONFLICT (owner, sha256) DO UPDATE SET uploaded_at_ms = excluded.uploaded_at_ms";
 /// Jobs do not say how long their inputs are. The number is the largest BIGINT.
 const AWAITED: &str = "SELECT 9223372036854775807 AS len FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE b.sha256 = $2 AND j.submitter_key = $1 UNION ALL SELECT 9223372036854775807 AS len FROM orders o \
-     WHERE o.common_sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended' UNION ALL SELECT c.len AS len FROM source_chunks c \
+     WHERE b.sha256 = $2 AND j.submitter_key = $1 UNION ALL SELECT 9223372036854775807 AS len FROM order_blobs k \
+     JOIN orders o ON o.num = k.order_num WHERE k.sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended' \
+     UNION ALL SELECT c.len AS len FROM source_chunks c \
      JOIN sources s ON s.num = c.source WHERE c.sha256 = $2 AND c.waiting = 1 AND s.owner_key = $1 \
      ORDER BY len DESC LIMIT 1";
 const OWNED: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 AND sha256 = $2";
+/// The constant lets both databases use the index of large uploads.
+const LARGER: &str =
+    "SELECT sha256 FROM blob_owners WHERE owner = $1 AND len > 1048576 AND len > $2";
 const USAGE: &str = "SELECT COUNT(*) AS count, CAST(COALESCE(SUM(len), 0) AS BIGINT) AS bytes \
      FROM blob_owners WHERE owner = $1 AND referenced = 0";
 
@@ -137,12 +141,6 @@ impl Store {
             reading = next;
         }
         Ok(Some(bytes))
-    }
-
-    /// Reads the file list of a job. Returns `None` if the blob is not stored or is no file list.
-    pub async fn file_list(&self, sha256: Digest) -> Result<Option<FileList>> {
-        let bytes = self.blob_bytes(sha256, MAX_LIST_BYTES as u64).await?;
-        Ok(bytes.and_then(|bytes| FileList::decode(&bytes).ok()))
     }
 
     /// Whether `key` may read the blob: it uploaded it, or the blob is the leaf list or an output
@@ -267,6 +265,17 @@ impl Store {
     pub async fn blob_is_owned(&self, owner: SubmitterKey, sha256: Digest) -> Result<bool> {
         let query = sqlx::query(OWNED).bind(&owner.0[..]).bind(&sha256.0[..]);
         Ok(query.fetch_optional(&self.reader).await?.is_some())
+    }
+
+    /// Uploads of `owner` that have more than `bytes`, and more than 1 MiB.
+    pub async fn blobs_larger_than(
+        &self,
+        owner: SubmitterKey,
+        bytes: u64,
+    ) -> Result<BTreeSet<Digest>> {
+        let query = sqlx::query(LARGER).bind(&owner.0[..]).bind(big(bytes));
+        let rows = query.fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.digest("sha256")).collect()
     }
 
     /// How many bytes the blob may have that a job, a standing job or a waiting source of `owner`

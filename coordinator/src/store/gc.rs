@@ -62,8 +62,8 @@ const UNREFER: &str = with_digests!(
      WHERE owner = (SELECT submitter_key FROM jobs WHERE num = $3) AND sha256 IN (SELECT d.sha256 FROM digests d) \
      AND NOT EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = blob_owners.sha256 AND j.submitter_key = blob_owners.owner AND b.job <> $3) \
-     AND NOT EXISTS (SELECT 1 FROM orders o \
-     WHERE o.common_sha256 = blob_owners.sha256 AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')"
+     AND NOT EXISTS (SELECT 1 FROM order_blobs k JOIN orders o ON o.num = k.order_num \
+     WHERE k.sha256 = blob_owners.sha256 AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')"
 );
 const FORGET_JOB_BLOBS: &str = with_digests!(
     "DELETE FROM job_blobs WHERE job = $3 AND sha256 IN (SELECT d.sha256 FROM digests d)"

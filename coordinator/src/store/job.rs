@@ -204,6 +204,9 @@ impl Store {
         let id = job.id;
         // The caller has checked the signed job. Some tests have none.
         let signed = read_job(&job.signed).ok();
+        if let Some(signed) = &signed {
+            self.note_files_feature(signed).await?;
+        }
         let computation = signed.and_then(|job| job.computation());
         let add = sqlx::query(ADD)
             .bind(&id.0[..])
@@ -236,7 +239,8 @@ impl Store {
     /// job did so first.
     async fn receive(&self, num: i64, job: &NewJob, blobs: &[BlobUse]) -> Result<bool> {
         use BlobRole::{Common, Input, Leaves, OfSource, Output};
-        for role in [Input, Common, Leaves, Output, OfSource] {
+        // A blob keeps its first role. As `Common` it is shown to those who get the files.
+        for role in [Common, Input, Leaves, Output, OfSource] {
             let of_role = blobs.iter().filter(|one| one.role == role);
             let mut digests: Vec<Digest> = of_role.map(|one| one.sha256).collect();
             digests.sort_unstable();
@@ -264,6 +268,12 @@ impl Store {
         event::insert(&mut tx, &[(num, seq, &state)], job.created_at_ms).await?;
         tx.commit().await?;
         Ok(true)
+    }
+
+    /// Adds blobs that all tasks can read, for a job that was recorded without its file list.
+    pub(crate) async fn job_add_common(&self, job: &JobRecord, blobs: &[Digest]) -> Result<()> {
+        self.add_blobs(job.num, job.job.submitter_key, BlobRole::Common, blobs)
+            .await
     }
 
     /// Lists blobs, and tries again after a deadlock: PostgreSQL aborts one of two transactions if

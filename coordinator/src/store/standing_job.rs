@@ -2,7 +2,7 @@
 
 pub(super) mod recording;
 
-use super::column::{Columns as _, at, big, text};
+use super::column::{Columns as _, at, big, concat, text, with_digests};
 use super::page::{Page, one_more};
 use super::{Lease, Result, Store, StoreError, Tx, ledger};
 use recording::release_file;
@@ -128,13 +128,22 @@ impl StandingJobStage {
 }
 
 const ADD: &str = "INSERT INTO orders (id, submitter_key, signed, title, program, reads, publishes, version, \
-     common_sha256, created_at_ms, state) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, 'uploading') \
+     created_at_ms, state) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, 'uploading') \
      ON CONFLICT (id) DO NOTHING";
-/// Takes an upload that came before the standing job out of the submitter's quota.
-const REFER: &str = "UPDATE blob_owners SET referenced = 1 WHERE owner = $1 AND sha256 = $2";
+const ADD_BLOBS: &str = with_digests!(
+    "INSERT INTO order_blobs (order_num, sha256) SELECT o.num, d.sha256 FROM orders o, digests d WHERE o.id = $3 \
+     ON CONFLICT (order_num, sha256) DO NOTHING"
+);
+/// Takes uploads that came before the standing job out of the submitter's quota.
+const REFER: &str = "UPDATE blob_owners SET referenced = 1 WHERE owner = $1 AND sha256 IN \
+     (SELECT k.sha256 FROM order_blobs k JOIN orders o ON o.num = k.order_num WHERE o.id = $2 AND o.state <> 'ended')";
+const MISSING: &str = "SELECT k.sha256 FROM order_blobs k JOIN orders o ON o.num = k.order_num WHERE o.id = $1 \
+     AND NOT EXISTS (SELECT 1 FROM blob_owners b WHERE b.owner = o.submitter_key AND b.sha256 = k.sha256) \
+     ORDER BY k.sha256";
 const BEGIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND state = 'uploading' \
-     AND (common_sha256 IS NULL OR EXISTS (SELECT 1 FROM blob_owners b \
-     WHERE b.owner = orders.submitter_key AND b.sha256 = orders.common_sha256)) RETURNING num, signed";
+     AND NOT EXISTS (SELECT 1 FROM order_blobs k WHERE k.order_num = orders.num AND NOT EXISTS \
+     (SELECT 1 FROM blob_owners b WHERE b.owner = orders.submitter_key AND b.sha256 = k.sha256)) \
+     RETURNING num, signed";
 const BEGIN_AGAIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND state = 'uploading' \
      RETURNING num, signed";
 const SET_PROBLEM: &str = "UPDATE orders SET problem = $2 WHERE id = $1";
@@ -148,14 +157,32 @@ const END: &str = "UPDATE orders SET end_reason = $2, \
      OR ($3 = 1 AND state = 'ended' AND idx IS NOT NULL AND end_reason IN ($4, $5))) RETURNING num, state";
 
 impl Store {
-    /// Adds a standing job. The same one again changes nothing.
+    /// Adds a standing job. The same one again only gets the chunks of a file list that was not
+    /// stored before.
     pub async fn standing_add(&self, standing: &NewStandingJob) -> Result<()> {
+        let blobs = self.prepare_standing(standing).await?;
         let mut tx = self.tx("order_add").await?;
-        add(&mut tx, standing).await?;
+        add(&mut tx, standing, &blobs).await?;
         tx.commit().await
     }
 
-    /// Queues its entry if it has its common file. Returns whether it waited until now.
+    /// Records which ledger features a standing job needs. Returns its [`Store::common_blobs`].
+    async fn prepare_standing(&self, standing: &NewStandingJob) -> Result<Vec<Digest>> {
+        let signed = SignedStandingJob::read(&standing.signed);
+        let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
+        let job = &signed.standing_job().job;
+        self.note_files_feature(job).await?;
+        self.common_blobs(job).await
+    }
+
+    /// Blobs of a standing job that its submitter has still to upload.
+    pub async fn standing_missing(&self, id: StandingJobId) -> Result<Vec<Digest>> {
+        let query = sqlx::query(MISSING).bind(&id.0[..]);
+        let rows = query.fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.digest("sha256")).collect()
+    }
+
+    /// Queues its entry if none of its blobs is missing. Returns whether it waited until now.
     pub async fn standing_begin(&self, lease: &Lease, id: StandingJobId) -> Result<bool> {
         let mut tx = self.tx("order_begin").await?;
         lease.check(&mut tx).await?;
@@ -173,9 +200,10 @@ impl Store {
         lease: &Lease,
         standing: &NewStandingJob,
     ) -> Result<()> {
+        let blobs = self.prepare_standing(standing).await?;
         let mut tx = self.tx("order_add_again").await?;
         lease.check(&mut tx).await?;
-        add(&mut tx, standing).await?;
+        add(&mut tx, standing, &blobs).await?;
         begin(&mut tx, BEGIN_AGAIN, standing.id).await?;
         self.commit_queued(tx).await
     }
@@ -307,11 +335,7 @@ impl Store {
     }
 }
 
-async fn add(tx: &mut Tx, standing: &NewStandingJob) -> Result<()> {
-    let signed = SignedStandingJob::read(&standing.signed);
-    let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
-    let common = signed.standing_job().job.common_sha256;
-    let common = Some(common).filter(|common| !common.is_none());
+async fn add(tx: &mut Tx, standing: &NewStandingJob, blobs: &[Digest]) -> Result<()> {
     let add = sqlx::query(ADD)
         .bind(&standing.id.0[..])
         .bind(&standing.submitter_key.0[..])
@@ -321,13 +345,17 @@ async fn add(tx: &mut Tx, standing: &NewStandingJob) -> Result<()> {
         .bind(text(&standing.reads))
         .bind(standing.publishes.as_deref().map(text))
         .bind(big(standing.version))
-        .bind(common.map(|common| common.0.to_vec()))
         .bind(at(standing.created_at_ms));
-    let is_new = add.execute(tx.conn()).await?.rows_affected() == 1;
-    if let Some(common) = common.filter(|_| is_new) {
+    add.execute(tx.conn()).await?;
+    if !blobs.is_empty() {
+        let add = sqlx::query(ADD_BLOBS)
+            .bind(concat(blobs))
+            .bind(big(blobs.len() as u64))
+            .bind(&standing.id.0[..]);
+        add.execute(tx.conn()).await?;
         let refer = sqlx::query(REFER)
             .bind(&standing.submitter_key.0[..])
-            .bind(&common.0[..]);
+            .bind(&standing.id.0[..]);
         refer.execute(tx.conn()).await?;
     }
     Ok(())

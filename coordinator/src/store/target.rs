@@ -42,6 +42,7 @@ macro_rules! migrations_in {
                 "0010_reuse.sql",
                 "0011_listings.sql",
                 "0012_reader_limits.sql",
+                "0013_files.sql",
             ]
         })
     };

@@ -2,8 +2,8 @@
 
 use super::address::Address;
 use super::tls::{self, TlsError};
-use reqwest::ClientBuilder;
 use reqwest::redirect::Policy;
+use reqwest::{Client, IntoUrl, Method, RequestBuilder};
 use std::path::Path;
 use std::time::Duration;
 
@@ -11,19 +11,63 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Silence after which a server counts as unreachable. A storage node checks a block in a few
 /// seconds, and a coordinator sends comments into quiet event streams.
 const SILENCE_TIMEOUT: Duration = Duration::from_mins(1);
+/// Larger bodies get time by their size, bytes.
+const LARGE_BODY_BYTES: usize = 2 << 20;
+/// Speed at which a large body still arrives in time.
+const SLOWEST_BYTES_PER_SECOND: u64 = 32 << 10;
 
-/// Settings of a client for one server. `ca` is a PEM file with more certificates to trust.
-pub fn builder(address: &Address, ca: Option<&Path>) -> Result<ClientBuilder, TlsError> {
-    let builder = reqwest::Client::builder()
-        .tls_backend_preconfigured(tls::client_config(ca)?)
-        .redirect(Policy::none())
-        .connect_timeout(CONNECT_TIMEOUT)
-        .read_timeout(SILENCE_TIMEOUT)
-        .user_agent(concat!("manyhands/", env!("CARGO_PKG_VERSION")));
-    // A proxy could not reach a server on this machine.
-    Ok(if address.is_loopback() {
-        builder.no_proxy()
-    } else {
-        builder
-    })
+#[derive(Debug, thiserror::Error)]
+pub enum HttpClientError {
+    #[error(transparent)]
+    Tls(#[from] TlsError),
+    #[error("cannot make an HTTP client: {0}")]
+    Client(#[from] reqwest::Error),
+}
+
+/// A client for one server.
+#[derive(Debug)]
+pub struct HttpClient {
+    usual: Client,
+    /// Has no read timeout. That runs from the start of a request until its answer begins, also
+    /// while the body is sent (`PendingRequest::poll` in reqwest 0.13).
+    for_large_bodies: Client,
+}
+
+impl HttpClient {
+    /// `ca` is a PEM file with more certificates to trust.
+    pub fn new(address: &Address, ca: Option<&Path>) -> Result<Self, HttpClientError> {
+        let tls = tls::client_config(ca)?;
+        let builder = || {
+            let builder = Client::builder()
+                .tls_backend_preconfigured(tls.clone())
+                .redirect(Policy::none())
+                .connect_timeout(CONNECT_TIMEOUT)
+                .user_agent(concat!("manyhands/", env!("CARGO_PKG_VERSION")));
+            // A proxy could not reach a server on this machine.
+            if address.is_loopback() {
+                builder.no_proxy()
+            } else {
+                builder
+            }
+        };
+        Ok(Self {
+            usual: builder().read_timeout(SILENCE_TIMEOUT).build()?,
+            for_large_bodies: builder().build()?,
+        })
+    }
+
+    pub fn get(&self, url: impl IntoUrl) -> RequestBuilder {
+        self.usual.get(url)
+    }
+
+    /// Begins a request whose body will have `body_bytes`.
+    pub fn request(&self, method: Method, url: impl IntoUrl, body_bytes: usize) -> RequestBuilder {
+        if body_bytes <= LARGE_BODY_BYTES {
+            return self.usual.request(method, url);
+        }
+        let sending = Duration::from_secs(body_bytes as u64 / SLOWEST_BYTES_PER_SECOND);
+        self.for_large_bodies
+            .request(method, url)
+            .timeout(SILENCE_TIMEOUT + sending)
+    }
 }

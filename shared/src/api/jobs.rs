@@ -50,7 +50,7 @@ pub struct JobSubmitted {
     /// Id of the job.
     pub job_id: JobId,
     /// Blobs that this key must still upload before tasks are assigned; the first 10,000.
-    /// Missing chunks of files are all named, also beyond that number.
+    /// They include all missing chunks of files.
     pub missing: Vec<Digest>,
     /// Number of missing blobs in all.
     pub missing_total: u64,

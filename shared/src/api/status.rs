@@ -111,7 +111,7 @@ pub enum Submitters {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ServerLimits {
-    /// Largest module, bytes.
+    /// Largest module as it is uploaded, bytes. Rewritten, it may be twice as large.
     pub module_bytes: u64,
     /// Largest input chunk or common file, bytes.
     pub chunk_bytes: u64,
@@ -225,7 +225,12 @@ impl ServerLimits {
         )
     }
 
-    /// Checks the size of a module, before or after it is rewritten.
+    /// Largest rewritten module, bytes.
+    pub const fn rewritten_bytes(&self) -> u64 {
+        self.module_bytes.saturating_mul(2)
+    }
+
+    /// Checks the size of a module as it is uploaded.
     pub fn check_module(&self, bytes: u64) -> Result<(), OverLimit> {
         check_size(
             "the size of the module",

@@ -15,8 +15,8 @@ use shared::vote::Vote;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-const JOB: &str = "INSERT INTO jobs (id, idx, deadline_ms, done_idx, done_at_ms, accepted, failed, parent, common) \
-     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET done_idx = excluded.done_idx, \
+const JOB: &str = "INSERT INTO jobs (id, idx, deadline_ms, done_idx, done_at_ms, accepted, failed, parent, common, files) \
+     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET done_idx = excluded.done_idx, \
      done_at_ms = COALESCE(done_at_ms, excluded.done_at_ms), accepted = excluded.accepted, failed = excluded.failed \
      RETURNING num";
 const PROGRAM: &str = "INSERT INTO programs \
@@ -101,7 +101,8 @@ impl Tx {
                 .bind(i64::from(fact.accepted))
                 .bind(i64::from(fact.failed))
                 .bind(parent_of(fact).map(|parent| parent.0.to_vec()))
-                .bind(common_of(fact).map(|common| common.0.to_vec()));
+                .bind(common_of(fact).map(|common| common.0.to_vec()))
+                .bind(i64::from(fact.job.files));
             let row = upsert.fetch_one(self.conn()).await?;
             nums.insert(*id, row.signed("num")?);
         }

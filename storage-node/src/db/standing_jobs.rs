@@ -2,7 +2,8 @@
 
 use super::{Columns as _, Db, Tx, big};
 use crate::error::Result;
-use shared::ids::{Digest, StandingJobId, SubmitterKey, UnixMs};
+use shared::ids::{StandingJobId, SubmitterKey, UnixMs};
+use shared::job::Job;
 use shared::ledger::entry::Entry;
 use shared::ledger::facts::{Facts, Needs, StandingJobFact};
 use shared::ledger::rules::Block;
@@ -11,7 +12,7 @@ use std::collections::BTreeMap;
 const GET: &str = "SELECT idx, submitter_key, until_ms, source, runs, version, published_idx, published_root, \
      done_idx FROM orders WHERE id = ?";
 const PUT: &str = "INSERT INTO orders (id, idx, submitter_key, until_ms, source, runs, version, published_idx, \
-     published_root, done_idx, common) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) \
+     published_root, done_idx, common, files) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) \
      ON CONFLICT (id) DO UPDATE SET runs = excluded.runs, version = excluded.version, \
      published_idx = excluded.published_idx, published_root = excluded.published_root, \
      done_idx = excluded.done_idx";
@@ -52,7 +53,7 @@ impl Tx {
         needs: &Needs,
         block: &Block,
     ) -> Result<()> {
-        let commons = common_files(block);
+        let begun = with_common_file(block);
         for id in &needs.standing_jobs {
             let Some(standing) = facts.standing_jobs.get(id) else {
                 continue;
@@ -69,18 +70,20 @@ impl Tx {
                 .bind(published.map(big))
                 .bind(root.map(|root| root.0.to_vec()))
                 .bind(standing.done.map(big))
-                .bind(commons.get(id).map(|common| common.0.to_vec()));
+                .bind(begun.get(id).map(|job| job.common_sha256.0.to_vec()))
+                .bind(i64::from(begun.get(id).is_some_and(|job| job.files)));
             put.execute(self.conn()).await?;
         }
         Ok(())
     }
 }
 
-/// The common files of standing jobs that begin in the block.
-fn common_files(block: &Block) -> BTreeMap<StandingJobId, Digest> {
-    let commons = block.entries.iter().filter_map(|entry| match entry {
-        Entry::StandingJob(signed) => Some((signed.id(), signed.standing_job().job.common_sha256)),
+/// The standing jobs that begin in the block and have a common file or a file list.
+fn with_common_file(block: &Block) -> BTreeMap<StandingJobId, &Job> {
+    let jobs = block.entries.iter().filter_map(|entry| match entry {
+        Entry::StandingJob(signed) => Some((signed.id(), &signed.standing_job().job)),
         _ => None,
     });
-    commons.filter(|(_, common)| !common.is_none()).collect()
+    jobs.filter(|(_, job)| !job.common_sha256.is_none())
+        .collect()
 }

@@ -31,8 +31,6 @@ use std::sync::Arc;
 const MAX_INLINE_BYTES: u64 = 8 << 20;
 /// Maximum number of results in one page.
 const MAX_PAGE: u32 = 500;
-/// Largest blob of a ledger, bytes.
-const MAX_BLOB_BYTES: u64 = MAX_OUTPUT_BYTES as u64;
 
 /// The ledger's status, as a coordinator that does not lead would report it.
 pub(super) async fn status(State(api): State<Arc<StorageApi>>) -> Result<Json<Status>, ApiError> {
@@ -53,8 +51,7 @@ pub(super) async fn status(State(api): State<Arc<StorageApi>>) -> Result<Json<St
         jobs_open: 0,
         tasks: TaskCounts::default(),
         limits: ServerLimits {
-            module_bytes: MAX_BLOB_BYTES,
-            chunk_bytes: MAX_BLOB_BYTES,
+            chunk_bytes: MAX_OUTPUT_BYTES.into(),
             output_bytes: MAX_OUTPUT_BYTES,
             keep_days: api.settings.keep_days,
             ..ServerLimits::default()
@@ -197,7 +194,8 @@ pub(super) struct BlobQuery {
     job: Option<JobId>,
 }
 
-/// Leaf list or common file of a job, for its submitter. Outputs come with the results.
+/// Leaf list, common file, file list or chunk of files of a job, for its submitter. Outputs come
+/// with the results.
 pub(super) async fn blob(
     State(api): State<Arc<StorageApi>>,
     Path(sha256): Path<Digest>,
@@ -209,7 +207,16 @@ pub(super) async fn blob(
         ApiError::new(ProblemCode::InvalidRequest, detail)
     })?;
     let job = own_job(&api, id, &parts).await?;
-    let is_of_job = job.leaves_sha256 == Some(sha256) || job.signed.job().common_sha256 == sha256;
+    let common = job.signed.job().common_sha256;
+    let is_of_job = job.leaves_sha256 == Some(sha256)
+        || common == sha256
+        || (job.signed.job().files
+            && api
+                .node
+                .db()
+                .file_chunks(common)
+                .await?
+                .is_some_and(|chunks| chunks.contains(&sha256)));
     if !is_of_job {
         return Err(ApiError::not_found("blob"));
     }

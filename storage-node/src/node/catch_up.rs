@@ -46,8 +46,8 @@ impl CatchUp<'_> {
         Ok(self.node.view().place())
     }
 
-    /// Takes all but the chunks of sources: those may be many, and a wiped node counts again only
-    /// after this.
+    /// Takes all but the chunks of sources and files: those may be many, and a wiped node counts
+    /// again only after this.
     pub(super) async fn catch_up_as(&self, wiped: Wiped) -> Result<()> {
         self.take_new_blocks(wiped).await?;
         self.node.certificates.fetch_missing(self.others).await?;
@@ -201,50 +201,66 @@ impl CatchUp<'_> {
         Ok(())
     }
 
-    /// Fetches the chunks of kept versions that this node lacks. Those that no other node has are
-    /// looked for again at the next call.
+    /// Fetches the chunks of kept versions and of files that this node lacks. Those that no other
+    /// node has are looked for again at the next call.
     async fn fetch_chunks(&self) -> Result<()> {
+        let db = &self.node.db;
         let mut answering = self.others.to_vec();
-        for (id, root) in self.node.db.incomplete_versions().await? {
-            let missing = self.missing_chunks(root).await?;
-            let mut is_whole = true;
-            for chunks in missing.chunks(AT_ONCE) {
-                let mut left: BTreeSet<Digest> = chunks.iter().copied().collect();
-                // A node that does not answer is not asked again, because each time may cost a
-                // timeout.
-                for other in std::mem::take(&mut answering) {
-                    if self.fetch_from(&other, &mut left).await? {
-                        answering.push(other);
-                    }
-                }
-                if answering.is_empty() {
-                    return Ok(());
-                }
-                is_whole &= left.is_empty();
-                CatchUp {
-                    node: self.node,
-                    others: &answering,
-                }
-                .take_new_blocks(Wiped::Refused)
-                .await?;
-            }
-            if is_whole {
-                let mut tx = self.node.db.tx("put_whole").await?;
+        for (id, root) in db.incomplete_versions().await? {
+            let mut chunks = HashSet::new();
+            self.node.blobs.chunks_of(root, &mut chunks).await?;
+            if self
+                .fetch_all(chunks.into_iter().collect(), &mut answering)
+                .await?
+            {
+                let mut tx = db.tx("put_whole").await?;
                 tx.put_whole(id).await?;
+                tx.commit().await?;
+            } else if answering.is_empty() {
+                return Ok(());
+            }
+        }
+        for list in db.incomplete_file_lists(self.node.time.now()).await? {
+            if let Some(chunks) = db.file_chunks(list).await?
+                && self.fetch_all(chunks, &mut answering).await?
+            {
+                let mut tx = db.tx("put_complete_file_list").await?;
+                tx.put_complete_file_list(list).await?;
                 tx.commit().await?;
             }
         }
         Ok(())
     }
 
-    /// Chunks in the list with this root that are not stored here.
-    async fn missing_chunks(&self, root: Digest) -> Result<Vec<Digest>> {
-        let mut chunks = HashSet::new();
-        self.node.blobs.chunks_of(root, &mut chunks).await?;
-        let wanted: BTreeSet<Digest> = chunks.into_iter().collect();
+    /// Fetches the `wanted` chunks that are not stored here, and takes new blocks in between.
+    /// Returns whether all are stored now.
+    async fn fetch_all(&self, wanted: BTreeSet<Digest>, answering: &mut Vec<Link>) -> Result<bool> {
         let here = self.node.db.blobs(&wanted).await?;
-        let missing = wanted.iter().filter(|chunk| !here.contains_key(chunk));
-        Ok(missing.copied().collect())
+        let missing: Vec<Digest> = wanted
+            .into_iter()
+            .filter(|chunk| !here.contains_key(chunk))
+            .collect();
+        let mut is_whole = true;
+        for chunks in missing.chunks(AT_ONCE) {
+            let mut left: BTreeSet<Digest> = chunks.iter().copied().collect();
+            // A node that does not answer is not asked again, because each time may cost a timeout.
+            for other in std::mem::take(answering) {
+                if self.fetch_from(&other, &mut left).await? {
+                    answering.push(other);
+                }
+            }
+            if answering.is_empty() {
+                return Ok(false);
+            }
+            is_whole &= left.is_empty();
+            CatchUp {
+                node: self.node,
+                others: answering.as_slice(),
+            }
+            .take_new_blocks(Wiped::Refused)
+            .await?;
+        }
+        Ok(is_whole)
     }
 
     /// Fetches those of the `missing` chunks that another node has, and removes them from the set.

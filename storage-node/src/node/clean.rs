@@ -1,4 +1,4 @@
-//! Deletes what a storage node need not keep: inputs after their job's end, outputs and common
+//! Deletes what a storage node need not keep: inputs after their job's end, outputs and jobs'
 //! files some days later, chunks of sources whose versions are no longer kept, and blobs that no
 //! entry names. Entries, modules, manifests and leaf lists are never deleted.
 
@@ -52,6 +52,9 @@ impl Cleanup<'_> {
         }
         let mut live = self.live_inputs(chain).await?;
         live.extend(self.node.db.common_files(now).await?);
+        for list in self.node.db.file_lists(now).await? {
+            live.extend(self.node.db.file_chunks(list).await?.unwrap_or_default());
+        }
         for root in self.node.db.kept_lists().await? {
             self.node.blobs.chunks_of(root, &mut live).await?;
         }

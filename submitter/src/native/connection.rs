@@ -12,7 +12,7 @@ use http::{Method, StatusCode};
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
 use platform::remote::address::{Address, AddressError};
-use platform::remote::http_client;
+use platform::remote::http_client::{HttpClient, HttpClientError};
 use platform::remote::reason::in_plain_words;
 use shared::api::problem::ProblemCode;
 use shared::crypto::SecretKey;
@@ -84,7 +84,7 @@ impl std::fmt::Debug for Settings {
 #[derive(Debug)]
 pub struct HttpTransport {
     pub(crate) settings: Settings,
-    http: reqwest::Client,
+    http: HttpClient,
     /// Set when the token turned out not to allow reading. Reads are then signed with the key.
     signs_reads: AtomicBool,
 }
@@ -128,10 +128,13 @@ impl ApiClient {
 
 impl HttpTransport {
     pub(crate) fn new(settings: Settings) -> Result<Self, ClientError> {
-        let http = http_client::builder(&settings.address, settings.ca.as_deref())?;
-        let http = http.build().map_err(|error| AddressError {
-            url: settings.address.text(),
-            reason: innermost_cause(&error),
+        let http = HttpClient::new(&settings.address, settings.ca.as_deref());
+        let http = http.map_err(|error| match error {
+            HttpClientError::Tls(error) => ClientError::from(error),
+            HttpClientError::Client(error) => ClientError::from(AddressError {
+                url: settings.address.text(),
+                reason: innermost_cause(&error),
+            }),
         })?;
         Ok(Self {
             settings,
@@ -170,7 +173,8 @@ impl Transport for HttpTransport {
 
     async fn send(&self, call: &Call, headers: Vec<Header>) -> Result<reqwest::Response, Broken> {
         let url = self.settings.address.join(&call.target);
-        let mut request = self.http.request(call.method.clone(), url);
+        let body_bytes = call.body.as_ref().map_or(0, |(_, body)| body.len());
+        let mut request = self.http.request(call.method.clone(), url, body_bytes);
         for (name, value) in headers {
             request = request.header(name, value);
         }

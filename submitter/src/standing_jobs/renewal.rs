@@ -9,6 +9,7 @@ use crate::upload::SubmitError;
 use bytes::Bytes;
 use shared::api::problem::ProblemCode;
 use shared::api::standing_jobs::{StandingJobPosted, StandingJobState, StandingJobView};
+use shared::guest::files::MAX_LIST_BYTES;
 use shared::ids::{Digest, StandingJobId};
 use shared::job::ArgvMode;
 use shared::program::function::{FunctionError, FunctionNeeds};
@@ -36,6 +37,10 @@ pub enum RenewError {
     ArgvMode { program: String },
     #[error("{program}: {error}")]
     Args { program: String, error: ArgError },
+    #[error(
+        "the files of a standing job cannot be replaced: post a new one with all its files, and cancel this one"
+    )]
+    CommonInFiles,
     /// The new standing job has begun, but the old one could not be ended.
     #[error("standing job {new} has begun, and {old} goes on too")]
     OldGoesOn {
@@ -145,6 +150,9 @@ impl Renewal {
         client: &Client<T>,
         bounds: Bounds,
     ) -> Result<(StandingJobPosted, StandingJob), RenewError> {
+        if self.request.files && self.common.is_some() {
+            return Err(RenewError::CommonInFiles);
+        }
         if self.newest.source.split != self.first_split {
             let program = self.program.clone();
             let manifest = Manifest::parse(&client.program(&program).await?.manifest);
@@ -201,7 +209,11 @@ impl Renewal {
             return None;
         }
         let run = self.view.newest_runs.first()?;
-        let max = client.status().limits.chunk_bytes;
+        let max = client
+            .status()
+            .limits
+            .chunk_bytes
+            .max(MAX_LIST_BYTES as u64);
         client.blob(run.job_id, sha256, max).await.ok()
     }
 }

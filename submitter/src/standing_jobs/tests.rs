@@ -30,6 +30,7 @@ fn with_common_file() -> StandingJob {
 
 fn posted(standing: &StandingJob, missing: Option<Digest>) -> ScriptedAnswer {
     ScriptedAnswer::json(&StandingJobPosted {
+        missing_chunks: Vec::new(),
         standing_id: standing.id(chain()),
         missing,
         replaces: None,

@@ -102,6 +102,7 @@ async fn a_blob_over_the_limit_is_refused_with_an_answer_that_arrives() {
     let server = TestServer::builder().limits(|limits| {
         limits.chunk_bytes = 100_000;
         limits.module_bytes = 50_000;
+        limits.files_bytes = 50_000;
     });
     let server = server.start().await;
     let user = server.submitter();

@@ -20,7 +20,8 @@ async fn a_module_over_the_limit_only_when_it_is_rewritten_is_refused_with_both_
     let problem = user.is_refused(&program).await;
     assert_eq!(problem.code, ProblemCode::ModuleRefused);
     let words = format!(
-        "made deterministic and metered the module has {running} bytes: at most {original}"
+        "made deterministic and metered the module has {running} bytes: at most {}",
+        2 * original
     );
     assert!(problem.detail.contains(&words), "{}", problem.detail);
     let answer = server.anyone().get("programs/grown").await;

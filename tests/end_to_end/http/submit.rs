@@ -224,10 +224,7 @@ async fn what_is_over_the_servers_limits_is_refused_with_the_limit() {
     user.submit(&within).await;
     let change = |change: fn(&mut shared::job::Job)| within.clone().with(change);
     for (job, limit) in [
-        (
-            change(|job| job.limits.output_bytes += 1),
-            "output_bytes is 1048577",
-        ),
+        (change(|job| job.limits.output_bytes += 1), "--max-output"),
         (change(|job| job.limits.wall_ms += 1), "at most 5000"),
         (JobBuilder::range(&program, 0, 101, 1), "at most 100"),
     ] {
@@ -250,7 +247,7 @@ async fn what_is_over_the_servers_limits_is_refused_with_the_limit() {
     );
     for change in [
         change(|job| job.limits.fuel = 0),
-        change(|job| job.limits.memory_pages = 16_385),
+        change(|job| job.limits.memory_pages = 32_769),
         change(|job| job.limits.wall_ms = 0),
         change(|job| job.args = vec![b"x".to_vec(); 65]),
         change(|job| job.args = vec![vec![b'x'; 4097]]),

@@ -8,7 +8,7 @@
 use super::super::Api;
 use super::super::auth::{AuthHeader, Bearer, Caller, Viewer, verify};
 use super::super::error::ApiError;
-use super::super::jobs::{Sight, decode, seen_job};
+use super::super::jobs::{Sight, audience, decode, seen_job, withheld};
 use super::super::sources::reading::{DataReader, admit, find, is_readable};
 use super::super::token;
 use crate::store::{JobRecord, VersionRecord};
@@ -16,6 +16,7 @@ use axum::extract::FromRequestParts as _;
 use axum::http::request::Parts;
 use serde::Deserialize;
 use shared::api::tokens::Scope;
+use shared::guest::files::{COMMON_PATH, FileList};
 use shared::ids::{Digest, JobId, SubmitterKey};
 use std::sync::Arc;
 
@@ -26,8 +27,9 @@ pub(in super::super) struct BlobOf {
     /// version: NAME, NAME@VERSION or a source_id. Then the readers of that source may read the
     /// blob, and nobody else.
     source: Option<String>,
-    /// For the leaf list, the common file or an output of more than 64 KiB of this job. Then others
-    /// than its submitter may read the blob too, if the job shows it to them.
+    /// For the leaf list, the common file, the file list, a chunk of files or an output of more
+    /// than 64 KiB of this job. Then others than its submitter may read the blob too, if the job
+    /// shows it to them.
     job: Option<JobId>,
 }
 
@@ -135,7 +137,7 @@ async fn is_own_or_shown(
     }
 }
 
-/// Whether the blob is the leaf list, the common file or a large output of the job, and the job
+/// Whether the blob is the leaf list, part of the files or a large output of the job, and the job
 /// shows it to this viewer. Inputs are shown to nobody.
 async fn is_shown(
     api: &Api,
@@ -143,12 +145,20 @@ async fn is_shown(
     job: JobId,
     sha256: Digest,
 ) -> Result<bool, ApiError> {
-    let sight = match api.store.job_get(job).await? {
-        Some(record) if decode(&record)?.common_sha256 == sha256 => Sight::CommonFile,
-        _ => Sight::Result,
-    };
-    let record = seen_job(api, viewer, job, sight).await?;
-    if sight == Sight::CommonFile {
+    let record = seen_job(api, viewer, job, Sight::Result).await?;
+    let sight = sight_for(api, &record, sha256).await?;
+    if sight != Sight::Result {
+        if !viewer.may_see(record.job.submitter_key)
+            && !audience::is_shown(api, viewer, &record, sight).await?
+        {
+            // The hash of the common file is public. A chunk gets the answer of an unknown blob.
+            let is_public = decode(&record)?.common_sha256 == sha256;
+            return if is_public {
+                Err(withheld(viewer))
+            } else {
+                Ok(false)
+            };
+        }
         // A job is recorded before anything is uploaded. A rebuilt database does not know who has
         // uploaded what, but it knows which jobs are on the ledger.
         let submitter = record.job.submitter_key;
@@ -157,6 +167,44 @@ async fn is_shown(
     let is_list = record.job.leaves_sha256 == Some(sha256);
     Ok(is_list && is_list_shown(api, viewer, &record).await?
         || api.store.job_has_large_output(job, sha256).await?)
+}
+
+/// What a viewer must be allowed to see of a job to read this blob.
+async fn sight_for(api: &Api, record: &JobRecord, sha256: Digest) -> Result<Sight, ApiError> {
+    let job = decode(record)?;
+    if job.common_sha256 == sha256 {
+        return Ok(Sight::CommonFile);
+    }
+    // A task may print a file. Then the same blob is an output too.
+    let is_chunk = job.files
+        && api.store.job_has_common(record.num, sha256).await?
+        && !api
+            .store
+            .job_has_large_output(record.job.id, sha256)
+            .await?;
+    if !is_chunk {
+        return Ok(Sight::Result);
+    }
+    Ok(match api.store.file_list(job.common_sha256).await? {
+        Some(list) if is_within_common_file(&list, sha256) => Sight::CommonFile,
+        _ => Sight::Files,
+    })
+}
+
+/// Whether a chunk has only bytes of the file `common`.
+fn is_within_common_file(list: &FileList, sha256: Digest) -> bool {
+    let files = || list.files().iter();
+    let Some(common) = files().find(|file| file.path == COMMON_PATH) else {
+        return false;
+    };
+    let before = files().take_while(|file| file.path != COMMON_PATH);
+    let first: u64 = before.map(|file| file.len).sum();
+    let mut end = 0;
+    list.chunks().iter().any(|chunk| {
+        let start = end;
+        end += u64::from(chunk.len);
+        chunk.sha256 == sha256.0 && start >= first && end <= first + common.len
+    })
 }
 
 /// Whether the viewer may have the leaf list of a job. That of a job over a source is the source's

@@ -11,14 +11,15 @@ use super::super::start_job::start_jobs;
 use super::room::check_room;
 use crate::store::{BlobError, BlobInfo};
 use axum::Json;
-use axum::body::Body;
+use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use serde::Deserialize;
-use server::request_body::{next_piece, too_large};
+use server::request_body::next_piece;
 use shared::api::blobs::BlobStored;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
+use shared::guest::files::MAX_CHUNK_BYTES;
 use shared::ids::{Digest, SubmitterKey};
 use std::sync::Arc;
 
@@ -49,6 +50,14 @@ pub(in super::super) async fn put(
     let (parts, body) = request.into_parts();
     let (owner, max) = check(&api, &parts, sha256, &for_whom).await?;
     let info = receive(&api, sha256, body, max).await?;
+    if info.len > max_input_bytes(&api)
+        && api.store.blob_awaited_bytes(owner, sha256).await?.is_some()
+    {
+        return Err(ApiError::new(
+            ProblemCode::BodyTooLarge,
+            too_large_for_a_job(&api, sha256),
+        ));
+    }
     own(&api, owner, &info).await?;
     let len = info.len;
     Ok(Json(BlobStored { sha256, len }))
@@ -123,24 +132,46 @@ async fn check_quota(api: &Api, owner: SubmitterKey, sha256: Digest) -> Result<u
 
 /// Size of the largest blob.
 fn max_bytes(api: &Api) -> u64 {
+    max_input_bytes(api).max(api.config.limits.module_bytes)
+}
+
+/// Size of the largest blob that tasks read.
+pub(in super::super) fn max_input_bytes(api: &Api) -> u64 {
     let limits = &api.config.limits;
-    limits.chunk_bytes.max(limits.module_bytes)
+    let of_files = limits.files_bytes.min(MAX_CHUNK_BYTES.into());
+    limits.chunk_bytes.max(of_files)
+}
+
+pub(in super::super) fn too_large_for_a_job(api: &Api, sha256: Digest) -> String {
+    let max = api.config.limits.chunk_bytes;
+    format!(
+        "{sha256} is too large: an input chunk or common file has at most {max} bytes (`manyhands serve --max-chunk`)"
+    )
+}
+
+fn check_length(api: &Api, len: u64, max: u64) -> Result<(), ApiError> {
+    if len <= max {
+        return Ok(());
+    }
+    let detail = if max < max_bytes(api) {
+        format!("the list of chunks says that this one has {max} bytes")
+    } else {
+        format!(
+            "an upload has at most {max} bytes (`manyhands serve --max-module` and `--max-chunk`)"
+        )
+    };
+    Err(ApiError::new(ProblemCode::BodyTooLarge, detail))
 }
 
 /// Reads the whole body, which may have `max` bytes.
 async fn receive(api: &Api, sha256: Digest, body: Body, max: u64) -> Result<BlobInfo, ApiError> {
+    check_length(api, body.size_hint().lower(), max)?;
     let mut writer = api.store.blob_writer(max, api.clock.now());
     let mut pieces = body.into_data_stream();
     let mut received = 0_u64;
     while let Some(piece) = next_piece(&mut pieces).await? {
         received = received.saturating_add(piece.len() as u64);
-        if received > max && max < max_bytes(api) {
-            let detail = format!("the list of chunks says that this one has {max} bytes");
-            return Err(ApiError::new(ProblemCode::BodyTooLarge, detail));
-        }
-        if received > max {
-            return Err(too_large(usize::try_from(max).unwrap_or(usize::MAX)));
-        }
+        check_length(api, received, max)?;
         writer.push(&piece).await?;
     }
     Ok(writer.finish(sha256).await?)

@@ -19,7 +19,7 @@ pub(in super::super) struct Audience {
 
 /// Whether a job shows this to viewers that are not its submitter. That follows from what its
 /// submitter has signed, and from nothing that others can change later.
-pub(super) async fn is_shown(
+pub(in super::super) async fn is_shown(
     api: &Api,
     viewer: &Viewer,
     record: &JobRecord,
@@ -55,8 +55,8 @@ impl Audience {
         match self.shown {
             Shown::Nothing => false,
             Shown::Progress => sight == Sight::Progress,
-            Shown::Picture => sight != Sight::CommonFile,
-            Shown::Result => true,
+            Shown::Picture => matches!(sight, Sight::Progress | Sight::Result),
+            Shown::Result => sight != Sight::Files,
         }
     }
 }

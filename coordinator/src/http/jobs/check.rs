@@ -56,7 +56,11 @@ pub(super) fn check(
     Ok(Checked { signed, leaves })
 }
 
-fn invalid(detail: impl Into<String>) -> ApiError {
+pub(super) fn not_offered(detail: String) -> ApiError {
+    ApiError::field(ProblemCode::NotOffered, "/job", detail)
+}
+
+pub(super) fn invalid(detail: impl Into<String>) -> ApiError {
     ApiError::field(ProblemCode::JobInvalid, "/job", detail)
 }
 
@@ -78,17 +82,15 @@ pub(in super::super) fn check_title(title: &str) -> Result<(), ApiError> {
 
 /// Checks that the coordinator takes jobs with these limits.
 pub(in super::super) fn check_limits(job: &Job, limits: &ServerLimits) -> Result<(), ApiError> {
-    let over = |name: &str, asked: u64, offered: u64| {
-        if asked <= offered {
-            return Ok(());
-        }
-        let detail = format!("{name} is {asked}: this coordinator takes at most {offered}");
-        Err(ApiError::field(ProblemCode::NotOffered, "/job", detail))
-    };
-    over("task_count", job.task_count.into(), limits.tasks.into())?;
-    let output_bytes = u64::from(job.limits.output_bytes);
-    over("output_bytes", output_bytes, limits.output_bytes.into())?;
-    over("wall_ms", job.limits.wall_ms.into(), limits.wall_ms.into())?;
+    let (tasks, most) = (job.task_count, limits.tasks);
+    if tasks > most {
+        return Err(not_offered(format!(
+            "task_count is {tasks}: this coordinator takes at most {most}"
+        )));
+    }
+    limits
+        .check_limits(&job.limits)
+        .map_err(|over| not_offered(over.to_string()))?;
     if job.limits.wall_ms == 0 {
         return Err(invalid("wall_ms is 0: no task can end in no time"));
     }
@@ -189,7 +191,7 @@ fn chunks(leaves: &[Leaf], limits: &ServerLimits) -> Result<Vec<Digest>, ApiErro
         }
         if len > limits.chunk_bytes {
             return Err(mismatch(format!(
-                "the chunk of task {task} has {len} bytes: at most {}",
+                "the chunk of task {task} has {len} bytes: at most {} (`manyhands serve --max-chunk`)",
                 limits.chunk_bytes
             )));
         }

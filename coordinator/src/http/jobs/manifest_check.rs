@@ -4,7 +4,8 @@
 use super::super::error::ApiError;
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
-use shared::job::{ArgvMode, Input, Job};
+use shared::guest::rewrite::{WITH_FILE_SYSTEM, WITH_HIGH_LIMITS};
+use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Input, Job};
 use shared::program::function::{mistakes_header, runs_functions};
 use shared::program::manifest::{Manifest, SplitKind};
 use shared::source::Source;
@@ -18,6 +19,7 @@ pub(super) fn check_against_manifest(program: &ProgramRecord, job: &Job) -> Resu
         );
         return Err(ApiError::field(ProblemCode::NotOffered, "/job", detail));
     }
+    check_rewriter(program, job)?;
     let manifest = Manifest::parse(&program.manifest).map_err(ApiError::internal)?;
     if job.argv_mode != manifest.argv_mode {
         let word = |mode| match mode {
@@ -53,6 +55,23 @@ pub(super) fn check_split(
         ))),
         _ => Ok(()),
     }
+}
+
+/// A published module never changes, so it lacks what later versions of the rewriter allow.
+fn check_rewriter(program: &ProgramRecord, job: &Job) -> Result<(), ApiError> {
+    let prog = &program.prog;
+    let lacks = if job.files && prog.rewriter < WITH_FILE_SYSTEM {
+        "files"
+    } else if job.limits.memory_pages > BASE_MEMORY_PAGES && prog.rewriter < WITH_HIGH_LIMITS {
+        "more than 1 GiB of memory"
+    } else {
+        return Ok(());
+    };
+    let detail = format!(
+        "{}@{} was published with an older release and cannot use {lacks}: publish it again with `manyhands program add`, under a new name or version",
+        prog.name, prog.version
+    );
+    Err(ApiError::field(ProblemCode::NotOffered, "/job", detail))
 }
 
 fn check_input(manifest: &Manifest, job: &Job) -> Result<(), ApiError> {

@@ -10,7 +10,7 @@ use super::super::extract::Path;
 use super::super::shares::Network;
 use super::program_notes::{notes_of, picture as shape_of};
 use super::progress::reruns;
-use super::{Sight, seen_job, take_turn};
+use super::{Sight, decode, seen_job, take_turn};
 use crate::store::JobRecord;
 use axum::body::Bytes;
 use axum::extract::State;
@@ -19,6 +19,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use server::etag::has_etag;
 use shared::api::problem::Problem;
+use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
 use shared::job::{Listing, Shown};
 use shared::page::pixels::GrowingPicture;
@@ -123,8 +124,9 @@ async fn renew(
     if outputs.is_empty() && !small.jpeg.is_empty() {
         return Ok(Some(small));
     }
+    let has_files = decode(record)?.files;
     // Takes some milliseconds of a core.
-    let drawing = tokio::task::spawn_blocking(move || small.draw(&outputs));
+    let drawing = tokio::task::spawn_blocking(move || small.draw(&outputs, has_files));
     let drawn = drawing.await.map_err(ApiError::internal)?;
     drawn.map(Some).map_err(ApiError::internal)
 }
@@ -168,10 +170,21 @@ impl SmallPicture {
     }
 
     /// Draws outputs and makes the file.
-    fn draw(mut self, outputs: &[Vec<u8>]) -> Result<Self, jpeg_encoder::EncodingError> {
+    fn draw(
+        mut self,
+        outputs: &[Vec<u8>],
+        has_files: bool,
+    ) -> Result<Self, jpeg_encoder::EncodingError> {
         for output in outputs {
+            let stdout = if has_files {
+                TaskOutput::decode(output)
+                    .map(|output| output.stdout)
+                    .unwrap_or_default()
+            } else {
+                output.as_slice()
+            };
             // One that is no part of the picture is left out.
-            let _ = self.picture.add(output);
+            let _ = self.picture.add(stdout);
         }
         let file = jpeg::encode(self.picture.pixels())?;
         self.etag = format!("\"{}\"", Digest::of(&file));

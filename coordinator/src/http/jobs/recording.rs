@@ -6,6 +6,7 @@ use super::super::error::ApiError;
 use super::super::ledger_features::require;
 use super::super::sources::reading::{chunk_list, for_job};
 use super::check::CheckedLeaves;
+use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};
 use super::subset::{ParentInputs, check_subset};
 use crate::store::{BlobRole, BlobUse, NewJob, ProgramRecord};
@@ -38,6 +39,11 @@ pub(in super::super) async fn record_signed(
         CheckedLeaves::Chunks(_) | CheckedLeaves::Range => (None, ParentInputs::default()),
     };
     let program = offered_program(api, job).await?;
+    let inputs = match leaves {
+        CheckedLeaves::Chunks(chunks) => chunks.as_slice(),
+        CheckedLeaves::Range | CheckedLeaves::Subset { .. } | CheckedLeaves::Source(_) => &[],
+    };
+    let common = check_files(api, job, inputs).await?;
     if api.store.jobs_open_of(job.submitter_key).await? >= MAX_OPEN_JOBS {
         let detail = format!(
             "this key has {MAX_OPEN_JOBS} jobs that have not ended; wait for some, or cancel them"
@@ -49,7 +55,7 @@ pub(in super::super) async fn record_signed(
     if !list.is_empty() {
         leaves_sha256 = Some(api.store.blob_put(list, now).await?.sha256);
     }
-    let blobs = blobs(job, leaves, &inherited, leaves_sha256);
+    let blobs = blobs(common, leaves, &inherited, leaves_sha256);
     let has_deadline = job.deadline_ms != UnixMs(0);
     let new = NewJob {
         id: signed.id(),
@@ -130,13 +136,12 @@ async fn check_source(api: &Api, job: &Job, id: SourceId) -> Result<ParentInputs
 }
 
 fn blobs(
-    job: &Job,
+    common: Vec<Digest>,
     own: &CheckedLeaves,
     inherited: &ParentInputs,
     leaves: Option<Digest>,
 ) -> Vec<BlobUse> {
     let blob = |role| move |sha256| BlobUse { sha256, role };
-    let common = Some(job.common_sha256).filter(|common| !common.is_none());
     let inputs = match own {
         CheckedLeaves::Chunks(chunks) => chunks.as_slice(),
         CheckedLeaves::Range | CheckedLeaves::Subset { .. } | CheckedLeaves::Source(_) => {
@@ -150,7 +155,7 @@ fn blobs(
     let inputs = inputs.iter().copied();
     inputs
         .map(blob(role))
-        .chain(common.map(blob(BlobRole::Common)))
+        .chain(common.into_iter().map(blob(BlobRole::Common)))
         .chain(leaves.map(blob(BlobRole::Leaves)))
         .chain(inherited.leaves_sha256.map(blob(BlobRole::Leaves)))
         .collect()

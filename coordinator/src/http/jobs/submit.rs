@@ -17,7 +17,7 @@ use shared::api::tokens::Scope;
 use shared::ids::JobId;
 use std::sync::Arc;
 
-/// Maximum number of missing blobs that an answer names.
+/// Maximum number of missing blobs that an answer names. A file list has fewer chunks.
 const MAX_MISSING: u32 = 10_000;
 
 impl PostedBody for SubmitJob {
@@ -30,7 +30,7 @@ impl PostedBody for SubmitJob {
 /// Submits a job.
 ///
 /// The answer has the job's id and the blobs that its key must still upload. The job runs once none
-/// is missing.
+/// is missing. The file list of a job with files must be uploaded before.
 #[utoipa::path(post, path = "/api/v1/jobs", tag = "jobs", request_body = SubmitJob,
     security(("signature" = []), ("token" = ["jobs:write"])), responses(
     (status = 200, body = JobSubmitted), (status = 401, body = Problem), (status = 403, body = Problem),
@@ -91,7 +91,15 @@ async fn answer(api: &Api, job_id: JobId) -> Result<JobSubmitted, ApiError> {
         return Ok(submitted);
     }
     let missing = api.store.job_missing_inputs(job_id, None, MAX_MISSING);
-    submitted.missing = missing.await?.items;
+    let missing = missing.await?;
+    submitted.missing = missing.items;
+    if missing.next.is_some() {
+        // Clients upload all inputs if some are left out, but only the chunks of files that are named.
+        let common = api.store.job_missing_common(job_id).await?;
+        submitted.missing.retain(|blob| !common.contains(blob));
+        submitted.missing.splice(..0, common);
+        submitted.missing.truncate(MAX_MISSING as usize);
+    }
     submitted.missing_total = api.store.job_missing_total(job_id).await?;
     Ok(submitted)
 }

@@ -5,6 +5,7 @@ use super::super::Api;
 use super::super::auth::Caller;
 use super::super::blobs::access::may_publish_module;
 use super::super::error::ApiError;
+use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
 use super::rewrite_queue::RewritePermit;
 use super::view;
@@ -14,8 +15,10 @@ use axum::extract::State;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::programs::{ProgramView, PublishProgram};
 use shared::api::tokens::Scope;
+use shared::guest::module_check::SMALL_MODULE_BYTES;
 use shared::guest::rewrite::{FIRST_REWRITER, REWRITER, rewrite_by};
 use shared::ids::Digest;
+use shared::ledger::feature;
 use shared::program::manifest::{self, MAX_MANIFEST_BYTES, Manifest};
 use shared::program::{AD_HOC_VERSION, Prog, is_ad_hoc_name};
 use std::sync::Arc;
@@ -151,18 +154,23 @@ async fn own_module(api: &Api, prog: &Prog, _turn: &RewritePermit) -> Result<Vec
     if !may_publish_module(api, prog.publisher_key, sha256).await? {
         return Err(missing());
     }
-    let max = api.config.limits.module_bytes;
-    if let Some(info) = api.store.blob_info(sha256).await?
-        && info.len > max
-    {
-        let detail = format!("the module has {} bytes: at most {max}", info.len);
-        return Err(ApiError::new(ProblemCode::ModuleRefused, detail));
-    }
-    let bytes = api.store.blob_bytes(sha256, max).await?;
+    let len = api.store.blob_info(sha256).await?.ok_or_else(missing)?.len;
+    let fits = api.config.limits.check_module(len);
+    fits.map_err(|over| ApiError::new(ProblemCode::ModuleRefused, over.to_string()))?;
+    check_storage_nodes(api, len).await?;
+    let bytes = api.store.blob_bytes(sha256, len).await?;
     bytes.ok_or_else(missing)
 }
 
-/// Checks and rewrites the module on a blocking thread, as it can have 16 MiB.
+/// Fails unless all storage nodes take a module of `len` bytes.
+async fn check_storage_nodes(api: &Api, len: u64) -> Result<(), ApiError> {
+    if len > SMALL_MODULE_BYTES as u64 {
+        require(api, feature::FILES).await?;
+    }
+    Ok(())
+}
+
+/// Checks and rewrites the module on a blocking thread, as it can have 128 MiB.
 async fn rewrite_on_blocking_thread(
     api: &Api,
     version: u16,
@@ -178,12 +186,13 @@ async fn rewrite_on_blocking_thread(
     let module = rewritten
         .map_err(|refusal| refused(format!("the module: {refusal}")))?
         .module;
-    let (found, max) = (module.len() as u64, api.config.limits.module_bytes);
+    let (found, max) = (module.len() as u64, api.config.limits.rewritten_bytes());
     if found > max {
         return Err(refused(format!(
-            "made deterministic and metered the module has {found} bytes: at most {max}"
+            "made deterministic and metered the module has {found} bytes: at most {max}, twice `manyhands serve --max-module`"
         )));
     }
+    check_storage_nodes(api, found).await?;
     Ok(module)
 }
 

@@ -4,6 +4,7 @@
 use super::super::Api;
 use super::super::error::ApiError;
 use super::super::jobs::check::{check_limits, check_title};
+use super::super::jobs::files::check_files;
 use super::super::jobs::recording::offered_program;
 use super::super::ledger_features::require;
 use super::super::sources::reading::readable_version;
@@ -40,6 +41,14 @@ pub(super) async fn check(
     check_submitter(api, key).await?;
     require(api, feature::REUSE).await?;
     let program = offered_program(api, &standing.job)
+        .await
+        .map_err(in_standing_job)?;
+    if standing.job.files && standing.publishes.is_some() {
+        return Err(invalid(
+            "the outputs of a job with files cannot be published as shared data",
+        ));
+    }
+    check_files(api, &standing.job, &[])
         .await
         .map_err(in_standing_job)?;
     let first = standing.first_version();

@@ -26,7 +26,8 @@ impl PostedBody for PostStandingJob {
 /// Begins a standing job.
 ///
 /// The answer names the common file if its key must still upload that. The first run is over the
-/// newest version of the source. Further runs begin by themselves.
+/// newest version of the source. Further runs begin by themselves. The file list of a job with
+/// files must be uploaded before.
 #[utoipa::path(post, path = "/api/v1/orders", tag = "orders", request_body = PostStandingJob,
     security(("signature" = []), ("token" = ["jobs:write"])), responses(
     (status = 200, body = StandingJobPosted), (status = 401, body = Problem), (status = 403, body = Problem),
@@ -48,12 +49,17 @@ pub(in super::super) async fn post(
             begin(&api, &standing).await?,
             replaced(&api.store, &standing).await?,
         ),
-        None => (None, None),
+        None => (Vec::new(), None),
     };
     api.standing_events.wake();
     Ok(Json(StandingJobPosted {
         standing_id,
-        missing,
+        missing: missing.first().copied(),
+        missing_chunks: if signed.standing_job().job.files {
+            missing
+        } else {
+            Vec::new()
+        },
         replaces,
     }))
 }

@@ -4,7 +4,7 @@
 use super::{RebuildError, Rebuilding};
 use crate::store::{BlobInfo, BlobRole, BlobUse, JobRecord, JobStage, StoreError};
 use shared::ids::Digest;
-use shared::job::SignedJob;
+use shared::job::{SignedJob, read_job};
 
 /// Blobs in one query.
 const PAGE: u32 = 1024;
@@ -23,6 +23,7 @@ impl Rebuilding {
 
     async fn inputs_of(&self, job: &JobRecord) -> Result<(), RebuildError> {
         let (id, owner) = (job.job.id, job.job.submitter_key);
+        self.list_files_of(job).await?;
         let mut gone = self.chunks_read_by(job).await?;
         let mut after = None;
         loop {
@@ -54,6 +55,17 @@ impl Rebuilding {
             );
         }
         Ok(())
+    }
+
+    /// Fetches the file list of a job, and adds its chunks to the job's inputs.
+    async fn list_files_of(&self, record: &JobRecord) -> Result<(), RebuildError> {
+        let job = read_job(&record.job.signed).map_err(|_| StoreError::Corrupt("jobs.signed"))?;
+        let Some(list) = job.file_list_sha256() else {
+            return Ok(());
+        };
+        self.fetch(list).await?;
+        let blobs = self.store.common_blobs(&job).await?;
+        Ok(self.store.job_add_common(record, &blobs).await?)
     }
 
     /// Fetches the chunks of a source that a job reads. Its version may no longer be kept. Returns

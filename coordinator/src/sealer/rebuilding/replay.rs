@@ -11,7 +11,8 @@ use crate::sealer::waiting::in_queue;
 use crate::store::{
     Commit, Committed, Contradicted, EntryKind, GrantAdded, INLINE_BYTES, JobAdded, JobEnd,
     NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta, OutputPlace, ProgramAdded,
-    ProgramRecord, PublishedRun, QueuedFact, SourceAdded, StoreError, Voided, WhichSource,
+    ProgramRecord, PublishedRun, QueuedFact, SourceAdded, StandingJobStage, StoreError, Voided,
+    WhichSource,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::JobReason;
@@ -484,14 +485,21 @@ impl Rebuilding {
         Ok(publishing.await?)
     }
 
-    /// Fetches the common files of standing jobs that have not ended.
+    /// Fetches the files of standing jobs that have not ended.
     pub(super) async fn fetch_common_files(&self) -> Result<(), RebuildError> {
         for record in self.store.standing_jobs_open().await? {
+            // One that still waits for its files has only named their hashes.
+            if record.stage == StandingJobStage::Uploading {
+                continue;
+            }
             let standing = record.posted;
             let signed = SignedStandingJob::read(&standing.signed);
             let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
-            let sha256 = signed.standing_job().job.common_sha256;
-            if !sha256.is_none() {
+            if let Some(list) = signed.standing_job().job.file_list_sha256() {
+                self.fetch_common_file(&standing, list).await?;
+                self.store.standing_add(&standing).await?;
+            }
+            for sha256 in self.store.standing_missing(standing.id).await? {
                 self.fetch_common_file(&standing, sha256).await?;
             }
         }
@@ -510,7 +518,7 @@ impl Rebuilding {
         let Some(file) = self.fetch(sha256).await? else {
             tracing::error!(
                 order.id = %standing.id,
-                "no storage node has the common file of this standing job: its runs wait until its submitter uploads it \
+                "no storage node has a file of this standing job: its runs wait until its submitter uploads it \
                  again"
             );
             return Ok(());

@@ -5,12 +5,13 @@ use crate::store::column::{Columns as _, big, concat, with_digests};
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, Tx};
 use shared::ids::{Digest, JobId, SubmitterKey};
+use std::collections::BTreeSet;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum BlobRole {
     /// A task reads it.
     Input,
-    /// Every task can read it.
+    /// Every task can read it: the common file, the file list, or a chunk of files.
     Common,
     /// The list of leaves.
     Leaves,
@@ -63,6 +64,11 @@ const MISSING: MissingBlobs = MissingBlobs {
     wait_for: "UPDATE jobs SET waits_for = $2 WHERE id = $1 AND state = 'uploading'",
     waiting_for: "SELECT id FROM jobs WHERE submitter_key = $1 AND waits_for = $2 AND state = 'uploading'",
 };
+const MISSING_COMMON: &str = "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
+     WHERE j.id = $1 AND b.role = 1 AND NOT EXISTS \
+     (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256)";
+const IS_COMMON: &str =
+    "SELECT 1 AS yes FROM job_blobs WHERE job = $1 AND sha256 = $2 AND role = 1";
 /// Storage nodes may have deleted the chunks of a version that is no longer kept. A job that runs
 /// tasks over it again brings them back.
 const INPUTS: &str = "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
@@ -82,6 +88,19 @@ impl Store {
         let from = after.map(right_after).unwrap_or_default();
         let missing = self.missing_from(&MISSING, job.0, from, one_more(limit));
         Ok(Page::cut(missing.await?, limit, |last| *last))
+    }
+
+    /// Those of them with the role [`BlobRole::Common`].
+    pub async fn job_missing_common(&self, job: JobId) -> Result<BTreeSet<Digest>> {
+        let query = sqlx::query(MISSING_COMMON).bind(&job.0[..]);
+        let rows = query.fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.digest("sha256")).collect()
+    }
+
+    /// Whether the job with the number `num` has this blob in the role [`BlobRole::Common`].
+    pub async fn job_has_common(&self, num: i64, sha256: Digest) -> Result<bool> {
+        let query = sqlx::query(IS_COMMON).bind(num).bind(&sha256.0[..]);
+        Ok(query.fetch_optional(&self.reader).await?.is_some())
     }
 
     /// The first `limit` blobs after `after` that the tasks read, uploaded or not, in byte order.

@@ -14,15 +14,15 @@ const TAKE_DONE: &str =
 /// One that the submitter or the operator has ended stays so.
 const REOPEN: &str = "UPDATE orders SET state = 'open', end_reason = NULL \
      WHERE id = (SELECT order_id FROM jobs WHERE num = $1) AND publishes IS NOT NULL AND end_reason IN ($2, $3)";
-/// The common file counts towards the submitter's quota again, unless a job or another standing job
-/// uses it.
+/// Its files count towards the submitter's quota again, unless a job or another standing job uses
+/// them.
 const RELEASE: &str = "UPDATE blob_owners SET referenced = 0 WHERE referenced = 1 \
      AND owner = (SELECT o.submitter_key FROM orders o WHERE o.num = $1) \
-     AND sha256 = (SELECT o.common_sha256 FROM orders o WHERE o.num = $1) \
+     AND sha256 IN (SELECT k.sha256 FROM order_blobs k WHERE k.order_num = $1) \
      AND NOT EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = blob_owners.sha256 AND j.submitter_key = blob_owners.owner) \
-     AND NOT EXISTS (SELECT 1 FROM orders o WHERE o.common_sha256 = blob_owners.sha256 \
-     AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')";
+     AND NOT EXISTS (SELECT 1 FROM order_blobs k JOIN orders o ON o.num = k.order_num \
+     WHERE k.sha256 = blob_owners.sha256 AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')";
 
 /// Opens the standing job `num`, whose entry is stored at `index`. One that has ended meanwhile
 /// stays so.
@@ -65,7 +65,7 @@ pub(in crate::store) async fn reopen(tx: &mut Tx, job: i64) -> Result<()> {
     Ok(())
 }
 
-/// Lets go of the common file of a standing job that has ended.
+/// Lets go of the files of a standing job that has ended.
 pub(super) async fn release_file(tx: &mut Tx, num: i64) -> Result<()> {
     let release = sqlx::query(RELEASE).bind(num);
     release.execute(tx.conn()).await?;

@@ -276,8 +276,8 @@ fn each_broken_rule_of_args_limits_and_example_names_its_field() {
         ),
         (
             "/limits/memory_pages",
-            json!(16385),
-            "field limits.memory_pages: 16385 must be 1 to 16384",
+            json!(32769),
+            "field limits.memory_pages: 32769 must be 1 to 32768",
         ),
         (
             "/limits/output_bytes",

@@ -2,6 +2,7 @@
 
 use super::super::super::Api;
 use super::super::super::error::ApiError;
+use super::super::super::jobs::decode;
 use super::super::reading::{check_key, check_not_taken_down};
 use super::contents::invalid;
 use crate::store::{JobStage, WhichSource};
@@ -51,6 +52,12 @@ async fn check_job(api: &Api, source: &Source, id: JobId) -> Result<(), ApiError
             "made_by is {id}: the data's owner has no such job here"
         ))
     })?;
+    // Readers would need its files to reduce the outputs, and jobs cannot read archives of files.
+    if decode(&record)?.files {
+        return Err(invalid(format!(
+            "made_by is {id}: the outputs of a job with files cannot be published as shared data; save its results, and publish those"
+        )));
+    }
     let is_complete = record.stage == JobStage::Complete
         && record.accepted == record.job.task_count
         && record.done_index.is_some();

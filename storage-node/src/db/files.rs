@@ -1,0 +1,60 @@
+//! File lists of jobs and standing jobs. Their chunks are kept as long as a common file.
+
+use super::{Columns as _, Db, Tx, big};
+use crate::error::Result;
+use shared::guest::files::{FileList, MAX_LIST_BYTES};
+use shared::ids::{Digest, UnixMs};
+use std::collections::BTreeSet;
+
+/// Values of the column `files`.
+const INCOMPLETE: i64 = 1;
+const COMPLETE: i64 = 2;
+
+const LISTS: &str = "SELECT common FROM jobs WHERE common IS NOT NULL AND files BETWEEN 1 AND ?1 \
+     AND expired_to < 4294967296 \
+     UNION SELECT common FROM orders WHERE files BETWEEN 1 AND ?1 AND done_idx IS NULL AND until_ms > ?2";
+const PUT_COMPLETE: [&str; 2] = [
+    "UPDATE jobs SET files = 2 WHERE common = ? AND files = 1",
+    "UPDATE orders SET files = 2 WHERE common = ? AND files = 1",
+];
+
+impl Db {
+    /// Those of [`Db::common_files`] that are file lists.
+    pub(crate) async fn file_lists(&self, now: UnixMs) -> Result<Vec<Digest>> {
+        self.file_lists_up_to(COMPLETE, now).await
+    }
+
+    /// Those of them of which this node may lack chunks.
+    pub(crate) async fn incomplete_file_lists(&self, now: UnixMs) -> Result<Vec<Digest>> {
+        self.file_lists_up_to(INCOMPLETE, now).await
+    }
+
+    async fn file_lists_up_to(&self, state: i64, now: UnixMs) -> Result<Vec<Digest>> {
+        let query = sqlx::query(LISTS).bind(state).bind(big(now.0));
+        let rows = query.fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.digest("common")).collect()
+    }
+
+    /// The chunks that a file list names. `None` if the list is not stored. A blob that is no file
+    /// list names none.
+    pub(crate) async fn file_chunks(&self, list: Digest) -> Result<Option<BTreeSet<Digest>>> {
+        let list = match self.blob_len(list).await? {
+            None => return Ok(None),
+            Some(len) if len > MAX_LIST_BYTES as u64 => FileList::default(),
+            Some(_) => FileList::decode(&self.blob_bytes(list).await?).unwrap_or_default(),
+        };
+        let chunks = list.chunks().iter().map(|chunk| Digest(chunk.sha256));
+        Ok(Some(chunks.collect()))
+    }
+}
+
+impl Tx {
+    /// Records that all chunks of a file list are stored.
+    pub(crate) async fn put_complete_file_list(&mut self, list: Digest) -> Result<()> {
+        for sql in PUT_COMPLETE {
+            let put = sqlx::query(sql).bind(&list.0[..]);
+            put.execute(self.conn()).await?;
+        }
+        Ok(())
+    }
+}
