@@ -32,6 +32,8 @@ const HARNESS: &str = concat!(
     "\0",
     include_str!("../../programs/python/harness_hints.py"),
     "\0",
+    include_str!("../../programs/python/harness_points.py"),
+    "\0",
     include_str!("../../programs/python/harness_random.py"),
     "\0",
     include_str!("../../programs/python/harness_table.py"),

@@ -25,7 +25,13 @@ SHOWN_CHARS = 80
 MAX_WARNINGS = 5
 # The other files of this folder. Compiling takes time in each task, so each is compiled
 # only when it is imported.
-PARTS = ("harness_hints", "harness_random", "harness_table", "harness_values")
+PARTS = (
+    "harness_hints",
+    "harness_points",
+    "harness_random",
+    "harness_table",
+    "harness_values",
+)
 # Names of the function of the map stage. The first one that a script has counts.
 MAP_NAMES = ("map_lines", "map", "map_rows", "map_row")
 
@@ -202,6 +208,11 @@ def run_map(name: str, function: "Callable[..., object]") -> str:
     global line_number
     # With the split `files`, a file keeps its byte-order mark.
     text = read().removeprefix("\ufeff")
+    if args.get("input", "data") != "data":
+        from harness_points import map_point, map_range
+
+        map_task = map_range if args["input"] == "range" else map_point
+        return map_task(name, function, text)
     lines = lines_of(text)
     header_lines = 0
     if args.get("table") == "true":
@@ -252,6 +263,9 @@ def run(code: str, stdout: "BinaryIO") -> str:
         if not name:
             advice = "write def map(line): return …, or map_row(row) for a table"
             fail(f"{NAME} has no function map: {advice}")
+        if reduce and args.get("input") == "sweep":
+            advice = "move reduce to a function that gets this table as its --input"
+            fail(f"a sweep gives a table and calls no reduce: {advice}")
         of_reduce = getattr(reduce, "__code__", None)
         before = of_reduce and variables_of(of_reduce)
         output = run_map(name, functions[name])
@@ -278,13 +292,32 @@ def run(code: str, stdout: "BinaryIO") -> str:
     return output
 
 
+def flush_files() -> None:
+    """Writes what is buffered for files that the script has left open."""
+    import gc
+    import io
+
+    kinds = {io.TextIOWrapper, io.BufferedWriter, io.BufferedRandom}
+    for file in gc.get_referrers(*kinds):
+        if type(file) in kinds:
+            try:
+                file.flush()
+            except ValueError:  # It is closed or detached.
+                continue
+
+
 def main() -> "NoReturn":
     sys.modules["harness"] = sys.modules[__name__]
     sys.meta_path.insert(0, PartImporter())
+    # Modules among the job's files can be imported.
+    sys.path.append("/")
+    sys.dont_write_bytecode = True
     # What the script prints is a note, not a result.
     stdout, sys.stdout = sys.stdout.buffer, sys.stderr
     try:
         output = run(source(), stdout)
+        if posix.access("/out", posix.F_OK):
+            flush_files()
     except BaseException as error:  # noqa: BLE001
         fail(explain(error))
     for warning, line in warnings.items():

@@ -10,6 +10,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
+FILES = "tasks read the files of --files, and write to out/ with --output-dir"
 # Parts of errors that Python on the user's machine would not raise, and their causes.
 CAUSES = {
     "pbkdf2_hmac": "this Python has no OpenSSL",
@@ -17,6 +18,8 @@ CAUSES = {
     "C ssize_t": "lengths and indexes have 32 bits here",
     "index-sized integer": "lengths and indexes have 32 bits here",
     "No module named": "functions have only a part of the standard library",
+    "No such file or directory": FILES,
+    "Read-only file system": FILES,
     "event loop": "functions have no asyncio",
     "reduce() missing": "reduce is called once, with all lines: write reduce(lines)",
 }

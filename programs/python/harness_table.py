@@ -34,7 +34,7 @@ class NumberError(ValueError):
     cell = ""
 
 
-class Row(dict[str, str]):
+class Row(dict[str, object]):
     def __missing__(self, name: str) -> "NoReturn":
         known = ", ".join(self)[:300]
         warn(f'the table has no column "{name}"; it has: {known}')

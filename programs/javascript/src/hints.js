@@ -17,12 +17,14 @@
     }
   };
   const PASTE = "paste the code that you need into this file";
+  const BUNDLE = `the command line bundles packages with --function; or ${PASTE}`;
   for (const [names, advice] of [
     ["URL URLSearchParams", "use a regular expression and decodeURIComponent()"],
     ["TextEncoder TextDecoder Buffer Blob", "encodeURIComponent() gives the bytes of a text"],
     ["structuredClone", "use JSON.parse(JSON.stringify(value))"],
     ["Intl", "they know no languages and no time zones"],
-    ["require crypto DOMParser", PASTE],
+    ["require", BUNDLE],
+    ["crypto DOMParser", PASTE],
     ["fetch XMLHttpRequest process document localStorage", "they see only their input"],
     ["setTimeout setInterval setImmediate", "they have no clock"],
   ]) {
@@ -95,7 +97,10 @@
 
     // What to do about an error of the engine.
     advice(message) {
-      if (message.startsWith("could not load module")) return `; there is no import: ${PASTE}`;
+      if (message.startsWith("could not load module")) {
+        const isFs = /'(node:)?fs'/.test(message);
+        return `; there is no import here: ${isFs ? 'write require("fs")' : BUNDLE}`;
+      }
       return message.startsWith("too many arguments in function call") ? `; ${SPREAD}` : "";
     },
 

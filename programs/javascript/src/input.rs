@@ -2,13 +2,18 @@
 
 use std::io::{self, Read as _};
 
-/// Reads all of it. Bytes that are not UTF-8 become U+FFFD, as in browsers.
+/// Reads all of it.
 pub(crate) fn read() -> Result<String, String> {
     let mut input = Vec::new();
     let read = io::stdin().lock().read_to_end(&mut input);
     read.map_err(|error| format!("cannot read the input: {error}"))?;
-    let text = String::from_utf8(input);
-    Ok(text.unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned()))
+    Ok(text(input))
+}
+
+/// Bytes that are not UTF-8 become U+FFFD, as in browsers.
+pub(crate) fn text(bytes: Vec<u8>) -> String {
+    let text = String::from_utf8(bytes);
+    text.unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())
 }
 
 /// Copies it to stdout without keeping it in memory, where all results of a job may not fit.

@@ -2,6 +2,7 @@
 //!
 //! This file has the way from argv and stdin to stdout. The engine is QuickJS.
 
+mod files;
 mod input;
 mod messages;
 mod number;
@@ -56,6 +57,11 @@ fn run() -> Result<(), String> {
         source: &source,
         seed: arg(args, "seed=").unwrap_or_default(),
         is_table: arg(args, "table=") == Some("true"),
+        input: match arg(args, "input=") {
+            Some("range") => stages::Input::Range,
+            Some("sweep") => stages::Input::Sweep,
+            _ => stages::Input::Data,
+        },
         warnings: Box::leak(Box::default()),
     };
     let output = context.with(|ctx| stage(&ctx, &job));

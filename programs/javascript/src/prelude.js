@@ -120,8 +120,21 @@
     return Symbol.iterator in result ? Array.from(result, line).join("") : line(result);
   };
 
+  // A value of a sweep. `007` and whole numbers that would lose digits stay texts.
+  const parameter = (text) => {
+    if (/^(true|false)$/i.test(text)) return text.toLowerCase() === "true";
+    const isNumber = /^(?![+-]?0\d)[\d.e+-]+$/i.test(text) && Number.isFinite(+text);
+    return isNumber && (/[.e]/i.test(text) || Number.isSafeInteger(+text)) ? +text : text;
+  };
+
   return {
     ...hints,
+
+    // The row for a point of a sweep.
+    point(names, cells) {
+      const row = Object.fromEntries(names.map((name, at) => [name, parameter(cells[at])]));
+      return Object.setPrototypeOf(row, hints.rowPrototype(names));
+    },
 
     trackRejection(promise, reason, isHandled) {
       if (isHandled) unhandled.delete(promise);

@@ -1,5 +1,6 @@
 //! What surrounds a script: `prelude.js`, `hints.js`, and what they need from outside.
 
+use crate::files::define_require;
 use crate::messages::Warnings;
 use crate::number::NumberReader;
 use crate::random::Random;
@@ -90,6 +91,7 @@ impl<'js> Prelude<'js> {
         ] {
             host.set(name, function?)?;
         }
+        define_require(ctx, source)?;
         let hints: Object<'js> = ctx.eval::<Function<'js>, _>(HINTS)?.call((host.clone(),))?;
         let functions: Object<'js> = ctx.eval::<Function<'js>, _>(SOURCE)?.call((host, hints))?;
         let track: Function<'js> = functions.get("trackRejection")?;

@@ -20,6 +20,22 @@ const ODD_TEXTS: [(&str, &str); 3] = [
     ("[object ", "an object or a promise was put into a text"),
 ];
 
+const NO_REDUCE: &str = "a sweep gives a table and calls no reduce: \
+    move reduce to a function that gets this table as its --input";
+/// `Number.MAX_SAFE_INTEGER`.
+const MAX_EXACT: i64 = (1 << 53) - 1;
+
+/// What the input of a task is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Input {
+    /// Lines or rows.
+    Data,
+    /// The line `START END`.
+    Range,
+    /// A table whose only row has the parameters of a point.
+    Sweep,
+}
+
 /// What a job says about its function.
 pub(crate) struct Job<'a> {
     pub(crate) source: &'a str,
@@ -27,6 +43,7 @@ pub(crate) struct Job<'a> {
     pub(crate) seed: &'a str,
     /// Whether each task begins with the header of a table.
     pub(crate) is_table: bool,
+    pub(crate) input: Input,
     pub(crate) warnings: &'static Warnings,
 }
 
@@ -63,6 +80,8 @@ pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
     })?;
     run.explained(run.prelude.invoke::<()>("beforeMap", (job.is_table,)))?;
     let output = match table {
+        _ if job.input == Input::Range => run.map_range(map, input)?,
+        Some(table) if job.input == Input::Sweep => run.map_point(map, table)?,
         Some(table) if run.script.gets_rows => run.map_rows(map, table)?,
         None if run.script.gets_rows => {
             return Err(format!(
@@ -164,6 +183,52 @@ impl<'js> Run<'js> {
             output += &mapped.map_err(|failure| in_line(number, line, &failure.message))?;
         }
         Ok(output)
+    }
+
+    fn map_range(&self, map: &Function<'js>, input: &str) -> Result<String, String> {
+        if self.script.gets_rows {
+            return Err(
+                "a range has no rows: write map(n), or use --sweep n=START..END".to_owned(),
+            );
+        }
+        let mut ends = input.split_whitespace().map(str::parse::<i64>);
+        let (Some(Ok(start)), Some(Ok(end))) = (ends.next(), ends.next()) else {
+            return Err("the input of a range must be START END".to_owned());
+        };
+        if start < -MAX_EXACT || end > MAX_EXACT + 1 {
+            return Err(format!(
+                "numbers beyond {MAX_EXACT} are not exact: use a range from 0, and add a BigInt"
+            ));
+        }
+        if self.script.gets_all {
+            let numbers: Vec<i64> = (start..end).collect();
+            return self
+                .call(map, numbers, input)
+                .map_err(|failure| failure.message);
+        }
+        let map_one = |number: i64| {
+            let mapped = self.call(map, number, &number.to_string());
+            mapped.map_err(|failure| format!("for the number {number}: {}", failure.message))
+        };
+        (start..end).map(map_one).collect()
+    }
+
+    fn map_point(&self, map: &Function<'js>, table: &Table) -> Result<String, String> {
+        if self.script.reduce.is_some() {
+            return Err(NO_REDUCE.to_owned());
+        }
+        let record = table.records().next().ok_or("the point has no values")?;
+        let cells: Vec<&str> = record.cells.iter().map(|cell| &**cell).collect();
+        let pairs = table.names.iter().zip(&cells);
+        let pairs: Vec<_> = pairs.map(|(name, cell)| format!("{name}={cell}")).collect();
+        let row: Object<'js> =
+            self.explained(self.prelude.invoke("point", (table.names.clone(), cells)))?;
+        let mapped = if self.script.gets_all {
+            self.call(map, vec![row], record.text)
+        } else {
+            self.call(map, row, record.text)
+        };
+        mapped.map_err(|failure| format!("for {}: {}", pairs.join(", "), failure.message))
     }
 
     fn map_rows(&self, map: &Function<'js>, table: &Table) -> Result<String, String> {

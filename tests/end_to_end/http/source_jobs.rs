@@ -229,7 +229,7 @@ async fn a_function_over_a_source_must_be_told_whether_that_is_a_table() {
         let data = data.with(|source| source.split = format!("{name}:1MiB"));
         let data = ann.publish_version(&data).await.version;
         for (told, status) in [(is_table, 200), (!is_table, 422)] {
-            let args = ["code=", "seed=", &format!("table={told}")];
+            let args = ["code=", "seed=", &format!("table={told}"), "input=data"];
             let job = JobBuilder::source(&program, &data).args(&args);
             assert_eq!(ann.post("jobs", &job.body(&ann)).await.status, status);
         }

@@ -1,0 +1,51 @@
+"""Tasks that have the numbers of a range, or a point of a sweep, instead of lines."""
+
+from harness import call, explain, fail, lines_of
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+
+def call_for(
+    place: str, function: "Callable[..., object]", given: object, text: str
+) -> str:
+    try:
+        return call(function, given, text)
+    except BaseException as error:  # noqa: BLE001
+        fail(f"for {place}: {explain(error)}")
+
+
+def map_range(name: str, function: "Callable[..., object]", text: str) -> str:
+    if "row" in name:
+        fail("a range has no rows: write map(n), or use --sweep n=START..END")
+    start, end = map(int, text.split())
+    numbers = range(start, end)
+    if name == "map_lines":
+        return call(function, list(numbers), text)
+    return "".join([call_for(f"the number {n}", function, n, str(n)) for n in numbers])
+
+
+def parameter(text: str) -> object:
+    """The rules are those of `parameter` in `prelude.js` of the program javascript."""
+    if text.lower() in ("true", "false"):
+        return text.lower() == "true"
+    digits = text.lstrip("+-")
+    is_padded = digits[:1] == "0" and digits[1:2].isdigit()
+    if is_padded or text.strip("0123456789.eE+-"):
+        return text
+    try:
+        value = int(text) if digits.isdigit() else float(text)
+    except ValueError:
+        return text
+    return value if abs(value) < float("inf") else text
+
+
+def map_point(name: str, function: "Callable[..., object]", text: str) -> str:
+    from harness_table import Row, Table
+
+    table = Table(lines_of(text))
+    _, row_text, cells = next(table.records())
+    row = Row(zip(table.names, map(parameter, cells)))
+    place = ", ".join(map("=".join, zip(table.names, cells)))
+    return call_for(place, function, [row] if name.endswith("s") else row, row_text)
