@@ -8,6 +8,9 @@ mod list;
 mod output;
 mod path;
 
+#[cfg(test)]
+mod tests;
+
 pub use chunks::{ChunkReader, JobFiles, Unreadable, chunk_lengths};
 pub use label::TaskLabel;
 pub use list::{FileChunk, FileEntry, FileList};

@@ -3,17 +3,27 @@
 //! share this code, so the same calls get the same bytes everywhere.
 
 mod clock;
+mod common_file;
 mod descriptors;
 mod errno;
+mod file_io;
+mod filestat;
 mod fuel;
 mod function;
 mod iovec;
+mod listing;
 mod memory;
+mod paths;
 mod poll;
 mod process;
 mod random;
+mod rights;
 mod stdio;
+mod task;
+mod tree;
 
+#[cfg(test)]
+mod file_tests;
 #[cfg(test)]
 mod fixture;
 #[cfg(test)]
@@ -26,12 +36,16 @@ pub use memory::{Fault, GuestMemory};
 pub use random::REDUCE_RANDOM_TASK;
 pub use stdio::{STDERR_TAIL_BYTES, Stdin};
 
-use crate::files::JobFiles;
+use crate::files::{JobFiles, MAX_FILES_BYTES, OUTPUT_FOLDER, TEMPORARY_FOLDER, TaskLabel};
 use clock::VirtualClock;
-use descriptors::Descriptors;
+use descriptors::{Descriptor, Descriptors, Target};
 use random::RandomStream;
 use std::sync::Arc;
 use stdio::{StderrTail, Stdout};
+use tree::Tree;
+
+/// Descriptor of the preopened directory.
+const PREOPEN_FD: u32 = 3;
 
 /// Inputs and limits of one run.
 #[derive(Debug, Clone)]
@@ -44,7 +58,7 @@ pub struct WasiConfig {
     pub common: Option<Arc<[u8]>>,
     /// The read-only files of a job with files. Only such a job has a file system.
     pub files: Option<JobFiles>,
-    /// The job's memory limit, pages of 64 KiB. Written files may take as much.
+    /// The job's memory limit, pages of 64 KiB. Written files may take as much, up to 1 GiB.
     pub memory_pages: u32,
     /// Seed of `random_get`: the job's.
     pub seed: [u8; 32],
@@ -94,26 +108,61 @@ pub struct Written {
 /// State of one run.
 #[derive(Debug)]
 pub struct Wasi {
-    argv: Vec<Vec<u8>>,
+    /// `None` if they are too long with the values of their braces.
+    argv: Option<Vec<Vec<u8>>>,
     stdin: Stdin,
     stdout: Stdout,
     stderr: StderrTail,
     descriptors: Descriptors,
+    tree: Tree,
+    /// Only a map task of a job with files has one.
+    label: Option<TaskLabel>,
     clock: VirtualClock,
     random: RandomStream,
 }
 
 impl Wasi {
     pub fn new(config: WasiConfig) -> Self {
-        Self {
-            argv: config.argv,
+        let labelled = config
+            .files
+            .as_ref()
+            .map(|files| files.list.labelled_inputs());
+        let (tree, root_rights) = if let Some(files) = config.files {
+            let room = (u64::from(config.memory_pages) << 16).min(MAX_FILES_BYTES);
+            let mut tree = Tree::of_files(files, room);
+            tree.provide_directory(OUTPUT_FOLDER);
+            tree.provide_directory(TEMPORARY_FOLDER);
+            (tree, Some((rights::DIRECTORY, rights::ALL)))
+        } else {
+            let rights = config
+                .common
+                .is_some()
+                .then_some((rights::COMMON_DIRECTORY, rights::COMMON));
+            (Tree::of_common(config.common), rights)
+        };
+        let mut wasi = Self {
+            argv: Some(config.argv),
             stdin: config.stdin,
             stdout: Stdout::new(config.output_limit),
             stderr: StderrTail::default(),
-            descriptors: Descriptors::new(config.common),
+            descriptors: Descriptors::new(),
+            tree,
+            label: None,
             clock: VirtualClock::default(),
             random: RandomStream::new(config.seed, config.random_task),
+        };
+        if let Some((rights, inheriting)) = root_rights {
+            wasi.open(
+                PREOPEN_FD,
+                Descriptor::new(Target::Preopen, rights, inheriting),
+            );
         }
+        if let Some(labelled) = labelled
+            && config.random_task != REDUCE_RANDOM_TASK
+        {
+            wasi.begin_task(labelled);
+        }
+        wasi
     }
 
     /// Answers one call. `args` are its arguments in order; of an `i32` only the low 32 bits count.
@@ -134,9 +183,15 @@ impl Wasi {
 
     /// Ends the run and returns its output.
     pub fn finish(self) -> Written {
+        let limit = self.stdout.limit;
+        let stdout = self.stdout.into_bytes();
+        let output = match self.label {
+            Some(label) => task::output(self.tree, label, &stdout, limit),
+            None => Some(stdout),
+        };
         Written {
-            stdout: self.stdout.into_bytes(),
-            too_large: false,
+            too_large: output.is_none(),
+            stdout: output.unwrap_or_default(),
             stderr_tail: self.stderr.into_bytes(),
         }
     }
@@ -149,36 +204,54 @@ impl Wasi {
         args: Args<'_>,
     ) -> Result<(), WasiResult> {
         use WasiFunction as F;
-        // These move as many bytes as the guest likes, so they charge fuel.
+        let has_files = self.tree.has_files();
         match function {
+            _ if !has_files && !function.is_supported() => return Err(Errno::Nosys.into()),
+            F::PathOpen if !has_files => self.open_common(memory, args)?,
+            F::PathFilestatGet if !has_files => self.describe_common(memory, args)?,
+            F::FdFdstatSetFlags if has_files => self.fd_fdstat_set_flags(args)?,
+            F::FdFdstatSetFlags | F::FdSync | F::FdDatasync | F::FdAdvise | F::SchedYield => {}
+            F::ArgsGet => self.args_get(memory, fuel, args)?,
+            F::ArgsSizesGet => self.args_sizes_get(memory, args)?,
+            F::ClockResGet => clock::clock_res_get(memory, args)?,
+            F::ClockTimeGet => self.clock.clock_time_get(memory, args)?,
+            F::EnvironGet => process::environ_get(memory, args)?,
+            F::EnvironSizesGet => process::environ_sizes_get(memory, args)?,
+            F::FdAllocate => self.fd_allocate(fuel, args)?,
+            F::FdClose => self.fd_close(args.u32(0))?,
+            F::FdFdstatGet => self.fd_fdstat_get(memory, args)?,
+            F::FdFdstatSetRights => self.fd_fdstat_set_rights(args)?,
+            F::FdFilestatGet => self.fd_filestat_get(memory, args)?,
+            F::FdFilestatSetSize => self.fd_filestat_set_size(fuel, args)?,
+            F::FdFilestatSetTimes => self.fd_filestat_set_times(args)?,
+            F::FdPread => self.fd_pread(memory, fuel, args)?,
+            F::FdPrestatDirName => self.fd_prestat_dir_name(memory, args)?,
+            F::FdPrestatGet => self.fd_prestat_get(memory, args)?,
+            F::FdPwrite => self.fd_pwrite(memory, fuel, args)?,
+            F::FdRead => self.fd_read(memory, fuel, args)?,
+            F::FdReaddir => self.fd_readdir(memory, fuel, args)?,
+            F::FdRenumber => self.fd_renumber(args)?,
+            F::FdSeek => self.fd_seek(memory, args)?,
+            F::FdTell => self.fd_tell(memory, args)?,
+            F::FdWrite => self.fd_write(memory, fuel, args)?,
+            F::PathCreateDirectory => self.path_create_directory(memory, fuel, args)?,
+            F::PathFilestatGet => self.path_filestat_get(memory, fuel, args)?,
+            F::PathFilestatSetTimes => self.path_filestat_set_times(memory, fuel, args)?,
+            F::PathLink => self.path_link(memory, fuel, args)?,
+            F::PathOpen => self.path_open(memory, fuel, args)?,
+            F::PathReadlink => self.path_readlink(memory, fuel, args)?,
+            F::PathRemoveDirectory => self.path_remove(memory, fuel, args, true)?,
+            F::PathRename => self.path_rename(memory, fuel, args)?,
+            F::PathSymlink => self.path_symlink(memory, fuel, args)?,
+            F::PathUnlinkFile => self.path_remove(memory, fuel, args, false)?,
+            F::PollOneoff => self.poll_oneoff(memory, fuel, args)?,
             F::ProcExit => return Err(WasiResult::Exit(args.u32(0))),
-            F::ArgsGet => return self.args_get(memory, fuel, args),
-            F::FdRead => return self.fd_read(memory, fuel, args),
-            F::FdWrite => return self.fd_write(memory, fuel, args),
-            F::FdPread => return self.descriptors.fd_pread(memory, fuel, args),
-            F::PollOneoff => return self.poll_oneoff(memory, fuel, args),
-            F::RandomGet => return self.random.random_get(memory, fuel, args),
-            _ => {}
+            F::RandomGet => self.random.random_get(memory, fuel, args)?,
+            F::ProcRaise | F::SockAccept | F::SockRecv | F::SockSend | F::SockShutdown => {
+                return Err(Errno::Nosys.into());
+            }
         }
-        match function {
-            F::ArgsSizesGet => self.args_sizes_get(memory, args),
-            F::EnvironGet => process::environ_get(memory, args),
-            F::EnvironSizesGet => process::environ_sizes_get(memory, args),
-            F::ClockResGet => clock::clock_res_get(memory, args),
-            F::ClockTimeGet => self.clock.clock_time_get(memory, args),
-            F::FdSeek => self.descriptors.fd_seek(memory, args),
-            F::FdTell => self.descriptors.fd_tell(memory, args),
-            F::FdClose => self.descriptors.fd_close(args),
-            F::FdFdstatGet => self.descriptors.fd_fdstat_get(memory, args),
-            F::FdFilestatGet => self.descriptors.fd_filestat_get(memory, args),
-            F::FdPrestatGet => self.descriptors.fd_prestat_get(memory, args),
-            F::FdPrestatDirName => self.descriptors.fd_prestat_dir_name(memory, args),
-            F::PathOpen => self.descriptors.path_open(memory, args),
-            F::PathFilestatGet => self.descriptors.path_filestat_get(memory, args),
-            F::FdFdstatSetFlags | F::FdSync | F::FdDatasync | F::FdAdvise | F::SchedYield => Ok(()),
-            _ => Err(Errno::Nosys),
-        }
-        .map_err(WasiResult::from)
+        Ok(())
     }
 }
 
@@ -194,6 +267,11 @@ impl Args<'_> {
     /// Argument `index` as the bits of an `i32`.
     fn u32(self, index: usize) -> u32 {
         low_half(self.u64(index))
+    }
+
+    /// A pointer at `index`, and the length after it.
+    fn pair(self, index: usize) -> (u32, u32) {
+        (self.u32(index), self.u32(index + 1))
     }
 }
 

@@ -1,188 +1,163 @@
-//! File descriptors: the three streams, and the directory "/" with its only file if the job has a
-//! common file.
+//! The table of open descriptors, and the calls that describe, change and close them.
 
-use super::iovec::fill_buffers;
 use super::memory::{GuestMemory, check};
-use super::{Args, Errno, Fuel, WasiResult};
-use std::sync::Arc;
+use super::tree::{Inode, ROOT};
+use super::{Args, Errno, Wasi, rights};
 
-const FILETYPE_UNKNOWN: u8 = 0;
-const FILETYPE_DIRECTORY: u8 = 3;
-const FILETYPE_REGULAR_FILE: u8 = 4;
-
-const RIGHT_FD_READ: u64 = 1 << 1;
-const RIGHT_FD_SEEK: u64 = 1 << 2;
-const RIGHT_FD_TELL: u64 = 1 << 5;
-const RIGHT_FD_WRITE: u64 = 1 << 6;
-const RIGHT_PATH_OPEN: u64 = 1 << 13;
-const RIGHT_PATH_FILESTAT_GET: u64 = 1 << 18;
-const RIGHT_FD_FILESTAT_GET: u64 = 1 << 21;
-const FILE_RIGHTS: u64 = RIGHT_FD_READ | RIGHT_FD_SEEK | RIGHT_FD_TELL | RIGHT_FD_FILESTAT_GET;
-const ROOT_RIGHTS: u64 = RIGHT_PATH_OPEN | RIGHT_PATH_FILESTAT_GET | RIGHT_FD_FILESTAT_GET;
-
-const WHENCE_SET: u32 = 0;
-const WHENCE_CURRENT: u32 = 1;
-const WHENCE_END: u32 = 2;
-
+/// Name of the preopened directory. Go takes the first one as its working directory
+/// (`syscall/fs_wasip1.go`), and that of wasi-libc and Rust begins as "/".
 const ROOT_NAME: &[u8] = b"/";
-const COMMON_NAME: &[u8] = b"common";
-const OFLAG_DIRECTORY: u32 = 1 << 1;
-/// Create, exclusive, truncate.
-const WRITING_OFLAGS: u32 = 1 | 1 << 2 | 1 << 3;
-const FDFLAG_APPEND: u32 = 1;
+pub(super) const FDFLAG_APPEND: u32 = 1;
+/// Append, dsync, nonblock, rsync, sync. Only the first has an effect.
+pub(super) const ALL_FDFLAGS: u32 = 0b1_1111;
 /// Maximum number of open descriptors. It keeps a guest that only opens files from filling the
 /// host's memory.
-const MAX_DESCRIPTORS: usize = 1024;
+const MAX_DESCRIPTORS: u32 = 1024;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Descriptor {
+pub(super) enum Target {
     Stdin,
     Stdout,
     Stderr,
-    Root,
-    /// The common file. `at` is the position of the next read.
-    Common {
-        at: u64,
-    },
+    /// The root, as the guest gets it at its start.
+    Preopen,
+    Directory(Inode),
+    File(Inode),
+}
+
+impl Target {
+    pub(super) const fn inode(self) -> Option<Inode> {
+        match self {
+            Self::Stdin | Self::Stdout | Self::Stderr => None,
+            Self::Preopen => Some(ROOT),
+            Self::Directory(inode) | Self::File(inode) => Some(inode),
+        }
+    }
 }
 
 #[derive(Debug)]
-pub(super) struct Descriptors {
-    open: Vec<Option<Descriptor>>,
-    common: Arc<[u8]>,
+pub(super) struct Descriptor {
+    pub(super) target: Target,
+    pub(super) rights: u64,
+    pub(super) inheriting: u64,
+    pub(super) flags: u32,
+    /// Position in a file, or the cookie after `listed`.
+    pub(super) at: u64,
+    /// The last name of a directory that the guest got whole.
+    pub(super) listed: Option<String>,
 }
 
-impl Descriptors {
-    pub(super) fn new(common: Option<Arc<[u8]>>) -> Self {
+impl Descriptor {
+    pub(super) const fn new(target: Target, rights: u64, inheriting: u64) -> Self {
         Self {
-            open: vec![
-                Some(Descriptor::Stdin),
-                Some(Descriptor::Stdout),
-                Some(Descriptor::Stderr),
-                common.is_some().then_some(Descriptor::Root),
-            ],
-            common: common.unwrap_or_default(),
+            target,
+            rights,
+            inheriting,
+            flags: 0,
+            at: 0,
+            listed: None,
         }
     }
 
-    /// The open descriptor `fd`, or errno 8.
-    pub(super) fn get(&self, fd: u32) -> Result<Descriptor, Errno> {
-        let index = usize::try_from(fd).map_err(|_| Errno::Badf)?;
-        self.open.get(index).copied().flatten().ok_or(Errno::Badf)
-    }
-
-    pub(super) fn common_len(&self) -> u64 {
-        self.common.len() as u64
-    }
-
-    fn set(&mut self, fd: u32, descriptor: Option<Descriptor>) {
-        if let Some(slot) = usize::try_from(fd)
-            .ok()
-            .and_then(|fd| self.open.get_mut(fd))
-        {
-            *slot = descriptor;
+    /// Its target, or errno 8 if it lacks the right.
+    pub(super) const fn with_right(&self, right: u64) -> Result<Target, Errno> {
+        if self.rights & right == 0 {
+            return Err(Errno::Badf);
         }
+        Ok(self.target)
     }
 
-    /// Position in the file; errno 8 for other descriptors.
-    fn file(&self, fd: u32) -> Result<u64, Errno> {
-        match self.get(fd)? {
-            Descriptor::Common { at } => Ok(at),
+    /// Like [`Descriptor::with_right`], and errno 8 for anything but a file.
+    pub(super) fn file(&self, right: u64) -> Result<Inode, Errno> {
+        match self.with_right(right)? {
+            Target::File(inode) => Ok(inode),
             _ => Err(Errno::Badf),
         }
     }
 
-    /// Like [`Descriptors::file`], but errno 70 for a stream.
-    fn seekable(&self, fd: u32) -> Result<u64, Errno> {
-        match self.get(fd)? {
-            Descriptor::Stdin | Descriptor::Stdout | Descriptor::Stderr => Err(Errno::Spipe),
-            Descriptor::Root => Err(Errno::Badf),
-            Descriptor::Common { at } => Ok(at),
+    pub(super) const fn directory(&self) -> Result<Inode, Errno> {
+        match self.target {
+            Target::Preopen => Ok(ROOT),
+            Target::Directory(inode) => Ok(inode),
+            _ => Err(Errno::Notdir),
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Descriptors(Vec<Option<Descriptor>>);
+
+impl Descriptors {
+    /// The three streams.
+    pub(super) fn new() -> Self {
+        Self(vec![
+            Some(Descriptor::new(Target::Stdin, rights::FD_READ, 0)),
+            Some(Descriptor::new(Target::Stdout, rights::FD_WRITE, 0)),
+            Some(Descriptor::new(Target::Stderr, rights::FD_WRITE, 0)),
+        ])
+    }
+
+    /// The open descriptor `fd`, or errno 8.
+    pub(super) fn get(&self, fd: u32) -> Result<&Descriptor, Errno> {
+        self.0
+            .get(fd as usize)
+            .and_then(Option::as_ref)
+            .ok_or(Errno::Badf)
+    }
+
+    pub(super) fn get_mut(&mut self, fd: u32) -> Result<&mut Descriptor, Errno> {
+        self.0
+            .get_mut(fd as usize)
+            .and_then(Option::as_mut)
+            .ok_or(Errno::Badf)
+    }
+
+    pub(super) fn lowest_free(&self, from: u32) -> Result<u32, Errno> {
+        (from..MAX_DESCRIPTORS)
+            .find(|fd| self.get(*fd).is_err())
+            .ok_or(Errno::Mfile)
+    }
+
+    /// Errno 8 for anything but the preopened directory.
+    pub(super) fn check_preopen(&self, fd: u32) -> Result<(), Errno> {
+        match self.get(fd)?.target {
+            Target::Preopen => Ok(()),
+            _ => Err(Errno::Badf),
+        }
+    }
+}
+
+impl Wasi {
+    /// Opens a descriptor with the lowest free number, `fd`.
+    pub(super) fn open(&mut self, fd: u32, descriptor: Descriptor) {
+        if let Some(inode) = descriptor.target.inode() {
+            self.tree.open(inode);
+        }
+        match self.descriptors.0.get_mut(fd as usize) {
+            Some(slot) => *slot = Some(descriptor),
+            None => self.descriptors.0.push(Some(descriptor)),
         }
     }
 
-    pub(super) fn fd_close(&mut self, args: Args<'_>) -> Result<(), Errno> {
-        let fd = args.u32(0);
-        self.get(fd)?;
-        self.set(fd, None);
+    pub(super) fn fd_close(&mut self, fd: u32) -> Result<(), Errno> {
+        let closed = self
+            .descriptors
+            .0
+            .get_mut(fd as usize)
+            .and_then(Option::take);
+        if let Some(inode) = closed.ok_or(Errno::Badf)?.target.inode() {
+            self.tree.close(inode);
+        }
         Ok(())
     }
 
-    pub(super) fn fd_read(
-        &mut self,
-        memory: &mut impl GuestMemory,
-        fuel: &mut Fuel,
-        args: Args<'_>,
-    ) -> Result<(), WasiResult> {
-        let fd = args.u32(0);
-        let at = self.file(fd)?;
-        let done = self.read_at(memory, fuel, (args.u32(1), args.u32(2)), at, args.u32(3))?;
-        let at = at.saturating_add(u64::from(done));
-        self.set(fd, Some(Descriptor::Common { at }));
-        Ok(())
-    }
-
-    pub(super) fn fd_pread(
-        &self,
-        memory: &mut impl GuestMemory,
-        fuel: &mut Fuel,
-        args: Args<'_>,
-    ) -> Result<(), WasiResult> {
-        self.file(args.u32(0))?;
-        let iovs = (args.u32(1), args.u32(2));
-        self.read_at(memory, fuel, iovs, args.u64(3), args.u32(4))?;
-        Ok(())
-    }
-
-    /// Fills the buffers from offset `from` of the file. Returns the number of bytes read and
-    /// writes it to `count_at`.
-    fn read_at(
-        &self,
-        memory: &mut impl GuestMemory,
-        fuel: &mut Fuel,
-        array: (u32, u32),
-        from: u64,
-        count_at: u32,
-    ) -> Result<u32, WasiResult> {
-        let from = usize::try_from(from).unwrap_or(usize::MAX);
-        let mut rest = self.common.get(from..).unwrap_or_default();
-        let left = rest.len() as u64;
-        fill_buffers(memory, fuel, array, count_at, left, |memory, at, len| {
-            let len = usize::try_from(len).map_err(|_| Errno::Fault)?;
-            let (now, later) = rest.split_at(len.min(rest.len()));
-            memory.write(at, now)?;
-            rest = later;
-            u32::try_from(now.len()).map_err(|_| Errno::Fault)
-        })
-    }
-
-    pub(super) fn fd_seek(
-        &mut self,
-        memory: &mut impl GuestMemory,
-        args: Args<'_>,
-    ) -> Result<(), Errno> {
-        let (fd, offset, whence) = (args.u32(0), args.u64(1).cast_signed(), args.u32(2));
-        let at = self.seekable(fd)?;
-        check(memory, args.u32(3), 8)?;
-        let base = match whence {
-            WHENCE_SET => 0,
-            WHENCE_CURRENT => at,
-            WHENCE_END => self.common_len(),
-            _ => return Err(Errno::Inval),
-        };
-        let at = base.checked_add_signed(offset).ok_or(Errno::Inval)?;
-        memory.write(args.u32(3), &at.to_le_bytes())?;
-        self.set(fd, Some(Descriptor::Common { at }));
-        Ok(())
-    }
-
-    pub(super) fn fd_tell(
-        &self,
-        memory: &mut impl GuestMemory,
-        args: Args<'_>,
-    ) -> Result<(), Errno> {
-        let at = self.seekable(args.u32(0))?;
-        memory.write(args.u32(1), &at.to_le_bytes())?;
+    pub(super) fn fd_renumber(&mut self, args: Args<'_>) -> Result<(), Errno> {
+        let (from, to) = (args.u32(0), args.u32(1));
+        self.descriptors.get(from)?;
+        if from != to {
+            self.fd_close(to)?;
+            self.descriptors.0.swap(from as usize, to as usize);
+        }
         Ok(())
     }
 
@@ -191,163 +166,52 @@ impl Descriptors {
         memory: &mut impl GuestMemory,
         args: Args<'_>,
     ) -> Result<(), Errno> {
-        let descriptor = self.get(args.u32(0))?;
-        let (rights, inheriting) = match descriptor {
-            Descriptor::Stdin => (RIGHT_FD_READ, 0),
-            Descriptor::Stdout | Descriptor::Stderr => (RIGHT_FD_WRITE, 0),
-            Descriptor::Root => (ROOT_RIGHTS, FILE_RIGHTS),
-            Descriptor::Common { .. } => (FILE_RIGHTS, 0),
+        let descriptor = self.descriptors.get(args.u32(0))?;
+        let filetype = match descriptor.target.inode() {
+            Some(inode) => self.tree.node(inode)?.filetype(),
+            None => 0,
         };
-        let mut fdstat = [0; 24];
-        put(&mut fdstat, 0, [filetype(descriptor)]);
-        put(&mut fdstat, 8, rights.to_le_bytes());
-        put(&mut fdstat, 16, inheriting.to_le_bytes());
-        memory.write(args.u32(1), &fdstat)?;
+        let head = u64::from(filetype) | (u64::from(descriptor.flags) << 16);
+        let fdstat = [head, descriptor.rights, descriptor.inheriting];
+        Ok(memory.write(args.u32(1), fdstat.map(u64::to_le_bytes).as_flattened())?)
+    }
+
+    pub(super) fn fd_fdstat_set_flags(&mut self, args: Args<'_>) -> Result<(), Errno> {
+        self.descriptors.get_mut(args.u32(0))?.flags = args.u32(1) & ALL_FDFLAGS;
         Ok(())
     }
 
-    pub(super) fn fd_filestat_get(
-        &self,
-        memory: &mut impl GuestMemory,
-        args: Args<'_>,
-    ) -> Result<(), Errno> {
-        let descriptor = self.get(args.u32(0))?;
-        self.write_filestat(memory, args.u32(1), descriptor)
-    }
-
-    fn write_filestat(
-        &self,
-        memory: &mut impl GuestMemory,
-        at: u32,
-        descriptor: Descriptor,
-    ) -> Result<(), Errno> {
-        let size = match descriptor {
-            Descriptor::Common { .. } => self.common_len(),
-            _ => 0,
-        };
-        let mut filestat = [0; 64];
-        put(&mut filestat, 16, [filetype(descriptor)]);
-        put(&mut filestat, 32, size.to_le_bytes());
-        memory.write(at, &filestat)?;
-        Ok(())
-    }
-
-    fn root(&self, fd: u32) -> Result<(), Errno> {
-        match self.get(fd)? {
-            Descriptor::Root => Ok(()),
-            _ => Err(Errno::Badf),
+    pub(super) fn fd_fdstat_set_rights(&mut self, args: Args<'_>) -> Result<(), Errno> {
+        let descriptor = self.descriptors.get_mut(args.u32(0))?;
+        let (rights, inheriting) = (args.u64(1), args.u64(2));
+        if rights & !descriptor.rights != 0 || inheriting & !descriptor.inheriting != 0 {
+            return Err(Errno::Notcapable);
         }
-    }
-
-    pub(in crate::wasi) fn fd_prestat_get(
-        &self,
-        memory: &mut impl GuestMemory,
-        args: Args<'_>,
-    ) -> Result<(), Errno> {
-        self.root(args.u32(0))?;
-        // Tag 0 means a directory. The length of its name follows.
-        memory.write(args.u32(1), &[0, 0, 0, 0, 1, 0, 0, 0])?;
+        (descriptor.rights, descriptor.inheriting) = (rights, inheriting);
         Ok(())
     }
 
-    pub(in crate::wasi) fn fd_prestat_dir_name(
+    pub(super) fn fd_prestat_get(
         &self,
         memory: &mut impl GuestMemory,
         args: Args<'_>,
     ) -> Result<(), Errno> {
-        self.root(args.u32(0))?;
+        self.descriptors.check_preopen(args.u32(0))?;
+        // Tag 0 means a directory. The length of its name follows.
+        Ok(memory.write(args.u32(1), &[0, 0, 0, 0, 1, 0, 0, 0])?)
+    }
+
+    pub(super) fn fd_prestat_dir_name(
+        &self,
+        memory: &mut impl GuestMemory,
+        args: Args<'_>,
+    ) -> Result<(), Errno> {
+        self.descriptors.check_preopen(args.u32(0))?;
         check(memory, args.u32(1), ROOT_NAME.len() as u64)?;
         if u64::from(args.u32(2)) < ROOT_NAME.len() as u64 {
             return Err(Errno::Nametoolong);
         }
-        memory.write(args.u32(1), ROOT_NAME)?;
-        Ok(())
-    }
-
-    pub(in crate::wasi) fn path_open(
-        &mut self,
-        memory: &mut impl GuestMemory,
-        args: Args<'_>,
-    ) -> Result<(), Errno> {
-        let (oflags, rights, fdflags) = (args.u32(4), args.u64(5), args.u32(7));
-        let opened_at = args.u32(8);
-        self.root(args.u32(0))?;
-        check(memory, args.u32(2), u64::from(args.u32(3)))?;
-        check(memory, opened_at, 4)?;
-        if oflags & WRITING_OFLAGS != 0
-            || fdflags & FDFLAG_APPEND != 0
-            || rights & RIGHT_FD_WRITE != 0
-        {
-            return Err(Errno::Rofs);
-        }
-        check_path(memory, args.u32(2), args.u32(3))?;
-        if oflags & OFLAG_DIRECTORY != 0 {
-            return Err(Errno::Notdir);
-        }
-        let fd = self.lowest_free()?;
-        memory.write(opened_at, &fd.to_le_bytes())?;
-        self.set(fd, Some(Descriptor::Common { at: 0 }));
-        Ok(())
-    }
-
-    /// The lowest closed descriptor after the directory's. Numbers 0 to 3 are never given out
-    /// again.
-    fn lowest_free(&mut self) -> Result<u32, Errno> {
-        let free = self
-            .open
-            .iter()
-            .zip(0_u32..)
-            .skip(4)
-            .find(|(slot, _)| slot.is_none());
-        if let Some((_, fd)) = free {
-            return Ok(fd);
-        }
-        if self.open.len() >= MAX_DESCRIPTORS {
-            return Err(Errno::Mfile);
-        }
-        let fd = u32::try_from(self.open.len()).map_err(|_| Errno::Mfile)?;
-        self.open.push(None);
-        Ok(fd)
-    }
-
-    pub(in crate::wasi) fn path_filestat_get(
-        &self,
-        memory: &mut impl GuestMemory,
-        args: Args<'_>,
-    ) -> Result<(), Errno> {
-        self.root(args.u32(0))?;
-        check(memory, args.u32(2), u64::from(args.u32(3)))?;
-        check(memory, args.u32(4), 64)?;
-        check_path(memory, args.u32(2), args.u32(3))?;
-        self.write_filestat(memory, args.u32(4), Descriptor::Common { at: 0 })
-    }
-}
-
-const fn filetype(descriptor: Descriptor) -> u8 {
-    match descriptor {
-        Descriptor::Stdin | Descriptor::Stdout | Descriptor::Stderr => FILETYPE_UNKNOWN,
-        Descriptor::Root => FILETYPE_DIRECTORY,
-        Descriptor::Common { .. } => FILETYPE_REGULAR_FILE,
-    }
-}
-
-fn put<const N: usize>(structure: &mut [u8], at: usize, field: [u8; N]) {
-    for (to, from) in structure.iter_mut().skip(at).zip(field) {
-        *to = from;
-    }
-}
-
-/// Errno 44 unless the name is the common file's.
-fn check_path(memory: &impl GuestMemory, at: u32, len: u32) -> Result<(), Errno> {
-    if u64::from(len) != COMMON_NAME.len() as u64 {
-        return Err(Errno::Noent);
-    }
-    let mut name = [0; COMMON_NAME.len()];
-    memory.read(at, &mut name)?;
-    if name == COMMON_NAME {
-        Ok(())
-    } else {
-        Err(Errno::Noent)
+        Ok(memory.write(args.u32(1), ROOT_NAME)?)
     }
 }
 

@@ -6,15 +6,25 @@ use super::memory::Fault;
 #[repr(u16)]
 pub enum Errno {
     Success = 0,
+    /// The arguments are too long.
+    TooBig = 1,
     /// No such descriptor, or it does not support the operation.
     Badf = 8,
+    /// The name is taken.
+    Exist = 20,
     /// A pointer outside the guest's memory.
     Fault = 21,
+    /// A name is not UTF-8, or has a character that is not allowed.
+    Ilseq = 25,
     /// A value outside its range.
     Inval = 28,
+    /// It is a directory.
+    Isdir = 31,
+    /// Too many symbolic links, or one that may not be followed.
+    Loop = 32,
     /// Too many open files.
     Mfile = 33,
-    /// The buffer is too short for the name.
+    /// A name is too long, or the buffer for it too short.
     Nametoolong = 37,
     /// No such file.
     Noent = 44,
@@ -22,10 +32,16 @@ pub enum Errno {
     Nosys = 52,
     /// Not a directory.
     Notdir = 54,
-    /// Everything is read-only.
+    /// The directory is not empty.
+    Notempty = 55,
+    /// A directory cannot have a second name.
+    Perm = 63,
+    /// The files of the job are read-only.
     Rofs = 69,
     /// A stream has no position.
     Spipe = 70,
+    /// The path leaves its directory, or the descriptor lacks a right.
+    Notcapable = 76,
 }
 
 impl Errno {

@@ -1,6 +1,8 @@
 //! A guest for tests, with a `Vec` as its memory.
 
 use super::{Fuel, Stdin, Wasi, WasiConfig, WasiFunction, WasiResult, Written};
+use crate::files::{FileChunk, FileEntry, FileList, JobFiles};
+use std::sync::Arc;
 
 /// Where calls write their results.
 pub(super) const OUT: u64 = 64;
@@ -13,6 +15,27 @@ pub(super) const BAD: u64 = 0xffff_fff0;
 pub(super) const SEED: [u8; 32] = [7; 32];
 pub(super) const TASK: u32 = 0x0102_0304;
 
+/// Sorted files, in many small chunks, for labelled inputs.
+pub(super) fn job_files(files: &[(&str, &str)]) -> JobFiles {
+    let joined: Vec<u8> = files.iter().flat_map(|(_, text)| text.bytes()).collect();
+    let chunks: Vec<_> = joined
+        .chunks(7.max(joined.len() / 100))
+        .map(<[u8]>::to_vec)
+        .collect();
+    let entries = files.iter().map(|(path, text)| FileEntry {
+        path: (*path).to_owned(),
+        len: text.len() as u64,
+    });
+    let listed = chunks.iter().map(|chunk| FileChunk {
+        sha256: [0; 32],
+        len: chunk.len().try_into().unwrap(),
+    });
+    JobFiles {
+        list: Arc::new(FileList::new(entries.collect(), listed.collect(), true).unwrap()),
+        chunks: Arc::new(chunks),
+    }
+}
+
 pub(super) struct World {
     pub(super) memory: Vec<u8>,
     pub(super) fuel: Fuel,
@@ -20,7 +43,7 @@ pub(super) struct World {
 }
 
 impl World {
-    fn build(change: impl FnOnce(&mut WasiConfig)) -> Self {
+    pub(super) fn build(change: impl FnOnce(&mut WasiConfig)) -> Self {
         let mut config = WasiConfig {
             argv: [b"program".as_slice(), b"map", b"width=7"]
                 .map(<[u8]>::to_vec)
@@ -51,6 +74,10 @@ impl World {
 
     pub(super) fn with_common(bytes: &[u8]) -> Self {
         Self::build(|config| config.common = Some(bytes.into()))
+    }
+
+    pub(super) fn with_files(files: &[(&str, &str)]) -> Self {
+        Self::build(|config| config.files = Some(job_files(files)))
     }
 
     pub(super) fn with_output_limit(limit: u64) -> Self {

@@ -5,6 +5,8 @@ use super::WasiResult;
 
 /// log2 of the bytes that cost one unit of fuel.
 const BYTES_SHIFT: u32 = 2;
+/// Price of looking up or listing one name.
+const NAME_FUEL: u64 = 100;
 
 /// Remaining fuel of a guest, below zero if it is used up. The runner reads it from the guest's
 /// counter before a call and writes it back afterwards.
@@ -15,7 +17,15 @@ impl Fuel {
     /// Charges for moving `bytes` between the host and the guest's memory. Call it before moving
     /// them: after an error nothing may be moved.
     pub(super) fn charge_for_bytes(&mut self, bytes: u64) -> Result<(), WasiResult> {
-        let price = i64::try_from(bytes >> BYTES_SHIFT).unwrap_or(i64::MAX);
+        self.charge(bytes >> BYTES_SHIFT)
+    }
+
+    pub(super) fn charge_for_names(&mut self, names: u64) -> Result<(), WasiResult> {
+        self.charge(names.saturating_mul(NAME_FUEL))
+    }
+
+    fn charge(&mut self, price: u64) -> Result<(), WasiResult> {
+        let price = i64::try_from(price).unwrap_or(i64::MAX);
         self.0 = self.0.saturating_sub(price);
         if self.0 < 0 {
             return Err(WasiResult::OutOfFuel);

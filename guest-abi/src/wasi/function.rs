@@ -97,7 +97,19 @@ impl WasiFunction {
         }
     }
 
-    /// Whether the host supports it. All others return errno 52.
+    /// Whether the host supports it in a job with files.
+    pub const fn is_supported_with_files(self) -> bool {
+        !matches!(
+            self,
+            Self::ProcRaise
+                | Self::SockAccept
+                | Self::SockRecv
+                | Self::SockSend
+                | Self::SockShutdown
+        )
+    }
+
+    /// Whether the host supports it in a job without files. All others return errno 52.
     pub const fn is_supported(self) -> bool {
         matches!(
             self,

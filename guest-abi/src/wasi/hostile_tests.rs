@@ -37,10 +37,19 @@ proptest! {
     #[test]
     fn random_calls_never_panic(
         calls in prop::collection::vec(call(), 1..60),
-        with_file: bool,
+        kind in 0..3,
         pattern in prop::collection::vec(value(), 64),
     ) {
-        let mut world = if with_file { World::with_common(b"common file") } else { World::new() };
+        let mut world = match kind {
+            0 => World::new(),
+            1 => World::with_common(b"common file"),
+            _ => {
+                let mut world = World::with_files(&[("common", "common file")]);
+                world.open_common();
+                world.create("out/a");
+                world
+            }
+        };
         for (value, at) in pattern.iter().zip((1024..).step_by(8)) {
             world.put(at, &value.to_le_bytes());
         }

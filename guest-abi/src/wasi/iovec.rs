@@ -61,8 +61,8 @@ impl Iovecs {
     pub(super) fn each<M: GuestMemory>(
         &self,
         memory: &mut M,
-        mut visit: impl FnMut(&mut M, u32, u32) -> Result<bool, Errno>,
-    ) -> Result<(), Errno> {
+        mut visit: impl FnMut(&mut M, u32, u32) -> Result<bool, WasiResult>,
+    ) -> Result<(), WasiResult> {
         let mut batch = [0; BATCH * IOVEC_BYTES];
         let mut at = u64::from(self.at);
         let mut left = usize::try_from(self.count).map_err(|_| Errno::Fault)?;
@@ -83,9 +83,8 @@ impl Iovecs {
     }
 }
 
-/// Fills the guest's buffers from a source with `left` unread bytes. Returns the number of bytes
-/// that were moved, and writes it to `count_at`. `array` is the address of the array and its length
-/// in pairs.
+/// Fills the guest's buffers from a source with `left` unread bytes. Writes the number of moved
+/// bytes to `count_at`. `array` is the address of the array and its length in pairs.
 ///
 /// `read` gets an address and a length. It moves as many bytes of the source there, or all that are
 /// left, and returns their number.
@@ -95,18 +94,18 @@ pub(super) fn fill_buffers<M: GuestMemory>(
     array: (u32, u32),
     count_at: u32,
     left: u64,
-    mut read: impl FnMut(&mut M, u32, u32) -> Result<u32, Errno>,
-) -> Result<u32, WasiResult> {
+    mut read: impl FnMut(&mut M, &mut Fuel, u32, u32) -> Result<u32, WasiResult>,
+) -> Result<(), WasiResult> {
     let iovecs = Iovecs::checked(memory, fuel, array.0, array.1)?;
     check(memory, count_at, 4)?;
     let paid = iovecs.readable(left);
     fuel.charge_for_bytes(paid.into())?;
     let mut done = 0_u32;
     iovecs.each(memory, |memory, at, len| {
-        let now = read(memory, at, len.min(paid - done))?;
+        let now = read(memory, fuel, at, len.min(paid - done))?;
         done += now;
         Ok(now == len)
     })?;
     memory.write(count_at, &done.to_le_bytes())?;
-    Ok(done)
+    Ok(())
 }

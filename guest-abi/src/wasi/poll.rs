@@ -1,7 +1,7 @@
 //! `poll_oneoff`: every subscription fires at once. Clock subscriptions move the virtual clock
 //! first.
 
-use super::descriptors::Descriptor;
+use super::descriptors::Target;
 use super::memory::{GuestMemory, check, read_array};
 use super::{Args, Errno, Fuel, Wasi, WasiResult, clock};
 
@@ -85,11 +85,16 @@ impl Wasi {
                 self.clock.advance_to(until_ns);
                 Ok(0)
             }
-            FD_READ => match self.descriptors.get(subscription.subject)? {
-                Descriptor::Stdin => Ok(self.stdin.len()),
-                Descriptor::Common { at } => Ok(self.descriptors.common_len().saturating_sub(at)),
-                _ => Ok(0),
-            },
+            FD_READ => {
+                let descriptor = self.descriptors.get(subscription.subject)?;
+                Ok(match descriptor.target {
+                    Target::Stdin => self.stdin.len(),
+                    Target::File(inode) => {
+                        self.tree.node(inode)?.size().saturating_sub(descriptor.at)
+                    }
+                    _ => 0,
+                })
+            }
             FD_WRITE => self.descriptors.get(subscription.subject).map(|_| 0),
             _ => Err(Errno::Inval),
         }

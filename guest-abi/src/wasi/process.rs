@@ -9,7 +9,8 @@ impl Wasi {
         memory: &mut impl GuestMemory,
         args: Args<'_>,
     ) -> Result<(), Errno> {
-        write_sizes(memory, args, self.argv.len(), self.argv_bytes())
+        let arguments = self.argv.as_deref().ok_or(Errno::TooBig)?;
+        write_sizes(memory, args, arguments.len(), size_with_nuls(arguments))
     }
 
     pub(super) fn args_get(
@@ -19,12 +20,13 @@ impl Wasi {
         args: Args<'_>,
     ) -> Result<(), WasiResult> {
         let (mut pointer_at, mut text_at) = (args.u32(0), args.u32(1));
-        let pointers_bytes = self.argv.len() as u64 * 4;
-        let text_bytes = self.argv_bytes() as u64;
+        let arguments = self.argv.as_deref().ok_or(Errno::TooBig)?;
+        let pointers_bytes = arguments.len() as u64 * 4;
+        let text_bytes = size_with_nuls(arguments) as u64;
         check(memory, pointer_at, pointers_bytes)?;
         check(memory, text_at, text_bytes)?;
         fuel.charge_for_bytes(pointers_bytes + text_bytes)?;
-        for arg in &self.argv {
+        for arg in arguments {
             memory.write(pointer_at, &text_at.to_le_bytes())?;
             memory.write(text_at, arg)?;
             let len = u32::try_from(arg.len()).map_err(|_| Errno::Fault)?;
@@ -34,11 +36,10 @@ impl Wasi {
         }
         Ok(())
     }
+}
 
-    /// Size of all arguments, each with its NUL.
-    fn argv_bytes(&self) -> usize {
-        self.argv.iter().map(|arg| arg.len() + 1).sum()
-    }
+fn size_with_nuls(arguments: &[Vec<u8>]) -> usize {
+    arguments.iter().map(|arg| arg.len() + 1).sum()
 }
 
 pub(super) fn environ_sizes_get(

@@ -1,6 +1,6 @@
 //! Standard input, output and error: descriptors 0, 1 and 2.
 
-use super::descriptors::Descriptor;
+use super::descriptors::Target;
 use super::iovec::{Iovecs, fill_buffers};
 use super::memory::{Fault, GuestMemory, check};
 use super::{Args, Errno, Fuel, Wasi, WasiResult};
@@ -82,7 +82,7 @@ impl Stdin {
 #[derive(Debug)]
 pub(super) struct Stdout {
     bytes: Vec<u8>,
-    limit: u64,
+    pub(super) limit: u64,
 }
 
 impl Stdout {
@@ -134,51 +134,41 @@ fn append(bytes: &mut Vec<u8>, memory: &impl GuestMemory, at: u32, len: u32) -> 
 }
 
 impl Wasi {
-    pub(super) fn fd_read(
+    pub(super) fn read_stdin(
         &mut self,
         memory: &mut impl GuestMemory,
         fuel: &mut Fuel,
         args: Args<'_>,
     ) -> Result<(), WasiResult> {
-        match self.descriptors.get(args.u32(0))? {
-            Descriptor::Stdin => {}
-            Descriptor::Common { .. } => return self.descriptors.fd_read(memory, fuel, args),
-            _ => return Err(Errno::Badf.into()),
-        }
-        let array = (args.u32(1), args.u32(2));
-        let left = self.stdin.len();
-        fill_buffers(memory, fuel, array, args.u32(3), left, |memory, at, len| {
-            self.stdin.read(memory, at, len).map_err(Errno::from)
-        })?;
-        Ok(())
+        let (array, count_at, left) = (args.pair(1), args.u32(3), self.stdin.len());
+        fill_buffers(memory, fuel, array, count_at, left, |memory, _, at, len| {
+            Ok(self.stdin.read(memory, at, len)?)
+        })
     }
 
-    pub(super) fn fd_write(
+    pub(super) fn write_stream(
         &mut self,
         memory: &mut impl GuestMemory,
         fuel: &mut Fuel,
+        to: Target,
         args: Args<'_>,
     ) -> Result<(), WasiResult> {
-        let to = self.descriptors.get(args.u32(0))?;
-        if !matches!(to, Descriptor::Stdout | Descriptor::Stderr) {
-            return Err(Errno::Badf.into());
-        }
         let iovecs = Iovecs::checked(memory, fuel, args.u32(1), args.u32(2))?;
         let count_at = args.u32(3);
         check(memory, count_at, 4)?;
         // The count that the guest gets has 32 bits. POSIX refuses larger writes in the same way.
         let total = u32::try_from(iovecs.total());
-        if matches!(to, Descriptor::Stderr) && total.is_err() {
+        if matches!(to, Target::Stderr) && total.is_err() {
             return Err(Errno::Inval.into());
         }
         fuel.charge_for_bytes(iovecs.total())?;
-        if matches!(to, Descriptor::Stdout) && iovecs.total() > self.stdout.room() {
+        if matches!(to, Target::Stdout) && iovecs.total() > self.stdout.room() {
             return Err(WasiResult::OutputTooLarge);
         }
         let total = total.map_err(|_| Errno::Inval)?;
         iovecs.each(memory, |memory, at, len| {
             match to {
-                Descriptor::Stdout => self.stdout.take(memory, at, len)?,
+                Target::Stdout => self.stdout.take(memory, at, len)?,
                 _ => self.stderr.take(memory, at, len)?,
             }
             Ok(true)
