@@ -201,12 +201,18 @@ fn of_submit(error: &SubmitError) -> Exit {
     match error {
         SubmitError::Input(error) => of_input(error),
         SubmitError::Client(error) => of_client(error),
-        SubmitError::Job(_) | SubmitError::Again(_) | SubmitError::Source(_) => Exit::Usage,
+        SubmitError::Job(_)
+        | SubmitError::Again(_)
+        | SubmitError::Source(_)
+        | SubmitError::FileList(_) => Exit::Usage,
         SubmitError::NoKey => Exit::Auth,
         SubmitError::NameTaken { .. } => Exit::Conflict,
         SubmitError::VersionWaits | SubmitError::NoStandingJobs => Exit::Unreachable,
-        SubmitError::CommonGone | SubmitError::TakenDown(_) => Exit::NotFound,
+        SubmitError::CommonGone | SubmitError::FilesGone | SubmitError::TakenDown(_) => {
+            Exit::NotFound
+        }
         SubmitError::InputChanged(_)
+        | SubmitError::FilesChanged
         | SubmitError::VersionRefused
         | SubmitError::StillMissing(_)
         | SubmitError::InputsGone { .. } => Exit::Failed,

@@ -154,7 +154,7 @@ pub async fn next_piece(pieces: &mut BodyDataStream) -> Result<Option<Bytes>, Ap
 }
 
 /// The error for a body of more than `limit` bytes.
-pub fn too_large(limit: usize) -> ApiError {
+fn too_large(limit: usize) -> ApiError {
     let detail = format!("the body of this route is at most {limit} bytes");
     ApiError::new(ProblemCode::BodyTooLarge, detail)
 }

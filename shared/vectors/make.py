@@ -238,6 +238,7 @@ def job_fields(
     policy=0,
     pool=b"",
     flags=1,
+    pages=4096,
     deadline=0,
 ):
     start, end, chunk = numbers
@@ -245,7 +246,7 @@ def job_fields(
     body += MODULE + MANIFEST + u8(argv_mode) + u8(len(args)) + b"".join(var16(arg) for arg in args)
     body += common + u8(kind) + i64(start) + i64(end) + u64(chunk) + parent
     body += u32(count) + root + u8(trust) + u8(policy) + var8(pool) + u16(flags)
-    return body + u64(10**12) + u32(4096) + u32(16 << 20) + u32(120_000) + bytes([0x5E]) * 32 + u64(deadline)
+    return body + u64(10**12) + u32(pages) + u32(16 << 20) + u32(120_000) + bytes([0x5E]) * 32 + u64(deadline)
 
 
 def job(name, **choices):
@@ -275,6 +276,10 @@ job("diverse", policy=4)
 job("pool", policy=5, pool="lab-ä".encode())
 LENDS = job("lends", flags=3)
 job("takes", flags=7)
+file_list = b"manyhands/file/1" + u8(0) + u32(1) + u32(10) + b"data/model" + u64(7)
+file_list += u32(1) + sha256(b"weights") + u32(7)
+put("file_list", file_list)
+job("files", common=sha256(file_list), flags=9, pages=32_768)
 
 # Cancel (as Done carries it)
 cancel = b"manyhands/cncl/1" + CHAIN + JOB + u64(1_700_000_000_456)

@@ -30,6 +30,7 @@ mod edits;
 mod errors;
 mod events;
 mod failures;
+mod files;
 mod guards;
 mod held;
 mod jobs;

@@ -67,7 +67,7 @@ class Reuse:
     @staticmethod
     def can_take(job, lender):
         is_shared = job["flags"] & 4 and lender["flags"] & 2 and job["parent"] == lender["parent"] == ZERO
-        is_equal = all(job[field] == lender[field] for field in EQUAL)
+        is_equal = all(job[field] == lender[field] for field in EQUAL) and job["flags"] & 8 == lender["flags"] & 8
         fits = job["trust"] <= lender["trust"] and job["fuel"] >= lender["fuel"] and job["output"] >= lender["output"]
         return is_shared and is_equal and fits
 

@@ -183,9 +183,10 @@ class Ledger(Sources, Reuse):
         fits = len(job["args"]) <= 64 and all(len(arg) <= 4096 and 0 not in arg for arg in job["args"])
         need(fits, "canonical", "the args")
         need(trust % 2 and 3 <= trust <= 15 and 1 <= job["tasks"] <= 1_048_576, "canonical", "trust or task_count")
-        need(1 <= job["fuel"] < 2**63 and job["pages"] <= 16_384 and job["output"] <= 64 << 20, "canonical", "the limits")
+        need(1 <= job["fuel"] < 2**63 and job["pages"] <= 32_768 and job["output"] <= 64 << 20, "canonical", "the limits")
         need(bool(pool) == (policy == 5), "canonical", "the pool")
-        need(flags < 8 and flags & 6 != 4, "canonical", "the flags")
+        need(flags < 16 and flags & 6 != 4, "canonical", "the flags")
+        need(not flags & 8 or job["common"] != ZERO, "canonical", "files without a list")
         need(kind == 1 or (start, end, chunk) == (0, 0, 0), "canonical", "a range where there is none")
         need(kind in (2, 3) or parent == ZERO, "canonical", "a parent where there is none")
         if kind == 1:
@@ -213,7 +214,7 @@ class Ledger(Sources, Reuse):
             need(of, "subset_parent", "the parent is not earlier")
             need(of["parent"] == ZERO, "subset_nested", "the parent is a subset job")
             equal = ("submitter", "module", "manifest", "argv_mode", "args", "common", "seed")
-            is_equal = all(job[field] == of[field] for field in equal) and job["flags"] & 6 == of["flags"] & 2
+            is_equal = all(job[field] == of[field] for field in equal) and job["flags"] & 14 == of["flags"] & 10
             need(is_equal, "subset_equal", "it differs from its parent")
             need(job["tasks"] <= of["tasks"], "subset_range", "more tasks than the parent")
             again = job["leaves"] or []

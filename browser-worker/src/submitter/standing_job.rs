@@ -66,7 +66,9 @@ fn error_of(error: RenewError) -> PageError {
     let words = error.to_string();
     match error {
         RenewError::Submit(error) | RenewError::OldGoesOn { error, .. } => error.into(),
-        RenewError::OtherKey(_) => PageError::new(ErrorCode::Refused, words),
+        RenewError::OtherKey(_) | RenewError::CommonInFiles => {
+            PageError::new(ErrorCode::Refused, words)
+        }
         RenewError::Manifest { .. } => PageError::new(ErrorCode::Program, words),
         RenewError::Split(_) => PageError::new(ErrorCode::Split, words).caused_by(Cause::Split),
         RenewError::ArgvMode { .. } | RenewError::Function(_) => {

@@ -60,7 +60,7 @@ fn with_advice(error: RenewError) -> anyhow::Error {
         RenewError::Submit(error) => error.into(),
         RenewError::OtherKey(_) => with_exit(Exit::Auth, words),
         RenewError::Manifest { .. } => error.into(),
-        RenewError::Split(_) => usage(words),
+        RenewError::Split(_) | RenewError::CommonInFiles => usage(words),
         RenewError::ArgvMode { .. } | RenewError::Args { .. } | RenewError::Function(_) => {
             usage(format!("{words}; use job submit --standing"))
         }

@@ -24,6 +24,7 @@ use super::rules::{self, Block, Refusal};
 use crate::crypto::codec::Canonical as _;
 use crate::crypto::merkle::{Plan, TreeHasher, leaf_hash, tree_hash};
 use crate::crypto::{SecretKey, Strict};
+use crate::guest::files::{FileChunk, FileEntry, FileList};
 use crate::ids::{AckKey, ChainId, Digest, JobId, JobNonce, JobSeed, NodeKey, SeatNonce, UnixMs};
 use crate::job::leaf::{RangeInput, input_root};
 use crate::job::{ArgvMode, Input, Job, Limits, Policy, ReuseMode};
@@ -530,4 +531,26 @@ impl Default for TestLedger {
 
 fn policy_zero() -> Digest {
     policy(0).sha256(chain())
+}
+
+/// An encoded list of these files, which are sorted. Each is a chunk of its own.
+pub fn file_list(files: &[(&str, &[u8])]) -> Vec<u8> {
+    let parts = files.iter().map(|(path, bytes)| {
+        let len = u32::try_from(bytes.len()).expect("files of tests are small");
+        let file = FileEntry {
+            path: (*path).to_owned(),
+            len: len.into(),
+        };
+        (
+            file,
+            FileChunk {
+                sha256: Digest::of(bytes).0,
+                len,
+            },
+        )
+    });
+    let (files, chunks) = parts.unzip();
+    FileList::new(files, chunks, false)
+        .expect("the files keep the rules")
+        .encode()
 }

@@ -152,7 +152,16 @@ fn jobs() -> Vec<(&'static str, Job)> {
         reuse,
         ..chunks_job()
     };
+    let list = crate::ledger::fixture::file_list(&[("data/model", b"weights")]);
+    assert_eq!(list, vector("file_list"));
+    let mut files = Job {
+        files: true,
+        common_sha256: Digest::of(&list),
+        ..chunks_job()
+    };
+    files.limits.memory_pages = 32_768;
     vec![
+        ("files", files),
         ("lends", sharing(ReuseMode::Fresh)),
         ("takes", sharing(ReuseMode::Full)),
         ("chunks", chunks_job()),

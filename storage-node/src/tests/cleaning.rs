@@ -179,6 +179,32 @@ async fn a_common_file_stays_as_long_as_the_outputs_that_are_folded_with_it() {
 }
 
 #[tokio::test]
+async fn chunks_of_files_are_fetched_and_kept_like_a_common_file() {
+    // Without the flag, the same bytes are a common file and name no chunks.
+    for files in [true, false] {
+        let mut world = World::with_program(2).await;
+        let chunk = put(&world, b"weights").await;
+        let list = fixture::file_list(&[("model", b"weights")]);
+        let job = Job {
+            common_sha256: put(&world, list.leak()).await,
+            files,
+            ..job()
+        };
+        world.add(1, &[fixture::job_entry(&job)]).await;
+        world.add(1, &[done(&job, 0)]).await;
+        assert!(!has_at(&world, 1, chunk).await);
+        world.nodes[1].catch_up(&world.links(&[0])).await.unwrap();
+        for (days, is_kept) in [(6, files), (2, false)] {
+            world.clock.advance(days * DAY_MS);
+            for node in [0, 1] {
+                world.nodes[node].clean(7).await.unwrap();
+                assert_eq!(has_at(&world, node, chunk).await, is_kept);
+            }
+        }
+    }
+}
+
+#[tokio::test]
 async fn what_the_accepted_block_names_stays() {
     let mut world = World::with_job(1).await;
     let made = world.make(1, &[cert(0)]);

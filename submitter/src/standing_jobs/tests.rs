@@ -67,6 +67,41 @@ fn the_common_file_is_uploaded_only_if_it_is_missing() {
 }
 
 #[test]
+fn only_missing_chunks_of_files_are_read_and_each_must_be_unchanged() {
+    let list = fixture::file_list(&[("a", b"known"), ("b", b"new"), ("c", b"new")]);
+    let mut standing = standing_job();
+    (standing.job.files, standing.job.common_sha256) = (true, Digest::of(&list));
+    let stored = |bytes: &[u8]| {
+        ScriptedAnswer::json(&BlobStored {
+            sha256: Digest::of(bytes),
+            len: bytes.len() as u64,
+        })
+    };
+    let waits = StandingJobPosted {
+        standing_id: standing.id(chain()),
+        missing: Some(Digest::of(b"new")),
+        missing_chunks: vec![Digest::of(b"new")],
+        replaces: None,
+    };
+    let post = |on_disk: &[u8]| {
+        let answers = [
+            stored(&list),
+            ScriptedAnswer::json(&waits),
+            stored(b"new"),
+            posted(&standing, None),
+        ];
+        let client = at_once(client(answers));
+        let read = |chunk: usize| {
+            assert_eq!(chunk, 1);
+            std::future::ready(Ok(on_disk.to_vec()))
+        };
+        at_once(client.post_standing_with_files(&standing, String::new(), Some(&list), read, drop))
+    };
+    post(b"new").unwrap();
+    assert!(matches!(post(b"old"), Err(SubmitError::FilesChanged)));
+}
+
+#[test]
 fn a_common_file_that_the_coordinator_has_lost_must_be_given_again() {
     let standing = with_common_file();
     for common in [None, Some(&b"another file"[..])] {

@@ -174,7 +174,7 @@ fn limits_that_the_coordinator_does_not_take_are_usage_errors_in_the_units_of_th
     fake.answers(STATUS, 200, status("one"));
     for (option, words) in [
         ("--deadline=366d", "at most 365 days"),
-        ("--limit=wall=121", "at most 120 seconds"),
+        ("--limit=wall=21601", "21600"),
         ("--limit=output=17MiB", "--limit output is too high"),
     ] {
         let submit = [

@@ -68,6 +68,14 @@ async fn a_program_of_an_earlier_rewriter_takes_jobs_and_stays_when_it_is_publis
     assert_eq!(again.module_sha256, module);
     let job = JobBuilder::range(&program, 0, 9, 1).with(|job| job.module_sha256 = module);
     user.submit(&job).await;
+    let list = user.upload(&shared::ledger::fixture::file_list(&[])).await;
+    let with_files = job
+        .clone()
+        .with(|job| (job.files, job.common_sha256) = (true, list));
+    for job in [with_files, job.with(|job| job.limits.memory_pages = 16_385)] {
+        let detail = user.post("jobs", &job.body(&user)).await.problem().detail;
+        assert!(detail.contains("publish it again"), "{detail}");
+    }
 }
 
 #[tokio::test]

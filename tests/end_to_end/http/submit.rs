@@ -211,6 +211,7 @@ async fn leaves_that_do_not_make_the_input_root_are_refused() {
 async fn what_is_over_the_servers_limits_is_refused_with_the_limit() {
     let server = TestServer::builder().limits(|limits| {
         limits.tasks = 100;
+        limits.memory_pages = 8192;
         limits.chunk_bytes = 1000;
         limits.output_bytes = 1 << 20;
         limits.wall_ms = 5_000;
@@ -225,7 +226,14 @@ async fn what_is_over_the_servers_limits_is_refused_with_the_limit() {
     let change = |change: fn(&mut shared::job::Job)| within.clone().with(change);
     for (job, limit) in [
         (change(|job| job.limits.output_bytes += 1), "--max-output"),
-        (change(|job| job.limits.wall_ms += 1), "at most 5000"),
+        (
+            change(|job| job.limits.wall_ms += 1),
+            "at most 5 s; its operator sets that with `manyhands serve --max-wall`",
+        ),
+        (
+            change(|job| job.limits.memory_pages = 8193),
+            "at most 512 MiB; its operator sets that with `manyhands serve --max-memory`",
+        ),
         (JobBuilder::range(&program, 0, 101, 1), "at most 100"),
     ] {
         let problem = refused(&user, &job).await;

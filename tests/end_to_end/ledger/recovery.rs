@@ -221,13 +221,17 @@ fn a_storage_node_has_the_common_file_that_a_result_is_folded_with() {
     cluster.user.file("common.txt", "everybody reads this\n");
     let input = ["--program", "heading.wasm", "--input", "lines.txt"];
     let job = cluster.submit(&[&input[..], &["--common", "common.txt"]].concat());
+    let files = ["--common", "common.txt", "--files", "heading.wasm"];
+    let with_files = cluster.submit(&[&input[..], &files].concat());
     let expected = cluster.result(&job);
+    assert_eq!(cluster.result(&with_files), expected);
     let text = String::from_utf8_lossy(&expected);
     assert!(text.starts_with("everybody reads this\n"), "{text}");
     cluster.kill_server();
-    for name in ["s1", "s2", "s3"] {
+    let cases = ["s1", "s2", "s3"].map(|name| [(name, &job), (name, &with_files)]);
+    for (name, job) in cases.concat() {
         let url = nodes.url(name);
-        let results = ["job", "results", &job, "--url", &url, "--output", "again"];
+        let results = ["job", "results", job, "--url", &url, "--output", "again"];
         // The coordinator copies it to a quorum; the third one gets it from those.
         cluster.until("it has the file", |cluster| {
             (cluster.user.run(&results).code == 0).then_some(())

@@ -78,6 +78,27 @@ async fn run(db: &Database, standing: &StandingJob, version: u64) -> JobId {
 }
 
 on_both_databases! {
+    async fn a_standing_job_waits_for_the_chunks_of_its_files_and_keeps_them_until_it_ends(db) {
+        let (lease, mut standing) = (db.lease().await, fixture::standing_job());
+        let key = standing.submitter_key();
+        let list = fixture::file_list(&[("a", b"early"), ("b", b"late"), ("c", b"late")]);
+        (standing.job.files, standing.job.common_sha256) = (true, Digest::of(&list));
+        db.upload(key, &list).await;
+        db.upload(key, b"early").await;
+        let new = new_standing(&standing);
+        assert!(!db.store.uses_files_feature().await.unwrap());
+        db.store.standing_add(&new).await.unwrap();
+        assert!(db.store.uses_files_feature().await.unwrap());
+        assert_eq!(db.store.standing_missing(new.id).await.unwrap(), [Digest::of(b"late")]);
+        assert!(!db.store.standing_begin(&lease, new.id).await.unwrap());
+        db.upload(key, b"late").await;
+        assert!(db.store.standing_begin(&lease, new.id).await.unwrap());
+        assert_eq!(db.store.blob_unreferenced_usage(key).await.unwrap().count, 0);
+        assert_eq!(db.store.gc(NOW.plus(DAY), 30).await.unwrap().blobs, 0);
+        assert!(db.store.standing_end(&lease, new.id, StandingJobEnd::Until, None).await.unwrap());
+        assert_eq!(db.store.gc(NOW.plus(DAY), 30).await.unwrap().blobs, 3);
+    }
+
     async fn a_standing_job_waits_for_its_file_counts_its_runs_and_ends(db) {
         let (lease, mut book) = (db.lease().await, Book::new());
         publish(&db, &mut book, 1).await;

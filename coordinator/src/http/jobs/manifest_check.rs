@@ -68,7 +68,7 @@ fn check_rewriter(program: &ProgramRecord, job: &Job) -> Result<(), ApiError> {
         return Ok(());
     };
     let detail = format!(
-        "{}@{} was published with an older release and cannot use {lacks}: publish it again with `manyhands program add`, under a new name or version",
+        "{}@{} was published with an older release and cannot use {lacks}: publish it again with `manyhands program add`, with a new name or version in its `--manifest`",
         prog.name, prog.version
     );
     Err(ApiError::field(ProblemCode::NotOffered, "/job", detail))

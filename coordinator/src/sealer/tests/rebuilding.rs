@@ -1,6 +1,7 @@
 //! Tests that a lost store learns shared data, taken results and standing jobs from the storage
 //! nodes.
 
+mod files;
 mod reuse;
 
 use super::world::{AT_ONCE, Sealing, World, keys};
@@ -123,7 +124,12 @@ async fn record(
         role: BlobRole::OfSource,
     };
     let chunks = chunks.iter().filter_map(Leaf::input_sha256);
-    let chunks: Vec<BlobUse> = chunks.map(of_source).collect();
+    let common = world.store.common_blobs(job).await.unwrap().into_iter();
+    let common = common.map(|sha256| BlobUse {
+        sha256,
+        role: BlobRole::Common,
+    });
+    let chunks: Vec<BlobUse> = chunks.map(of_source).chain(common).collect();
     world.store.job_add(&new, &chunks).await.unwrap();
     let begun = world.store.job_begin(&world.lease, new.id, BEGAN).await;
     assert!(begun.unwrap().is_some());

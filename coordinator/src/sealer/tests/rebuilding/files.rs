@@ -1,0 +1,54 @@
+//! A lost store gets the files of open jobs from the storage nodes.
+
+use super::super::world::{AT_ONCE, World};
+use super::{new_store, rebuilding, record, signed};
+use crate::store::NewStandingJob;
+use shared::ids::Digest;
+use shared::job::Job;
+use shared::ledger::fixture::{self, BEGAN};
+
+#[tokio::test]
+async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_names_them() {
+    let world = World::new().await;
+    let mut sealing = world.seal(AT_ONCE).await;
+    let prog = world.publish("count", 100).await;
+    sealing.stored().await;
+    let list = fixture::file_list(&[("model", b"weights")]);
+    world.store.blob_put(&list, BEGAN).await.unwrap();
+    let chunk = world.store.blob_put(b"weights", BEGAN).await.unwrap();
+    let job = Job {
+        module_sha256: prog.module_sha256,
+        manifest_sha256: prog.manifest_sha256,
+        common_sha256: Digest::of(&list),
+        files: true,
+        ..fixture::job()
+    };
+    let id = record(&world, &mut sealing, &signed(&job), &[], &[]).await;
+    drop(sealing);
+
+    let store = new_store(&world, "files.sqlite").await;
+    let stranger = fixture::owner().submitter_key();
+    let mut naming = fixture::standing_job();
+    naming.job.common_sha256 = chunk.sha256;
+    let naming = fixture::signed_standing(&naming);
+    let naming = NewStandingJob {
+        id: naming.id(),
+        submitter_key: stranger,
+        signed: naming.encode(),
+        title: String::new(),
+        program: "count@1.0.0".to_owned(),
+        reads: "logs".to_owned(),
+        publishes: None,
+        version: 0,
+        created_at_ms: BEGAN,
+    };
+    store.standing_add(&naming).await.unwrap();
+    let mut rebuilding = rebuilding(&world, &store).await;
+    rebuilding.read().await.unwrap();
+    rebuilding.fetch_inputs().await.unwrap();
+    assert_eq!(store.blob_info(chunk.sha256).await.unwrap(), Some(chunk));
+    assert_eq!(store.job_inputs(id, None, 9).await.unwrap().len(), 2);
+    assert!(store.job_has_all_inputs(id).await.unwrap());
+    assert!(store.uses_files_feature().await.unwrap());
+    assert!(!store.blob_is_owned(stranger, chunk.sha256).await.unwrap());
+}
