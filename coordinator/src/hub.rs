@@ -14,6 +14,7 @@ mod engine;
 mod event_file;
 #[cfg(test)]
 mod fixture;
+mod handover;
 mod handshake;
 mod incoming;
 mod inputs;
@@ -41,6 +42,7 @@ use blob_tokens::BlobTokens;
 use commit::Committer;
 use engine::{Engine, ToEngine};
 use event_file::EventFile;
+use handover::Handovers;
 use inputs::Inputs;
 use network_limits::{NetworkLimits, NetworkSlot};
 use platform::clock::{Clock, TrustedTime};
@@ -99,6 +101,7 @@ struct HubContext {
     store: Store,
     inputs: Inputs,
     tokens: Arc<BlobTokens>,
+    handovers: Arc<Handovers>,
     verifier: Verifier,
     lease: Lease,
     engine: mpsc::Sender<ToEngine>,
@@ -265,6 +268,7 @@ impl Hub {
             store: store.clone(),
             inputs: Inputs::new(store.clone()),
             tokens: tokens.clone(),
+            handovers: Arc::default(),
             verifier,
             lease: lease.clone(),
             engine: engine.clone(),

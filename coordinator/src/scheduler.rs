@@ -37,7 +37,7 @@ pub use config::{Defences, Diversity, SchedulerConfig};
 pub use effect::{Accepted, Contradicted, Decision, DoubleVote, Effect, Failed, Lie, NodeFact};
 pub use event::{CaseId, Event, Network, NodeId, NodeInfo, Refereed, SeatRef};
 pub use event_log::{EventLog, Replay, ReplayError};
-pub use jobs::{JobPlan, TaskSet};
+pub use jobs::{JobPlan, NeededFiles, Needs, TaskSet};
 pub use reputation::{Reputation, Source};
 pub use view::Counters;
 
@@ -114,7 +114,13 @@ impl Scheduler {
         self.now = now;
         self.may_assign = seats::ASSIGNED_AT_ONCE;
         match event {
-            Event::JobAdded(plan) => self.job_added(plan),
+            Event::JobAdded(plan) => self.job_added(plan, Needs::default()),
+            Event::JobAddedWithNeeds(plan, needs) => self.job_added(plan, needs),
+            Event::Capacity {
+                node,
+                capacity,
+                file_lists,
+            } => self.capacity_reported(node, capacity, file_lists),
             Event::JobEnded { job } => self.job_ended(job),
             Event::NodeJoined(info) => self.node_joined(info),
             Event::NodeLeft { node } => self.node_left(node),

@@ -11,6 +11,7 @@ use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::protocol::{
     AssignedInput, Assignment, MAX_FRAME_BYTES, MAX_INLINE_BYTES, ToNode, UnableReason, encode,
 };
+use std::collections::hash_map::Entry;
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
@@ -42,6 +43,8 @@ pub(super) struct Assigned {
     token: BlobToken,
     open: HashMap<SeatNonce, KnownAssignment>,
     over: VecDeque<SeatNonce>,
+    /// Number of live assignments that read each file list. The token reads its chunks meanwhile.
+    file_readers: HashMap<Digest, u32>,
 }
 
 impl Assigned {
@@ -51,6 +54,37 @@ impl Assigned {
             token,
             open: HashMap::new(),
             over: VecDeque::new(),
+            file_readers: HashMap::new(),
+        }
+    }
+
+    pub(super) fn blob_token(&self) -> &str {
+        self.token.text()
+    }
+
+    /// Whether the node runs a long task, or waits for the verdict on one.
+    pub(super) fn has_long(&self) -> bool {
+        let mut all = self.open.values();
+        all.any(|open| !open.is_over && open.job.needs().is_long())
+    }
+
+    /// The live assignments without a vote, in those jobs for which `is_meant` holds.
+    pub(super) fn running(&self, is_meant: impl Fn(&JobContext) -> bool) -> Vec<SeatNonce> {
+        let all = self.open.iter();
+        let running = all.filter(|(nonce, open)| self.is_running(**nonce) && is_meant(&open.job));
+        running.map(|(nonce, _)| *nonce).collect()
+    }
+
+    /// Whether an assignment is live and has no vote.
+    pub(super) fn is_running(&self, nonce: SeatNonce) -> bool {
+        let open = self.open.get(&nonce);
+        open.is_some_and(|open| !open.is_over && !open.has_vote)
+    }
+
+    /// Forgets the assignments that have ended. Votes on them are superseded from now on.
+    pub(super) fn forget_ended(&mut self) {
+        for nonce in self.over.drain(..) {
+            self.open.remove(&nonce);
         }
     }
 
@@ -71,6 +105,18 @@ impl Assigned {
         for blob in std::mem::take(&mut open.fetches) {
             self.token.forget(blob);
         }
+        if let Some(files) = &open.job.files
+            && let Entry::Occupied(mut readers) =
+                self.file_readers.entry(open.job.job.common_sha256)
+        {
+            *readers.get_mut() -= 1;
+            if *readers.get() == 0 {
+                readers.remove();
+                for chunk in files.chunks() {
+                    self.token.forget(Digest(chunk.sha256));
+                }
+            }
+        }
         self.over.push_back(nonce);
         if self.over.len() > REMEMBERED
             && let Some(oldest) = self.over.pop_front()
@@ -86,7 +132,7 @@ impl Assigned {
         seats: Vec<AssignedSeat>,
     ) -> Vec<Vec<u8>> {
         let mut frames = Vec::with_capacity(1);
-        let (mut batch, mut bytes) = (Vec::new(), 0);
+        let (mut batch, mut bytes) = (Vec::<Assignment>::new(), 0);
         for assigned in seats {
             let nonce = assigned.seat.nonce;
             let Some(assignment) = self.register(hub, assigned).await else {
@@ -102,15 +148,18 @@ impl Assigned {
                 }
                 continue;
             };
-            bytes += size(&assignment);
-            batch.push(assignment);
-            if bytes > FRAME_BYTES || batch.len() >= FRAME_ASSIGNMENTS {
-                frames.push(encode(&ToNode::Assign(std::mem::take(&mut batch))));
+            let is_other_kind = batch
+                .last()
+                .is_some_and(|last| last.files != assignment.files);
+            if is_other_kind || bytes > FRAME_BYTES || batch.len() >= FRAME_ASSIGNMENTS {
+                frames.push(frame(std::mem::take(&mut batch)));
                 bytes = 0;
             }
+            bytes += size(&assignment);
+            batch.push(assignment);
         }
         if !batch.is_empty() {
-            frames.push(encode(&ToNode::Assign(batch)));
+            frames.push(frame(batch));
         }
         frames
     }
@@ -136,6 +185,15 @@ impl Assigned {
         }
         let input_sha256 = job.input_sha256(seat.task)?;
         let assignment = job.assignment(seat, input)?;
+        if let Some(files) = &job.files {
+            let readers = self.file_readers.entry(job.job.common_sha256).or_default();
+            *readers += 1;
+            if *readers == 1 {
+                for chunk in files.chunks() {
+                    self.token.allow(Digest(chunk.sha256));
+                }
+            }
+        }
         self.open.insert(
             seat.nonce,
             KnownAssignment {
@@ -148,6 +206,15 @@ impl Assigned {
             },
         );
         Some(assignment)
+    }
+}
+
+/// Encodes assignments of which all have files, or none.
+fn frame(batch: Vec<Assignment>) -> Vec<u8> {
+    if batch.first().is_some_and(|first| first.files) {
+        encode(&ToNode::AssignWithFiles(batch))
+    } else {
+        encode(&ToNode::Assign(batch))
     }
 }
 

@@ -3,6 +3,7 @@
 //! slowly is disconnected.
 
 use super::assigned::Assigned;
+use super::handover::{Handover, next_socket};
 use super::incoming::Incoming;
 use super::job_context::{JobContext, Seat};
 use super::{HubContext, engine::ToEngine};
@@ -10,8 +11,8 @@ use crate::scheduler::NodeId;
 use axum::extract::ws::{CloseFrame, Message, WebSocket, close_code};
 use shared::ids::{Digest, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{
-    FrameError, IdleReason, PING_MS, RefuseReason, Settlement, ToCoordinator, ToNode, decode,
-    encode,
+    FrameError, IdleReason, PING_MS, RESUME_MS, RefuseReason, Settlement, ToCoordinator, ToNode,
+    decode, encode,
 };
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,6 +24,8 @@ use tokio::time::{Instant, timeout};
 pub(super) const QUEUE: usize = 2048;
 /// Timeout for writing one frame.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(20);
+/// How often a connection without a socket checks whether the engine has dropped its node.
+const AWAY_CHECK: Duration = Duration::from_secs(1);
 
 /// Messages from the engine to a node.
 #[derive(Debug)]
@@ -59,22 +62,49 @@ pub(super) struct Connection {
     pub(super) socket: WebSocket,
     pub(super) outgoing: mpsc::Receiver<Outgoing>,
     pub(super) assigned: Assigned,
+    /// Set with its first long task.
+    pub(super) handover: Option<Handover>,
 }
 
-/// Why a connection ended.
+/// Why a socket is no longer served.
 enum End {
-    /// The node left, or its socket broke.
+    /// The node left.
     Left,
+    /// The socket broke, or the node is silent.
+    Lost,
+    /// The node has opened this socket instead.
+    Replaced(Box<WebSocket>),
     /// The node is told this reason.
     Refused(RefuseReason),
 }
 
+impl From<Option<RefuseReason>> for End {
+    fn from(reason: Option<RefuseReason>) -> Self {
+        reason.map_or(Self::Left, Self::Refused)
+    }
+}
+
 impl Connection {
-    /// Serves the socket until it ends, then returns the node's assignments.
+    /// Serves the node until it is gone, then returns its assignments.
     pub(super) async fn run(mut self) {
-        let end = self.serve().await;
-        if let End::Refused(reason) = end {
-            refuse(&mut self.socket, reason).await;
+        let mut incoming = Incoming::new(self.hub.clone(), self.node, self.node_key);
+        let mut end = self.serve(&mut incoming).await;
+        loop {
+            end = match end {
+                End::Lost if self.assigned.has_long() => self.wait_for_node(&mut incoming).await,
+                End::Replaced(socket) => {
+                    self.socket = *socket;
+                    match self.resume(&mut incoming).await {
+                        Ok(()) => self.serve(&mut incoming).await,
+                        Err(end) => end,
+                    }
+                }
+                End::Refused(reason) => {
+                    refuse(&mut self.socket, reason).await;
+                    break;
+                }
+                End::Left | End::Lost => break,
+            };
         }
         let left = ToEngine::Left { node: self.node };
         if self.hub.engine.send(left).await.is_err() {
@@ -82,17 +112,53 @@ impl Connection {
         }
     }
 
-    async fn serve(&mut self) -> End {
+    /// Waits for the new socket of a node with long tasks. Messages for it stay in their queue.
+    async fn wait_for_node(&mut self, incoming: &mut Incoming) -> End {
+        if let Err(reason) = incoming.suspend(&mut self.assigned).await {
+            return reason.into();
+        }
+        let deadline = Instant::now() + Duration::from_millis(RESUME_MS);
+        // The engine closes the queue when the node's key has joined anew or is banned.
+        while !self.outgoing.is_closed() && Instant::now() < deadline {
+            let next = timeout(AWAY_CHECK, next_socket(self.handover.as_mut()));
+            if let Ok(socket) = next.await {
+                return socket.map_or(End::Left, End::Replaced);
+            }
+        }
+        End::Left
+    }
+
+    /// Sends a node on its new socket what it has missed.
+    async fn resume(&mut self, incoming: &mut Incoming) -> Result<(), End> {
+        for request in incoming.resume(&self.assigned) {
+            send_message(&mut self.socket, &request).await?;
+        }
+        while let Ok(outgoing) = self.outgoing.try_recv() {
+            self.handle_outgoing(incoming, outgoing).await?;
+        }
+        // The node repeats the votes whose results it has missed. That is no replay.
+        self.assigned.forget_ended();
+        Ok(())
+    }
+
+    async fn serve(&mut self, incoming: &mut Incoming) -> End {
         let ping_every = Duration::from_millis(PING_MS);
         let mut next_ping = Instant::now() + ping_every;
         let mut unanswered = 0_u8;
-        let mut incoming = Incoming::new(self.hub.clone(), self.node, self.node_key);
         loop {
+            let capacity_due = incoming.capacity_due();
+            let wake_at = capacity_due.unwrap_or(next_ping);
             tokio::select! {
+                Some(socket) = next_socket(self.handover.as_mut()) => return End::Replaced(socket),
+                () = tokio::time::sleep_until(wake_at), if capacity_due.is_some() => {
+                    if let Err(reason) = incoming.pass_on_capacity().await {
+                        return reason.into();
+                    }
+                }
                 message = self.socket.recv() => {
                     unanswered = 0;
-                    let Some(Ok(message)) = message else { return End::Left };
-                    if let Err(end) = self.handle_message(&mut incoming, message).await {
+                    let Some(Ok(message)) = message else { return End::Lost };
+                    if let Err(end) = self.handle_message(incoming, message).await {
                         return end;
                     }
                 }
@@ -100,19 +166,19 @@ impl Connection {
                     // The engine drops its sender when the node's key has joined again, or when
                     // this queue was full.
                     let Some(outgoing) = outgoing else { return End::Refused(RefuseReason::Busy) };
-                    if let Err(end) = self.handle_outgoing(&mut incoming, outgoing).await {
+                    if let Err(end) = self.handle_outgoing(incoming, outgoing).await {
                         return end;
                     }
                 }
                 () = tokio::time::sleep_until(next_ping) => {
                     // Two pings in a row without any message from the node.
                     if unanswered == 2 {
-                        return End::Left;
+                        return End::Lost;
                     }
                     unanswered += 1;
                     next_ping += ping_every;
                     if send(&mut self.socket, Message::Ping(bytes::Bytes::new())).await.is_err() {
-                        return End::Left;
+                        return End::Lost;
                     }
                     if let Err(end) = send_message(&mut self.socket, &ToNode::Beat).await {
                         return end;
@@ -143,11 +209,7 @@ impl Connection {
         };
         // Free the frame before waiting for the queues below: `message` has its own copy.
         drop(frame);
-        let answers = match incoming.receive(&mut self.assigned, message).await {
-            Ok(answers) => answers,
-            Err(None) => return Err(End::Left),
-            Err(Some(reason)) => return Err(End::Refused(reason)),
-        };
+        let answers = incoming.receive(&mut self.assigned, message).await?;
         for answer in answers {
             send_message(&mut self.socket, &answer).await?;
         }
@@ -161,6 +223,10 @@ impl Connection {
     ) -> Result<(), End> {
         let message = match outgoing {
             Outgoing::Assign(seats) => {
+                if self.handover.is_none() && seats.iter().any(|seat| seat.job.needs().is_long()) {
+                    let token = self.assigned.blob_token();
+                    self.handover = Some(self.hub.handovers.open(self.node_key, token));
+                }
                 for frame in self.assigned.assign(&self.hub, seats).await {
                     send(&mut self.socket, Message::Binary(frame.into())).await?;
                 }
@@ -199,7 +265,7 @@ async fn send_message(socket: &mut WebSocket, message: &ToNode) -> Result<(), En
 async fn send(socket: &mut WebSocket, message: Message) -> Result<(), End> {
     match timeout(WRITE_TIMEOUT, socket.send(message)).await {
         Ok(Ok(())) => Ok(()),
-        Ok(Err(_)) | Err(_) => Err(End::Left),
+        Ok(Err(_)) | Err(_) => Err(End::Lost),
     }
 }
 

@@ -40,7 +40,6 @@ use std::time::Duration;
 use stored::Unsealed;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, watch};
-use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -150,8 +149,6 @@ pub(super) struct Engine {
     speeds: Speeds,
     /// Cached totals, and when they were counted.
     totals: Option<(Instant, Totals)>,
-    /// The referee's current run.
-    judging: JoinSet<()>,
     contradictions: Contradictions,
     event_file: Option<EventFile>,
 }
@@ -185,7 +182,6 @@ impl Engine {
             bans: BTreeMap::new(),
             speeds: Speeds::default(),
             totals: None,
-            judging: JoinSet::new(),
             contradictions: Contradictions::default(),
             event_file,
         }

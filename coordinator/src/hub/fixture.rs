@@ -36,7 +36,15 @@ pub(super) fn context(job: &Job) -> JobContext {
     };
     let (program, title) = ("count@1.0.0".to_owned(), String::new());
     let tasks = Tasks::own(Source::Range(range));
-    JobContext::new(fixture::id_of(job), job.clone(), program, title, tasks)
+    JobContext::new(
+        fixture::id_of(job),
+        job.clone(),
+        program,
+        title,
+        tasks,
+        0,
+        None,
+    )
 }
 
 /// Records a job and queues it for the ledger.

@@ -9,16 +9,21 @@ use super::engine::ToEngine;
 use super::verify::Unverified;
 use crate::scheduler::{Event, NodeId};
 use crate::store::{BlobError, BlobWriter};
-use shared::ids::{Digest, NodeKey};
+use shared::ids::{Digest, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{
-    MAX_STDERR_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, Settlement, SignedVote, ToCoordinator,
-    ToNode,
+    MAX_FILE_LISTS, MAX_STDERR_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, Settlement, SignedVote,
+    ToCoordinator, ToNode, UnableReason,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// Maximum number of leases that one Alive message may renew.
 const MAX_ALIVE: usize = 4096;
+/// Least time between two changes of a node's capacity, because each makes the scheduler count the
+/// nodes of its jobs again.
+const CAPACITY_EVERY: Duration = Duration::from_millis(500);
 
 /// The receiving half of a connection.
 pub(super) struct Incoming {
@@ -30,6 +35,11 @@ pub(super) struct Incoming {
     wanted: BTreeMap<Digest, Vec<WantedOutput>>,
     receiving: Option<Receiving>,
     control: ControlBudget,
+    /// The newest [`Event::Capacity`], while it waits for `next_capacity`.
+    capacity: Option<Box<Event>>,
+    next_capacity: Instant,
+    /// After a resume, until the first Alive: the assignments that the node may no longer hold.
+    unconfirmed: Option<Vec<SeatNonce>>,
 }
 
 struct Receiving {
@@ -52,6 +62,9 @@ impl Incoming {
             wanted: BTreeMap::new(),
             receiving: None,
             control,
+            capacity: None,
+            next_capacity: Instant::now(),
+            unconfirmed: None,
         }
     }
 
@@ -62,6 +75,80 @@ impl Incoming {
         let waiting = self.wanted.entry(wanted.sha256).or_default();
         waiting.push(wanted);
         waiting.len() == 1
+    }
+
+    /// When to call [`Incoming::pass_on_capacity`].
+    pub(super) fn capacity_due(&self) -> Option<Instant> {
+        self.capacity.is_some().then_some(self.next_capacity)
+    }
+
+    /// Tells the scheduler the node's newest capacity, if that is due.
+    pub(super) async fn pass_on_capacity(&mut self) -> Result<(), Refusal> {
+        let now = Instant::now();
+        if self.next_capacity <= now
+            && let Some(event) = self.capacity.take()
+        {
+            self.next_capacity = now + CAPACITY_EVERY;
+            self.tell_engine(ToEngine::Event(event)).await?;
+        }
+        Ok(())
+    }
+
+    /// Handles the loss of the socket: the node gets no more work, and keeps only its long tasks.
+    pub(super) async fn suspend(&mut self, assigned: &mut Assigned) -> Result<(), Refusal> {
+        let node = self.node;
+        self.pass_on(Event::Slots { node, free: 0 }).await?;
+        for nonce in assigned.running(|job| !job.needs().is_long()) {
+            self.give_back(assigned, nonce, UnableReason::Stopped)
+                .await?;
+        }
+        Ok(())
+    }
+
+    /// Handles a new socket. Returns the requests for outputs, which begin again.
+    pub(super) fn resume(&mut self, assigned: &Assigned) -> Vec<ToNode> {
+        self.unconfirmed = Some(assigned.running(|_| true));
+        self.receiving = None;
+        let wanted = self.wanted.keys().copied();
+        wanted.map(|sha256| ToNode::NeedOutput { sha256 }).collect()
+    }
+
+    /// Renews leases. After a resume it also ends each assignment that only one side still has.
+    async fn alive(
+        &mut self,
+        assigned: &mut Assigned,
+        running: Vec<SeatNonce>,
+    ) -> Result<Vec<ToNode>, Refusal> {
+        let mut answers = Vec::new();
+        if let Some(unconfirmed) = self.unconfirmed.take() {
+            for nonce in unconfirmed {
+                if assigned.is_running(nonce) && !running.contains(&nonce) {
+                    self.give_back(assigned, nonce, UnableReason::Stopped)
+                        .await?;
+                }
+            }
+            let ended = running.iter().filter(|nonce| !assigned.is_running(**nonce));
+            answers.extend(ended.map(|&assignment| ToNode::Cancel { assignment }));
+        }
+        let node = self.node;
+        self.pass_on(Event::Alive { node, running }).await?;
+        Ok(answers)
+    }
+
+    async fn give_back(
+        &self,
+        assigned: &mut Assigned,
+        nonce: SeatNonce,
+        reason: UnableReason,
+    ) -> Result<(), Refusal> {
+        assigned.end(nonce);
+        let node = self.node;
+        self.pass_on(Event::Unable {
+            node,
+            nonce,
+            reason,
+        })
+        .await
     }
 
     /// Handles one message and returns the answers to send.
@@ -89,20 +176,31 @@ impl Incoming {
                 if running.len() > MAX_ALIVE {
                     return Err(Some(RefuseReason::Protocol));
                 }
-                self.pass_on(Event::Alive { node, running }).await?;
+                return self.alive(assigned, running).await;
             }
             ToCoordinator::Unable { assignment, reason } => {
                 self.spend_control()?;
-                assigned.end(assignment);
-                self.pass_on(Event::Unable {
+                self.give_back(assigned, assignment, reason).await?;
+            }
+            ToCoordinator::Capacity {
+                capacity,
+                file_lists,
+            } => {
+                self.spend_control()?;
+                if file_lists.len() > MAX_FILE_LISTS {
+                    return Err(Some(RefuseReason::Protocol));
+                }
+                self.capacity = Some(Box::new(Event::Capacity {
                     node,
-                    nonce: assignment,
-                    reason,
-                })
-                .await?;
+                    capacity,
+                    file_lists,
+                }));
+                self.pass_on_capacity().await?;
             }
             ToCoordinator::Goodbye => return Err(None),
-            ToCoordinator::Join { .. } => return Err(Some(RefuseReason::Protocol)),
+            ToCoordinator::Join { .. } | ToCoordinator::Resume { .. } => {
+                return Err(Some(RefuseReason::Protocol));
+            }
         }
         Ok(Vec::new())
     }

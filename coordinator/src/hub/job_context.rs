@@ -1,13 +1,15 @@
 //! Job context: the signed job, its leaves, and what volunteers are shown of it.
 
-use crate::scheduler::SeatRef;
+use crate::scheduler::{NeededFiles, Needs, SeatRef};
 use shared::crypto::codec::Reader;
+use shared::guest::files::FileList;
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::job::Job;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::volunteer::protocol::{AssignedInput, Assignment};
 use shared::vote::Vote;
 use shared::vote::outcome::Outcome;
+use std::sync::Arc;
 
 /// A running job, shared by the engine and the connections.
 #[derive(Debug)]
@@ -18,6 +20,10 @@ pub(super) struct JobContext {
     pub(super) program: String,
     pub(super) title: String,
     tasks: Tasks,
+    /// Size of the rewritten module.
+    module_bytes: u64,
+    /// `None` unless it is a job with files.
+    pub(super) files: Option<Arc<FileList>>,
 }
 
 /// What the tasks of a job read: its own leaves, or those of the job whose tasks it runs again.
@@ -122,6 +128,8 @@ impl JobContext {
         program: String,
         title: String,
         tasks: Tasks,
+        module_bytes: u64,
+        files: Option<Arc<FileList>>,
     ) -> Self {
         Self {
             id,
@@ -129,6 +137,21 @@ impl JobContext {
             program,
             title,
             tasks,
+            module_bytes,
+            files,
+        }
+    }
+
+    /// What a node must offer to take its tasks.
+    pub(super) fn needs(&self) -> Needs {
+        Needs {
+            memory_pages: self.job.limits.memory_pages,
+            module_bytes: self.module_bytes,
+            files: self.files.as_ref().map(|files| NeededFiles {
+                list: self.job.common_sha256,
+                bytes: files.bytes(),
+            }),
+            wall_ms: self.job.limits.wall_ms,
         }
     }
 

@@ -98,7 +98,25 @@ async fn context(store: &Store, chain: ChainId, record: &NewJob) -> Result<JobCo
     };
     let (program, title) = (record.program.clone(), record.title.clone());
     let job = signed.job().clone();
-    Ok(JobContext::new(record.id, job, program, title, tasks))
+    // Without its module the job is still taken up. Its tasks then fail, and say why.
+    let module = store.blob_info(job.module_sha256).await?;
+    let module_bytes = module.map_or(0, |module| module.len);
+    let files = match job.file_list_sha256() {
+        Some(sha256) => {
+            let list = store.file_list(sha256).await?;
+            Some(Arc::new(list.context("the file list is not in the store")?))
+        }
+        None => None,
+    };
+    Ok(JobContext::new(
+        record.id,
+        job,
+        program,
+        title,
+        tasks,
+        module_bytes,
+        files,
+    ))
 }
 
 fn decode(chain: ChainId, job: &NewJob) -> Result<SignedJob> {

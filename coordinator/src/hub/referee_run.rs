@@ -16,9 +16,12 @@ use shared::vote::outcome::Outcome;
 use shared::vote::{REFEREE_SEAT, Vote};
 use std::time::Duration;
 
-/// Maximum time for any task. Otherwise the referee may take as long as the slowest volunteer: it
-/// has the lowest priority, and interprets programs where executable memory is forbidden.
+/// Maximum time for a short task. Otherwise the referee may take as long as the slowest volunteer:
+/// it has the lowest priority, and interprets programs where executable memory is forbidden.
 const MAX_TIME: Duration = Duration::from_mins(10);
+/// A task of a heavy job gets this many times its wall-clock limit, and at least [`MAX_TIME`]. The
+/// factor of the slowest volunteer would let one case take five days.
+const HEAVY_WALL_FACTOR: u32 = 4;
 
 /// Runs a task for at most this time. Tests replace [`in_own_process`].
 pub(super) type RunTask = fn(RefereeTask, Duration) -> BoxFuture<'static, Result<RefereeResult>>;
@@ -78,7 +81,11 @@ pub(super) async fn run(
     let request = request(hub, job, task, input).await?;
     let input_sha256 = Digest::of(&request.input);
     let wall = Duration::from_millis(job.job.limits.wall_ms.into());
-    let most = wall.saturating_mul(MAX_WALL_FACTOR).min(MAX_TIME);
+    let most = if job.needs().is_heavy() {
+        wall.saturating_mul(HEAVY_WALL_FACTOR).max(MAX_TIME)
+    } else {
+        wall.saturating_mul(MAX_WALL_FACTOR).min(MAX_TIME)
+    };
     Ok((input_sha256, (hub.run_task)(request, most).await?))
 }
 

@@ -2,28 +2,30 @@
 //! no Origin.
 
 use super::assigned::Assigned;
-use super::connection::{Connection, QUEUE, refuse};
+use super::blob_tokens::BlobToken;
+use super::connection::{Connection, Outgoing, QUEUE, refuse};
 use super::engine::{NewNode, ToEngine};
 use super::handshake::{Handshake, Joined};
 use super::network::network_of;
 use super::network_limits::NetworkSlot;
 use super::{HubContext, NodeSeat, reputation_record};
-use crate::scheduler::Reputation;
+use crate::scheduler::{NodeId, Reputation};
 use axum::Router;
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::extract::{ConnectInfo, State};
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::any;
+use shared::ids::NodeKey;
 use shared::volunteer::protocol::{
-    Capabilities, MAX_FRAME_BYTES, NODE_PATH, NodeLimits, RefuseReason, ToCoordinator, ToNode,
-    decode, encode,
+    Capabilities, EXTENDED_QUERY, MAX_FRAME_BYTES, NODE_PATH, NodeLimits, RefuseReason,
+    ToCoordinator, ToNode, decode, encode,
 };
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout, timeout_at};
 
 /// Timeout for a node's answer to the challenge, including its puzzle.
 const JOIN_TIMEOUT: Duration = Duration::from_mins(1);
@@ -39,6 +41,7 @@ pub(super) fn router(hub: Arc<HubContext>) -> Router {
 async fn open(
     State(hub): State<Arc<HubContext>>,
     ConnectInfo(peer): ConnectInfo<SocketAddr>,
+    uri: Uri,
     headers: HeaderMap,
     upgrade: Result<WebSocketUpgrade, axum::extract::ws::rejection::WebSocketUpgradeRejection>,
 ) -> Response {
@@ -55,8 +58,12 @@ async fn open(
         .write_buffer_size(0)
         .max_message_size(MAX_FRAME_BYTES)
         .max_frame_size(MAX_FRAME_BYTES);
+    let mut query = uri.query().unwrap_or_default().split('&');
+    let is_extended = query.any(|part| part == EXTENDED_QUERY);
     match hub.take_seat(network_of(peer.ip())) {
-        Ok(seat) => upgrade.on_upgrade(move |socket| accept(hub, seat, socket, peer.ip())),
+        Ok(seat) => {
+            upgrade.on_upgrade(move |socket| accept(hub, seat, socket, peer.ip(), is_extended))
+        }
         // Refuse over the open socket: a browser does not show its page why an upgrade failed.
         Err(reason) => {
             upgrade.on_upgrade(move |mut socket| async move { refuse(&mut socket, reason).await })
@@ -79,9 +86,23 @@ fn is_own_origin(headers: &HeaderMap, public_origin: Option<&str>) -> bool {
     public_origin == Some(origin) || of_host("http") || of_host("https")
 }
 
-async fn accept(hub: Arc<HubContext>, seat: NodeSeat, mut socket: WebSocket, peer: IpAddr) {
+async fn accept(
+    hub: Arc<HubContext>,
+    seat: NodeSeat,
+    mut socket: WebSocket,
+    peer: IpAddr,
+    is_extended: bool,
+) {
+    if is_extended && send(&mut socket, &ToNode::Extended).await.is_err() {
+        return;
+    }
     match join(&hub, &seat.entered, &mut socket, peer).await {
-        Ok((node, node_key, outgoing, token)) => {
+        Ok(Admitted::New {
+            node,
+            node_key,
+            outgoing,
+            token,
+        }) => {
             let assigned = Assigned::new(node, token);
             let connection = Connection {
                 hub,
@@ -90,9 +111,14 @@ async fn accept(hub: Arc<HubContext>, seat: NodeSeat, mut socket: WebSocket, pee
                 socket,
                 outgoing,
                 assigned,
+                handover: None,
             };
             // On the heap, so that the task of an idle node is small.
             Box::pin(connection.run()).await;
+        }
+        Ok(Admitted::Resumed(connection)) => {
+            // If the connection has just ended, the socket closes and the node joins anew.
+            let _ = connection.try_send(Box::new(socket));
         }
         Err(Some(reason)) => refuse(&mut socket, reason).await,
         Err(None) => {}
@@ -100,12 +126,17 @@ async fn accept(hub: Arc<HubContext>, seat: NodeSeat, mut socket: WebSocket, pee
     drop(seat);
 }
 
-type JoinedNode = (
-    crate::scheduler::NodeId,
-    shared::ids::NodeKey,
-    mpsc::Receiver<super::connection::Outgoing>,
-    super::blob_tokens::BlobToken,
-);
+/// A node that was sent its Welcome.
+enum Admitted {
+    New {
+        node: NodeId,
+        node_key: NodeKey,
+        outgoing: mpsc::Receiver<Outgoing>,
+        token: BlobToken,
+    },
+    /// It continues a connection, which gets the socket.
+    Resumed(mpsc::Sender<Box<WebSocket>>),
+}
 
 /// Performs the handshake. An error without a reason means that the socket broke or the hub has
 /// stopped.
@@ -114,7 +145,7 @@ async fn join(
     entered: &NetworkSlot,
     socket: &mut WebSocket,
     peer: IpAddr,
-) -> Result<JoinedNode, Option<RefuseReason>> {
+) -> Result<Admitted, Option<RefuseReason>> {
     let work_bits = match hub.config.join_work {
         0 => 0,
         bits => bits.saturating_add(entered.extra_work_bits(hub.clock.now())),
@@ -122,15 +153,16 @@ async fn join(
     let handshake = Handshake::new(hub.config.chain, work_bits);
     let challenge = handshake.challenge(&hub.config.origin, hub.clock.now());
     send(socket, &challenge).await?;
-    let answer = timeout(JOIN_TIMEOUT, next_binary(socket)).await;
-    let frame = answer
-        .map_err(|_| Some(RefuseReason::Timeout))?
-        .ok_or(None)?;
-    let message = decode::<ToCoordinator>(&frame).map_err(|_| Some(RefuseReason::Protocol))?;
+    let deadline = Instant::now() + JOIN_TIMEOUT;
+    let (lost_token, message) = match receive(socket, deadline).await? {
+        ToCoordinator::Resume { blob_token } => {
+            (Some(blob_token), receive(socket, deadline).await?)
+        }
+        message => (None, message),
+    };
     let joined = handshake.join(message).map_err(Some)?;
     let (reputation, pools) = admit(hub, entered, &joined).await?;
 
-    let token = hub.tokens.issue();
     let window = joined
         .capabilities
         .slots
@@ -141,6 +173,13 @@ async fn join(
         module_bytes: hub.config.limits.rewritten_bytes(),
         input_bytes: hub.config.limits.chunk_bytes,
     };
+    if let Some(blob_token) = lost_token
+        && let Some(connection) = hub.handovers.find(joined.node_key, &blob_token)
+    {
+        send(socket, &ToNode::Welcome { blob_token, limits }).await?;
+        return Ok(Admitted::Resumed(connection));
+    }
+    let token = hub.tokens.issue();
     send(
         socket,
         &ToNode::Welcome {
@@ -165,7 +204,12 @@ async fn join(
         .send(ToEngine::Joined(Box::new(new)))
         .await
         .map_err(|_| None)?;
-    Ok((node, node_key, outgoing, token))
+    Ok(Admitted::New {
+        node,
+        node_key,
+        outgoing,
+        token,
+    })
 }
 
 /// Admits a node that has proved its key. Returns its reputation and its private groups.
@@ -209,6 +253,17 @@ async fn send(socket: &mut WebSocket, message: &ToNode) -> Result<(), Option<Ref
         Ok(Ok(())) => Ok(()),
         Ok(Err(_)) | Err(_) => Err(None),
     }
+}
+
+async fn receive(
+    socket: &mut WebSocket,
+    deadline: Instant,
+) -> Result<ToCoordinator, Option<RefuseReason>> {
+    let answer = timeout_at(deadline, next_binary(socket)).await;
+    let frame = answer
+        .map_err(|_| Some(RefuseReason::Timeout))?
+        .ok_or(None)?;
+    decode(&frame).map_err(|_| Some(RefuseReason::Protocol))
 }
 
 /// The next binary message. The library answers pings in between.

@@ -46,8 +46,8 @@ pub enum Effect {
         reputation: Box<Reputation>,
     },
     /// Run this task on the coordinator and answer with [`super::Event::Refereed`], even if it
-    /// cannot be run. Only one question is open at a time. The bytes of the output must be in hand
-    /// by then.
+    /// cannot be run. At most one question about long tasks is open, and one about others. The
+    /// bytes of the output must be in hand by then.
     Referee {
         job: JobId,
         task: u32,

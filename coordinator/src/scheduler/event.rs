@@ -1,11 +1,11 @@
 //! Events: everything that the hub tells the scheduler.
 
-use super::jobs::JobPlan;
+use super::jobs::{JobPlan, Needs};
 use super::reputation::Reputation;
 use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::ledger::entry::void::RefereeOutcome;
-use shared::volunteer::protocol::UnableReason;
+use shared::volunteer::protocol::{Capacity, UnableReason};
 use shared::vote::outcome::Outcome;
 
 /// One connection of a node. The hub never reuses a number.
@@ -48,7 +48,8 @@ pub struct NodeInfo {
 /// New ones are added at the end, because event logs have their numbers.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum Event {
-    /// A job can be scheduled. A job that is already known changes nothing.
+    /// [`Event::JobAddedWithNeeds`] for a job that needs only memory, as all did up to version
+    /// 0.2.0.
     JobAdded(JobPlan),
     /// The job is complete, cancelled or expired. Its open tasks are dropped.
     JobEnded { job: JobId },
@@ -121,6 +122,14 @@ pub enum Event {
     /// The store fails at present. Inputs and outputs that do not arrive meanwhile count against no
     /// task.
     StoreFailed,
+    /// A job can be scheduled. A job that is already known changes nothing.
+    JobAddedWithNeeds(JobPlan, Needs),
+    /// Which tasks the node takes from now on, and the file lists that it claims to hold.
+    Capacity {
+        node: NodeId,
+        capacity: Capacity,
+        file_lists: Vec<Digest>,
+    },
 }
 
 /// A seat that is assigned to a node.

@@ -3,6 +3,7 @@
 
 mod census;
 mod job;
+mod needs;
 mod plan;
 mod pool;
 mod table;
@@ -12,6 +13,7 @@ mod waiting;
 
 pub(super) use census::Recounts;
 pub(super) use job::{Depth, Job, SearchOrder, SearchResult};
+pub use needs::{NeededFiles, Needs};
 pub use plan::{JobPlan, TaskSet};
 pub(super) use pool::Wants;
 pub(super) use table::Jobs;
@@ -45,11 +47,15 @@ const JOBS_ASKED: usize = 64;
 
 impl Scheduler {
     /// A job that is already known changes nothing.
-    pub(super) fn job_added(&mut self, plan: JobPlan) {
+    pub(super) fn job_added(&mut self, plan: JobPlan, needs: Needs) {
         if self.jobs.find(plan.id).is_some() {
             return;
         }
-        let at = self.jobs.insert(plan);
+        if needs.is_long() {
+            self.disputes.add_long_job(plan.id);
+        }
+        let takers = self.roster.watch_takers(needs);
+        let at = self.jobs.insert(plan, needs, takers);
         self.take_census(at, Effort::Some);
         self.jobs.enlist(at);
         self.assign_job(at);
@@ -60,6 +66,7 @@ impl Scheduler {
         let Some(job) = self.jobs.remove(id) else {
             return; // it was never scheduled here
         };
+        self.roster.forget_takers(&job);
         for number in job.open_tasks() {
             if let Some(task) = job.task(number) {
                 self.drop_task(task);

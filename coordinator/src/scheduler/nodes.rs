@@ -1,10 +1,12 @@
-//! Nodes: join, leave, report free slots and change groups.
+//! Nodes: join, leave, report free slots and capacity, and change groups.
 
+mod file_voters;
 mod free;
 mod node;
 mod roster;
 mod share;
 mod speed;
+mod takers;
 
 pub(super) use free::Load;
 pub(super) use node::{HeldSeat, Node};
@@ -16,7 +18,8 @@ use super::Scheduler;
 use super::bugs::bug;
 use super::event::{NodeId, NodeInfo};
 use super::seats::ReturnReason;
-use shared::ids::NodeKey;
+use shared::ids::{Digest, NodeKey};
+use shared::volunteer::protocol::Capacity;
 
 impl Scheduler {
     pub(super) fn node_joined(&mut self, mut info: NodeInfo) {
@@ -63,6 +66,24 @@ impl Scheduler {
     pub(super) fn slots_reported(&mut self, id: NodeId, free: u16) {
         if let Some(at) = self.roster.find(id) {
             self.roster.told_free(at, free);
+            if self.roster.note_report(at) {
+                self.roster_changed();
+            }
+            self.fill_node(at);
+        }
+    }
+
+    /// Replaces what a node takes. It keeps the seats that it has.
+    pub(super) fn capacity_reported(
+        &mut self,
+        id: NodeId,
+        capacity: Capacity,
+        file_lists: Vec<Digest>,
+    ) {
+        if let Some(at) = self.roster.find(id) {
+            self.roster.set_capacity(at, capacity, file_lists);
+            self.roster_changed();
+            self.unstick_for(at);
             self.fill_node(at);
         }
     }

@@ -10,7 +10,7 @@ mod return_reason;
 pub(super) use assignments::{AssignmentState, Assignments, Cancelled, LateVote, SettledVote};
 pub(super) use backoff::{Former, Leavers, Loss, Pauses};
 pub(super) use eligible::{
-    JobRule, Rules, job_rule, keeps_networks_apart, limits_newcomers, may_take,
+    JobRule, Rules, is_welcome, job_rule, keeps_networks_apart, limits_newcomers, may_take,
 };
 pub(super) use preference::sample;
 pub(super) use return_reason::ReturnReason;
@@ -32,6 +32,7 @@ use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{Settlement, UnableReason};
 use shared::vote::fail::FailReason;
+use shared::vote::tally::majority;
 
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
 const POOL: std::ops::RangeInclusive<usize> = 8..=256;
@@ -43,6 +44,8 @@ const FED_TOGETHER: usize = 128;
 const PAUSES_PER_TICK: usize = 16_384;
 /// Tasks that one tick examines for early seats.
 const TAIL_PER_TICK: usize = 256;
+/// A seat of a heavy job is late after this many times the time that other nodes needed.
+pub(super) const LATE_AFTER_RUNS: u64 = 2;
 
 impl Scheduler {
     /// Assigns a node as many seats as it can take. Returns their number.
@@ -256,17 +259,19 @@ impl Scheduler {
 
     /// Records an assignment and sends it to the node.
     pub(super) fn assign(&mut self, at: usize, job_at: usize, holder: Holder, seat: SeatRef) {
-        let wall_ms = self
-            .jobs
-            .get(job_at)
-            .map_or(0, |job| u64::from(job.wall_ms));
-        let until = self.now.plus(self.config.lease_ms);
+        let Some(job) = self.jobs.get(job_at) else {
+            return bug("a seat is assigned without a job");
+        };
+        let (wall_ms, needs) = (u64::from(job.wall_ms), job.needs);
+        let length_ms = self.config.lease_ms.saturating_add(needs.resume_ms());
+        let until = self.now.plus(length_ms);
         let longest = wall_ms.saturating_mul(u64::from(self.config.hold_factor));
         let lease = Lease {
             node: at,
             given_at: self.now,
             until,
-            hold_until: until.plus(longest),
+            length_ms,
+            hold_until: until.plus(needs.preparation_ms()).plus(longest),
         };
         let (key, nonce) = (holder.key, holder.nonce);
         self.assignments.insert(Assignment {
@@ -276,7 +281,8 @@ impl Scheduler {
             state: AssignmentState::Assigned(lease),
         });
         self.may_assign = self.may_assign.saturating_sub(1);
-        self.roster.given(at, nonce, self.now, until);
+        self.roster
+            .given(at, nonce, needs.is_long(), self.now, until);
         let node = holder.node;
         self.effects.push(Effect::Assign { node, seat });
         self.record(key, NodeFact::Assigned);
@@ -346,9 +352,8 @@ impl Scheduler {
     /// Renews the leases of the assignments that a node still holds.
     pub(super) fn renew(&mut self, id: NodeId, running: &[SeatNonce]) {
         if let Some(at) = self.roster.find(id) {
-            let until = self.now.plus(self.config.lease_ms);
             for nonce in running {
-                self.assignments.renew(at, *nonce, until);
+                self.assignments.renew(at, *nonce, self.now);
             }
         }
     }
@@ -417,11 +422,30 @@ impl Scheduler {
             let Some(job) = self.jobs.get(at).filter(|job| job.is_at_its_end()) else {
                 continue;
             };
+            let is_heavy = job.needs.is_heavy();
             for number in job.open_tasks().into_iter().take(left) {
-                left -= 1;
+                // The tasks of a heavy job stay open for hours, and must not hide later jobs.
+                left -= usize::from(!is_heavy);
                 while self.open_early(at, number) {}
             }
         }
+    }
+
+    /// Whether a task of a heavy job has no majority without its late seats. Only then is it worth
+    /// another node's hours or download.
+    fn needs_spare_seat(&self, job: &Job, task: &Task) -> bool {
+        let known = task.longest_run_ms().or(job.runs.longest_ms);
+        let patience_ms = known.map_or(u64::from(job.wall_ms), |ms| {
+            ms.saturating_mul(LATE_AFTER_RUNS)
+        });
+        let leases = task
+            .holders()
+            .filter_map(|holder| self.assignments.lease(holder.nonce));
+        let in_time = leases.filter(|lease| self.now.since(lease.given_at) <= patience_ms);
+        let agreeing = task
+            .counted_votes()
+            .map(|vote| task.agreeing(&vote.outcome).len());
+        agreeing.max().unwrap_or(0) + in_time.count() < usize::from(majority(task.chosen))
     }
 
     fn open_early(&mut self, job_at: usize, number: u32) -> bool {
@@ -432,6 +456,9 @@ impl Scheduler {
         let Some(task) = job.task(number).filter(|task| task.may_open_early()) else {
             return false;
         };
+        if job.needs.is_heavy() && !self.needs_spare_seat(job, task) {
+            return false;
+        }
         let world = (&self.roster, &mut self.draw, rules);
         let Some(node) = pick(world, (job, task), &[Load::Nothing]) else {
             return false;

@@ -11,7 +11,7 @@ use super::reputation::{Conduct, Source};
 use super::seats::{AssignmentState, LateVote, SettledVote};
 use super::votes::CountedVote;
 use shared::ids::{JobId, NodeKey, SeatNonce, SubmitterKey};
-use shared::volunteer::protocol::{RejectReason, Settlement};
+use shared::volunteer::protocol::{RejectReason, SHORT_WALL_MS, Settlement};
 use shared::vote::outcome::Outcome;
 
 const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
@@ -61,6 +61,7 @@ impl Scheduler {
         match verdict {
             Some(outcome) if outcome == counted.outcome => {
                 self.learn_speed(job_at, counted);
+                self.credit_heavy_run(job_at, counted);
                 self.judge(key, Conduct::Right(Source::Submitter(submitter)));
                 let credit = outcome.fuel;
                 self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
@@ -100,6 +101,23 @@ impl Scheduler {
         } else {
             let fact = NodeFact::Superseded;
             self.settle(counted, Settlement::Superseded, Some(fact));
+        }
+    }
+
+    /// Records what an accepted vote shows about its node in a job with files or long tasks.
+    fn credit_heavy_run(&mut self, job_at: usize, counted: &CountedVote) {
+        let Some(needs) = self.jobs.get(job_at).map(|job| job.needs) else {
+            return bug("a vote is settled whose job is gone");
+        };
+        if let Some(list) = needs.list_worth_holding()
+            && let Some(at) = self.roster.find(counted.holder.node)
+        {
+            self.roster.file_voters.add(list, at);
+        }
+        let votes = counted.ran_ms.unwrap_or(0) / u64::from(SHORT_WALL_MS);
+        if needs.is_long() && votes > 0 {
+            let votes = u8::try_from(votes).unwrap_or(u8::MAX);
+            self.judge(&counted.holder.key, Conduct::RanLong { votes });
         }
     }
 

@@ -67,6 +67,7 @@ impl Scheduler {
             let shadow = Shadow::new(kind, *seat);
             job.add_shadow(number, shadow, &self.roster, self.config.diversity);
         }
+        let until = self.now.plus(job.longest_hold_back_ms(number));
         let (id, may_wait) = (job.id, job.may_hold_back());
         let Some(task) = job.task_mut(number) else {
             return bug("a task is held back that is not open");
@@ -88,7 +89,7 @@ impl Scheduler {
         if differs {
             return self.ask_about_shadow(job_at, number);
         }
-        self.held_back.add(self.now, id, number);
+        self.held_back.add(until, id, number);
         if is_wanted {
             self.offer_shadow(job_at, number);
         }

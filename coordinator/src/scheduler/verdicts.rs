@@ -239,10 +239,11 @@ impl Scheduler {
     /// Asks the next agreeing voter that is connected, or waits for one that is away. If none is
     /// left, voids their votes.
     fn ask_next_voter(&mut self, job_at: usize, number: u32) {
+        let resume_ms = self.jobs.get(job_at).map_or(0, |job| job.needs.resume_ms());
         let Some((job, task)) = self.jobs.open_task(job_at, number) else {
             return bug("an output is requested without a task");
         };
-        let wait_ms = self.config.output_wait_ms;
+        let wait_ms = self.config.output_wait_ms.saturating_add(resume_ms);
         let place = (job, number, task);
         match self.outputs.search(self.now, wait_ms, place, &self.roster) {
             Search::Ask(request) => self.effects.push(request),

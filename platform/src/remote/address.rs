@@ -142,10 +142,10 @@ mod tests {
     #[test]
     fn an_address_leads_to_the_socket_of_volunteers() {
         let address: Address = "https://example.org".parse().unwrap();
-        assert_eq!(address.socket(), "wss://example.org/api/v1/node");
+        assert_eq!(address.socket(), "wss://example.org/api/v1/node?extended");
         assert_eq!((address.host(), address.port()), ("example.org", 443));
         let six: Address = "http://[::1]:8080".parse().unwrap();
-        assert_eq!(six.socket(), "ws://[::1]:8080/api/v1/node");
+        assert_eq!(six.socket(), "ws://[::1]:8080/api/v1/node?extended");
         assert_eq!((six.host(), six.port()), ("::1", 8080));
     }
 

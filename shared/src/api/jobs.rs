@@ -1,11 +1,13 @@
 //! Jobs, their tasks and results: the `jobs` routes.
 
 mod headline;
+mod lacking;
 mod reason;
 mod reuse;
 mod state;
 
 pub use headline::Headline;
+pub use lacking::Lacking;
 pub use reason::JobReason;
 pub use reuse::{Computed, ReuseView};
 pub use state::JobState;
@@ -90,6 +92,9 @@ pub enum WaitingReason {
         eligible: u32,
         /// Volunteers needed to start a task: the majority.
         needed: u32,
+        /// What keeps other connected volunteers from taking it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lacking: Option<Lacking>,
     },
     /// Tasks run, but one more volunteer is needed if the first votes differ.
     OneMoreIfDisagree {
@@ -118,6 +123,9 @@ pub enum WaitingReason {
         proven: u32,
         /// Proven volunteers needed to start a task.
         needed: u32,
+        /// What keeps other connected volunteers from taking it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lacking: Option<Lacking>,
     },
     /// The job's policy is `pool`, and too few members of its group are connected.
     PoolOnly {
@@ -125,6 +133,9 @@ pub enum WaitingReason {
         members: u32,
         /// Members needed to start a task.
         needed: u32,
+        /// What keeps other connected volunteers from taking it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lacking: Option<Lacking>,
     },
     /// No eligible volunteer is free. Each is busy, or lost the open tasks without a vote and must
     /// wait before it gets them again.
@@ -150,6 +161,16 @@ const fn late_when_omitted() -> bool {
 }
 
 impl WaitingReason {
+    /// What keeps connected volunteers from taking the job, if it waits because of that.
+    pub const fn lacking(&self) -> Option<Lacking> {
+        match self {
+            Self::TooFewVolunteers { lacking, .. }
+            | Self::ProvenOnly { lacking, .. }
+            | Self::PoolOnly { lacking, .. } => *lacking,
+            _ => None,
+        }
+    }
+
     /// Whether no task can be finished until this changes. Nobody can say then when the job will
     /// be done.
     pub const fn is_standstill(&self) -> bool {
@@ -178,7 +199,9 @@ impl std::fmt::Display for WaitingReason {
                 "waiting for {} to be uploaded",
                 counted(*missing, "input")
             ),
-            Self::TooFewVolunteers { eligible, needed } => write!(
+            Self::TooFewVolunteers {
+                eligible, needed, ..
+            } => write!(
                 f,
                 "waiting for volunteers: {eligible} connected that may take this job, {needed} are needed"
             ),
@@ -194,11 +217,13 @@ impl std::fmt::Display for WaitingReason {
                 f,
                 "waiting for proven volunteers: {proven} connected, {needed} are needed (--diversity strict)"
             ),
-            Self::ProvenOnly { proven, needed } => write!(
+            Self::ProvenOnly { proven, needed, .. } => write!(
                 f,
                 "waiting for proven volunteers, which alone may run this job (--policy proven): {proven} connected, {needed} are needed"
             ),
-            Self::PoolOnly { members, needed } => write!(
+            Self::PoolOnly {
+                members, needed, ..
+            } => write!(
                 f,
                 "waiting for members of its group, which alone may run this job (--policy pool): {members} connected, {needed} are needed"
             ),
@@ -213,6 +238,10 @@ impl std::fmt::Display for WaitingReason {
             Self::Draining => {
                 f.write_str("the coordinator is stopping; the job goes on when it is back")
             }
+        }?;
+        match self.lacking() {
+            Some(lacking) => write!(f, "; {lacking}"),
+            None => Ok(()),
         }
     }
 }

@@ -45,6 +45,7 @@ mod tests {
             WaitingReason::TooFewVolunteers {
                 eligible: 1,
                 needed,
+                lacking: None,
             },
             WaitingReason::OneMoreIfDisagree {
                 eligible: 2,
@@ -55,8 +56,16 @@ mod tests {
                 needed,
             },
             WaitingReason::TooFewProven { proven: 1, needed },
-            WaitingReason::ProvenOnly { proven: 1, needed },
-            WaitingReason::PoolOnly { members: 1, needed },
+            WaitingReason::ProvenOnly {
+                proven: 1,
+                needed,
+                lacking: None,
+            },
+            WaitingReason::PoolOnly {
+                members: 1,
+                needed,
+                lacking: None,
+            },
             WaitingReason::AllBusy,
             WaitingReason::Referee { tasks: 4 },
             WaitingReason::StorageQuorum { late: true },

@@ -212,7 +212,9 @@ impl Volunteer {
         while let Some(nonce) = self.queue.overdue(now) {
             self.give_up(nonce, UnableReason::WallClock);
         }
-        while let Some(nonce) = self.queue.next_to_prepare() {
+        while matches!(self.link, Link::Joined(_))
+            && let Some(nonce) = self.queue.next_to_prepare()
+        {
             let Some(held) = self.queue.get(nonce) else {
                 break;
             };

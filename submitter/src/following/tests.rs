@@ -76,7 +76,11 @@ fn the_last_results_of_a_job_that_stands_still_are_fetched() {
     };
     assert!(fetched(WaitingReason::AllBusy).is_empty());
     let (eligible, needed) = (0, 2);
-    let alone = WaitingReason::TooFewVolunteers { eligible, needed };
+    let alone = WaitingReason::TooFewVolunteers {
+        eligible,
+        needed,
+        lacking: None,
+    };
     assert_eq!(fetched(alone), [collection.job().id()]);
 }
 

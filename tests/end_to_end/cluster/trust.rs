@@ -198,6 +198,7 @@ fn a_pool_job_runs_on_its_members_only() {
     let waits = WaitingReason::PoolOnly {
         members: 0,
         needed: 2,
+        lacking: None,
     };
     cluster.until("it waits for members", |cluster| {
         (cluster.job(&job).waiting == Some(waits)).then_some(())
@@ -217,6 +218,7 @@ fn a_job_for_proven_volunteers_says_that_it_waits_for_them_and_the_admins_word_i
     let waits = WaitingReason::ProvenOnly {
         proven: 0,
         needed: 2,
+        lacking: None,
     };
     cluster.until("it waits for proven volunteers", |cluster| {
         (cluster.job(&job).waiting == Some(waits)).then_some(())

@@ -23,6 +23,7 @@ fn a_job_with_fewer_volunteers_than_a_majority_says_so_and_goes_on_when_another_
     let wanted = WaitingReason::TooFewVolunteers {
         eligible: 1,
         needed: 2,
+        lacking: None,
     };
     cluster.until("it says what it waits for", |cluster| {
         (cluster.job(&job).waiting == Some(wanted)).then_some(())
@@ -65,6 +66,7 @@ fn a_job_for_proven_volunteers_says_that_it_waits_for_them() {
     let wanted = WaitingReason::ProvenOnly {
         proven: 0,
         needed: 2,
+        lacking: None,
     };
     cluster.until("it says whom it waits for", |cluster| {
         (cluster.job(&job).waiting == Some(wanted)).then_some(())
@@ -119,6 +121,7 @@ fn a_volunteer_never_computes_for_its_owner() {
     let wanted = WaitingReason::TooFewVolunteers {
         eligible: 1,
         needed: 2,
+        lacking: None,
     };
     cluster.until("its own volunteer does not count", |cluster| {
         (cluster.job(&job).waiting == Some(wanted)).then_some(())

@@ -59,6 +59,12 @@ common-waiting-busy = Waiting for a free volunteer.
 common-waiting-recording = The latest results are being recorded.
 common-waiting-quorum = Waiting for storage quorum: too few storage nodes have stored the latest results.
 common-waiting-draining = The server is shutting down. The job continues when it is back.
+common-lacking-version = Some volunteers need Manyhands 0.3.0 or newer for it.
+common-lacking-memory = Some volunteers offer less than the { $amount } MiB of memory that it needs.
+common-lacking-module = Some volunteers do not take a program of { $amount } MiB.
+common-lacking-files = Some volunteers do not take { $amount } MiB of files.
+common-lacking-wall = Some volunteers do not take tasks of up to { $amount } s.
+common-lacking-command = A computer takes it with: { $command }
 
 ## Times
 

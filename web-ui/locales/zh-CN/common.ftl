@@ -47,6 +47,12 @@ common-waiting-busy = 等待空闲的志愿者。
 common-waiting-recording = 正在记录最新的结果。
 common-waiting-quorum = 等待存储节点达到法定数量：保存了最新结果的节点还不够。
 common-waiting-draining = 服务器正在关闭；恢复后作业会继续。
+common-lacking-version = 部分志愿者需要升级到 Manyhands 0.3.0 或更新版本。
+common-lacking-memory = 部分志愿者提供的内存少于所需的 { $amount } MiB。
+common-lacking-module = 部分志愿者不接受 { $amount } MiB 的程序。
+common-lacking-files = 部分志愿者不接受 { $amount } MiB 的文件。
+common-lacking-wall = 部分志愿者不接受长达 { $amount } 秒的任务。
+common-lacking-command = 电脑可用此命令接受该作业：{ $command }
 
 ## 时间
 

@@ -1,14 +1,45 @@
-//! Why a job waits, in one sentence.
+//! Why a job waits, in words.
 
 use crate::texts::Texts;
-use shared::api::jobs::WaitingReason;
+use shared::api::jobs::{Lacking, WaitingReason};
 
 pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String {
+    let mut sentences = vec![reason_sentence(texts, reason)];
+    if let Some(lacking) = reason.lacking() {
+        sentences.extend(lacking_sentences(texts, &lacking).into_iter().flatten());
+    }
+    sentences.join(" ")
+}
+
+fn lacking_sentences(texts: &Texts, lacking: &Lacking) -> [Option<String>; 6] {
+    let advise =
+        |command: String| texts.say_with("common-lacking-command", [("command", command.into())]);
+    [
+        lacking.version.then(|| texts.say("common-lacking-version")),
+        lacking
+            .memory_mib
+            .map(|amount| texts.say_with("common-lacking-memory", [("amount", amount.into())])),
+        lacking
+            .module_mib
+            .map(|amount| texts.say_with("common-lacking-module", [("amount", amount.into())])),
+        lacking
+            .files_mib
+            .map(|amount| texts.say_with("common-lacking-files", [("amount", amount.into())])),
+        lacking
+            .wall_seconds
+            .map(|amount| texts.say_with("common-lacking-wall", [("amount", amount.into())])),
+        lacking.command().map(advise),
+    ]
+}
+
+fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
     match *reason {
         WaitingReason::Inputs { missing } => {
             texts.say_with("common-waiting-inputs", [("missing", missing.into())])
         }
-        WaitingReason::TooFewVolunteers { eligible, needed } => texts.say_with(
+        WaitingReason::TooFewVolunteers {
+            eligible, needed, ..
+        } => texts.say_with(
             "common-waiting-volunteers",
             [("eligible", eligible.into()), ("needed", needed.into())],
         ),
@@ -24,11 +55,13 @@ pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String 
             "common-waiting-proven",
             [("proven", proven.into()), ("needed", needed.into())],
         ),
-        WaitingReason::ProvenOnly { proven, needed } => texts.say_with(
+        WaitingReason::ProvenOnly { proven, needed, .. } => texts.say_with(
             "common-waiting-proven-only",
             [("proven", proven.into()), ("needed", needed.into())],
         ),
-        WaitingReason::PoolOnly { members, needed } => texts.say_with(
+        WaitingReason::PoolOnly {
+            members, needed, ..
+        } => texts.say_with(
             "common-waiting-pool-only",
             [("members", members.into()), ("needed", needed.into())],
         ),

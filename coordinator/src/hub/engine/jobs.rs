@@ -15,6 +15,7 @@ use shared::ids::{JobId, SeatNonce, UnixMs};
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
+use tokio::task::JoinSet;
 
 /// The engine's record of a running job.
 pub(super) struct RunningJob {
@@ -32,6 +33,8 @@ pub(super) struct RunningJob {
     /// When this process started the job.
     started_at_ms: UnixMs,
     pace: Pace,
+    /// The referee's current run of one of its tasks. It is aborted when the job ends.
+    pub(super) judging: JoinSet<()>,
     /// Since when all tasks are decided and only the referee's answers are missing.
     waits_since: Option<UnixMs>,
 }
@@ -116,6 +119,7 @@ impl Engine {
         } = loaded;
         let now = self.hub.clock.now();
         let plan = JobPlan::new(id, &context.job, decided).with_failed(failed);
+        let needs = context.needs();
         self.jobs.insert(
             id,
             RunningJob {
@@ -128,10 +132,11 @@ impl Engine {
                 deadline_ms,
                 started_at_ms: now,
                 pace: Pace::new(accepted + failed, now),
+                judging: JoinSet::new(),
                 waits_since: None,
             },
         );
-        self.event(Event::JobAdded(plan));
+        self.event(Event::JobAddedWithNeeds(plan, needs));
         // It may have taken results of earlier jobs.
         self.wake(id);
         self.complete_if_done(id);

@@ -22,12 +22,9 @@ use tokio::task::JoinSet;
 pub(super) const MAX_WAITING: u32 = 1024;
 
 impl Engine {
-    /// Has the referee run a task. The scheduler asks one question at a time, so an earlier run is
-    /// aborted.
+    /// Has the referee run a task.
     pub(super) fn ask_referee(&mut self, job: JobId, task: u32, attempt: u16, case: CaseId) {
-        self.judging.abort_all();
-        while self.judging.try_join_next().is_some() {}
-        let Some(running) = self.jobs.get(&job) else {
+        let Some(running) = self.jobs.get_mut(&job) else {
             return self.event(Event::Refereed {
                 job,
                 task,
@@ -36,7 +33,8 @@ impl Engine {
             });
         };
         let (hub, context) = (self.hub.clone(), running.context.clone());
-        self.judging.spawn(async move {
+        while running.judging.try_join_next().is_some() {}
+        running.judging.spawn(async move {
             let judged = referee_run::judge(&hub, &context, task, attempt).await;
             let judged = judged.inspect_err(|error| {
                 let error = format!("{error:#}");

@@ -1,5 +1,6 @@
-//! Dispute queue: cases that wait for the referee, which runs one task at a time, and recent
-//! certificates that may still become cases.
+//! Dispute queue: cases that wait for the referee, and recent certificates that may still become
+//! cases. The referee runs one long task and one other at a time, so that a case of hours does not
+//! hold up the jobs with short tasks.
 
 use super::ruling::{Answer, Refuted, Ruling};
 use crate::scheduler::effect::Effect;
@@ -25,15 +26,17 @@ const RECENT: usize = 4096;
 /// Certificates of one node that are reviewed together.
 const SUSPECT: usize = 32;
 
-/// Every method that can start a case returns the question to the referee: an [`Effect::Referee`].
+/// Every method that can start a case returns the questions to the referee: [`Effect::Referee`].
 #[derive(Debug, Default)]
 pub(crate) struct Disputes {
     /// Cases whose task waits for the answer.
     urgent: VecDeque<Case>,
     /// Cases about committed certificates.
     reviews: VecDeque<Case>,
-    /// The case that the referee is running.
-    current: Option<Case>,
+    /// The cases that the referee is running: at most one long and one other.
+    current: Vec<Case>,
+    /// Jobs with long tasks.
+    long_jobs: HashSet<JobId>,
     last: u64,
     /// Nodes whose dissent is in `reviews` or `current`.
     accused: HashSet<NodeKey>,
@@ -69,6 +72,7 @@ enum Turn {
 #[derive(Debug)]
 pub(super) struct Case {
     id: CaseId,
+    is_long: bool,
     pub(super) job: JobId,
     pub(super) task: u32,
     pub(super) attempt: u16,
@@ -108,6 +112,10 @@ impl Certificate {
 }
 
 impl Disputes {
+    pub(crate) fn add_long_job(&mut self, job: JobId) {
+        self.long_jobs.insert(job);
+    }
+
     /// Questions about a job that are still open.
     pub(crate) fn open_cases(&self, job: JobId) -> usize {
         let cases = self.urgent.iter().chain(&self.reviews).chain(&self.current);
@@ -129,6 +137,7 @@ impl Disputes {
         let id = self.next_id();
         self.urgent.push_back(Case {
             id,
+            is_long: self.long_jobs.contains(&job),
             job,
             task,
             attempt,
@@ -144,14 +153,14 @@ impl Disputes {
         now: UnixMs,
         certificate: Certificate,
         reputations: &mut Reputations,
-    ) -> Option<Effect> {
+    ) -> Vec<Effect> {
         let votes = certificate.votes.iter();
         let differ = votes.filter(|vote| vote.counted.outcome != certificate.outcome);
         let differ: Vec<NodeKey> = differ.map(|vote| vote.counted.holder.key).collect();
         let is_new = differ
             .iter()
             .any(|key| !self.accused.contains(key) && !reputations.is_banned(key, now));
-        let mut question = if is_new {
+        let first = if is_new {
             self.queue_review(certificate, Turn::InOrder, reputations)
         } else if certificate.is_doubtful(now, reputations) {
             self.queue_review(certificate, Turn::First, reputations)
@@ -159,11 +168,11 @@ impl Disputes {
             self.keep(certificate);
             None
         };
+        let mut questions: Vec<Effect> = first.into_iter().collect();
         for key in differ {
-            let next = self.review_doubtful_wins(now, &key, reputations);
-            question = question.or(next);
+            questions.extend(self.review_doubtful_wins(now, &key, reputations));
         }
-        question
+        questions
     }
 
     /// Handles a lost vote: reviews recent certificates that now only resting or banned nodes
@@ -173,18 +182,17 @@ impl Disputes {
         now: UnixMs,
         key: &NodeKey,
         reputations: &mut Reputations,
-    ) -> Option<Effect> {
-        let mut question = None;
+    ) -> Vec<Effect> {
+        let mut questions = Vec::new();
         for at in self.won_by(key) {
             if let Some(recent) = self.recent.get_mut(at)
                 && let Some(certificate) =
                     recent.take_if(|certificate| certificate.is_doubtful(now, reputations))
             {
-                let next = self.queue_review(certificate, Turn::First, reputations);
-                question = question.or(next);
+                questions.extend(self.queue_review(certificate, Turn::First, reputations));
             }
         }
-        question
+        questions
     }
 
     /// Queues recent certificates that a liar helped to accept.
@@ -192,15 +200,14 @@ impl Disputes {
         &mut self,
         liar: &NodeKey,
         reputations: &mut Reputations,
-    ) -> Option<Effect> {
-        let mut question = None;
+    ) -> Vec<Effect> {
+        let mut questions = Vec::new();
         for at in self.won_by(liar) {
             if let Some(certificate) = self.recent.get_mut(at).and_then(Option::take) {
-                let next = self.queue_review(certificate, Turn::InOrder, reputations);
-                question = question.or(next);
+                questions.extend(self.queue_review(certificate, Turn::InOrder, reputations));
             }
         }
-        question
+        questions
     }
 
     /// Queues a committed certificate for the referee. Does nothing if the queue is full.
@@ -234,6 +241,7 @@ impl Disputes {
         let id = self.next_id();
         let case = Case {
             id,
+            is_long: self.long_jobs.contains(&job),
             job,
             task,
             attempt,
@@ -246,14 +254,21 @@ impl Disputes {
         self.start_next()
     }
 
-    /// Starts the next case, unless the referee is still running one.
+    /// Starts the next case, unless the referee is still running one of its kind.
     pub(super) fn start_next(&mut self) -> Option<Effect> {
-        if self.current.is_some() {
-            return None;
-        }
-        let next = self.urgent.pop_front();
-        self.current = next.or_else(|| self.reviews.pop_front());
-        let case = self.current.as_ref()?;
+        let may_start = |case: &Case| {
+            self.current
+                .iter()
+                .all(|other| other.is_long != case.is_long)
+        };
+        let next = match self.urgent.iter().position(may_start) {
+            Some(at) => self.urgent.remove(at),
+            None => self
+                .reviews
+                .remove(self.reviews.iter().position(may_start)?),
+        };
+        self.current.push(next?);
+        let case = self.current.last()?;
         Some(Effect::Referee {
             job: case.job,
             task: case.task,
@@ -264,7 +279,7 @@ impl Disputes {
 
     /// The case that the referee has answered. `None` if its job has ended.
     pub(super) fn answered(&mut self, id: CaseId) -> Option<Case> {
-        self.current.take_if(|case| case.id == id)
+        self.current.extract_if(.., |case| case.id == id).next()
     }
 
     /// Compares a committed certificate and its votes with the referee's answer.
@@ -312,6 +327,7 @@ impl Disputes {
 
     /// Drops everything about a job that has ended.
     pub(crate) fn drop_job(&mut self, job: JobId, reputations: &mut Reputations) -> Option<Effect> {
+        self.long_jobs.remove(&job);
         self.void.retain(|(of, _), _| *of != job);
         self.refuted.retain(|(of, _), _| *of != job);
         self.urgent.retain(|case| case.job != job);
@@ -322,7 +338,7 @@ impl Disputes {
         let (mut dropped, left): (VecDeque<Case>, VecDeque<Case>) =
             reviews.partition(|case| case.job == job);
         self.reviews = left;
-        dropped.extend(self.current.take_if(|case| case.job == job));
+        dropped.extend(self.current.extract_if(.., |case| case.job == job));
         for case in &dropped {
             self.release_voters(case, reputations);
         }

@@ -55,9 +55,9 @@ impl TieBreaker {
         {
             return Self::Chosen;
         }
-        let places = roster.places();
+        let places = roster.candidates(job);
         let drawn = (0..TRIES).find_map(|_| {
-            let at = draw.below(places);
+            let at = roster.candidate(job, draw.below(places));
             let node = roster.able(at)?;
             let may = node.is_present()
                 && rules.admit(node, job)
@@ -69,10 +69,7 @@ impl TieBreaker {
             None => Self::Anyone,
             Some((at, node)) if node.free() > 0 => Self::Free(at),
             Some((_, node)) => {
-                let longest = task
-                    .counted_votes()
-                    .filter_map(|counted| counted.ran_ms)
-                    .max();
+                let longest = task.longest_run_ms();
                 let wait = longest.unwrap_or(0).saturating_mul(RUNS).max(LEAST_MS);
                 Self::Busy(TieBreak {
                     node: node.id,

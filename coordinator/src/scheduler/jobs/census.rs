@@ -8,7 +8,8 @@ use super::job::Job;
 use crate::scheduler::config::Diversity;
 use crate::scheduler::draw::Draw;
 use crate::scheduler::nodes::{Node, Roster};
-use crate::scheduler::seats::{JobRule, job_rule};
+use crate::scheduler::seats::{JobRule, is_welcome, job_rule};
+use shared::api::jobs::Lacking;
 use shared::job::{MAX_TRUST, Policy};
 use shared::vote::tally::majority;
 use std::collections::HashSet;
@@ -19,6 +20,8 @@ const FEW_NODES: usize = 256;
 pub(super) const FEW_JOBS: usize = 64;
 /// Nodes examined for one count, unless a tick examines all.
 const LOOKED_AT: usize = 1024;
+/// Nodes examined to say what keeps them from a job.
+const ASKED_WHY: usize = 64;
 /// No rule needs more nodes, networks or proven nodes than a task has seats.
 const ENOUGH: usize = MAX_TRUST as usize;
 
@@ -29,6 +32,10 @@ pub(crate) struct Census {
     pub(crate) eligible: usize,
     pub(crate) networks: usize,
     pub(crate) proven: usize,
+    /// Number of connected nodes that meet the job's needs; `None` if all do.
+    pub(crate) takers: Option<usize>,
+    /// What keeps other nodes from the job, while it has fewer than [`ENOUGH`].
+    pub(crate) lacking: Option<Lacking>,
     /// Whether these nodes are enough to start tasks.
     pub(crate) may_start: bool,
     /// Whether the count stopped before it had found enough nodes or examined all.
@@ -106,6 +113,7 @@ impl Census {
 fn needs_own_count(job: &Job, roster: &Roster) -> bool {
     (roster.resting() > 0 && roster.len() <= FEW_NODES)
         || roster.has_owner(&job.submitter_key)
+        || roster.takers(job).is_some()
         || roster.least_memory() < job.memory_pages
         || matches!(job.policy, Policy::Proven | Policy::Pool(_))
 }
@@ -117,8 +125,27 @@ fn count(job: &Job, roster: &Roster, from: usize, most: usize) -> Census {
         let members = roster.pool(name).into_iter().flatten().copied();
         return Census::of(roster, members, most, fit);
     }
+    if let Some(takers) = roster.few_takers(job) {
+        let census = Census::of(roster, takers.iter().copied(), most, fit);
+        // An estimate assumes that all other nodes are like those examined.
+        let eligible = census.eligible.min(takers.len());
+        return Census { eligible, ..census };
+    }
     let places = (from..roster.places()).chain(0..from.min(roster.places()));
     Census::of(roster, places, most, fit)
+}
+
+/// What the nodes lack that could otherwise vote on the job. Examines the same few each time, so
+/// that the answer does not change by chance.
+fn lacking(job: &Job, roster: &Roster) -> Option<Lacking> {
+    let places: Box<dyn Iterator<Item = usize> + '_> = match &job.policy {
+        Policy::Pool(name) => Box::new(roster.pool(name)?.iter().copied()),
+        Policy::Proven => Box::new(roster.proven_nodes().iter().copied()),
+        _ => Box::new(0..roster.places()),
+    };
+    let nodes = places.filter_map(|at| roster.get(at)).take(ASKED_WHY);
+    job.needs
+        .lacking(nodes.filter(|node| node.has_reported && is_welcome(node, job)))
 }
 
 /// Tells which censuses are outdated.
@@ -191,6 +218,9 @@ impl Recounts {
                 ..before
             };
         }
+        census.takers = roster.takers(job).map(|takers| takers.count);
+        let may_wait = census.takers.is_some() && census.eligible < ENOUGH;
+        census.lacking = may_wait.then(|| lacking(job, roster)).flatten();
         census.version = self.version;
         job.census = census;
         // With fewer networks or proven nodes a seat rule may no longer apply. Then connected nodes

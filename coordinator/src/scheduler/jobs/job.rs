@@ -1,6 +1,7 @@
 //! One job in the scheduler: which tasks are unopened, open or decided, and which need nodes.
 
 use super::census::Census;
+use super::needs::Needs;
 use super::plan::{JobPlan, TaskSet};
 use super::pool::{Pool, PoolPlace, Wants};
 use super::task::{Phase, Task, TaskQueue};
@@ -38,6 +39,9 @@ pub(crate) struct Job {
     pub(crate) runs: Runs,
     pub(crate) memory_pages: u32,
     pub(crate) wall_ms: u32,
+    pub(crate) needs: Needs,
+    /// Its entry among the takers of the roster.
+    pub(crate) takers: usize,
     unopened: TaskSet,
     open: FxHashMap<u32, Task>,
     /// Open tasks with seats to assign.
@@ -95,7 +99,7 @@ pub(crate) struct Depth {
 }
 
 impl Job {
-    pub(crate) fn new(plan: JobPlan, submitter: usize) -> Self {
+    pub(crate) fn new(plan: JobPlan, submitter: usize, needs: Needs, takers: usize) -> Self {
         Self {
             id: plan.id,
             submitter_key: plan.submitter_key,
@@ -107,6 +111,8 @@ impl Job {
             runs: Runs::default(),
             memory_pages: plan.memory_pages,
             wall_ms: plan.wall_ms,
+            needs,
+            takers,
             unopened: plan.undecided,
             open: FxHashMap::default(),
             pool: Pool::default(),

@@ -4,6 +4,7 @@
 //! finds there.
 
 use super::job::Job;
+use super::needs::Needs;
 use super::plan::JobPlan;
 use super::task::Task;
 use super::turns::{Turn, Turns};
@@ -23,10 +24,10 @@ pub(crate) struct Jobs {
 
 impl Jobs {
     /// Adds a job and returns its index. The job must not be there yet.
-    pub(crate) fn insert(&mut self, plan: JobPlan) -> usize {
+    pub(crate) fn insert(&mut self, plan: JobPlan, needs: Needs, takers: usize) -> usize {
         let id = plan.id;
         let submitter = self.turns.register(plan.submitter_key);
-        let at = self.slab.insert(Job::new(plan, submitter));
+        let at = self.slab.insert(Job::new(plan, submitter, needs, takers));
         self.places = self.places.max(at + 1);
         self.by_id.insert(id, at);
         at

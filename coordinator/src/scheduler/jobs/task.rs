@@ -174,6 +174,11 @@ impl Task {
         self.seats.iter().position(is_wanted)
     }
 
+    /// The longest time that one of its voters needed; `None` before the first timed vote.
+    pub(crate) fn longest_run_ms(&self) -> Option<u64> {
+        self.counted_votes().filter_map(|vote| vote.ran_ms).max()
+    }
+
     /// Whether its votes differ.
     pub(crate) fn is_contested(&self) -> bool {
         let mut outcomes = self.counted_votes().map(|counted| counted.outcome);

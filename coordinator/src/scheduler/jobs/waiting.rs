@@ -32,12 +32,14 @@ pub(super) fn has_candidate(
     if matches!(task.early_copy(), Some(SeatState::Assigned(_))) {
         return true;
     }
-    let nodes = roster.places();
+    let nodes = roster.candidates(job);
     let from = draw.below(nodes);
     let is_for_some = |rules: Rules| {
         let mut nodes = (from..nodes).chain(0..from).take(NODES_SEARCHED);
-        nodes.any(|at| {
-            let node = roster.get(at).filter(|node| node.may_work());
+        nodes.any(|nth| {
+            let node = roster
+                .get(roster.candidate(job, nth))
+                .filter(|node| node.may_work());
             node.is_some_and(|node| rules.admit(node, job) && may_take(rules, node, job, task))
         })
     };
@@ -80,12 +82,18 @@ pub(super) fn waiting_reason(
             Policy::Proven => WaitingReason::ProvenOnly {
                 proven: eligible,
                 needed,
+                lacking: job.census.lacking,
             },
             Policy::Pool(_) => WaitingReason::PoolOnly {
                 members: eligible,
                 needed,
+                lacking: job.census.lacking,
             },
-            _ => WaitingReason::TooFewVolunteers { eligible, needed },
+            _ => WaitingReason::TooFewVolunteers {
+                eligible,
+                needed,
+                lacking: job.census.lacking,
+            },
         });
     }
     if !may_start && diversity == Diversity::Strict && networks < usize::from(needed) {
@@ -150,6 +158,7 @@ fn stuck_reason(job: &Job, task: &Task, diversity: Diversity) -> WaitingReason {
     WaitingReason::TooFewVolunteers {
         eligible: count(eligible),
         needed: count(seats.max(eligible + 1)),
+        lacking: job.census.lacking,
     }
 }
 

@@ -4,8 +4,8 @@ use super::free::{FreeIndex, Load};
 use super::share::RecentSeats;
 use super::speed::Speeds;
 use crate::scheduler::event::{Network, NodeId};
-use shared::ids::{NodeKey, SeatNonce, SubmitterKey, UnixMs};
-use shared::volunteer::protocol::IdleReason;
+use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
+use shared::volunteer::protocol::{Capacity, IdleReason};
 use std::collections::VecDeque;
 
 #[derive(Debug)]
@@ -18,6 +18,12 @@ pub(crate) struct Node {
     pub(crate) slots: u16,
     /// Maximum memory that a task may use on it, in pages of 64 KiB.
     pub(crate) memory_pages: u32,
+    /// `None` for versions 0.1.0 and 0.2.0, which do not say it.
+    pub(crate) capacity: Option<Capacity>,
+    /// Whether it has reported slots. Until then its capacity may still come.
+    pub(crate) has_reported: bool,
+    /// File lists whose files it claims to hold.
+    pub(crate) file_lists: Vec<Digest>,
     pub(crate) engines: u8,
     pub(crate) machine: u8,
     /// Private groups that it belongs to.
@@ -31,6 +37,8 @@ pub(crate) struct Node {
     pub(super) told_free: u16,
     /// In the order in which the node got them.
     pub(crate) in_flight: Vec<HeldSeat>,
+    /// How many of these are long tasks.
+    pub(super) long_seats: u16,
     /// No lease of its assignments ends before this.
     pub(crate) leases_until: UnixMs,
     /// The reason it was told for having no work, since its last assignment.
@@ -40,6 +48,8 @@ pub(crate) struct Node {
     /// count.
     pub(super) crowd: usize,
     pub(super) counted_held: usize,
+    /// Whether it counts among the newcomers that share the recent seats.
+    pub(super) counted_at_work: bool,
     /// Seats that it got as a newcomer.
     pub(crate) lately: RecentSeats,
     /// Settled assignments, oldest first.
@@ -54,6 +64,7 @@ pub(crate) struct HeldSeat {
     /// When it had a free slot for it, as far as the coordinator can tell; `None` while it is
     /// queued.
     pub(super) begun: Option<UnixMs>,
+    pub(super) is_long: bool,
 }
 
 impl Node {
@@ -77,8 +88,16 @@ impl Node {
         self.may_work() && (self.free() > 0 || !self.in_flight.is_empty())
     }
 
+    /// Whether it holds as many long tasks as it can run. One more task could wait for hours.
+    pub(super) fn is_booked(&self) -> bool {
+        self.long_seats >= self.slots.min(self.quota).max(1)
+    }
+
     /// How many more assignments it can take.
     pub(crate) fn free(&self) -> u16 {
+        if self.is_booked() {
+            return 0;
+        }
         let held = u16::try_from(self.in_flight.len()).unwrap_or(u16::MAX);
         self.told_free
             .min(self.window.min(self.quota).saturating_sub(held))

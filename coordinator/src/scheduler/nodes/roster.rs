@@ -1,14 +1,18 @@
 //! Roster of the connected nodes: their windows and leases, which of them are free, and totals.
 
+use super::file_voters::FileVoters;
 use super::free::Free;
 use super::node::{HeldSeat, Node};
 use super::share::{RecentSeats, Seats, Share};
 use super::speed::Speeds;
+use super::takers::{Takers, TakersTable};
 use crate::scheduler::bugs::bug;
 use crate::scheduler::event::{Network, NodeId, NodeInfo};
+use crate::scheduler::jobs::{Job, Needs};
 use crate::scheduler::reputation::Rank;
 use rustc_hash::FxHashMap;
-use shared::ids::{NodeKey, SeatNonce, SubmitterKey, UnixMs};
+use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
+use shared::volunteer::protocol::Capacity;
 use slab::Slab;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, VecDeque};
@@ -42,6 +46,8 @@ pub(crate) struct Roster {
     owners: HashMap<SubmitterKey, usize>,
     pools: HashMap<String, BTreeSet<usize>>,
     memory: BTreeMap<u32, usize>,
+    takers: TakersTable,
+    pub(crate) file_voters: FileVoters,
     proven: BTreeSet<usize>,
     /// Nodes that get no tasks for now.
     resting: usize,
@@ -78,6 +84,9 @@ impl Roster {
             network: info.network,
             slots: info.slots,
             memory_pages: info.memory_pages,
+            capacity: None,
+            has_reported: false,
+            file_lists: Vec::new(),
             engines: info.engines,
             machine: info.machine,
             pools: info.pools,
@@ -87,21 +96,75 @@ impl Roster {
             window: info.slots.saturating_add(prefetch).min(MAX_WINDOW),
             told_free: 0,
             in_flight: Vec::new(),
+            long_seats: 0,
             leases_until: UnixMs(u64::MAX),
             idle: None,
             speeds: Speeds::default(),
             crowd,
             lately: RecentSeats::default(),
             counted_held: 0,
+            counted_at_work: false,
             settled: VecDeque::new(),
             place: None,
         });
+        if let Some(node) = self.nodes.get(at) {
+            self.takers.add(at, node);
+        }
         self.by_id.insert(id, at);
         self.by_key.insert(key, at);
         for pool in pools {
             self.pools.entry(pool).or_default().insert(at);
         }
         at
+    }
+
+    pub(crate) fn set_capacity(&mut self, at: usize, capacity: Capacity, file_lists: Vec<Digest>) {
+        self.takers.remove(at, &self.nodes);
+        let Some(node) = self.nodes.get_mut(at) else {
+            return bug("a node changes that is not connected");
+        };
+        (node.capacity, node.file_lists) = (Some(capacity), file_lists);
+        self.takers.add(at, node);
+    }
+
+    /// Notes that a node has reported slots. Returns true if that shows for the first time that it
+    /// cannot take some job.
+    pub(crate) fn note_report(&mut self, at: usize) -> bool {
+        let node = self.nodes.get_mut(at);
+        node.is_some_and(|node| {
+            !std::mem::replace(&mut node.has_reported, true) && !self.takers.are_all_met_by(node)
+        })
+    }
+
+    /// Begins to keep the takers of a new job. Returns the value for [`Job::takers`].
+    pub(crate) fn watch_takers(&mut self, needs: Needs) -> usize {
+        self.takers.register(needs, &self.nodes)
+    }
+
+    pub(crate) fn forget_takers(&mut self, job: &Job) {
+        self.takers.forget(job.takers);
+    }
+
+    /// The nodes that meet the needs of a job; `None` if all do.
+    pub(crate) fn takers(&self, job: &Job) -> Option<&Takers> {
+        let takers = self.takers.get(job.takers);
+        takers.filter(|takers| takers.count < self.len())
+    }
+
+    /// Indexes of the nodes that meet the needs of a job; `None` if all do, or many.
+    pub(crate) fn few_takers(&self, job: &Job) -> Option<&[usize]> {
+        self.takers(job)?.listed.as_deref()
+    }
+
+    /// Number of places at which to search for a node that can take a job.
+    pub(crate) fn candidates(&self, job: &Job) -> usize {
+        self.few_takers(job).map_or(self.places, <[usize]>::len)
+    }
+
+    /// The index of one of these places. It may have no node, or one that cannot take the job.
+    pub(crate) fn candidate(&self, job: &Job, nth: usize) -> usize {
+        let taker = self.few_takers(job).and_then(|takers| takers.get(nth));
+        taker.copied().unwrap_or(nth)
     }
 
     /// Replaces the private groups of a node.
@@ -129,6 +192,8 @@ impl Roster {
 
     pub(crate) fn leave(&mut self, at: usize) -> Option<Node> {
         self.told_free(at, 0);
+        self.takers.remove(at, &self.nodes);
+        self.file_voters.remove_node(at);
         let node = self.nodes.try_remove(at)?;
         self.by_id.remove(&node.id);
         if self.by_key.get(&node.key) == Some(&at) {
@@ -142,7 +207,7 @@ impl Roster {
                 self.networks.remove(&node.network);
             }
         }
-        if node.counted_held > 0 {
+        if node.counted_at_work {
             self.seats.count_at_work(false);
         }
         for owner in &node.owners {
@@ -271,7 +336,14 @@ impl Roster {
     }
 
     /// Records that a node got an assignment.
-    pub(crate) fn given(&mut self, at: usize, nonce: SeatNonce, now: UnixMs, lease_until: UnixMs) {
+    pub(crate) fn given(
+        &mut self,
+        at: usize,
+        nonce: SeatNonce,
+        is_long: bool,
+        now: UnixMs,
+        lease_until: UnixMs,
+    ) {
         let connected = self.nodes.len();
         let Some(node) = self.nodes.get_mut(at) else {
             return bug("a seat is given to a node that is not connected");
@@ -281,7 +353,12 @@ impl Roster {
         }
         let has_slot = node.in_flight.len() < usize::from(node.slots);
         let begun = has_slot.then_some(now);
-        node.in_flight.push(HeldSeat { nonce, begun });
+        node.in_flight.push(HeldSeat {
+            nonce,
+            begun,
+            is_long,
+        });
+        node.long_seats += u16::from(is_long);
         node.told_free = node.told_free.saturating_sub(1);
         node.idle = None;
         if lease_until < node.leases_until {
@@ -298,7 +375,8 @@ impl Roster {
             .in_flight
             .iter()
             .position(|other| other.nonce == nonce)?;
-        let begun = node.in_flight.remove(held).begun;
+        let HeldSeat { begun, is_long, .. } = node.in_flight.remove(held);
+        node.long_seats -= u16::from(is_long);
         let last_slot = usize::from(node.slots).saturating_sub(1);
         // The next queued assignment gets the free slot.
         if let Some(next) = node.in_flight.get_mut(last_slot) {
@@ -362,8 +440,10 @@ impl Roster {
         {
             crowd.held = crowd.held + held - before;
         }
-        if (held > 0) != (before > 0) {
-            self.seats.count_at_work(held > 0);
+        // A booked node gets no seat for hours. Beside it, all others would seem to get too many.
+        let is_at_work = held > 0 && !node.is_booked();
+        if is_at_work != std::mem::replace(&mut node.counted_at_work, is_at_work) {
+            self.seats.count_at_work(is_at_work);
         }
         let old = node.place;
         if old.map(|place| (place.load, place.proven)) == load.map(|load| (load, proven)) {

@@ -86,6 +86,15 @@ impl Share {
         halvings: 0,
     };
 
+    /// The limit in a job that only `takers` nodes can take, or all (`None`).
+    pub(crate) fn among(self, takers: Option<usize>) -> Self {
+        if takers.is_some_and(|takers| (takers as u64) < FEW) {
+            Self::ANY
+        } else {
+            self
+        }
+    }
+
     pub(crate) fn is_exceeded_by(&self, lately: &RecentSeats) -> bool {
         lately.seats(self.halvings) > self.most
     }

@@ -48,10 +48,13 @@ impl Speeds {
 pub(crate) struct Runs {
     fuel: u64,
     ms: u64,
+    /// `None` before the first run.
+    pub(crate) longest_ms: Option<u64>,
 }
 
 impl Runs {
-    pub(crate) const fn add(&mut self, fuel: u64, ms: u64) {
+    pub(crate) fn add(&mut self, fuel: u64, ms: u64) {
+        self.longest_ms = self.longest_ms.max(Some(ms));
         self.fuel = self.fuel.saturating_add(fuel);
         self.ms = self.ms.saturating_add(ms);
     }

@@ -245,6 +245,12 @@ impl Reputation {
         }
     }
 
+    /// Brings the next doubling of the quota nearer by this many votes. Otherwise a new machine
+    /// would run long tasks on one core for days.
+    pub(crate) fn ran_long(&mut self, votes: u8) {
+        self.towards_doubling = self.towards_doubling.saturating_add(votes).min(DOUBLING);
+    }
+
     /// Records a wrong vote. It ends the streak and begins a rest, each time twice as long.
     pub fn wrong(&mut self, now: UnixMs) {
         self.apply_decay(now);

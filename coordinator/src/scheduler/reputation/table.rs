@@ -57,6 +57,8 @@ pub(crate) struct Rank {
 pub(crate) enum Conduct<'a> {
     /// Its vote agrees with what was committed.
     Right(Source<'a>),
+    /// The right vote that follows took as long as this many more on short tasks.
+    RanLong { votes: u8 },
     /// Its vote was wrong.
     Wrong,
     /// A vote that cost it was right after all.
@@ -188,6 +190,7 @@ impl Reputations {
     ) -> Option<ChangedReputation> {
         self.change(now, key, |reputation, window| match conduct {
             Conduct::Right(source) => reputation.accepted(now, source, window),
+            Conduct::RanLong { votes } => reputation.ran_long(votes),
             Conduct::Wrong => reputation.wrong(now),
             Conduct::Cleared => reputation.cleared(),
             Conduct::Unable => reputation.unable(),

@@ -37,6 +37,8 @@ pub(crate) struct Lease {
     pub(crate) node: usize,
     pub(crate) given_at: UnixMs,
     pub(crate) until: UnixMs,
+    /// Time from a heartbeat to the end of the lease.
+    pub(crate) length_ms: u64,
     /// Heartbeats cannot extend the lease beyond this.
     pub(crate) hold_until: UnixMs,
 }
@@ -114,12 +116,12 @@ impl Assignments {
     }
 
     /// Extends the lease of an assignment that a node still holds.
-    pub(crate) fn renew(&mut self, node: usize, nonce: SeatNonce, until: UnixMs) {
+    pub(crate) fn renew(&mut self, node: usize, nonce: SeatNonce, now: UnixMs) {
         if let Some(assignment) = self.by_nonce.get_mut(&nonce)
             && let AssignmentState::Assigned(lease) = &mut assignment.state
             && lease.node == node
         {
-            lease.until = until.min(lease.hold_until);
+            lease.until = now.plus(lease.length_ms).min(lease.hold_until);
         }
     }
 

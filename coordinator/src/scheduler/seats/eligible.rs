@@ -37,11 +37,17 @@ impl Rules {
         job_rule(node, job) == JobRule::May && job.leavers.pause(&node.key, self.now).is_none()
     }
 
+    /// Whether a newcomer had too many recent seats (ADR 18).
+    pub(crate) fn exceeds_share(self, node: &Node, job: &Job) -> bool {
+        let share = self.share.among(job.census.takers);
+        share.is_exceeded_by(&node.lately)
+    }
+
     /// Whether the node may take a seat only where newcomers with it are not a majority.
     fn limits(self, node: &Node, job: &Job, chosen: u8) -> bool {
         !node.proven
             && (limits_newcomers(self.diversity, job, chosen)
-                || (self.diversity != Diversity::Off && self.share.is_exceeded_by(&node.lately)))
+                || (self.diversity != Diversity::Off && self.exceeds_share(node, job)))
     }
 }
 
@@ -51,18 +57,26 @@ pub(crate) enum JobRule {
     May,
     /// The node belongs to the job's submitter.
     Own,
-    /// The node has too little memory, or the job's policy excludes it.
+    /// The node does not meet the job's needs, or its policy excludes it.
     Unfit,
 }
 
 pub(crate) fn job_rule(node: &Node, job: &Job) -> JobRule {
     if node.owners.contains(&job.submitter_key) {
         JobRule::Own
-    } else if node.memory_pages < job.memory_pages || !is_admitted(node, &job.policy) {
+    } else if node.memory_pages < job.memory_pages
+        || !job.needs.are_met_by(node)
+        || !is_admitted(node, &job.policy)
+    {
         JobRule::Unfit
     } else {
         JobRule::May
     }
+}
+
+/// Whether a node could vote on a job's tasks if it met its needs.
+pub(crate) fn is_welcome(node: &Node, job: &Job) -> bool {
+    !node.owners.contains(&job.submitter_key) && is_admitted(node, &job.policy)
 }
 
 fn is_admitted(node: &Node, policy: &Policy) -> bool {

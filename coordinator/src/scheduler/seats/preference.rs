@@ -8,10 +8,11 @@ use crate::scheduler::jobs::{Job, Task};
 use crate::scheduler::nodes::{Load, Node, Roster};
 use crate::scheduler::votes::Holder;
 use shared::job::Policy;
+use shared::vote::tally::majority;
 
 /// Under `balanced` one choice in this many is uniform, so that newcomers can show what they do.
 const EXPLORE: usize = 10;
-/// Members of a private group examined for one choice.
+/// Members of a private group, or voters of a file list, examined for one choice.
 const MEMBERS: usize = 64;
 /// The weight 1 in fixed point.
 const ONE: u64 = 256;
@@ -41,6 +42,9 @@ fn pick_other(
     loads: &[Load],
 ) -> Option<usize> {
     let may = |at: usize| may_have(roster, rules, (job, task), at) && !had_before(roster, task, at);
+    if let Some(at) = find_holder((roster, draw, rules), (job, task), loads) {
+        return Some(at);
+    }
     if wants_proven(job, task)
         && let Some(at) = free_proven(roster, draw, loads, may)
     {
@@ -50,6 +54,46 @@ fn pick_other(
         let able = sample(roster, draw, job, *load, may);
         choose(roster, draw, job, Some(task), &able)
     })
+}
+
+/// Chooses a node with a free slot that holds the job's files. Such nodes are preferred only for
+/// seats that are no majority, and a claim counts only after an accepted vote with these files.
+/// Otherwise accomplices could meet in a task by naming its files (ADR 18).
+fn find_holder(
+    (roster, draw, rules): (&Roster, &mut Draw, Rules),
+    (job, task): (&Job, &Task),
+    loads: &[Load],
+) -> Option<usize> {
+    let list = job.needs.list_worth_holding()?;
+    let is_weighted = matches!(
+        job.policy,
+        Policy::Balanced | Policy::Proven | Policy::Pool(_)
+    );
+    let is_minority = task.holders().count() + 1 < usize::from(majority(task.chosen));
+    if !is_weighted || !is_minority || task.is_contested() {
+        return None;
+    }
+    let has_slot = |load: Load| load != Load::Ahead && loads.contains(&load);
+    let is_ready = |node: &Node| {
+        node.load().is_some_and(has_slot) && (node.proven || !rules.exceeds_share(node, job))
+    };
+    let may = |at: &usize| {
+        roster.get(*at).is_some_and(is_ready)
+            && holds_files(roster, job, *at)
+            && may_have(roster, rules, (job, task), *at)
+            && !had_before(roster, task, *at)
+    };
+    let voters = roster.file_voters.of(list, draw.below(roster.places()));
+    let able: Vec<usize> = voters.take(MEMBERS).filter(may).collect();
+    choose(roster, draw, job, Some(task), &able)
+}
+
+/// Whether the node has computed with the job's files, and says that it still holds them.
+fn holds_files(roster: &Roster, job: &Job, at: usize) -> bool {
+    let (Some(list), Some(node)) = (job.needs.list_worth_holding(), roster.get(at)) else {
+        return false;
+    };
+    node.file_lists.contains(&list) && roster.file_voters.contains(list, at)
 }
 
 /// Whether the node may have a seat of the task now.
@@ -72,6 +116,18 @@ pub(crate) fn sample(
     load: Load,
     may: impl Fn(usize) -> bool,
 ) -> Vec<usize> {
+    let is_free = |at: &usize| {
+        roster
+            .get(*at)
+            .is_some_and(|node| node.load() == Some(load))
+    };
+    if let Some(takers) = roster.few_takers(job) {
+        let mut able = takers.to_vec();
+        able.retain(|at| is_free(at) && may(*at));
+        let first = draw.below(able.len());
+        able.rotate_left(first);
+        return able;
+    }
     let Policy::Pool(name) = &job.policy else {
         let only_proven = job.policy == Policy::Proven;
         return roster.free().sample(draw, load, only_proven, may);
@@ -84,11 +140,6 @@ pub(crate) fn sample(
         .range(from..)
         .chain(members.range(..from))
         .take(MEMBERS);
-    let is_free = |at: &usize| {
-        roster
-            .get(*at)
-            .is_some_and(|node| node.load() == Some(load))
-    };
     members
         .copied()
         .filter(|at| is_free(at) && may(*at))
@@ -205,8 +256,9 @@ fn free_proven(
 }
 
 /// Finds a free node that should get this seat instead of `at`, which asked for work. If `at` lost
-/// the task before, that is a node that never had it. Otherwise it is a proven node under
-/// `balanced`, and a node that differs more from the holders under `diverse`.
+/// the task before, that is a node that never had it. Otherwise it is a node that holds the job's
+/// files, a proven node under `balanced`, or one that differs more from the task's other nodes
+/// under `diverse`.
 pub(crate) fn find_preferred(
     (roster, draw, rules): (&Roster, &mut Draw, Rules),
     (job, task): (&Job, &Task),
@@ -215,6 +267,11 @@ pub(crate) fn find_preferred(
     let asking = roster.get(at)?;
     if had_before(roster, task, at) {
         return pick_other((roster, draw, rules), (job, task), &Load::ALL);
+    }
+    if !holds_files(roster, job, at)
+        && let Some(holder) = find_holder((roster, draw, rules), (job, task), &Load::ALL)
+    {
+        return Some(holder);
     }
     let may = |other: usize| may_have(roster, rules, (job, task), other);
     if job.policy == Policy::Diverse {

@@ -7,13 +7,15 @@ use crate::scheduler::event::SeatRef;
 use crate::scheduler::jobs::{Job, SeatState, Task, Wants};
 use crate::scheduler::nodes::{Load, Node, Roster};
 use crate::scheduler::reputation::Reputations;
-use crate::scheduler::seats::{Rules, keeps_networks_apart, limits_newcomers, sample};
+use crate::scheduler::seats::{
+    LATE_AFTER_RUNS, Rules, keeps_networks_apart, limits_newcomers, sample,
+};
 use crate::scheduler::votes::{CountedVote, Holder, SeatedVote};
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::job::Policy;
 use std::collections::{BTreeSet, VecDeque};
 
-/// Longest time for which a task is held back.
+/// Longest time for which a task is held back, unless its job is heavy.
 const HELD_MS: u64 = 30_000;
 /// Number of a job's last tasks, which are never held back.
 const LAST_TASKS: u32 = 5;
@@ -87,8 +89,9 @@ impl Task {
 pub(crate) struct HeldBack(VecDeque<(UnixMs, JobId, u32)>);
 
 impl HeldBack {
-    pub(super) fn add(&mut self, now: UnixMs, job: JobId, task: u32) {
-        self.0.push_back((now.plus(HELD_MS), job, task));
+    pub(super) fn add(&mut self, until: UnixMs, job: JobId, task: u32) {
+        let at = self.0.partition_point(|(other, ..)| *other <= until);
+        self.0.insert(at, (until, job, task));
     }
 
     /// The next task whose time is over.
@@ -124,6 +127,19 @@ impl Job {
         self.undecided() > LAST_TASKS
     }
 
+    /// How long a task with a majority waits for its shadow seat. In a heavy job no node could
+    /// check it in [`HELD_MS`].
+    pub(super) fn longest_hold_back_ms(&self, number: u32) -> u64 {
+        if !self.needs.is_heavy() {
+            return HELD_MS;
+        }
+        // The time of its own voters is not enough, because liars would answer at once.
+        let own = self.task(number).and_then(Task::longest_run_ms);
+        let others = self.runs.longest_ms.unwrap_or(u64::from(self.wall_ms));
+        let run_ms = others.max(own.unwrap_or(0));
+        run_ms.saturating_mul(LATE_AFTER_RUNS).max(HELD_MS)
+    }
+
     /// Decides at random whether a task without a shadow seat gets one, or an audit. The random
     /// number stays with the task, so a node cannot draw again by giving a seat back.
     pub(super) fn draw_shadow(
@@ -137,9 +153,12 @@ impl Job {
         if audits + shadows == 0 || !self.may_hold_back() {
             return None;
         }
+        let mostly_unproven = match self.census.takers {
+            Some(_) => self.census.proven * 2 < self.census.eligible,
+            None => roster.proven() * 2 < roster.len(),
+        };
         let task = self.task_mut(number).filter(|task| task.shadow.is_none())?;
         let drawn = *task.shadow_draw.get_or_insert_with(|| draw.below(1000));
-        let mostly_unproven = roster.proven() * 2 < roster.len();
         let is_watched = |holder: &Holder| reputations.is_watched(holder.network, now);
         let times = if task.holders().any(is_watched) {
             WATCHED
@@ -222,6 +241,9 @@ fn could_be_shadowed(rules: Rules, roster: &Roster, job: &Job, number: u32) -> b
         let node = roster.get(at).filter(|node| node.may_work());
         node.is_some_and(|node| may_shadow(rules, node, job, task))
     };
+    if let Some(takers) = roster.few_takers(job) {
+        return takers.iter().any(|at| may(*at));
+    }
     let has_one =
         |group: &BTreeSet<usize>| group.len() > ALL_LOOKED_AT || group.iter().any(|at| may(*at));
     let is_audit = task
@@ -252,7 +274,7 @@ fn may_shadow(rules: Rules, node: &Node, job: &Job, task: &Task) -> bool {
         shadow.is_copy() && task.wanted().is_some()
     } else {
         is_audit
-            || rules.share.is_exceeded_by(&node.lately)
+            || rules.exceeds_share(node, job)
             || (shadow.kind == ShadowKind::Copy(Wants::Proven)
                 && limits_newcomers(rules.diversity, job, task.chosen))
     };

@@ -80,6 +80,7 @@ fn proven_runs_on_proven_nodes_only_and_says_that_it_waits_for_them() {
     let reason = WaitingReason::ProvenOnly {
         proven: 1,
         needed: 2,
+        lacking: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     assert!(world.running.is_empty());
@@ -106,6 +107,7 @@ fn a_pool_job_runs_on_members_only_and_says_that_it_waits_for_them() {
     let reason = WaitingReason::PoolOnly {
         members: 1,
         needed: 2,
+        lacking: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     assert!(world.running.is_empty());

@@ -30,7 +30,11 @@ fn a_job_says_how_many_volunteers_it_waits_for_and_starts_with_a_majority() {
     world.submit(JobPlan { trust: 5, ..job(2) });
     let too_few = |eligible| {
         let needed = 3;
-        Some(WaitingReason::TooFewVolunteers { eligible, needed })
+        Some(WaitingReason::TooFewVolunteers {
+            eligible,
+            needed,
+            lacking: None,
+        })
     };
     assert_eq!(said(&mut world), [too_few(0)]);
     world.join([node(1)], 1);
@@ -65,6 +69,7 @@ fn only_nodes_that_may_vote_on_the_job_are_counted() {
     let reason = WaitingReason::TooFewVolunteers {
         eligible: 1,
         needed: 2,
+        lacking: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     assert!(world.running.is_empty());
@@ -102,6 +107,7 @@ fn a_job_waits_again_when_volunteers_leave() {
     let reason = WaitingReason::TooFewVolunteers {
         eligible: 1,
         needed: 2,
+        lacking: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
 }
@@ -177,6 +183,7 @@ fn a_job_whose_votes_differ_says_when_no_volunteer_is_left_to_settle_it() {
     let reason = WaitingReason::TooFewVolunteers {
         eligible: 2,
         needed: 3,
+        lacking: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     world.join([node(3)], 1);

@@ -73,12 +73,16 @@ impl OutputRequests {
         wait.asking = asked.map(|(seat, _)| seat);
         wait.until = until;
         task.phase = Phase::Output(wait);
-        self.0.push_back(OutputRequest {
-            until,
-            job,
-            task: number,
-            seat: asked,
-        });
+        let at = self.0.partition_point(|other| other.until <= until);
+        self.0.insert(
+            at,
+            OutputRequest {
+                until,
+                job,
+                task: number,
+                seat: asked,
+            },
+        );
         match asked {
             Some((_, node)) => Search::Ask(Effect::NeedOutput {
                 node,

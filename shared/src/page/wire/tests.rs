@@ -140,6 +140,7 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
     let reason = WaitingReason::TooFewVolunteers {
         eligible: 1,
         needed: 2,
+        lacking: None,
     };
     assert_eq!(job.waiting, Some(reason));
     assert_read_back(&FromSubmitter::Jobs {

@@ -1,0 +1,96 @@
+//! What connected volunteers lack for a job that waits.
+
+use serde::{Deserialize, Serialize};
+
+/// What a job needs and some connected volunteers do not offer.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(default)]
+pub struct Lacking {
+    /// Whether some are older than version 0.3.0, which the job needs.
+    pub version: bool,
+    /// Memory of a task, MiB, if some offer less (`volunteer --memory`).
+    pub memory_mib: Option<u32>,
+    /// Size of the module, MiB, if some take less (`volunteer --max-module`).
+    pub module_mib: Option<u32>,
+    /// Size of the files, MiB, if some take less (`volunteer --max-files`).
+    pub files_mib: Option<u32>,
+    /// Wall-clock limit of a task, seconds, if some allow less (`volunteer --max-wall`).
+    pub wall_seconds: Option<u32>,
+}
+
+impl Lacking {
+    /// The command of a volunteer that lacks none of the amounts; `None` if no amount is lacking.
+    pub fn command(&self) -> Option<String> {
+        let flags = [
+            ("--memory", self.memory_mib),
+            ("--max-module", self.module_mib),
+            ("--max-files", self.files_mib),
+            ("--max-wall", self.wall_seconds),
+        ];
+        let flags = flags.into_iter();
+        let flags: Vec<String> = flags
+            .filter_map(|(flag, amount)| Some(format!("{flag} {}", amount?)))
+            .collect();
+        (!flags.is_empty()).then(|| format!("manyhands volunteer {}", flags.join(" ")))
+    }
+}
+
+impl std::fmt::Display for Lacking {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let needs = [
+            self.version.then(|| "Manyhands 0.3.0 or newer".to_owned()),
+            self.memory_mib.map(|mib| format!("{mib} MiB of memory")),
+            self.module_mib
+                .map(|mib| format!("room for a program of {mib} MiB")),
+            self.files_mib
+                .map(|mib| format!("room for {mib} MiB of files")),
+            self.wall_seconds
+                .map(|seconds| format!("{seconds} s for a task")),
+        ];
+        let needs: Vec<String> = needs.into_iter().flatten().collect();
+        write!(f, "others lack what it needs: {}", needs.join(", "))?;
+        match self.command() {
+            Some(command) => write!(f, " (`{command}`)"),
+            None => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::jobs::WaitingReason;
+    use serde_json::json;
+
+    fn reason(lacking: Option<Lacking>) -> WaitingReason {
+        WaitingReason::TooFewVolunteers {
+            eligible: 1,
+            needed: 2,
+            lacking,
+        }
+    }
+
+    #[test]
+    fn the_reason_names_what_is_lacking_and_the_flags_that_offer_it() {
+        let lacking = Lacking {
+            version: true,
+            files_mib: Some(48),
+            wall_seconds: Some(3600),
+            ..Lacking::default()
+        };
+        assert_eq!(
+            reason(Some(lacking)).to_string(),
+            "waiting for volunteers: 1 connected that may take this job, 2 are needed; others lack \
+             what it needs: Manyhands 0.3.0 or newer, room for 48 MiB of files, 3600 s for a task \
+             (`manyhands volunteer --max-files 48 --max-wall 3600`)"
+        );
+    }
+
+    #[test]
+    fn if_nothing_is_lacking_the_reason_is_that_of_the_releases() {
+        let released = json!({"code": "too_few_volunteers", "eligible": 1, "needed": 2});
+        assert_eq!(json!(reason(None)), released);
+        assert_eq!(WaitingReason::deserialize(released).unwrap(), reason(None));
+    }
+}
