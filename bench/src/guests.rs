@@ -19,7 +19,7 @@ use wasmi::InWasmi;
 use wasmtime::InWasmtime;
 
 /// The kernels, by their names in `programs/kernels`.
-pub(crate) const KERNELS: [&str; 9] = [
+pub(crate) const KERNELS: [&str; 11] = [
     "sha256",
     "sieve",
     "fib",
@@ -29,6 +29,8 @@ pub(crate) const KERNELS: [&str; 9] = [
     "sort",
     "btree",
     "edit-distance",
+    "interpreter",
+    "float-simd",
 ];
 /// How often each form runs, by turns with the other. The shortest time counts.
 const RUNS: usize = 9;

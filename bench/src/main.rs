@@ -40,13 +40,13 @@ enum Measurement {
     /// A volunteer's Chromium: the guests' part of a core, time to the first verified vote, sizes
     /// of what is loaded
     Browser(Measured<()>),
-    /// What rewriting costs nine kernels in wasmi, in wasmtime and in browsers, and how many bytes
+    /// What rewriting costs the kernels in wasmi, in wasmtime and in browsers, and how many bytes
     /// it adds
     Guests(Measured<guests::Options>),
     /// Three small jobs as functions in JavaScript and Python, and as programs in Rust: natively,
     /// in a browser, and in node and python3
     Functions(Measured<()>),
-    /// Fuel for a second of wasmi: nine kernels, and scripts in JavaScript and Python
+    /// Fuel for a second of wasmi: the kernels, and scripts in JavaScript and Python
     Fuel(Measured<()>),
     /// Simulated volunteers, some of them hostile: wrong answers, runs, bans and the ends of jobs,
     /// beside the theory

@@ -8,6 +8,8 @@ use std::fmt::{Display, Formatter, Result};
 const ENGINES: [&str; 5] = ["wasmi", "wasmtime", "chromium", "firefox", "webkit"];
 /// The kernel that only calls itself. Browsers inline its original, so it has a target of its own.
 const CALLS: &str = "fib";
+/// The kernel with vectors of floats, whose NaNs are made canonical. It has a target too.
+const VECTORS: &str = "float-simd";
 
 impl Display for Figures {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
@@ -70,13 +72,16 @@ fn summary(engine: &str, figures: &EngineFigures) -> Vec<Row> {
     };
     let worst = others.chunks(1).map(mean).fold(f64::MIN, f64::max);
     let without = row("geometric mean without fib", mean(&others), "%");
+    let vectors = overhead_percent(figures.kernels.get(VECTORS).into_iter());
+    let vectors = row(VECTORS, vectors, "%").at_most(15.0);
     match engine {
-        "wasmtime" => vec![all.at_most(30.0), without],
+        "wasmtime" => vec![all.at_most(30.0), without, vectors],
         "chromium" => vec![
             all,
             without.at_most(7.0),
             row("worst kernel without fib", worst, "%").at_most(25.0),
             row(CALLS, mean(&calls), "%").at_most(200.0),
+            vectors,
         ],
         _ => vec![all, without],
     }

@@ -1,4 +1,4 @@
-//! Nine small computations, each a command of its own: what rewriting costs is measured by them
+//! Small computations, each a command of its own: what rewriting costs is measured by them
 //! (GUEST.md section 3).
 //!
 //! `kernel-NAME [ROUNDS]` does the same work ROUNDS times, each from the result of the one before,
@@ -15,6 +15,8 @@
 pub mod btree;
 pub mod edit_distance;
 pub mod fib;
+pub mod float_simd;
+pub mod interpreter;
 pub mod mandelbrot;
 pub mod matmul;
 pub mod nbody;

@@ -1,0 +1,5 @@
+//! See `kernels::interpreter`.
+
+fn main() {
+    kernels::run(kernels::interpreter::checksum);
+}
