@@ -43,7 +43,7 @@ pub const SMALL_MODULE_PAGES: u64 = 16_384;
 /// Name of the custom section that may hold the program manifest.
 pub const MANIFEST_SECTION: &str = "manyhands";
 
-/// WebAssembly features that a program may use.
+/// WebAssembly features that a rewritten program may use.
 pub(crate) const FEATURES: WasmFeatures = WasmFeatures::MUTABLE_GLOBAL
     .union(WasmFeatures::SIGN_EXTENSION)
     .union(WasmFeatures::SATURATING_FLOAT_TO_INT)
@@ -52,6 +52,10 @@ pub(crate) const FEATURES: WasmFeatures = WasmFeatures::MUTABLE_GLOBAL
     .union(WasmFeatures::REFERENCE_TYPES)
     .union(WasmFeatures::SIMD)
     .union(WasmFeatures::FLOATS);
+/// Those that an upload may use. The rewriter lowers exceptions.
+pub(crate) const FEATURES_WITH_EXCEPTIONS: WasmFeatures = FEATURES.union(WasmFeatures::EXCEPTIONS);
+/// Their name in [`ModuleFacts::features`].
+const EXCEPTIONS: &str = "exception-handling";
 
 /// What is known of an accepted module, for display and for running it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,6 +81,12 @@ pub struct ModuleFacts {
     pub manifest: Option<Range<usize>>,
 }
 
+impl ModuleFacts {
+    pub(crate) fn has_exceptions(&self) -> bool {
+        self.features.contains(&EXCEPTIONS)
+    }
+}
+
 /// Whether the volunteers of 0.1.0 and 0.2.0 accept a rewritten module of this size. The size
 /// decides it, because the rewriter makes no small module that breaks another of their limits.
 pub const fn runs_on_every_release(rewritten_bytes: u64) -> bool {
@@ -85,7 +95,19 @@ pub const fn runs_on_every_release(rewritten_bytes: u64) -> bool {
 
 /// Checks an uploaded module.
 pub fn check_module(bytes: &[u8]) -> Result<ModuleFacts, ModuleRefusal> {
-    check(bytes, Bounds::upload(bytes.len()))
+    let mut bounds = Bounds::upload(bytes.len());
+    // The validator finds every use of exceptions, also one in a type. Tags come before the code,
+    // so little is read twice.
+    match check(bytes, bounds) {
+        Err(ModuleRefusal::Exceptions { .. }) => {
+            bounds.features = FEATURES_WITH_EXCEPTIONS;
+            let mut facts = check(bytes, bounds)?;
+            facts.features.push(EXCEPTIONS);
+            facts.features.sort_unstable();
+            Ok(facts)
+        }
+        other => other,
+    }
 }
 
 /// Checks a module that should come from the rewriter.

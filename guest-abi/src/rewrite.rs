@@ -6,12 +6,14 @@ mod by_loop;
 mod by_path;
 mod canonical;
 mod code;
+mod exceptions;
 mod files;
 mod floats;
 mod injected;
 mod reading;
 mod runnable;
 mod sections;
+mod vectors;
 
 #[cfg(all(test, not(target_family = "wasm")))]
 mod tests;
@@ -28,7 +30,7 @@ use crate::module_check::{
 };
 use crate::wasi::WasiFunction;
 use sections::Sections;
-use wasm_encoder::reencode;
+use wasm_encoder::{CodeSection, Function, reencode};
 use wasmparser::Validator;
 
 /// Newest version of the rewriter and its cost table. Each Prog entry names the version it was made
@@ -42,9 +44,12 @@ pub const FIRST_REWRITER: u16 = 1;
 const WITH_FILES: u16 = 2;
 /// First version that charges [`by_path`] instead of [`by_loop`].
 const BY_PATH: u16 = 2;
+/// First version that follows [`vectors`] through locals.
+const FOLLOWS_VECTORS: u16 = 3;
 /// First version whose programs can run in jobs with files: see [`RunnableModule::files_switch`].
 pub const WITH_FILE_SYSTEM: u16 = 3;
-/// First version that takes modules of more than 16 MiB, and allows more than 1 GiB of memory.
+/// First version that takes modules of more than 16 MiB or with exceptions, and allows more than
+/// 1 GiB of memory.
 pub const WITH_HIGH_LIMITS: u16 = 3;
 
 /// Whether programs made by this version answer `function` themselves, because the host does not
@@ -93,6 +98,11 @@ pub enum RewriteError {
     )]
     FunctionTooLarge { found: usize },
     #[error(
+        "it has {what} (at offset {offset:#x}): an exception may carry nothing or one i32, as in C, C++ and Rust, \
+         and only blocks, locals and globals may hold an exnref"
+    )]
+    NotLowered { what: &'static str, offset: u64 },
+    #[error(
         "there is no version {0} of the rewriter here: {FIRST_REWRITER} to {REWRITER} are known"
     )]
     UnknownVersion(u16),
@@ -130,7 +140,15 @@ pub fn rewrite_by(version: u16, module: &[u8]) -> Result<RewrittenModule, Rewrit
         (check(module, Bounds::SMALL_UPLOAD)?, SMALL_MODULE_BYTES)
     };
     let names = InjectedNames::unused(&facts.exports, version >= WITH_FILE_SYSTEM);
-    let sections = Sections::new(&facts, version).read(module)?;
+    let sections = if facts.has_exceptions() {
+        let lowered = ModuleFacts {
+            functions: facts.functions + exceptions::FUNCTIONS,
+            ..facts.clone()
+        };
+        Sections::new(&lowered, version).read(&exceptions::lower(module)?)?
+    } else {
+        Sections::new(&facts, version).read(module)?
+    };
     let changes = sections.changes;
     let rewritten = sections.finish(&facts, &names);
     let found = rewritten.len();
@@ -147,4 +165,19 @@ pub fn rewrite_by(version: u16, module: &[u8]) -> Result<RewrittenModule, Rewrit
         facts,
         changes,
     })
+}
+
+/// Adds a function, unless it or the code so far is too large. Code can grow thirtyfold, so this
+/// cannot wait until the module is complete.
+fn add_function(code: &mut CodeSection, function: &Function) -> Result<(), RewriteError> {
+    let found = function.byte_len();
+    if found > MAX_FUNCTION_BYTES {
+        return Err(RewriteError::FunctionTooLarge { found });
+    }
+    let (found, limit) = (code.byte_len() + found, MAX_REWRITTEN_BYTES);
+    if found > limit {
+        return Err(RewriteError::TooLarge { found, limit });
+    }
+    code.function(function);
+    Ok(())
 }

@@ -4,6 +4,7 @@
 //! Chromium is always tested, Firefox and WebKit with `cargo xtask test --engines all`.
 
 mod ends;
+mod exceptions;
 mod files;
 mod floats;
 mod programs;
@@ -86,7 +87,7 @@ fn real_programs_use_the_same_fuel_in_every_engine() {
     let kernels = programs::kernel_cases();
     assert_eq!(
         kernels.len(),
-        9,
+        11,
         "`cargo xtask programs` builds the kernels"
     );
     let cases = [built_in, kernels].concat();

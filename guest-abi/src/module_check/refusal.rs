@@ -1,6 +1,7 @@
 //! Reasons to refuse a module. Each message says what is wrong, where, and what to do.
 
 use crate::wasi::{ValueType, WasiFunction};
+use wasmparser::WasmFeatures;
 
 /// Why a module is refused. Offsets are in bytes from the beginning of the module.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -62,6 +63,15 @@ pub enum ModuleRefusal {
         "it uses table.grow (at offset {offset:#x}), which programs may not: tables keep their size"
     )]
     TableGrow { offset: u64 },
+    #[error(
+        "it uses exceptions (at offset {offset:#x}), which need version 3 of the rewriter: publish it at a coordinator of 0.3.0 or later"
+    )]
+    Exceptions { offset: u64 },
+    #[error(
+        "it uses the legacy encoding of exceptions (at offset {offset:#x}): build it and its libraries with \
+         `-mllvm -wasm-use-legacy-eh=false`, or convert it with `wasm-opt --translate-to-exnref`"
+    )]
+    LegacyExceptions { offset: u64 },
 }
 
 impl ModuleRefusal {
@@ -77,15 +87,20 @@ impl ModuleRefusal {
 
 impl From<wasmparser::Error> for ModuleRefusal {
     fn from(error: wasmparser::Error) -> Self {
+        let offset = error.offset();
+        let advice = match error.missing_wasm_feature() {
+            Some(WasmFeatures::EXCEPTIONS) => return Self::Exceptions { offset },
+            Some(WasmFeatures::LEGACY_EXCEPTIONS) => return Self::LegacyExceptions { offset },
+            Some(_) => {
+                ": programs may use only MVP, mutable-global, sign-extension, saturating float-to-int, bulk-memory, \
+                 multi-value, reference-types (funcref), exception-handling and simd128; build it without other features"
+            }
+            None => "",
+        };
         Self::Invalid {
             message: clip(error.message()),
-            offset: error.offset(),
-            advice: if error.missing_wasm_feature().is_some() {
-                ": programs may use only MVP, mutable-global, sign-extension, saturating float-to-int, bulk-memory, \
-                 multi-value, reference-types (funcref) and simd128; build it without other features"
-            } else {
-                ""
-            },
+            offset,
+            advice,
         }
     }
 }

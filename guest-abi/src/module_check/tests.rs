@@ -83,7 +83,6 @@ fn features_off_the_list_are_refused_with_offset_and_advice() {
             "(global i32 (i32.add (i32.const 1) (i32.const 2)))",
         ),
         ("externref", "(func (param externref))"),
-        ("exceptions", "(tag)"),
         (
             "relaxed",
             "(func v128.const i32x4 1 2 3 4 v128.const i32x4 1 2 3 4 i8x16.relaxed_swizzle drop)",
@@ -216,17 +215,20 @@ fn table_grow_is_refused_at_its_offset() {
 }
 
 #[test]
-fn a_module_over_16_mib_is_refused() {
-    let mut bytes = module("");
-    bytes.resize(MAX_MODULE_BYTES + 1, 0);
+fn a_module_over_128_mib_is_refused_and_for_earlier_rewriters_one_over_16() {
+    let bytes = vec![0; MAX_MODULE_BYTES + 1];
     let text = refusal(&bytes);
+    assert!(text.contains("134217729, at most 134217728"), "{text}");
+    let small = check(&bytes[..=SMALL_MODULE_BYTES], Bounds::SMALL_UPLOAD);
+    let text = small.unwrap_err().to_string();
     assert!(text.contains("16777217, at most 16777216"), "{text}");
 }
 
 #[test]
-fn more_than_50_000_functions_are_refused() {
-    check_module(&module(&"(func)".repeat(49_999))).unwrap();
-    let text = refusal(&module(&"(func)".repeat(50_000)));
+fn more_than_50_000_functions_are_refused_for_earlier_rewriters() {
+    let with = |more| check(&module(&"(func)".repeat(more)), Bounds::SMALL_UPLOAD);
+    with(49_999).unwrap();
+    let text = with(50_000).unwrap_err().to_string();
     assert!(
         text.contains("its functions are 50001, at most 50000"),
         "{text}"

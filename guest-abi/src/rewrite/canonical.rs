@@ -12,6 +12,12 @@ pub(super) enum Lane {
     F64x2,
 }
 
+impl Lane {
+    pub(super) const fn is_vector(self) -> bool {
+        matches!(self, Self::F32x4 | Self::F64x2)
+    }
+}
+
 /// Float type of the result if the engine may choose the bits of a NaN.
 pub(super) const fn result(operator: &Operator<'_>) -> Option<Lane> {
     use Operator as O;

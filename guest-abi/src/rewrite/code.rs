@@ -106,15 +106,15 @@ pub(super) struct Code<'a> {
 }
 
 impl<'a> Code<'a> {
-    /// `canonical` says where [`canonicalise`](Self::canonicalise) will be called.
+    /// `canonical` has the types for which [`canonicalise`](Self::canonicalise) will be called.
     pub(super) fn new(
         context: &'a Context<'a>,
         mut locals: Locals,
-        canonical: &[(usize, Lane)],
+        canonical: &[Lane],
         nan_test: NanTest,
     ) -> Self {
         let mut add = |lanes: &[Lane], ty| {
-            let is_used = canonical.iter().any(|(_, lane)| lanes.contains(lane));
+            let is_used = canonical.iter().any(|lane| lanes.contains(lane));
             locals.add(u32::from(is_used), ty)
         };
         let f32 = add(&[Lane::F32], ValType::F32);

@@ -170,7 +170,7 @@ impl Floats {
     /// Notes that a value is written to a local.
     fn put(&mut self, index: u32, value: Option<Value>) {
         let Some((_, local)) = self.locals.get_mut(&index) else {
-            // Vectors are always canonical in locals.
+            // By this rule, vectors are always canonical in locals. `vectors` has a finer one.
             if let Some(Value::Made { by, lane }) = value {
                 self.canonical.push((by.number, lane));
             }

@@ -1,9 +1,10 @@
 //! Reads a function with the validator, which knows the types and the height of the stack. Finds
 //! where NaNs are made canonical and how large a frame is. A [`Meter`] reads along.
 
-use super::RewriteError;
 use super::canonical::Lane;
 use super::floats::{Floats, Position};
+use super::vectors::Vectors;
+use super::{FOLLOWS_VECTORS, RewriteError};
 use crate::module_check::is_vector;
 use wasmparser::{FuncValidator, FunctionBody, Operator, ValType, WasmModuleResources};
 
@@ -24,20 +25,36 @@ pub(super) trait Meter {
 pub(super) struct Shape {
     /// Numbers of the operators after which the value on top of the stack is made canonical.
     pub(super) canonical: Vec<(usize, Lane)>,
+    /// Numbers of the operators after which the local with this index is made canonical.
+    pub(super) canonical_locals: Vec<(usize, u32, Lane)>,
     /// Stack words of a frame.
     pub(super) words: u32,
 }
 
 impl Shape {
+    /// Types of all values that are made canonical.
+    pub(super) fn lanes(&self) -> Vec<Lane> {
+        let on_stack = self.canonical.iter().map(|(_, lane)| *lane);
+        let in_locals = self.canonical_locals.iter().map(|(_, _, lane)| *lane);
+        on_stack.chain(in_locals).collect()
+    }
+
     /// Reads a function that has `params` parameters, and validates it again.
     pub(super) fn read<T: WasmModuleResources>(
         validator: &mut FuncValidator<T>,
         body: &FunctionBody<'_>,
         params: u32,
+        version: u16,
         meter: &mut impl Meter,
     ) -> Result<Self, RewriteError> {
         validator.read_locals(&mut body.get_binary_reader())?;
         let locals = validator.len_locals();
+        let wide = wide_locals(validator, body, params)?;
+        let mut vectors = if wide > 0 && version >= FOLLOWS_VECTORS {
+            Vectors::new(validator, params, body.as_bytes().len())
+        } else {
+            None
+        };
         let mut floats = Floats::new(params);
         let (mut has_vectors, mut highest) = (false, 0);
         let mut operators = body.get_operators_reader()?;
@@ -63,10 +80,20 @@ impl Shape {
             };
             let height = usize::try_from(height).unwrap_or(usize::MAX);
             floats.done(&operator, place, height);
+            if let Some(vectors) = &mut vectors {
+                vectors.read(&operator, place, taken, height)?;
+            }
             number += 1;
         }
         operators.finish()?;
-        let wide = wide_locals(validator, body, params)?;
+        let mut canonical = floats.canonical();
+        let mut canonical_locals = Vec::new();
+        if let Some(places) = vectors.and_then(Vectors::places) {
+            canonical.retain(|(_, lane)| !lane.is_vector());
+            canonical.extend(places.on_stack);
+            canonical.sort_unstable_by_key(|(number, _)| *number);
+            canonical_locals = places.in_locals;
+        }
         // In a function with vectors every operand counts as a vector.
         let width = if wide > 0 || has_vectors { 2 } else { 1 };
         let words = locals
@@ -74,7 +101,8 @@ impl Shape {
             .saturating_add(highest.saturating_mul(width))
             .saturating_add(FRAME_WORDS);
         Ok(Self {
-            canonical: floats.canonical(),
+            canonical,
+            canonical_locals,
             words,
         })
     }

@@ -6,7 +6,7 @@ use super::code::{Context, Indices};
 use super::files::Files;
 use super::injected::{Globals, Injected, InjectedNames, mutable};
 use super::reading::Shape;
-use super::{BY_PATH, Changes, MAX_FUNCTION_BYTES, RewriteError, WITH_FILES, WITH_HIGH_LIMITS};
+use super::{BY_PATH, Changes, RewriteError, WITH_FILES, WITH_HIGH_LIMITS, add_function};
 use crate::module_check::{
     FEATURES, MANIFEST_SECTION, MAX_MODULE_PAGES, ModuleFacts, SMALL_MODULE_PAGES,
 };
@@ -14,8 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use wasm_encoder::reencode::Reencode as _;
 use wasm_encoder::{
     BlockType, CodeSection, ConstExpr, CustomSection, DataCountSection, DataSection,
-    ElementSection, ExportSection, Function, FunctionSection, GlobalSection, ImportSection,
-    MemorySection, MemoryType, Module, TableSection, TypeSection, ValType,
+    ElementSection, ExportSection, FunctionSection, GlobalSection, ImportSection, MemorySection,
+    MemoryType, Module, TableSection, TypeSection, ValType,
 };
 use wasmparser::{
     CompositeInnerType, ExternalKind, FuncValidatorAllocations, FunctionBody, Parser, Payload,
@@ -106,12 +106,14 @@ impl Sections {
                 if self.version >= BY_PATH {
                     let is_exported = self.exported.contains(&validator.index());
                     let mut flow = Flow::new(self.indices.imported, is_exported);
-                    let shape = Shape::read(&mut validator, &body, params, &mut flow)?;
+                    let shape =
+                        Shape::read(&mut validator, &body, params, self.version, &mut flow)?;
                     plans.push(flow.finish(shape));
                     bodies.push((body, params));
                 } else {
                     let mut planner = Planner::default();
-                    let shape = Shape::read(&mut validator, &body, params, &mut planner)?;
+                    let shape =
+                        Shape::read(&mut validator, &body, params, self.version, &mut planner)?;
                     self.body_by_loop(module, &body, &signature, &planner.finish(shape))?;
                 }
                 allocations = validator.into_allocations();
@@ -261,16 +263,7 @@ impl Sections {
         let params = u32::try_from(signature.params.len()).unwrap_or(u32::MAX);
         let context = self.context(module, params);
         let function = by_loop::function(&context, block, body, plan)?;
-        self.add_function(&function)
-    }
-
-    fn add_function(&mut self, function: &Function) -> Result<(), RewriteError> {
-        let found = function.byte_len();
-        if found > MAX_FUNCTION_BYTES {
-            return Err(RewriteError::FunctionTooLarge { found });
-        }
-        self.code.function(function);
-        Ok(())
+        add_function(&mut self.code, &function)
     }
 
     /// Writes all functions. Each body comes with its number of parameters.
@@ -286,10 +279,10 @@ impl Sections {
             changes.loops += plan.loops() as u64;
             changes.frames += u64::from(!small.has_own(index));
             changes.grows += plan.grows;
-            changes.canonical += plan.shape.canonical.len() as u64;
+            changes.canonical += plan.shape.lanes().len() as u64;
             let context = self.context(module, *params);
             let function = by_path::function(&context, body, plan, &small, index)?;
-            self.add_function(&function)?;
+            add_function(&mut self.code, &function)?;
         }
         Ok(())
     }

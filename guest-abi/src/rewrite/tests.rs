@@ -1,16 +1,18 @@
 //! Runs programs before and after rewriting. Both must give the same results, and the fuel must be
 //! as specified.
 
+mod exceptions;
 mod hostile;
 mod nans;
 mod paths;
+mod vectors;
 
 use super::*;
 use wasmi::{Config, Engine, Instance, Linker, Store, Val};
 
 /// More fuel than any test uses.
 const PLENTY: i64 = 1_000_000_000;
-const VERSIONS: [u16; 2] = [FIRST_REWRITER, REWRITER];
+const VERSIONS: [u16; 3] = [FIRST_REWRITER, 2, REWRITER];
 
 /// A module with a memory of one page, `_start` and `rest`.
 fn module(rest: &str) -> Vec<u8> {
@@ -69,6 +71,11 @@ impl Run {
                     0_i32
                 },
             )
+            .expect("a new name");
+        linker
+            .func_wrap(WasiFunction::MODULE, "fd_renumber", |from: i32, to: i32| {
+                from * to
+            })
             .expect("a new name");
         let instance = linker
             .instantiate_and_start(&mut store, &module)
@@ -142,8 +149,8 @@ fn both(rest: &str, args: &[Val]) -> [Option<Vec<String>>; 2] {
         Some(results.iter().map(|value| format!("{value:?}")).collect())
     };
     let rewritten = VERSIONS.map(|version| results(Run::made_by(version, &module)));
-    let [first, newest]: [Option<Vec<String>>; 2] = rewritten;
-    assert_eq!(first, newest, "{rest}");
+    let [first, second, newest]: [Option<Vec<String>>; 3] = rewritten;
+    assert_eq!([&first, &second], [&newest; 2], "{rest}");
     [results(Run::original(&module)), newest]
 }
 
@@ -194,7 +201,7 @@ fn calls_are_counted_through_whatever_way_they_take() {
                 (br_if $more (local.get 0))))"#;
     // The functions that are called have one instruction. Since version 2 a call costs 12 more, and
     // as many instructions of the function are free.
-    for (version, call) in [(1, 1), (2, 12)] {
+    for (version, call) in [(1, 1), (2, 12), (3, 12)] {
         let mut run = Run::made_by(version, &module(text));
         assert_eq!(run.used("direct", &[]), 2 + call);
         assert_eq!(run.used("indirect", &[Val::I32(0)]), 3 + call);
@@ -368,6 +375,29 @@ fn a_program_cannot_name_what_is_added_and_keeps_its_own_exports() {
 }
 
 #[test]
+fn the_switch_passes_calls_about_files_to_the_host_for_the_same_fuel() {
+    let text = r#"(module
+        (import "wasi_snapshot_preview1" "fd_renumber" (func $renumber (param i32 i32) (result i32)))
+        (memory (export "memory") 1) (func (export "_start"))
+        (func (export "f") (result i32) (call $renumber (i32.const 9) (i32.const 11))))"#;
+    let mut run = Run::rewritten(&wat::parse_str(text).unwrap());
+    let switch = run.instance.get_global(&run.store, "manyhands_files");
+    let answer = |run: &mut Run| (run.call("f", &[]).unwrap()[0].i32(), run.used("f", &[]));
+    assert_eq!(answer(&mut run), (Some(8), 103), "the layer: 9 is not open");
+    switch.unwrap().set(&mut run.store, Val::I32(1)).unwrap();
+    assert_eq!(answer(&mut run), (Some(99), 103), "the test's host");
+}
+
+#[test]
+fn memory_may_grow_to_2_gib_since_version_3() {
+    let maxima = VERSIONS.map(|version| {
+        let rewritten = rewrite_by(version, &module("")).unwrap().module;
+        check_module(&rewritten).unwrap().memory_max_pages.unwrap()
+    });
+    assert_eq!(maxima, [16_384, 16_384, 32_768]);
+}
+
+#[test]
 fn the_same_module_gives_the_same_bytes() {
     let module = module("(func (export \"f\") (result f64) (f64.div (f64.const 0) (f64.const 0)))");
     assert_eq!(rewritten(&module), rewritten(&module));
@@ -384,12 +414,12 @@ fn vectors_take_two_words_and_a_leaf_with_a_large_frame_takes_its_words_too() {
             (func $leaf (local {leaf_locals}))
             (func (export "depth") (result i32) (global.get $depth))"#
         );
-        let [first, newest] = VERSIONS.map(|version| {
+        let [first, second, newest] = VERSIONS.map(|version| {
             let mut run = Run::made_by(version, &module(&text));
             assert!(run.call("deep", &[]).is_none());
             format!("{:?}", run.call("depth", &[]).expect("a getter"))
         });
-        assert_eq!(first, newest);
+        assert_eq!([&first, &second], [&newest; 2]);
         newest
     };
     let is = |depth| format!("{:?}", [Val::I32(depth)]);

@@ -151,6 +151,10 @@ fn ways(shape: Shape, value: &str) -> Vec<String> {
         ways.push(format!("({name}.pmin {value} {})", load(shape, 8)));
         ways.push(format!("({name}.pmax {} {value})", load(shape, 8)));
         ways.push(format!("(v128.not {value})"));
+        ways.push(format!(
+            "(block (result v128) (local.set 0 {}) (if (i32.const 1) (then (loop (local.set 0 {value})))) (local.get 0))",
+            load(shape, 2)
+        ));
     } else {
         ways.push(format!("({name}.copysign {value} {})", load(shape, 7)));
         ways.push(format!("({name}.copysign {} {value})", load(shape, 8)));

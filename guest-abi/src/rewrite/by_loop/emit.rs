@@ -27,8 +27,9 @@ pub(in super::super) fn function(
         stack: locals.add(u32::from(plan.words.is_some()), ValType::I64),
         length: locals.add(u32::from(plan.has_bulk), ValType::I32),
     };
+    let lanes: Vec<_> = plan.canonical.iter().map(|(_, lane)| *lane).collect();
     let mut writer = Writer {
-        code: Code::new(context, locals, &plan.canonical, NanTest::Equal),
+        code: Code::new(context, locals, &lanes, NanTest::Equal),
         plan,
         globals: context.globals,
         used_up: context.injected.used_up,

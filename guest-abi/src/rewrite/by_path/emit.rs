@@ -71,7 +71,7 @@ pub(in super::super) fn function(
     };
     let stores = CanonicalStores::new(&mut locals, &shape.canonical);
     let mut writer = Writer {
-        code: Code::new(context, locals, &shape.canonical, NanTest::GreaterOrEqual),
+        code: Code::new(context, locals, &shape.lanes(), NanTest::GreaterOrEqual),
         small,
         globals: context.globals,
         temps,
@@ -85,6 +85,7 @@ pub(in super::super) fn function(
     let mut cached_loops = prices.cached_loops.iter().peekable();
     let mut exits = prices.exits.iter().peekable();
     let mut canonical = shape.canonical.iter().peekable();
+    let mut canonical_locals = shape.canonical_locals.iter().peekable();
     // Type of the value on top of the stack, if it is still to be made canonical.
     let mut waiting = None;
     for_each_operator(body, |number, operator, raw| {
@@ -107,6 +108,11 @@ pub(in super::super) fn function(
         writer.before(operator, exits.next_if_eq(&&number).is_some())?;
         writer.code.copy(operator, raw)?;
         writer.after(operator);
+        while let Some((_, local, lane)) = canonical_locals.next_if(|(by, ..)| *by == number) {
+            writer.put(&Instruction::LocalGet(*local));
+            writer.code.canonicalise(*lane);
+            writer.put(&Instruction::LocalSet(*local));
+        }
         let next = canonical.next_if(|(by, _)| *by == number);
         waiting = next.map(|(_, lane)| *lane);
         Ok(())

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::module_check::FEATURES;
+use crate::rewrite::REWRITER;
 use wasmparser::{FuncValidatorAllocations, Parser, ValidPayload, Validator};
 
 /// Plans of functions without parameters or with i32 ones. Function 0 is imported.
@@ -19,7 +20,8 @@ fn plans(functions: &str) -> Vec<Plan> {
         if let ValidPayload::Func(function, body) = payload {
             let mut validator = function.into_validator(FuncValidatorAllocations::default());
             let mut flow = Flow::new(1, false);
-            let shape = Shape::read(&mut validator, &body, 0, &mut flow).expect("it is valid");
+            let shape =
+                Shape::read(&mut validator, &body, 0, REWRITER, &mut flow).expect("it is valid");
             plans.push(flow.finish(shape));
         }
     }

@@ -2,10 +2,11 @@
 //! that their size limits; otherwise each would take hours.
 
 use super::*;
-use crate::module_check::{MAX_FUNCTIONS, MAX_LOCALS};
+use crate::module_check::{MAX_FUNCTIONS, MAX_LOCALS, runs_on_every_release};
 use wasm_encoder::{
-    BlockType, CodeSection, ExportKind, ExportSection, Function, FunctionSection, Instruction as I,
-    MemArg, MemArgTarget, MemorySection, MemoryType, Module, TypeSection, ValType,
+    BlockType, Catch, CodeSection, DataSection, ExportKind, ExportSection, Function,
+    FunctionSection, Instruction as I, MemArg, MemArgTarget, MemorySection, MemoryType, Module,
+    Section as _, TypeSection, ValType,
 };
 
 /// A module with `_start` and these functions.
@@ -142,8 +143,47 @@ fn what_becomes_much_longer_is_refused_as_too_large() {
         let function = repeated(locals, (5 << 20) / size, instructions);
         let many = with([function.clone(), function.clone(), function]);
         assert!(many.len() > 10 << 20);
-        assert_eq!(growth(&many), None, "it is more than 16 MiB then");
+        assert_eq!(growth(&many), None, "a function is too large then");
     }
+}
+
+#[test]
+fn handlers_nested_very_deep_with_throws_and_far_jumps_inside() {
+    const DEEP: u32 = 100_000;
+    let open = I::TryTable(BlockType::Empty, vec![Catch::All { label: 0 }].into());
+    let inside = [I::Call(1), I::Br(DEEP), I::ThrowRef];
+    let function = nested(DEEP as usize, &open, DEEP as usize, &inside);
+    assert!(growth(&with([function])).is_some());
+}
+
+#[test]
+fn only_version_3_takes_and_makes_modules_of_more_than_16_mib() {
+    let with_data = |bytes| {
+        let mut module = with([]);
+        let mut data = DataSection::new();
+        data.passive(vec![0; bytes]).append_to(&mut module);
+        module
+    };
+    let large = with_data(SMALL_MODULE_BYTES);
+    let rewritten = rewrite(&large).unwrap().module;
+    RunnableModule::read(&rewritten).unwrap();
+    assert!(!runs_on_every_release(rewritten.len() as u64));
+    let error = rewrite_by(2, &large).unwrap_err();
+    assert!(matches!(error, RewriteError::Refused(_)), "{error}");
+    let error = rewrite_by(2, &with_data(SMALL_MODULE_BYTES - 100)).unwrap_err();
+    assert!(matches!(error, RewriteError::TooLarge { .. }), "{error}");
+}
+
+#[test]
+fn no_small_module_is_made_that_released_volunteers_refuse() {
+    // Each import gets a wrapper.
+    let imports =
+        r#"(import "wasi_snapshot_preview1" "proc_exit" (func (param i32)))"#.repeat(50_049);
+    let text =
+        format!(r#"(module {imports} (memory (export "memory") 1) (func (export "_start")))"#);
+    let error = rewrite(&wat::parse_str(text).unwrap()).unwrap_err();
+    let expected = "its functions are 100101, at most 100100";
+    assert!(error.to_string().contains(expected), "{error}");
 }
 
 #[test]
