@@ -161,6 +161,7 @@ async fn post(client: &ApiClient, request: JobRequest, input: SubmissionInput) -
     let submission = Submission {
         request,
         common: None,
+        files: None,
         input,
         title: "measured".into(),
     };

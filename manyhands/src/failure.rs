@@ -228,7 +228,7 @@ fn of_input(error: &InputError) -> Exit {
             problem: InputProblem::Unreadable(_),
             ..
         } => Exit::Failed,
-        InputError::Unfit { .. } => Exit::Usage,
+        InputError::Unfit { .. } | InputError::Refused(_) => Exit::Usage,
     }
 }
 

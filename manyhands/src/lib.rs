@@ -26,6 +26,7 @@ mod man;
 mod module_file;
 mod node;
 mod output_check;
+mod output_dir;
 mod own_function;
 mod print;
 mod program;

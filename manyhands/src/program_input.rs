@@ -1,7 +1,11 @@
 //! Input and arguments of a program, for `job submit` and `program run`.
 
+mod files;
+
+pub(super) use files::FilesPlan;
+
 use super::console::Console;
-use super::failure::{unreadable, usage};
+use super::failure::{Exit, unreadable, usage, with_exit};
 use super::print::plain;
 use anyhow::Result;
 use clap::Args;
@@ -9,6 +13,7 @@ use shared::job::ArgvMode;
 use shared::job::input::{ChunkPlace, InputNotes, note_unchanged};
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
+use shared::program::function::{FunctionInput, runs_functions};
 use shared::program::manifest::{DefaultSplit, Manifest, SplitKind};
 use shared::program::notes::{Notes, check_range, whole_range_end};
 use shared::submitter::job_request::{NamedArg, RangeArg};
@@ -34,6 +39,14 @@ pub(super) struct InputArgs {
     /// How many numbers of the range each task gets [default: the program's]
     #[arg(long, value_name = "N", requires = "range", value_parser = clap::value_parser!(u64).range(1..))]
     chunk: Option<u64>,
+    /// File or directory that every task can read, under the same relative path; can be repeated
+    #[arg(long, value_name = "PATH")]
+    files: Vec<PathBuf>,
+    /// Run a task for each value, such as rate=0.1,0.2 or seed=1..100 (END is not included), or for
+    /// each row of a CSV file; repeat it for all combinations. A tool gets the value as {rate} in
+    /// its arguments, a function in its row
+    #[arg(long, value_name = "NAME=VALUES | FILE.csv", conflicts_with = "range")]
+    sweep: Vec<String>,
 }
 
 /// An input that the program accepts.
@@ -69,15 +82,35 @@ impl InputArgs {
             split: None,
             range: None,
             chunk: None,
+            files: Vec::new(),
+            sweep: Vec::new(),
+        }
+    }
+
+    const fn has_files_or_sweep(&self) -> bool {
+        !self.files.is_empty() || !self.sweep.is_empty()
+    }
+
+    /// What a function would be called with.
+    pub(super) const fn for_function(&self) -> FunctionInput {
+        if self.range.is_some() {
+            FunctionInput::Range
+        } else if self.sweep.is_empty() {
+            FunctionInput::Data
+        } else {
+            FunctionInput::Sweep
         }
     }
 
     /// Checks that need not know the program.
     pub(super) fn check(&self) -> Result<()> {
-        if self.input.is_empty() && self.range.is_none() {
+        if self.input.is_empty() && self.range.is_none() && !self.has_files_or_sweep() {
             return Err(usage(
-                "give --input FILE, or --range START..END for a program that computes a range",
+                "give --input FILE, or --range START..END for a program that computes a range, or --sweep NAME=VALUES",
             ));
+        }
+        if self.input.is_empty() && self.split.is_some() {
+            return Err(usage("--split needs --input"));
         }
         let mut is_empty = !self.input.is_empty();
         for path in &self.input {
@@ -144,6 +177,15 @@ impl InputArgs {
             return self
                 .open_range(range, manifest, max_tasks)
                 .map(ProgramInput::Range);
+        }
+        if self.input.is_empty() {
+            if self.sweep.is_empty() && runs_functions(manifest) {
+                return Err(usage(
+                    "a function needs --input, --range or --sweep beside --files",
+                ));
+            }
+            let nothing = InputFiles::open(&[], SplitSpec::Files, chunk_bytes)?;
+            return Ok(ProgramInput::Files(nothing));
         }
         let split = match (&self.split, &manifest.splits.default) {
             (Some(split), _) | (None, DefaultSplit::Data(split)) => split.clone(),
@@ -214,6 +256,20 @@ fn is_empty_file(path: &Path) -> Result<bool> {
     Ok(file.read(&mut [0]).map_err(unreadable)? == 0)
 }
 
+/// Checks that the common file exists and is no folder.
+pub(super) fn check_common_file(path: Option<&Path>) -> Result<()> {
+    let Some(path) = path else { return Ok(()) };
+    let about = std::fs::metadata(path).map_err(|error| unreadable(path, &error))?;
+    if about.is_dir() {
+        let path = path.display();
+        let words =
+            format!("--common takes one file, and {path} is a directory: use --files {path}");
+        // Exit code of the first release, which scripts may rely on.
+        return Err(with_exit(Exit::Failed, words));
+    }
+    Ok(())
+}
+
 /// Warns if the common file is compressed or is not plain UTF-8: programs get it unchanged.
 pub(super) fn warn_about_common_file(path: &Path, bytes: &[u8], console: &Console) {
     let mut notes = InputNotes::default();
@@ -229,7 +285,7 @@ pub(super) struct ToolArgs {
     /// Argument of the program, in any order; can be repeated
     #[arg(long = "arg", value_name = "NAME=VALUE")]
     named: Vec<NamedArg>,
-    /// Arguments of a plain tool, passed on unchanged
+    /// Arguments of a plain tool; with --files, --sweep or --output-dir, {} is the task's input file
     #[arg(last = true, value_name = "ARGS")]
     plain: Vec<String>,
 }

@@ -33,6 +33,6 @@ pub mod upload;
 
 #[cfg(not(target_family = "wasm"))]
 pub use native::{
-    connection, exported, guest_reducer, input_chunks, input_files, key_store, ledger, output_file,
-    program_of, source_data, spool, submission,
+    connection, exported, guest_reducer, input_chunks, input_files, job_files, key_store, ledger,
+    output_file, program_of, source_data, spool, submission,
 };

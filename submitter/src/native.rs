@@ -5,6 +5,7 @@ pub mod exported;
 pub mod guest_reducer;
 pub mod input_chunks;
 pub mod input_files;
+pub mod job_files;
 pub mod key_store;
 pub mod ledger;
 pub mod output_file;

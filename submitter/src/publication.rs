@@ -6,7 +6,6 @@ use crate::transport::Transport;
 use bytes::Bytes;
 use shared::api::programs::{ProgramView, PublishProgram, SignedNotes};
 use shared::api::status::OverLimit;
-use shared::api::status::OverLimit;
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::ids::Digest;
 use shared::page::submit::{ErrorCode, PageError};
@@ -27,8 +26,6 @@ pub enum PublishError {
     #[error(transparent)]
     TooLarge(#[from] OverLimit),
     #[error(transparent)]
-    TooLarge(#[from] OverLimit),
-    #[error(transparent)]
     Notes(#[from] NotesError),
     #[error("a publication is signed with a submitter key, and there is none")]
     NoKey,
@@ -43,7 +40,6 @@ impl From<PublishError> for PageError {
             PublishError::NoKey => ErrorCode::NoKey,
             PublishError::Prog(_)
             | PublishError::Program(_)
-            | PublishError::TooLarge(_)
             | PublishError::TooLarge(_)
             | PublishError::Notes(_) => ErrorCode::Program,
         };
@@ -62,10 +58,6 @@ pub async fn publish<T: Transport>(
     let limits = &client.status().limits;
     limits.check_module(program.original.len() as u64)?;
     let program = known_to(client.status().rewriter, program)?;
-    client
-        .status()
-        .limits
-        .check_module(program.original.len() as u64)?;
     let prog = program.publication(key, ad_hoc);
     prog.check()?;
     let signed = client.sign(prog.encode(client.chain())).await?;

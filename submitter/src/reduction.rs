@@ -3,6 +3,9 @@
 
 use crate::collection::{Collection, Host};
 use crate::error::ClientError;
+use shared::guest::files::TaskOutput;
+use shared::ids::Digest;
+use shared::job::sweep::{SweepTable, TableFormat};
 use shared::page::submit::{ErrorCode, PageError};
 use shared::program::manifest::Reduce;
 use shared::submitter::folding::joining::Joining;
@@ -70,6 +73,7 @@ pub struct Reduction<P, R> {
     folding: Folding<P>,
     /// `None` if the program has no reduce stage, or until it can run.
     reducer: Option<R>,
+    table_format: TableFormat,
 }
 
 impl<P: Piece, R> Reduction<P, R> {
@@ -78,6 +82,7 @@ impl<P: Piece, R> Reduction<P, R> {
         Self {
             folding: Folding::new(mode, joining),
             reducer,
+            table_format: TableFormat::Tsv,
         }
     }
 
@@ -92,6 +97,11 @@ impl<P: Piece, R> Reduction<P, R> {
 
     pub fn set_reducer(&mut self, reducer: R) {
         self.reducer = Some(reducer);
+    }
+
+    /// Sets how the table of a sweep is written.
+    pub const fn set_table_format(&mut self, format: TableFormat) {
+        self.table_format = format;
     }
 
     /// How the pieces of the result are joined.
@@ -111,7 +121,7 @@ impl<P: Piece, R> Reduction<P, R> {
         H: Host<Piece = P>,
         R: Reducer<H>,
     {
-        let Some(reducer) = &self.reducer else {
+        let Some(reducer) = self.reducer.as_ref().filter(|_| !collection.is_sweep()) else {
             return Ok(());
         };
         let joining = self.folding.joining();
@@ -129,7 +139,7 @@ impl<P: Piece, R> Reduction<P, R> {
 
     /// Reduces all outputs to the result. Its pieces are joined as [`joining`](Self::joining) says.
     /// If a task has no output, this fails with [`ReduceError::Incomplete`], or leaves the task out
-    /// if `partial` is set.
+    /// if `partial` is set. The result of a sweep is its table, which needs no reducer.
     pub async fn finish<H>(
         &self,
         collection: &mut Collection<H>,
@@ -153,6 +163,9 @@ impl<P: Piece, R> Reduction<P, R> {
         H: Host<Piece = P>,
         R: Reducer<H>,
     {
+        if collection.is_sweep() {
+            return Ok(vec![sweep_table(collection, self.table_format).await?]);
+        }
         let pieces = self.folding.rest(collection.tasks());
         self.reduce_all(collection.host(), pieces).await
     }
@@ -182,4 +195,25 @@ impl<P: Piece, R> Reduction<P, R> {
         }
         reducer.reduce(host, joining, &[pieces]).await
     }
+}
+
+/// Stores the table with the parameters of each task beside its standard output.
+async fn sweep_table<H: Host>(
+    collection: &mut Collection<H>,
+    format: TableFormat,
+) -> Result<H::Piece, ClientError> {
+    let mut table = SweepTable::default();
+    for output in collection.outputs() {
+        let stdout = collection.host().load(&output.stdout).await?;
+        table.push(&TaskOutput {
+            label: output.label,
+            stdout: &stdout,
+            files: Vec::new(),
+        });
+    }
+    let mut bytes = Vec::new();
+    table
+        .write(format, &mut bytes)
+        .expect("writing to memory does not fail");
+    collection.host().store(&bytes, Digest::of(&bytes))
 }

@@ -1,6 +1,7 @@
 //! `job export`: saves a job in a directory, to verify and reduce it offline.
 
 use super::expired::explain_expired;
+use super::progress::byte_bar;
 use super::result::verified_job;
 use super::results::RETRY_TIME;
 use crate::console::Console;
@@ -11,11 +12,13 @@ use anyhow::Result;
 use clap::Args;
 use serde_json::json;
 use shared::ids::JobId;
+use shared::program::manifest::{Manifest, Reduce};
 use shared::text::plural::counted;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::collection::Collection;
 use submitter::exported::ExportWriter;
+use submitter::job_files::FilesSource;
 use submitter::program_of::JobProgram;
 use submitter::spool::Spool;
 
@@ -76,6 +79,19 @@ impl ExportArgs {
         console.set(format!(
             "{directory} is incomplete; remove it and export again."
         ));
+        if job.job().files && Manifest::parse(&program.manifest)?.reduce != Reduce::None {
+            let source = FilesSource::Server {
+                client,
+                job: job.id(),
+                own: None,
+            };
+            let list = source.list(job.job().common_sha256).await?;
+            let bar = byte_bar(console, "fetching", list.bytes());
+            writer
+                .add_files(source, &list, |bytes| bar.inc(bytes))
+                .await?;
+            bar.finish_and_clear();
+        }
         collection.copy_to(Box::new(writer));
         collection.fetch(client).await?;
         let (decided, tasks) = (collection.decided(job.id()), job.job().task_count);

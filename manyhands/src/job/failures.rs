@@ -1,5 +1,6 @@
 //! Why tasks of a job failed, with the last words of the program. `job failures` prints all of it.
 
+use super::result::verified_job;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::own_function::OwnFunction;
@@ -8,10 +9,14 @@ use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use shared::api::public::FailureGroup;
+use shared::guest::files::{JobFiles, TaskLabel};
 use shared::ids::JobId;
+use shared::job::{Input, SignedJob};
+use shared::submitter::output_tree::label_text;
 use std::sync::Arc;
+use submitter::connection::ApiClient;
 use submitter::input_files::InputFiles;
-use submitter::submission::SubmissionInput;
+use submitter::submission::{PreparedJob, SubmissionInput};
 
 /// Groups in a message of another command.
 const MESSAGE_GROUPS: usize = 3;
@@ -30,10 +35,13 @@ impl FailuresArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let failures = session.client.failures(job).await?;
+        let mut failures = session.client.failures(job).await?;
         if failures.groups.is_empty() && !session.print.is_json() {
             console.say(&format!("No task of job {job} has failed."));
             return Ok(());
+        }
+        if !session.print.is_json() {
+            add_labels(&session.client, job, &mut failures.groups).await;
         }
         session.print.show(&failures, || {
             let groups = failures.groups.iter();
@@ -48,16 +56,22 @@ impl FailuresArgs {
 pub(super) struct OwnFiles {
     function: Option<OwnFunction>,
     input: Option<Arc<InputFiles>>,
+    /// Set in a job with files.
+    pub(super) read_only: Option<JobFiles>,
 }
 
 impl OwnFiles {
-    pub(super) fn new(function: Option<&OwnFunction>, input: &SubmissionInput) -> Self {
-        let input = match input {
+    pub(super) fn new(function: Option<&OwnFunction>, job: &PreparedJob) -> Self {
+        let input = match job.input() {
             SubmissionInput::Files(files) => Some(Arc::clone(files)),
             SubmissionInput::Range(_) | SubmissionInput::Source { .. } => None,
         };
         let function = function.cloned();
-        Self { function, input }
+        Self {
+            function,
+            input,
+            read_only: job.files().cloned(),
+        }
     }
 
     /// Puts the names of the files into the messages of a task.
@@ -75,7 +89,8 @@ impl OwnFiles {
             .as_ref()
             .and_then(|input| input.place(group.first));
         let Some(function) = &self.function else {
-            if let Some(place) = place {
+            // In a job with files, the label names the input.
+            if let Some(place) = place.filter(|_| self.read_only.is_none()) {
                 group.reason = format!("{} (its input is from {})", group.reason, place.file);
             }
             return;
@@ -88,6 +103,31 @@ impl OwnFiles {
             }
         }
         group.words = function.translate(&group.words, place.as_ref());
+    }
+}
+
+/// Names the input and parameters of each group's first task, in a job with files. They are read
+/// from its input, which the server gives only to the submitter.
+async fn add_labels(client: &ApiClient, id: JobId, groups: &mut [FailureGroup]) {
+    let Ok(view) = client.job(id).await else {
+        return;
+    };
+    if !SignedJob::decode(client.chain(), &view.job).is_ok_and(|signed| signed.job().files) {
+        return;
+    }
+    let Ok(job) = verified_job(client, &view).await else {
+        return;
+    };
+    let max = client.status().limits.chunk_bytes;
+    for group in groups {
+        if job.job().input == Input::Chunks
+            && let Some(sha256) = job.input_sha256(group.first)
+            && let Ok(input) = client.blob(id, sha256, max).await
+            && let Ok((label, _)) = TaskLabel::split(&input)
+            && !label.is_empty()
+        {
+            group.reason = format!("{} ({})", group.reason, label_text(&label));
+        }
     }
 }
 
@@ -106,11 +146,14 @@ pub(super) async fn tell_failures(session: &Session, job: JobId, files: &OwnFile
     let Ok(mut failures) = session.client.failures(job).await else {
         return false;
     };
-    for group in failures.groups.iter_mut().take(MESSAGE_GROUPS) {
+    let count = failures.groups.len();
+    failures.groups.truncate(MESSAGE_GROUPS);
+    Box::pin(add_labels(&session.client, job, &mut failures.groups)).await;
+    for group in &mut failures.groups {
         files.name_in(group, session, job).await;
         session.console.say(&describe(group, MESSAGE_LINES));
     }
-    if failures.groups.len() > MESSAGE_GROUPS {
+    if count > MESSAGE_GROUPS {
         let all = format!("All reasons: manyhands job failures {job}");
         session.console.say(&all);
     }

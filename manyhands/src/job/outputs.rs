@@ -31,6 +31,12 @@ async fn fetch(session: &Session, id: JobId) -> Result<JobOutputs> {
         return Err(with_exit(Exit::Failed, words));
     }
     let job = Arc::new(verified_job(client, &view).await?);
+    if job.job().files {
+        let words = format!(
+            "the outputs of a job with files cannot be published; publish its result instead: manyhands job results {id} --output FILE"
+        );
+        return Err(with_exit(Exit::Usage, words));
+    }
     let mut collection = Collection::on(Spool::new(&session.scratch)?, job);
     collection.fetch(client).await?;
     if let Some(without) = incomplete(collection.tasks()) {

@@ -70,6 +70,7 @@ impl Progress for UploadBars {
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
         let bar = uploading.get_or_insert_with(|| bar(&self.console, BYTES, "uploading", bytes));
+        bar.set_length(bytes);
         bar.set_position(0);
     }
 

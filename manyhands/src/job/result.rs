@@ -4,6 +4,7 @@
 mod advice;
 mod output_args;
 mod warnings;
+mod writing;
 
 pub(crate) use output_args::OutputArgs;
 
@@ -13,7 +14,6 @@ use super::proof::{self, CheckedLedger};
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
-use crate::output_check::write_error;
 use crate::print::{plain, size};
 use crate::reduce_warnings::tell_warnings;
 use anyhow::Result;
@@ -46,8 +46,10 @@ pub(super) struct ResultCollector {
     jobs: Option<FollowedJobs>,
     /// The program's notes, if they name exit codes that count as success.
     notes: Option<JobNotes>,
-    /// Line above the result, or empty.
-    header: String,
+    /// What the program's notes say, such as the names of columns.
+    about: Notes,
+    /// Set for an exported job.
+    exported: Option<Exported>,
     pub(super) own_files: OwnFiles,
 }
 
@@ -73,6 +75,15 @@ fn success_codes(
     }
     let codes = SuccessCodes::Listed(notes.success_exit_codes);
     (codes, program.notes.clone())
+}
+
+/// Fails early if the result can have no header. A job with files may turn out to be a sweep, whose
+/// table has its own.
+fn check_header(args: &OutputArgs, notes: &Notes, job: &Job) -> Result<()> {
+    if !job.files {
+        args.header_line(notes)?;
+    }
+    Ok(())
 }
 
 /// Fetches a job's input list and checks that both are what the submitter signed. Others than the
@@ -105,9 +116,9 @@ impl ResultCollector {
         let job = Arc::new(verified_job(client, &view).await?);
         let program = JobProgram::fetch(client, &view.program, id, job.job()).await?;
         let signed = (client.chain(), job.job());
-        let notes = read_notes(&program, signed, &session.console);
-        let header = args.header_line(&notes)?;
-        let (success, notes) = success_codes(args, &program, notes);
+        let about = read_notes(&program, signed, &session.console);
+        check_header(args, &about, job.job())?;
+        let (success, notes) = success_codes(args, &program, about.clone());
         let reduction =
             program.reduction(job.job(), success.clone(), || args.engine.for_reducing())?;
         let mut collection = Collection::on(Spool::new(&session.scratch)?, job);
@@ -122,8 +133,9 @@ impl ResultCollector {
             collection,
             reduction,
             jobs: Some(jobs),
+            exported: None,
             notes,
-            header,
+            about,
             own_files: OwnFiles::default(),
         })
     }
@@ -138,9 +150,9 @@ impl ResultCollector {
         let job = Arc::clone(collection.job());
         let program = exported.program(job.job())?;
         let signed = (job.signed().chain(), job.job());
-        let notes = read_notes(&program, signed, console);
-        let header = args.header_line(&notes)?;
-        let (success, notes) = success_codes(args, &program, notes);
+        let about = read_notes(&program, signed, console);
+        check_header(args, &about, job.job())?;
+        let (success, notes) = success_codes(args, &program, about.clone());
         let reduction =
             program.reduction(job.job(), success.clone(), || args.engine.for_reducing())?;
         collection.accept(success);
@@ -149,8 +161,9 @@ impl ResultCollector {
             collection,
             reduction,
             jobs: None,
+            exported: Some(exported.clone()),
             notes,
-            header,
+            about,
             own_files: OwnFiles::default(),
         })
     }
@@ -201,6 +214,10 @@ impl ResultCollector {
     /// Fetches, verifies and folds the results that are ready.
     pub(super) async fn fetch(&mut self, session: &Session) -> Result<()> {
         self.collection.fetch(&session.client).await?;
+        if self.collection.job().job().files {
+            // The files for the reduce stage are fetched at the end, and only if it must run.
+            return Ok(());
+        }
         Ok(self.reduction.advance(&mut self.collection).await?)
     }
 
@@ -245,21 +262,16 @@ impl ResultCollector {
             }
             None => None,
         };
-        let pieces = self
-            .reduction
-            .finish(&mut self.collection, args.partial)
-            .await?;
         let output = Output::of(args.output.as_deref(), json);
-        let (spool, joining) = (self.collection.host(), self.reduction.joining());
-        let header = self.header.as_bytes();
-        let written = output
-            .write(|mut out| {
-                out.write_all(header)?;
-                spool.copy(joining, &pieces, &mut out)
-            })
-            .map_err(|error| write_error("the result", &output, &error, again))?;
+        let written = if args.wants_result() {
+            Box::pin(self.fetch_files(session, console)).await?;
+            Some(self.write_result(args, &output, again).await?)
+        } else {
+            None
+        };
         let missing = without.map_or(0, |without| without.missing);
         self.tell(console, &output, written, missing, on_ledger.as_ref());
+        let file_count = self.write_files(args, console, again)?;
         if let Some(session) = session.filter(|_| missing > 0) {
             tell_failures(session, self.collection.job().id(), &self.own_files).await;
         }
@@ -289,8 +301,10 @@ impl ResultCollector {
             "ledger_size": on_ledger.map(|ledger| ledger.size),
             "proof": args.proof,
             "output": args.output,
-            "output_bytes": written.bytes,
-            "output_sha256": written.sha256,
+            "output_bytes": written.map(|written| written.bytes),
+            "output_sha256": written.map(|written| written.sha256),
+            "output_dir": args.output_dir,
+            "output_files": file_count,
         }))
     }
 
@@ -299,7 +313,7 @@ impl ResultCollector {
         &self,
         console: &Console,
         output: &Output,
-        written: Written,
+        written: Option<Written>,
         missing: u32,
         on_ledger: Option<&CheckedLedger>,
     ) {
@@ -312,13 +326,15 @@ impl ResultCollector {
             }
             None => ("Checked", ", not compared with the ledger".to_owned()),
         };
+        let result = written.map_or_else(String::new, |written| {
+            let (bytes, replaced) = (size(written.bytes), written.replaced_words());
+            format!("; result: {bytes} to {output}{replaced}")
+        });
         console.say(&format!(
-            "{verified} {} of {} ({} outvoted){where_from}; result: {} to {output}{}",
+            "{verified} {} of {} ({} outvoted){where_from}{result}",
             counted(votes.counted, "vote"),
             counted(tasks.saturating_sub(missing), "task"),
             votes.outvoted,
-            size(written.bytes),
-            written.replaced_words(),
         ));
         if missing > 0 {
             console.say(&format!(

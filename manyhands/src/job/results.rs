@@ -27,6 +27,7 @@ use submitter::spool::Spool;
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --wait --output counts.tsv\n  \
     manyhands job results JOB --output counts.tsv --proof counts.bundle\n  \
+    manyhands job results JOB --output-dir results\n  \
     manyhands job results JOB --partial > so-far.tsv\n  \
     manyhands job results JOB --success-exit-codes 10,20 --output answers.txt\n  \
     manyhands job results --from exported --output counts.tsv\n  \

@@ -1,5 +1,6 @@
 //! `job submit --standing`: signs a job that runs for each new version of a source.
 
+use super::progress::byte_bar;
 use crate::coordinator_args::Session;
 use crate::failure::usage;
 use crate::source::name::name;
@@ -19,13 +20,13 @@ pub(super) struct StandingArgs {
     #[arg(
         long,
         requires = "source",
-        conflicts_with_all = ["rerun", "agreed", "deadline", "show", "wait", "output", "partial", "header", "proof"]
+        conflicts_with_all = ["rerun", "agreed", "deadline", "show", "wait", "output", "output_dir", "partial", "header", "proof"]
     )]
     standing: bool,
     #[command(flatten)]
     bounds: BoundArgs,
     /// Name of your source that gets the outputs of each run as its next version
-    #[arg(long, value_name = "NAME", requires = "standing", value_parser = name)]
+    #[arg(long, value_name = "NAME", requires = "standing", conflicts_with = "files", value_parser = name)]
     publish: Option<String>,
     /// Let everybody read what is published [default: as before, at first only you]
     #[arg(long, requires = "publish")]
@@ -76,9 +77,14 @@ impl StandingArgs {
         let bounds = self.bounds.resolve(client.status(), source, None)?;
         let standing =
             client.standing_job_over(&submission.request, (*id, source), bounds, publishes)?;
-        let common = submission.common.as_deref();
-        let posting = client.post_standing(&standing, submission.title.clone(), common);
+        let bytes = submission
+            .files
+            .as_ref()
+            .map_or(0, |files| files.list.bytes());
+        let bar = byte_bar(&session.console, "uploading", bytes);
+        let posting = submission.post_standing(client, &standing, |bytes| bar.inc(bytes));
         let posted = posting.await?;
+        bar.finish_and_clear();
         if let Some(published) = &standing.publishes
             && !published.title.is_empty()
             && published.title == submission.title

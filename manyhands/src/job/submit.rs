@@ -19,7 +19,9 @@ use crate::failure::{unreadable, usage};
 use crate::module_file::{is_module_path, read_module};
 use crate::own_function::{FunctionArgs, OwnFunction, program_name};
 use crate::print::size;
-use crate::program_input::{InputArgs, ProgramInput, ToolArgs, warn_about_common_file};
+use crate::program_input::{
+    FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
+};
 use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
@@ -30,16 +32,17 @@ use shared::api::programs::ProgramView;
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
-use shared::job::{MAX_LASTS_MS, MIN_TRUST, Policy};
-use shared::program::function::FunctionNeeds;
+use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_LASTS_MS, MIN_TRUST, Policy};
+use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
+use shared::submitter::job_files::{check_server, check_support};
 use shared::submitter::job_request::{self, JobRequest, LimitArg};
 use shared::text::plural::counted;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use submitter::publication::{annotate, publish};
+use submitter::publication::{annotate, publish, publish_for_files};
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
 
@@ -62,6 +65,10 @@ pub(super) const EXAMPLES: &str = "Examples:
     manyhands job submit --function cities.js --input people.jsonl --wait --output cities.csv
   \
     manyhands job submit --program ./tool.wasm --input data.txt -- --verbose -n 3
+  \
+    manyhands job submit --program ./draw.wasm --input svg --files fonts --wait --output-dir png -- {} out/{}.png
+  \
+    manyhands job submit --function model.js --sweep rate=0.1,0.2 --sweep seed=1..100 --wait
   \
     manyhands job submit --program ./solver.wasm --input in --split files --success-exit-codes 10,20 --wait
   \
@@ -107,7 +114,7 @@ pub(crate) struct SubmitArgs {
     /// the certificate says so
     #[arg(long, help_heading = "Job")]
     pub(super) referee: bool,
-    /// Limit of each task: fuel=N, memory=SIZE, output=SIZE or wall=SECONDS; can be repeated
+    /// Limit of each task: fuel=N, memory=SIZE, output=SIZE or wall=TIME; can be repeated
     /// [default: the program's, or those of the job that is rerun]
     #[arg(long = "limit", help_heading = "Job", value_name = "NAME=VALUE")]
     pub(super) limits: Vec<LimitArg>,
@@ -173,10 +180,21 @@ impl SubmitArgs {
         function: Option<&OwnFunction>,
         console: &Console,
     ) -> Result<()> {
+        let (output, folder) = (
+            self.output.output.as_deref(),
+            self.output.output_dir.as_deref(),
+        );
+        let plan = self.input.plan_files(output, folder, console)?;
         let local = self.local_program(program)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         self.check_limits(&session.client.status().limits)?;
+        if let Some(plan) = &plan {
+            let status = session.client.status();
+            check_server(status)?;
+            let checked = status.limits.check_files(plan.bytes());
+            checked.map_err(|error| usage(format!("--files: {error}")))?;
+        }
         if self.standing.is_given() {
             session.client.check_standing_jobs()?;
         }
@@ -186,10 +204,15 @@ impl SubmitArgs {
                 let found = session.client.program(program).await;
                 found.map_err(|error| function.program_error(error))
             }
-            None => self.find_program(program, &session, local.as_ref()).await,
+            None => {
+                self.find_program(program, &session, local.as_ref(), plan.is_some())
+                    .await
+            }
         };
         let program = found?;
-        let submission = self.submission(&session, &program, function, source)?;
+        let submission = self
+            .submission(&session, &program, function, source, plan)
+            .await?;
         if let Some(function) = function {
             try_function(&session, &program, &submission, function, self).await?;
         }
@@ -215,7 +238,7 @@ impl SubmitArgs {
             return Ok(());
         }
         let mut collecting = ResultCollector::begin(&session, id, &self.output).await?;
-        collecting.own_files = OwnFiles::new(function, prepared.input());
+        collecting.own_files = OwnFiles::new(function, &prepared);
         self.take_result(&session, collecting, console).await
     }
 
@@ -254,9 +277,7 @@ impl SubmitArgs {
         if self.rerun.job().is_none() && !self.source.is_given() {
             self.input.check()?;
         }
-        if let Some(common) = &self.common {
-            std::fs::metadata(common).map_err(|error| unreadable(common, &error))?;
-        }
+        check_common_file(self.common.as_deref())?;
         if self.title.chars().count() > MAX_TITLE_CHARS {
             return Err(usage(format!(
                 "the title has more than {MAX_TITLE_CHARS} characters"
@@ -271,7 +292,7 @@ impl SubmitArgs {
         }
         if !self.wait && self.output.is_given() {
             return Err(usage(
-                "--output, --partial, --header and --proof need --wait; or read the result later with: manyhands job results",
+                "--output-dir, --output, --partial, --header and --proof need --wait; or read the result later with: manyhands job results",
             ));
         }
         let codes = &self.output.success_exit_codes;
@@ -292,11 +313,17 @@ impl SubmitArgs {
         program: &str,
         session: &Session,
         local: Option<&LocalProgram>,
+        has_files: bool,
     ) -> Result<ProgramView> {
         let Some(local) = local else {
             return Ok(session.client.program(program).await?);
         };
-        let view = publish(local, &session.client, true).await?;
+        let limits = job_request::limits(local.manifest.limits, &self.limits);
+        let view = if has_files || limits.memory_pages > BASE_MEMORY_PAGES {
+            Box::pin(publish_for_files(local, &session.client)).await?
+        } else {
+            publish(local, &session.client, true).await?
+        };
         session
             .console
             .say(&format!("Published {program} as {}", name(&view)));
@@ -315,12 +342,13 @@ impl SubmitArgs {
         }
     }
 
-    fn submission(
+    async fn submission(
         &self,
         session: &Session,
         program: &ProgramView,
         function: Option<&OwnFunction>,
         source: Option<VerifiedSource>,
+        mut plan: Option<FilesPlan>,
     ) -> Result<Submission> {
         let mut manifest = Manifest::parse(&program.manifest)
             .with_context(|| format!("the program {} cannot be used", name(program)))?;
@@ -329,33 +357,54 @@ impl SubmitArgs {
         let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
         let notes = notes.unwrap_or_default();
         // Fails before anything is posted if the result can have no header.
-        self.output.header_line(&notes)?;
-        let status = session.client.status();
+        if self.input.for_function() != FunctionInput::Sweep {
+            self.output.header_line(&notes)?;
+        }
+        let (status, console) = (session.client.status(), &session.console);
+        if plan.is_some() {
+            check_support(status, program)?;
+        }
         let server = &status.limits;
-        let common = self.read_common(function, server.chunk_bytes, &session.console)?;
+        let mut common = self.read_common(function, server.chunk_bytes, &session.console)?;
         let mut args = self.tool.args_for(&manifest)?;
         crate::python::warn_if_outdated(&manifest, &session.console);
         let needs = FunctionNeeds::of(&manifest, &args, common.as_deref());
+        let needs = needs.with_input(self.input.for_function());
         manifest.splits.default = needs.default_split(&manifest);
-        let input = match source {
+        self.input
+            .apply_braces(&mut manifest, &args, plan.is_some(), console);
+        let mut input = match source {
             Some(version) => input_of(version, &manifest)?,
             None => self.open_input(&notes, &manifest, server)?,
         };
+        if let (Some(plan), SubmissionInput::Files(files)) = (&mut plan, &mut input) {
+            plan.label(Arc::make_mut(files), &manifest, &args, console)?;
+        }
         let completed =
             needs.complete_args(&manifest, &mut args, self.seed, input.split().as_ref());
         completed.map_err(|error| usage(error.to_string()))?;
+        let files = match plan {
+            Some(plan) => {
+                let (common, console) = (common.take(), console.clone());
+                let hashing = tokio::task::spawn_blocking(move || plan.hash(common, &console));
+                Some(hashing.await.context("hashing the files has panicked")??)
+            }
+            None => None,
+        };
+        let list = files.as_ref().map(|files| files.list.encode());
         let request = JobRequest {
             module_sha256: program.module_sha256,
             manifest_sha256: Digest::of(&program.manifest),
             argv_mode: manifest.argv_mode,
             args,
-            common_sha256: common
-                .as_ref()
-                .map_or(Digest::NONE, |bytes| Digest::of(bytes)),
+            common_sha256: list
+                .as_deref()
+                .or(common.as_deref())
+                .map_or(Digest::NONE, Digest::of),
             trust: self.trust.unwrap_or(MIN_TRUST),
             policy: self.policy.clone().unwrap_or(Policy::Balanced),
             referee_allowed: self.referee,
-            files: false,
+            files: files.is_some(),
             reuse: self.reuse.on(&status.ledger_features),
             limits: job_request::limits(manifest.limits, &self.limits),
             seed: self.seed,
@@ -366,6 +415,7 @@ impl SubmitArgs {
         Ok(Submission {
             request,
             common,
+            files,
             input,
             title: self.title.clone(),
         })
@@ -407,7 +457,7 @@ impl SubmitArgs {
             }
             let path = path.display();
             Err(usage(format!(
-                "the common file {path} has {size} bytes; this coordinator accepts at most {max}"
+                "the common file {path} has {size} bytes; this coordinator accepts at most {max}, and larger files with --files"
             )))
         };
         if let Some(function) = function {
@@ -472,30 +522,20 @@ impl SubmitArgs {
     }
 
     pub(super) fn check_limits(&self, server: &ServerLimits) -> Result<()> {
-        let refuse = |option: &str, most: String| {
-            Err(usage(format!(
-                "{option} is too high: this coordinator takes at most {most}"
-            )))
-        };
         if self.deadline.is_some_and(|ms| ms > MAX_LASTS_MS) {
-            return refuse("--deadline", format!("{} days", MAX_LASTS_MS / DAY_MS));
+            let days = MAX_LASTS_MS / DAY_MS;
+            return Err(usage(format!(
+                "--deadline is too high: this coordinator takes at most {days} days"
+            )));
         }
-        // The last value of a limit counts.
-        let (mut wall_ms, mut output_bytes) = (0, 0);
-        for limit in &self.limits {
-            match *limit {
-                LimitArg::WallMs(ms) => wall_ms = ms,
-                LimitArg::OutputBytes(bytes) => output_bytes = bytes,
-                LimitArg::Fuel(_) | LimitArg::MemoryPages(_) => {}
-            }
-        }
-        if wall_ms > server.wall_ms {
-            return refuse("--limit wall", format!("{} seconds", server.wall_ms / 1000));
-        }
-        if output_bytes > server.output_bytes {
-            return refuse("--limit output", size(server.output_bytes.into()));
-        }
-        Ok(())
+        let none = Limits {
+            fuel: 0,
+            memory_pages: 0,
+            output_bytes: 0,
+            wall_ms: 0,
+        };
+        let checked = server.check_limits(&job_request::limits(none, &self.limits));
+        checked.map_err(|error| usage(format!("--limit is too high: {error}")))
     }
 }
 

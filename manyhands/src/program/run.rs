@@ -1,45 +1,58 @@
 //! `program run`: runs a whole job on this machine, without a coordinator.
 
+mod task_outputs;
+
 use crate::console::Console;
 use crate::data_args::DataArgs;
 use crate::engine_args::EngineArgs;
 use crate::failure::{Exit, unreadable, usage, with_exit};
 use crate::module_file::{built_in_program, is_module_path, read_module};
 use crate::output_check::{check_writable, write_error};
+use crate::output_dir::check_output_dir;
 use crate::own_function::{FunctionArgs, OwnFunction, program_name};
 use crate::print::{Printer, size};
-use crate::program_input::{InputArgs, ProgramInput, ToolArgs, warn_about_common_file};
+use crate::program_input::{
+    FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
+};
 use crate::python;
 use anyhow::{Context as _, Result};
 use bundle::builtin;
+use bytes::Bytes;
 use clap::Args;
 use guest_runner::Engine;
 use guest_runner::local_run::{GuestFailed, LocalJob, LocalRunError, TaskDone};
 use serde_json::json;
 use shared::guest::exit_codes::SuccessCodes;
+use shared::guest::files::TaskLabel;
 use shared::ids::JobSeed;
 use shared::job::input::ChunkPlace;
 use shared::job::split::DEFAULT_CHUNK_LIMIT;
 use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
 use shared::program::PYTHON;
-use shared::program::function::FunctionNeeds;
+use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
+use shared::program::manifest::Reduce;
 use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_request::{self, LimitArg};
+use shared::submitter::output_tree::label_text;
 use shared::vote::outcome::Status;
 use std::cell::Cell;
+use std::collections::VecDeque;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, PoisonError};
 use submitter::input_files::InputError;
 use submitter::output_file::{Output, Written};
+use task_outputs::TaskOutputs;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program run wordcount --input book.txt --output counts.tsv\n  \
     manyhands program run wordcount --input book.txt --whole\n  \
     manyhands program run --function cities.js --input people.jsonl\n  \
+    manyhands program run ./draw.wasm --input svg --files fonts --output-dir png -- {} out/{}.png\n  \
     manyhands program run ./tool.wasm --input data.txt -- --verbose";
 
 #[derive(Debug, Args)]
@@ -55,14 +68,14 @@ pub(crate) struct RunArgs {
     #[command(flatten)]
     input: InputArgs,
     /// Do not split the input: one task reads all of it
-    #[arg(long, help_heading = "Input", conflicts_with_all = ["split", "range"])]
+    #[arg(long, help_heading = "Input", conflicts_with_all = ["split", "range", "sweep"])]
     whole: bool,
     /// File that every task can read as /common
     #[arg(long, help_heading = "Input", value_name = "FILE")]
     common: Option<PathBuf>,
     #[command(flatten)]
     tool: ToolArgs,
-    /// Limit of each task: fuel=N, memory=SIZE, output=SIZE or wall=SECONDS; can be repeated
+    /// Limit of each task: fuel=N, memory=SIZE, output=SIZE or wall=TIME; can be repeated
     /// [default: the program's]
     #[arg(long = "limit", help_heading = "Program", value_name = "NAME=VALUE")]
     limits: Vec<LimitArg>,
@@ -78,6 +91,10 @@ pub(crate) struct RunArgs {
     /// summary does)
     #[arg(long, short, help_heading = "Result", value_name = "FILE")]
     output: Option<PathBuf>,
+    /// Directory for the files that tasks write below out/, or for each task's stdout, named by its
+    /// input or parameters; the result is then written only with --output
+    #[arg(long, help_heading = "Result", value_name = "DIR")]
+    output_dir: Option<PathBuf>,
     /// Exit codes that count as success besides 0: a list such as 10,20, or any
     #[arg(long, help_heading = "Result", value_name = "CODES")]
     success_exit_codes: Option<SuccessCodes>,
@@ -90,6 +107,10 @@ impl RunArgs {
     pub(super) async fn run(self, console: &Console) -> Result<()> {
         self.input.check()?;
         check_writable(self.output.as_deref())?;
+        self.output_dir
+            .as_deref()
+            .map_or(Ok(()), check_output_dir)?;
+        check_common_file(self.common.as_deref())?;
         console.set("Nothing was written.");
         let console = console.clone();
         let running = tokio::task::spawn_blocking(move || self.run_here(&console));
@@ -99,7 +120,77 @@ impl RunArgs {
     fn run_here(&self, console: &Console) -> Result<()> {
         let function = self.function.read(console)?;
         let name = program_name(function.as_ref(), self.program.as_deref())?;
+        let plan =
+            self.input
+                .plan_files(self.output.as_deref(), self.output_dir.as_deref(), console)?;
         let program = self.load(name)?;
+        let (mut job, input) = self.prepare((name, &program), function.as_ref(), plan, console)?;
+        let wants_result = self.output.is_some() || self.output_dir.is_none();
+        let is_sweep = self.input.for_function() == FunctionInput::Sweep;
+        if is_sweep || !wants_result {
+            job.reduce = Reduce::None;
+        }
+        let mut kept = TaskOutputs::new(is_sweep && wants_result, self.output_dir.as_deref())?;
+        let output = Output::of(self.output.as_deref(), self.json || !wants_result);
+        let ran = write_result(&output, |out| {
+            let mut nowhere = io::sink();
+            let joined: &mut dyn Write = if is_sweep { &mut nowhere } else { &mut *out };
+            let tasks = self.perform(
+                &job,
+                &input,
+                (joined, &mut kept),
+                function.as_ref(),
+                console,
+            )?;
+            if let Some(table) = &kept.table {
+                table.write(output.table_format(), out)?;
+            }
+            Ok(tasks)
+        });
+        if let ProgramInput::Files(files) = &input {
+            // Also after a failure: these notes may explain it.
+            for note in files.notes() {
+                console.say(&note);
+            }
+        }
+        let (tasks, written) = ran?;
+        let (name, written) = (&program.manifest.name, wants_result.then_some(written));
+        let result = written.map_or_else(String::new, |written| {
+            let (bytes, replaced) = (size(written.bytes), written.replaced_words());
+            format!("; result: {bytes} to {output}{replaced}")
+        });
+        console.say(&format!("{name}: tasks: {tasks}{result}"));
+        let file_count = kept.write_files(tasks, job.joining, console)?;
+        if let Some(warning) = job.reduce_warning.get() {
+            let warning = String::from_utf8_lossy(warning);
+            console.say(&format!("the reduce stage: {}", warning.trim_end()));
+        }
+        if let Some(warning) = job.engine.take_warning() {
+            console.say(&warning);
+        }
+        if self.json {
+            let summary = json!({
+                "program": name,
+                "task_count": tasks,
+                "output": self.output,
+                "output_bytes": written.map(|written| written.bytes),
+                "output_sha256": written.map(|written| written.sha256),
+                "output_dir": self.output_dir,
+                "output_files": file_count,
+            });
+            Printer::new(true).show(&summary, String::new)?;
+        }
+        Ok(())
+    }
+
+    /// The job as `job submit` would post it, and its input.
+    fn prepare(
+        &self,
+        (name, program): (&str, &LocalProgram),
+        function: Option<&OwnFunction>,
+        plan: Option<FilesPlan>,
+        console: &Console,
+    ) -> Result<(LocalJob, ProgramInput)> {
         let manifest = &mut program.manifest.clone();
         python::warn_if_outdated(manifest, console);
         let engine = Engine::with(self.engine.choice())?;
@@ -120,11 +211,14 @@ impl RunArgs {
             warn_about_common_file(path, &bytes, console);
             job.common = Some(Arc::from(bytes));
         }
-        if let Some(function) = &function {
+        if let Some(function) = function {
             job.common = Some(Arc::from(&*function.script));
         }
         let needs = FunctionNeeds::of(manifest, &job.args, job.common.as_deref());
+        let needs = needs.with_input(self.input.for_function());
         manifest.splits.default = needs.default_split(manifest);
+        self.input
+            .apply_braces(manifest, &job.args, plan.is_some(), console);
         let mut input = if self.whole {
             self.input.open_whole(manifest)?
         } else {
@@ -146,41 +240,13 @@ impl RunArgs {
         completed.map_err(|error| usage(error.to_string()))?;
         let split = split.filter(|_| !self.whole);
         job.joining = Joining::new(split, program.stated_output());
-        let output = Output::of(self.output.as_deref(), self.json);
-        let ran = write_result(&output, |out| {
-            self.perform(&job, &input, out, function.as_ref(), console)
-        });
-        if let ProgramInput::Files(files) = &input {
-            // Also after a failure: these notes may explain it.
-            for note in files.notes() {
-                console.say(&note);
+        if let Some(mut plan) = plan {
+            if let (ProgramInput::Files(files), false) = (&mut input, self.whole) {
+                plan.label(files, manifest, &job.args, console)?;
             }
+            job.files = Some(plan.hash(job.common.take().map(Bytes::from_owner), console)?);
         }
-        let (tasks, written) = ran?;
-        let name = &manifest.name;
-        console.say(&format!(
-            "{name}: tasks: {tasks}; result: {} to {output}{}",
-            size(written.bytes),
-            written.replaced_words()
-        ));
-        if let Some(warning) = job.reduce_warning.get() {
-            let warning = String::from_utf8_lossy(warning);
-            console.say(&format!("the reduce stage: {}", warning.trim_end()));
-        }
-        if let Some(warning) = job.engine.take_warning() {
-            console.say(&warning);
-        }
-        if self.json {
-            let summary = json!({
-                "program": name,
-                "task_count": tasks,
-                "output": self.output,
-                "output_bytes": written.bytes,
-                "output_sha256": written.sha256,
-            });
-            Printer::new(true).show(&summary, String::new)?;
-        }
-        Ok(())
+        Ok((job, input))
     }
 
     fn load(&self, program: &str) -> Result<LocalProgram> {
@@ -202,15 +268,24 @@ impl RunArgs {
         &self,
         job: &LocalJob,
         input: &ProgramInput,
-        out: &mut dyn Write,
+        (out, kept): (&mut dyn Write, &mut TaskOutputs<'_>),
         function: Option<&OwnFunction>,
         console: &Console,
     ) -> Result<u32> {
         let tasks_done = Cell::new(0);
+        // Labels of the tasks that are not reported yet.
+        let labels = Mutex::new(VecDeque::new());
+        let open_labels = || labels.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut keeping = Ok(());
         // Tasks are reported in their order, so a failed one is the next.
         let failed_place = || input.place(tasks_done.get());
         let mut observe = |done: TaskDone<'_>| {
             tasks_done.set(done.task.saturating_add(1));
+            let what = with_label(format!("task {}", done.task), open_labels().pop_front());
+            if job.files.is_some() && keeping.is_ok() {
+                keeping = kept.push(done.task, done.output, console);
+                job.stop.fetch_or(keeping.is_err(), Ordering::Relaxed);
+            }
             let mut log = String::from_utf8_lossy(done.stderr_tail);
             if let Some(function) = function {
                 log = function
@@ -218,37 +293,58 @@ impl RunArgs {
                     .into();
             }
             if !log.trim().is_empty() {
-                console.say(&format!("task {}: {}", done.task, log.trim_end()));
+                console.say(&format!("{what}: {}", log.trim_end()));
             }
         };
         let tasks = match input {
             ProgramInput::Range(range) => {
                 let ran = job.run_range(*range, out, &mut observe);
-                ran.map_err(|error| why(error, function, failed_place().as_ref()))?
+                ran.map_err(|error| why(error, function, failed_place().as_ref()))
             }
             ProgramInput::Files(files) if self.whole => {
                 let chunks = |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| {
                     feed(files.read_whole()?).map_err(|_| InputError::Stopped)
                 };
                 let ran = job.run(chunks, out, &mut observe);
-                ran.map_err(|error| why(error, function, failed_place().as_ref()))?
+                ran.map_err(|error| why(error, function, failed_place().as_ref()))
             }
             ProgramInput::Files(files) => {
                 let chunks = |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| {
                     let read = files.each_chunk(
                         |_| {},
-                        |chunk| match feed(chunk) {
-                            Ok(()) => ControlFlow::Continue(()),
-                            Err(_) => ControlFlow::Break(()),
+                        |chunk| {
+                            if job.files.is_some()
+                                && let Ok((label, _)) = TaskLabel::split(&chunk)
+                            {
+                                open_labels().push_back(label);
+                            }
+                            match feed(chunk) {
+                                Ok(()) => ControlFlow::Continue(()),
+                                Err(_) => ControlFlow::Break(()),
+                            }
                         },
                     );
                     read.map(drop)
                 };
-                let ran = job.run(chunks, out, &mut observe);
-                ran.map_err(|error| why(error, function, failed_place().as_ref()))?
+                let mut ran = job.run(chunks, out, &mut observe);
+                if let Err(LocalRunError::Guest(failed)) = &mut ran
+                    && failed.what.starts_with("task")
+                {
+                    failed.what = with_label(failed.what.clone(), open_labels().pop_front());
+                }
+                ran.map_err(|error| why(error, function, failed_place().as_ref()))
             }
         };
-        Ok(tasks)
+        keeping.context("cannot keep the output of a task")?;
+        tasks
+    }
+}
+
+/// Adds the input and the parameters to the name of a task.
+fn with_label(task: String, label: Option<TaskLabel>) -> String {
+    match label.filter(|label| !label.is_empty()) {
+        Some(label) => format!("{task} ({})", label_text(&label)),
+        None => task,
     }
 }
 

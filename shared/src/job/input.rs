@@ -25,7 +25,7 @@ pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARE
 pub use open_file::note_unchanged;
 pub use packing::Packing;
 pub use place::{ChunkPlace, QUOTED_LINE};
-pub use secret_files::has_secret_name;
+pub use secret_files::{has_secret_name, is_key};
 pub use system_files::is_system_file;
 
 use crate::job::split::{SplitError, SplitSpec, Splitter};

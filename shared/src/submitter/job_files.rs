@@ -4,13 +4,12 @@
 use crate::api::programs::ProgramView;
 use crate::api::status::Status;
 use crate::guest::rewrite::WITH_FILE_SYSTEM;
-use crate::ledger::feature;
 
 /// Why a job with files cannot be posted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unsupported {
     #[error(
-        "this coordinator takes no jobs with files or sweeps, because it or one of its storage nodes is of an older release; ask its operator to upgrade"
+        "this coordinator takes no jobs with files or sweeps, because it is of an older release; ask its operator to upgrade"
     )]
     Server,
     /// Holds `NAME@VERSION`.
@@ -20,10 +19,10 @@ pub enum Unsupported {
     Program(String),
 }
 
-/// Fails unless the coordinator and all storage nodes know jobs with files.
+/// Fails unless the coordinator knows jobs with files. If a storage node does not, the
+/// coordinator refuses the job and names that node.
 pub fn check_server(status: &Status) -> Result<(), Unsupported> {
-    let mut features = status.ledger_features.iter();
-    if features.any(|known| known == feature::FILES) {
+    if status.limits.files_bytes > 0 {
         return Ok(());
     }
     Err(Unsupported::Server)

@@ -35,7 +35,8 @@ pub struct OutputFile<P> {
 /// the folder of another.
 ///
 /// Tasks are named by their input and parameters, otherwise by their number. If no task has written
-/// a file, that name is a file with their standard output. Otherwise it is a folder.
+/// a file, that name is a file with their standard output. Otherwise it is a folder, which a file
+/// such as `out/{}.png` does not need.
 pub fn lay_out<P: Piece>(outputs: &[StoredOutput<P>], task_count: u32) -> Vec<OutputFile<P>> {
     let digits = task_count.saturating_sub(1).to_string().len();
     let number = |output: &StoredOutput<P>| format!("{:0digits$}", output.task);
@@ -50,32 +51,35 @@ pub fn lay_out<P: Piece>(outputs: &[StoredOutput<P>], task_count: u32) -> Vec<Ou
     let has_files = outputs.iter().any(|output| !output.files.is_empty());
     let mut taken = PortableNames::default();
     let mut files = Vec::new();
+    let mut add = |folder: &[String], below: &str, pieces: Vec<P>| {
+        let wanted = folder
+            .iter()
+            .map(String::as_str)
+            .chain(below.split_terminator('/'));
+        let path = taken.add_file(wanted);
+        files.push(OutputFile { path, pieces });
+    };
     for (names, group) in &groups {
-        let mut add = |below: &[&str], pieces: Vec<P>| {
-            let wanted = names
-                .iter()
-                .map(String::as_str)
-                .chain(below.iter().copied());
-            let path = taken.add_file(wanted);
-            files.push(OutputFile { path, pieces });
-        };
         for output in group {
+            let TaskLabel { name, parameters } = &output.label;
+            let is_whole_input = group.len() == 1 && parameters.is_empty() && !name.is_empty();
+            let mut folder = names.clone();
             // The tasks of one input write files of the same names.
-            let folder = (group.len() > 1).then(|| number(output));
+            folder.extend((group.len() > 1).then(|| number(output)));
             for (path, content) in &output.files {
-                let below: Vec<_> = folder
-                    .as_deref()
-                    .into_iter()
-                    .chain(path.split('/'))
-                    .collect();
-                add(&below, vec![content.clone()]);
+                let is_named = is_whole_input && path.starts_with(name);
+                add(
+                    if is_named { &[] } else { folder.as_slice() },
+                    path,
+                    vec![content.clone()],
+                );
             }
         }
         let stdout: Vec<P> = group.iter().map(|output| output.stdout.clone()).collect();
         if !has_files && !names.is_empty() {
-            add(&[], stdout);
+            add(names, "", stdout);
         } else if !has_files || stdout.iter().any(|piece| piece.len_bytes() > 0) {
-            add(&[STDOUT], stdout);
+            add(names, STDOUT, stdout);
         }
     }
     files
@@ -88,8 +92,15 @@ fn names_of(label: &TaskLabel) -> Vec<String> {
     names.filter(|name| !name.is_empty()).collect()
 }
 
+/// Input and parameters of a task, for messages. Empty if it has neither.
+pub fn label_text(label: &TaskLabel) -> String {
+    let mut parts = vec![label.name.clone(), point_text(label)];
+    parts.retain(|part| !part.is_empty());
+    parts.join(", ")
+}
+
 /// The parameters of a task, such as `rate=0.1,seed=7`.
-pub fn point_text(label: &TaskLabel) -> String {
+fn point_text(label: &TaskLabel) -> String {
     let pairs = label.parameters.iter();
     let pairs: Vec<_> = pairs
         .map(|(name, value)| format!("{name}={value}"))

@@ -1,17 +1,21 @@
 //! Exported jobs: a directory with `export.json`, `job.bin`, `leaves.bin`, `manifest.json`,
 //! `module.wasm`, and `common.bin` and `notes.json` if the job has them. Each decided task N has
 //! `certs/N.cert` or `certs/N.fail`, and `outputs/N` if it has an output. If its result was taken
-//! from an earlier job, `certs/N.job` is that job. Subset jobs are in `subsets/ID`. All of it is
-//! verified when it is read.
+//! from an earlier job, `certs/N.job` is that job. Subset jobs are in `subsets/ID`. If the reduce
+//! stage gets files, `files/SHA256` are their list and chunks. All of it is verified when it is
+//! read.
 
 use crate::collection::{CollectError, Received, Recorder};
 use crate::error::ClientError;
 use crate::guest_reducer::SpooledCollection;
+use crate::job_files::FilesSource;
 use crate::program_of::{JobNotes, JobProgram};
 use bytes::Bytes;
+use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::TaskResult;
-use shared::ids::{ChainId, JobId};
+use shared::guest::files::FileList;
+use shared::ids::{ChainId, Digest, JobId};
 use shared::job::Job;
 use shared::submitter::verified_job::VerifiedJob;
 use std::fs;
@@ -21,6 +25,7 @@ use std::sync::Arc;
 
 /// Tasks that are read and verified together.
 const BATCH: u32 = 256;
+const FILES: &str = "files";
 const NOTES: &str = "notes.json";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -108,6 +113,25 @@ impl ExportWriter {
         let directory = directory.to_owned();
         Ok(Self { directory, job })
     }
+
+    /// Writes the files of the job. `on_chunk` gets the length of each chunk.
+    pub async fn add_files(
+        &self,
+        source: FilesSource<'_>,
+        list: &FileList,
+        on_chunk: impl Fn(u64),
+    ) -> Result<(), ClientError> {
+        let folder = self.directory.join(FILES);
+        fs::create_dir_all(&folder).map_err(|error| ClientError::file(&folder, error))?;
+        let add = |bytes: &[u8]| write(&folder, &Digest::of(bytes).to_string(), bytes);
+        add(&list.encode())?;
+        let mut chunks = std::pin::pin!(source.chunks(list));
+        while let Some(chunk) = chunks.try_next().await? {
+            add(&chunk)?;
+            on_chunk(chunk.len() as u64);
+        }
+        Ok(())
+    }
 }
 
 impl Recorder for ExportWriter {
@@ -131,7 +155,7 @@ impl Recorder for ExportWriter {
 }
 
 /// Reads an exported job.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Exported {
     directory: PathBuf,
     about: About,
@@ -195,6 +219,15 @@ impl Exported {
         };
         program.check(job)?;
         Ok(program)
+    }
+
+    /// Reads the list or a chunk of the job's files, and checks its hash.
+    pub(crate) fn files_blob(&self, sha256: Digest) -> Result<Bytes, ClientError> {
+        let bytes = self.read(format!("{FILES}/{sha256}"))?;
+        if Digest::of(&bytes) == sha256 {
+            return Ok(bytes);
+        }
+        Err(ClientError::WrongBytes { sha256 })
     }
 
     fn notes(&self) -> Result<Option<JobNotes>, ClientError> {

@@ -7,9 +7,11 @@ use futures_util::{StreamExt as _, TryStreamExt as _};
 use guest_runner::{CompiledProgram, Engine, GuestError, RunEnd, RunSpec};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::exit_codes::SuccessCodes;
+use shared::guest::files::JobFiles;
 use shared::guest::wasi::Stdin;
 use shared::job::Job;
 use shared::submitter::folding::joining::Joining;
+use shared::volunteer::protocol::UnableReason;
 use std::sync::{Arc, OnceLock};
 
 /// A collection whose outputs are in a temporary file.
@@ -27,6 +29,7 @@ struct ReduceStage {
     program: CompiledProgram,
     job: Job,
     common: Option<Arc<[u8]>>,
+    files: OnceLock<JobFiles>,
     success: SuccessCodes,
     /// Stderr of the first successful run that wrote any.
     warning: OnceLock<String>,
@@ -48,9 +51,15 @@ impl GuestReducer {
             program,
             job,
             common,
+            files: OnceLock::new(),
             success,
             warning: OnceLock::new(),
         })))
+    }
+
+    /// Gives the stage the files of a job with files, before it runs. A second call is ignored.
+    pub fn set_files(&self, files: JobFiles) {
+        self.0.files.get_or_init(|| files);
     }
 
     /// What a successful reduce stage wrote to stderr.
@@ -99,6 +108,7 @@ impl ReduceStage {
         let argv = argv(self.job.argv_mode, Stage::Reduce, &self.job.args);
         let mut spec = RunSpec::reduce(argv, input, self.job.seed);
         spec.common.clone_from(&self.common);
+        spec.files = self.files.get().cloned();
         match self.engine.run(&self.program, spec) {
             RunEnd::Finished {
                 outcome,
@@ -118,6 +128,10 @@ impl ReduceStage {
             } => {
                 let stderr = String::from_utf8_lossy(&stderr_tail);
                 Err(ReduceError::ended(outcome.words(), &stderr))
+            }
+            RunEnd::Unable(UnableReason::Fetch) => {
+                let how = "needs files of the job that the server does not give you; its submitter can send you a link with: manyhands job share";
+                Err(ReduceError::ended(how.to_owned(), ""))
             }
             RunEnd::Unable(reason) => {
                 let how = format!("could not be run ({reason:?})");

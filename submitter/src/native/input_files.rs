@@ -1,15 +1,21 @@
 //! Input files of a job. They are read as a stream and cut into chunks.
 
 mod collecting;
+mod labels;
+mod local_files;
 mod pipe;
 #[cfg(test)]
 mod tests;
 
+pub use local_files::LocalFiles;
+
 use collecting::FoundFiles;
+use labels::Labels;
 use pipe::Pipe;
 use shared::job::input::{ChunkPlace, InputCutter, InputNotes, InputProblem};
 use shared::job::split::{SplitError, SplitSpec, Splitter};
 use shared::source::assembly::Assembly;
+use shared::submitter::job_files::task_path;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -26,6 +32,8 @@ pub const STANDARD_INPUT: &str = "-";
 #[derive(Debug, Clone)]
 pub struct InputFiles {
     files: Vec<InputFile>,
+    /// Whether any path was given. A folder may have no files.
+    has_data: bool,
     split: SplitSpec,
     chunk_limit: usize,
     left_out: InputNotes,
@@ -35,6 +43,8 @@ pub struct InputFiles {
     overlaps: Vec<String>,
     /// Places of the chunks of the last read.
     places: Arc<Mutex<Vec<ChunkPlace>>>,
+    /// Set in a job with files.
+    labels: Option<Labels>,
 }
 
 /// A file, a pipe or standard input.
@@ -43,8 +53,10 @@ struct InputFile {
     path: PathBuf,
     /// Size as the file system reports it, bytes.
     len: u64,
-    /// Whether the user gave its path, and not only that of its folder.
-    is_named: bool,
+    /// Number of names that its path adds to the one that the user gave.
+    depth: usize,
+    /// The path that tasks see, in a job with files. Empty for a pipe.
+    task_name: String,
     /// Set if the source can be read only once.
     pipe: Option<Arc<Pipe>>,
 }
@@ -65,6 +77,9 @@ pub enum InputError {
         place: String,
         problem: InputProblem,
     },
+    /// A rule or limit of jobs with files is broken.
+    #[error("{0}")]
+    Refused(String),
     /// The caller asked for no more chunks.
     #[error("the reading of the input was stopped")]
     Stopped,
@@ -88,12 +103,14 @@ impl InputFiles {
         });
         let mut input = Self {
             files,
+            has_data: !paths.is_empty(),
             split,
             chunk_limit,
             notes: Arc::new(Mutex::new(left_out.clone())),
             left_out,
             overlaps: Vec::new(),
             places: Arc::default(),
+            labels: None,
         };
         if paths.len() > 1 {
             input.leave_out_repeats();
@@ -119,20 +136,33 @@ impl InputFiles {
 
     /// Where the input of a task was in the last read, if the split keeps lines whole.
     pub fn place(&self, task: u32) -> Option<ChunkPlace> {
-        self.places().get(task as usize).cloned()
+        self.places()
+            .get((task / self.tasks_per_chunk()) as usize)
+            .cloned()
     }
 
     fn places(&self) -> MutexGuard<'_, Vec<ChunkPlace>> {
         self.places.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Reads the files and calls `on_chunk` with each chunk. `read` gets the number of bytes after
-    /// each read. Returns the number of chunks. Blocks. If `on_chunk` breaks off, the error is
-    /// [`InputError::Stopped`].
+    /// Reads the files and calls `on_chunk` with the input of each task. `read` gets the number of
+    /// bytes after each read. Returns the number of tasks. Blocks. If `on_chunk` breaks off, the
+    /// error is [`InputError::Stopped`].
     pub fn each_chunk(
         &self,
         read: impl FnMut(u64),
-        on_chunk: impl FnMut(Vec<u8>) -> ControlFlow<()>,
+        mut on_chunk: impl FnMut(Vec<u8>) -> ControlFlow<()>,
+    ) -> Result<u32, InputError> {
+        match &self.labels {
+            Some(labels) => self.each_labelled(labels, read, on_chunk),
+            None => self.split_files(read, |_, chunk| on_chunk(chunk)),
+        }
+    }
+
+    fn split_files(
+        &self,
+        read: impl FnMut(u64),
+        on_chunk: impl FnMut(&InputFile, Vec<u8>) -> ControlFlow<()>,
     ) -> Result<u32, InputError> {
         let cutter = InputCutter::new(&self.split, self.chunk_limit);
         let cutter = cutter.map_err(|error| unfit("the input", error))?;
@@ -140,17 +170,20 @@ impl InputFiles {
     }
 
     /// Reads the first chunk of about `size` bytes, or a smaller one if the split makes such. With
-    /// the split `files` it is the first file.
+    /// the split `files` it is the first file. It has no label.
     pub fn beginning(&self, size: u64) -> Result<Vec<u8>, InputError> {
+        if let Some(labels) = self.labels.as_ref().filter(|_| !self.has_data()) {
+            return Ok(labels.first_data());
+        }
         let size = self.split.size().map_or(size, |own| own.min(size));
         let files = Self {
             split: self.split.clone().with_size(size),
             ..self.clone()
         };
         let mut first = Vec::new();
-        let read = files.each_chunk(
+        let read = files.split_files(
             |_| {},
-            |chunk| {
+            |_, chunk| {
                 first = chunk;
                 ControlFlow::Break(())
             },
@@ -174,7 +207,7 @@ impl InputFiles {
         let read = self.cut(
             cutter,
             |_| {},
-            |mut file| {
+            |_, mut file| {
                 if let Some(table) = &mut table {
                     if !table.can_append(&file) {
                         return ControlFlow::Break(());
@@ -211,7 +244,7 @@ impl InputFiles {
         &'a self,
         mut cutter: InputCutter<'a>,
         mut read: impl FnMut(u64),
-        mut on_chunk: impl FnMut(Vec<u8>) -> ControlFlow<()>,
+        mut on_chunk: impl FnMut(&InputFile, Vec<u8>) -> ControlFlow<()>,
     ) -> Result<u32, InputError> {
         let mut chunks = Vec::new();
         self.places().clear();
@@ -230,7 +263,7 @@ impl InputFiles {
                 let has_more = cutter.read_on(|chunk| chunks.push(chunk));
                 read(count.take());
                 self.places().extend(cutter.take_places());
-                match chunks.drain(..).try_for_each(&mut on_chunk) {
+                match chunks.drain(..).try_for_each(|chunk| on_chunk(file, chunk)) {
                     ControlFlow::Continue(()) => {}
                     ControlFlow::Break(()) => return Err(InputError::Stopped),
                 }
@@ -256,10 +289,10 @@ impl InputFiles {
         let named = self
             .files
             .iter()
-            .filter(|file| file.is_named && file.pipe.is_none());
+            .filter(|file| file.is_named() && file.pipe.is_none());
         let mut seen: BTreeSet<_> = named.filter_map(real).collect();
         let mut repeats = self.files.extract_if(.., |file| {
-            !file.is_named && real(file).is_some_and(|path| !seen.insert(path))
+            !file.is_named() && real(file).is_some_and(|path| !seen.insert(path))
         });
         let Some(first) = repeats.next() else { return };
         let words = match repeats.count() {
@@ -281,17 +314,40 @@ impl InputFiles {
                 return true;
             }
             let name = file.name();
-            self.overlaps.push(if file.is_named {
+            self.overlaps.push(if file.is_named() {
                 format!("Warning: the result replaces a file of the input: {name}")
             } else {
                 format!("Input: left out, because the result is written to it: {name}")
             });
-            file.is_named
+            file.is_named()
         });
+    }
+
+    /// Leaves out the folder that results go to, if it is inside an input folder.
+    pub fn leave_out_results(&mut self, folder: &Path) {
+        let count = self.files.len();
+        self.files.retain(|file| !file.is_found_through(folder));
+        if self.files.len() < count {
+            let folder = folder.display();
+            self.overlaps.push(format!(
+                "Input: left out, because results are written to it: {folder}"
+            ));
+        }
     }
 }
 
 impl InputFile {
+    /// Whether the user gave its path, and not only that of a folder.
+    const fn is_named(&self) -> bool {
+        self.depth == 0
+    }
+
+    /// Whether `path` is this file or one of its folders, below the folder that the user gave.
+    fn is_found_through(&self, path: &Path) -> bool {
+        let mut found = self.path.ancestors().take(self.depth);
+        found.any(|one| is_same_file(path, one))
+    }
+
     /// Name for messages.
     fn name(&self) -> String {
         if self.path == Path::new(STANDARD_INPUT) {
@@ -362,4 +418,29 @@ fn unreadable(path: &Path, error: &io::Error) -> InputError {
 fn identity(path: &Path) -> Option<(u64, u64)> {
     let about = fs::metadata(path).ok().filter(fs::Metadata::is_file)?;
     Some((about.dev(), about.ino()))
+}
+
+/// Whether both paths lead to the same file or folder.
+pub fn is_same_file(one: &Path, other: &Path) -> bool {
+    let id = |path: &Path| fs::metadata(path).map(|about| (about.dev(), about.ino()));
+    id(one).is_ok_and(|one| id(other).is_ok_and(|other| one == other))
+}
+
+/// The path under which tasks see a file.
+fn path_for_tasks(path: &Path) -> Result<String, InputError> {
+    path.to_str().map(task_path).ok_or_else(|| {
+        let path = path.display();
+        InputError::Refused(format!("the name {path} is not UTF-8: rename the file"))
+    })
+}
+
+/// Fails if two files would have the same `name` in tasks.
+fn check_same(name: &str, one: &Path, other: &Path) -> Result<(), InputError> {
+    if is_same_file(one, other) {
+        return Ok(());
+    }
+    let (one, other) = (one.display(), other.display());
+    Err(InputError::Refused(format!(
+        "tasks would see both {one} and {other} as {name}: give relative paths, from a folder that has both below it"
+    )))
 }

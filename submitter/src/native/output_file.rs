@@ -5,6 +5,7 @@ use platform::links::{self, folder_of};
 use platform::private_file;
 use sha2::{Digest as _, Sha256};
 use shared::ids::Digest;
+use shared::job::sweep::TableFormat;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -72,6 +73,14 @@ impl Output {
             Some(path) => Self::File(path.to_owned()),
             None if stdout_is_taken => Self::Nowhere,
             None => Self::Stdout,
+        }
+    }
+
+    /// The format that the name of the file asks for.
+    pub fn table_format(&self) -> TableFormat {
+        match self {
+            Self::File(path) => TableFormat::of_file(&path.to_string_lossy()),
+            Self::Stdout | Self::Nowhere => TableFormat::default(),
         }
     }
 

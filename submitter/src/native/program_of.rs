@@ -26,7 +26,7 @@ pub struct JobProgram {
     pub manifest: Bytes,
     /// The module that runs.
     pub module: Bytes,
-    /// The common file, if the job has one.
+    /// The common file, if the job has one. In a job with files it is among them instead.
     pub common: Option<Bytes>,
     /// The publisher's notes.
     pub notes: Option<JobNotes>,
@@ -58,6 +58,15 @@ pub enum ProgramError {
     Notes(#[from] NotesError),
 }
 
+/// Hash of [`JobProgram::common`].
+const fn common_of(job: &Job) -> Digest {
+    if job.files {
+        Digest::NONE
+    } else {
+        job.common_sha256
+    }
+}
+
 impl JobProgram {
     /// Fetches the program `name` (`NAME@VERSION`) of a job and checks its hashes.
     pub async fn fetch(
@@ -67,7 +76,7 @@ impl JobProgram {
         job: &Job,
     ) -> Result<Self, ClientError> {
         let view = client.program(name).await?;
-        let common = if job.common_sha256.is_none() {
+        let common = if common_of(job).is_none() {
             None
         } else {
             let max = client.status().limits.chunk_bytes;
@@ -128,7 +137,7 @@ impl JobProgram {
         let pairs = [
             (Digest::of(&self.manifest), job.manifest_sha256),
             (Digest::of(&self.module), job.module_sha256),
-            (common, job.common_sha256),
+            (common, common_of(job)),
         ];
         match pairs.into_iter().find(|(found, named)| found != named) {
             Some((_, sha256)) => Err(ClientError::WrongBytes { sha256 }),

@@ -93,6 +93,14 @@ impl Spool {
         Ok(bytes)
     }
 
+    /// Fills `into` from byte `at` of a piece on.
+    pub(crate) fn read_part(&self, piece: &Piece, at: u64, into: &mut [u8]) -> io::Result<()> {
+        if at.saturating_add(into.len() as u64) > piece.len {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        self.file.read_exact_at(into, piece.offset + at)
+    }
+
     /// Reads a piece as a stream. It stays readable after the spool is dropped.
     pub fn reader(&self, piece: Piece) -> io::Result<impl io::Read + use<>> {
         Ok(PieceReader {

@@ -3,15 +3,19 @@
 use crate::connection::ApiClient;
 use crate::input_chunks::{ChunkStream, hash_leaves, read_chunks};
 use crate::input_files::InputFiles;
+use crate::job_files::read_chunk;
 use crate::upload::JobUpload;
 use bytes::Bytes;
 use platform::entropy::random_bytes;
 use shared::api::jobs::JobSubmitted;
+use shared::api::standing_jobs::StandingJobPosted;
+use shared::guest::files::JobFiles;
 use shared::ids::{JobId, JobNonce, SourceId};
 use shared::job::Job;
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
 use shared::source::Source;
+use shared::standing_job::StandingJob;
 use shared::submitter::job_request::{JobRequest, Tasks};
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -23,11 +27,42 @@ pub use crate::upload::SubmitError;
 pub struct Submission {
     /// Program, arguments, trust level, limits and seed.
     pub request: JobRequest,
-    /// The common file, which every task can read.
+    /// The common file, which every task can read. In a job with files it is among them instead.
     pub common: Option<Bytes>,
+    /// Set in a job with files.
+    pub files: Option<JobFiles>,
     pub input: SubmissionInput,
     /// Title for people, as plain text.
     pub title: String,
+}
+
+impl Submission {
+    /// The bytes whose hash the job has as `common_sha256`.
+    fn signed_common(&self) -> Option<Bytes> {
+        let list = self.files.as_ref().map(|files| files.list.encode().into());
+        list.or_else(|| self.common.clone())
+    }
+
+    /// Posts `standing`, which repeats this job, with its files. `on_uploaded` gets the length of
+    /// each of their chunks.
+    pub async fn post_standing(
+        &self,
+        client: &ApiClient,
+        standing: &StandingJob,
+        on_uploaded: impl Fn(u64),
+    ) -> Result<StandingJobPosted, SubmitError> {
+        let (title, common) = (self.title.clone(), self.signed_common());
+        let read = |index| read_for_upload(self.files.clone(), index);
+        client
+            .post_standing_with_files(standing, title, common.as_deref(), read, on_uploaded)
+            .await
+    }
+}
+
+async fn read_for_upload(files: Option<JobFiles>, index: usize) -> Result<Vec<u8>, SubmitError> {
+    let reading = tokio::task::spawn_blocking(move || read_chunk(&files?, index).ok());
+    let chunk = reading.await.expect("reading a chunk does not panic");
+    chunk.ok_or(SubmitError::FilesChanged)
 }
 
 #[derive(Debug, Clone)]
@@ -65,6 +100,7 @@ pub trait Progress: Send + Sync {
 #[derive(Debug)]
 pub struct PreparedJob {
     upload: JobUpload,
+    files: Option<JobFiles>,
     input: SubmissionInput,
 }
 
@@ -76,11 +112,13 @@ impl PreparedJob {
         progress: Arc<dyn Progress>,
     ) -> Result<Self, SubmitError> {
         let key = client.submitter_key().ok_or(SubmitError::NoKey)?;
+        let common = submission.signed_common();
         let Submission {
             request,
-            common,
+            files,
             input,
             title,
+            ..
         } = submission;
         let leaves = match &input {
             SubmissionInput::Files(files) => hash_leaves(Arc::clone(files), progress).await?,
@@ -93,7 +131,11 @@ impl PreparedJob {
         };
         let job = request.job(JobNonce(random_bytes()), key, tasks);
         let upload = JobUpload::sign(client, job, leaves, title, common).await?;
-        Ok(Self { upload, input })
+        Ok(Self {
+            upload,
+            files,
+            input,
+        })
     }
 
     pub const fn id(&self) -> JobId {
@@ -107,6 +149,10 @@ impl PreparedJob {
 
     pub const fn input(&self) -> &SubmissionInput {
         &self.input
+    }
+
+    pub const fn files(&self) -> Option<&JobFiles> {
+        self.files.as_ref()
     }
 
     /// Size of all chunks together, 0 for a range.
@@ -141,6 +187,15 @@ impl PreparedJob {
         submitted: JobSubmitted,
         progress: Arc<dyn Progress>,
     ) -> Result<(), SubmitError> {
+        let on_uploaded = |bytes| progress.uploaded(bytes);
+        if let Some(files) = &self.files {
+            progress.to_upload(files.list.bytes());
+        }
+        let read = |index| read_for_upload(self.files.clone(), index);
+        let uploading = self
+            .upload
+            .upload_files(client, submitted, read, on_uploaded);
+        let submitted = uploading.await?;
         let read = || {
             progress.to_upload(self.input_bytes());
             Ok(match &self.input {
@@ -151,7 +206,6 @@ impl PreparedJob {
                 }
             })
         };
-        let on_uploaded = |bytes| progress.uploaded(bytes);
         self.upload
             .upload(client, submitted, read, on_uploaded)
             .await

@@ -43,7 +43,7 @@ fn inputs_that_cannot_be_jobs_are_refused_before_anything_is_sent() {
         3,
         "none: No such file",
     );
-    submit(&["--input", "text", "--limit", "memory=2GiB"], 2, "1GiB");
+    submit(&["--input", "text", "--limit", "memory=3GiB"], 2, "2GiB");
     submit(
         &["--input", "text", "--limit", "speed=2"],
         2,

@@ -175,7 +175,10 @@ fn limits_that_the_coordinator_does_not_take_are_usage_errors_in_the_units_of_th
     for (option, words) in [
         ("--deadline=366d", "at most 365 days"),
         ("--limit=wall=21601", "21600"),
-        ("--limit=output=17MiB", "--limit output is too high"),
+        (
+            "--limit=output=17MiB",
+            "--limit is too high: the limit `output` is 17 MiB",
+        ),
     ] {
         let submit = [
             "job",

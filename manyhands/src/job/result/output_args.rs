@@ -3,6 +3,7 @@
 use crate::engine_args::EngineArgs;
 use crate::failure::usage;
 use crate::output_check::check_writable;
+use crate::output_dir::check_output_dir;
 use anyhow::Result;
 use clap::Args;
 use shared::guest::exit_codes::SuccessCodes;
@@ -16,6 +17,10 @@ pub(crate) struct OutputArgs {
     /// summary does)
     #[arg(long, short, value_name = "FILE")]
     pub(in crate::job) output: Option<PathBuf>,
+    /// Directory for the files that tasks write below out/, or for each task's stdout, named by its
+    /// input or parameters; the result is then written only with --output
+    #[arg(long, value_name = "DIR")]
+    pub(in crate::job) output_dir: Option<PathBuf>,
     /// Write a partial result if some tasks have failed or are not done
     #[arg(long)]
     pub(super) partial: bool,
@@ -37,7 +42,16 @@ pub(crate) struct OutputArgs {
 impl OutputArgs {
     /// Whether an option was given that only makes sense with a result.
     pub(in crate::job) const fn is_given(&self) -> bool {
-        self.output.is_some() || self.partial || self.header || self.proof.is_some()
+        self.output.is_some()
+            || self.output_dir.is_some()
+            || self.partial
+            || self.header
+            || self.proof.is_some()
+    }
+
+    /// Whether the outputs are to be joined or reduced to one result.
+    pub(super) const fn wants_result(&self) -> bool {
+        self.output.is_some() || self.output_dir.is_none()
     }
 
     /// The line to write above the result; empty if none is wanted, or if the program writes it
@@ -59,6 +73,12 @@ impl OutputArgs {
         if self.output.is_some() && self.output == self.proof {
             return Err(usage("--output and --proof name the same file"));
         }
+        if self.header && !self.wants_result() {
+            return Err(usage("--header is for the result: add --output FILE"));
+        }
+        self.output_dir
+            .as_deref()
+            .map_or(Ok(()), check_output_dir)?;
         check_writable(self.output.as_deref())?;
         check_writable(self.proof.as_deref())
     }

@@ -37,7 +37,7 @@ pub fn has_secret_name(path: &str) -> bool {
 }
 
 /// Whether a file that begins with `head` is a private key.
-pub(super) fn is_key(head: &[u8]) -> bool {
+pub fn is_key(head: &[u8]) -> bool {
     let text = String::from_utf8_lossy(head.get(..HEAD_BYTES).unwrap_or(head));
     MARKS.iter().any(|mark| text.contains(mark))
 }

@@ -68,6 +68,10 @@ fn written_files_are_in_a_folder_of_their_task() {
     ];
     assert_eq!(laid_out(&tasks, 4), expected);
     assert_eq!(laid_out(&[("", None, "", &["d/x"])], 1), ["d/x: 0"]);
+    assert_eq!(
+        laid_out(&[("d/a", None, "", &["d/a.png"])], 2),
+        ["d/a.png: 0"]
+    );
 }
 
 #[test]

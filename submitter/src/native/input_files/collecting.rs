@@ -20,7 +20,7 @@ impl FoundFiles {
         let mut has_standard_input = false;
         for path in paths {
             if path.as_os_str() != STANDARD_INPUT {
-                found.add(path, true)?;
+                found.add(path, 0)?;
             } else if std::mem::replace(&mut has_standard_input, true) {
                 return Err(InputError::File {
                     path: path.clone(),
@@ -31,7 +31,8 @@ impl FoundFiles {
                 found.files.push(InputFile {
                     path: path.clone(),
                     len: 0,
-                    is_named: true,
+                    depth: 0,
+                    task_name: String::new(),
                     pipe: Some(Arc::new(Pipe::standard_input())),
                 });
             }
@@ -39,22 +40,23 @@ impl FoundFiles {
         Ok(found)
     }
 
-    fn add(&mut self, path: &Path, is_named: bool) -> Result<(), InputError> {
+    fn add(&mut self, path: &Path, depth: usize) -> Result<(), InputError> {
         let about = std::fs::metadata(path).map_err(|error| unreadable(path, &error))?;
         if about.is_dir() {
-            return self.add_folder(path);
+            return self.add_folder(path, depth);
         }
         let pipe = (!about.is_file()).then(|| Arc::new(Pipe::at(path)));
         self.files.push(InputFile {
             path: path.to_owned(),
             len: about.len(),
-            is_named,
+            depth,
+            task_name: String::new(),
             pipe,
         });
         Ok(())
     }
 
-    fn add_folder(&mut self, path: &Path) -> Result<(), InputError> {
+    fn add_folder(&mut self, path: &Path, depth: usize) -> Result<(), InputError> {
         let failed = |error| unreadable(path, &error);
         for entry in std::fs::read_dir(path).map_err(failed)? {
             let entry = entry.map_err(failed)?;
@@ -62,7 +64,7 @@ impl FoundFiles {
             let remark = if is_system_file(&entry.file_name().to_string_lossy()) {
                 Remark::SystemFile
             } else if kind.is_dir() || kind.is_file() {
-                self.add(&entry.path(), false)?;
+                self.add(&entry.path(), depth + 1)?;
                 continue;
             } else {
                 // Links are left out: one that leads to a parent directory would never end.

@@ -1,0 +1,87 @@
+//! Writes what was collected: one result, or files for each task.
+
+use super::{OutputArgs, ResultCollector};
+use crate::console::Console;
+use crate::coordinator_args::Session;
+use crate::job::progress::byte_bar;
+use crate::output_check::write_error;
+use crate::output_dir::write_output_dir;
+use anyhow::Result;
+use submitter::job_files::FilesSource;
+use submitter::output_file::{Output, Written};
+
+impl ResultCollector {
+    /// Gives the reduce stage the files of the job, if there are both.
+    pub(super) async fn fetch_files(
+        &mut self,
+        session: Option<&Session>,
+        console: &Console,
+    ) -> Result<()> {
+        let job = self.collection.job();
+        let needs_files = job.job().files && !self.collection.is_sweep();
+        let on_server = session.map(|session| FilesSource::Server {
+            client: &session.client,
+            job: job.id(),
+            own: self.own_files.read_only.as_ref(),
+        });
+        let source = on_server.or(self.exported.as_ref().map(FilesSource::Export));
+        let (Some(reducer), Some(source), true) = (self.reduction.reducer(), source, needs_files)
+        else {
+            return Ok(());
+        };
+        let list = source.list(job.job().common_sha256).await?;
+        let bar = byte_bar(console, "fetching", list.bytes());
+        let files = source
+            .spool(list, self.collection.host(), |bytes| bar.inc(bytes))
+            .await;
+        bar.finish_and_clear();
+        reducer.set_files(files?);
+        Ok(())
+    }
+
+    pub(super) async fn write_result(
+        &mut self,
+        args: &OutputArgs,
+        output: &Output,
+        again: &str,
+    ) -> Result<Written> {
+        let header = if self.collection.is_sweep() {
+            String::new()
+        } else {
+            args.header_line(&self.about)?
+        };
+        self.reduction.set_table_format(output.table_format());
+        let reducing = self.reduction.finish(&mut self.collection, args.partial);
+        let pieces = reducing.await?;
+        let (spool, joining) = (self.collection.host(), self.reduction.joining());
+        let written = output.write(|mut out| {
+            out.write_all(header.as_bytes())?;
+            spool.copy(joining, &pieces, &mut out)
+        });
+        written.map_err(|error| write_error("the result", output, &error, again))
+    }
+
+    /// Writes the files of `--output-dir` and returns their number. Without that option, warns if
+    /// tasks have written files.
+    pub(super) fn write_files(
+        &mut self,
+        args: &OutputArgs,
+        console: &Console,
+        again: &str,
+    ) -> Result<usize> {
+        let again = again.replace("--output FILE", "--output-dir DIR");
+        let Some(folder) = &args.output_dir else {
+            if self.collection.has_written_files() {
+                console.say(&format!(
+                    "Warning: tasks have also written files, which are not in the result. Get them with: {again}"
+                ));
+            }
+            return Ok(0);
+        };
+        let outputs = self.collection.outputs();
+        let task_count = self.collection.job().job().task_count;
+        let stored = (&*self.collection.host(), self.reduction.joining());
+        write_output_dir(folder, &outputs, task_count, stored, console)
+            .inspect_err(|_| console.say(&format!("To write the files elsewhere: {again}")))
+    }
+}

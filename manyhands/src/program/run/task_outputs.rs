@@ -1,0 +1,62 @@
+//! What `program run` keeps of the outputs of a job with files: the table of a sweep, and the files
+//! for `--output-dir`.
+
+use crate::console::Console;
+use crate::output_dir::write_output_dir;
+use anyhow::Result;
+use shared::guest::files::TaskOutput;
+use shared::ids::Digest;
+use shared::job::sweep::SweepTable;
+use shared::submitter::folding::joining::Joining;
+use shared::submitter::output_tree::StoredOutput;
+use std::path::Path;
+use submitter::collection::store_output;
+use submitter::spool::{Piece, Spool};
+
+#[derive(Debug)]
+pub(super) struct TaskOutputs<'a> {
+    pub(super) table: Option<SweepTable>,
+    /// The names of files depend on all outputs, so these wait in a spool in their folder.
+    folder: Option<(&'a Path, Spool)>,
+    stored: Vec<StoredOutput<Piece>>,
+    has_written_files: bool,
+}
+
+impl<'a> TaskOutputs<'a> {
+    pub(super) fn new(has_table: bool, folder: Option<&'a Path>) -> Result<Self> {
+        Ok(Self {
+            table: has_table.then(SweepTable::default),
+            folder: folder.zip(folder.map(Spool::new).transpose()?),
+            stored: Vec::new(),
+            has_written_files: false,
+        })
+    }
+
+    /// Adds the output of the next task.
+    pub(super) fn push(&mut self, task: u32, output: &[u8], console: &Console) -> Result<()> {
+        let unpacked = TaskOutput::decode(output)?;
+        if let Some(table) = &mut self.table {
+            table.push(&unpacked);
+        }
+        if let Some((_, spool)) = &mut self.folder {
+            let stored = store_output(spool, true, task, output, Digest::of(output))?;
+            self.stored.push(stored);
+        } else if !unpacked.files.is_empty() && !self.has_written_files {
+            self.has_written_files = true;
+            console.say("Warning: tasks also write files, which are not in the result. To keep them, add --output-dir DIR");
+        }
+        Ok(())
+    }
+
+    /// Writes the files of `--output-dir`, and returns their number.
+    pub(super) fn write_files(
+        &self,
+        tasks: u32,
+        joining: Joining,
+        console: &Console,
+    ) -> Result<usize> {
+        self.folder.as_ref().map_or(Ok(0), |(folder, spool)| {
+            write_output_dir(folder, &self.stored, tasks, (spool, joining), console)
+        })
+    }
+}

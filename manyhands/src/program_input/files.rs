@@ -1,0 +1,169 @@
+//! `--files` and `--sweep`, which like `--output-dir` make a job with files.
+
+use super::InputArgs;
+use crate::console::Console;
+use crate::failure::{unreadable, usage};
+use crate::job::progress::byte_bar;
+use crate::output_dir::check_spares_input;
+use crate::print::size;
+use anyhow::Result;
+use bytes::Bytes;
+use shared::guest::files::JobFiles;
+use shared::job::ArgvMode;
+use shared::job::split::SplitSpec;
+use shared::job::sweep::{Axis, Sweep, SweepError};
+use shared::program::function::runs_functions;
+use shared::program::manifest::{DefaultSplit, Manifest};
+use shared::submitter::job_files::task_path;
+use std::fs::File;
+use std::path::{Component, Path, PathBuf};
+use submitter::input_files::{InputFiles, LocalFiles};
+
+/// Above this many bytes, the user hears that each point of a sweep has a copy of the input.
+const MANY_COPIED_BYTES: u64 = 256 << 20;
+
+/// The files and points of a job with files, before they are hashed.
+#[derive(Debug)]
+pub(crate) struct FilesPlan {
+    local: LocalFiles,
+    sweep: Option<Sweep>,
+    output_dir: Option<PathBuf>,
+    has_labels: bool,
+}
+
+impl InputArgs {
+    /// Finds the files and reads the sweep, which needs neither program nor coordinator. `None` if
+    /// this is no job with files.
+    pub(crate) fn plan_files(
+        &self,
+        output: Option<&Path>,
+        output_dir: Option<&Path>,
+        console: &Console,
+    ) -> Result<Option<FilesPlan>> {
+        if !self.has_files_or_sweep() && output_dir.is_none() {
+            return Ok(None);
+        }
+        let sweep = if self.sweep.is_empty() {
+            None
+        } else {
+            let axes = self.sweep.iter().map(|text| read_axis(text));
+            let axes = axes.collect::<Result<_>>()?;
+            Some(Sweep::new(axes).map_err(|error| refused(&error))?)
+        };
+        // The shell may have redirected stdout to a file.
+        let results = [output, output_dir, Some(Path::new("/dev/stdout"))];
+        let results: Vec<_> = results.into_iter().flatten().collect();
+        let local = LocalFiles::find(&self.files, &results)?;
+        for path in &self.files {
+            if path.is_absolute() || path.components().any(|part| part == Component::ParentDir) {
+                let (given, seen) = (path.display(), task_path(&path.to_string_lossy()));
+                console.say(&format!("Tasks see {given} as ./{seen}"));
+            }
+        }
+        for note in local.notes() {
+            console.say(&note);
+        }
+        Ok(Some(FilesPlan {
+            local,
+            sweep,
+            output_dir: output_dir.map(Path::to_owned),
+            has_labels: false,
+        }))
+    }
+
+    /// Gives whole files to a tool with `{}` in its arguments, unless the user names a split. Only
+    /// jobs with files replace the braces.
+    pub(crate) fn apply_braces(
+        &self,
+        manifest: &mut Manifest,
+        args: &[Vec<u8>],
+        has_files: bool,
+        console: &Console,
+    ) {
+        let has_braces = args
+            .iter()
+            .any(|arg| arg.windows(2).any(|two| two == b"{}"));
+        if !has_braces || manifest.argv_mode != ArgvMode::Plain || self.input.is_empty() {
+            return;
+        }
+        if has_files && manifest.splits.takes(&SplitSpec::Files) {
+            manifest.splits.default = DefaultSplit::Data(SplitSpec::Files);
+        } else if !has_files && self.split == Some(SplitSpec::Files) {
+            console.say("The tool gets {} unchanged. With --output-dir, --files or --sweep it is the name of the input.");
+        }
+    }
+}
+
+impl FilesPlan {
+    /// Size of the files together.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.local.bytes()
+    }
+
+    /// Gives each task the name of its input and its parameters.
+    pub(crate) fn label(
+        &mut self,
+        input: &mut InputFiles,
+        manifest: &Manifest,
+        args: &[Vec<u8>],
+        console: &Console,
+    ) -> Result<()> {
+        if let Some(folder) = &self.output_dir {
+            input.leave_out_results(folder);
+        }
+        if let Some(sweep) = &self.sweep {
+            let unused = sweep.check(manifest, args, input.has_data());
+            if let Some(name) = unused.map_err(|error| refused(&error))?.first() {
+                return Err(usage(format!(
+                    "--sweep: no argument of the program has the parameter {name}: write {{{name}}} where its value belongs, or leave it out"
+                )));
+            }
+            let repeats = u64::from(sweep.point_count() - 1);
+            let copied = input.total_bytes().saturating_mul(repeats);
+            if copied > MANY_COPIED_BYTES {
+                console.say(&format!(
+                    "Warning: each point has its own copy of the input, which adds {}. Files of --files are sent only once.",
+                    size(copied)
+                ));
+            }
+        }
+        input.label(&self.local, self.sweep.take(), runs_functions(manifest))?;
+        self.has_labels = true;
+        if let Some(folder) = &self.output_dir {
+            for (name, path) in input.task_names() {
+                check_spares_input(folder, name, path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Hashes the files, with the job's `common` file among them. Blocks.
+    pub(crate) fn hash(mut self, common: Option<Bytes>, console: &Console) -> Result<JobFiles> {
+        if let Some(common) = common {
+            self.local.add_common(common)?;
+        }
+        let bar = byte_bar(console, "hashing", self.bytes());
+        let hashed = self.local.hash(self.has_labels, |bytes| bar.inc(bytes));
+        bar.finish_and_clear();
+        Ok(hashed?)
+    }
+}
+
+/// Reads `NAME=VALUES`, or the CSV file of this name.
+fn read_axis(text: &str) -> Result<Axis> {
+    let path = Path::new(text);
+    // `--output-dir .` makes files with names such as `seed=7`.
+    let is_table = path.extension().is_some_and(|ending| ending == "csv") && path.is_file();
+    let axis = if text.contains('=') && !is_table {
+        text.parse()
+    } else {
+        let file =
+            File::open(path).map_err(|error| unreadable(path, &error).context(SweepError::Form))?;
+        Axis::from_csv(text, file)
+    };
+    axis.map_err(|error| refused(&error))
+}
+
+fn refused(error: &SweepError) -> anyhow::Error {
+    usage(format!("--sweep: {error}"))
+}

@@ -1,0 +1,262 @@
+//! The user's files that every task of a job can read. They stay on the disk: each chunk is read
+//! from them when it is needed.
+
+use super::collecting::FoundFiles;
+use super::{InputError, check_same, path_for_tasks, unreadable};
+use bytes::Bytes;
+use shared::guest::files::{
+    COMMON_PATH, ChunkReader, FileChunk, FileEntry, FileList, FilesError, JobFiles, Unreadable,
+    chunk_lengths,
+};
+use shared::ids::Digest;
+use shared::job::input::{InputNotes, Remark, has_secret_name, is_key};
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::os::unix::fs::FileExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// Number of bytes of each file that are searched for a private key.
+const HEAD_BYTES: u64 = 1024;
+
+/// Files that are found, and not hashed yet.
+#[derive(Debug, Default)]
+pub struct LocalFiles {
+    /// By the paths that tasks see.
+    files: BTreeMap<String, Content>,
+    notes: InputNotes,
+}
+
+#[derive(Debug)]
+enum Content {
+    File {
+        path: PathBuf,
+        len: u64,
+    },
+    /// The common file.
+    Memory(Bytes),
+}
+
+impl LocalFiles {
+    /// Lists the files at `paths`. A folder stands for all files below it, without links, system
+    /// files, and the files and folders that `results` go to.
+    pub fn find(paths: &[PathBuf], results: &[&Path]) -> Result<Self, InputError> {
+        let mut local = Self::default();
+        for given in paths {
+            let FoundFiles {
+                mut files,
+                left_out,
+            } = FoundFiles::below(std::slice::from_ref(given))?;
+            local.notes.append(&left_out);
+            files.retain(|file| !results.iter().any(|path| file.is_found_through(path)));
+            if files.is_empty() || files.iter().any(|file| file.pipe.is_some()) {
+                return Err(InputError::Refused(format!(
+                    "--files {}: this is neither a file nor a folder with files (links in a folder are left out)",
+                    given.display()
+                )));
+            }
+            for file in files {
+                let (name, path, len) = (path_for_tasks(&file.path)?, file.path, file.len);
+                if let Some(other) = local.source_of(&name) {
+                    check_same(&name, other, &path)?;
+                }
+                local.files.insert(name, Content::File { path, len });
+            }
+        }
+        FileList::check_files(&local.entries()).map_err(|error| refused(&error))?;
+        local.note_secrets()?;
+        Ok(local)
+    }
+
+    fn note_secrets(&mut self) -> Result<(), InputError> {
+        for (name, content) in &self.files {
+            let Content::File { path, .. } = content else {
+                continue;
+            };
+            let mut head = Vec::new();
+            let read =
+                File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
+            read.map_err(|error| unreadable(path, &error))?;
+            if has_secret_name(name) || is_key(&head) {
+                self.notes.add(Remark::Secret, &path.display().to_string());
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the job's common file.
+    pub fn add_common(&mut self, bytes: Bytes) -> Result<(), InputError> {
+        let is_taken = |name: &String| name.split('/').next() == Some(COMMON_PATH);
+        if self.files.keys().any(is_taken) {
+            return Err(InputError::Refused(format!(
+                "--files: the name {COMMON_PATH} is needed for the file of --common or --function; rename yours"
+            )));
+        }
+        self.files
+            .insert(COMMON_PATH.to_owned(), Content::Memory(bytes));
+        Ok(())
+    }
+
+    /// Size of all files together.
+    pub fn bytes(&self) -> u64 {
+        self.files.values().map(Content::len).sum()
+    }
+
+    /// What was left out or looks doubtful, one note per line.
+    pub fn notes(&self) -> Vec<String> {
+        self.notes.lines()
+    }
+
+    /// The user's file that tasks see as `name`.
+    pub(super) fn source_of(&self, name: &str) -> Option<&Path> {
+        match self.files.get(name)? {
+            Content::File { path, .. } => Some(path),
+            Content::Memory(_) => None,
+        }
+    }
+
+    fn entries(&self) -> Vec<FileEntry> {
+        let entries = self.files.iter().map(|(path, content)| FileEntry {
+            path: path.clone(),
+            len: content.len(),
+        });
+        entries.collect()
+    }
+
+    /// Reads and hashes the files. `on_hashed` gets the length of each chunk. Blocks.
+    pub fn hash(
+        self,
+        labelled_inputs: bool,
+        mut on_hashed: impl FnMut(u64),
+    ) -> Result<JobFiles, InputError> {
+        let entries = self.entries();
+        let mut reader = LocalChunks::default();
+        let mut end = 0;
+        for content in self.files.into_values() {
+            end += content.len();
+            reader.files.push((end, content));
+        }
+        let (mut chunks, mut buffer, mut start) = (Vec::new(), Vec::new(), 0);
+        for len in chunk_lengths(&entries) {
+            buffer.resize(len as usize, 0);
+            reader.read_joined(start, &mut buffer)?;
+            reader.starts.push(start);
+            let sha256 = Digest::of(&buffer).0;
+            chunks.push(FileChunk { sha256, len });
+            start += u64::from(len);
+            on_hashed(len.into());
+        }
+        let list = FileList::new(entries, chunks, labelled_inputs);
+        Ok(JobFiles {
+            list: Arc::new(list.map_err(|error| refused(&error))?),
+            chunks: Arc::new(reader),
+        })
+    }
+}
+
+fn refused(error: &FilesError) -> InputError {
+    InputError::Refused(format!("--files: {error}"))
+}
+
+impl Content {
+    fn len(&self) -> u64 {
+        match self {
+            Self::File { len, .. } => *len,
+            Self::Memory(bytes) => bytes.len() as u64,
+        }
+    }
+
+    fn read(&self, at: u64, into: &mut [u8]) -> Result<(), InputError> {
+        let (path, read) = match self {
+            Self::File { path, len } => (path.as_path(), read_file(path, *len, at, into)),
+            Self::Memory(bytes) => {
+                let mut cursor = io::Cursor::new(bytes);
+                cursor.set_position(at);
+                (Path::new(COMMON_PATH), cursor.read_exact(into))
+            }
+        };
+        read.map_err(|error| unreadable(path, &error))
+    }
+}
+
+/// Opens the file for each read: a process cannot keep 20,000 files open.
+fn read_file(path: &Path, len: u64, at: u64, into: &mut [u8]) -> io::Result<()> {
+    let file = File::open(path)?;
+    if file.metadata()?.len() != len {
+        return Err(io::Error::other("it changed while it was read"));
+    }
+    file.read_exact_at(into, at)
+}
+
+/// Reads chunks from the files that they are made of.
+#[derive(Debug, Default)]
+struct LocalChunks {
+    /// Each file, after the place where it ends in the joined contents.
+    files: Vec<(u64, Content)>,
+    /// Where each chunk begins there.
+    starts: Vec<u64>,
+}
+
+impl LocalChunks {
+    fn read_joined(&self, mut at: u64, mut into: &mut [u8]) -> Result<(), InputError> {
+        while !into.is_empty() {
+            let index = self.files.partition_point(|(end, _)| *end <= at);
+            let file = self.files.get(index);
+            let (end, content) = file.ok_or_else(|| refused(&FilesError::Chunks))?;
+            let left = end - at;
+            let len = into.len().min(usize::try_from(left).unwrap_or(usize::MAX));
+            let (now, later) = into.split_at_mut(len);
+            content.read(content.len() - left, now)?;
+            at += len as u64;
+            into = later;
+        }
+        Ok(())
+    }
+}
+
+impl ChunkReader for LocalChunks {
+    fn read(&self, chunk: usize, offset: u32, into: &mut [u8]) -> Result<(), Unreadable> {
+        let start = self.starts.get(chunk).ok_or(Unreadable)?;
+        let read = self.read_joined(start + u64::from(offset), into);
+        read.map_err(|_| Unreadable)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::guest::files::MAX_CHUNK_BYTES;
+    use std::fs;
+
+    #[test]
+    fn chunks_are_the_joined_files_without_earlier_results() {
+        let scratch = tempfile::tempdir().unwrap();
+        let at = |name: &str| scratch.path().join(name);
+        let large = b"0123456".repeat(MAX_CHUNK_BYTES as usize / 6);
+        fs::create_dir(at("results")).unwrap();
+        let contents: [(&str, &[u8]); 5] = [
+            (".env", b"one"),
+            ("a", b""),
+            ("b", b"two"),
+            ("c", &large),
+            ("results/old", b"old"),
+        ];
+        for (name, content) in contents {
+            fs::write(at(name), content).unwrap();
+        }
+        let local = LocalFiles::find(&[at(""), at("b")], &[&at("results")]).unwrap();
+        assert!(local.notes().concat().contains("passwords or keys"));
+        let files = local.hash(false, |_| {}).unwrap();
+        assert_eq!(
+            (files.list.files().len(), files.list.chunks().len()),
+            (4, 3)
+        );
+        assert_eq!(files.list.chunks()[0].sha256, Digest::of(b"onetwo").0);
+        let mut joined = vec![0; 4 + large.len()];
+        files.read(2, &mut joined).unwrap();
+        assert!(joined.starts_with(b"etwo") && joined.ends_with(&large));
+        fs::write(at("b"), "longer").unwrap();
+        assert_eq!(files.read(2, &mut joined), Err(Unreadable));
+    }
+}
