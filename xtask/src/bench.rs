@@ -40,6 +40,9 @@ pub(crate) enum Bench {
     /// What a job over a new version of shared data computes, and what it adds to the ledger.
     #[command(disable_help_flag = true)]
     Sources(Flags),
+    /// How many volunteer cores equal one core of your own, for other people's tools.
+    #[command(disable_help_flag = true)]
+    Workloads(Flags),
     /// Time and memory of the scheduler alone.
     #[command(disable_help_flag = true)]
     Scheduler(Flags),
@@ -68,19 +71,13 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         Bench::Trust(flags) => ("trust", flags),
         Bench::Watching(flags) => ("watching", flags),
         Bench::Sources(flags) => ("sources", flags),
+        Bench::Workloads(flags) => ("workloads", flags),
         Bench::Scheduler(flags) => ("scheduler", flags),
         Bench::Storage(flags) => ("storage", flags),
     };
-    let starts_processes = matches!(
+    let starts_processes = !matches!(
         bench,
-        Bench::Dispatch(_)
-            | Bench::Ledger(_)
-            | Bench::Browser(_)
-            | Bench::Guests(_)
-            | Bench::Watching(_)
-            | Bench::Sources(_)
-            | Bench::Functions(_)
-            | Bench::Fuel(_)
+        Bench::Trust(_) | Bench::Scheduler(_) | Bench::Storage(_)
     );
     let needs_browser = starts_processes
         && !matches!(
@@ -107,14 +104,18 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         } else {
             Engines::Chromium
         };
-        let geckodriver = engines.install(&target)?;
-        engines.tell(&mut measure, geckodriver.as_deref())?;
+        engines.install(&target)?;
+        engines.tell(&mut measure, &target)?;
     }
     if matches!(bench, Bench::Functions(_) | Bench::Fuel(_)) {
         // npm brings node.
         step("npm", tools::install_npm)?;
         step("Python", tools::python)?;
         measure.env("MANYHANDS_EXAMPLES", target.join("examples"));
+    }
+    if matches!(bench, Bench::Workloads(_)) {
+        step("zig and esbuild", || tools::compilers(&target))?;
+        step("zlib", tools::zlib)?;
     }
     let status = measure.status().context("cannot start the measurement")?;
     ensure!(status.success(), "the measurement ended with {status}");

@@ -23,6 +23,8 @@ use std::process::Command;
 /// Arguments of cargo for the tests of the workspace, and for those of the guest programs.
 const OWN_TESTS: &[&str] = &["test", "--locked", "--workspace"];
 const PROGRAM_TESTS: &[&str] = &["test", "--locked", WORKSPACE, TARGET_DIR];
+/// Reason in the `#[ignore]` of the slowest tests.
+const SLOW: &str = "slow: cargo xtask test --full";
 /// Variable with the seed of the random tests.
 const SEED: &str = "PROPTEST_RNG_SEED";
 
@@ -34,6 +36,9 @@ pub(crate) struct TestArgs {
     /// The kinds of browsers in which jobs run, and programs must end as natively.
     #[arg(long, value_enum, default_value_t = Engines::Chromium)]
     engines: Engines,
+    /// Also run the slowest tests, which CI leaves out.
+    #[arg(long)]
+    full: bool,
 }
 
 /// Kinds of browsers.
@@ -46,25 +51,22 @@ pub(crate) enum Engines {
 }
 
 impl Engines {
-    /// Installs what is missing of them. Answers with geckodriver's folder when it is needed.
-    pub(crate) fn install(self, target: &Path) -> Result<Option<PathBuf>> {
+    /// Installs what is missing of them.
+    pub(crate) fn install(self, target: &Path) -> Result<()> {
         step("Chromium", tools::chromium)?;
-        if self == Self::Chromium {
-            return Ok(None);
+        if self == Self::All {
+            step("Firefox", || tools::firefox(target))?;
+            step("WebKit", tools::webkit)?;
         }
-        let geckodriver = step("Firefox", || tools::firefox(target))?;
-        step("WebKit", tools::webkit)?;
-        Ok(Some(geckodriver))
+        Ok(())
     }
 
-    /// Tells a command which browsers it is to drive.
-    pub(crate) fn tell(self, command: &mut Command, geckodriver: Option<&Path>) -> Result<()> {
+    /// Tells a command which browsers it is to drive, and where the installed tools are.
+    pub(crate) fn tell(self, command: &mut Command, target: &Path) -> Result<()> {
         if self == Self::All {
             command.env("MANYHANDS_ENGINES", "chromium,firefox,webkit");
         }
-        if let Some(folder) = geckodriver {
-            command.env("PATH", path_with(folder)?);
-        }
+        command.env("PATH", path_with(&target.join(tools::BIN))?);
         Ok(())
     }
 }
@@ -74,7 +76,7 @@ pub(crate) fn run(args: &TestArgs) -> Result<()> {
     let seed = seed()?;
     step("C compiler", tools::c_compiler)?;
     let target = Metadata::read()?.target_directory()?;
-    let supplies = Supplies::new(args.engines, target);
+    let supplies = Supplies::new(args.engines, args.full, target);
     let mut report = Report::default();
     let done = match &args.filter {
         Some(filter) => only(filter, supplies, &mut report),
@@ -126,7 +128,7 @@ fn select(calls: &[&[&str]], filter: &str, supplies: &Supplies) -> Result<Select
         harnesses.extend(harness::build(linted(call))?);
     }
     Selection::of(harnesses, filter, |reason| {
-        machine::can_run(reason, &supplies.target)
+        (supplies.is_full && reason == SLOW) || machine::can_run(reason, &supplies.target)
     })
 }
 

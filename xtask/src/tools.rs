@@ -8,6 +8,10 @@ use std::process::{Command, Stdio};
 
 /// Version of geckodriver that the tests pass with.
 const GECKODRIVER: &str = "0.37.1";
+const ZIG: &str = "ziglang==0.17.1";
+const ESBUILD: &str = "esbuild@0.27.2";
+/// Folder in the target directory with the tools that are not Debian's.
+pub(crate) const BIN: &str = "tools/bin";
 
 /// Checks for a C compiler, which the crates ring and libsqlite3-sys need.
 pub(crate) fn c_compiler() -> Result<()> {
@@ -50,9 +54,8 @@ fn chinese_font() -> Result<()> {
     install_missing(is_there, &["fontconfig", "fonts-noto-cjk"], advice)
 }
 
-/// Installs Firefox and geckodriver. Returns the folder of geckodriver, which cargo builds because
-/// Debian has no package of it.
-pub(crate) fn firefox(target: &Path) -> Result<PathBuf> {
+/// Installs Firefox and geckodriver. cargo builds geckodriver, because Debian has no package of it.
+pub(crate) fn firefox(target: &Path) -> Result<()> {
     let advice = "Firefox is missing: install it (Debian: apt-get install firefox-esr)";
     install_missing(
         || runs("firefox-esr", &["--version"]),
@@ -60,8 +63,7 @@ pub(crate) fn firefox(target: &Path) -> Result<PathBuf> {
         advice,
     )?;
     let root = target.join("tools");
-    let folder = root.join("bin");
-    if !folder.join("geckodriver").is_file() {
+    if !target.join(BIN).join("geckodriver").is_file() {
         let root = root
             .to_str()
             .context("the target directory's name is not UTF-8")?;
@@ -75,7 +77,7 @@ pub(crate) fn firefox(target: &Path) -> Result<PathBuf> {
             "geckodriver",
         ])?;
     }
-    Ok(folder)
+    Ok(())
 }
 
 /// Installs WebKit with its test browser and WebDriver, and a virtual display.
@@ -127,6 +129,67 @@ pub(crate) fn c_for_wasi() -> Result<()> {
             && has_builtins_for_wasi()
     };
     install_missing(is_there, &packages, advice)
+}
+
+/// Installs what `program build` and functions with imports use: zig, SIMDe and esbuild.
+pub(crate) fn compilers(target: &Path) -> Result<()> {
+    let advice = "pip, SIMDe or xz is missing: install them (Debian: apt-get install python3-pip libsimde-dev xz-utils)";
+    let is_there = || {
+        runs("python3", &["-m", "pip", "--version"])
+            && has_header("simde/simde-arch.h")
+            && runs("xz", &["--version"])
+    };
+    install_missing(
+        is_there,
+        &["python3-pip", "libsimde-dev", "xz-utils"],
+        advice,
+    )?;
+    install_npm()?;
+    let bin = target.join(BIN);
+    std::fs::create_dir_all(&bin).context("cannot make a folder for tools")?;
+    for (name, installer, args, package, binary) in [
+        (
+            "zig",
+            "python3",
+            "-m pip install --quiet --target",
+            ZIG,
+            "ziglang/zig",
+        ),
+        (
+            "esbuild",
+            "npm",
+            "install --silent --no-save --prefix",
+            ESBUILD,
+            "node_modules/.bin/esbuild",
+        ),
+    ] {
+        let (folder, link) = (bin.with_file_name(package), bin.join(name));
+        let binary = folder.join(binary);
+        if std::fs::read_link(&link).is_ok_and(|linked| linked == binary && linked.exists()) {
+            continue;
+        }
+        let mut install = Command::new(installer);
+        let status = install
+            .args(args.split(' '))
+            .arg(&folder)
+            .arg(package)
+            .status()?;
+        ensure!(status.success(), "installing {package} ended with {status}");
+        // The link of another version, if there is one.
+        let _ = std::fs::remove_file(&link);
+        std::os::unix::fs::symlink(binary, link)?;
+    }
+    Ok(())
+}
+
+/// Installs zlib for native builds.
+pub(crate) fn zlib() -> Result<()> {
+    let advice = "zlib is missing: install it (Debian: apt-get install zlib1g-dev)";
+    install_missing(|| has_header("zlib.h"), &["zlib1g-dev"], advice)
+}
+
+fn has_header(name: &str) -> bool {
+    runs("cc", &["-E", "-include", name, "-xc", "-"])
 }
 
 /// Whether clang's runtime library for wasm32 is installed.

@@ -22,6 +22,7 @@ pub(super) enum Need {
     Python,
     Npm,
     Clang,
+    Compilers,
     Go,
     Programs,
     Examples,
@@ -34,7 +35,7 @@ pub(super) enum Need {
 }
 
 /// Parts of the names of the end-to-end tests that have each need, separated by spaces.
-const END_TO_END: [(Need, &str); 10] = [
+const END_TO_END: [(Need, &str); 11] = [
     (
         Need::Postgres,
         "postgres ::takeover:: a_coordinator_that_stands_by a_result_is_behind_new_data \
@@ -53,7 +54,11 @@ const END_TO_END: [(Need, &str); 10] = [
         Need::Npm,
         "_in_python ::programs::python:: ::programs::functions::",
     ),
-    (Need::Clang, "::the_c_ ::a_c_ ::a_tool_whose_exit_code"),
+    (Need::Clang, "::a_c_program"),
+    (
+        Need::Compilers,
+        "::the_c_ ::a_c_tool ::a_tool_whose_exit_code ::programs::build::",
+    ),
     (Need::Go, "::a_go_tool"),
     (Need::Examples, "::writing_programs::"),
     (
@@ -108,16 +113,17 @@ pub(super) struct Supplies {
     /// Cargo's target directory.
     pub(super) target: PathBuf,
     engines: Engines,
-    geckodriver: Option<PathBuf>,
+    /// Whether the slowest tests run too.
+    pub(super) is_full: bool,
     variables: BTreeMap<&'static str, PathBuf>,
 }
 
 impl Supplies {
-    pub(super) const fn new(engines: Engines, target: PathBuf) -> Self {
+    pub(super) const fn new(engines: Engines, is_full: bool, target: PathBuf) -> Self {
         Self {
             target,
             engines,
-            geckodriver: None,
+            is_full,
             variables: BTreeMap::new(),
         }
     }
@@ -131,7 +137,7 @@ impl Supplies {
         let (target, examples) = (&self.target, self.target.join("examples"));
         match need {
             Need::Postgres => step("PostgreSQL", tools::postgresql)?,
-            Need::Browsers => self.geckodriver = self.engines.install(target)?,
+            Need::Browsers => self.engines.install(target)?,
             Need::Axe => step("axe-core", || axe::fetch(target))?,
             Need::Python => step("Python", tools::python)?,
             Need::Npm => {
@@ -139,6 +145,10 @@ impl Supplies {
                 self.variables.insert("MANYHANDS_EXAMPLES", examples);
             }
             Need::Clang => step("clang for WASI", tools::c_for_wasi)?,
+            Need::Compilers => {
+                step("zig and esbuild", || tools::compilers(target))?;
+                self.variables.insert("MANYHANDS_EXAMPLES", examples);
+            }
             Need::Go => step("Go", || tools::go(target))?,
             Need::Programs => build::guest_programs()?,
             Need::Examples => {
@@ -169,7 +179,7 @@ impl Supplies {
     pub(super) fn tell(&self, tests: &mut Command) -> Result<()> {
         tests.envs(&self.variables);
         tests.env("CARGO_BIN_EXE_manyhands", self.binary());
-        self.engines.tell(tests, self.geckodriver.as_deref())
+        self.engines.tell(tests, &self.target)
     }
 }
 
