@@ -122,11 +122,14 @@ fn signature_us() -> Result<f64> {
     // As long as an encoded vote.
     let message = [7; 250];
     let signature = key.sign(&message);
-    let before = cpu_of("self")?;
+    let before = cpu_of(std::process::id())?;
     for _ in 0..TIMES {
         ensure!(key.node_key().verifies(&message, &signature));
     }
-    Ok(each_us(cpu_of("self")?.saturating_sub(before), TIMES))
+    Ok(each_us(
+        cpu_of(std::process::id())?.saturating_sub(before),
+        TIMES,
+    ))
 }
 
 /// CPU time for each of `count` certificates, µs.

@@ -10,12 +10,14 @@ mod latency;
 mod ledger;
 mod node;
 mod process;
+mod process_tree;
 mod scheduler;
 mod sources;
 mod storage;
 mod table;
 mod trust;
 mod watching;
+mod workloads;
 
 use anyhow::{Context as _, Result};
 use clap::{Parser, Subcommand};
@@ -55,6 +57,8 @@ enum Measurement {
     Watching(Measured<watching::Options>),
     /// A new version of shared data: what a job over it computes, and what it adds to the ledger
     Sources(Measured<sources::Options>),
+    /// Other people's tools, unchanged: how many volunteer cores equal one core of your own
+    Workloads(Measured<workloads::Options>),
     /// The scheduler alone: time for each kind of event, memory for nodes and tasks
     Scheduler,
     /// The storage nodes inside a coordinator: time and bytes for blocks of 500 certificates
@@ -110,6 +114,7 @@ fn main() -> Result<()> {
         Measurement::Sources(measured) => {
             measured.show(|options| runtime.block_on(sources::run(options)))
         }
+        Measurement::Workloads(measured) => measured.show(workloads::run),
         Measurement::Scheduler => {
             scheduler::run();
             Ok(())

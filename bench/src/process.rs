@@ -1,5 +1,6 @@
 //! Measured processes, which are coordinators and storage nodes: their CPU time, memory and files.
 
+use crate::process_tree::Process;
 use ::tests::command_line::manyhands;
 use ::tests::ports::free_address;
 use anyhow::{Context as _, Result, bail, ensure};
@@ -17,8 +18,6 @@ use tokio::time::timeout;
 const ASK_EVERY: Duration = Duration::from_millis(5);
 /// Timeout for a process to be ready, and to end properly.
 const TIMEOUT: Duration = Duration::from_mins(1);
-/// Ticks of `/proc/PID/stat` in a second. This is the same for all programs on Linux.
-const TICKS_PER_SECOND: u64 = 100;
 
 /// A running coordinator or storage node; dropping it kills the process.
 #[derive(Debug)]
@@ -120,7 +119,7 @@ impl Server {
 
     /// User and system time that the process has used.
     pub(super) fn cpu(&self) -> Result<Duration> {
-        cpu_of(&self.pid.to_string())
+        cpu_of(self.pid)
     }
 
     /// Memory of the process that is in RAM, bytes.
@@ -176,21 +175,9 @@ pub(super) fn bytes_in(folder: &Path) -> Result<u64> {
     Ok(bytes)
 }
 
-/// User and system time of a process. `process` is its id, or `self`.
-pub(super) fn cpu_of(process: &str) -> Result<Duration> {
-    let stat = std::fs::read_to_string(format!("/proc/{process}/stat"))?;
-    let ticks = cpu_ticks(&stat).context("/proc/PID/stat has another form than expected")?;
-    let ms = ticks.saturating_mul(1000 / TICKS_PER_SECOND);
-    Ok(Duration::from_millis(ms))
-}
-
-/// utime + stime: fields 14 and 15, counted behind the name, which may hold spaces and brackets.
-fn cpu_ticks(stat: &str) -> Option<u64> {
-    let (_, behind_name) = stat.rsplit_once(')')?;
-    let mut fields = behind_name.split_whitespace().skip(11);
-    let user: u64 = fields.next()?.parse().ok()?;
-    let system: u64 = fields.next()?.parse().ok()?;
-    user.checked_add(system)
+/// User and system time of a process.
+pub(super) fn cpu_of(process: u32) -> Result<Duration> {
+    Ok(Duration::from_secs_f64(Process::read(process)?.cpu_s))
 }
 
 fn resident_bytes(status: &str) -> Option<u64> {
@@ -206,10 +193,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cpu_time_and_memory_are_read_from_proc() {
-        let stat = "7 (many) hands) S 1 7 7 0 -1 4194304 100 0 0 0 250 50 0 0 20 0 9 0 1 2 3";
-        assert_eq!(cpu_ticks(stat), Some(300));
-        assert_eq!(cpu_ticks("7 (x) S"), None);
+    fn memory_is_read_from_proc() {
         let status = "Name:\tmanyhands\nVmRSS:\t   2048 kB\nThreads:\t9\n";
         assert_eq!(resident_bytes(status), Some(2048 * 1024));
     }

@@ -1,0 +1,214 @@
+//! Benchmark of other people's tools, unchanged. A new browser and a new native volunteer vote on
+//! every task together, and the outputs must be those of the tool's ordinary run.
+
+mod inputs;
+mod tools;
+
+use crate::process::target;
+use crate::process_tree::{Process, is_below, processes};
+use ::tests::browser::Browser;
+use ::tests::cluster::Cluster;
+use ::tests::command_line::manyhands;
+use anyhow::{Context as _, Result, ensure};
+use clap::builder::PossibleValuesParser;
+use serde::Serialize;
+use shared::ids::Digest;
+use std::fmt::{self, Display, Formatter};
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use tools::{TOOLS, Tasks, Tool};
+
+/// Runs of a task at trust level 3 with audits (`bench dispatch`), and with two volunteers only.
+const USUAL_RUNS: f64 = 2.1;
+const MEASURED_RUNS: f64 = 2.0;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct Options {
+    /// The tools to measure [default: all]
+    #[arg(value_parser = PossibleValuesParser::new(TOOLS.map(|tool| tool.name)))]
+    tools: Vec<String>,
+    /// Tasks of each job
+    #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u8).range(1..))]
+    tasks: u8,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Figures(Vec<Measured>);
+
+#[derive(Debug, Serialize)]
+struct Measured {
+    tool: &'static str,
+    ordinary_cpu_s: f64,
+    /// All processes of both volunteers, with their transfers and compiling.
+    volunteers_cpu_s: f64,
+    /// Volunteer cores that equal one core with the ordinary tool.
+    cores: f64,
+}
+
+impl Display for Figures {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        writeln!(
+            f,
+            "tool       ordinary CPU  volunteers' CPU  volunteer cores for one"
+        )?;
+        self.0.iter().try_for_each(|row| {
+            let Measured {
+                tool,
+                ordinary_cpu_s,
+                volunteers_cpu_s,
+                cores,
+            } = row;
+            writeln!(
+                f,
+                "{tool:10} {ordinary_cpu_s:10.1} s {volunteers_cpu_s:14.1} s {cores:24.1}"
+            )
+        })
+    }
+}
+
+pub(crate) fn run(options: &Options) -> Result<Figures> {
+    let is_chosen = |tool: &&Tool| {
+        options.tools.is_empty() || options.tools.iter().any(|name| name == tool.name)
+    };
+    let chosen = TOOLS.iter().filter(is_chosen);
+    let rows = chosen.map(|tool| measure(tool, options.tasks).context(tool.name));
+    Ok(Figures(rows.collect::<Result<_>>()?))
+}
+
+fn measure(tool: &Tool, tasks: u8) -> Result<Measured> {
+    let folder = target("workloads")?.join(tool.name);
+    install(tool, &folder)?;
+    eprintln!("{}: the ordinary run", tool.name);
+    let own_cpu_s = || Process::read(std::process::id()).map(|own| own.children_cpu_s);
+    let before = own_cpu_s()?;
+    let expected = run_ordinarily(tool, &folder, tasks)?;
+    let ordinary_cpu_s = own_cpu_s()? - before;
+    eprintln!("{}: the volunteers", tool.name);
+    let volunteers_cpu_s = run_as_job(tool, &folder, tasks)?;
+    ensure!(
+        hashes_below(&folder.join("results"))? == expected,
+        "the outputs in {}/results differ from those of the ordinary run",
+        folder.display()
+    );
+    Ok(Measured {
+        tool: tool.name,
+        ordinary_cpu_s,
+        volunteers_cpu_s,
+        cores: volunteers_cpu_s / ordinary_cpu_s * USUAL_RUNS / MEASURED_RUNS,
+    })
+}
+
+/// Keeps what the same commands have installed before.
+fn install(tool: &Tool, folder: &Path) -> Result<()> {
+    let (commands, mark) = (tool.install.join("\n"), folder.join("installed"));
+    if fs::read_to_string(&mark).ok().as_ref() != Some(&commands) {
+        eprintln!("{}: installing", tool.name);
+        make_empty(folder)?;
+        shell(folder, &commands)?;
+        fs::write(mark, commands)?;
+    }
+    shell(folder, tool.module)?;
+    if let Some((name, content)) = tool.made_file {
+        fs::write(folder.join(name), content())?;
+    }
+    Ok(())
+}
+
+/// Writes the inputs and runs the tasks one after the other. Returns the hashes of their outputs.
+fn run_ordinarily(tool: &Tool, folder: &Path, tasks: u8) -> Result<Vec<Digest>> {
+    make_empty(&folder.join("in"))?;
+    let mut outputs = Vec::new();
+    for task in 1..=tasks {
+        let args = match tool.tasks {
+            Tasks::Seeds => tool.args.replace("{seed}", &task.to_string()),
+            Tasks::Files(ending, content) => {
+                let name = format!("in/{task}.{ending}");
+                fs::write(folder.join(&name), content(task.into()))?;
+                tool.args.replace("{}", &name)
+            }
+        };
+        make_empty(&folder.join("out"))?;
+        shell(folder, &format!("{} {args} > out/stdout", tool.ordinary))?;
+        let made = hashes_below(&folder.join("out"))?;
+        ensure!(!made.is_empty(), "the ordinary run has no output");
+        outputs.extend(made);
+    }
+    outputs.sort();
+    Ok(outputs)
+}
+
+/// Returns the volunteers' CPU time.
+fn run_as_job(tool: &Tool, folder: &Path, tasks: u8) -> Result<f64> {
+    let mut cluster = Cluster::start(&[]);
+    cluster.volunteer("ann", &[]);
+    let browser = Browser::start();
+    browser.open(&cluster.url());
+    browser.fill("#cores", "1");
+    browser.choose("#memory", "2,048");
+    browser.click("#start");
+    browser.until_connected();
+    let input = match tool.tasks {
+        Tasks::Seeds => format!("--sweep seed=1..{}", u16::from(tasks) + 1),
+        Tasks::Files(..) => "--input in --split files".to_owned(),
+    };
+    let (url, Tool { flags, args, .. }) = (cluster.url(), tool);
+    let line = format!(
+        "job submit --url {url} --program tool.wasm {input} {flags} --wait --output-dir results -- {args}"
+    );
+    let mut submit = cluster
+        .user
+        .command(&line.split_whitespace().collect::<Vec<_>>());
+    make_empty(&folder.join("results"))?;
+    let before = volunteers_cpu_s()?;
+    let status = submit
+        .current_dir(folder)
+        .stdout(std::io::stderr())
+        .status()?;
+    ensure!(status.success(), "the job has failed");
+    Ok(volunteers_cpu_s()? - before)
+}
+
+/// CPU time of all that this process has started and that still runs, apart from the coordinator.
+fn volunteers_cpu_s() -> Result<f64> {
+    let all = processes()?;
+    let ours = all.iter().filter(|(id, process)| {
+        is_below(&all, **id, std::process::id()) && !process.line.contains("\0serve\0")
+    });
+    Ok(ours.map(|(_, one)| one.cpu_s + one.children_cpu_s).sum())
+}
+
+/// Sorted hashes of the files that are not empty.
+fn hashes_below(folder: &Path) -> Result<Vec<Digest>> {
+    let mut hashes = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            hashes.extend(hashes_below(&path)?);
+        } else if path.metadata()?.len() > 0 {
+            hashes.push(Digest::of(&fs::read(path)?));
+        }
+    }
+    hashes.sort();
+    Ok(hashes)
+}
+
+fn make_empty(folder: &Path) -> std::io::Result<()> {
+    if folder.exists() {
+        fs::remove_dir_all(folder)?;
+    }
+    fs::create_dir_all(folder)
+}
+
+fn shell(folder: &Path, commands: &str) -> Result<()> {
+    let ran = Command::new("sh")
+        .args(["-euc", commands])
+        .current_dir(folder)
+        .env("MANYHANDS", manyhands())
+        .env("MANYHANDS_DATA", folder.with_file_name("data"))
+        .stdin(Stdio::null())
+        .output()?;
+    let said = String::from_utf8_lossy(&ran.stderr);
+    ensure!(ran.status.success(), "{commands}\n{said}");
+    Ok(())
+}
