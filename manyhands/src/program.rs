@@ -1,7 +1,8 @@
-//! `program` commands: publish, inspect and run programs.
+//! `program` commands: build, publish, inspect and run programs.
 
 mod add;
 mod add_python;
+mod build;
 mod inspect;
 mod list;
 mod run;
@@ -20,6 +21,9 @@ pub(super) enum ProgramCommand {
     /// Publish the program python, which runs your functions in Python: npm fetches CPython
     #[command(before_help = add_python::EXAMPLES)]
     AddPython(add_python::AddPythonArgs),
+    /// Make a module of files in C or C++, or of a Cargo project
+    #[command(before_help = build::EXAMPLES)]
+    Build(build::BuildArgs),
     /// List published programs
     #[command(before_help = "Examples:\n  manyhands program list\n  manyhands program list --json")]
     List(list::ListArgs),
@@ -42,6 +46,7 @@ impl ProgramCommand {
         match self {
             Self::Add(args) => args.run(console).await,
             Self::AddPython(args) => args.run(console).await,
+            Self::Build(args) => args.run(console),
             Self::List(args) => args.run(console).await,
             Self::Show(args) => args.run(console).await,
             Self::Withdraw(args) => args.run(console).await,

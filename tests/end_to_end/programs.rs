@@ -1,6 +1,7 @@
 //! The built-in programs, run on this machine and compared with known results.
 
 mod align;
+mod build;
 mod csv_stats;
 mod examples;
 mod fractal;

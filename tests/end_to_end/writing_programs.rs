@@ -98,6 +98,7 @@ impl Example {
                 "PATH",
                 std::env::join_paths(folders).expect("a search path"),
             )
+            .env("MANYHANDS_DATA", self.folder.with_file_name("data"))
             .envs(self.environment.iter().map(|(name, value)| (name, value)))
             .stdin(Stdio::null())
             .output()

@@ -17,7 +17,7 @@ use report::Report;
 use selection::Selection;
 use std::ffi::OsString;
 use std::num::NonZero;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 /// Arguments of cargo for the tests of the workspace, and for those of the guest programs.

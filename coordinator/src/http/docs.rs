@@ -44,6 +44,7 @@ const PAGES: &[(&str, &str)] = pages![
     "operations/troubleshooting.md",
     "operations/upgrade.md",
     "operations/volunteers.md",
+    "programs/build.md",
     "programs/built-in.md",
     "programs/c.md",
     "programs/existing-tools.md",

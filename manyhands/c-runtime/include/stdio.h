@@ -1,0 +1,15 @@
+/* Adds what posix.c defines. */
+
+#pragma once
+#include_next <stdio.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+#define L_tmpnam 20
+#define TMP_MAX 1000000
+FILE *popen(const char *, const char *);
+int pclose(FILE *);
+#ifdef __cplusplus
+}
+#endif

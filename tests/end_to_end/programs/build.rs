@@ -1,0 +1,100 @@
+//! `program build` and functions with imports, with the real compilers.
+
+use std::fs;
+use std::path::PathBuf;
+use tests::command_line::CommandLine;
+
+/// Runs a command as a user who has the compilers. Their caches outlast the test.
+fn with_tools(user: &CommandLine, line: &str) -> Result<String, String> {
+    let data = PathBuf::from(tests::prepared("MANYHANDS_EXAMPLES")).join("data");
+    let mut command = user.command(&line.split(' ').collect::<Vec<_>>());
+    command
+        .envs(std::env::vars_os())
+        .env("MANYHANDS_DATA", data);
+    let ran = command.output().expect("manyhands starts");
+    let text = |bytes| String::from_utf8(bytes).expect("text");
+    if ran.status.success() {
+        Ok(text(ran.stdout))
+    } else {
+        Err(text(ran.stderr))
+    }
+}
+
+fn build_and_run(user: &CommandLine, files: &str, input: &str) -> String {
+    with_tools(user, &format!("program build --output tool.wasm {files}")).expect("it builds");
+    user.file("input.txt", input);
+    let ran = user.run(&["program", "run", "tool.wasm", "--input", "input.txt"]);
+    ran.ended(0).text().to_owned()
+}
+
+#[test]
+fn c_gets_an_allocator_threads_setjmp_zlib_and_sse() {
+    let user = CommandLine::default();
+    user.file("tool.c", include_str!("build/runtime.c"));
+    let files = "tool.c -- -msse2 -lz -pthread -Wall -Wextra -Werror";
+    assert_eq!(build_and_run(&user, files, "21\n"), "42 22\n");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn cpp_catches_what_its_library_throws() {
+    let user = CommandLine::default();
+    user.file("tool.cpp", include_str!("build/throwing.cpp"));
+    let printed = build_and_run(&user, "tool.cpp -- -Wall -Wextra -Werror", "7\nseven\n");
+    assert_eq!(printed, "left 7\nleft no number\n");
+}
+
+#[test]
+fn a_cargo_project_gets_simd_and_names_its_binaries() {
+    let user = CommandLine::default();
+    fs::create_dir_all(user.home().join("src/bin")).unwrap();
+    user.file("Cargo.toml", "[package]\nname = 'tool'\nedition = '2024'");
+    let main = r#"fn main() { println!("{}", cfg!(target_feature = "simd128")) }"#;
+    user.file("src/main.rs", main);
+    user.file("src/bin/other.rs", "fn main() {}");
+    let said = with_tools(&user, "program build . --output tool.wasm").unwrap_err();
+    assert!(said.contains("other, tool: choose one"), "{said}");
+    assert_eq!(build_and_run(&user, ". -- --bin tool", "a\n"), "true\n");
+}
+
+#[test]
+fn a_function_in_typescript_imports_a_package() {
+    let user = CommandLine::default();
+    fs::create_dir_all(user.home().join("node_modules/twice")).unwrap();
+    // The package's own `map` and `reduce` are not the job's.
+    let package = "function map(n) { return 2 * n }\nfunction reduce() {}\nexports.twice = map";
+    user.file("node_modules/twice/index.js", package);
+    user.file("rows.csv", "n\n1\n2\n");
+    let run = || with_tools(&user, "program run --function own.ts --input rows.csv");
+    for export in ["export ", ""] {
+        let function = "function mapRow(row: { n: string }) { return twice(+row.n) }";
+        user.file(
+            "own.ts",
+            format!("import {{ twice }} from 'twice'\n{export}{function}"),
+        );
+        assert_eq!(run().unwrap(), "2\n4\n");
+    }
+    user.file("own.ts", "import 'absent'");
+    let said = run().unwrap_err();
+    assert!(said.contains(r#"resolve "absent""#), "{said}");
+}
+
+#[test]
+fn a_missing_tool_is_named_with_its_installation() {
+    let user = CommandLine::default();
+    for (file, line, advice) in [
+        ("a.c", "program build a.c -o a.wasm", "pip install 'ziglang"),
+        ("Cargo.toml", "program build . -o a.wasm", "rustup.rs"),
+        (
+            "a.ts",
+            "program run --function a.ts --input a.ts",
+            "npm install esbuild",
+        ),
+    ] {
+        user.file(file, "text");
+        let mut command = user.command(&line.split(' ').collect::<Vec<_>>());
+        let ran = command.env("PATH", user.home()).output().unwrap();
+        let said = String::from_utf8_lossy(&ran.stderr);
+        assert!(!ran.status.success() && said.contains(advice), "{said}");
+    }
+}

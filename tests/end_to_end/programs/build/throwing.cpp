@@ -1,0 +1,24 @@
+// An exception of the standard library passes a destructor and a thread.
+
+#include <future>
+#include <iostream>
+#include <string>
+
+struct Guard {
+    ~Guard() { std::cout << "left "; }
+};
+
+static int parse(const std::string &line) {
+    Guard guard;
+    return std::stoi(line);
+}
+
+int main() {
+    for (std::string line; std::getline(std::cin, line);) {
+        try {
+            std::cout << std::async(std::launch::async, parse, line).get() << '\n';
+        } catch (const std::invalid_argument &) {
+            std::cout << "no number\n";
+        }
+    }
+}
