@@ -2,7 +2,9 @@
 
 mod accepting;
 mod assignment;
+mod capacity;
 mod defence;
+mod long_tasks;
 mod newcomers;
 mod preference;
 mod quotas;

@@ -3,6 +3,7 @@
 use crate::judging::honest;
 use crate::world::{World, bytes, truth};
 use coordinator::scheduler::{Effect, Event, NodeId, NodeInfo, Scheduler};
+use shared::volunteer::protocol::Capacity;
 
 impl World {
     /// Kills the coordinator. Only committed data is left, and the nodes connect again.
@@ -16,7 +17,7 @@ impl World {
         let nodes = std::mem::take(&mut self.nodes);
         for plan in self.reference.jobs.values() {
             self.scheduler
-                .on_event(self.now, Event::JobAdded(plan.clone()));
+                .on_event(self.now, self.capacities.job_added(plan.clone()));
             let effects = self.scheduler.take_effects();
             assert!(
                 !effects
@@ -38,6 +39,7 @@ impl World {
         for _ in 0..24 {
             let number = self.number();
             self.join(honest(number));
+            self.say_capacity(NodeId(number), Capacity::UNLIMITED, Vec::new());
         }
         assert!(
             self.works(2000, |_| ()),

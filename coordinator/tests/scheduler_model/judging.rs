@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 pub(crate) struct Judging {
     /// The stored reputation of each node.
     reputations: BTreeMap<NodeKey, Reputation>,
-    /// The open question to the referee.
-    question: Option<(JobId, u32, CaseId)>,
+    /// The open questions to the referee, by whether the task is long.
+    questions: BTreeMap<bool, (JobId, u32, CaseId)>,
     /// Certificates that are to be declared void.
     void: Vec<(JobId, u32)>,
 }
@@ -54,17 +54,18 @@ impl World {
             Effect::Referee {
                 job, task, case, ..
             } => {
-                assert!(self.judging.question.is_none(), "two questions are out");
-                self.judging.question = Some((*job, *task, *case));
+                let is_long = self.capacities.is_long(*job);
+                let open = self.judging.questions.insert(is_long, (*job, *task, *case));
+                assert!(open.is_none(), "two questions of one kind are out");
             }
             Effect::Void(void) => self.judging.void.push((void.job, void.task)),
             _ => {}
         }
     }
 
-    /// Answers the question to the referee, and declares the certificates void that it refuted.
+    /// Answers a question to the referee, and declares the certificates void that it refuted.
     pub(crate) fn answer(&mut self, can_run: bool) {
-        if let Some((job, task, case)) = self.judging.question.take() {
+        if let Some((_, (job, task, case))) = self.judging.questions.pop_first() {
             let outcome = truth(job, task);
             let result = can_run.then_some(Refereed {
                 nonce: SeatNonce([3; SeatNonce::LEN]),
@@ -90,11 +91,13 @@ impl World {
     /// Drops open questions: those about a job that ended, or all of them after a crash.
     pub(crate) fn forget_questions(&mut self, of: Option<JobId>) {
         let is_meant = |job: JobId| of.is_none_or(|of| of == job);
-        self.judging.question.take_if(|(job, ..)| is_meant(*job));
+        self.judging
+            .questions
+            .retain(|_, (job, ..)| !is_meant(*job));
         self.judging.void.retain(|(job, _)| !is_meant(*job));
     }
 
     pub(crate) fn has_questions(&self) -> bool {
-        self.judging.question.is_some() || !self.judging.void.is_empty()
+        !self.judging.questions.is_empty() || !self.judging.void.is_empty()
     }
 }

@@ -8,6 +8,7 @@
     reason = "a model that finds something missing has found a fault"
 )]
 
+mod capacities;
 mod chance;
 mod ends;
 mod judging;
@@ -32,7 +33,10 @@ const SCHEDULES: &str = "9c5326327bba5a518865af8d921a292cac323f6e610db303a3adf67
 
 fn run(seed: u64, only_late_shadows: bool) -> World {
     println!("seed {seed}");
-    let mut world = World::new(seed, only_late_shadows);
+    play(World::new(seed, only_late_shadows))
+}
+
+fn play(mut world: World) -> World {
     for _ in 0..400 {
         world.step();
     }
@@ -61,6 +65,23 @@ fn whatever_happens_every_verdict_follows_from_the_votes_and_every_task_is_decid
         BTreeSet::from(EVERYTHING),
         "the model no longer reaches everything"
     );
+}
+
+#[test]
+fn whatever_jobs_need_and_nodes_offer_nobody_gets_a_seat_that_it_cannot_take() {
+    let mut seen = BTreeSet::new();
+    for seed in 0..SEEDS / 3 {
+        println!("seed {seed}");
+        let mut world = World::new(seed, false);
+        world.capacities.are_used = true;
+        seen.extend(play(world).seen);
+    }
+    for reached in ["released node", "files held", "long shadow seat", "lie"] {
+        assert!(
+            seen.contains(reached),
+            "the model no longer reaches: {reached}"
+        );
+    }
 }
 
 #[test]

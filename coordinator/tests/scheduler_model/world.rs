@@ -1,5 +1,6 @@
 //! World of the model test: random events for a scheduler, one after another.
 
+use crate::capacities::Capacities;
 use crate::chance::Chance;
 use crate::judging::Judging;
 use crate::reference::Reference;
@@ -21,6 +22,7 @@ pub(crate) struct World {
     pub(crate) now: UnixMs,
     pub(crate) reference: Reference,
     pub(crate) judging: Judging,
+    pub(crate) capacities: Capacities,
     pub(crate) nodes: BTreeMap<NodeId, NodeInfo>,
     /// Free slots that each node reported, less its assignments since.
     pub(crate) told: BTreeMap<NodeId, u16>,
@@ -90,6 +92,7 @@ impl World {
             now: UnixMs(1),
             reference: Reference::default(),
             judging: Judging::default(),
+            capacities: Capacities::default(),
             nodes: BTreeMap::new(),
             told: BTreeMap::new(),
             last_number: 0,
@@ -119,7 +122,8 @@ impl World {
             self.judged(effect);
             self.seen.extend(name(effect));
             match effect {
-                Effect::Assign { node, .. } => {
+                Effect::Assign { node, seat } => {
+                    self.check_capacity(*node, *seat);
                     let told = self.told.get_mut(node).unwrap();
                     *told = told
                         .checked_sub(1)
@@ -200,6 +204,7 @@ impl World {
         self.nodes.insert(id, info.clone());
         self.told.insert(id, 0);
         self.tell(Event::NodeJoined(info));
+        self.draw_capacity(id);
         self.say_free(id, 10);
     }
 
@@ -299,7 +304,8 @@ impl World {
             failed: 0,
         };
         self.reference.jobs.insert(plan.id, plan.clone());
-        self.tell(Event::JobAdded(plan));
+        self.draw_needs(&plan);
+        self.tell(self.capacities.job_added(plan));
     }
 
     fn end_job(&mut self) {
@@ -468,6 +474,7 @@ impl World {
     fn slots(&mut self) {
         let Some(node) = self.node() else { return };
         let free = u16::try_from(self.chance.below(5)).unwrap();
+        self.draw_capacity(node);
         self.say_free(node, free);
     }
 

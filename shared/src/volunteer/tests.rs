@@ -12,6 +12,7 @@ use crate::vote::outcome::Outcome;
 use std::sync::Arc;
 
 mod connection;
+mod extended;
 mod intake;
 mod random;
 
@@ -94,6 +95,12 @@ fn assignment(number: u8) -> Assignment {
     }
 }
 
+fn long(number: u8) -> Assignment {
+    let mut long = assignment(number);
+    long.limits.wall_ms = 6 * 3_600_000;
+    long
+}
+
 fn assign(numbers: impl IntoIterator<Item = u8>) -> Event {
     Event::Received(ToNode::Assign(
         numbers.into_iter().map(assignment).collect(),
@@ -128,6 +135,27 @@ impl Shell {
         let mut shell = Self::new(settings());
         shell.join(window);
         shell
+    }
+
+    /// Opens a socket to a coordinator of this version, which answers with this token.
+    fn join_extended(&mut self, token: &str) -> Vec<Effect> {
+        let mut welcome = welcome(4);
+        if let ToNode::Welcome { blob_token, .. } = &mut welcome {
+            token.clone_into(blob_token);
+        }
+        let events = [
+            Event::Start,
+            Event::Retry,
+            Event::Opened,
+            Event::Received(ToNode::Extended),
+            Event::Received(challenge(ORIGIN)),
+            Event::Proved(proof()),
+            Event::Received(welcome),
+        ];
+        events
+            .into_iter()
+            .flat_map(|event| self.give(event))
+            .collect()
     }
 
     fn join(&mut self, window: u16) -> Vec<Effect> {

@@ -1,6 +1,7 @@
 //! Connections that break in the middle of tasks: the job continues by itself.
 
 use tests::cluster::Cluster;
+use tests::programs;
 use tests::relay::Relay;
 
 const NAMES: [&str; 3] = ["ann", "bob", "cleo"];
@@ -36,6 +37,40 @@ fn a_job_goes_on_after_the_router_of_its_only_volunteers_was_restarted_in_the_mi
         });
         assert_eq!(cluster.result(&job), expected);
         until_connected(&cluster, 3);
+    }
+}
+
+#[test]
+fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
+    let mut cluster = Cluster::start(&[]);
+    let relay = Relay::before(cluster.address());
+    let names = ["ann", "bob"];
+    for name in names {
+        cluster.volunteer(name, &["--url", &relay.url(), "--slots", "2"]);
+    }
+    cluster.user.file("work.wasm", programs::hard_working());
+    cluster.user.file("endless.txt", "z");
+    cluster.user.file("short.txt", "a");
+    let work = ["--program", "work.wasm", "--input"];
+    let endless = ["endless.txt", "--limit", "wall=3600", "--title", "Endless"];
+    cluster.submit(&[&work[..], &endless].concat());
+    for name in names {
+        let log = cluster.user.home().join(format!("{name}.log"));
+        cluster.until("the task runs", |_| {
+            std::fs::read_to_string(&log)
+                .ok()?
+                .contains("Endless")
+                .then_some(())
+        });
+    }
+    relay.turn_off();
+    relay.turn_on();
+    // Its result shows that both are back.
+    let short = cluster.submit(&[&work[..], &["short.txt"]].concat());
+    assert_eq!(cluster.result(&short), b"a");
+    for name in names {
+        let node = cluster.node(name).unwrap();
+        assert_eq!((node.running, node.record.assigned), (1, 2), "{node:?}");
     }
 }
 

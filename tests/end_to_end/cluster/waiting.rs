@@ -110,6 +110,28 @@ fn under_strict_they_wait_and_the_job_says_for_whom() {
 }
 
 #[test]
+fn a_job_that_too_few_can_take_names_the_flag_with_which_a_volunteer_takes_it() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.volunteer("ann", &[]);
+    cluster.volunteer("brief", &["--max-wall", "599"]);
+    cluster.text_file(2_000);
+    let job = cluster.submit(&[&JOB[..], &["--limit", "wall=600"]].concat());
+    cluster.until("it says what is lacking", |cluster| {
+        cluster.job(&job).waiting?.lacking()
+    });
+    let url = cluster.url();
+    let list = cluster.user.run(&["job", "list", "--url", &url]).ended(0);
+    let list = list.text();
+    assert!(
+        list.contains("`manyhands volunteer --max-wall 600`"),
+        "{list}"
+    );
+    cluster.volunteer("bob", &["--max-wall", "600"]);
+    cluster.assert_wordcount(&job);
+    assert_eq!(cluster.node("brief").unwrap().record.assigned, 0);
+}
+
+#[test]
 fn a_volunteer_never_computes_for_its_owner() {
     let mut cluster = Cluster::start(&[]);
     cluster.text_file(60_000);

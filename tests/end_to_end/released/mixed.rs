@@ -1,6 +1,7 @@
 //! Released processes work with present ones. `cargo xtask compat` runs these tests with the
 //! binary of each release.
 
+mod capacity;
 mod files;
 mod reuse;
 mod sources;

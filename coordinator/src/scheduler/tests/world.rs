@@ -1,12 +1,12 @@
 //! Test world: a scheduler, its effects so far, and short commands to drive it.
 
 use crate::scheduler::{
-    CaseId, Decision, Effect, Event, JobPlan, Network, NodeFact, NodeId, NodeInfo, Refereed,
+    CaseId, Decision, Effect, Event, JobPlan, Needs, Network, NodeFact, NodeId, NodeInfo, Refereed,
     Reputation, Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::Policy;
-use shared::volunteer::protocol::Settlement;
+use shared::volunteer::protocol::{Capacity, Settlement};
 use shared::vote::outcome::Outcome;
 
 pub(super) struct World {
@@ -117,6 +117,41 @@ impl World {
 
     pub(super) fn submit(&mut self, plan: JobPlan) {
         self.tell(Event::JobAdded(plan));
+    }
+
+    /// Joins nodes that take every task and report this many free slots each.
+    pub(super) fn join_capable(&mut self, nodes: impl IntoIterator<Item = NodeInfo>, free: u16) {
+        for info in nodes {
+            let node = info.id;
+            self.tell(Event::NodeJoined(info));
+            self.capacity(node, Capacity::UNLIMITED, &[]);
+            self.tell(Event::Slots { node, free });
+        }
+    }
+
+    pub(super) fn capacity(&mut self, node: NodeId, capacity: Capacity, file_lists: &[Digest]) {
+        let file_lists = file_lists.to_vec();
+        self.tell(Event::Capacity {
+            node,
+            capacity,
+            file_lists,
+        });
+    }
+
+    pub(super) fn submit_with(&mut self, plan: JobPlan, needs: Needs) {
+        let wall_ms = plan.wall_ms.max(needs.wall_ms);
+        self.tell(Event::JobAddedWithNeeds(JobPlan { wall_ms, ..plan }, needs));
+    }
+
+    /// Lets time pass while all nodes renew their leases.
+    pub(super) fn compute_for(&mut self, minutes: u64) {
+        for _ in 0..minutes * 2 {
+            for (node, seat) in self.running.clone() {
+                let running = vec![seat.nonce];
+                self.tell(Event::Alive { node, running });
+            }
+            self.later(30_000);
+        }
     }
 
     pub(super) fn later(&mut self, ms: u64) {

@@ -1,0 +1,133 @@
+//! Tests of what released coordinators do not know: capacity, files, and resumed connections.
+
+use super::*;
+use crate::volunteer::protocol::{LEASE_MS, RESUME_MS, RefuseReason, SHORT_WALL_MS};
+
+const SMALL: Capacity = Capacity {
+    module_bytes: 1,
+    files_bytes: 2,
+    wall_ms: SHORT_WALL_MS,
+};
+
+fn told(capacity: Capacity, file_lists: &[Digest]) -> Effect {
+    let file_lists = file_lists.to_vec();
+    sent(ToCoordinator::Capacity {
+        capacity,
+        file_lists,
+    })
+}
+
+fn alive(running: Vec<SeatNonce>) -> Effect {
+    sent(ToCoordinator::Alive { running })
+}
+
+/// Runs the long task 1 and the short task 2.
+fn running() -> Shell {
+    let mut shell = Shell::new(settings());
+    shell.join_extended("first");
+    shell.give(Event::Received(ToNode::Assign(vec![
+        long(1),
+        assignment(2),
+    ])));
+    shell.give(Event::Prepared(nonce(1)));
+    shell.give(Event::Prepared(nonce(2)));
+    shell
+}
+
+#[test]
+fn the_capacity_is_sent_before_the_slots_and_after_each_change() {
+    let mut shell = Shell::new(settings());
+    let slots = sent(ToCoordinator::Slots { free: 4 });
+    let effects = shell.join_extended("first");
+    assert!(effects.ends_with(&[told(Capacity::UNLIMITED, &[]), slots]));
+    assert_eq!(shell.give(Event::Capacity(SMALL)), [told(SMALL, &[])]);
+    let [one, two] = [Digest([1; 32]), Digest([2; 32])];
+    assert_eq!(
+        shell.give(Event::FileLists(vec![one, two])),
+        [told(SMALL, &[one, two])]
+    );
+    assert_eq!(shell.give(Event::FileLists(vec![two, one])), []);
+    let effects = shell.give(Event::Received(ToNode::Assign(vec![long(1)])));
+    assert!(effects.contains(&unable(1, UnableReason::Capability)));
+}
+
+#[test]
+fn a_released_coordinator_gets_no_new_message_also_after_a_newer_one() {
+    let mut shell = running();
+    shell.lose_connection();
+    shell.give(Event::Retry);
+    shell.give(Event::Opened);
+    shell.give(Event::Received(challenge(ORIGIN)));
+    let mut effects = shell.give(Event::Proved(proof()));
+    effects.extend(shell.give(Event::Received(welcome(4))));
+    effects.extend(shell.give(Event::Capacity(SMALL)));
+    effects.retain(|effect| matches!(effect, Effect::Send(_)));
+    assert!(matches!(
+        effects.as_slice(),
+        [
+            Effect::Send(ToCoordinator::Join { .. }),
+            Effect::Send(ToCoordinator::Slots { .. })
+        ]
+    ));
+}
+
+#[test]
+fn the_kind_of_message_says_that_a_task_has_files() {
+    let mut shell = running();
+    let effects = shell.give(Event::Received(ToNode::AssignWithFiles(vec![assignment(
+        3,
+    )])));
+    assert!(matches!(effects.as_slice(), [Effect::Prepare(task)] if task.files));
+}
+
+#[test]
+fn a_long_task_goes_on_while_the_volunteer_reconnects() {
+    let mut shell = running();
+    let mut effects = shell.lose_connection();
+    assert!(effects.contains(&Effect::Halt(nonce(2))));
+    effects.extend(shell.after(RESUME_MS));
+    effects.extend(shell.join_extended("first"));
+    let blob_token = "first".into();
+    assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
+    assert!(effects.contains(&alive(vec![nonce(1)])));
+    assert!(!effects.contains(&Effect::Halt(nonce(1))));
+}
+
+#[test]
+fn a_vote_that_was_signed_offline_is_sent_before_the_list_of_what_is_held() {
+    let mut shell = running();
+    shell.lose_connection();
+    shell.give(Event::Ran(nonce(1), done(b"one")));
+    assert_eq!(shell.give(Event::Signed(nonce(1), Signature([3; 64]))), []);
+    let effects = shell.join_extended("first");
+    let list = effects
+        .iter()
+        .position(|effect| *effect == alive(Vec::new()));
+    assert_eq!(votes(&effects[..list.unwrap()]), [nonce(1)]);
+}
+
+#[test]
+fn a_long_task_is_halted_once_its_connection_cannot_be_resumed() {
+    let ends: [fn(&mut Shell) -> Vec<Effect>; 3] = [
+        |shell| shell.join_extended("second"),
+        |shell| shell.after(LEASE_MS + RESUME_MS),
+        |shell| shell.give(Event::Stop),
+    ];
+    for end in ends {
+        let mut shell = running();
+        shell.lose_connection();
+        assert!(end(&mut shell).contains(&Effect::Halt(nonce(1))));
+    }
+    let reason = RefuseReason::ShuttingDown;
+    let effects = running().give(Event::Received(ToNode::Refuse { reason }));
+    assert!(effects.contains(&Effect::Halt(nonce(1))));
+}
+
+#[test]
+fn a_long_task_outlasts_a_short_sleep_of_the_machine() {
+    let mut shell = running();
+    shell.now = shell.now.plus(2 * LEASE_MS);
+    let effects = shell.give(Event::Pinged);
+    assert!(effects.contains(&unable(2, UnableReason::Frozen)));
+    assert!(effects.contains(&alive(vec![nonce(1)])));
+}
