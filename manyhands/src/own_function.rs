@@ -1,6 +1,8 @@
 //! `--function`: the user's own function. It selects the program that runs the function's language,
 //! and makes the function the job's common file.
 
+mod bundle;
+
 use super::console::Console;
 use super::failure::{Exit, unreadable, usage, with_exit};
 use anyhow::Result;
@@ -19,8 +21,8 @@ use submitter::input_files::InputError;
 
 #[derive(Debug, Clone, Args)]
 pub(super) struct FunctionArgs {
-    /// Your own function instead of a program: a file in JavaScript (.js, .mjs) with map(line), or
-    /// in Python (.py) where the program python is published
+    /// Your own function instead of a program: a file in JavaScript or TypeScript (.js, .mjs, .ts)
+    /// with map(line), or in Python (.py) where the program python is published
     #[arg(long, value_name = "FILE", conflicts_with_all = ["program", "common"])]
     function: Option<PathBuf>,
 }
@@ -41,7 +43,7 @@ struct Language {
 
 static LANGUAGES: [Language; 2] = [
     Language {
-        endings: &["js", "mjs"],
+        endings: &["js", "mjs", "ts", "mts"],
         program: JAVASCRIPT,
         file_name: "function.js",
         way_to_get: "it comes with a newer version of manyhands",
@@ -60,6 +62,8 @@ pub(super) struct OwnFunction {
     pub(super) path: PathBuf,
     language: &'static Language,
     /// The text of the file, as UTF-8.
+    pub(super) source: Bytes,
+    /// What tasks run: that text, or its bundle with what it imports.
     pub(super) script: Bytes,
 }
 
@@ -77,17 +81,24 @@ impl FunctionArgs {
         let language = languages.find(|language| language.endings.iter().any(is_known));
         let Some(language) = language else {
             return Err(usage(format!(
-                "{}: --function takes a file in JavaScript (.js, .mjs) or Python (.py)",
+                "{}: --function takes a file in JavaScript (.js, .mjs), TypeScript (.ts) or Python (.py)",
                 path.display()
             )));
         };
-        let (script, notes) = read_text(path)?;
+        let (source, notes) = read_text(path)?;
         for line in notes.lines() {
             console.say(&line);
         }
+        let text = String::from_utf8_lossy(&source);
+        let script = if language.program == JAVASCRIPT && bundle::is_needed(path, &text) {
+            bundle::make(path, &text)?
+        } else {
+            source.clone()
+        };
         Ok(Some(OwnFunction {
             path: path.clone(),
             language,
+            source: source.into(),
             script: script.into(),
         }))
     }
@@ -97,7 +108,11 @@ impl OwnFunction {
     /// Rewrites messages of the function, so that they name the user's files. `place` is that of
     /// the task's input.
     pub(super) fn translate(&self, messages: &str, place: Option<&ChunkPlace>) -> String {
-        let name = self.path.file_name().unwrap_or_default().to_string_lossy();
+        let mut name = self.path.file_name().unwrap_or_default().to_string_lossy();
+        if self.script != self.source {
+            // The numbers of lines are those of the bundle.
+            name += " (bundled)";
+        }
         let quote = messages.find(QUOTED_LINE).unwrap_or(messages.len());
         let (messages, quote) = messages.split_at(quote);
         let named = messages.replace(self.language.file_name, &name) + quote;
@@ -211,6 +226,7 @@ mod tests {
         let function = OwnFunction {
             path: "own/cities.js".into(),
             language: &LANGUAGES[0],
+            source: Bytes::new(),
             script: Bytes::new(),
         };
         let explain = |status, stderr: &str| {

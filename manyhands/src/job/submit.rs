@@ -368,7 +368,8 @@ impl SubmitArgs {
         let mut common = self.read_common(function, server.chunk_bytes, &session.console)?;
         let mut args = self.tool.args_for(&manifest)?;
         crate::python::warn_if_outdated(&manifest, &session.console);
-        let needs = FunctionNeeds::of(&manifest, &args, common.as_deref());
+        let own = function.map(|function| &*function.source);
+        let needs = FunctionNeeds::of(&manifest, &args, own.or(common.as_deref()));
         let needs = needs.with_input(self.input.for_function());
         manifest.splits.default = needs.default_split(&manifest);
         self.input

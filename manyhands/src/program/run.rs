@@ -214,7 +214,8 @@ impl RunArgs {
         if let Some(function) = function {
             job.common = Some(Arc::from(&*function.script));
         }
-        let needs = FunctionNeeds::of(manifest, &job.args, job.common.as_deref());
+        let own = function.map(|function| &*function.source);
+        let needs = FunctionNeeds::of(manifest, &job.args, own.or(job.common.as_deref()));
         let needs = needs.with_input(self.input.for_function());
         manifest.splits.default = needs.default_split(manifest);
         self.input
