@@ -13,7 +13,7 @@ COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=1000:1000 /data /data
 COPY --from=build /source/target/release/manyhands /usr/local/bin/
 USER 1000:1000
-ENV MANYHANDS_DATA=/data
+ENV MANYHANDS_DATA=/data MANYHANDS_CACHE=/data/cache
 VOLUME /data
 EXPOSE 8080
 ENTRYPOINT ["manyhands"]

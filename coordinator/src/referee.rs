@@ -1,16 +1,19 @@
 //! Referee process: runs a contested task on the coordinator's own machine.
 //!
 //! The coordinator starts `manyhands referee` for each task and kills it when it takes too long.
-//! Guests are untrusted. If one breaks out of the engine, its process has no keys and can open no
-//! files (`guest_runner::confinement`).
+//! That process has no keys, and runs the guest in a confined process (`guest_runner`).
+//!
+//! Messages on its stdin and stdout are a length in 8 bytes, then postcard. It gets a task with its
+//! timeout, and sends [`RefereeReport`]s.
 
 use anyhow::{Context as _, Result, bail};
+use futures_util::future::BoxFuture;
 use platform::own_program;
 use serde::{Deserialize, Serialize};
+use shared::guest::files::{FileChunk, FileList};
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, Limits};
 use shared::vote::outcome::Outcome;
-use std::io;
 use std::process::Stdio;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -30,6 +33,8 @@ pub struct RefereeTask {
     pub input: Vec<u8>,
     /// Content of the file `/common`.
     pub common: Option<Vec<u8>>,
+    /// The encoded list of a job with files.
+    pub file_list: Option<Vec<u8>>,
     /// Seed of `random_get`.
     pub seed: JobSeed,
     /// Task number that `random_get` uses together with the seed.
@@ -47,6 +52,23 @@ pub struct RefereeResult {
     pub output: Vec<u8>,
 }
 
+/// From the referee process.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum RefereeReport {
+    /// The guest reads this chunk of the file list. The answer is its bytes, without a length.
+    NeedsChunk(usize),
+    Done(RefereeResult),
+}
+
+/// Reads a whole chunk of a job's files.
+pub type ReadChunk = Box<dyn Fn(FileChunk) -> BoxFuture<'static, Result<Vec<u8>>> + Send + Sync>;
+
+/// A message with its length.
+pub fn encode(message: &impl Serialize) -> Result<Vec<u8>> {
+    let bytes = postcard::to_extend(message, Vec::new())?;
+    Ok([&(bytes.len() as u64).to_le_bytes(), bytes.as_slice()].concat())
+}
+
 /// Logs why the referee is not safe on this system, or cannot run.
 pub fn warn_of(problem: &str) {
     tracing::warn!("referee: {problem}. With --referee off, no programs run here");
@@ -54,32 +76,57 @@ pub fn warn_of(problem: &str) {
 
 /// Runs the task in another process, for at most the time `most`. Dropping the future kills that
 /// process.
-pub async fn ask(request: &RefereeTask, most: Duration) -> Result<RefereeResult> {
-    let request = postcard::to_extend(request, Vec::new())?;
-    let report = exchange(start()?, &request, most).await?;
-    Ok(postcard::from_bytes(&report)?)
+pub async fn ask(task: RefereeTask, most: Duration, read: ReadChunk) -> Result<RefereeResult> {
+    let list = task
+        .file_list
+        .as_deref()
+        .map(FileList::decode)
+        .transpose()?;
+    let list = list.unwrap_or_default();
+    let request = tokio::task::spawn_blocking(move || encode(&(task, most))).await??;
+    let run = exchange(start()?, request, &list, &read);
+    let ended = tokio::time::timeout(most, run).await;
+    ended.context("it took too long")?
 }
 
-/// Gives the process its request and reads its report.
-async fn exchange(mut child: Child, request: &[u8], most: Duration) -> Result<Vec<u8>> {
+/// Gives the process its request and the chunks that it needs, and reads its result.
+async fn exchange(
+    mut child: Child,
+    request: Vec<u8>,
+    list: &FileList,
+    read: &ReadChunk,
+) -> Result<RefereeResult> {
     let mut stdin = child.stdin.take().context("its input is ours")?;
     let mut stdout = child.stdout.take().context("its output is ours")?;
-    let mut report = Vec::new();
-    let run = async {
-        // This cannot block both sides: the process reads the whole request before it writes.
-        let written = stdin.write_all(request).await;
-        drop(stdin);
-        stdout.read_to_end(&mut report).await?;
-        Ok::<_, io::Error>((child.wait().await?, written))
-    };
-    let ended = tokio::time::timeout(most, run).await;
-    let (ended, written) = ended.context("it took too long")??;
-    // A process that fails early breaks the pipe. Its exit status says more than that.
-    if !ended.success() {
-        bail!("it ended with {ended}");
+    let mut to_send = request;
+    loop {
+        let mut report = Vec::new();
+        let turn = async {
+            // This cannot block both sides: the process reads all of it before it writes.
+            stdin.write_all(&to_send).await?;
+            drop(to_send);
+            let len = stdout.read_u64_le().await?;
+            (&mut stdout).take(len).read_to_end(&mut report).await
+        };
+        if turn.await.is_err() {
+            // A process that fails breaks the pipes. Its exit status says more than that.
+            let status = child.wait().await?;
+            bail!("it ended with {status}");
+        }
+        match postcard::from_bytes(&report)? {
+            RefereeReport::NeedsChunk(number) => {
+                let chunk = list
+                    .chunks()
+                    .get(number)
+                    .context("it wants an unlisted chunk")?;
+                to_send = read(*chunk).await?;
+            }
+            RefereeReport::Done(result) => {
+                child.wait().await?;
+                return Ok(result);
+            }
+        }
     }
-    written.context("it did not read its order")?;
-    Ok(report)
 }
 
 fn start() -> Result<Child> {
@@ -105,7 +152,8 @@ mod tests {
             .spawn();
         // More than a pipe holds.
         let request = vec![0; 8 << 20];
-        let error = exchange(ends.unwrap(), &request, Duration::from_mins(1)).await;
+        let read: ReadChunk = Box::new(|_| unreachable!("there are no files"));
+        let error = exchange(ends.unwrap(), request, &FileList::default(), &read).await;
         let error = error.unwrap_err().to_string();
         assert!(error.contains("exit status: 3"), "{error}");
     }

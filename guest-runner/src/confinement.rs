@@ -34,9 +34,9 @@ use serde::{Deserialize, Serialize};
 use std::io;
 
 /// Limit of memory that can be written, in bytes: four times the largest memory of a guest, for
-/// input, output, program and reserve.
+/// the files that it writes, input, output, program and reserve.
 #[cfg(target_os = "linux")]
-const MOST_MEMORY: u64 = 4 << 30;
+const MOST_MEMORY: u64 = 8 << 30;
 /// Limit of address space, in bytes. A compiled guest reserves 4 GiB beyond the memory that it
 /// uses.
 #[cfg(target_os = "linux")]
@@ -44,14 +44,14 @@ const MOST_ADDRESS_SPACE: u64 = MOST_MEMORY + (5 << 30);
 
 /// What confines a process beside its resource limits.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sandbox {
+pub(crate) struct Sandbox {
     has_landlock: bool,
     has_filter: bool,
 }
 
 impl Sandbox {
     /// What is missing and what that means, for people. `None` if nothing is.
-    pub const fn warning(self) -> Option<&'static str> {
+    pub(crate) const fn warning(self) -> Option<&'static str> {
         match (self.has_landlock, self.has_filter) {
             (true, true) => None,
             (false, true) => Some(
@@ -75,7 +75,7 @@ impl Sandbox {
 /// Confines this process. `start_threads` starts all its other threads: files are closed to them
 /// from their start, and no thread can be started after them. Also returns what this system has
 /// allowed.
-pub fn enter<T>(start_threads: impl FnOnce() -> io::Result<T>) -> io::Result<(T, Sandbox)> {
+pub(crate) fn enter<T>(start_threads: impl FnOnce() -> io::Result<T>) -> io::Result<(T, Sandbox)> {
     #[cfg(target_os = "linux")]
     describe_to_kernel();
     std::env::set_current_dir("/")?;
@@ -92,14 +92,14 @@ pub fn enter<T>(start_threads: impl FnOnce() -> io::Result<T>) -> io::Result<(T,
     Ok((threads, sandbox))
 }
 
-/// Ends this process once it has used so much processor time.
+/// Ends this process, and each that it starts, once it has used so much processor time.
 pub fn limit_processor_time(seconds: u64) -> io::Result<()> {
     limit(Resource::Cpu, seconds)
 }
 
 /// Limits the memory of this process to what tasks need. Other systems than Linux count memory in
 /// other ways, and have no limit.
-pub fn limit_memory() -> io::Result<()> {
+pub(crate) fn limit_memory() -> io::Result<()> {
     #[cfg(target_os = "linux")]
     {
         limit(Resource::Data, MOST_MEMORY)?;
@@ -218,8 +218,8 @@ mod tests {
             let test = "a_confined_process_compiles_a_program_and_runs_it";
             return assert_passed(run_in_another_process(test, Path::new("none")));
         }
-        let (engine, _) =
-            enter(|| Engine::with_threads(EngineChoice::Jit, crate::Interruption::Epochs)).unwrap();
+        enter(|| Ok(())).unwrap();
+        let engine = Engine::with(EngineChoice::Jit).unwrap();
         limit_memory().unwrap();
         let text = r#"(module (memory (export "memory") 1 16384) (data (i32.const 0) "data")
             (func (export "_start") (drop (memory.grow (i32.const 1000)))
@@ -233,35 +233,6 @@ mod tests {
             matches!(&end, RunEnd::Finished { outcome, .. } if outcome.status == Status::Ok),
             "{end:?}"
         );
-    }
-
-    #[cfg(target_os = "linux")]
-    #[test]
-    fn a_compiled_program_is_interpreted_when_addresses_are_short() {
-        if std::env::var_os(KEY).is_none() {
-            let test = "a_compiled_program_is_interpreted_when_addresses_are_short";
-            return assert_passed(run_in_another_process(test, Path::new("none")));
-        }
-        // Many seconds for wasmi, so the first run ends as machine code.
-        let text = r#"(module (memory (export "memory") 1) (func (export "_start") (local $n i32)
-            (loop $again (local.set $n (i32.add (local.get $n) (i32.const 1)))
-                (br_if $again (i32.lt_u (local.get $n) (i32.const 300000000))))))"#;
-        let module = rewrite(&wat::parse_str(text).unwrap()).unwrap().module;
-        let engine = Engine::new();
-        let program = engine.compile(&module).unwrap();
-        let seed = JobSeed([0; 32]);
-        let mut spec = RunSpec::task(Vec::new(), Vec::new(), seed, 0, &Limits::default());
-        spec.wall = None;
-        let first = engine.run(&program, spec.clone());
-        assert_eq!(engine.take_warning(), None);
-        // Less than the 4 GiB that an instance of machine code reserves.
-        let limit = Rlimit {
-            current: Some(3 << 30),
-            ..getrlimit(Resource::As)
-        };
-        setrlimit(Resource::As, limit).unwrap();
-        assert_eq!(engine.run(&program, spec), first);
-        assert!(engine.take_warning().is_some());
     }
 
     #[test]

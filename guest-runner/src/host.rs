@@ -5,6 +5,7 @@ use super::instance::Stop;
 use super::watch::RunWatchdog;
 use shared::guest::halt::Halt;
 use shared::guest::wasi::{Errno, Fault, Fuel, GuestMemory, Wasi, WasiFunction, WasiResult};
+use shared::volunteer::protocol::UnableReason;
 
 /// Maximum number of parameters that a WASI function has.
 const MAX_PARAMS: usize = 9;
@@ -76,6 +77,8 @@ impl<Handles> RunState<Handles> {
             (None, WasiResult::Exit(code)) => Stop::Guest(Halt::Exit(code)),
             (None, WasiResult::OutOfFuel) => Stop::Guest(Halt::OutOfFuel),
             (None, WasiResult::OutputTooLarge) => Stop::Guest(Halt::OutputTooLarge),
+            (None, WasiResult::OutOfMemory) => Stop::Guest(Halt::OutOfMemory),
+            (None, WasiResult::Unreadable) => Stop::Unable(UnableReason::Fetch),
         };
         self.end = Some(end);
         Err(RunEnded)

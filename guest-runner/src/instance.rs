@@ -17,9 +17,6 @@ pub(crate) enum Stop {
     Guest(Halt),
     /// The run has no outcome.
     Unable(UnableReason),
-    /// The run must begin again in the other engine: the program can run as machine code now, or
-    /// the host has no room for that.
-    Superseded,
 }
 
 /// What a program's counters begin with.
@@ -28,6 +25,8 @@ pub(crate) struct FirstCounters<'a> {
     pub(crate) names: &'a InjectedNames,
     pub(crate) fuel: i64,
     pub(crate) memory_pages: i32,
+    /// The global to set to 1, in a run with files.
+    pub(crate) files_switch: Option<&'a str>,
 }
 
 /// A program in an engine's store, for one run.
@@ -52,32 +51,33 @@ pub(crate) trait GuestInstance: Sized {
     fn finish(self) -> (Counters, Written);
 }
 
-/// Runs a program on this thread until it ends. `None` if it must begin again in the other
-/// engine.
+/// Runs a program on this thread until it ends.
 pub(crate) fn run<Instance: GuestInstance>(
     program: &Instance::Program,
     runnable: &RunnableModule,
     spec: RunSpec,
-    watch: RunWatchdog,
-) -> Option<RunEnd> {
+) -> RunEnd {
     let limit = spec.fuel;
     if runnable.initial_pages > u64::from(spec.memory_pages) {
-        return Some(failed_before_start(Status::OutOfMemory));
+        return failed_before_start(Status::OutOfMemory);
     }
     let Ok(fuel) = i64::try_from(limit) else {
-        return Some(RunEnd::Unable(UnableReason::Engine));
+        return RunEnd::Unable(UnableReason::Engine);
     };
     let counters = FirstCounters {
         names: &runnable.names,
         fuel,
         memory_pages: spec.memory_pages.cast_signed(),
+        files_switch: runnable.files_switch().filter(|_| spec.files.is_some()),
     };
     let state = RunState {
-        watch,
+        watch: RunWatchdog::start(spec.stop, spec.wall),
         wasi: Wasi::new(WasiConfig {
             argv: spec.argv,
             stdin: spec.stdin,
             common: spec.common,
+            files: spec.files,
+            memory_pages: spec.memory_pages,
             seed: spec.seed.0,
             random_task: spec.random_task,
             output_limit: spec.output_limit,
@@ -87,16 +87,15 @@ pub(crate) fn run<Instance: GuestInstance>(
     };
     let stop = match Instance::new(program, state, counters) {
         Ok(mut instance) => match instance.execute() {
-            Stop::Guest(halt) => return Some(finished(halt, limit, instance.finish())),
-            stop => stop,
+            Stop::Guest(halt) => return finished(halt, limit, instance.finish()),
+            stop @ Stop::Unable(_) => stop,
         },
         Err(stop) => stop,
     };
     match stop {
         // A data or element segment does not fit.
-        Stop::Guest(_) => Some(failed_before_start(Status::Trap)),
-        Stop::Unable(reason) => Some(RunEnd::Unable(reason)),
-        Stop::Superseded => None,
+        Stop::Guest(_) => failed_before_start(Status::Trap),
+        Stop::Unable(reason) => RunEnd::Unable(reason),
     }
 }
 
@@ -110,6 +109,7 @@ fn failed_before_start(status: Status) -> RunEnd {
 }
 
 fn finished(halt: Halt, limit: u64, (counters, written): (Counters, Written)) -> RunEnd {
+    let halt = halt.with_output(&written);
     let Ok(outcome) = outcome_of(halt, counters, limit, &written.stdout) else {
         return RunEnd::Unable(UnableReason::HostMemory);
     };

@@ -4,10 +4,9 @@ mod instance;
 
 pub(crate) use instance::InterpretedInstance;
 
-use super::GuestError;
-use super::tiers::Tiers;
 use instance::State;
 use std::sync::Arc;
+use std::time::Duration;
 use wasmi::{CompilationMode, Config, Linker, Module};
 
 /// Name that volunteers report.
@@ -21,6 +20,9 @@ const MAX_STACK_BYTES: usize = 8 << 20;
 /// Stacks that each program keeps for later runs.
 const CACHED_STACKS: usize = 2;
 
+/// Is told the computing time of a run, in parts while it goes on.
+pub(crate) type TimeCounter = Arc<dyn Fn(Duration) + Send + Sync>;
+
 /// A program that wasmi can run.
 ///
 /// Each has its own wasmi engine, because an engine never frees the code of its modules.
@@ -29,30 +31,20 @@ pub(crate) struct Program {
     engine: wasmi::Engine,
     linker: Arc<Linker<State>>,
     module: Module,
-    /// Says when a run should begin again as machine code.
-    tiers: Option<Arc<Tiers>>,
+    time_counter: Option<TimeCounter>,
 }
 
 impl Program {
     /// Translates a whole module, so that an unusable one fails here and not during a task.
-    pub(crate) fn new(module: &[u8], tiers: Option<Arc<Tiers>>) -> Result<Self, GuestError> {
+    pub(crate) fn new(module: &[u8], time_counter: Option<TimeCounter>) -> Result<Self, String> {
         let engine = wasmi::Engine::new(&config());
-        let module =
-            Module::new(&engine, module).map_err(|error| GuestError::Engine(error.to_string()))?;
+        let module = Module::new(&engine, module).map_err(|error| error.to_string())?;
         Ok(Self {
             linker: Arc::new(instance::linker(&engine)),
             engine,
             module,
-            tiers,
+            time_counter,
         })
-    }
-
-    /// The same program, whose runs never begin again as machine code.
-    pub(crate) fn without_tiers(&self) -> Self {
-        Self {
-            tiers: None,
-            ..self.clone()
-        }
     }
 }
 

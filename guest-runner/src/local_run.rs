@@ -15,6 +15,7 @@ use crate::{CompiledProgram, Engine, RunEnd, RunSpec};
 use fold::Fold;
 use shared::guest::argv::{Stage, argv};
 use shared::guest::exit_codes::SuccessCodes;
+use shared::guest::files::{JobFiles, TaskOutput};
 use shared::guest::wasi::Stdin;
 use shared::ids::{Digest, JobSeed};
 use shared::job::leaf::{RangeInput, range_line};
@@ -49,6 +50,8 @@ pub struct LocalJob {
     pub args: Vec<Vec<u8>>,
     /// Content of the file `/common`.
     pub common: Option<Arc<[u8]>>,
+    /// Read-only files of a job with files. Its common file is among them.
+    pub files: Option<JobFiles>,
     /// Seed of `random_get`.
     pub seed: JobSeed,
     /// Limits of each task. Its wall-clock limit is multiplied by [`MAX_WALL_FACTOR`], as slow
@@ -66,6 +69,8 @@ pub struct LocalJob {
 #[derive(Debug, Clone, Copy)]
 pub struct TaskDone<'a> {
     pub task: u32,
+    /// What volunteers would vote on. In a job with files it is a [`TaskOutput`].
+    pub output: &'a [u8],
     /// End of the task's stderr.
     pub stderr_tail: &'a [u8],
 }
@@ -135,6 +140,7 @@ impl LocalJob {
             success: SuccessCodes::default(),
             args,
             common: None,
+            files: None,
             seed: JobSeed([0; 32]),
             limits: manifest.limits,
             slots: std::thread::available_parallelism().unwrap_or(NonZero::<usize>::MIN),
@@ -224,21 +230,23 @@ impl LocalJob {
         loop {
             let chunk = chunks.lock().unwrap_or_else(PoisonError::into_inner).recv();
             let Ok((task, chunk)) = chunk else { return };
-            let end = self.map(chunk);
+            let end = self.map(chunk, Duration::MAX);
             if ran.send(FinishedTask { task, end }).is_err() {
                 return;
             }
         }
     }
 
-    fn map(&self, chunk: Vec<u8>) -> RunEnd {
+    fn map(&self, chunk: Vec<u8>, compiler_wait: Duration) -> RunEnd {
         let argv = argv(self.argv_mode, Stage::Map, &self.args);
         let wall = u64::from(self.limits.wall_ms) * u64::from(MAX_WALL_FACTOR);
         // As in a job that shares results, random numbers follow the input.
         let seed = seed_for_input(self.seed, Digest::of(&chunk));
         let spec = RunSpec {
             common: self.common.clone(),
+            files: self.files.clone(),
             wall: Some(Duration::from_millis(wall)),
+            compiler_wait,
             stop: Arc::clone(&self.stop),
             ..RunSpec::task(argv, chunk, seed, 0, &self.limits)
         };
@@ -262,9 +270,10 @@ impl LocalJob {
                 let (output, stderr_tail) = self.output(|| format!("task {task}"), end)?;
                 observe(TaskDone {
                     task,
+                    output: &output,
                     stderr_tail: &stderr_tail,
                 });
-                fold.push(output, out)?;
+                fold.push(self.stdout(output)?, out)?;
                 // Never full: the channel has room for all permits.
                 let _ = permit.try_send(());
             }
@@ -272,11 +281,26 @@ impl LocalJob {
         Ok(fold)
     }
 
+    /// The part of a task's output that goes into the result.
+    fn stdout(&self, output: Vec<u8>) -> Result<Vec<u8>, GuestFailed> {
+        if self.files.is_none() {
+            return Ok(output);
+        }
+        let decoded = TaskOutput::decode(&output).map_err(|error| GuestFailed {
+            what: "a task".to_owned(),
+            how: format!("has an output that cannot be read: {error}"),
+            ended: None,
+            stderr_tail: Vec::new(),
+        })?;
+        Ok(decoded.stdout.to_vec())
+    }
+
     /// Runs the reduce stage over joined outputs.
     fn reduce(&self, outputs: Stdin) -> Result<Vec<u8>, GuestFailed> {
         let argv = argv(self.argv_mode, Stage::Reduce, &self.args);
         let spec = RunSpec {
             common: self.common.clone(),
+            files: self.files.clone(),
             stop: Arc::clone(&self.stop),
             ..RunSpec::reduce(argv, outputs, self.seed)
         };
@@ -311,6 +335,7 @@ impl LocalJob {
                     UnableReason::Stopped => "was stopped",
                     UnableReason::WallClock => "took longer than its wall-clock limit",
                     UnableReason::HostMemory => "needed more memory than this machine has",
+                    UnableReason::Fetch => "could not read the job's files",
                     _ => "cannot be run by this engine",
                 };
                 (how.to_owned(), None, Vec::new())
@@ -324,10 +349,15 @@ impl LocalJob {
         })
     }
 
-    /// Runs one task and returns its output. `None` if it used up its fuel or could not be run
+    /// Runs one task and returns its stdout. `None` if it used up its fuel or could not be run
     /// here, which says nothing about the program.
     pub fn try_task(&self, chunk: Vec<u8>) -> Result<Option<TrialRun>, GuestFailed> {
-        self.output_of_trial("the task", self.map(chunk))
+        let end = self.map(chunk, Duration::ZERO);
+        let Some(mut run) = self.output_of_trial("the task", end)? else {
+            return Ok(None);
+        };
+        run.output = self.stdout(run.output)?;
+        Ok(Some(run))
     }
 
     /// Runs the reduce stage over the output of a task, with the fuel of a task. `None` if that
@@ -339,6 +369,7 @@ impl LocalJob {
         let argv = argv(self.argv_mode, Stage::Reduce, &self.args);
         let spec = RunSpec {
             common: self.common.clone(),
+            files: self.files.clone(),
             fuel: self.limits.fuel,
             stop: Arc::clone(&self.stop),
             ..RunSpec::reduce(argv, output, self.seed)
@@ -348,17 +379,15 @@ impl LocalJob {
     }
 
     fn output_of_trial(&self, what: &str, end: RunEnd) -> Result<Option<TrialRun>, GuestFailed> {
-        let is_open = match &end {
-            RunEnd::Finished { outcome, .. } => outcome.status == Status::OutOfFuel,
-            RunEnd::Unable(_) => true,
+        let fuel = match &end {
+            RunEnd::Finished { outcome, .. } if outcome.status != Status::OutOfFuel => outcome.fuel,
+            _ => return Ok(None),
         };
-        if is_open {
-            return Ok(None);
-        }
         let (output, stderr_tail) = self.output(|| what.to_owned(), end)?;
         Ok(Some(TrialRun {
             output,
             stderr_tail,
+            fuel,
         }))
     }
 }
@@ -366,6 +395,7 @@ impl LocalJob {
 /// What a stage has written in a trial.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialRun {
+    pub fuel: u64,
     pub output: Vec<u8>,
     pub stderr_tail: Vec<u8>,
 }

@@ -1,5 +1,6 @@
 //! What a run gets, and how it ends.
 
+use shared::guest::files::JobFiles;
 use shared::guest::wasi::{REDUCE_RANDOM_TASK, Stdin};
 use shared::ids::JobSeed;
 use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL};
@@ -17,6 +18,8 @@ pub struct RunSpec {
     pub stdin: Stdin,
     /// Content of the file `/common`.
     pub common: Option<Arc<[u8]>>,
+    /// Read-only files of a job with files. Its common file is among them.
+    pub files: Option<JobFiles>,
     /// Seed of `random_get`.
     pub seed: JobSeed,
     /// Task number that `random_get` uses together with the seed.
@@ -28,8 +31,10 @@ pub struct RunSpec {
     pub output_limit: u64,
     /// Wall-clock limit. `None` means no limit.
     pub wall: Option<Duration>,
-    /// Set this to stop the run. That takes a few hundredths of a second, or longer during a single
-    /// instruction that fills or copies hundreds of MiB.
+    /// How long the run may wait while its program is compiled. Waiting saves processor time.
+    /// Interpreting gives short runs an earlier end.
+    pub compiler_wait: Duration,
+    /// Set this to stop the run. That takes up to half a second.
     pub stop: Arc<AtomicBool>,
 }
 
@@ -46,12 +51,14 @@ impl RunSpec {
             argv,
             stdin: stdin.into(),
             common: None,
+            files: None,
             seed,
             random_task,
             fuel: limits.fuel,
             memory_pages: limits.memory_pages,
             output_limit: limits.output_bytes.into(),
             wall: Some(Duration::from_millis(limits.wall_ms.into())),
+            compiler_wait: Duration::ZERO,
             stop: Arc::default(),
         }
     }
@@ -63,12 +70,14 @@ impl RunSpec {
             argv,
             stdin: stdin.into(),
             common: None,
+            files: None,
             seed,
             random_task: REDUCE_RANDOM_TASK,
             fuel: MAX_FUEL,
             memory_pages: BASE_MEMORY_PAGES,
             output_limit: u64::MAX,
             wall: None,
+            compiler_wait: Duration::ZERO,
             stop: Arc::default(),
         }
     }

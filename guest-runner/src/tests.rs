@@ -2,17 +2,20 @@
 
 use super::*;
 use crate::host::{RunEnded, RunState};
+use crate::watch::RunWatchdog;
 use cpu_watch::CpuWatch;
 use shared::guest::rewrite::rewrite;
 use shared::guest::wasi::{Fuel, Wasi, WasiConfig, WasiFunction};
 use shared::ids::{Digest, JobSeed};
 use shared::job::Limits;
+use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::{Outcome, Status};
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 pub(crate) mod cpu_watch;
+mod files;
 pub(crate) mod processes;
 mod tiers;
 
@@ -56,7 +59,7 @@ fn program(engine: &Engine, memory: &str, start: &str, more: &str) -> CompiledPr
 fn an_engine_names_all_that_may_run_a_program() {
     let [interpreter, jit] = ENGINES.each_ref().map(Engine::name);
     assert_ne!(interpreter, jit);
-    assert_eq!(Engine::new().name(), format!("{jit}, {interpreter}"));
+    assert_eq!(processes::engine().name(), format!("{jit}, {interpreter}"));
 }
 
 /// Runs a program on both engines, which must end it alike.
@@ -390,7 +393,11 @@ fn an_endless_guest_ends_when_its_fuel_does() {
 fn an_endless_loop_ends_at_its_wall_clock_limit() {
     let wall = Some(Duration::from_millis(50));
     let began = Instant::now();
-    let end = run_with(ENDLESS, "", &RunSpec { wall, ..spec() });
+    let engine = Engine::new();
+    let end = engine.run(
+        &program(&engine, "1", ENDLESS, ""),
+        RunSpec { wall, ..spec() },
+    );
     assert_eq!(end, RunEnd::Unable(UnableReason::WallClock));
     assert!(began.elapsed() >= Duration::from_millis(50));
 }
@@ -420,10 +427,10 @@ fn assert_stops(engine: &Engine, start: &str) {
 #[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn a_guest_that_never_ends_stops_when_told() {
     let calls = "(loop $again (call $write (i32.const 2) (i32.const 9)) (br $again))";
-    for engine in &*ENGINES {
-        for start in [ENDLESS, calls] {
-            assert_stops(engine, start);
-        }
+    let [interpreter, jit] = &*ENGINES;
+    // `processes` tests machine code that never calls the host.
+    for (engine, start) in [(interpreter, ENDLESS), (interpreter, calls), (jit, calls)] {
+        assert_stops(engine, start);
     }
 }
 
@@ -436,6 +443,8 @@ fn one_endless_call_stops_when_told() {
             argv: Vec::new(),
             stdin: Vec::new().into(),
             common: None,
+            files: None,
+            memory_pages: 1,
             seed: [1; 32],
             random_task: 0,
             output_limit: 0,

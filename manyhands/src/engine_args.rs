@@ -1,15 +1,29 @@
-//! `--engine`: what runs programs on this machine.
+//! `--engine` and `--cache`: what runs programs on this machine.
 
 use clap::{Args, ValueEnum};
-use guest_runner::{Engine, EngineChoice, GuestError};
-use shared::guest::argv::Stage;
+use guest_runner::{Engine, EngineChoice, GuestError, ProcessSettings};
+use std::ffi::OsString;
+use std::io::{IsTerminal as _, stderr};
+use std::path::PathBuf;
 
-#[derive(Debug, Clone, Copy, Args)]
+#[derive(Debug, Clone, Args)]
 pub(super) struct EngineArgs {
     /// What runs programs on this machine: wasmi interprets them, jit compiles them first, and auto
     /// compiles those that run for long. The results are the same
     #[arg(long, value_name = "ENGINE", default_value = "auto")]
     engine: EngineName,
+    /// Directory that keeps compiled programs, up to 2 GiB [default: $XDG_CACHE_HOME/manyhands or
+    /// ~/.cache/manyhands]
+    #[arg(
+        long,
+        value_name = "DIR",
+        env = "MANYHANDS_CACHE",
+        hide_env_values = true
+    )]
+    cache: Option<PathBuf>,
+    // Not a path, because clap refuses an empty one.
+    #[arg(long, env = "XDG_CACHE_HOME", hide = true, hide_env = true)]
+    xdg_cache_home: Option<OsString>,
 }
 
 // Without help for each value, which would add blank lines to the help of whole commands.
@@ -21,22 +35,51 @@ enum EngineName {
 }
 
 impl EngineArgs {
-    pub(super) const fn choice(self) -> EngineChoice {
-        match self.engine {
-            EngineName::Auto => EngineChoice::Auto,
-            EngineName::Wasmi => EngineChoice::Interpreter,
-            EngineName::Jit => EngineChoice::Jit,
-        }
-    }
-
     /// Runs the tasks of a volunteer, away from its key.
-    pub(super) fn for_tasks(self, slots: usize) -> Result<Engine, GuestError> {
-        Engine::in_processes(self.choice(), Stage::Map, slots)
+    pub(super) fn for_tasks(&self, slots: usize) -> Result<Engine, GuestError> {
+        Engine::in_processes(ProcessSettings {
+            slots,
+            is_memory_limited: true,
+            ..self.settings()
+        })
     }
 
     /// Runs the reduce stage of a job, away from the submitter's key and files.
-    pub(super) fn for_reducing(self) -> Result<Engine, GuestError> {
-        let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        Engine::in_processes(self.choice(), Stage::Reduce, cores)
+    pub(super) fn for_reducing(&self) -> Result<Engine, GuestError> {
+        Engine::in_processes(self.settings())
+    }
+
+    /// Runs both stages of a job, on all cores.
+    pub(super) fn for_local_run(&self) -> Result<Engine, GuestError> {
+        Engine::in_processes(ProcessSettings {
+            on_long_wait: || {
+                if stderr().is_terminal() {
+                    eprintln!("Compiling the program. Later runs start at once.");
+                }
+            },
+            ..self.settings()
+        })
+    }
+
+    fn settings(&self) -> ProcessSettings {
+        ProcessSettings {
+            choice: match self.engine {
+                EngineName::Auto => EngineChoice::Auto,
+                EngineName::Wasmi => EngineChoice::Interpreter,
+                EngineName::Jit => EngineChoice::Jit,
+            },
+            slots: std::thread::available_parallelism().map_or(1, usize::from),
+            is_memory_limited: false,
+            cache: self.cache.clone().or_else(|| self.default_cache()),
+            ..ProcessSettings::default()
+        }
+    }
+
+    fn default_cache(&self) -> Option<PathBuf> {
+        let xdg = self.xdg_cache_home.as_ref().map(PathBuf::from);
+        // The XDG specification says to ignore relative paths.
+        let xdg = xdg.filter(|path| path.is_absolute());
+        let base = xdg.or_else(|| Some(std::env::home_dir()?.join(".cache")))?;
+        Some(base.join("manyhands"))
     }
 }

@@ -1,42 +1,63 @@
 //! `referee`: runs one task for the coordinator that started this process. Not for users.
 //!
-//! Guests are untrusted. If one breaks out of the engine, its process has no keys and can open no
-//! files (`guest_runner::confinement`).
+//! Guests are untrusted, so this process starts a confined one for the guest, as volunteers do.
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
 use clap::Args;
-use coordinator::referee::{RefereeResult, RefereeTask};
-use guest_runner::{Engine, EngineChoice, Interruption, RunEnd, RunSpec, confinement};
+use coordinator::referee::{RefereeReport, RefereeResult, RefereeTask, encode};
+use guest_runner::{Engine, ProcessSettings, RunEnd, RunSpec, confinement};
 use shared::guest::argv::{Stage, argv};
+use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use std::io::{self, Read as _, Write as _};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 pub(super) const EXAMPLES: &str =
     "Examples:\n  manyhands referee < order > report    (a coordinator does this by itself)";
 
-/// Limit of processor time, in seconds. More than any task needs: it ends a process whose
-/// coordinator was killed.
-const MOST_CPU_SECONDS: u64 = 15 * 60;
+/// Chunks of a job's files that are kept in memory: at most 256 MiB.
+const KEPT_CHUNKS: usize = 64;
 
 /// No arguments: the task comes on stdin.
 #[derive(Debug, Args)]
 pub(super) struct RefereeArgs {}
 
-/// Main function of the referee process. It confines the process, then reads a [`RefereeTask`] from
-/// stdin, runs it and writes the [`RefereeResult`] to stdout. The process must have no other
-/// thread, because confinement does not cover threads that exist already.
-pub(super) fn run() -> Result<()> {
-    let engine = confine().context("cannot confine the referee")?;
-    let mut request = Vec::new();
-    io::stdin().lock().read_to_end(&mut request)?;
-    let report = run_task(&engine, postcard::from_bytes(&request)?)?;
-    let report = postcard::to_extend(&report, Vec::new())?;
-    Ok(io::stdout().lock().write_all(&report)?)
+/// Chunks that the coordinator sends on request.
+#[derive(Debug)]
+struct RequestedChunks {
+    list: Arc<FileList>,
+    /// By their numbers, the most recently used last.
+    kept: Mutex<Vec<(usize, Vec<u8>)>>,
 }
 
-/// Logs what the referee's sandbox lacks on this system. A guest process confines itself in the
-/// same way, and reports the outcome.
+/// Main function of the referee process. `coordinator::referee` describes its messages.
+pub(super) fn run() -> Result<()> {
+    // The coordinator comes first. Not every system has priorities.
+    let _ = rustix::process::nice(19);
+    let mut len = [0; 8];
+    io::stdin().read_exact(&mut len)?;
+    let (task, most): (RefereeTask, Duration) =
+        postcard::from_bytes(&read(u64::from_le_bytes(len))?)?;
+    // Ends the guest if the coordinator, which watches the time, was killed.
+    confinement::limit_processor_time(most.as_secs().saturating_add(1))?;
+    send(&RefereeReport::Done(run_task(task)?))
+}
+
+fn read(len: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    io::stdin().take(len).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+fn send(report: &RefereeReport) -> Result<()> {
+    let mut stdout = io::stdout().lock();
+    stdout.write_all(&encode(report)?)?;
+    Ok(stdout.flush()?)
+}
+
+/// Logs what the referee's sandbox lacks on this system.
 pub(super) fn check_sandbox() {
-    let problem = match Engine::in_processes(EngineChoice::Interpreter, Stage::Map, 1) {
+    let problem = match Engine::in_processes(ProcessSettings::default()) {
         Ok(engine) => engine.sandbox_warning().map(str::to_owned),
         Err(error) => Some(error.to_string()),
     };
@@ -45,18 +66,8 @@ pub(super) fn check_sandbox() {
     }
 }
 
-fn confine() -> io::Result<Engine> {
-    // The coordinator comes first. Not every system has priorities.
-    let _ = rustix::process::nice(19);
-    // The coordinator kills this process when it takes too long.
-    let (engine, _) =
-        confinement::enter(|| Engine::with_threads(EngineChoice::Auto, Interruption::Kill))?;
-    confinement::limit_processor_time(MOST_CPU_SECONDS)?;
-    confinement::limit_memory()?;
-    Ok(engine)
-}
-
-fn run_task(engine: &Engine, request: RefereeTask) -> Result<RefereeResult> {
+fn run_task(request: RefereeTask) -> Result<RefereeResult> {
+    let engine = Engine::in_processes(ProcessSettings::default())?;
     let program = engine.compile(&request.module)?;
     let argv = argv(request.argv_mode, Stage::Map, &request.args);
     let mut spec = RunSpec::task(
@@ -67,11 +78,39 @@ fn run_task(engine: &Engine, request: RefereeTask) -> Result<RefereeResult> {
         &request.limits,
     );
     spec.common = request.common.map(Into::into);
+    if let Some(list) = request.file_list {
+        let list = Arc::new(FileList::decode(&list)?);
+        let chunks = Arc::new(RequestedChunks {
+            list: Arc::clone(&list),
+            kept: Mutex::default(),
+        });
+        spec.files = Some(JobFiles { list, chunks });
+    }
     spec.wall = None;
     match engine.run(&program, spec) {
         RunEnd::Finished {
             outcome, output, ..
         } => Ok(RefereeResult { outcome, output }),
         RunEnd::Unable(reason) => bail!("the task cannot be run here: {reason:?}"),
+    }
+}
+
+impl ChunkReader for RequestedChunks {
+    fn read(&self, chunk: usize, offset: u32, into: &mut [u8]) -> Result<(), Unreadable> {
+        let mut kept = self.kept.lock().map_err(|_| Unreadable)?;
+        let bytes = if let Some(at) = kept.iter().position(|(number, _)| *number == chunk) {
+            kept.remove(at).1
+        } else {
+            let len = self.list.chunks().get(chunk).ok_or(Unreadable)?.len;
+            send(&RefereeReport::NeedsChunk(chunk)).map_err(|_| Unreadable)?;
+            read(len.into()).map_err(|_| Unreadable)?
+        };
+        let mut rest = bytes.get(offset as usize..).ok_or(Unreadable)?;
+        rest.read_exact(into).map_err(|_| Unreadable)?;
+        if kept.len() == KEPT_CHUNKS {
+            kept.remove(0);
+        }
+        kept.push((chunk, bytes));
+        Ok(())
     }
 }

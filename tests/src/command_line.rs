@@ -25,6 +25,12 @@ pub fn manyhands() -> &'static Path {
     &BINARY
 }
 
+/// The cache of machine code that all tests share, so that each program is compiled once.
+pub fn shared_cache() -> PathBuf {
+    let test = std::env::current_exe().expect("the test has a file");
+    test.with_file_name("manyhands-cache")
+}
+
 /// A user with an empty home directory.
 #[derive(Debug)]
 pub struct CommandLine {
@@ -119,6 +125,7 @@ impl CommandLine {
             .current_dir(self.home())
             .env_clear()
             .env("HOME", self.home())
+            .env("MANYHANDS_CACHE", shared_cache())
             .env("NO_COLOR", "1")
             .stdin(Stdio::null());
         command
@@ -157,6 +164,7 @@ impl CommandLine {
             .env_clear()
             .env("PATH", path)
             .env("HOME", self.home())
+            .env("MANYHANDS_CACHE", shared_cache())
             .env("MANYHANDS_URL", url)
             .stdin(Stdio::null())
             .output()

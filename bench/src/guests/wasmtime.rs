@@ -6,7 +6,7 @@ use super::{Kernel, Loading, Run, Runner};
 use ::wasmtime::{
     Caller, Config, Engine, Extern, FuncType, Instance, Linker, Module, Store, Val, ValType,
 };
-use guest_runner::{Interruption, jit_config};
+use guest_runner::jit_config;
 use shared::guest::rewrite::InjectedNames;
 use shared::guest::wasi::{ValueType, Wasi, WasiFunction};
 
@@ -25,7 +25,7 @@ pub(super) struct InWasmtime {
 
 impl InWasmtime {
     pub(super) fn new() -> Self {
-        let engines = [Config::new(), jit_config(Interruption::Kill)];
+        let engines = [Config::new(), jit_config()];
         Self {
             engines: engines.map(|config| Engine::new(&config).expect("this machine has the JIT")),
             loaded: None,

@@ -2,12 +2,13 @@
 
 use super::HubContext;
 use super::job_context::{JobContext, Seat, TaskInput};
-use crate::referee::{self, RefereeResult, RefereeTask};
+use crate::referee::{self, ReadChunk, RefereeResult, RefereeTask};
 use crate::scheduler::Refereed;
 use anyhow::{Context as _, Result};
 use futures_util::future::BoxFuture;
 use platform::entropy::random_bytes;
 use server::outage;
+use shared::guest::files::MAX_LIST_BYTES;
 use shared::ids::{Digest, NodeKey, SeatNonce, Signature};
 use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::{AssignedInput, MAX_INLINE_BYTES};
@@ -24,14 +25,16 @@ const MAX_TIME: Duration = Duration::from_mins(10);
 const HEAVY_WALL_FACTOR: u32 = 4;
 
 /// Runs a task for at most this time. Tests replace [`in_own_process`].
-pub(super) type RunTask = fn(RefereeTask, Duration) -> BoxFuture<'static, Result<RefereeResult>>;
+pub(super) type RunTask =
+    fn(RefereeTask, Duration, ReadChunk) -> BoxFuture<'static, Result<RefereeResult>>;
 
 /// Runs a task in a process of its own.
 pub(super) fn in_own_process(
     request: RefereeTask,
     most: Duration,
+    read: ReadChunk,
 ) -> BoxFuture<'static, Result<RefereeResult>> {
-    Box::pin(async move { referee::ask(&request, most).await })
+    Box::pin(referee::ask(request, most, read))
 }
 
 /// Result of the referee's run.
@@ -86,7 +89,21 @@ pub(super) async fn run(
     } else {
         wall.saturating_mul(MAX_WALL_FACTOR).min(MAX_TIME)
     };
-    Ok((input_sha256, (hub.run_task)(request, most).await?))
+    let result = (hub.run_task)(request, most, chunk_reader(hub)).await?;
+    Ok((input_sha256, result))
+}
+
+fn chunk_reader(hub: &HubContext) -> ReadChunk {
+    let store = hub.store.clone();
+    Box::new(move |chunk| {
+        let store = store.clone();
+        Box::pin(async move {
+            let read = || store.blob_bytes(Digest(chunk.sha256), chunk.len.into());
+            let bytes = outage::retry("read the referee's files", read).await?;
+            let bytes = bytes.filter(|bytes| bytes.len() == chunk.len as usize);
+            bytes.context("a chunk of the job's files is not stored")
+        })
+    })
 }
 
 /// Signs an outcome of the referee for the task of a certificate. `None` without a referee.
@@ -158,7 +175,12 @@ async fn request(
         argv_mode: assignment.argv_mode,
         args: assignment.args,
         input,
-        common: if common.is_none() {
+        file_list: if job.job.files {
+            Some(blob(common, MAX_LIST_BYTES as u64).await?)
+        } else {
+            None
+        },
+        common: if common.is_none() || job.job.files {
             None
         } else {
             Some(blob(common, limits.chunk_bytes).await?)

@@ -42,6 +42,11 @@ const FORBIDDEN: &[libc::c_long] = &[
     libc::SYS_truncate,
     libc::SYS_unlinkat,
     libc::SYS_utimensat,
+    // The file with machine code. These calls need no descriptor that is open for writing.
+    libc::SYS_fchmod,
+    libc::SYS_fchown,
+    libc::SYS_fremovexattr,
+    libc::SYS_fsetxattr,
     // Signals. `ioctl` can name the process that a socket signals (`FIOSETOWN` in socket(7)).
     libc::SYS_ioctl,
     libc::SYS_kill,

@@ -1,14 +1,12 @@
 //! A program in a store of wasmi, for one run.
 
-use super::Program;
+use super::{Program, TimeCounter};
 use crate::host::{GuestAccess, RunEnded, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
-use crate::tiers::Tiers;
 use rustix::time::{ClockId, clock_gettime};
 use shared::guest::halt::{Counters, Halt};
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
-use std::sync::Arc;
 use std::time::Duration;
 use wasmi::errors::{ErrorKind, HostError, InstantiationError, MemoryError, TableError};
 use wasmi::{
@@ -18,6 +16,8 @@ use wasmi::{
 
 /// wasmi fuel between two checks of the watchdog. Takes a guest about 10 ms.
 const SLICE_FUEL: u64 = 2_000_000;
+/// Computing time is counted in parts of at least this length, because each part is a message.
+const COUNTED_PART: Duration = Duration::from_millis(20);
 
 type Handles = (Memory, Global);
 pub(super) type State = RunState<Handles>;
@@ -27,7 +27,7 @@ pub(crate) struct InterpretedInstance {
     instance: Instance,
     fuel: Global,
     flag: Global,
-    tiers: Option<Arc<Tiers>>,
+    time_counter: Option<TimeCounter>,
     /// The thread's computing time before this is counted.
     counted_until: Duration,
 }
@@ -51,14 +51,14 @@ impl GuestInstance for InterpretedInstance {
             instance,
             fuel,
             flag,
-            tiers: program.tiers.clone(),
+            time_counter: program.time_counter.clone(),
             counted_until: thread_time(),
         })
     }
 
     fn execute(&mut self) -> Stop {
         let stop = self.interpret();
-        self.count_time();
+        self.count_time(Duration::ZERO);
         stop
     }
 
@@ -93,9 +93,7 @@ impl InterpretedInstance {
             if let Some(reason) = self.store.data().watch.ended() {
                 return Stop::Unable(reason);
             }
-            if self.count_time() {
-                return Stop::Superseded;
-            }
+            self.count_time(COUNTED_PART);
             let fuel = SLICE_FUEL.max(paused.required_fuel());
             if let Err(error) = self.store.set_fuel(fuel) {
                 return stop_of(&error, &self.store);
@@ -104,13 +102,17 @@ impl InterpretedInstance {
         }
     }
 
-    /// Counts the thread's computing time since the last call. Returns whether the program is ready
-    /// as machine code.
-    fn count_time(&mut self) -> bool {
+    /// Counts the thread's computing time that is not counted yet, unless it is below `least`.
+    fn count_time(&mut self, least: Duration) {
+        let Some(counter) = &self.time_counter else {
+            return;
+        };
         let now = thread_time();
-        let since = std::mem::replace(&mut self.counted_until, now);
-        let tiers = self.tiers.as_ref();
-        tiers.is_some_and(|tiers| tiers.count_time(now.saturating_sub(since)))
+        let spent = now.saturating_sub(self.counted_until);
+        if spent >= least {
+            self.counted_until = now;
+            counter(spent);
+        }
     }
 }
 
@@ -137,6 +139,10 @@ fn set_counters(
     let memory_pages = Val::I32(counters.memory_pages);
     cap.set(&mut *store, memory_pages).ok()?;
     flag.get(&*store).i32()?;
+    if let Some(name) = counters.files_switch {
+        let switch = instance.get_global(&*store, name)?;
+        switch.set(&mut *store, Val::I32(1)).ok()?;
+    }
     store.data_mut().handles = Some((memory, fuel));
     Some((fuel, flag))
 }

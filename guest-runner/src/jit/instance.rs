@@ -1,7 +1,6 @@
 //! A program in a store of wasmtime, for one run.
 
 use super::Program;
-use super::ticker::{TickedRun, Ticker};
 use crate::host::{GuestAccess, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
 use shared::guest::halt::{Counters, Halt};
@@ -9,7 +8,7 @@ use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
 use wasmtime::{
     Caller, Engine, Error, FuncType, Global, Instance, Linker, Memory, OutOfMemory, Store, Trap,
-    UpdateDeadline, Val, ValType,
+    Val, ValType,
 };
 
 type Handles = (Memory, Global);
@@ -20,7 +19,6 @@ pub(crate) struct CompiledInstance {
     instance: Instance,
     fuel: Global,
     flag: Global,
-    _ticks: Option<TickedRun>,
 }
 
 impl GuestInstance for CompiledInstance {
@@ -28,28 +26,16 @@ impl GuestInstance for CompiledInstance {
     type Handles = Handles;
 
     fn new(program: &Program, state: State, counters: FirstCounters<'_>) -> Result<Self, Stop> {
-        let ticks = program.ticker.as_ref().map(Ticker::begin_run).transpose();
-        let ticks = ticks.map_err(|_| Stop::Unable(UnableReason::Engine))?;
-        let store = Store::try_new(program.instance.module().engine(), state);
+        let store = Store::try_new(program.module().engine(), state);
         let mut store = store.map_err(|_| Stop::Unable(UnableReason::HostMemory))?;
-        // Must be set before instantiation, which already runs compiled code to fill the memory.
-        store.set_epoch_deadline(1);
-        store.epoch_deadline_callback(|mut store| {
-            let state = store.data_mut();
-            let Some(reason) = state.watch.ended() else {
-                return Ok(UpdateDeadline::Continue(1));
-            };
-            state.end = Some(Stop::Unable(reason));
-            Ok(UpdateDeadline::Interrupt)
-        });
-        let instance = program.instance.instantiate(&mut store);
+        let instance = program.instantiate(&mut store);
         let instance = instance.map_err(|error| {
             if error.is::<Trap>() {
                 stop_of(&error, &store)
             } else {
                 // The imports were checked before, so only memory or addresses can be missing.
                 // An interpreted run needs less of both.
-                Stop::Superseded
+                Stop::Unable(UnableReason::Engine)
             }
         })?;
         let globals = set_counters(instance, &mut store, counters);
@@ -59,7 +45,6 @@ impl GuestInstance for CompiledInstance {
             instance,
             fuel,
             flag,
-            _ticks: ticks,
         })
     }
 
@@ -100,6 +85,10 @@ fn set_counters(
     let memory_pages = Val::I32(counters.memory_pages);
     cap.set(&mut *store, memory_pages).ok()?;
     flag.get(&mut *store).i32()?;
+    if let Some(name) = counters.files_switch {
+        let switch = instance.get_global(&mut *store, name)?;
+        switch.set(&mut *store, Val::I32(1)).ok()?;
+    }
     store.data_mut().handles = Some((memory, fuel));
     Some((fuel, flag))
 }

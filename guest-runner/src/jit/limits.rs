@@ -70,8 +70,7 @@ fn function_work(body: &FunctionBody<'_>, widest_type: u64) -> Result<u64, NotCo
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::jit::LazyJit;
-    use crate::threads::Threads;
+    use crate::jit::Jit;
 
     /// A module with equal functions, whose code has 12 bytes for each of `instructions`.
     fn module(functions: usize, locals: usize, instructions: usize) -> Vec<u8> {
@@ -83,7 +82,7 @@ mod tests {
 
     #[test]
     fn what_takes_too_long_to_compile_is_refused() {
-        let jit = LazyJit::new(Threads::OnDemand, crate::Interruption::Epochs);
+        let jit = Jit::get().unwrap();
         let function = "a program has a function that is too large to compile";
         for (module, expected) in [
             (module(1, 0, 45_000), function),

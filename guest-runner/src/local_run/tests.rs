@@ -62,6 +62,7 @@ fn job_on(engine: Engine, module: &str, reduce: Reduce) -> LocalJob {
         success: SuccessCodes::default(),
         args: Vec::new(),
         common: None,
+        files: None,
         seed: JobSeed([0; 32]),
         limits: Limits::default(),
         slots: NonZero::new(3).unwrap(),

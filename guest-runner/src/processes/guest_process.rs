@@ -1,24 +1,24 @@
 //! One guest process, as seen by the process that started it.
 
-use super::Program;
-use super::messages::{CommonFile, Report, Request, RunRequest, read_bytes, receive, send};
+use super::ProcessSettings;
+use super::messages::{Kept, LoadRequest, Report, Request, RunRequest, read_bytes, receive, send};
 use crate::confinement::Sandbox;
 use crate::watch::RunWatchdog;
 use crate::{RunEnd, RunSpec};
-use platform::own_program;
+use shared::guest::files::{FileList, JobFiles};
 use shared::ids::Digest;
 use shared::volunteer::protocol::UnableReason;
-use std::cell::Cell;
+use std::fs::File;
 use std::io::{self, Read, Write as _};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt as _;
-use std::process::{Child, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Time between two looks at the watchdog of a run.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+pub(super) const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// How long a process may take to accept the next bytes of what it is sent. It is killed after
 /// that.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -26,7 +26,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 /// because machine code cannot be interrupted there. Until then the run may end by itself or call
 /// the host, and the process keeps its program.
 const GRACE: Duration = Duration::from_millis(500);
-/// Longest machine code of a program, bytes: 64 times the longest module that servers take.
+/// Longest machine code of a program, bytes: 8 times the longest module that servers take.
 const MAX_CODE_BYTES: u64 = 1 << 30;
 
 /// A process that is killed when this is dropped.
@@ -35,19 +35,18 @@ pub(super) struct GuestProcess {
     child: Child,
     channel: UnixStream,
     pub(super) sandbox: Sandbox,
-    /// The program that it has loaded.
-    pub(super) program: Option<Digest>,
-    code: Cell<CodeState>,
+    pub(super) loaded: Option<Loaded>,
     /// The common file that it has.
     common: Option<Arc<[u8]>>,
+    /// The file list that it has.
+    file_list: Option<Arc<FileList>>,
 }
 
-/// Whether a process has the machine code of its program.
+/// The program of a process, by the hash of its module.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum CodeState {
-    NotWanted,
-    Wanted,
-    Sent,
+pub(super) enum Loaded {
+    Module(Digest),
+    MachineCode(Digest),
 }
 
 /// Why a process must not be used again.
@@ -61,30 +60,32 @@ pub(super) enum ProcessError {
     Lost(#[from] io::Error),
 }
 
-/// Reads reports. Meanwhile it passes on machine code, and a request to stop the run. It fails if
-/// the run goes on although it must end.
+/// Reads reports. Meanwhile it passes on a request to stop the run. It fails if the run goes on
+/// although it must end.
 struct Reports<'a> {
     process: &'a GuestProcess,
-    /// The program that runs, if one does.
-    running: Option<&'a Program>,
     watch: &'a RunWatchdog,
     /// When the run was found to be stopped, or over its time.
     ended_at: Option<Instant>,
 }
 
 impl GuestProcess {
-    /// Starts this program again with `args` and waits until it is confined.
-    pub(super) fn start(args: &[&str], watch: &RunWatchdog) -> io::Result<Self> {
+    /// Starts a process and waits until it is confined. `code` is a file with machine code.
+    pub(super) fn start(
+        settings: &ProcessSettings,
+        code: Option<&File>,
+        watch: &RunWatchdog,
+    ) -> io::Result<Self> {
         let (channel, its_end) = UnixStream::pair()?;
         channel.set_read_timeout(Some(LOOK_EVERY))?;
         channel.set_write_timeout(Some(TIMEOUT))?;
         let mut process = Self {
-            child: spawn(args, its_end)?,
+            child: spawn((settings.command)()?, its_end, code)?,
             channel,
             sandbox: Sandbox::default(),
-            program: None,
-            code: Cell::new(CodeState::NotWanted),
+            loaded: None,
             common: None,
+            file_list: None,
         };
         let report = receive::<Report>(&mut process.reports(watch))?;
         let Report::Ready(sandbox) = report else {
@@ -97,11 +98,11 @@ impl GuestProcess {
     /// Compiles a module in a new process, which ends afterwards. This is the only source of
     /// machine code: a process that has run a guest may be controlled by that guest's input.
     pub(super) fn compile(
-        args: &[&str],
+        settings: &ProcessSettings,
         module: &[u8],
         watch: &RunWatchdog,
     ) -> Result<Vec<u8>, ProcessError> {
-        let mut process = Self::start(args, watch)?;
+        let mut process = Self::start(settings, None, watch)?;
         process.request_code(module)?;
         let mut reports = process.reports(watch);
         match receive::<Report>(&mut reports)? {
@@ -119,21 +120,6 @@ impl GuestProcess {
         self.channel.write_all(module)
     }
 
-    /// Sends the program's machine code once it is ready. Has it compiled if this process wants it.
-    pub(super) fn supply_code(&self, program: &Program) -> io::Result<()> {
-        match (self.code.get(), program.machine_code()) {
-            (CodeState::Sent, _) | (CodeState::NotWanted, None) => {}
-            (CodeState::Wanted, None) => program.compile_meanwhile(),
-            (_, Some(code)) => {
-                self.code.set(CodeState::Sent);
-                let (mut channel, code_bytes) = (&self.channel, code.len() as u64);
-                send(&mut channel, &Request::UseCode { code_bytes })?;
-                channel.write_all(code)?;
-            }
-        }
-        Ok(())
-    }
-
     #[cfg(test)]
     pub(super) fn id(&self) -> u32 {
         self.child.id()
@@ -146,43 +132,65 @@ impl GuestProcess {
     /// Has it load its program. This happens once.
     pub(super) fn load(
         &mut self,
-        program: &Program,
+        request: LoadRequest,
+        bytes: &[u8],
         watch: &RunWatchdog,
     ) -> Result<(), ProcessError> {
-        self.supply_code(program)?;
-        let request = Request::Load {
-            choice: program.processes.choice,
-            is_memory_limited: program.processes.is_memory_limited,
-            module_bytes: program.module.len() as u64,
-        };
-        send(&mut self.channel, &request)?;
-        self.channel.write_all(&program.module)?;
-        let report = receive::<Report>(&mut self.reports(watch))?;
-        match report {
-            Report::Loaded => {
-                self.program = Some(program.sha256);
-                Ok(())
-            }
+        send(&mut self.channel, &Request::Load(request))?;
+        self.channel.write_all(bytes)?;
+        match receive::<Report>(&mut self.reports(watch))? {
+            Report::Loaded => Ok(()),
             Report::Refused(why) => Err(ProcessError::Refused(why)),
             _ => Err(unexpected().into()),
         }
     }
 
-    /// Runs a guest to its end.
+    /// Runs a guest to its end. `goes_on` is told the time that is spent on interpreting. If it
+    /// returns false, the result is `None` and the process must be dropped.
     pub(super) fn run(
         &mut self,
-        spec: RunSpec,
+        spec: &RunSpec,
         watch: &RunWatchdog,
-        program: &Program,
-    ) -> io::Result<RunEnd> {
-        let common = match (&spec.common, &self.common) {
-            (None, _) => CommonFile::None,
-            (Some(wanted), Some(kept)) if Arc::ptr_eq(wanted, kept) => CommonFile::Same,
-            (Some(wanted), _) => CommonFile::New(wanted.len() as u64),
-        };
+        goes_on: &dyn Fn(Duration) -> bool,
+    ) -> io::Result<Option<RunEnd>> {
+        self.request_run(spec)?;
+        let mut reports = self.reports(watch);
+        // A run also reports its time just before its end, and that end must not be lost.
+        let mut is_wanted = true;
+        loop {
+            match receive::<Report>(&mut reports)? {
+                Report::Spent(time) if is_wanted => is_wanted = goes_on(time),
+                Report::Spent(_) => return Ok(None),
+                Report::Read { chunk, offset, len } => {
+                    let files = spec.files.as_ref().ok_or_else(unexpected)?;
+                    self.send_data(files, chunk, offset, len)?;
+                }
+                Report::Unable(reason) => return Ok(Some(RunEnd::Unable(reason))),
+                Report::Finished {
+                    outcome,
+                    stderr_tail,
+                    output_bytes,
+                } if output_bytes <= spec.output_limit => {
+                    let output = read_bytes(&mut reports, output_bytes)?;
+                    return Ok(Some(RunEnd::Finished {
+                        outcome,
+                        output,
+                        stderr_tail,
+                    }));
+                }
+                _ => return Err(unexpected()),
+            }
+        }
+    }
+
+    fn request_run(&mut self, spec: &RunSpec) -> io::Result<()> {
+        let (common, common_bytes) = update(&mut self.common, spec.common.as_ref(), <[u8]>::to_vec);
+        let list = spec.files.as_ref().map(|files| &files.list);
+        let (file_list, list_bytes) = update(&mut self.file_list, list, FileList::encode);
         let request = Request::Run(RunRequest {
-            argv: spec.argv,
+            argv: spec.argv.clone(),
             common,
+            file_list,
             stdin_bytes: spec.stdin.len(),
             seed: spec.seed,
             random_task: spec.random_task,
@@ -192,48 +200,31 @@ impl GuestProcess {
             wall: spec.wall,
         });
         send(&mut self.channel, &request)?;
-        self.common = spec.common;
-        if let (CommonFile::New(_), Some(file)) = (common, &self.common) {
-            self.channel.write_all(file)?;
-        }
+        self.channel.write_all(&common_bytes)?;
+        self.channel.write_all(&list_bytes)?;
         for piece in spec.stdin.pieces() {
             self.channel.write_all(piece)?;
         }
-        // The process has its own copy now.
-        drop(spec.stdin);
-        let mut reports = self.reports(watch);
-        reports.running = Some(program);
-        loop {
-            match receive::<Report>(&mut reports)? {
-                Report::WantsCode => {
-                    // The request may have crossed the code.
-                    if self.code.get() == CodeState::NotWanted {
-                        self.code.set(CodeState::Wanted);
-                    }
-                }
-                Report::Interpreted(why) => program.processes.jit.note(why),
-                Report::Unable(reason) => return Ok(RunEnd::Unable(reason)),
-                Report::Finished {
-                    outcome,
-                    stderr_tail,
-                    output_bytes,
-                } if output_bytes <= spec.output_limit => {
-                    let output = read_bytes(&mut reports, output_bytes)?;
-                    return Ok(RunEnd::Finished {
-                        outcome,
-                        output,
-                        stderr_tail,
-                    });
-                }
-                _ => return Err(unexpected()),
-            }
+        Ok(())
+    }
+
+    /// Answers a read. A guest may control the process, so it gets only what is in the list.
+    fn send_data(&self, files: &JobFiles, chunk: usize, offset: u32, len: u32) -> io::Result<()> {
+        let listed = files.list.chunks().get(chunk).ok_or_else(unexpected)?;
+        if offset.saturating_add(len) > listed.len {
+            return Err(unexpected());
         }
+        let (mut channel, mut bytes) = (&self.channel, vec![0; len as usize]);
+        if files.chunks.read(chunk, offset, &mut bytes).is_err() {
+            return send(&mut channel, &Request::Data(None));
+        }
+        send(&mut channel, &Request::Data(Some(len)))?;
+        channel.write_all(&bytes)
     }
 
     const fn reports<'a>(&'a self, watch: &'a RunWatchdog) -> Reports<'a> {
         Reports {
             process: self,
-            running: None,
             watch,
             ended_at: None,
         }
@@ -248,12 +239,30 @@ impl Drop for GuestProcess {
     }
 }
 
+/// Replaces a value that a process keeps. Returns what the process must be sent for that.
+fn update<T: ?Sized>(
+    kept: &mut Option<Arc<T>>,
+    wanted: Option<&Arc<T>>,
+    encode: fn(&T) -> Vec<u8>,
+) -> (Kept, Vec<u8>) {
+    match (wanted, std::mem::replace(kept, wanted.cloned())) {
+        (None, _) => (Kept::None, Vec::new()),
+        (Some(wanted), Some(before)) if Arc::ptr_eq(wanted, &before) => (Kept::Same, Vec::new()),
+        (Some(wanted), _) => {
+            let bytes = encode(wanted);
+            (Kept::New(bytes.len() as u64), bytes)
+        }
+    }
+}
+
 /// Starts the process. Afterwards only the process has its end of the channel, so the channel
 /// closes when it ends.
-fn spawn(args: &[&str], its_end: UnixStream) -> io::Result<Child> {
-    own_program::command(args)?
+fn spawn(mut command: Command, its_end: UnixStream, code: Option<&File>) -> io::Result<Child> {
+    let code = code.map(File::try_clone).transpose()?;
+    command
         .stdin(OwnedFd::from(its_end))
-        .stdout(Stdio::null())
+        // `Command` passes on only three files, and the process prints nothing.
+        .stdout(code.map_or_else(Stdio::null, Stdio::from))
         // Ctrl-C in a terminal is for this process, which then stops its guests in good order.
         .process_group(0)
         .spawn()
@@ -266,13 +275,11 @@ fn unexpected() -> io::Error {
 impl Read for Reports<'_> {
     fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
         loop {
+            self.ask_watchdog()?;
             let mut channel = &self.process.channel;
             match channel.read(bytes) {
-                Err(error) if is_timeout(&error) => self.ask_watchdog()?,
+                Err(error) if is_timeout(&error) => {}
                 result => return result,
-            }
-            if let Some(program) = self.running {
-                self.process.supply_code(program)?;
             }
         }
     }

@@ -1,10 +1,10 @@
 //! Messages between a guest process and the one that started it: the length in 4 bytes, then
 //! postcard. Modules, inputs and outputs follow as plain bytes, which is much faster.
 
-use crate::EngineChoice;
 use crate::confinement::Sandbox;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use shared::guest::rewrite::RunnableModule;
 use shared::ids::JobSeed;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
@@ -19,25 +19,42 @@ const MAX_MESSAGE_BYTES: u32 = 16 << 20;
 pub(super) enum Request {
     /// Compile the module that follows, for other processes. Answered with Compiled or Refused.
     Compile { module_bytes: u64 },
-    /// Use the machine code that follows. It can come at any time, and is not answered.
-    UseCode { code_bytes: u64 },
-    /// Load the program whose module follows. Answered with Loaded or Refused.
-    Load {
-        choice: EngineChoice,
-        is_memory_limited: bool,
-        module_bytes: u64,
-    },
+    /// Load a program. Answered with Loaded or Refused.
+    Load(LoadRequest),
     /// Run the program. Answered with Finished or Unable.
     Run(RunRequest),
     /// Stop the run. It is answered as always.
     Stop,
+    /// The answer to [`Report::Read`]: so many bytes follow. `None` if they cannot be read.
+    Data(Option<u32>),
 }
 
-/// A [`crate::RunSpec`]. The common file follows, if it is new, and then the input.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct LoadRequest {
+    pub(super) form: Form,
+    /// Length of what follows.
+    pub(super) bytes: u64,
+    pub(super) runnable: RunnableModule,
+    pub(super) is_memory_limited: bool,
+}
+
+/// How a process gets its program.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(super) enum Form {
+    /// The module follows.
+    Module,
+    /// Machine code follows.
+    Code,
+    /// The process has a read-only file with machine code in the place of its stdout.
+    CodeFile,
+}
+
+/// A [`crate::RunSpec`]. The common file and the file list follow, if they are new, and then the input.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct RunRequest {
     pub(super) argv: Vec<Vec<u8>>,
-    pub(super) common: CommonFile,
+    pub(super) common: Kept,
+    pub(super) file_list: Kept,
     pub(super) stdin_bytes: u64,
     pub(super) seed: JobSeed,
     pub(super) random_task: u32,
@@ -47,8 +64,9 @@ pub(super) struct RunRequest {
     pub(super) wall: Option<Duration>,
 }
 
+/// A value that a process keeps from one run to the next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum CommonFile {
+pub(super) enum Kept {
     None,
     /// That of the run before.
     Same,
@@ -66,12 +84,16 @@ pub(super) enum Report {
         code_bytes: u64,
     },
     Loaded,
-    /// The program has run long enough to be compiled. Comes at most once, during a run.
-    WantsCode,
+    /// The run has been interpreted for this much more computing time.
+    Spent(Duration),
+    /// The run needs a part of a chunk of its files. Answered with [`Request::Data`].
+    Read {
+        chunk: usize,
+        offset: u32,
+        len: u32,
+    },
     /// The engine cannot run the program, for this reason.
     Refused(String),
-    /// The program is interpreted, for this reason. Comes at most once, before the end of a run.
-    Interpreted(String),
     /// The run has this outcome. Its output follows.
     Finished {
         outcome: Outcome,
@@ -85,8 +107,7 @@ pub(super) enum Report {
 pub(super) fn send(to: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
     let bytes: Vec<u8> = postcard::to_extend(message, Vec::new()).map_err(io::Error::other)?;
     let len = u32::try_from(bytes.len()).map_err(io::Error::other)?;
-    to.write_all(&len.to_le_bytes())?;
-    to.write_all(&bytes)
+    to.write_all(&[&len.to_le_bytes(), bytes.as_slice()].concat())
 }
 
 pub(super) fn receive<T: DeserializeOwned>(from: &mut impl Read) -> io::Result<T> {

@@ -1,32 +1,33 @@
 //! The guest process itself: runs the guests of one program, or compiles it for other processes.
 
-use super::messages::{CommonFile, Report, Request, read_bytes, receive, send};
-use crate::jit::LazyJit;
-use crate::threads::Threads;
-use crate::tiers::Tiers;
-use crate::{
-    Code, CompiledProgram, Engine, EngineChoice, GuestError, Interruption, RunEnd, RunSpec,
-    confinement, interpreter,
-};
-use shared::guest::rewrite::RunnableModule;
+use super::messages::{Form, Kept, LoadRequest, Report, Request, read_bytes, receive, send};
+use crate::jit::{self, Jit};
+use crate::{Code, CompiledProgram, Engine, RunEnd, RunSpec, confinement, interpreter};
+use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use shared::volunteer::protocol::UnableReason;
-use std::io::{self, Write as _};
+use std::fs::File;
+use std::io::{self, Read as _, Write as _};
 use std::os::fd::AsFd as _;
+use std::os::unix::fs::FileExt as _;
 use std::os::unix::net::UnixStream;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::{Arc, Mutex};
 use std::thread::Builder;
+use std::time::Duration;
 
 /// A request with all that belongs to it.
 enum Work {
     Compile(Vec<u8>),
-    Load {
-        choice: EngineChoice,
-        is_memory_limited: bool,
-        module: Vec<u8>,
-    },
+    Load(LoadRequest, Vec<u8>),
     Run(RunSpec),
+}
+
+/// Chunks that the process at the other end of the channel reads for this one.
+#[derive(Debug)]
+struct RemoteChunks {
+    channel: Arc<UnixStream>,
+    answers: Mutex<Receiver<Option<Vec<u8>>>>,
 }
 
 /// Main function of a guest process. It confines the process and then does what the process that
@@ -34,71 +35,59 @@ enum Work {
 /// process must have no other thread, because confinement does not cover threads that exist
 /// already.
 pub fn serve_requests() -> io::Result<()> {
-    // This engine never asks for a thread: it has no epochs, and compiles nothing beside a run.
-    let engine = Engine {
-        jit: Arc::new(LazyJit::new(Threads::OnDemand, Interruption::Kill)),
-        ..Engine::new()
-    };
-    let (started, sandbox) = confinement::enter(|| start_thread(&engine.jit))?;
-    let (mut channel, requests, tiers) = started;
-    send(&mut channel, &Report::Ready(sandbox))?;
-    let mut program = None;
+    let ((channel, requests, code_file), sandbox) = confinement::enter(|| {
+        let channel = Arc::new(UnixStream::from(io::stdin().as_fd().try_clone_to_owned()?));
+        let requests = start_thread(Arc::clone(&channel))?;
+        let stdout = File::from(io::stdout().as_fd().try_clone_to_owned()?);
+        Ok((channel, requests, [stdout.try_clone()?, stdout]))
+    })?;
+    // Only this thread sends reports.
+    send(&mut &*channel, &Report::Ready(sandbox))?;
+    let (mut program, mut code_file) = (None, Some(code_file));
     for work in requests {
         match work {
-            Work::Compile(module) => compile(&mut channel, &engine.jit, &module)?,
-            Work::Load {
-                choice,
-                is_memory_limited,
-                module,
-            } => {
-                if is_memory_limited {
+            Work::Compile(module) => compile(&channel, &module)?,
+            Work::Load(request, bytes) => {
+                if request.is_memory_limited {
                     confinement::limit_memory()?;
                 }
-                let report = match load(choice, &module, &tiers, &engine.jit) {
-                    Ok(compiled) => {
-                        program = Some(compiled);
+                let report = match load(request.form, &bytes, code_file.take(), &channel) {
+                    Ok(code) => {
+                        let runnable = Arc::new(request.runnable);
+                        program = Some(CompiledProgram { runnable, code });
                         Report::Loaded
                     }
-                    Err(GuestError::Engine(why)) => Report::Refused(why),
-                    Err(error) => Report::Refused(error.to_string()),
+                    Err(why) => Report::Refused(why),
                 };
-                send(&mut channel, &report)?;
+                send(&mut &*channel, &report)?;
             }
-            Work::Run(spec) => run(&mut channel, &engine, program.as_ref(), spec)?,
+            Work::Run(spec) => run(&channel, program.as_ref(), spec)?,
         }
     }
     Ok(())
 }
 
-/// Starts the thread that reads requests. Machine code among them goes to the returned tiers.
-fn start_thread(jit: &Arc<LazyJit>) -> io::Result<(UnixStream, Receiver<Work>, Arc<Tiers>)> {
-    let channel = UnixStream::from(io::stdin().as_fd().try_clone_to_owned()?);
-    let (mut receiving, mut asking) = (channel.try_clone()?, channel.try_clone()?);
-    // The thread of the run calls this, and it sends all other reports too.
-    let ask = move |_: &Arc<Tiers>| {
-        // If the channel is closed, the other thread ends this process.
-        let _ = send(&mut asking, &Report::WantsCode);
-    };
-    let tiers = Arc::new(Tiers::compiled_by(Arc::clone(jit), Box::new(ask)));
+/// Starts the thread that reads requests.
+fn start_thread(channel: Arc<UnixStream>) -> io::Result<Receiver<Work>> {
     let (work, requests) = sync_channel(1);
-    let (jit, supplied) = (Arc::clone(jit), Arc::clone(&tiers));
-    let thread = Builder::new().name("guest orders".to_owned());
+    let thread = Builder::new().name("guest requests".to_owned());
     thread.spawn(move || {
-        let _ = pass_on(&mut receiving, &work, &jit, &supplied);
+        let _ = pass_on(&channel, &work);
         // Also in the middle of a run: the process that wanted it has ended.
         std::process::exit(0);
     })?;
-    Ok((channel, requests, tiers))
+    Ok(requests)
 }
 
 /// Passes on requests until there can be no more.
-fn pass_on(
-    channel: &mut UnixStream,
-    work: &SyncSender<Work>,
-    jit: &LazyJit,
-    tiers: &Tiers,
-) -> io::Result<()> {
-    let mut common: Option<Arc<[u8]>> = None;
+fn pass_on(channel: &Arc<UnixStream>, work: &SyncSender<Work>) -> io::Result<()> {
+    let (answer, answers) = sync_channel(1);
+    let chunks: Arc<dyn ChunkReader> = Arc::new(RemoteChunks {
+        channel: Arc::clone(channel),
+        answers: Mutex::new(answers),
+    });
+    let channel = &mut &**channel;
+    let (mut common, mut file_list) = (None, None);
     // The stop flag of the newest run.
     let mut stop = Arc::<AtomicBool>::default();
     loop {
@@ -107,42 +96,47 @@ fn pass_on(
                 stop.store(true, Ordering::Relaxed);
                 continue;
             }
-            Request::UseCode { code_bytes } => {
-                let code = read_bytes(channel, code_bytes)?;
-                // SAFETY: only the process that started this one writes to the channel. It passes
-                // on what `GuestProcess::compile` has got from a process that never ran a guest.
-                #[expect(unsafe_code, reason = "wasmtime cannot check machine code")]
-                let loaded = unsafe { jit.load(&code) };
-                tiers.supply(loaded);
+            Request::Data(len) => {
+                let mut data = len.map(|len| vec![0; len as usize]);
+                channel.read_exact(data.as_deref_mut().unwrap_or_default())?;
+                answer.send(data).map_err(io::Error::other)?;
                 continue;
             }
             Request::Compile { module_bytes } => Work::Compile(read_bytes(channel, module_bytes)?),
-            Request::Load {
-                choice,
-                is_memory_limited,
-                module_bytes,
-            } => Work::Load {
-                choice,
-                is_memory_limited,
-                module: read_bytes(channel, module_bytes)?,
-            },
+            Request::Load(request) => {
+                let bytes = read_bytes(channel, request.bytes)?;
+                Work::Load(request, bytes)
+            }
             Request::Run(request) => {
-                match request.common {
-                    CommonFile::None => common = None,
-                    CommonFile::Same => {}
-                    CommonFile::New(len) => common = Some(read_bytes(channel, len)?.into()),
-                }
+                common = match request.common {
+                    Kept::None => None,
+                    Kept::Same => common,
+                    Kept::New(len) => Some(Arc::<[u8]>::from(read_bytes(channel, len)?)),
+                };
+                file_list = match request.file_list {
+                    Kept::None => None,
+                    Kept::Same => file_list,
+                    Kept::New(len) => {
+                        let list = FileList::decode(&read_bytes(channel, len)?);
+                        Some(Arc::new(list.map_err(io::Error::other)?))
+                    }
+                };
                 stop = Arc::default();
                 Work::Run(RunSpec {
                     argv: request.argv,
                     stdin: read_bytes(channel, request.stdin_bytes)?.into(),
                     common: common.clone(),
+                    files: file_list.clone().map(|list| JobFiles {
+                        list,
+                        chunks: Arc::clone(&chunks),
+                    }),
                     seed: request.seed,
                     random_task: request.random_task,
                     fuel: request.fuel,
                     memory_pages: request.memory_pages,
                     output_limit: request.output_limit,
                     wall: request.wall,
+                    compiler_wait: Duration::ZERO,
                     stop: Arc::clone(&stop),
                 })
             }
@@ -153,53 +147,82 @@ fn pass_on(
     }
 }
 
-fn compile(channel: &mut UnixStream, jit: &LazyJit, module: &[u8]) -> io::Result<()> {
+impl ChunkReader for RemoteChunks {
+    fn read(&self, chunk: usize, offset: u32, into: &mut [u8]) -> Result<(), Unreadable> {
+        let answers = self.answers.lock().map_err(|_| Unreadable)?;
+        let len = into.len().try_into().map_err(|_| Unreadable)?;
+        let report = Report::Read { chunk, offset, len };
+        send(&mut &*self.channel, &report).map_err(|_| Unreadable)?;
+        into.copy_from_slice(&answers.recv().ok().flatten().ok_or(Unreadable)?);
+        Ok(())
+    }
+}
+
+fn compile(mut channel: &UnixStream, module: &[u8]) -> io::Result<()> {
     confinement::limit_memory()?;
-    match jit.precompile(module) {
+    match Jit::get().and_then(|jit| jit.precompile(module)) {
         Ok(code) => {
             let code_bytes = code.len() as u64;
-            send(channel, &Report::Compiled { code_bytes })?;
+            send(&mut channel, &Report::Compiled { code_bytes })?;
             channel.write_all(&code)
         }
-        Err(why) => send(channel, &Report::Refused(why)),
+        Err(why) => send(&mut channel, &Report::Refused(why)),
     }
 }
 
 fn load(
-    choice: EngineChoice,
-    module: &[u8],
-    tiers: &Arc<Tiers>,
-    jit: &LazyJit,
-) -> Result<CompiledProgram, GuestError> {
-    let runnable = Arc::new(RunnableModule::read(module)?);
-    let code = match choice {
-        EngineChoice::Auto => {
-            let program = interpreter::Program::new(module, Some(Arc::clone(tiers)))?;
-            Code::Tiered(program, Arc::clone(tiers))
+    form: Form,
+    bytes: &[u8],
+    code_file: Option<[File; 2]>,
+    channel: &Arc<UnixStream>,
+) -> Result<Code, String> {
+    match form {
+        Form::Module => {
+            let channel = Arc::clone(channel);
+            let counter = Arc::new(move |time| {
+                // If the channel is closed, the other thread ends this process.
+                let _ = send(&mut &*channel, &Report::Spent(time));
+            });
+            interpreter::Program::new(bytes, Some(counter)).map(Code::Interpreted)
         }
-        EngineChoice::Interpreter => Code::Interpreted(interpreter::Program::new(module, None)?),
-        // The machine code has come before the module.
-        EngineChoice::Jit => Code::Compiled(tiers.compiled().ok_or_else(|| {
-            let why = jit.take_problem().unwrap_or("its machine code is missing");
-            GuestError::Engine(why.to_owned())
-        })?),
-    };
-    Ok(CompiledProgram { runnable, code })
+        Form::Code => load_code(bytes, None).map(Code::Compiled),
+        Form::CodeFile => load_code(bytes, code_file).map(Code::Compiled),
+    }
+}
+
+/// Loads machine code from a file, of which there are two handles, or else from `bytes`.
+#[expect(unsafe_code, reason = "wasmtime cannot check machine code")]
+fn load_code(bytes: &[u8], file: Option<[File; 2]>) -> Result<jit::Program, String> {
+    let jit = Jit::get()?;
+    // SAFETY: bytes and file come from the process that started this one. It passes on what
+    // `GuestProcess::compile` has got from a process that never ran a guest. A file of the cache
+    // has passed its checksum, only this user can write it, and the cache never changes a file.
+    unsafe {
+        let Some([mapped, copied]) = file else {
+            return jit.load(bytes);
+        };
+        // A file system that is mounted with `noexec` refuses to map code (mmap(2)).
+        jit.map(mapped)
+            .or_else(|why| jit.load(&read_all(&copied).ok_or(why)?))
+    }
+}
+
+/// Does not use the file's position, which other processes share.
+fn read_all(file: &File) -> Option<Vec<u8>> {
+    let mut bytes = vec![0; file.metadata().ok()?.len().try_into().ok()?];
+    file.read_exact_at(&mut bytes, 0).ok()?;
+    Some(bytes)
 }
 
 fn run(
-    channel: &mut UnixStream,
-    engine: &Engine,
+    mut channel: &UnixStream,
     program: Option<&CompiledProgram>,
     spec: RunSpec,
 ) -> io::Result<()> {
     let end = match program {
-        Some(program) => engine.run(program, spec),
+        Some(program) => Engine::new().run(program, spec),
         None => RunEnd::Unable(UnableReason::Engine),
     };
-    if let Some(why) = engine.jit.take_problem() {
-        send(channel, &Report::Interpreted(why.to_owned()))?;
-    }
     match end {
         RunEnd::Finished {
             outcome,
@@ -211,9 +234,9 @@ fn run(
                 stderr_tail,
                 output_bytes: output.len() as u64,
             };
-            send(channel, &report)?;
+            send(&mut channel, &report)?;
             channel.write_all(&output)
         }
-        RunEnd::Unable(reason) => send(channel, &Report::Unable(reason)),
+        RunEnd::Unable(reason) => send(&mut channel, &Report::Unable(reason)),
     }
 }

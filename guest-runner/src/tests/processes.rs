@@ -5,7 +5,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use shared::job::MAX_FUEL;
 
-const ARGS: &[&str] = &[
+pub(super) const ARGS: &[&str] = &[
     "--exact",
     "tests::processes::the_guest_process",
     "--ignored",
@@ -17,12 +17,20 @@ fn the_guest_process() {
     serve_requests().unwrap();
 }
 
-fn engine() -> Engine {
-    Engine::in_processes_of(ARGS, EngineChoice::Auto, Stage::Map, 1).unwrap()
+pub(super) fn settings(choice: EngineChoice) -> ProcessSettings {
+    ProcessSettings {
+        choice,
+        command: || platform::own_program::command(ARGS),
+        ..ProcessSettings::default()
+    }
+}
+
+pub(super) fn engine() -> Engine {
+    Engine::in_processes(settings(EngineChoice::Auto)).unwrap()
 }
 
 pub(crate) fn interpreter() -> Engine {
-    Engine::in_processes_of(ARGS, EngineChoice::Interpreter, Stage::Map, 1).unwrap()
+    Engine::in_processes(settings(EngineChoice::Interpreter)).unwrap()
 }
 
 /// Ids of the processes that have nothing to do.
@@ -62,7 +70,7 @@ fn guests_in_other_processes_end_as_they_do_here() {
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn machine_code_that_does_not_end_is_killed_with_its_process() {
-    let engine = Engine::in_processes_of(ARGS, EngineChoice::Jit, Stage::Map, 1).unwrap();
+    let engine = Engine::in_processes(settings(EngineChoice::Jit)).unwrap();
     assert_stops(&engine, ENDLESS);
     assert!(idle(&engine).is_empty());
     let program = program(&engine, "1", ENDLESS, "");
@@ -96,7 +104,7 @@ fn a_process_stays_when_its_interpreted_run_is_stopped() {
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn a_killed_process_ends_its_run_without_an_outcome_and_the_next_run_gets_another() {
-    let engine = engine();
+    let engine = interpreter();
     let program = program(&engine, "1", ENDLESS, "");
     let killed = idle(&engine)[0];
     let endless = RunSpec {
@@ -124,8 +132,8 @@ fn a_killed_process_ends_its_run_without_an_outcome_and_the_next_run_gets_anothe
     assert_ne!(idle(&engine), [killed]);
 }
 
-fn is_compiled_for_all(program: &CompiledProgram) -> bool {
-    matches!(&program.code, Code::Elsewhere(program) if program.machine_code().is_some())
+pub(super) fn is_compiled_for_all(program: &CompiledProgram) -> bool {
+    matches!(&program.code, Code::Elsewhere(program) if program.is_compiled())
 }
 
 fn with_fuel(fuel: u64) -> RunSpec {
@@ -159,7 +167,7 @@ fn a_program_is_compiled_once_and_further_processes_begin_with_its_machine_code(
     let stop = Arc::clone(&endless.stop);
     std::thread::scope(|scope| {
         let run = scope.spawn(|| engine.run(&program, endless));
-        while !has_machine_code(first) {
+        while !is_compiled_for_all(&program) {
             assert!(!run.is_finished(), "it stays interpreted");
             std::thread::park_timeout(Duration::from_millis(10));
         }
@@ -187,7 +195,7 @@ fn machine_code_from_a_process_that_has_run_a_guest_is_refused() {
 }
 
 /// Copies `/common` to its output. Without such a file it copies its input, which is empty.
-const COPY_COMMON: &str = r#"(module
+pub(super) const COPY_COMMON: &str = r#"(module
     (import "wasi_snapshot_preview1" "path_open"
         (func $open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))
     (import "wasi_snapshot_preview1" "fd_read"

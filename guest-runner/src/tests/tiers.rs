@@ -1,6 +1,9 @@
-//! Programs that are compiled while they run.
+//! Programs that are compiled while they run, and machine code from the cache.
 
+use super::processes::{ARGS, engine, idle, is_compiled_for_all, settings};
 use super::*;
+use std::path::Path;
+use std::process::Command;
 
 /// Longest wait for a program to be compiled.
 const TIMEOUT: Duration = Duration::from_mins(1);
@@ -42,7 +45,7 @@ fn a_run_that_changes_engines_ends_as_if_it_had_not() {
     let start = counting(300_000_000);
     let [_, jit] = &*ENGINES;
     let expected = jit.run(&program(jit, "1", &start, ""), with_input());
-    let engine = Engine::new();
+    let engine = engine();
     let program = program(&engine, "1", &start, "");
     let end = engine.run(&program, with_input());
     assert_eq!(end, expected);
@@ -58,36 +61,27 @@ fn a_run_that_changes_engines_ends_as_if_it_had_not() {
         (output.as_slice(), stderr_tail.as_slice()),
         (b"inputinput".as_slice(), b"input".as_slice())
     );
-    let is_compiled = matches!(&program.code, Code::Tiered(_, tiers) if tiers.compiled().is_some());
-    assert!(is_compiled);
+    assert!(is_compiled_for_all(&program));
     assert_eq!(engine.take_warning(), None);
 }
 
 #[test]
 fn short_runs_add_up_until_the_program_is_compiled_and_then_none_is_interpreted() {
-    let engine = Engine::new();
+    let engine = engine();
     // More than wasmi runs between two looks at the clock.
     let program = program(&engine, "1", &counting(1_000_000), "");
-    let Code::Tiered(interpreted, tiers) = &program.code else {
-        panic!("it is never compiled");
-    };
-    run_until(&engine, &program, || tiers.compiled().is_some());
-    let watch = RunWatchdog::start(Arc::default(), None);
-    let runnable = &program.runnable;
-    let end = instance::run::<InterpretedInstance>(interpreted, runnable, with_input(), watch);
-    assert_eq!(end, None);
+    let interpreting = idle(&engine)[0];
+    run_until(&engine, &program, || is_compiled_for_all(&program));
+    let _ = engine.run(&program, with_input());
+    assert!(!idle(&engine).contains(&interpreting));
 }
 
 #[test]
 fn a_program_that_cannot_be_compiled_stays_interpreted_with_one_warning() {
-    let engine = Engine::new();
-    let module = module("1", &counting(1_000_000), "");
-    let tiers = Arc::new(Tiers::new(Arc::clone(&engine.jit), b"no module".to_vec()));
-    let interpreted = interpreter::Program::new(&module, Some(Arc::clone(&tiers))).unwrap();
-    let program = CompiledProgram {
-        runnable: Arc::new(RunnableModule::read(&module).unwrap()),
-        code: Code::Tiered(interpreted, tiers),
-    };
+    let engine = engine();
+    let code = "(drop (v128.const i64x2 0 0))".repeat(12_000);
+    let too_large = format!("(func (local {}) {code})", "i64 ".repeat(4_900));
+    let program = program(&engine, "1", &counting(1_000_000), &too_large);
     run_until(&engine, &program, || engine.take_warning().is_some());
     let end = engine.run(&program, with_input());
     assert!(matches!(end, RunEnd::Finished { output, .. } if output == b"inputinput"));
@@ -121,9 +115,111 @@ fn a_program_whose_machine_code_needs_too_much_stack_is_interpreted_after_all() 
         "{} (drop (call $deep (i32.const 1500)))",
         counting(1_000_000)
     );
-    let engine = Engine::new();
+    let engine = engine();
     let program = program(&engine, "1", &start, &deep);
     run_until(&engine, &program, || engine.take_warning().is_some());
     let end = engine.run(&program, with_input());
     assert!(matches!(end, RunEnd::Finished { output, .. } if output == b"inputinput"));
+}
+
+fn with_cache(choice: EngineChoice, cache: &Path) -> ProcessSettings {
+    ProcessSettings {
+        cache: Some(cache.to_owned()),
+        ..settings(choice)
+    }
+}
+
+/// Has another engine compile a module into the cache. Returns how its run ends.
+fn fill_cache(cache: &Path, module: &[u8]) -> RunEnd {
+    let engine = Engine::in_processes(with_cache(EngineChoice::Jit, cache)).unwrap();
+    engine.run(&engine.compile(module).unwrap(), with_input())
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
+fn a_later_engine_begins_with_cached_machine_code_that_its_process_cannot_write() {
+    let (cache, module) = (tempfile::tempdir().unwrap(), module("1", &counting(1), ""));
+    let expected = fill_cache(cache.path(), &module);
+    let engine = Engine::in_processes(with_cache(EngineChoice::Auto, cache.path())).unwrap();
+    let program = engine.compile(&module).unwrap();
+    assert_eq!(engine.run(&program, with_input()), expected);
+    assert!(is_compiled_for_all(&program));
+    // The permissions of this link say how the file is open (`proc_pid_fd(5)`).
+    let link = format!("/proc/{}/fd/1", idle(&engine)[0]);
+    let link = Path::new(&link);
+    assert!(link.is_file() && link.symlink_metadata().unwrap().permissions().readonly());
+
+    let settings = with_cache(EngineChoice::Interpreter, cache.path());
+    let interpreted = Engine::in_processes(settings).unwrap().compile(&module);
+    assert!(!is_compiled_for_all(&interpreted.unwrap()));
+}
+
+#[test]
+fn a_cache_that_cannot_be_written_costs_only_a_warning() {
+    let no_folder = tempfile::NamedTempFile::new().unwrap();
+    let engine = Engine::in_processes(with_cache(EngineChoice::Jit, no_folder.path())).unwrap();
+    let end = engine.run(&program(&engine, "1", &counting(1), ""), with_input());
+    assert!(matches!(end, RunEnd::Finished { output, .. } if output == b"inputinput"));
+    assert!(engine.take_warning().unwrap().contains("--cache"));
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "only Linux limits addresses")]
+fn a_compiled_program_is_interpreted_when_addresses_are_short() {
+    let (cache, module) = (tempfile::tempdir().unwrap(), module("1", &counting(1), ""));
+    let expected = fill_cache(cache.path(), &module);
+    let settings = ProcessSettings {
+        command: || {
+            let mut shell = Command::new("sh");
+            // Less than the 4 GiB that an instance of machine code reserves.
+            shell.args(["-c", r#"ulimit -v 3000000 && exec "$0" "$@""#]);
+            shell.arg(std::env::current_exe()?).args(ARGS);
+            Ok(shell)
+        },
+        ..with_cache(EngineChoice::Auto, cache.path())
+    };
+    let engine = Engine::in_processes(settings).unwrap();
+    let program = engine.compile(&module).unwrap();
+    assert_eq!(engine.run(&program, with_input()), expected);
+    assert!(engine.take_warning().is_some());
+}
+
+#[test]
+fn a_run_of_a_large_program_waits_for_the_code_that_another_process_compiles() {
+    static HAS_WAITED: AtomicBool = AtomicBool::new(false);
+    let data = format!(r#"(data "{}")"#, "x".repeat(600_000));
+    let module = module("1", &counting(400_000_000), &data);
+    let cache = tempfile::tempdir().unwrap();
+    let expected = fill_cache(cache.path(), &module);
+    // The test is that other process: it has the lock, and the code is not there yet.
+    let mut listed = cache.path().join("machine-code").read_dir().unwrap();
+    let code = listed.next().unwrap().unwrap().path();
+    let lock = std::fs::File::create(code.with_extension("lock")).unwrap();
+    lock.lock().unwrap();
+    std::fs::rename(&code, code.with_extension("tmp")).unwrap();
+    let settings = ProcessSettings {
+        on_long_wait: || HAS_WAITED.store(true, Ordering::Relaxed),
+        ..with_cache(EngineChoice::Auto, cache.path())
+    };
+    let engine = Engine::in_processes(settings).unwrap();
+    let program = engine.compile(&module).unwrap();
+    let patient = RunSpec {
+        compiler_wait: TIMEOUT,
+        ..with_input()
+    };
+    std::thread::scope(|scope| {
+        let run = scope.spawn(|| engine.run(&program, patient));
+        while !HAS_WAITED.load(Ordering::Relaxed) {
+            assert!(!run.is_finished(), "it does not wait");
+            std::thread::park_timeout(Duration::from_millis(10));
+        }
+        let impatient = engine.run(&program, RunSpec { fuel: 9, ..spec() });
+        assert!(matches!(impatient, RunEnd::Finished { .. }) && !is_compiled_for_all(&program));
+        std::fs::rename(code.with_extension("tmp"), &code).unwrap();
+        let inode = || std::os::unix::fs::MetadataExt::ino(&code.metadata().unwrap());
+        let before = inode();
+        lock.unlock().unwrap();
+        assert_eq!(run.join().unwrap(), expected);
+        assert_eq!(inode(), before, "it was compiled again");
+    });
 }

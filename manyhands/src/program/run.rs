@@ -19,7 +19,6 @@ use anyhow::{Context as _, Result};
 use bundle::builtin;
 use bytes::Bytes;
 use clap::Args;
-use guest_runner::Engine;
 use guest_runner::local_run::{GuestFailed, LocalJob, LocalRunError, TaskDone};
 use serde_json::json;
 use shared::guest::exit_codes::SuccessCodes;
@@ -193,7 +192,7 @@ impl RunArgs {
     ) -> Result<(LocalJob, ProgramInput)> {
         let manifest = &mut program.manifest.clone();
         python::warn_if_outdated(manifest, console);
-        let engine = Engine::with(self.engine.choice())?;
+        let engine = self.engine.for_local_run()?;
         let compiled = engine.compile(&program.module)?;
         let args = self.tool.args_for(manifest)?;
         let mut job = LocalJob::new(engine, compiled, manifest, args);

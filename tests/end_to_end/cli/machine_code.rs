@@ -1,6 +1,6 @@
-//! Wherever a program runs for long, it runs as machine code.
+//! Wherever a program runs for long, it runs as machine code, in a confined process.
 
-use coordinator::referee::RefereeTask;
+use coordinator::referee::{RefereeTask, encode};
 use shared::guest::rewrite::rewrite;
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, Limits, MAX_FUEL};
@@ -11,6 +11,7 @@ use tests::bad_ends::command;
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 use tests::guests::Guest;
+use tests::running::open_file_limits;
 
 const ENDLESS: &str = "(loop $again (br $again))";
 
@@ -33,21 +34,30 @@ impl Drop for Started {
     }
 }
 
-/// Whether a process or one that it has started has executable memory that is of no file: such a
-/// line of `/proc/PID/maps` has no sixth field (`proc_pid_maps(5)`).
+/// Whether a confined process, this one or one that it has started, has executable memory that is
+/// of the cache or of no file. The file is the sixth field in `proc_pid_maps(5)`.
 fn has_machine_code(process: &str) -> bool {
-    let maps = read_to_string(format!("/proc/{process}/maps")).unwrap_or_default();
-    let is_code = |line: &str| line.contains(" r-xp ") && line.split_whitespace().count() == 5;
+    let read = |file| read_to_string(format!("/proc/{process}/{file}")).unwrap_or_default();
+    let is_code = |line: &str| {
+        let file = line.split_whitespace().nth(5);
+        line.contains(" r-xp ") && file.is_none_or(|file| file.contains("/machine-code/"))
+    };
+    // 1000 makes it the first process that Linux kills when memory is short.
+    let is_confined = open_file_limits(&format!("/proc/{process}")) == Some([0, 0])
+        && read("oom_score_adj") == "1000\n";
     let is_child = |other: &String| {
         let status = read_to_string(format!("/proc/{other}/status")).unwrap_or_default();
         status.contains(&format!("\nPPid:\t{process}\n"))
     };
     let all = read_dir("/proc").unwrap().flatten();
     let all = all.filter_map(|entry| entry.file_name().into_string().ok());
-    maps.lines().any(is_code) || all.filter(is_child).any(|child| has_machine_code(&child))
+    (is_confined && read("maps").lines().any(is_code))
+        || all.filter(is_child).any(|child| has_machine_code(&child))
 }
 
 fn assert_compiles(mut command: Command) {
+    // The cache of the other tests may have the program already.
+    command.env_remove("MANYHANDS_CACHE");
     command.stdout(Stdio::null()).stderr(Stdio::null());
     let mut started = Started(command.spawn().unwrap());
     let began = Instant::now();
@@ -75,6 +85,7 @@ fn the_referee_compiles_a_program_that_runs_for_long() {
         args: Vec::new(),
         input: Vec::new(),
         common: None,
+        file_list: None,
         seed: JobSeed([7; 32]),
         random_task: 0,
         limits: Limits {
@@ -83,7 +94,7 @@ fn the_referee_compiles_a_program_that_runs_for_long() {
         },
     };
     let user = CommandLine::default();
-    let request = user.file("order", postcard::to_extend(&task, Vec::new()).unwrap());
+    let request = user.file("order", encode(&(task, Duration::from_mins(2))).unwrap());
     let mut referee = user.command(&["referee"]);
     referee.stdin(File::open(request).unwrap());
     assert_compiles(referee);

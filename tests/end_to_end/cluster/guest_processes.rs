@@ -1,11 +1,8 @@
-//! Processes that run guests: those of native volunteers, and the coordinator's referee.
+//! Processes that run the guests of native volunteers.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::Write as _;
-use std::process::Stdio;
 use tests::cluster::Cluster;
-use tests::command_line::CommandLine;
 use tests::running::open_file_limits;
 
 /// Whether a process can open no file from now on. `None` if it has ended.
@@ -46,26 +43,4 @@ fn a_guest_process_that_is_killed_costs_no_job() {
     cluster.assert_wordcount(&job);
     let ann = cluster.node("ann").unwrap();
     assert!(ann.slots > 0, "it is still connected");
-}
-
-#[test]
-fn the_referee_is_confined_before_it_reads_its_task() {
-    let user = CommandLine::default();
-    let mut command = user.command(&["referee"]);
-    command
-        .stdin(Stdio::piped())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null());
-    let mut referee = command.spawn().expect("the referee starts");
-    let mut task = referee.stdin.take().expect("its input is ours");
-    // More than a pipe holds, so it has begun to read when this returns.
-    task.write_all(&vec![0; 1 << 20]).expect("it reads");
-    let process = format!("/proc/{}", referee.id());
-    assert_eq!(is_confined(&process), Some(true));
-    // 1000 makes it the first process that Linux kills when memory is short.
-    let adjustment = fs::read_to_string(format!("{process}/oom_score_adj"));
-    assert_eq!(adjustment.expect("it runs"), "1000\n");
-    drop(task);
-    let ended = referee.wait().expect("it is our own process");
-    assert!(!ended.success(), "zeros are no task");
 }

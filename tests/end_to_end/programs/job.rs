@@ -1,11 +1,13 @@
 //! Runs a built-in program as a whole job inside a test.
 
 use bundle::builtin::{MISSING, built_in};
-use guest_runner::Engine;
 use guest_runner::local_run::{LocalJob, RunOver};
+use guest_runner::{Engine, ProcessSettings};
 use shared::job::leaf::RangeInput;
 use shared::job::split::{SplitSpec, Splitter};
 use shared::program::manifest::Manifest;
+use std::process::Command;
+use tests::command_line::{manyhands, shared_cache};
 
 /// A program with args, run on this machine.
 pub(crate) struct Job {
@@ -19,7 +21,16 @@ impl Job {
         let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
         let named: Vec<_> = args.iter().map(own).collect();
         let args = manifest.args_from_named(&named).expect("valid args");
-        let engine = Engine::new();
+        let engine = Engine::in_processes(ProcessSettings {
+            cache: Some(shared_cache()),
+            command: || {
+                let mut command = Command::new(manyhands());
+                command.arg("guest");
+                Ok(command)
+            },
+            ..ProcessSettings::default()
+        });
+        let engine = engine.expect("a guest process starts");
         let compiled = engine.compile(&program.rewritten);
         let compiled = compiled.expect("a module that runs");
         let local = LocalJob::new(engine, compiled, &manifest, args);

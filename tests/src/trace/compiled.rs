@@ -2,7 +2,7 @@
 
 use super::{PLENTY, Trace};
 use crate::random_modules::{LOOKER, MAX_PAGES, SEEN_BYTES};
-use guest_runner::{Interruption, jit_config};
+use guest_runner::jit_config;
 use sha2::{Digest as _, Sha256};
 use shared::guest::rewrite::RunnableModule;
 use wasmtime::{Engine, Instance, Linker, Module, Store, Val};
@@ -11,8 +11,7 @@ impl Trace {
     /// Compiles and runs a rewritten module. `None` if it cannot be instantiated, because a segment
     /// does not fit.
     pub fn compiled(module: &[u8], runnable: &RunnableModule) -> Option<Self> {
-        let engine =
-            Engine::new(&jit_config(Interruption::Kill)).expect("this machine has the JIT");
+        let engine = Engine::new(&jit_config()).expect("this machine has the JIT");
         let mut store = Store::new(&engine, ());
         let module = Module::from_binary(&engine, module).expect("wasmtime takes it");
         let mut linker = Linker::new(&engine);

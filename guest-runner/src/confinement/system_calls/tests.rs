@@ -29,10 +29,12 @@ fn the_filter_alone_keeps_a_file_as_it_is() {
     let key = scratch.path().join("filtered");
     let other = key.with_extension("other");
     fs::write(&key, "secret").unwrap();
+    let open = fs::File::open(&key).unwrap();
     on_another_thread(|| {
         assert!(forbid().unwrap());
         assert_refused(fs::read(&key));
         assert_refused(fs::set_permissions(&key, Permissions::from_mode(0o644)));
+        assert_refused(open.set_permissions(Permissions::from_mode(0o666)));
         assert_refused(chown(&key, None, None));
         assert_refused(rustix::fs::setxattr(
             &key,

@@ -7,7 +7,7 @@ use crate::hub::handshake::Joined;
 use crate::hub::job_context::TaskInput;
 use crate::hub::verify::Verified;
 use crate::hub::{Hub, HubConfig};
-use crate::referee::{RefereeResult, RefereeTask};
+use crate::referee::{ReadChunk, RefereeResult, RefereeTask};
 use crate::scheduler::{Defences, Event, Network, NodeId, Reputation, SchedulerConfig};
 use crate::store::fixture::TestStore;
 use crate::store::{DecisionRecord, JobRecord, JobStage, Lease, Store};
@@ -59,6 +59,7 @@ fn outcome(output: &[u8]) -> Outcome {
 fn run_task(
     request: RefereeTask,
     _: Duration,
+    _: ReadChunk,
 ) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
     Box::pin(async move {
         Ok(RefereeResult {
