@@ -6,8 +6,12 @@ use super::signals::stop_on_signal;
 use anyhow::Result;
 use clap::Args;
 use platform::remote::address::Address;
+use shared::guest::files::MAX_FILES_BYTES;
+use shared::guest::module_check::MAX_REWRITTEN_BYTES;
 use shared::ids::{NodeKey, UnixMs};
+use shared::job::MAX_WALL_MS;
 use shared::volunteer::name::NodeName;
+use shared::volunteer::protocol::Capacity;
 use std::net::IpAddr;
 use std::path::PathBuf;
 use submitter::connection::check_is_coordinator;
@@ -50,9 +54,25 @@ pub(super) struct VolunteerArgs {
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
     /// Maximum memory of a task, in MiB [default: half of this machine's memory, divided by the
-    /// slots, and at most 1024]
-    #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..=1024))]
+    /// slots, and at most 2048]
+    #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..=2048))]
     memory: Option<u32>,
+    /// Largest program to download, in MiB
+    #[arg(long, value_name = "MIB", default_value = "256", value_parser = clap::value_parser!(u64).range(1..=MAX_REWRITTEN_BYTES as u64 >> 20))]
+    max_module: u64,
+    /// Largest size of all files of a job together, in MiB
+    #[arg(long, value_name = "MIB", default_value = "1024", value_parser = clap::value_parser!(u64).range(0..=MAX_FILES_BYTES >> 20))]
+    max_files: u64,
+    /// Take only jobs that ask for at most this time for each task, in seconds; most ask for 120
+    #[arg(long, value_name = "SECONDS", default_value = "21600", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_WALL_MS / 1000)))]
+    max_wall: u32,
+    /// Pause until midnight UTC after downloading this much in a day, in MiB [default: no limit]
+    #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..))]
+    max_download: Option<u32>,
+    /// Room for files of jobs in the data directory, in MiB [default: 4096, or half of the free
+    /// room if that is less]
+    #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(8..))]
+    disk: Option<u32>,
     #[command(flatten)]
     engine: EngineArgs,
     /// For demonstrations and tests: cheat. KIND is wrong-output, wrong-fuel, wrong-status, silent,
@@ -96,6 +116,13 @@ impl VolunteerArgs {
             owner_keys,
             ca,
             memory_pages: offer.memory_pages,
+            capacity: Capacity {
+                module_bytes: self.max_module << 20,
+                files_bytes: self.max_files << 20,
+                wall_ms: self.max_wall * 1000,
+            },
+            disk_bytes: self.disk.map(|mib| u64::from(mib) << 20),
+            daily_download_bytes: self.max_download.map(|mib| u64::from(mib) << 20),
             engine: self.engine.for_tasks(offer.slots.into())?,
             json: self.json,
         };

@@ -1,11 +1,13 @@
 //! Downloads modules and inputs by hash, with a size limit and retries. Also sends the node's name.
 
 use super::dial::{CONNECT_TIMEOUT, Route};
+use super::download_limit::DownloadLimit;
 use anyhow::{Context as _, Result};
 use shared::api::problem::Problem;
 use shared::api::public::NameNode;
 use shared::ids::{Digest, JobId, NodeKey};
 use shared::text::plain::plain;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Attempts for each download.
@@ -23,6 +25,7 @@ const MAX_DETAIL_CHARS: usize = 200;
 pub(super) struct Fetcher {
     client: reqwest::Client,
     route: Route,
+    pub(super) limit: Arc<DownloadLimit>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -42,6 +45,8 @@ pub(super) enum FetchError {
     TooLong { url: String, limit: u64 },
     #[error("{url} does not have the hash in its name")]
     WrongHash { url: String },
+    #[error("today's download limit is reached")]
+    OverLimit,
 }
 
 impl FetchError {
@@ -49,7 +54,7 @@ impl FetchError {
     pub(super) const fn may_pass(&self) -> bool {
         match self {
             Self::Refused { status, .. } => *status == 429 || *status >= 500,
-            Self::TooLong { .. } => false,
+            Self::TooLong { .. } | Self::OverLimit => false,
             Self::Broken { .. } | Self::WrongHash { .. } => true,
         }
     }
@@ -64,7 +69,7 @@ impl FetchError {
 
 impl Fetcher {
     /// Uses the TLS settings and the local address of the route.
-    pub(super) fn new(route: Route) -> Result<Self> {
+    pub(super) fn new(route: Route, limit: DownloadLimit) -> Result<Self> {
         let mut client = reqwest::Client::builder()
             .tls_backend_preconfigured(route.tls.as_ref().clone())
             .local_address(route.bind)
@@ -75,7 +80,11 @@ impl Fetcher {
             client = client.no_proxy();
         }
         let client = client.build().context("cannot make an HTTP client")?;
-        Ok(Self { client, route })
+        Ok(Self {
+            client,
+            route,
+            limit: Arc::new(limit),
+        })
     }
 
     /// Downloads a module of at most `limit` bytes.
@@ -167,6 +176,9 @@ impl Fetcher {
         let mut bytes = Vec::new();
         let broken = |error| FetchError::broken(url, error);
         while let Some(chunk) = response.chunk().await.map_err(broken)? {
+            if !self.limit.count(chunk.len() as u64) {
+                return Err(FetchError::OverLimit);
+            }
             let len = bytes.len().saturating_add(chunk.len());
             if len as u64 > limit {
                 return Err(too_long());

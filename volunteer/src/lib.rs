@@ -6,14 +6,14 @@
 #[macro_use(eprintln, println)]
 extern crate platform;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use guest_runner::Engine;
 use platform::clock::Clock;
 use platform::data_dir::DataDir;
 use platform::known_ledgers::LedgersFile;
 use shared::crypto::SecretKey;
 use shared::crypto::key_file::KeyRole;
-use shared::volunteer::protocol::{Capabilities, MAX_OWNERS};
+use shared::volunteer::protocol::{Capabilities, Capacity, MAX_OWNERS};
 use shared::volunteer::{Settings, Volunteer};
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -23,8 +23,11 @@ use tokio_util::sync::CancellationToken;
 mod cache;
 mod console;
 mod dial;
+mod disk_cache;
+mod download_limit;
 mod fetch;
 mod introduction;
+mod job_files;
 mod liar;
 mod misbehaviour;
 mod offer;
@@ -42,17 +45,21 @@ pub use offer::{Offer, machine_bytes};
 
 use console::Console;
 use dial::Route;
+use disk_cache::DiskCache;
+use download_limit::DownloadLimit;
 use fetch::Fetcher;
 use introduction::Introduction;
+use job_files::FileStore;
 use liar::Liar;
 use outputs::Outputs;
 use platform::remote::address::Address;
 use platform::remote::tls;
+use prepare::InputCache;
 use shell::{Parts, Shell};
 
 /// How many times slower wasmi is than the reference engine: the same wordcount ran at 32 MiB/s in
 /// V8 and at 6 MiB/s in wasmi (GUEST.md section 4). Guests may take at least so many times a job's
-/// wall-clock limit, whatever the engine: most begin with wasmi, also in each new process.
+/// wall-clock limit, whatever the engine: most begin with wasmi.
 pub const WASMI_WALL_FACTOR: u32 = 6;
 /// Maximum number of slots of one process.
 pub const MAX_SLOTS: u16 = 256;
@@ -62,7 +69,8 @@ pub const MAX_SLOTS: u16 = 256;
 pub struct VolunteerConfig {
     /// Address of the coordinator.
     pub url: Address,
-    /// Data directory: the node's key, its lock, outputs of votes that are not settled.
+    /// Data directory: the node's key, its lock, outputs of votes that are not settled, files of
+    /// jobs.
     pub data: PathBuf,
     /// Guests that run in parallel, 1 to [`MAX_SLOTS`].
     pub slots: u16,
@@ -80,6 +88,12 @@ pub struct VolunteerConfig {
     pub ca: Option<PathBuf>,
     /// Memory limit for a task, pages of 64 KiB. Other nodes get the tasks that need more.
     pub memory_pages: u32,
+    /// The largest tasks that the owner allows.
+    pub capacity: Capacity,
+    /// Size of the cache for files of jobs. `None` chooses it by the free room on the disk.
+    pub disk_bytes: Option<u64>,
+    /// Limit of each day's downloads.
+    pub daily_download_bytes: Option<u64>,
     /// What runs the guests.
     pub engine: Engine,
     /// Write JSON objects to stdout instead of sentences to stderr.
@@ -115,7 +129,9 @@ async fn run_with(
     let outputs = Outputs::new(config.data.clone());
     let tls = Arc::new(tls::client_config(config.ca.as_deref())?);
     let route = Route::new(config.url.clone(), config.bind, tls);
-    let fetcher = Fetcher::new(route.clone())?;
+    let limit = DownloadLimit::new(config.daily_download_bytes, clock.clone(), data.path());
+    let fetcher = Fetcher::new(route.clone(), limit)?;
+    let input_cache = open_input_cache(&config, &fetcher, &clock)?;
     let console = Console::new(config.json, config.misbehave.map(|liar| liar.to_string()));
     console.starts(key.node_key(), &config.url.to_string(), config.slots);
     if let Some(warning) = config.engine.sandbox_warning() {
@@ -129,6 +145,7 @@ async fn run_with(
             agent: concat!("manyhands ", env!("CARGO_PKG_VERSION")).into(),
             memory_pages: config.memory_pages,
         },
+        capacity: config.capacity,
         least_wall_factor: WASMI_WALL_FACTOR,
         known_origin,
     });
@@ -149,9 +166,34 @@ async fn run_with(
         owners: config.owner_keys,
         route,
         fetcher,
+        input_cache: Arc::new(input_cache),
+        capacity: config.capacity,
         outputs,
         ledgers,
         console,
     };
     Shell::run(parts, shutdown).await
+}
+
+fn open_input_cache(
+    config: &VolunteerConfig,
+    fetcher: &Fetcher,
+    clock: &Clock,
+) -> Result<InputCache> {
+    let Capacity {
+        module_bytes,
+        files_bytes,
+        ..
+    } = config.capacity;
+    let folder = config.data.join("job-files");
+    let disk = DiskCache::open(folder.clone(), config.disk_bytes, clock.clone())
+        .with_context(|| format!("cannot use {}", folder.display()))?;
+    let files = FileStore::new(disk, fetcher.clone(), &config.url.to_string(), files_bytes);
+    let engine = config.engine.clone();
+    Ok(InputCache::new(
+        fetcher.clone(),
+        engine,
+        files,
+        module_bytes,
+    ))
 }

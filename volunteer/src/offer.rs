@@ -91,10 +91,10 @@ mod tests {
         assert_eq!(offer(16, 16 * GIB, None, None), (16, 512));
         assert_eq!(
             offer(4, 64 * GIB, None, None),
-            (4, 1024),
+            (4, 2048),
             "no task has more"
         );
-        assert_eq!(offer(8, 16 * GIB, Some(2), None), (2, 1024));
+        assert_eq!(offer(8, 16 * GIB, Some(2), None), (2, 2048));
         assert_eq!(offer(2, 2 * GIB, Some(16), None), (16, 64));
     }
 

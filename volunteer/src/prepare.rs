@@ -1,9 +1,11 @@
 //! Input cache: fetches, compiles and caches what a run needs.
 
 use super::cache::Cache;
-use super::fetch::Fetcher;
+use super::fetch::{FetchError, Fetcher};
+use super::job_files::FileStore;
 use super::run::compile;
 use guest_runner::{CompiledProgram, Engine};
+use shared::guest::files::JobFiles;
 use shared::ids::Digest;
 use shared::volunteer::protocol::{AssignedInput, Assignment, NodeLimits, UnableReason};
 use std::sync::Arc;
@@ -22,15 +24,19 @@ pub(super) struct Prepared {
     pub(super) program: CompiledProgram,
     pub(super) input: Vec<u8>,
     pub(super) common: Option<Arc<[u8]>>,
+    pub(super) files: Option<JobFiles>,
 }
 
-/// Fetches, checks, compiles and caches modules and common files.
+/// Fetches, checks, compiles and caches modules and files.
 #[derive(Debug)]
 pub(super) struct InputCache {
     fetcher: Fetcher,
     engine: Engine,
     programs: Cache<CompiledProgram>,
     commons: Cache<Arc<[u8]>>,
+    pub(super) files: FileStore,
+    /// Largest module that the owner allows, bytes.
+    module_bytes: u64,
 }
 
 /// Token and limits that the coordinator gave the node when it joined.
@@ -41,12 +47,19 @@ pub(super) struct BlobAccess {
 }
 
 impl InputCache {
-    pub(super) const fn new(fetcher: Fetcher, engine: Engine) -> Self {
+    pub(super) const fn new(
+        fetcher: Fetcher,
+        engine: Engine,
+        files: FileStore,
+        module_bytes: u64,
+    ) -> Self {
         Self {
             fetcher,
             engine,
             programs: Cache::new(PROGRAMS),
             commons: Cache::new(COMMONS),
+            files,
+            module_bytes,
         }
     }
 
@@ -58,21 +71,29 @@ impl InputCache {
     ) -> Result<Prepared, UnableReason> {
         let common = assignment.common_sha256;
         let common = async {
-            if common.is_none() {
+            if common.is_none() || assignment.files {
                 return Ok(None);
             }
             let fetch = self.fetch_blob(common, &access);
             let fetch = async { fetch.await.map(Arc::from) };
             self.commons.get(common, fetch).await.map(Some)
         };
+        let files = async {
+            if !assignment.files {
+                return Ok(None);
+            }
+            let list = assignment.common_sha256;
+            self.files.get(list, &access.blob_token).await.map(Some)
+        };
         let program = self.program(assignment.module_sha256, &access);
         let input = self.input(&assignment.input, &access);
-        let (program, input, common) = tokio::try_join!(program, input, common)?;
+        let (program, input, common, files) = tokio::try_join!(program, input, common, files)?;
         Ok(Prepared {
             assignment,
             program,
             input,
             common,
+            files,
         })
     }
 
@@ -83,8 +104,14 @@ impl InputCache {
     ) -> Result<CompiledProgram, UnableReason> {
         let make = async {
             let limit = access.limits.module_bytes.min(MAX_FETCH_BYTES);
-            let bytes = self.fetcher.module(sha256, limit).await;
-            let bytes = bytes.map_err(|error| fetch_failed(&error))?;
+            let bytes = self
+                .fetcher
+                .module(sha256, limit.min(self.module_bytes))
+                .await;
+            let bytes = bytes.map_err(|error| match error {
+                FetchError::TooLong { .. } if self.module_bytes < limit => UnableReason::Capability,
+                error => fetch_failed(&error),
+            })?;
             compile(self.engine.clone(), bytes).await
         };
         self.programs.get(sha256, make).await
@@ -120,7 +147,10 @@ impl InputCache {
     }
 }
 
-fn fetch_failed(error: &super::fetch::FetchError) -> UnableReason {
+pub(super) fn fetch_failed(error: &FetchError) -> UnableReason {
+    if matches!(error, FetchError::OverLimit) {
+        return UnableReason::Stopped;
+    }
     tracing::warn!(%error, "cannot fetch what a task needs");
     UnableReason::Fetch
 }

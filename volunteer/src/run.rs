@@ -1,5 +1,6 @@
 //! Runs one guest on another thread until it has an outcome or is halted.
 
+use super::WASMI_WALL_FACTOR;
 use super::prepare::Prepared;
 use guest_runner::{CompiledProgram, Engine, RunEnd, RunSpec};
 use shared::guest::argv::{Stage, argv};
@@ -85,7 +86,9 @@ pub(super) async fn execute(engine: Engine, prepared: Prepared, halt: Halt) -> G
         &assignment.limits,
     );
     spec.common = prepared.common;
-    spec.wall = None;
+    spec.files = prepared.files;
+    // At least half of the time remains for the run.
+    spec.compiler_wait = spec.wall.take().unwrap_or_default() * WASMI_WALL_FACTOR / 2;
     spec.stop = Arc::clone(&halt.flag);
     let program = prepared.program;
     let ended = tokio::task::spawn_blocking(move || engine.run(&program, spec)).await;

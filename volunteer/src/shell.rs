@@ -21,8 +21,8 @@ use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, ChallengeNonce, Digest, SeatNonce, UnixMs};
 use shared::volunteer::protocol::{
-    Assignment, MAX_INLINE_BYTES, OUTPUT_PIECE_BYTES, SignedVote, ToCoordinator, UnableReason,
-    encode,
+    Assignment, Capacity, MAX_INLINE_BYTES, OUTPUT_PIECE_BYTES, SignedVote, ToCoordinator,
+    UnableReason, encode,
 };
 use shared::volunteer::{Effect, End, Event, Proof, Report, RunEnd, Volunteer};
 use std::collections::{HashMap, VecDeque};
@@ -33,6 +33,7 @@ use tokio::task::AbortHandle;
 use tokio_util::sync::CancellationToken;
 
 mod answer;
+mod capacity;
 
 /// Size of the queue for reports of background tasks.
 const MAX_REPORTS: usize = 64;
@@ -58,6 +59,9 @@ pub(super) struct Parts {
     pub(super) owners: Vec<SecretKey>,
     pub(super) route: Route,
     pub(super) fetcher: Fetcher,
+    pub(super) input_cache: Arc<InputCache>,
+    /// The largest tasks that the owner allows.
+    pub(super) capacity: Capacity,
     pub(super) outputs: Outputs,
     pub(super) ledgers: LedgersFile,
     pub(super) console: Console,
@@ -67,7 +71,8 @@ pub(super) struct Parts {
 #[derive(Debug)]
 pub(super) struct Shell {
     parts: Parts,
-    input_cache: Arc<InputCache>,
+    /// Whether today's download limit is reached.
+    is_paused: bool,
     connection: Option<Connection>,
     /// Only one output is sent at a time, so that its pieces come in order.
     sending: Arc<Mutex<()>>,
@@ -84,9 +89,8 @@ impl Shell {
     /// Runs a volunteer until it ends. Fails if it ended for another reason than `shutdown`.
     pub(super) async fn run(parts: Parts, shutdown: CancellationToken) -> Result<()> {
         let (reports, mut arriving) = mpsc::channel(MAX_REPORTS);
-        let input_cache = InputCache::new(parts.fetcher.clone(), parts.engine.clone());
         let mut shell = Self {
-            input_cache: Arc::new(input_cache),
+            is_paused: false,
             parts,
             connection: None,
             sending: Arc::default(),
@@ -100,6 +104,7 @@ impl Shell {
         };
         let mut is_stopping = false;
         let end = loop {
+            shell.update_capacity();
             if let Some(end) = shell.run_machine() {
                 break end;
             }
@@ -361,7 +366,7 @@ impl Shell {
                 .push_back(Event::Unprepared(nonce, UnableReason::Fetch));
             return;
         };
-        let (input_cache, reports) = (Arc::clone(&self.input_cache), self.reports.clone());
+        let (input_cache, reports) = (Arc::clone(&self.parts.input_cache), self.reports.clone());
         let task = tokio::spawn(async move {
             let prepared = Box::pin(input_cache.prepare(assignment, access)).await;
             let item = match prepared {

@@ -21,6 +21,7 @@ use tempfile::TempDir;
 use tokio::task::JoinHandle;
 
 mod coordinator;
+mod files;
 mod liars;
 
 /// Copies standard input to standard output, 64 KiB at a time.
@@ -68,6 +69,9 @@ fn config(coordinator: &Coordinator) -> VolunteerConfig {
         owner_keys: Vec::new(),
         ca: None,
         memory_pages: 4096,
+        capacity: Capacity::UNLIMITED,
+        disk_bytes: None,
+        daily_download_bytes: None,
         engine: Engine::new(),
         json: false,
     }

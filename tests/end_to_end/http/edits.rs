@@ -16,6 +16,7 @@ use shared::program::manifest::Manifest;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_request::{JobRequest, Tasks};
 use shared::submitter::verified_job::VerifiedJob;
+use shared::volunteer::protocol::Capacity;
 use std::net::IpAddr;
 use std::path::Path;
 use std::sync::Arc;
@@ -252,6 +253,9 @@ fn start_volunteers(server: &TestServer, data: &Path) -> JoinSet<anyhow::Result<
             owner_keys: Vec::new(),
             ca: None,
             memory_pages: 16_384,
+            capacity: Capacity::UNLIMITED,
+            disk_bytes: None,
+            daily_download_bytes: None,
             engine: Engine::new(),
             json: false,
         };

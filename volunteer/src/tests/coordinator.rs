@@ -36,10 +36,14 @@ struct Shelf {
     names: mpsc::Sender<(String, Vec<u8>)>,
     /// Whether a name was refused once, as by a busy coordinator.
     was_busy: Arc<AtomicBool>,
+    /// Hashes of all that was asked for.
+    requests: Arc<Mutex<Vec<String>>>,
 }
 
 pub(super) struct Coordinator {
     pub(super) url: String,
+    /// Whether nodes may say what they take.
+    pub(super) is_extended: bool,
     shelf: Shelf,
     arriving: mpsc::Receiver<(SocketAddr, WebSocket)>,
     naming: mpsc::Receiver<(String, Vec<u8>)>,
@@ -87,6 +91,7 @@ impl Coordinator {
             arrivals,
             names,
             was_busy: Arc::default(),
+            requests: Arc::default(),
         };
         let routes = Router::new()
             .route("/api/v1/node", get(node))
@@ -97,6 +102,7 @@ impl Coordinator {
         spawn(routes);
         Self {
             url,
+            is_extended: false,
             shelf,
             arriving,
             naming,
@@ -122,6 +128,12 @@ impl Coordinator {
         blobs.insert(sha256.to_string(), bytes.to_vec());
     }
 
+    /// How often this was asked for.
+    pub(super) fn downloads(&self, sha256: Digest) -> usize {
+        let (requests, name) = (self.shelf.requests.lock().unwrap(), sha256.to_string());
+        requests.iter().filter(|asked| **asked == name).count()
+    }
+
     /// The next node that connects, before any message.
     pub(super) async fn accept(&mut self) -> (SocketAddr, WebSocket) {
         let next = timeout(TIMEOUT, self.arriving.recv()).await;
@@ -145,6 +157,9 @@ impl Coordinator {
             work_bits: WORK_BITS,
             server_time_ms: UnixMs(0),
         };
+        if self.is_extended {
+            send(&mut socket, &ToNode::Extended).await;
+        }
         send(&mut socket, &challenge).await;
         let Some(ToCoordinator::Join {
             node_key,
@@ -267,6 +282,7 @@ async fn blob(
 }
 
 fn take(shelf: &Shelf, sha256: &str) -> Result<Vec<u8>, StatusCode> {
+    shelf.requests.lock().unwrap().push(sha256.to_owned());
     let blobs = shelf.blobs.lock().unwrap();
     blobs.get(sha256).cloned().ok_or(StatusCode::NOT_FOUND)
 }
