@@ -135,8 +135,9 @@ pub fn config() -> Config {
         .wasm_features(WasmFeatures::all(), false)
         .wasm_features(features, true)
         .max_wasm_stack(MAX_STACK_BYTES)
-        // Would need a file for each program. A confined process may open none.
-        .memory_init_cow(false)
+        // Joins the data segments into one image. Otherwise each becomes machine code, and Go
+        // programs have up to 100,000 (`try_static_init` in wasmtime-environ).
+        .memory_init_cow(true)
         // Nobody reads where a guest trapped.
         .wasm_backtrace_max_frames(None)
         .wasm_backtrace_details(WasmBacktraceDetails::Disable)

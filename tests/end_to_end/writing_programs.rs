@@ -12,7 +12,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use tests::cluster::Cluster;
-use tests::command_line::manyhands;
+use tests::command_line::{manyhands, shared_cache};
 use tests::verifier::python;
 
 const API_PAGE: &str = include_str!("../../docs/api.md");
@@ -99,6 +99,7 @@ impl Example {
                 std::env::join_paths(folders).expect("a search path"),
             )
             .env("MANYHANDS_DATA", self.folder.with_file_name("data"))
+            .env("MANYHANDS_CACHE", shared_cache())
             .envs(self.environment.iter().map(|(name, value)| (name, value)))
             .stdin(Stdio::null())
             .output()

@@ -230,7 +230,10 @@ async fn a_node_that_has_joined_signs_its_name_until_the_coordinator_takes_it() 
 async fn a_name_is_refused_with_the_reason_of_the_coordinator() {
     let coordinator = Coordinator::start().await;
     let tls = Arc::new(tls::client_config(None).unwrap());
-    let fetcher = Fetcher::new(Route::new(coordinator.url.parse().unwrap(), None, tls)).unwrap();
+    let route = Route::new(coordinator.url.parse().unwrap(), None, tls);
+    let data = tempfile::tempdir().unwrap();
+    let fetcher =
+        Fetcher::new(route, DownloadLimit::new(None, Clock::System, data.path())).unwrap();
     let unsigned = NameNode {
         statement: Vec::new(),
     };

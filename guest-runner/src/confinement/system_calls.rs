@@ -155,7 +155,7 @@ const OLDER_FORMS: &[libc::c_long] = &[];
 /// no filters, or if an outer filter forbids them.
 pub(super) fn forbid() -> io::Result<bool> {
     let listed = rules().and_then(refusing).map_err(io::Error::other)?;
-    match apply_filter(&[refusing_newer_calls(), listed].concat()) {
+    match apply_filter(&[hiding_calls(), listed].concat()) {
         Ok(()) => Ok(true),
         Err(Error::Seccomp(_)) => Ok(false),
         Err(error) => Err(io::Error::other(error)),
@@ -196,19 +196,27 @@ fn refusing(rules: Rules) -> Result<BpfProgram, BackendError> {
 /// Makes newer calls look missing, so that libc uses older ones. New kernels add forms of forbidden
 /// calls, such as `fchmodat2`, and x32 has a second, high number for each call (seccomp(2)).
 /// seccompiler cannot compare the number of a call with a bound.
-fn refusing_newer_calls() -> BpfProgram {
+///
+/// `memfd_create` looks missing too. wasmtime then copies a program's data, where it would fail at
+/// the limit of open files (`MemoryImageSource::from_data` in its source).
+fn hiding_calls() -> BpfProgram {
     let instruction = |code: u32, k, jf| sock_filter {
         code: code.try_into().expect("codes of BPF have 16 bits"),
         jt: 0,
         jf,
         k,
     };
-    let missing = SeccompAction::Errno(libc::ENOSYS.unsigned_abs());
+    let missing = SeccompAction::Errno(libc::ENOSYS.unsigned_abs()).into();
+    let memfd_create = libc::SYS_memfd_create
+        .try_into()
+        .expect("numbers of calls are small");
     vec![
         // The number is the first field of `seccomp_data`.
         instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, 0, 0),
         instruction(libc::BPF_JMP | libc::BPF_JGE, FIRST_NEWER_CALL, 1),
-        instruction(libc::BPF_RET, missing.into(), 0),
+        instruction(libc::BPF_RET, missing, 0),
+        instruction(libc::BPF_JMP | libc::BPF_JEQ, memfd_create, 1),
+        instruction(libc::BPF_RET, missing, 0),
     ]
 }
 

@@ -1,20 +1,22 @@
 //! Limits of what is compiled. Modules come from strangers, and the compiler has no limit of time
 //! or memory.
 //!
-//! The largest function of the built-in programs, in grep, reached about a tenth of the limits of a
-//! function before it was rewritten.
+//! Before they are rewritten, the largest functions of yosys and esbuild have 220 kB, and that of
+//! yosys has 710 locals. All functions of yosys come to a work of about 2^32.
 
 use wasmparser::{FunctionBody, Parser, Payload};
 
 /// Longest function, bytes. For each block the register allocator lists the values that are still
 /// needed, so its time and memory can grow with the square of this.
-const MAX_FUNCTION_BYTES: u64 = 512 << 10;
+const MAX_FUNCTION_BYTES: u64 = 1 << 20;
 /// Maximum amount of work of a function: its bytes times its variables. For each variable Cranelift
 /// has a table with 4 bytes for each block (`SSABuilder`), and a block takes about 4 bytes of code.
 /// So this is also about the size of these tables in bytes.
-const MAX_FUNCTION_WORK: u64 = 1 << 28;
+const MAX_FUNCTION_WORK: u64 = 1 << 29;
 /// Maximum amount of work of all functions together, which bounds the time.
 const MAX_MODULE_WORK: u64 = 1 << 31;
+/// A module of more than 8 MiB may have this much work for each of its bytes instead.
+const MAX_WORK_PER_BYTE: u64 = 256;
 
 /// Why a module is not compiled.
 #[derive(Debug, thiserror::Error)]
@@ -47,7 +49,7 @@ pub(super) fn check(module: &[u8]) -> Result<(), NotCompiled> {
             _ => {}
         }
     }
-    if module_work > MAX_MODULE_WORK {
+    if module_work > MAX_MODULE_WORK.max(MAX_WORK_PER_BYTE * module.len() as u64) {
         return Err(NotCompiled::Module);
     }
     Ok(())
@@ -85,8 +87,8 @@ mod tests {
         let jit = Jit::get().unwrap();
         let function = "a program has a function that is too large to compile";
         for (module, expected) in [
-            (module(1, 0, 45_000), function),
-            (module(1, 5_000, 4_600), function),
+            (module(1, 0, 88_000), function),
+            (module(1, 5_000, 9_000), function),
             (
                 module(10, 5_000, 4_300),
                 "a program is too large to compile",
@@ -97,8 +99,17 @@ mod tests {
     }
 
     #[test]
+    fn a_large_module_may_have_more_work() {
+        let mut module = module(10, 5_000, 4_300);
+        // A custom section of 16 MiB without a name.
+        module.extend([0, 0x80, 0x80, 0x80, 0x08]);
+        module.extend(vec![0; 16 << 20]);
+        check(&module).unwrap();
+    }
+
+    #[test]
     fn what_is_just_below_a_limit_is_compiled() {
-        for module in [module(1, 0, 43_000), module(8, 5_000, 4_300)] {
+        for module in [module(1, 0, 87_000), module(8, 5_000, 4_300)] {
             check(&module).unwrap();
         }
     }
