@@ -141,7 +141,7 @@ fn run_ordinarily(tool: &Tool, folder: &Path, tasks: u8) -> Result<Vec<Digest>> 
 /// Returns the volunteers' CPU time.
 fn run_as_job(tool: &Tool, folder: &Path, tasks: u8) -> Result<f64> {
     let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &[]);
+    cluster.volunteer("ann", &["--cache", "empty"]);
     let browser = Browser::start();
     browser.open(&cluster.url());
     browser.fill("#cores", "1");

@@ -23,7 +23,7 @@ fn a_file_that_is_no_function_is_refused_before_anything_is_sent() {
     user.file("old.js", b"// caf\xe9\n");
     user.file("book.js", "PK\u{3}\u{4}word/document.xml");
     for (file, code, words) in [
-        ("count.rb", 2, "JavaScript (.js, .mjs) or Python (.py)"),
+        ("count.rb", 2, "TypeScript (.ts) or Python (.py)"),
         ("none.js", 3, "none.js: No such file"),
         ("empty.js", 2, "empty.js has no function"),
         ("nul.js", 2, "nul.js has no function"),
