@@ -9,6 +9,7 @@ mod frames;
 mod guest_processes;
 mod guests;
 mod input_files;
+mod job_files;
 mod large_source;
 mod liars;
 mod outages;

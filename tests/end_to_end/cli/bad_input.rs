@@ -38,6 +38,15 @@ fn inputs_that_cannot_be_jobs_are_refused_before_anything_is_sent() {
         "cannot be used with",
     );
     submit(&[], 2, "--input");
+    submit(&["--input", "text", "--common", "."], 1, "use --files .");
+    submit(&["--files", "none"], 3, "none: No such file");
+    submit(&["--sweep", "rate"], 3, "a sweep is NAME=VALUES");
+    submit(
+        &["--sweep", "n=1", "--split", "files"],
+        2,
+        "--split needs --input",
+    );
+    submit(&["--files", "text", "--output-dir", "to"], 2, "need --wait");
     submit(
         &["--input", "text", "--common", "none"],
         3,

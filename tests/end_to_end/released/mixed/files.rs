@@ -36,3 +36,24 @@ fn files_and_more_memory_are_refused_with_the_names_of_released_storage_nodes() 
     }
     count(&cluster);
 }
+
+#[test]
+#[ignore = "needs the released binary: cargo xtask compat"]
+fn a_tool_that_a_released_coordinator_has_published_takes_files_after_the_upgrade() {
+    let mut cluster = Cluster::start_in(released_user(), &[]);
+    let tool = r#"(module (memory (export "memory") 1) (func (export "_start")))"#;
+    cluster
+        .user
+        .file("tool.wasm", wat::parse_str(tool).unwrap());
+    let _ = cluster
+        .run(&["program", "add", "tool.wasm", "--ad-hoc"])
+        .ended(0);
+    cluster.user.use_binary(None);
+    let submit = ["job", "submit", "--program=tool.wasm", "--files=tool.wasm"];
+    let said = cluster.run(&submit).ended(1).stderr;
+    assert!(said.contains("ask its operator to upgrade"), "{said}");
+    cluster.kill_server();
+    cluster.start_server();
+    cluster.until_results_are_shared();
+    let _ = cluster.run(&submit).ended(0);
+}

@@ -1,0 +1,144 @@
+//! Jobs with files on the command line: `--files`, `--sweep` and `--output-dir`.
+
+use shared::ids::Digest;
+use std::fs;
+use tests::cluster::Cluster;
+use tests::command_line::Ran;
+
+/// `join OUT IN…` writes the short files IN to the file OUT and to stdout.
+const JOIN: &str = r#"(module
+  (import "wasi_snapshot_preview1" "args_get" (func $args (param i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "path_open"
+    (func $path_open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "proc_exit" (func $exit (param i32)))
+  ;; 0: an iovec, 8: a result, 100: argv, 1000: its texts, 9000: a file
+  (memory (export "memory") 1)
+  (func $open (param $arg i32) (param $flags i32) (param $rights i64) (result i32)
+    (local $path i32) (local $len i32)
+    (local.set $path (i32.load (local.get $arg)))
+    (loop $count
+      (local.set $len (i32.add (local.get $len) (i32.const 1)))
+      (br_if $count (i32.load8_u (i32.add (local.get $path) (local.get $len)))))
+    (if (call $path_open (i32.const 3) (i32.const 0) (local.get $path) (local.get $len)
+          (local.get $flags) (local.get $rights) (i64.const 0) (i32.const 0) (i32.const 8))
+      (then (call $exit (i32.const 1))))
+    (i32.load (i32.const 8)))
+  (func (export "_start") (local $out i32) (local $arg i32)
+    (drop (call $args (i32.const 100) (i32.const 1000)))
+    (local.set $out (call $open (i32.const 104) (i32.const 1) (i64.const 64)))
+    (local.set $arg (i32.const 108))
+    (i32.store (i32.const 0) (i32.const 9000))
+    (loop $next
+      (i32.store (i32.const 4) (i32.const 1000))
+      (drop (call $read (call $open (local.get $arg) (i32.const 0) (i64.const 2))
+        (i32.const 0) (i32.const 1) (i32.const 4)))
+      (drop (call $write (local.get $out) (i32.const 0) (i32.const 1) (i32.const 8)))
+      (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))
+      (br_if $next (i32.load (local.tee $arg (i32.add (local.get $arg) (i32.const 4))))))))"#;
+
+fn cluster() -> Cluster {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob", "eve"]);
+    for folder in ["in", "data"] {
+        fs::create_dir(cluster.user.home().join(folder)).expect("a folder can be made");
+    }
+    for (name, text) in [
+        ("in/a", "A"),
+        ("in/b", "B"),
+        ("data/x", "X"),
+        ("data/y", "Y"),
+    ] {
+        cluster.user.file(name, text);
+    }
+    cluster.user.file(
+        "join.wasm",
+        wat::parse_str(JOIN).expect("the tool is valid"),
+    );
+    cluster.until_results_are_shared();
+    cluster
+}
+
+fn words(command: &str) -> Vec<&str> {
+    command.split(' ').collect()
+}
+
+fn text(cluster: &Cluster, path: &str) -> String {
+    fs::read_to_string(cluster.user.home().join(path)).expect(path)
+}
+
+#[test]
+fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
+    let cluster = cluster();
+    let there =
+        |command: &str| cluster.run(&words(&format!("job submit --wait --program {command}")));
+    let here = |command: &str| cluster.user.run(&words(&format!("program run {command}")));
+    for (to, run) in [("there", &there as &dyn Fn(&str) -> Ran), ("here", &here)] {
+        let run = |rest: &str| run(&format!("join.wasm --files data {rest}"));
+        let sweep = format!("--input in --sweep d=x,y --output-dir {to} -o {to}.csv");
+        let _ = run(&format!("{sweep} -- out/all {{}} data/{{d}}")).ended(0);
+        assert_eq!(text(&cluster, &format!("{to}/in/b/d=x/all")), "BX");
+        let table = "input,d,result\nin/a,x,AX\nin/a,y,AY\nin/b,x,BX\nin/b,y,BY\n";
+        assert_eq!(text(&cluster, &format!("{to}.csv")), table);
+
+        let said = run("-o one -- out/all data/y data/x").ended(0).stderr;
+        assert_eq!(text(&cluster, "one"), "YX");
+        assert!(said.contains("--output-dir DIR"), "{said}");
+
+        for (rest, code, expected) in [
+            (
+                "--input in/a --sweep d=x,z -- tmp/all data/{d}",
+                1,
+                "(in/a, d=z)",
+            ),
+            (
+                "--sweep d=x --sweep n=1 -- tmp/all data/{d}",
+                2,
+                "write {n}",
+            ),
+            (
+                "--input in --output-dir . -- tmp/all {}",
+                2,
+                "would replace in/a",
+            ),
+        ] {
+            let said = run(rest).ended(code).stderr;
+            assert!(said.contains(expected), "{said}");
+        }
+    }
+}
+
+#[test]
+fn files_of_a_rerun_are_named_by_the_task_of_its_parent() {
+    let cluster = cluster();
+    let job = "--program join.wasm --files data --range 0..2 --chunk 1 --limit output=1 -- out/all data/x";
+    let job = cluster.submit(&words(job));
+    let rerun = format!(
+        "job submit --rerun {job} --tasks 1 --limit output=1K --wait --partial --output-dir to"
+    );
+    let summary = cluster.run(&words(&rerun)).ended(0).json();
+    assert_eq!(text(&cluster, "to/1/all"), "X");
+    assert_eq!(summary["output_files"], 2, "also its stdout");
+}
+
+#[test]
+fn the_reduce_stage_gets_the_files_from_the_server_and_from_an_export() {
+    let cluster = cluster();
+    let function = "const read = (name) => require('fs').readFileSync(name, 'utf8');
+        const map = (line) => line + read('data/x');
+        const reduce = (lines) => lines.join(read('data/y'));";
+    cluster.user.file("own.js", function);
+    let job = cluster.submit(&words("--function own.js --input in --files data"));
+    fs::remove_dir_all(cluster.user.home().join("data")).unwrap();
+    assert_eq!(cluster.result(&job), b"AXYBX\n");
+    let _ = cluster
+        .run(&["job", "export", &job, "-o", "saved"])
+        .ended(0);
+    let offline = words("job results --from saved -o - --output-dir each");
+    assert_eq!(cluster.user.run(&offline).ended(0).text(), "AXYBX\n");
+    assert_eq!(text(&cluster, "each/in/b"), "BX\n");
+    let chunk = format!("saved/files/{}", Digest::of(b"XY"));
+    cluster.user.file(&chunk, "XZ");
+    let _ = cluster.user.run(&offline).ended(7);
+}
