@@ -285,7 +285,8 @@ pub(super) struct ToolArgs {
     /// Argument of the program, in any order; can be repeated
     #[arg(long = "arg", value_name = "NAME=VALUE")]
     named: Vec<NamedArg>,
-    /// Arguments of a plain tool; with --files, --sweep or --output-dir, {} is the task's input file
+    /// Arguments of a plain tool; with --files, --sweep or --output-dir, {} is the task's
+    /// input file
     #[arg(last = true, value_name = "ARGS")]
     plain: Vec<String>,
 }

@@ -1,6 +1,6 @@
 //! Why tasks of a job failed, with the last words of the program. `job failures` prints all of it.
 
-use super::result::verified_job;
+use super::result::{has_files, verified_job};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::own_function::OwnFunction;
@@ -11,7 +11,7 @@ use clap::Args;
 use shared::api::public::FailureGroup;
 use shared::guest::files::{JobFiles, TaskLabel};
 use shared::ids::JobId;
-use shared::job::{Input, SignedJob};
+use shared::job::Input;
 use shared::submitter::output_tree::label_text;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
@@ -112,7 +112,7 @@ async fn add_labels(client: &ApiClient, id: JobId, groups: &mut [FailureGroup]) 
     let Ok(view) = client.job(id).await else {
         return;
     };
-    if !SignedJob::decode(client.chain(), &view.job).is_ok_and(|signed| signed.job().files) {
+    if !has_files(client, &view) {
         return;
     }
     let Ok(job) = verified_job(client, &view).await else {

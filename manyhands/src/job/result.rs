@@ -22,7 +22,7 @@ use shared::api::jobs::JobView;
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{ChainId, JobId};
-use shared::job::Job;
+use shared::job::{Job, SignedJob};
 use shared::program::notes::Notes;
 use shared::submitter::job_results::{Incomplete, incomplete};
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
@@ -101,6 +101,11 @@ pub(super) async fn verified_job(client: &ApiClient, view: &JobView) -> Result<V
         ))),
         checked => Ok(checked?),
     }
+}
+
+/// Whether this is a job with files.
+pub(super) fn has_files(client: &ApiClient, view: &JobView) -> bool {
+    SignedJob::decode(client.chain(), &view.job).is_ok_and(|signed| signed.job().files)
 }
 
 /// New results that are worth a fetch while a job of `tasks` tasks runs.

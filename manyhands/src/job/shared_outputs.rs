@@ -1,9 +1,11 @@
 //! Tells a submitter that the readers of a result get the output of every task too.
 
+use super::result::has_files;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::print::excerpt;
 use shared::crypto::codec::Canonical as _;
+use shared::guest::files::TaskOutput;
 use shared::ids::JobId;
 use shared::vote::cert::Cert;
 use submitter::connection::ApiClient;
@@ -20,8 +22,19 @@ pub(super) async fn say_what_readers_get(session: &Session, job: JobId, readers:
         "{readers} can read the output of every task too, which is needed to verify the result.\n\
          For a function, that is every line that map returns, and the function itself."
     ));
-    if let Some(output) = first_output(&session.client, job).await {
-        say_first_lines(&session.console, "The outputs begin with:", &output);
+    let client = &session.client;
+    if client
+        .job(job)
+        .await
+        .is_ok_and(|view| has_files(client, &view))
+    {
+        say(
+            "They also get the names of its files and inputs. A link gives the content of --files too.",
+        );
+    }
+    if let Some(output) = first_output(client, job).await {
+        let stdout = TaskOutput::decode(&output).map_or(output.as_slice(), |output| output.stdout);
+        say_first_lines(&session.console, "The outputs begin with:", stdout);
     }
     say(&format!("To end this: {undo}"));
 }

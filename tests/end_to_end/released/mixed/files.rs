@@ -52,8 +52,7 @@ fn a_tool_that_a_released_coordinator_has_published_takes_files_after_the_upgrad
     let submit = ["job", "submit", "--program=tool.wasm", "--files=tool.wasm"];
     let said = cluster.run(&submit).ended(1).stderr;
     assert!(said.contains("ask its operator to upgrade"), "{said}");
-    cluster.kill_server();
-    cluster.start_server();
+    upgrade_coordinator(&mut cluster);
     cluster.until_results_are_shared();
     let _ = cluster.run(&submit).ended(0);
 }
