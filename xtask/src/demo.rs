@@ -111,6 +111,7 @@ impl Demo {
     fn manyhands(&self, args: &[&str]) -> Command {
         let mut command = Command::new(&self.binary);
         command.args(args);
+        command.env("MANYHANDS_CACHE", self.folder.join("cache"));
         command
     }
 
