@@ -96,6 +96,7 @@ impl Native {
     fn program_run(&self) -> Command {
         let mut command = self.command(manyhands());
         command.args(["program", "run", "--engine", "jit"]);
+        command.arg("--cache").arg(self.folder.path());
         command
     }
 
