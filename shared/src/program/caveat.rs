@@ -1,7 +1,7 @@
 //! Warnings about an accepted program: what may still fail when it runs. They are shown before
 //! anyone computes for it.
 
-use crate::guest::rewrite::is_answered_by_program;
+use crate::guest::rewrite::{WITH_FILE_SYSTEM, is_answered_by_program};
 use crate::guest::wasi::WasiFunction;
 use crate::job::Limits;
 use crate::program::local::LocalProgram;
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub enum Caveat {
     /// It imports functions that always answer "not supported" (errno 52).
     Unsupported { functions: Vec<String> },
-    /// It can open files, but there is only the job's common file.
+    /// It can use files, but a job without files has only its common file.
     Files,
     /// It can read the clock, which only counts how often it is read.
     Clock,
@@ -41,10 +41,18 @@ impl Caveat {
             let mut imports = facts.imports.iter();
             imports.any(|import| functions.contains(import))
         };
-        let unsupported = facts.imports.iter().filter(|import| {
+        let unanswered = facts.imports.iter().filter(|import| {
             !import.is_supported() && !is_answered_by_program(program.rewriter, **import)
         });
-        let mut functions: Vec<_> = unsupported.map(|import| import.name().to_owned()).collect();
+        let (need_files, unsupported): (Vec<WasiFunction>, Vec<_>) =
+            unanswered.partition(|import| {
+                program.rewriter >= WITH_FILE_SYSTEM && import.is_supported_with_files()
+            });
+        let uses_files = imports(&[WasiFunction::PathOpen]) || !need_files.is_empty();
+        let mut functions: Vec<_> = unsupported
+            .iter()
+            .map(|import| import.name().to_owned())
+            .collect();
         functions.sort();
         functions.dedup();
         let limit_pages = limits.memory_pages;
@@ -60,7 +68,7 @@ impl Caveat {
                 limit_pages,
             }),
             (!functions.is_empty()).then_some(Self::Unsupported { functions }),
-            imports(&[WasiFunction::PathOpen]).then_some(Self::Files),
+            uses_files.then_some(Self::Files),
             imports(&use_clock).then_some(Self::Clock),
             imports(&[WasiFunction::RandomGet]).then_some(Self::Random),
             (program.changes.frames > 0).then_some(Self::Recursion),
@@ -77,7 +85,7 @@ impl Caveat {
                 format!("{functions}: the answer is always \"not supported\" (52)")
             }
             Self::Files => {
-                "opening a file: there is none but /common, and only when the job has one".into()
+                "files: without --files, --sweep or --output-dir it can write none, and read only /common".into()
             }
             Self::Clock => "time: each look at the clock is a microsecond later than the last, and sleeping returns at once".into(),
             Self::Random => "random numbers: the same for every volunteer of a task".into(),
@@ -119,6 +127,14 @@ mod tests {
     fn a_program_that_asks_for_nothing_has_no_caveat() {
         let text = r#"(module (memory (export "memory") 1) (func (export "_start")))"#;
         assert_eq!(caveats(text), []);
+    }
+
+    #[test]
+    fn a_function_that_needs_a_job_with_files_is_not_called_unsupported() {
+        let text = r#"(module
+            (import "wasi_snapshot_preview1" "path_unlink_file" (func (param i32 i32 i32) (result i32)))
+            (memory (export "memory") 1) (func (export "_start")))"#;
+        assert_eq!(caveats(text), [Caveat::Files]);
     }
 
     #[test]

@@ -33,7 +33,7 @@ fn expected() -> Vec<String> {
         "features      ".to_owned(),
         "sign-extension".to_owned(),
         "may fail at   sock_shutdown: the answer is always \"not supported\" (52)".to_owned(),
-        "opening a file: ".to_owned(),
+        "files: without --files".to_owned(),
         "time: ".to_owned(),
         "random numbers: ".to_owned(),
         "recursion: ".to_owned(),
