@@ -82,6 +82,12 @@ impl<T: Clone> Cache<T> {
         outcome.map(|(value, _)| value)
     }
 
+    /// Drops the finished values whose hashes `keep` refuses.
+    pub fn retain(&self, keep: impl Fn(Digest) -> bool) {
+        let mut entries = self.entries.borrow_mut();
+        entries.retain(|entry| entry.bytes.is_none() || keep(entry.key));
+    }
+
     /// Finds an entry and makes it the newest.
     fn touch(&self, key: Digest) -> Option<Rc<Slot<T>>> {
         let mut entries = self.entries.borrow_mut();

@@ -11,7 +11,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 
-/// Timeout for one module, ms. The largest modules take a few seconds.
+/// Timeout for each 16 MiB of a module, ms. They take a few seconds.
 const LONGEST_MS: u32 = 60_000;
 /// Size limit for the checker's own script and module, bytes. They are far smaller.
 const MAX_FILE_BYTES: u64 = 16 << 20;
@@ -48,6 +48,7 @@ async fn ask_worker(script: &str, module: &[u8]) -> Result<JsValue, JsValue> {
     options.set_name("checker");
     let worker = Worker::new_with_options(script, &options)?;
     let module = Uint8Array::from(module);
+    let timeout_ms = LONGEST_MS * (1 + (module.length() >> 24));
     let mut settle = None;
     let answered = Promise::new(&mut |resolve: Function, reject: Function| {
         settle = Some((resolve, reject));
@@ -75,7 +76,7 @@ async fn ask_worker(script: &str, module: &[u8]) -> Result<JsValue, JsValue> {
             let _ = reject.call1(&JsValue::UNDEFINED, &event);
         })
     };
-    let too_long = Timeout::new(LONGEST_MS, move || {
+    let too_long = Timeout::new(timeout_ms, move || {
         let _ = reject.call0(&JsValue::UNDEFINED);
     });
     worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

@@ -1,4 +1,4 @@
-//! IndexedDB storage for small values that outlive a page. One database with one object store.
+//! IndexedDB storage for values that outlive a page. Each database has one object store.
 
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
@@ -36,12 +36,17 @@ impl From<JsValue> for DatabaseError {
 pub struct Database(IdbDatabase);
 
 impl Database {
-    /// Opens the database. Creates it if it does not exist.
+    /// Opens the database for keys and other small values.
     pub async fn open() -> Result<Self, DatabaseError> {
+        Self::open_named(NAME).await
+    }
+
+    /// Opens a database. Creates it if it does not exist.
+    pub async fn open_named(name: &str) -> Result<Self, DatabaseError> {
         let factory: IdbFactory = Reflect::get(&js_sys::global(), &"indexedDB".into())?
             .dyn_into()
             .map_err(|_| DatabaseError::Forbidden("there is no IndexedDB".into()))?;
-        let request = factory.open_with_u32(NAME, 1).map_err(open_error)?;
+        let request = factory.open_with_u32(name, 1).map_err(open_error)?;
         let opened = request.clone();
         let upgrade = Closure::<dyn FnMut()>::new(move || {
             if let Ok(database) = opened.result()

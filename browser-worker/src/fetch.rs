@@ -11,8 +11,8 @@ use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    AbortController, AbortSignal, ReadableStreamDefaultReader, Request, RequestCredentials,
-    RequestInit, RequestRedirect, Response, WorkerGlobalScope,
+    AbortController, AbortSignal, ReadableStreamDefaultReader, Request, RequestCache,
+    RequestCredentials, RequestInit, RequestRedirect, Response, WorkerGlobalScope,
 };
 
 /// Attempts for each download.
@@ -117,6 +117,10 @@ async fn read(
     init.set_redirect(RequestRedirect::Error);
     init.set_credentials(RequestCredentials::Omit);
     init.set_signal(Some(&watch.controller.signal()));
+    if token.is_some() {
+        // The node caches the data of jobs itself, within its own bounds.
+        init.set_cache(RequestCache::NoStore);
+    }
     let request = Request::new_with_str_and_init(url, &init)?;
     if let Some(token) = token {
         request

@@ -1,8 +1,8 @@
 //! Messages between a sandbox and the worker that started it, as JavaScript arrays.
 //!
 //! Request: [`RunRequest`] as JSON, bridge, guest, input pieces, common file or null, and for a
-//! job with files their list and chunks. Report: [`Report`] as JSON, output, end of stderr. Bytes
-//! stay outside the JSON, so that they can be transferred.
+//! job with files their list and chunks. Report: [`Report`] as JSON, output, end of stderr, the
+//! sandbox's memory. Bytes stay outside the JSON, so that they can be transferred.
 
 use js_sys::{Array, Uint8Array};
 use serde::{Deserialize, Serialize};
@@ -90,6 +90,8 @@ pub struct FullReport {
     pub output: Uint8Array,
     /// End of the guest's standard error.
     pub stderr_tail: Vec<u8>,
+    /// The sandbox's own memory, pages of 64 KiB. Written files enlarge it, and it never shrinks.
+    pub sandbox_pages: u32,
 }
 
 impl FullRequest {
@@ -135,7 +137,12 @@ impl FullReport {
     pub fn message(&self) -> Option<(Array, Array)> {
         let text = serde_json::to_string(&self.report).ok()?;
         let stderr = Uint8Array::from(self.stderr_tail.as_slice());
-        let message = Array::of3(&text.into(), &self.output, &stderr);
+        let message = Array::of4(
+            &text.into(),
+            &self.output,
+            &stderr,
+            &self.sandbox_pages.to_string().into(),
+        );
         Some((message, Array::of1(&self.output.buffer())))
     }
 
@@ -145,6 +152,7 @@ impl FullReport {
             report: serde_json::from_str(&parts.get(0).as_string()?).ok()?,
             output: parts.get(1).dyn_into().ok()?,
             stderr_tail: parts.get(2).dyn_into::<Uint8Array>().ok()?.to_vec(),
+            sandbox_pages: parts.get(3).as_string()?.parse().ok()?,
         })
     }
 }

@@ -4,6 +4,7 @@
 //! `RuntimeError` is a trap. If the engine runs out of its own stack or memory, there is no
 //! outcome. The worker that started the sandbox enforces the wall-clock limit.
 
+mod blob_reader;
 mod counter;
 mod guest_view;
 mod run;
@@ -12,6 +13,7 @@ use crate::run_request::{FullReport, FullRequest, Report};
 use counter::Counter;
 use guest_view::GuestView;
 use js_sys::Uint8Array;
+use shared::guest::halt::Halt;
 use shared::guest::wasi::{Fuel, Wasi, WasiFunction, WasiResult};
 use shared::volunteer::protocol::UnableReason;
 use std::cell::{Cell, RefCell};
@@ -29,15 +31,7 @@ struct HostState {
     /// The guest's fuel counter.
     fuel: Counter,
     /// Set when a WASI call has ended the run.
-    end: Option<End>,
-}
-
-/// How a WASI call can end a run.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum End {
-    Exit(u32),
-    OutOfFuel,
-    OutputTooLarge,
+    end: Option<Result<Halt, UnableReason>>,
 }
 
 thread_local! {
@@ -78,6 +72,7 @@ fn unable(reason: UnableReason) -> FullReport {
         report: Report::Unable(reason),
         output: Uint8Array::new_with_length(0),
         stderr_tail: Vec::new(),
+        sandbox_pages: 0,
     }
 }
 
@@ -99,12 +94,14 @@ pub fn call(function: WasiFunction, args: &[u64]) -> i32 {
         if left.0 != before {
             fuel.set(left.0)?;
         }
-        *end = match result {
+        *end = Some(match result {
             WasiResult::Errno(errno) => return Some(errno.number().into()),
-            WasiResult::Exit(code) => Some(End::Exit(code)),
-            WasiResult::OutOfFuel => Some(End::OutOfFuel),
-            WasiResult::OutputTooLarge => Some(End::OutputTooLarge),
-        };
+            WasiResult::Exit(code) => Ok(Halt::Exit(code)),
+            WasiResult::OutOfFuel => Ok(Halt::OutOfFuel),
+            WasiResult::OutputTooLarge => Ok(Halt::OutputTooLarge),
+            WasiResult::OutOfMemory => Ok(Halt::OutOfMemory),
+            WasiResult::Unreadable => Err(UnableReason::Fetch),
+        });
         None
     });
     INSIDE.set(false);

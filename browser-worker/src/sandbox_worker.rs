@@ -3,10 +3,11 @@
 
 use crate::fetch::{self, FetchError};
 use crate::program::{ProgramError, compile};
-use crate::run_request::{FullReport, FullRequest};
+use crate::run_request::{FullReport, FullRequest, Report};
 use crate::wasi_bridge;
 use crate::worker_files::address;
 use shared::guest::module_check::MAX_MODULE_BYTES;
+use shared::volunteer::protocol::UnableReason;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
@@ -54,6 +55,13 @@ pub enum FromSandbox {
     NotLoaded,
     /// The sandbox failed unexpectedly and cannot be used again.
     Broken(String),
+}
+
+impl FromSandbox {
+    /// Whether the sandbox could not read the job's files.
+    pub fn is_unreadable(&self) -> bool {
+        matches!(self, Self::Report(full) if full.report == Report::Unable(UnableReason::Fetch))
+    }
 }
 
 /// A running sandbox. Dropping it ends the worker.

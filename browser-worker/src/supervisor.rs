@@ -6,9 +6,12 @@
 
 mod browser_name;
 mod display;
+mod file_cache;
+mod file_index;
 mod input_cache;
 mod lock;
 mod name;
+mod offer;
 mod outputs;
 mod pieces;
 mod pool;

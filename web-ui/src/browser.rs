@@ -120,6 +120,12 @@ pub(crate) fn wants_less_motion() -> bool {
     query.ok().flatten().is_some_and(|query| query.matches())
 }
 
+/// Whether the browser says that it runs on a mobile device.
+pub(crate) fn is_phone() -> bool {
+    let user_agent = window().navigator().user_agent();
+    user_agent.is_ok_and(|agent| agent.contains("Mobi"))
+}
+
 /// Offers JSON as a download.
 pub(crate) fn download(name: &str, text: &str) {
     download_as(name, text, "application/json");

@@ -11,7 +11,7 @@ mod settings;
 mod signals;
 
 pub(crate) use schedule::{Hours, format_minute, parse_minute};
-pub(crate) use settings::{DATA_MIB, MEMORY_MIB, Settings, cores};
+pub(crate) use settings::{DATA_MIB, Settings, cores, memory_choices};
 
 use crate::browser;
 use favicon::show_in_favicon;

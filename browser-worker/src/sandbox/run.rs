@@ -1,6 +1,7 @@
 //! Runs one guest, from its request to its report.
 
-use super::{Counter, End, GuestView, HOST_STATE, HostState, INSIDE, unable};
+use super::blob_reader::job_files;
+use super::{Counter, GuestView, HOST_STATE, HostState, INSIDE, unable};
 use crate::clock;
 use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
 use crate::wasi_bridge::SANDBOX;
@@ -25,11 +26,18 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         guest,
         input,
         common,
+        files,
     } = full;
+    let Ok(files) = files.map(job_files).transpose() else {
+        return unable(UnableReason::Fetch);
+    };
+    let has_files = files.is_some();
     let wasi = Wasi::new(WasiConfig {
         argv: request.argv.clone(),
         stdin: input.iter().map(Uint8Array::to_vec).collect::<Stdin>(),
         common: common.map(|common| common.to_vec().into()),
+        files,
+        memory_pages: request.memory_pages,
         seed: request.seed.0,
         random_task: request.random_task,
         output_limit: request.output_limit,
@@ -42,7 +50,7 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         Ok(instance) => instance,
         Err(error) => return not_instantiated(&error, wasi),
     };
-    let Some(parts) = Parts::of(&instance.exports(), &request) else {
+    let Some(parts) = Parts::of(&instance.exports(), &request, has_files) else {
         return unable(UnableReason::Engine);
     };
     let Parts {
@@ -73,8 +81,11 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         guest_us,
         memory_pages: world.memory.pages(),
     };
-    let halt = halt_of(result, world.end);
-    let (Some(halt), Some(rest), Some(flag)) = (halt, world.fuel.get(), flag.get()) else {
+    let halt = match world.end.unwrap_or_else(|| halt_of(result)) {
+        Ok(halt) => halt,
+        Err(reason) => return unable(reason),
+    };
+    let (Some(rest), Some(flag)) = (world.fuel.get(), flag.get()) else {
         return unable(UnableReason::Engine);
     };
     let counters = Counters {
@@ -82,6 +93,7 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         flag: i32::try_from(flag).unwrap_or_default(),
     };
     let written = world.wasi.finish();
+    let halt = halt.with_output(&written);
     match outcome_of(halt, counters, request.fuel, &written.stdout) {
         Ok(outcome) => finished(outcome, written, cost),
         Err(_) => unable(UnableReason::HostMemory),
@@ -98,7 +110,7 @@ struct Parts {
 
 impl Parts {
     /// Finds the exports and sets the counters. `None` if one is missing or has the wrong type.
-    fn of(exports: &Object, request: &RunRequest) -> Option<Self> {
+    fn of(exports: &Object, request: &RunRequest, has_files: bool) -> Option<Self> {
         let names = &request.runnable.names;
         let parts = Self {
             memory: export(exports, "memory")?.dyn_into().ok()?,
@@ -108,6 +120,9 @@ impl Parts {
         };
         parts.fuel.set(i64::try_from(request.fuel).ok()?)?;
         Counter::of(exports, &names.cap)?.set_small(request.memory_pages)?;
+        if has_files {
+            Counter::of(exports, request.runnable.files_switch()?)?.set_small(1)?;
+        }
         Some(parts)
     }
 }
@@ -139,17 +154,14 @@ fn not_instantiated(error: &JsValue, wasi: Wasi) -> FullReport {
     unable(UnableReason::Engine)
 }
 
-/// How the guest ended. Only the type of an error is used, never its text. An error that is not a
+/// How `_start` ended. Only the type of an error is used, never its text. An error that is not a
 /// `RuntimeError`, such as an exhausted engine stack, gives no outcome.
-fn halt_of(result: Result<JsValue, JsValue>, end: Option<End>) -> Option<Halt> {
-    Some(match (end, result) {
-        (Some(End::Exit(code)), _) => Halt::Exit(code),
-        (Some(End::OutOfFuel), _) => Halt::OutOfFuel,
-        (Some(End::OutputTooLarge), _) => Halt::OutputTooLarge,
-        (None, Ok(_)) => Halt::Returned,
-        (None, Err(error)) if error.is_instance_of::<WebAssembly::RuntimeError>() => Halt::Trapped,
-        (None, Err(_)) => return None,
-    })
+fn halt_of(result: Result<JsValue, JsValue>) -> Result<Halt, UnableReason> {
+    match result {
+        Ok(_) => Ok(Halt::Returned),
+        Err(error) if error.is_instance_of::<WebAssembly::RuntimeError>() => Ok(Halt::Trapped),
+        Err(_) => Err(UnableReason::Engine),
+    }
 }
 
 fn finished(outcome: Outcome, written: Written, cost: Cost) -> FullReport {
@@ -163,5 +175,6 @@ fn finished(outcome: Outcome, written: Written, cost: Cost) -> FullReport {
         },
         output: Uint8Array::from(output),
         stderr_tail: written.stderr_tail,
+        sandbox_pages: GuestView::new(wasm_bindgen::memory().unchecked_into()).pages(),
     }
 }

@@ -1,20 +1,22 @@
 //! Input cache: fetches, compiles and caches what a run needs.
 
+use super::file_cache::FileCache;
+use super::file_index::FileLease;
+use super::offer::{Offer, coarse};
 use crate::cache::Cache;
 use crate::fetch::{self, FetchError};
 use crate::program::{Program, ProgramError};
 use crate::supervisor::{Fact, Supervisor};
 use js_sys::Uint8Array;
 use shared::ids::Digest;
-use shared::volunteer::protocol::{AssignedInput, Assignment, NodeLimits, UnableReason};
-use std::rc::Rc;
+use shared::volunteer::protocol::{AssignedInput, Assignment, Capacity, NodeLimits, UnableReason};
+use std::cell::Cell;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
-/// Cache size for compiled modules, as bytes of their wasm.
-const PROGRAM_BYTES: u64 = 64 << 20;
 /// Cache size for common files, bytes.
 const COMMON_BYTES: u64 = 64 << 20;
-/// Largest module or input, even if the coordinator allows more, bytes.
+/// Largest input, even if the coordinator allows more, bytes.
 const MAX_FETCH_BYTES: u64 = 256 << 20;
 
 /// Everything that a run needs.
@@ -24,6 +26,7 @@ pub(super) struct Prepared {
     pub(super) program: Program,
     pub(super) input: Uint8Array,
     pub(super) common: Option<Uint8Array>,
+    pub(super) files: Option<FileLease>,
 }
 
 /// Token and limits that the coordinator gave the node when it joined.
@@ -33,47 +36,60 @@ pub(super) struct BlobAccess {
     pub(super) limits: NodeLimits,
 }
 
-/// Fetches, checks, compiles and caches modules and common files. The browser's HTTP cache keeps
+/// Fetches, checks, compiles and caches modules and files. The browser's HTTP cache keeps
 /// modules too, because their addresses are immutable.
 #[derive(Debug)]
 pub(super) struct InputCache {
+    offer: Offer,
     programs: Cache<Program>,
+    /// Size of the largest module that was fetched, bytes.
+    largest_module: Cell<u64>,
     commons: Cache<Uint8Array>,
+    pub(super) files: FileCache,
 }
 
 impl InputCache {
-    pub(super) fn new() -> Rc<Self> {
+    pub(super) fn new(offer: Offer) -> Rc<Self> {
         Rc::new(Self {
-            programs: Cache::new(PROGRAM_BYTES),
+            offer,
+            programs: Cache::new(offer.program_cache_bytes),
+            largest_module: Cell::new(0),
             commons: Cache::new(COMMON_BYTES),
+            files: FileCache::new(offer),
         })
     }
 
-    /// Fetches everything that an assignment needs, and reports the downloaded bytes to
-    /// `supervisor`.
+    /// Which tasks the node takes while it may transfer `data_left` more bytes.
+    pub(super) fn capacity(&self, data_left: u64) -> Capacity {
+        // A module that has used up most of the data is not fetched again for further tasks.
+        let module_room = coarse(data_left).max(self.largest_module.get());
+        self.offer
+            .capacity(module_room, coarse(data_left.min(self.files.room())))
+    }
+
+    /// Fetches everything that an assignment needs.
     pub(super) async fn prepare(
         &self,
-        supervisor: &Supervisor,
+        download: &Download,
         assignment: Arc<Assignment>,
-        access: &BlobAccess,
     ) -> Result<Prepared, UnableReason> {
-        let program = self
-            .program(supervisor, assignment.module_sha256, access)
-            .await?;
-        let common = match assignment.common_sha256 {
-            common if common.is_none() => None,
+        let limit = download.access.limits.input_bytes.min(MAX_FETCH_BYTES);
+        let program = self.program(download, assignment.module_sha256).await?;
+        let (common, files) = match assignment.common_sha256 {
+            list if assignment.files => (None, Some(self.files.get(download, list).await?)),
+            common if common.is_none() => (None, None),
             common => {
                 let make = || async {
-                    let bytes = blob(supervisor, common, access).await?;
+                    let bytes = download.blob(common, limit).await?;
                     Ok((Uint8Array::from(bytes.as_slice()), bytes.len() as u64))
                 };
-                Some(self.commons.get(common, make).await?)
+                (Some(self.commons.get(common, make).await?), None)
             }
         };
         let input = match &assignment.input {
             AssignedInput::Inline(bytes) => Uint8Array::from(bytes.as_slice()),
             AssignedInput::Fetch { sha256, len } => {
-                let bytes = blob(supervisor, *sha256, access).await?;
+                let bytes = download.blob(*sha256, limit).await?;
                 if bytes.len() as u64 != *len {
                     return Err(UnableReason::Fetch);
                 }
@@ -85,19 +101,17 @@ impl InputCache {
             program,
             input,
             common,
+            files,
         })
     }
 
-    async fn program(
-        &self,
-        supervisor: &Supervisor,
-        sha256: Digest,
-        access: &BlobAccess,
-    ) -> Result<Program, UnableReason> {
+    async fn program(&self, download: &Download, sha256: Digest) -> Result<Program, UnableReason> {
         let make = || async {
-            let limit = access.limits.module_bytes.min(MAX_FETCH_BYTES);
-            let url = format!("{}/programs/{sha256}.wasm", shared::api::ROOT);
-            let bytes = fetched(supervisor, fetch::checked(&url, None, sha256, limit).await)?;
+            let bytes = download
+                .module(sha256, self.offer.most.module_bytes)
+                .await?;
+            self.largest_module
+                .set(self.largest_module.get().max(bytes.len() as u64));
             let program = Program::compile(&bytes).await;
             let program = program.map_err(|error| match error {
                 ProgramError::NotLoaded => UnableReason::Fetch,
@@ -111,26 +125,38 @@ impl InputCache {
     }
 }
 
-async fn blob(
-    supervisor: &Supervisor,
-    sha256: Digest,
-    access: &BlobAccess,
-) -> Result<Vec<u8>, UnableReason> {
-    let limit = access.limits.input_bytes.min(MAX_FETCH_BYTES);
-    let url = format!("{}/blobs/{sha256}", shared::api::ROOT);
-    let token = Some(access.blob_token.as_str());
-    fetched(supervisor, fetch::checked(&url, token, sha256, limit).await)
+/// The downloads of one assignment. Their sizes are reported to the supervisor.
+#[derive(Debug)]
+pub(super) struct Download {
+    pub(super) supervisor: Supervisor,
+    pub(super) access: BlobAccess,
+    /// Dangles once the assignment is given up.
+    pub(super) wanted: Weak<()>,
 }
 
-fn fetched(
-    supervisor: &Supervisor,
-    result: Result<Vec<u8>, FetchError>,
-) -> Result<Vec<u8>, UnableReason> {
-    match result {
-        Ok(bytes) => {
-            supervisor.give(Fact::Fetched(bytes.len() as u64));
-            Ok(bytes)
+impl Download {
+    pub(super) fn is_wanted(&self) -> bool {
+        self.wanted.strong_count() > 0
+    }
+
+    pub(super) async fn blob(&self, sha256: Digest, limit: u64) -> Result<Vec<u8>, UnableReason> {
+        let url = format!("{}/blobs/{sha256}", shared::api::ROOT);
+        let token = Some(self.access.blob_token.as_str());
+        self.count(fetch::checked(&url, token, sha256, limit).await)
+    }
+
+    async fn module(&self, sha256: Digest, offered: u64) -> Result<Vec<u8>, UnableReason> {
+        let url = format!("{}/programs/{sha256}.wasm", shared::api::ROOT);
+        let limit = self.access.limits.module_bytes.min(offered);
+        match fetch::checked(&url, None, sha256, limit).await {
+            Err(FetchError::TooLong { .. }) => Err(UnableReason::Capability),
+            result => self.count(result),
         }
-        Err(_) => Err(UnableReason::Fetch),
+    }
+
+    fn count(&self, result: Result<Vec<u8>, FetchError>) -> Result<Vec<u8>, UnableReason> {
+        let bytes = result.map_err(|_| UnableReason::Fetch)?;
+        self.supervisor.give(Fact::Fetched(bytes.len() as u64));
+        Ok(bytes)
     }
 }

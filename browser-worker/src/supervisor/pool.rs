@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 /// A sandbox is ended after this many runs, so that nothing in it can grow without limit.
 const MAX_RUNS: u32 = 1_000;
-/// A sandbox is ended if its guest had more memory than this, pages of 64 KiB. The browser then
-/// frees the memory soon.
+/// A sandbox is ended if it or its guest had more memory than this, pages of 64 KiB. The browser
+/// then frees the memory soon.
 const MAX_KEPT_PAGES: u32 = 2_048;
 
 /// The sandboxes by number.

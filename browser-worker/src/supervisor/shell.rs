@@ -2,9 +2,10 @@
 
 use super::browser_name;
 use super::display::Display;
-use super::input_cache::{BlobAccess, InputCache};
+use super::input_cache::{BlobAccess, Download, InputCache};
 use super::lock::{LockEvent, NodeLock, look_at_jobs};
 use super::name::Name;
+use super::offer::Offer;
 use super::outputs::Outputs;
 use super::pieces::Pieces;
 use super::port::{Channel, Port};
@@ -25,8 +26,8 @@ use shared::page::volunteer::{
     Counts, FromSupervisor, PauseCause, Reason, Snapshot, Start, TabCommand, ToSupervisor,
 };
 use shared::volunteer::protocol::{
-    Assignment, Capabilities, MAX_INLINE_BYTES, SignedVote, ToCoordinator, ToNode, UnableReason,
-    decode, encode,
+    Assignment, Capabilities, Capacity, MAX_INLINE_BYTES, SignedVote, ToCoordinator, ToNode,
+    UnableReason, decode, encode,
 };
 use shared::volunteer::{Effect, End, Event, Intake, Report, Settings, Volunteer};
 use shared::vote::Vote;
@@ -78,6 +79,8 @@ pub(super) struct Shell {
     name: Name,
     bytes_in: u64,
     bytes_out: u64,
+    /// Most bytes that this session may transfer.
+    traffic_limit: Option<u64>,
     display: Display,
     beat: Option<Interval>,
     beat_due: UnixMs,
@@ -105,7 +108,7 @@ impl Shell {
             sockets: 0,
             proving: Rc::default(),
             access: None,
-            input_cache: InputCache::new(),
+            input_cache: InputCache::new(Offer::SMALL),
             outputs: Outputs::default(),
             pieces: Pieces::default(),
             work: Work::default(),
@@ -114,6 +117,7 @@ impl Shell {
             name: Name::default(),
             bytes_in: 0,
             bytes_out: 0,
+            traffic_limit: None,
             display: Display::default(),
             beat: None,
             beat_due: UnixMs::default(),
@@ -145,6 +149,9 @@ impl Shell {
             }
             Fact::Fetched(bytes) => self.bytes_in = self.bytes_in.saturating_add(bytes),
             Fact::Sandbox(number, event) => {
+                if event.is_unreadable() {
+                    self.input_cache.files.forget_verified();
+                }
                 self.work
                     .take_report(&mut self.machine, &mut self.outputs, number, event);
             }
@@ -173,6 +180,8 @@ impl Shell {
             self.intake = wanted;
             self.give_machine(Event::Take(wanted));
         }
+        self.give_machine(Event::Capacity(self.capacity()));
+        self.give_machine(Event::FileLists(self.input_cache.files.lists()));
         loop {
             let Some(volunteer) = &mut self.volunteer else {
                 self.machine.clear(); // there is no state machine yet
@@ -312,6 +321,7 @@ impl Shell {
                 agent: concat!("manyhands-web ", env!("CARGO_PKG_VERSION")).into(),
                 memory_pages: start.memory_pages,
             },
+            capacity: self.capacity(),
             least_wall_factor: WALL_FACTOR,
             known_origin,
         }));
@@ -377,6 +387,7 @@ impl Shell {
             ToSupervisor::Resume(cause) => {
                 self.status.paused.remove(&cause);
             }
+            ToSupervisor::TrafficLimit(bytes) => self.traffic_limit = bytes,
             ToSupervisor::Finish => self.finish(),
             ToSupervisor::Stop => self.end(Reason::StoppedByUser),
             ToSupervisor::TakeOver if self.status.stage == Stage::OtherTab => {
@@ -418,6 +429,9 @@ impl Shell {
             return; // a worker starts only once
         }
         self.status.paused.extend(start.paused.iter().copied());
+        if start.large_tasks {
+            self.input_cache = InputCache::new(Offer::LARGE);
+        }
         self.start = Some(start);
         self.started_at = Some(clock::now());
         self.channel = Channel::open(supervisor);
@@ -453,6 +467,10 @@ impl Shell {
             LockEvent::Granted => {
                 let file = self.start.as_mut().and_then(|start| start.key_file.take());
                 self.fetch_key(supervisor, file.as_deref());
+                let input_cache = Rc::clone(&self.input_cache);
+                spawn_local(async move {
+                    input_cache.files.open().await;
+                });
             }
         }
     }
@@ -527,6 +545,12 @@ impl Shell {
         } else {
             Intake::Open
         }
+    }
+
+    fn capacity(&self) -> Capacity {
+        let traffic = self.bytes_in.saturating_add(self.bytes_out);
+        let limit = self.traffic_limit.unwrap_or(u64::MAX);
+        self.input_cache.capacity(limit.saturating_sub(traffic))
     }
 
     /// Stores the ledger's origin for the next session.
@@ -633,11 +657,17 @@ impl Shell {
         let Some(access) = self.access.clone() else {
             return self.give_machine(Event::Unprepared(nonce, UnableReason::Fetch));
         };
-        self.work.prepares(nonce);
-        let (handle, input_cache) = (supervisor.clone(), Rc::clone(&self.input_cache));
+        let download = Download {
+            supervisor: supervisor.clone(),
+            access,
+            wanted: self.work.prepares(nonce),
+        };
+        let input_cache = Rc::clone(&self.input_cache);
         spawn_local(async move {
-            let prepared = input_cache.prepare(&handle, assignment, &access).await;
-            handle.give(Fact::Prepared(nonce, prepared.map(Box::new)));
+            let prepared = input_cache.prepare(&download, assignment).await;
+            download
+                .supervisor
+                .give(Fact::Prepared(nonce, prepared.map(Box::new)));
         });
     }
 

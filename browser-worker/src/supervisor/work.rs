@@ -1,5 +1,6 @@
 //! Tasks of the node, from the download to the receipt.
 
+use super::file_index::FileLease;
 use super::input_cache::Prepared;
 use super::outputs::Outputs;
 use super::pool::Pool;
@@ -12,7 +13,8 @@ use shared::ids::{SeatNonce, UnixMs};
 use shared::page::volunteer::{MAX_RECEIPTS, Reason, Receipt, RunningTask, Session, Unable};
 use shared::volunteer::protocol::{Assignment, Settlement, UnableReason};
 use shared::volunteer::{Event, RunEnd};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
+use std::rc::{Rc, Weak};
 use wasm_bindgen_futures::spawn_local;
 
 /// Failed downloads of the sandbox's files before the node ends.
@@ -21,9 +23,12 @@ const MAX_KIT_FAILURES: u8 = 3;
 /// Tasks by their state. Methods add what the state machine must learn to `events`.
 #[derive(Debug, Default)]
 pub(super) struct Work {
-    preparing: BTreeSet<SeatNonce>,
+    /// Dropping a value stops the downloads of its task.
+    preparing: BTreeMap<SeatNonce, Rc<()>>,
     prepared: BTreeMap<SeatNonce, Box<Prepared>>,
     pub(super) running: BTreeMap<SeatNonce, RunningTask>,
+    /// Keeps the files of running tasks in the cache.
+    leases: BTreeMap<SeatNonce, FileLease>,
     /// Finished tasks whose votes are not settled yet.
     voted: BTreeMap<SeatNonce, RunningTask>,
     pub(super) receipts: VecDeque<(SeatNonce, Receipt)>,
@@ -59,6 +64,7 @@ impl Work {
         self.preparing.clear();
         self.prepared.clear();
         self.running.clear();
+        self.leases.clear();
         if let Kit::Waited(runs) = &mut self.kit {
             runs.clear();
         }
@@ -69,8 +75,8 @@ impl Work {
         self.voted.clear();
     }
 
-    pub(super) fn prepares(&mut self, nonce: SeatNonce) {
-        self.preparing.insert(nonce);
+    pub(super) fn prepares(&mut self, nonce: SeatNonce) -> Weak<()> {
+        Rc::downgrade(self.preparing.entry(nonce).or_default())
     }
 
     pub(super) fn discard(&mut self, nonce: SeatNonce) {
@@ -125,7 +131,7 @@ impl Work {
         nonce: SeatNonce,
         result: Result<Box<Prepared>, UnableReason>,
     ) {
-        if !self.preparing.remove(&nonce) {
+        if self.preparing.remove(&nonce).is_none() {
             return; // discarded meanwhile
         }
         match result {
@@ -161,6 +167,8 @@ impl Work {
         if self.pool.run(supervisor, &kit, nonce, &request) {
             let task = running(&prepared.assignment, clock::now());
             self.running.insert(nonce, task);
+            self.leases
+                .extend(prepared.files.map(|lease| (nonce, lease)));
         } else {
             self.finish_run(events, nonce, RunEnd::Unable(UnableReason::HostMemory));
         }
@@ -221,7 +229,8 @@ impl Work {
                 } => {
                     self.guest_us = self.guest_us.saturating_add(guest_us);
                     (
-                        self.pool.ended(number, memory_pages),
+                        self.pool
+                            .ended(number, memory_pages.max(full.sandbox_pages)),
                         Self::run_end(outputs, full),
                     )
                 }
@@ -276,6 +285,7 @@ impl Work {
     }
 
     fn finish_run(&mut self, events: &mut VecDeque<Event>, nonce: SeatNonce, end: RunEnd) {
+        self.leases.remove(&nonce);
         let task = self.running.remove(&nonce);
         if let (RunEnd::Done { .. }, Some(task)) = (&end, task) {
             self.voted.insert(nonce, task);
@@ -299,6 +309,10 @@ fn request(prepared: &Prepared) -> FullRequest {
         guest: prepared.program.module.clone(),
         input: vec![prepared.input.clone()],
         common: prepared.common.clone(),
+        files: prepared
+            .files
+            .as_ref()
+            .and_then(|lease| lease.borrow().clone()),
     }
 }
 

@@ -57,6 +57,8 @@ pub enum ToSupervisor {
     },
     /// Give the node this name, once it has joined. An empty one takes the name back.
     Name { name: String },
+    /// The user's data limit is reached when the traffic of this session has so many bytes.
+    TrafficLimit(Option<u64>),
 }
 
 /// Settings that the user chose before pressing Start.
@@ -66,6 +68,9 @@ pub struct Start {
     pub slots: u16,
     /// Maximum memory of one task, pages of 64 KiB.
     pub memory_pages: u32,
+    /// Whether to take large modules, large files and long tasks.
+    #[serde(default)]
+    pub large_tasks: bool,
     /// A key file to use instead of the stored key.
     pub key_file: Option<String>,
     /// Pause causes that exist already.

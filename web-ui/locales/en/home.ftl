@@ -162,6 +162,7 @@ home-mib = { $mib } MiB
 home-cores = Cores
 home-cores-of = Your browser reports { $cores }.
 home-memory = Memory limit per task
+home-large-tasks = Take large tasks: they can run for hours, download 1 GiB for a job, and use 2 GiB of disk
 home-data-cap = Daily data limit
 home-no-limit = No limit
 home-on-battery = Also on battery
@@ -169,8 +170,8 @@ home-yields = Pause when my computer is busy
 home-at-hours = Only at certain times
 home-hours-from = From
 home-hours-to = to
-home-limits-later = Changes to cores and memory apply the next time you press Start.
-home-consent-what = Uses only the cores and memory you choose, and a little data.
+home-limits-later = Changes to cores, memory and large tasks apply the next time you press Start.
+home-consent-what = Uses only the cores, memory and data that you allow.
 home-consent-whom = Runs jobs from this site in a sealed sandbox that can’t reach your files or the internet.
 home-consent-stop = Press Stop or close the page, and it ends within a second. It never starts on its own.
 
@@ -197,7 +198,7 @@ home-unable-frozen = Tasks were passed on because your browser suspended this pa
 home-unable-stopped = Tasks were passed on because you paused or stopped.
 home-unable-fetch = A task was skipped: its program or data could not be downloaded.
 home-unable-engine = A task was skipped: your browser cannot run its program.
-home-unable-capability = A task was passed on: it needs more memory than you allow.
+home-unable-capability = A task was passed on: it needs more memory, data or time than you allow.
 home-unable-output = The server asked for a result and did not get it.
 
 ## Whom you helped

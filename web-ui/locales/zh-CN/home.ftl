@@ -130,6 +130,7 @@ home-mib = { $mib } MiB
 home-cores = 核心数
 home-cores-of = 浏览器报告有 { $cores } 个。
 home-memory = 单个任务的内存上限
+home-large-tasks = 接受大型任务：可能运行数小时，每个作业下载 1 GiB，并占用 2 GiB 磁盘空间
 home-data-cap = 每日流量上限
 home-no-limit = 不限
 home-on-battery = 使用电池时也计算
@@ -137,8 +138,8 @@ home-yields = 电脑繁忙时暂停
 home-at-hours = 仅在特定时段计算
 home-hours-from = 从
 home-hours-to = 到
-home-limits-later = 核心数和内存的更改从下次按“开始计算”起生效。
-home-consent-what = 只使用您所选的核心和内存，以及少量流量。
+home-limits-later = 核心数、内存和大型任务的更改从下次按“开始计算”起生效。
+home-consent-what = 只使用您允许的核心、内存和流量。
 home-consent-whom = 在封闭的沙箱中运行本站的作业，沙箱无法访问您的文件和互联网。
 home-consent-stop = 按“停止”或关闭页面，一秒内即结束。它绝不会自行启动。
 
@@ -165,7 +166,7 @@ home-unable-frozen = 浏览器挂起了此页，任务已交给他人。
 home-unable-stopped = 由于您暂停或停止，任务已交给他人。
 home-unable-fetch = 跳过了一个任务：无法下载其程序或数据。
 home-unable-engine = 跳过了一个任务：您的浏览器不能运行其程序。
-home-unable-capability = 有任务已交给他人：它需要的内存超过您的允许。
+home-unable-capability = 有任务已交给他人：它需要的内存、流量或时间超过您的允许。
 home-unable-output = 服务器索取一个结果，但没有收到。
 
 ## 您帮助了谁

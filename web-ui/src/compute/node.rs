@@ -192,10 +192,12 @@ impl Node {
             inner.view.key_refused = None;
             inner.view.key_waits = false;
             inner.traffic.start_session();
+            inner.traffic.start_day(&today());
             let paused = inner.pause_causes();
             Start {
                 slots: inner.settings.slots,
                 memory_pages: inner.settings.memory_pages(),
+                large_tasks: inner.settings.large_tasks,
                 key_file: inner.key_file.take(),
                 paused,
             }
@@ -204,6 +206,7 @@ impl Node {
         match Supervisor::start(start, move |message| node.handle_message(message)) {
             Some(supervisor) => {
                 self.0.borrow_mut().supervisor = Some(supervisor);
+                self.send_traffic_limit();
                 self.watch_machine();
             }
             None => self.fail(),
@@ -453,6 +456,13 @@ impl Node {
     fn send_schedule(&self) {
         self.send_cause(PauseCause::Hours);
         self.send_cause(PauseCause::DataCap);
+        self.send_traffic_limit();
+    }
+
+    fn send_traffic_limit(&self) {
+        let data_mib = self.0.borrow().settings.data_mib;
+        let limit = data_mib.map(|mib| self.0.borrow().traffic.session_limit(mib));
+        self.send(&ToSupervisor::TrafficLimit(limit));
     }
 
     fn send_cause(&self, cause: PauseCause) {

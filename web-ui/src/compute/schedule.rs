@@ -113,6 +113,11 @@ impl DailyTraffic {
         self.update(day, self.session_total);
     }
 
+    /// The session's total at which the day reaches this many MiB.
+    pub(crate) fn session_limit(&self, mib: u32) -> u64 {
+        self.session_total + (u64::from(mib) << 20).saturating_sub(self.bytes)
+    }
+
     /// Whether the day has reached this many MiB.
     pub(crate) fn has_reached(&self, mib: u32) -> bool {
         self.bytes >= u64::from(mib) << 20

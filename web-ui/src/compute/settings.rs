@@ -7,11 +7,10 @@ const SLOTS: &str = "manyhands.slots";
 const MEMORY: &str = "manyhands.memory-mib";
 const ON_BATTERY: &str = "manyhands.on-battery";
 const YIELDS: &str = "manyhands.yields";
+const LARGE_TASKS: &str = "manyhands.large-tasks";
 const HOURS: &str = "manyhands.hours";
 const DATA: &str = "manyhands.data-mib";
 
-/// Choices for the memory of one task, MiB.
-pub(crate) const MEMORY_MIB: [u32; 4] = [128, 256, 512, 1024];
 /// Choices for the daily data cap, MiB.
 pub(crate) const DATA_MIB: [u32; 4] = [100, 500, 2048, 10_240];
 /// Default memory of one task, MiB: twice the default limit of jobs.
@@ -25,6 +24,8 @@ pub(crate) struct Settings {
     pub(crate) slots: u16,
     /// Maximum memory of one task, MiB.
     pub(crate) memory_mib: u32,
+    /// Whether to take large modules, large files and long tasks. Never on a phone.
+    pub(crate) large_tasks: bool,
     /// Whether to compute on battery, too.
     pub(crate) on_battery: bool,
     /// Whether to pause while the CPU is at its limit. The node itself is part of that load, so the
@@ -46,8 +47,10 @@ impl Settings {
                 .unwrap_or_else(|| default_slots(cores()))
                 .clamp(1, cores()),
             memory_mib: memory
-                .filter(|memory| MEMORY_MIB.contains(memory))
+                .filter(|memory| memory_choices().contains(memory))
                 .unwrap_or(DEFAULT_MEMORY_MIB),
+            large_tasks: !browser::is_phone()
+                && browser::saved(LARGE_TASKS).as_deref() != Some("no"),
             on_battery: is_yes(ON_BATTERY),
             yields: is_yes(YIELDS),
             hours: browser::saved(HOURS).and_then(|text| text.parse().ok()),
@@ -60,7 +63,11 @@ impl Settings {
     pub(super) fn save(self) {
         browser::save(SLOTS, &self.slots.to_string());
         browser::save(MEMORY, &self.memory_mib.to_string());
-        for (name, is_on) in [(ON_BATTERY, self.on_battery), (YIELDS, self.yields)] {
+        for (name, is_on) in [
+            (ON_BATTERY, self.on_battery),
+            (YIELDS, self.yields),
+            (LARGE_TASKS, self.large_tasks),
+        ] {
             browser::save(name, if is_on { "yes" } else { "no" });
         }
         let hours = self.hours.map(|hours| hours.to_string());
@@ -72,6 +79,15 @@ impl Settings {
     /// Maximum memory of one task, pages of 64 KiB.
     pub(super) const fn memory_pages(self) -> u32 {
         self.memory_mib.saturating_mul(16)
+    }
+}
+
+/// Choices for the memory of one task, MiB.
+pub(crate) fn memory_choices() -> &'static [u32] {
+    if browser::is_phone() {
+        &[128, 256, 512, 1024]
+    } else {
+        &[128, 256, 512, 1024, 2048]
     }
 }
 

@@ -61,8 +61,7 @@ fn try_watch_pressure(report: impl Fn(bool) + 'static) -> Result<(), JsValue> {
 
 /// Reports whether a phone or tablet hides the page. Other machines compute in the background, too.
 pub(super) fn watch_hidden(report: impl Fn(bool) + 'static) {
-    let user_agent = browser::window().navigator().user_agent();
-    if !user_agent.is_ok_and(|agent| agent.contains("Mobi")) {
+    if !browser::is_phone() {
         return;
     }
     let changed = Closure::<dyn FnMut()>::new(move || report(browser::document().hidden()));

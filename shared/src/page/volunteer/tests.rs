@@ -30,6 +30,7 @@ fn every_message_reads_back_from_its_json() {
     let start = ToSupervisor::Start(Start {
         slots: 2,
         memory_pages: 1024,
+        large_tasks: true,
         key_file: None,
         paused: vec![PauseCause::Battery],
     });

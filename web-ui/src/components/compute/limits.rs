@@ -1,7 +1,8 @@
 //! Limits that the user sets for the node, and what it does within them.
 
 use super::schedule::{DataCap, ScheduleHours, ScheduleSwitch, on_setting};
-use crate::compute::{MEMORY_MIB, NodeLocation, Settings, cores, use_compute};
+use crate::browser;
+use crate::compute::{NodeLocation, Settings, cores, memory_choices, use_compute};
 use crate::texts::{Texts, use_texts};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -27,6 +28,10 @@ pub(crate) fn Limits() -> Html {
         let input: HtmlInputElement = event.target_unchecked_into();
         settings.yields = input.checked();
     });
+    let choose_large = on_setting(&compute, |settings, event| {
+        let input: HtmlInputElement = event.target_unchecked_into();
+        settings.large_tasks = input.checked();
+    });
     let memory = |mib: u32| {
         let name = texts.say_with("home-mib", [("mib", mib.into())]);
         html! { <option value={mib.to_string()} selected={settings.memory_mib == mib}>{ name }</option> }
@@ -47,12 +52,18 @@ pub(crate) fn Limits() -> Html {
                     <div class="field">
                         <label for="memory">{ texts.say("home-memory") }</label>
                         <select id="memory" onchange={choose_memory}>
-                            { MEMORY_MIB.into_iter().map(memory).collect::<Html>() }
+                            { memory_choices().iter().copied().map(memory).collect::<Html>() }
                         </select>
                     </div>
                     <DataCap />
                 </div>
                 <div>
+                    if !browser::is_phone() {
+                        <label class="choice">
+                            <input id="large-tasks" type="checkbox" checked={settings.large_tasks} onchange={choose_large} />
+                            <span>{ texts.say("home-large-tasks") }</span>
+                        </label>
+                    }
                     <label class="choice">
                         <input id="on-battery" type="checkbox" checked={settings.on_battery} onchange={choose_battery} />
                         <span>{ texts.say("home-on-battery") }</span>
