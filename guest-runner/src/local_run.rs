@@ -22,6 +22,7 @@ use shared::job::leaf::{RangeInput, range_line};
 use shared::job::{ArgvMode, Limits, seed_for_input};
 use shared::program::manifest::{Manifest, Reduce};
 use shared::submitter::folding::joining::Joining;
+use shared::submitter::sizing::TrialEnd;
 use shared::text::plain::plain_lines;
 use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::UnableReason;
@@ -230,14 +231,14 @@ impl LocalJob {
         loop {
             let chunk = chunks.lock().unwrap_or_else(PoisonError::into_inner).recv();
             let Ok((task, chunk)) = chunk else { return };
-            let end = self.map(chunk, Duration::MAX);
+            let end = self.map(chunk, self.limits.fuel, Duration::MAX);
             if ran.send(FinishedTask { task, end }).is_err() {
                 return;
             }
         }
     }
 
-    fn map(&self, chunk: Vec<u8>, compiler_wait: Duration) -> RunEnd {
+    fn map(&self, chunk: Vec<u8>, fuel: u64, compiler_wait: Duration) -> RunEnd {
         let argv = argv(self.argv_mode, Stage::Map, &self.args);
         let wall = u64::from(self.limits.wall_ms) * u64::from(MAX_WALL_FACTOR);
         // As in a job that shares results, random numbers follow the input.
@@ -246,6 +247,7 @@ impl LocalJob {
             common: self.common.clone(),
             files: self.files.clone(),
             wall: Some(Duration::from_millis(wall)),
+            fuel,
             compiler_wait,
             stop: Arc::clone(&self.stop),
             ..RunSpec::task(argv, chunk, seed, 0, &self.limits)
@@ -352,7 +354,7 @@ impl LocalJob {
     /// Runs one task and returns its stdout. `None` if it used up its fuel or could not be run
     /// here, which says nothing about the program.
     pub fn try_task(&self, chunk: Vec<u8>) -> Result<Option<TrialRun>, GuestFailed> {
-        let end = self.map(chunk, Duration::ZERO);
+        let end = self.map(chunk, self.limits.fuel, Duration::ZERO);
         let Some(mut run) = self.output_of_trial("the task", end)? else {
             return Ok(None);
         };
@@ -366,16 +368,44 @@ impl LocalJob {
         if self.reduce == Reduce::None {
             return Ok(None);
         }
+        let end = self.reduce_with_fuel(output, self.limits.fuel);
+        self.output_of_trial("the reduce stage", end)
+    }
+
+    /// Runs a stage with so much fuel, for sizing tasks.
+    pub fn try_stage(
+        &self,
+        stage: Stage,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> Result<TrialEnd, GuestFailed> {
+        let end = match stage {
+            Stage::Map => self.map(input, fuel, Duration::ZERO),
+            Stage::Reduce if self.reduce == Reduce::None => return Ok(TrialEnd::Failed),
+            Stage::Reduce => self.reduce_with_fuel(input, fuel),
+        };
+        let used = match &end {
+            RunEnd::Finished { outcome, .. } if outcome.status == Status::OutOfFuel => {
+                return Ok(TrialEnd::OutOfFuel);
+            }
+            RunEnd::Finished { outcome, .. } => outcome.fuel,
+            RunEnd::Unable(_) => 0,
+        };
+        let (output, _) = self.output(|| "the trial".to_owned(), end)?;
+        let is_encoded = stage == Stage::Map && self.files.is_some();
+        Ok(TrialEnd::done(used, &output, is_encoded))
+    }
+
+    fn reduce_with_fuel(&self, output: Vec<u8>, fuel: u64) -> RunEnd {
         let argv = argv(self.argv_mode, Stage::Reduce, &self.args);
         let spec = RunSpec {
             common: self.common.clone(),
             files: self.files.clone(),
-            fuel: self.limits.fuel,
+            fuel,
             stop: Arc::clone(&self.stop),
             ..RunSpec::reduce(argv, output, self.seed)
         };
-        let end = self.engine.run(&self.program, spec);
-        self.output_of_trial("the reduce stage", end)
+        self.engine.run(&self.program, spec)
     }
 
     fn output_of_trial(&self, what: &str, end: RunEnd) -> Result<Option<TrialRun>, GuestFailed> {

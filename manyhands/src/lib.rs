@@ -41,6 +41,7 @@ mod signals;
 mod source;
 mod standing;
 mod storage;
+mod task_size;
 mod token;
 mod usage_error;
 mod volunteer;

@@ -29,14 +29,15 @@ pub(super) struct InputArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "range")]
     input: Vec<PathBuf>,
     /// How to split the input into tasks: lines:SIZE[:steady], bytes:SIZE,
-    /// records:SEP:SIZE[:steady], csv:SIZE[:steady], fasta:SIZE[:overlap=N] or files [default: the
-    /// program's]
+    /// records:SEP:SIZE[:steady], csv:SIZE[:steady], lines:count=N, csv:count=N,
+    /// fasta:SIZE[:overlap=N] or files [default: the program's, with fewer lines for heavy work]
     #[arg(long, value_name = "SPLIT", conflicts_with = "range")]
     split: Option<SplitSpec>,
     /// Range of numbers to compute instead of an input; END is not included
     #[arg(long, value_name = "START..END", allow_hyphen_values = true)]
     range: Option<RangeArg>,
-    /// How many numbers of the range each task gets [default: the program's]
+    /// How many numbers of the range each task gets [default: the program's, or fewer for heavy
+    /// work]
     #[arg(long, value_name = "N", requires = "range", value_parser = clap::value_parser!(u64).range(1..))]
     chunk: Option<u64>,
     /// File or directory that every task can read, under the same relative path; can be repeated
@@ -89,6 +90,11 @@ impl InputArgs {
 
     const fn has_files_or_sweep(&self) -> bool {
         !self.files.is_empty() || !self.sweep.is_empty()
+    }
+
+    /// Whether the user has chosen the size of tasks.
+    pub(super) const fn names_size(&self) -> bool {
+        self.split.is_some() || self.chunk.is_some()
     }
 
     /// What a function would be called with.

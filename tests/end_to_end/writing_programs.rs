@@ -16,10 +16,12 @@ use tests::command_line::{manyhands, shared_cache};
 use tests::verifier::python;
 
 const API_PAGE: &str = include_str!("../../docs/api.md");
+const SWEEP_PAGE: &str = include_str!("../../docs/sweeps.md");
 
 const JAVASCRIPT: &str = "## A function in JavaScript";
 const PYTHON: &str = "## A function in Python";
 const TABLE: &str = "## A function over a table";
+const SWEEP: &str = "## Sweep a function";
 const RUST: &str = "## In Rust, from nothing to a running job";
 const C: &str = "## In C";
 const RUST_TOOL: &str = "## A Rust tool as it is published";
@@ -28,7 +30,7 @@ const GO_TOOL: &str = "## A Go tool";
 const ANSWERING_TOOL: &str = "## A tool whose exit code is the answer";
 
 fn pages() -> String {
-    guide::read(tests::workspace()).expect("readable pages")
+    guide::read(tests::workspace()).expect("readable pages") + "\n#" + SWEEP_PAGE
 }
 
 /// An example: its folder and what its commands see.
@@ -137,6 +139,13 @@ fn functions_over_a_table_give_what_is_shown() {
 }
 
 #[test]
+fn volunteers_compute_the_table_of_a_sweep() {
+    let mut example = Example::titled(SWEEP);
+    let _cluster = example.starts_volunteers();
+    example.does_what_is_shown();
+}
+
+#[test]
 fn the_c_example_is_built_and_run() {
     Example::titled(C).does_what_is_shown();
 }
@@ -203,6 +212,7 @@ fn every_example_of_the_page_has_a_test() {
         PYTHON,
         RUST,
         TABLE,
+        SWEEP,
     ];
     assert_eq!(guide::headings_with_commands(&pages()), tested);
 }

@@ -59,6 +59,7 @@ const PAGES: &[(&str, &str)] = pages![
     "spec/LEDGER.md",
     "spec/SOURCES.md",
     "spec/TRUST.md",
+    "sweeps.md",
     "threat-model.md",
     "writing-programs.md",
 ];

@@ -1,23 +1,15 @@
-//! Trust and time in sentences: what a trust level costs and prevents, and how long a job takes.
-//! The submit page prints the same.
+//! Trust in sentences: what a trust level costs and prevents. The submit page prints the same.
 
-use indicatif::{HumanCount, HumanDuration};
-use shared::api::status::Status;
-use shared::job::Job;
-use shared::submitter::time_estimate::{VolunteerCapacity, job_seconds};
+use indicatif::HumanCount;
 use shared::vote::trust_odds;
-use std::time::Duration;
 
 /// Share of volunteers that are assumed to cheat, in percent.
 const CHEATS_PERCENT: u8 = 5;
 
-/// Printed when a job's time cannot be estimated.
-pub(super) const NO_TIME: &str = "Time: not enough data yet.";
-
 /// States the average number of runs of each task, and the chance of a wrong result.
 pub(super) fn odds(trust: u8) -> String {
     let liars = f64::from(CHEATS_PERCENT) / 100.0;
-    let runs = trust_odds::runs(trust, liars);
+    let runs = runs(trust);
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
@@ -30,18 +22,9 @@ pub(super) fn odds(trust: u8) -> String {
     )
 }
 
-/// States how long a job takes with the connected volunteers. `task_ms` is the shortest and the
-/// longest time of a task.
-pub(super) fn time(status: &Status, job: &Job, task_ms: Option<[u64; 2]>) -> String {
-    let runs = trust_odds::runs(job.trust, f64::from(CHEATS_PERCENT) / 100.0);
-    let crew = VolunteerCapacity::of(status, &job.policy, job.trust);
-    let seconds = task_ms
-        .zip(crew)
-        .and_then(|(task_ms, crew)| job_seconds(task_ms, job.task_count, runs, crew));
-    match seconds.map(|seconds| seconds.map(|one| HumanDuration(Duration::from_secs(one)))) {
-        Some([from, to]) => format!("Time with the connected volunteers: {from} to {to}."),
-        None => NO_TIME.to_owned(),
-    }
+/// Average number of runs of each task.
+pub(super) fn runs(trust: u8) -> f64 {
+    trust_odds::runs(trust, f64::from(CHEATS_PERCENT) / 100.0)
 }
 
 #[cfg(test)]

@@ -1,8 +1,9 @@
 //! `job submit --rerun`: runs tasks of an earlier job again, with other limits.
 
-use super::odds::{NO_TIME, odds};
+use super::odds::odds;
 use super::result::ResultCollector;
 use super::submit::SubmitArgs;
+use super::task_time::NO_TIME;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
 use crate::short_id::IdArg;

@@ -3,7 +3,7 @@
 
 use super::failures::OwnFiles;
 use super::listing::ListingArgs;
-use super::odds::{odds, time};
+use super::odds::odds;
 use super::over_source::{SourceArgs, input_of};
 use super::progress::UploadBars;
 use super::rerun::{RerunArgs, summary};
@@ -11,8 +11,8 @@ use super::result::{OutputArgs, ResultCollector};
 use super::results::{RETRY_TIME, again};
 use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
-use super::task_time::{advice, task_ms};
-use super::trial::try_function;
+use super::task_time::{advice, times};
+use super::trial::{TrialReport, try_job};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{unreadable, usage};
@@ -210,19 +210,22 @@ impl SubmitArgs {
             }
         };
         let program = found?;
-        let submission = self
+        let mut submission = self
             .submission(&session, &program, function, source, plan)
             .await?;
-        if let Some(function) = function {
-            try_function(&session, &program, &submission, function, self).await?;
+        if !self.standing.is_given() {
+            console.set("Nothing was submitted.");
         }
+        let trial = try_job(&session, (&program, local), &mut submission, function, self).await?;
         session.console.say(&odds(submission.request.trust));
         if self.standing.is_given() {
             let program = name(&program);
             return self.standing.post(&session, &program, &submission).await;
         }
-        let prepared = self.hand_over(&session, &program, submission).await?;
-        let advice = advice(&session, &program, &prepared);
+        let prepared = self
+            .hand_over(&session, &program, submission, trial)
+            .await?;
+        let advice = advice(&session, &program, &prepared, trial);
         if let Some(advice) = advice.filter(|_| !self.is_one_task) {
             session.console.say(&advice);
         }
@@ -481,6 +484,7 @@ impl SubmitArgs {
         session: &Session,
         program: &ProgramView,
         submission: Submission,
+        trial: TrialReport,
     ) -> Result<PreparedJob> {
         let client = &session.client;
         let total = match &submission.input {
@@ -489,7 +493,6 @@ impl SubmitArgs {
         };
         let bars = Arc::new(UploadBars::new(&session.console, total));
         let progress = || Arc::clone(&bars) as Arc<dyn Progress>;
-        session.console.set("Nothing was submitted.");
         let prepared = PreparedJob::sign(client, submission, progress()).await?;
         if self.is_one_task && prepared.task_count() > 1 {
             let most = size(client.status().limits.chunk_bytes);
@@ -501,10 +504,9 @@ impl SubmitArgs {
         for note in prepared.notes() {
             session.console.say(&note);
         }
-        let task_ms = task_ms(session, program, &prepared);
         session
             .console
-            .say(&time(client.status(), prepared.job(), task_ms));
+            .say(&times(session, program, &prepared, trial));
         let submitted = prepared.submit(client).await?;
         let id = prepared.id();
         session.console.set(format!(

@@ -1,10 +1,20 @@
-//! How long the tasks of a new job take, and which size would be better.
+//! How long a new job takes, on volunteers and on this machine, and which size of tasks is better.
 
+use super::odds::runs;
+use super::trial::TrialReport;
 use crate::coordinator_args::Session;
+use indicatif::HumanDuration;
 use shared::api::programs::ProgramView;
 use shared::job::split::SplitSpec;
-use shared::submitter::time_estimate::Cut;
+use shared::submitter::time_estimate::{
+    Cut, VolunteerCapacity, is_faster, job_seconds, local_seconds, volunteer_ms,
+};
+use shared::text::plural::counted;
+use std::time::Duration;
 use submitter::submission::{PreparedJob, SubmissionInput};
+
+/// Printed when a job's time cannot be estimated.
+pub(super) const NO_TIME: &str = "Time: not enough data yet.";
 
 /// Published data is cut already, so there is no better size to suggest.
 const ALREADY_CUT: &SplitSpec = &SplitSpec::Files;
@@ -32,16 +42,63 @@ fn cut<'a>(session: &Session, prepared: &'a PreparedJob) -> (Cut<'a>, &'static s
     }
 }
 
-/// Shortest and longest time of a task, in ms, estimated from the program's speed on volunteers.
-pub(super) fn task_ms(
+/// Shortest and longest time of a task, in ms: from the trial, or else from earlier jobs.
+fn task_ms(
     session: &Session,
     program: &ProgramView,
     prepared: &PreparedJob,
+    trial: TrialReport,
 ) -> Option<[u64; 2]> {
+    if let Some(task) = trial.task {
+        return Some([volunteer_ms(task.fuel, program.speed); 2]);
+    }
     let speed = program.speed?;
     let (cut, _) = cut(session, prepared);
     let fuel = speed.fuel(cut.parts(prepared.task_count()));
     Some(fuel.map(|fuel| speed.ms(fuel)))
+}
+
+/// States how long the job takes with the connected volunteers, and with `program run`.
+pub(super) fn times(
+    session: &Session,
+    program: &ProgramView,
+    prepared: &PreparedJob,
+    trial: TrialReport,
+) -> String {
+    let job = prepared.job();
+    let crew = VolunteerCapacity::of(session.client.status(), &job.policy, job.trust);
+    let on_volunteers = task_ms(session, program, prepared, trial)
+        .zip(crew)
+        .and_then(|(task_ms, crew)| job_seconds(task_ms, job.task_count, runs(job.trust), crew));
+    let span = |seconds: [u64; 2]| {
+        let [from, to] = seconds.map(|one| HumanDuration(Duration::from_secs(one)).to_string());
+        match trial.task {
+            Some(task) if task.is_lower_bound && matches!(seconds, [0, _]) => "unknown".to_owned(),
+            Some(task) if task.is_lower_bound => format!("more than {from}"),
+            _ if matches!(seconds, [0, _]) => format!("up to {to}"),
+            _ if from == to => format!("about {to}"),
+            _ => format!("{from} to {to}"),
+        }
+    };
+    let first_line = on_volunteers.map_or_else(
+        || NO_TIME.to_owned(),
+        |seconds| format!("Time with the connected volunteers: {}.", span(seconds)),
+    );
+    let Some(task) = trial.task else {
+        return first_line;
+    };
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let cores = u32::try_from(cores).unwrap_or(u32::MAX);
+    let here = local_seconds(task.fuel, program.speed, job.task_count, cores);
+    let (cause, verdict) = match on_volunteers {
+        None => (" Too few volunteers are known to take this job.", ""),
+        Some(seconds) if is_faster(here, seconds) => ("", " This machine is faster."),
+        Some(_) => ("", ""),
+    };
+    let (cores, here) = (counted(cores, "core"), span(here));
+    format!(
+        "{first_line}{cause}\nTime with manyhands program run on this machine ({cores}): {here}.{verdict}"
+    )
 }
 
 /// Suggests a better task size for the next job.
@@ -49,8 +106,13 @@ pub(super) fn advice(
     session: &Session,
     program: &ProgramView,
     prepared: &PreparedJob,
+    trial: TrialReport,
 ) -> Option<String> {
-    let task_ms = task_ms(session, program, prepared)?;
+    let is_told = trial.is_heavy || trial.task.is_some_and(|task| task.is_lower_bound);
+    if is_told || program.speed.is_none() {
+        return None;
+    }
+    let task_ms = task_ms(session, program, prepared, trial)?;
     let (cut, option) = cut(session, prepared);
     let tasks = prepared.task_count();
     let slots = session.client.status().nodes.slots;

@@ -15,6 +15,7 @@ use crate::program_input::{
     FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
 };
 use crate::python;
+use crate::task_size::{TaskSizer, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
 use bundle::builtin;
 use bytes::Bytes;
@@ -35,6 +36,7 @@ use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_request::{self, LimitArg};
 use shared::submitter::output_tree::label_text;
+use shared::submitter::sizing::TaskSize;
 use shared::vote::outcome::Status;
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -123,7 +125,11 @@ impl RunArgs {
             self.input
                 .plan_files(self.output.as_deref(), self.output_dir.as_deref(), console)?;
         let program = self.load(name)?;
-        let (mut job, input) = self.prepare((name, &program), function.as_ref(), plan, console)?;
+        let (mut job, mut input) =
+            self.prepare((name, &program), function.as_ref(), plan, console)?;
+        if !self.whole && !self.input.names_size() {
+            size_tasks(&job, &mut input, console);
+        }
         let wants_result = self.output.is_some() || self.output_dir.is_none();
         let is_sweep = self.input.for_function() == FunctionInput::Sweep;
         if is_sweep || !wants_result {
@@ -345,6 +351,25 @@ fn with_label(task: String, label: Option<TaskLabel>) -> String {
     match label.filter(|label| !label.is_empty()) {
         Some(label) => format!("{task} ({})", label_text(&label)),
         None => task,
+    }
+}
+
+/// Cuts heavy work as `job submit` does.
+fn size_tasks(job: &LocalJob, input: &mut ProgramInput, console: &Console) {
+    let sizer = TaskSizer::new(job, console);
+    let chosen = match input {
+        ProgramInput::Files(files) => sizer.size_files(files),
+        ProgramInput::Range(range) => sizer.size_range(range, MAX_TASKS),
+    };
+    if let Some(chosen) = chosen
+        && let Some(task) = chosen.fuel
+    {
+        warn_of_long_tasks(
+            task,
+            job.limits.fuel,
+            chosen.size == TaskSize::Default,
+            console,
+        );
     }
 }
 

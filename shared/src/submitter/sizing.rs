@@ -31,7 +31,7 @@ const LIGHT_SAMPLE_FUEL: u64 = QUICK_FUEL / 32;
 /// A sample has at most this many times the units of the one before.
 const MAX_GROWTH: u64 = 64;
 /// With fewer units or tasks, a long trial would do most of the job.
-const WORTH_WAITING: u64 = 8;
+pub const WORTH_WAITING: u64 = 8;
 
 /// How a trial run has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -167,7 +167,10 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
 
     /// Fuel of a task of a job that is cut already, into so many tasks. `None` if it fails.
     pub async fn measure(mut self, tasks: u32) -> Option<TaskFuel> {
-        let unit_fuel = if u64::from(tasks) < WORTH_WAITING {
+        let unit_fuel = if self.task.is_whole() && tasks > 1 {
+            // Such tasks are often long, and only their end tells how long.
+            2 * TASK_FUEL
+        } else if u64::from(tasks) < WORTH_WAITING {
             QUICK_FUEL
         } else {
             UNIT_FUEL

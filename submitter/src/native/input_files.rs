@@ -122,6 +122,11 @@ impl InputFiles {
         &self.split
     }
 
+    /// Ends each chunk after so many lines or rows at the latest.
+    pub fn limit_count(&mut self, count: u64) {
+        self.split = self.split.clone().with_count(count);
+    }
+
     /// Size of all files together, as the file system reports it. Pipes are not included.
     pub fn total_bytes(&self) -> u64 {
         let lengths = self.files.iter().map(|file| file.len);

@@ -28,6 +28,59 @@ fn short_tasks_bring_advice_from_the_second_job_on() {
     assert!(second.stderr.contains(advice), "{}", second.stderr);
     let time = "Time with the connected volunteers: ";
     assert!(second.stderr.contains(time), "{}", second.stderr);
+    assert!(
+        second.stderr.contains("This machine is faster"),
+        "{}",
+        second.stderr
+    );
+}
+
+/// Copies its input. Each byte costs 2^27 fuel and next to no time: asking for too much memory is
+/// charged like getting it.
+const HEAVY: &str = r#"(module
+    (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+    (memory (export "memory") 1)
+    (data (i32.const 0) "\10\00\00\00\01")
+    (func (export "_start")
+        (loop $more
+            (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 8)))
+            (if (i32.load (i32.const 8)) (then
+                (drop (memory.grow (i32.const 131072)))
+                (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))
+                (br $more))))))"#;
+
+#[test]
+fn heavy_work_is_cut_alike_by_both_commands_unless_a_split_is_named() {
+    let cluster = Cluster::start(&[]);
+    cluster
+        .user
+        .file("heavy.wasm", wat::parse_str(HEAVY).unwrap());
+    // A line needs 2^30 fuel, so 32 of them fit into ten seconds.
+    cluster.user.file("lines", "1234567\n".repeat(100));
+    let submit = [
+        "job",
+        "submit",
+        "--program",
+        "heavy.wasm",
+        "--input",
+        "lines",
+    ];
+    let here = ["program", "run", "heavy.wasm", "--input", "lines", "--json"];
+    for ran in [cluster.run(&submit), cluster.user.run(&here)] {
+        let ran = ran.ended(0);
+        assert_eq!(ran.json()["task_count"], 4, "{}", ran.stderr);
+        assert!(ran.stderr.contains(":count=32 "), "{}", ran.stderr);
+    }
+    let named = cluster
+        .run(&[&submit[..], &["--split", "lines:count=99"]].concat())
+        .ended(0);
+    assert_eq!(named.json()["task_count"], 2);
+    assert!(
+        named.stderr.contains("stopped before its end"),
+        "{}",
+        named.stderr
+    );
 }
 
 #[test]

@@ -3,7 +3,10 @@
 use crate::programs::job::{Job, assert_refused};
 use crate::programs::{javascript, python};
 use guest_runner::local_run::RunOver;
+use shared::guest::files::{FileChunk, FileEntry, FileList, JobFiles, TaskOutput};
+use shared::ids::Digest;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 const NUMBERS: &str = "1\n2\n3\n4\n";
@@ -100,6 +103,86 @@ fn a_row_that_cannot_be_read_is_named_by_its_line() {
 fn a_function_of_single_lines_does_not_get_the_header_of_a_table() {
     for job in table_jobs("line => line", "lambda line: line") {
         assert_eq!(job.text(b"a,b\n1,2\n3,4\n", "csv:99"), "1,2\n3,4\n");
+    }
+}
+
+#[test]
+fn a_function_gets_the_numbers_of_a_range() {
+    for mut job in table_jobs("n => n + 1", "lambda n: n + 1") {
+        job.local.args = vec![b"input=range".to_vec()];
+        assert_eq!(job.run_range(-1, 2, 9).unwrap(), b"0\n1\n2\n");
+    }
+}
+
+#[test]
+fn a_point_of_a_sweep_has_numbers_and_no_reduce_stage() {
+    let point = b"a,b,c,d,e,f\n-2,5e-1,007,FALSE,1-2,\n";
+    for mut job in table_jobs("const mapRow = row => row", "def map_row(row): return row") {
+        job.local.args.push(b"input=sweep".to_vec());
+        let row = job.local.try_task(point.to_vec()).unwrap().unwrap().output;
+        let row = String::from_utf8(row).unwrap().replace([' ', '\n'], "");
+        assert_eq!(
+            row,
+            r#"{"a":-2,"b":0.5,"c":"007","d":false,"e":"1-2","f":""}"#
+        );
+    }
+    for mut job in table_jobs(
+        "const mapRow = String, reduce = Array",
+        "map_row = reduce = len",
+    ) {
+        job.local.args.push(b"input=sweep".to_vec());
+        assert_refused(job.run(point, "files").1, "calls no reduce");
+    }
+}
+
+#[test]
+fn a_function_reads_the_files_of_its_job_and_writes_to_out() {
+    let in_javascript = "const fs = require('node:fs');
+        function map(line) {
+            fs.writeFileSync('out/b', fs.readFileSync('data/a').subarray(1));
+            return fs.readdirSync('data') + fs.readFileSync('data/a') + +fs.existsSync('b');
+        }";
+    let in_python = "
+import os
+left_open = open('out/b', 'wb')
+def map(line):
+    left_open.write(open('data/a', 'rb').read()[1:])
+    return os.listdir('data')[0] + open('data/a').read() + str(+os.path.exists('b'))
+";
+    for mut job in table_jobs(in_javascript, in_python) {
+        let contents = vec![job.local.common.take().unwrap().to_vec(), "é".into()];
+        let describe = |(path, bytes): (&str, &Vec<u8>)| {
+            let (sha256, len) = (Digest::of(bytes).0, u32::try_from(bytes.len()).unwrap());
+            (
+                FileEntry {
+                    path: path.into(),
+                    len: len.into(),
+                },
+                FileChunk { sha256, len },
+            )
+        };
+        let (files, chunks) = ["common", "data/a"]
+            .into_iter()
+            .zip(&contents)
+            .map(describe)
+            .unzip();
+        job.local.files = Some(JobFiles {
+            list: Arc::new(FileList::new(files, chunks, false).unwrap()),
+            chunks: Arc::new(contents),
+        });
+        job.local.args.clear();
+        let (mut result, mut output) = (Vec::new(), Vec::new());
+        let ran = job
+            .local
+            .run::<RunOver>(|feed| feed(b"1".to_vec()), &mut result, &mut |done| {
+                output = done.output.to_vec();
+            });
+        ran.unwrap();
+        assert_eq!(result, "aé0\n".as_bytes());
+        assert_eq!(
+            TaskOutput::decode(&output).unwrap().files,
+            [("b", &b"\xa9"[..])]
+        );
     }
 }
 

@@ -14,6 +14,7 @@ enum Units<'a> {
         chunk: &'a [u8],
         /// Where each unit begins, and where the last one ends. A header comes before them.
         bounds: Vec<usize>,
+        is_whole: bool,
     },
     Numbers(RangeInput),
 }
@@ -22,7 +23,11 @@ impl<'a> FirstTask<'a> {
     /// A chunk without its label. Only those of `lines` and `csv` have several units.
     pub fn of_chunk(chunk: &'a [u8], split: &SplitSpec) -> Self {
         let bounds = unit_bounds(chunk, split);
-        Self(Units::Data { chunk, bounds })
+        Self(Units::Data {
+            chunk,
+            bounds,
+            is_whole: *split == SplitSpec::Files,
+        })
     }
 
     /// An input that cannot be cut, such as a point of a sweep.
@@ -53,7 +58,7 @@ impl<'a> FirstTask<'a> {
 
     /// The input of a task with these parts in a row. `None` for a range, which has only one.
     pub(super) fn joined(&self, parts: &[Range<u64>]) -> Option<Vec<u8>> {
-        let Units::Data { chunk, bounds } = &self.0 else {
+        let Units::Data { chunk, bounds, .. } = &self.0 else {
             return None;
         };
         let bound = |unit: u64| bounds.get(usize::try_from(unit).ok()?).copied();
@@ -62,6 +67,11 @@ impl<'a> FirstTask<'a> {
             input.extend_from_slice(chunk.get(bound(part.start)?..bound(part.end)?)?);
         }
         Some(input)
+    }
+
+    /// Whether it is a whole file or a point of a sweep.
+    pub(super) const fn is_whole(&self) -> bool {
+        matches!(self.0, Units::Data { is_whole: true, .. })
     }
 
     /// Whether it is data of at most so many bytes.

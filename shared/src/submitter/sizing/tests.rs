@@ -167,3 +167,19 @@ fn a_part_of_a_table_has_the_header_and_a_part_of_a_range_is_a_range() {
     });
     assert_eq!((range.units(), range.input(1..3)), (7, b"-1 1\n".to_vec()));
 }
+
+#[test]
+fn a_point_is_tried_for_twenty_seconds_unless_it_is_the_whole_job() {
+    for (tasks, fuel) in [(1, QUICK_FUEL), (2, 20 * SECOND)] {
+        let run = async |_: Stage, _: Vec<u8>, _: u64| TrialEnd::OutOfFuel;
+        let measuring = Sizer::new(FirstTask::whole(b""), u64::MAX, run).measure(tasks);
+        let polled = pin!(measuring).poll(&mut Context::from_waker(Waker::noop()));
+        assert_eq!(
+            polled,
+            Poll::Ready(Some(TaskFuel {
+                fuel,
+                is_lower_bound: true
+            }))
+        );
+    }
+}
