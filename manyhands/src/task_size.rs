@@ -5,7 +5,9 @@ use futures_util::FutureExt as _;
 use guest_runner::local_run::{GuestFailed, LocalJob};
 use shared::guest::argv::Stage;
 use shared::job::leaf::RangeInput;
-use shared::submitter::sizing::{FirstTask, Sizer, TaskFuel, TaskSize, TrialEnd, WORTH_WAITING};
+use shared::submitter::sizing::{
+    FirstTask, Sizer, TaskFuel, TaskSize, TrialEnd, WORTH_WAITING, range_factor,
+};
 use shared::text::fuel_words::instructions;
 use std::sync::mpsc::{RecvTimeoutError, sync_channel};
 use std::sync::{Once, OnceLock};
@@ -62,8 +64,7 @@ impl<'a> TaskSizer<'a> {
         let mut sized = self.choose(FirstTask::of_range(*range), None, "--chunk 1")?;
         if let TaskSize::Units(count) = sized.size {
             let before = range.chunk.to_string();
-            let tasks = range.end.abs_diff(range.start).div_ceil(count);
-            let factor = tasks.div_ceil(max_tasks.max(1).into());
+            let factor = range_factor(*range, count, max_tasks);
             range.chunk = count.saturating_mul(factor);
             if let Some(task) = &mut sized.fuel {
                 task.fuel = task.fuel.saturating_mul(factor);

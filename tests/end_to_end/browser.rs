@@ -39,6 +39,7 @@ mod states;
 mod stopping;
 mod strangers;
 mod submitting;
+mod sweeps_and_files;
 mod tabs;
 mod tampering;
 mod trusting;

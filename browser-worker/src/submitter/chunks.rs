@@ -6,7 +6,7 @@ use shared::job::input::{
     ChunkPlace, InputCutter, InputNote, InputProblem, PASTED_TEXT, is_system_file,
 };
 use shared::job::split::{SplitError, SplitSpec};
-use shared::page::submit::{Cause, ErrorCode, PageError};
+use shared::page::submit::{Cause, ErrorCode, PageError, TEXT_FILE};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::{self, BufReader, Read};
@@ -26,6 +26,8 @@ pub(super) struct Chunks {
     cutter: Option<InputCutter<'static>>,
     /// Whether a file is open.
     is_open: bool,
+    /// Path of the file that the last chunk is from.
+    pub(super) path: String,
     ready: VecDeque<Vec<u8>>,
     bytes_read: Rc<Cell<u64>>,
     notes: Vec<InputNote>,
@@ -65,6 +67,7 @@ impl Chunks {
             blobs: blobs.into_iter(),
             cutter: Some(cutter),
             is_open: false,
+            path: String::new(),
             ready: VecDeque::new(),
             bytes_read: Rc::default(),
             notes: Vec::new(),
@@ -105,10 +108,11 @@ impl Chunks {
             self.places.truncate(2);
             self.is_open = has_more.map_err(|problem| of_input(&problem))?;
         } else if let Some(blob) = self.blobs.next() {
-            let source = BlobReader::new(&blob, Rc::clone(&self.bytes_read))?;
-            let opened = cutter.open(&name(&blob), BufReader::with_capacity(SLICE_BYTES, source));
+            let source = BlobReader::open(&blob, Rc::clone(&self.bytes_read))?;
+            let opened = cutter.open(&name(&blob), source);
             opened.map_err(|problem| of_input(&problem))?;
             self.is_open = true;
+            self.path = path(&blob);
         } else if let Some(cutter) = self.cutter.take() {
             self.notes = cutter.notes().list();
             cutter.finish().map_err(|error| of_split(&error))?;
@@ -127,14 +131,20 @@ pub(super) fn name(blob: &Blob) -> String {
     file.map_or_else(|| PASTED_TEXT.to_owned(), File::name)
 }
 
-/// Sorts files by the bytes of their names. The command line uses the same order, so both make the
-/// same chunks.
+/// Path of a file for tasks. The page names the files of a folder by their paths.
+pub(super) fn path(blob: &Blob) -> String {
+    let file = blob.dyn_ref::<File>();
+    file.map_or_else(|| TEXT_FILE.to_owned(), File::name)
+}
+
+/// Sorts files by the bytes of their names, without their folders. For files of one folder the
+/// command line uses the same order, so both make the same chunks.
 pub(super) fn sort_by_name(files: &mut [Blob]) {
-    files.sort_by_cached_key(|file| file.dyn_ref::<File>().map(File::name));
+    files.sort_by_cached_key(|file| path(file).rsplit('/').next().unwrap_or_default().to_owned());
 }
 
 /// Reads a blob synchronously, because decoders cannot wait for a promise.
-struct BlobReader {
+pub(super) struct BlobReader {
     blob: Blob,
     at: u64,
     reader: FileReaderSync,
@@ -142,20 +152,25 @@ struct BlobReader {
 }
 
 impl BlobReader {
-    fn new(blob: &Blob, bytes_read: Rc<Cell<u64>>) -> Result<Self, PageError> {
-        Ok(Self {
+    pub(super) fn open(
+        blob: &Blob,
+        bytes_read: Rc<Cell<u64>>,
+    ) -> Result<BufReader<Self>, PageError> {
+        let reader = Self {
             blob: blob.clone(),
             at: 0,
             reader: FileReaderSync::new().map_err(|error| unreadable(&error))?,
             bytes_read,
-        })
+        };
+        Ok(BufReader::with_capacity(SLICE_BYTES, reader))
     }
 }
 
 impl Read for BlobReader {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let part = part(&self.blob, self.at, out.len() as u64);
-        let buffer = part.and_then(|part| self.reader.read_as_array_buffer(&part));
+        let part = part.map_err(|error| io::Error::other(error.detail))?;
+        let buffer = self.reader.read_as_array_buffer(&part);
         let buffer = buffer.map_err(|error| io::Error::other(words(&error)))?;
         let bytes = Uint8Array::new(&buffer);
         let len = bytes.length() as usize;
@@ -194,19 +209,27 @@ pub(super) fn len(blob: &Blob) -> u64 {
 
 /// Reads at most `max` bytes, starting at `from`.
 pub(super) async fn slice(blob: &Blob, from: u64, max: u64) -> Result<Vec<u8>, PageError> {
-    let part = part(blob, from, max).map_err(|error| unreadable(&error))?;
+    let part = part(blob, from, max)?;
     let buffer = JsFuture::from(part.array_buffer()).await;
     let buffer = buffer.map_err(|error| unreadable(&error))?;
     Ok(Uint8Array::new(&buffer).to_vec())
 }
 
-fn part(blob: &Blob, from: u64, max: u64) -> Result<Blob, JsValue> {
+/// At most `max` bytes, starting at `from`. Reads nothing.
+pub(super) fn part(blob: &Blob, from: u64, max: u64) -> Result<Blob, PageError> {
     #[expect(
         clippy::cast_precision_loss,
         reason = "lengths of files are exact in 53 bits"
     )]
     let (start, end) = (from as f64, from.saturating_add(max) as f64);
     blob.slice_with_f64_and_f64(start, end)
+        .map_err(|error| unreadable(&error))
+}
+
+/// Blobs in a row. Reads nothing.
+pub(super) fn concat<'a>(blobs: impl IntoIterator<Item = &'a Blob>) -> Result<Blob, PageError> {
+    let parts: Array = blobs.into_iter().collect();
+    Blob::new_with_blob_sequence(&parts).map_err(|error| unreadable(&error))
 }
 
 /// Reads a whole blob. Fails if it has more than `max` bytes.

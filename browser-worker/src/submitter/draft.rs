@@ -4,6 +4,7 @@
 use super::api::Api;
 use super::chunks;
 use super::files::Files;
+use super::labels::Labels;
 use super::post::Posting;
 use crate::database::Database;
 use js_sys::{Array, JsString, Object, Reflect};
@@ -16,6 +17,8 @@ use web_sys::{Blob, File};
 const DRAFT: &str = "draft";
 const FILES: &str = "draft-files";
 const COMMON: &str = "draft-common";
+const TASK_FILES: &str = "draft-task-files";
+const SWEEP: &str = "draft-sweep";
 const MODULE: &str = "draft-module";
 /// The id of the job that was posted last. The names of its files begin with this too.
 const POSTED: &str = "posted";
@@ -98,12 +101,22 @@ pub(super) async fn keep_copy(job: JobId, copy: &Draft) {
 pub(super) enum Kind {
     Input,
     Common,
+    /// Files for every task.
+    Task,
+    /// The table of parameters.
+    Sweep,
     /// The module, and its manifest if it is a file.
     Module,
 }
 
 impl Kind {
-    const ALL: [Self; 3] = [Self::Input, Self::Common, Self::Module];
+    const ALL: [Self; 5] = [
+        Self::Input,
+        Self::Common,
+        Self::Task,
+        Self::Sweep,
+        Self::Module,
+    ];
 
     fn posted_name(self) -> String {
         format!("{POSTED}-{}", self.name())
@@ -113,6 +126,8 @@ impl Kind {
         match self {
             Self::Input => FILES,
             Self::Common => COMMON,
+            Self::Task => TASK_FILES,
+            Self::Sweep => SWEEP,
             Self::Module => MODULE,
         }
     }
@@ -123,6 +138,8 @@ pub(super) async fn keep_files(kind: Kind, files: &[Blob]) {
     let bytes: u64 = files.iter().map(chunks::len).sum();
     let kept: &[Blob] = if bytes > MAX_KEPT_BYTES { &[] } else { files };
     let array: Array = kept.iter().collect();
+    // If there is no room for the new files, the old ones must not pass for them.
+    put(kind.name(), &JsValue::NULL).await;
     put(kind.name(), &array).await;
 }
 
@@ -143,24 +160,39 @@ fn blobs(value: &JsValue) -> Vec<Blob> {
 
 /// Stores what is needed to resume an upload.
 pub(super) async fn keep_upload(job: JobId, posting: &Posting) {
-    let Some(files) = &posting.files else {
-        return;
-    };
     let Ok(request) = serde_json::to_string(posting.upload.request()) else {
         return;
     };
     let record = Object::new();
     let common = posting.upload.common();
     let common = common.and_then(|bytes| chunks::blob_of(bytes).ok());
-    let fields: [(&str, JsValue); 6] = [
-        (IS_CONVERTED, (!files.is_unchanged).into()),
+    let array = |blobs: &[Blob]| JsValue::from(blobs.iter().collect::<Array>());
+    let mut fields: Vec<(&str, JsValue)> = vec![
         ("job", job.to_string().into()),
         ("request", request.into()),
-        ("split", files.split.to_string().into()),
-        ("files", files.blobs.iter().collect::<Array>().into()),
-        ("common", common.map_or(JsValue::NULL, JsValue::from)),
+        ("common", common.into()),
+        ("file_chunks", array(&posting.file_chunks)),
     ];
-    let is_small = files.blobs.iter().map(chunks::len).sum::<u64>() <= MAX_KEPT_BYTES;
+    if let Some(files) = &posting.files {
+        fields.extend([
+            (IS_CONVERTED, (!files.is_unchanged).into()),
+            ("split", files.split.to_string().into()),
+            ("files", array(&files.blobs)),
+        ]);
+        if let Some(labels) = &files.labels {
+            fields.extend([
+                ("sweep", labels.typed.as_str().into()),
+                ("sweep_file", labels.table.clone().into()),
+                ("is_for_function", labels.is_for_function.into()),
+            ]);
+        }
+    }
+    let inputs = posting.files.iter().flat_map(|files| &files.blobs);
+    let is_small = inputs
+        .chain(&posting.file_chunks)
+        .map(chunks::len)
+        .sum::<u64>()
+        <= MAX_KEPT_BYTES;
     let is_set = |(name, value): &(&str, JsValue)| {
         Reflect::set(&record, &JsString::from(*name), value).is_ok()
     };
@@ -182,13 +214,26 @@ pub(super) async fn load_upload(api: &Api, job: JobId) -> Option<Posting> {
     };
     let request = serde_json::from_str(&field("request")?.as_string()?).ok()?;
     let common = common.map(Into::into);
+    let (table, is_for_function) = (
+        field("sweep_file")?.dyn_into().ok(),
+        field("is_for_function")?.is_truthy(),
+    );
+    let labels = field("sweep")?
+        .as_string()
+        .map(|typed| Labels::read(typed, table, is_for_function));
+    let files = match field("split")?.as_string() {
+        Some(split) => Some(Files {
+            blobs: blobs(&field("files")?),
+            split: split.parse().ok()?,
+            is_unchanged: field(IS_CONVERTED).and_then(|is| is.as_bool()) != Some(true),
+            labels: labels.transpose().ok()?,
+        }),
+        None => None,
+    };
     Some(Posting {
         upload: JobUpload::resume(api, request, common).ok()?,
-        files: Some(Files {
-            blobs: blobs(&field("files")?),
-            split: field("split")?.as_string()?.parse().ok()?,
-            is_unchanged: field(IS_CONVERTED).and_then(|is| is.as_bool()) != Some(true),
-        }),
+        files,
+        file_chunks: blobs(&field("file_chunks")?),
         listing: None,
     })
 }

@@ -4,11 +4,12 @@
 use super::api::Api;
 use super::draft;
 use super::listing;
+use super::task_files::refused;
 use super::version::name_of;
 use shared::ids::JobId;
 use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
 use shared::page::submit::{
-    Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
+    Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
 };
 use shared::program::function::{CODE_ARG, JOB_ARGS};
 
@@ -26,10 +27,12 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
     let signed = SignedJob::decode(api.chain(), &view.job)
         .map_err(|error| PageError::new(ErrorCode::Job, error.to_string()))?;
     let job = signed.job();
+    if job.files && !matches!(job.input, Input::Subset { .. }) {
+        return Err(refused("the job has files or a sweep").caused_by(Cause::PostedElsewhere));
+    }
     let (args, plain_args) = args_of(job);
     let mut draft = Draft {
         program: ProgramChoice::Published(view.program),
-        function: String::new(),
         input: match job.input {
             Input::Range(range) => InputDraft::Range {
                 start: range.start.to_string(),
@@ -61,6 +64,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
         fresh: job.reuse == ReuseMode::Fresh,
         limits: LimitsDraft::of(&job.limits),
         seed: job.seed.to_string(),
+        ..Draft::default()
     };
     if draft.own_function().is_some() {
         draft

@@ -1,8 +1,9 @@
 //! Runs a guest in a sandbox and waits until it ends.
 
 use super::stop::Stop;
+use super::task_files::TaskFiles;
 use crate::program::{Program, ProgramError};
-use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
+use crate::run_request::{FullReport, FullRequest, Report, RequestFiles, RunRequest};
 use crate::sandbox_worker::{FromSandbox, KitError, SandboxKit, SandboxWorker};
 use gloo_timers::callback::Timeout;
 use js_sys::{Function, Promise, Uint8Array};
@@ -11,6 +12,7 @@ use shared::guest::wasi::REDUCE_RANDOM_TASK;
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job, Limits, MAX_FUEL};
 use shared::page::submit::{Cause, ErrorCode, PageError};
+use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -38,14 +40,16 @@ pub(super) async fn made_ready(module: &[u8]) -> Result<(SandboxKit, Program), P
 }
 
 /// Settings that all runs of a job's guest share.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Runner {
     pub(super) kit: SandboxKit,
     pub(super) program: Program,
     pub(super) argv_mode: ArgvMode,
     pub(super) args: Vec<Vec<u8>>,
     pub(super) seed: JobSeed,
+    /// `None` in a job with files.
     pub(super) common: Option<Vec<u8>>,
+    pub(super) files: Option<TaskFiles>,
 }
 
 /// Result of a run.
@@ -55,6 +59,8 @@ pub(super) struct Run {
     pub(super) memory_pages: u32,
     pub(super) output: Uint8Array,
     pub(super) stderr: String,
+    /// Paths of its output files, once the output is unpacked.
+    pub(super) files: Vec<String>,
 }
 
 impl Runner {
@@ -72,19 +78,21 @@ impl Runner {
             args: job.args.clone(),
             seed: job.seed,
             common,
+            files: None,
         })
     }
 
-    /// Runs the map stage of one task within the limits of its job. `randomness` is the seed and
+    /// Runs a stage on one input within the limits of its job. `randomness` is the seed and
     /// the task number with which it draws random numbers.
-    pub(super) async fn map(
+    pub(super) async fn run_within(
         &self,
+        stage: Stage,
         randomness: (JobSeed, u32),
         input: &[u8],
         limits: &Limits,
         stop: &Stop,
     ) -> Result<Run, PageError> {
-        let mut full = self.request(Stage::Map, vec![Uint8Array::from(input)]);
+        let mut full = self.request(stage, vec![Uint8Array::from(input)]);
         (full.request.seed, full.request.random_task) = randomness;
         full.request.fuel = limits.fuel;
         full.request.memory_pages = limits.memory_pages;
@@ -117,6 +125,10 @@ impl Runner {
             guest: self.program.module.clone(),
             input,
             common: self.common.as_deref().map(Uint8Array::from),
+            files: self.files.as_ref().map(|files| RequestFiles {
+                list: files.list.encode().as_slice().into(),
+                chunks: files.chunks.clone(),
+            }),
         }
     }
 
@@ -181,8 +193,13 @@ fn finished(report: FullReport) -> Result<Run, PageError> {
             outcome,
             memory_pages,
             output: report.output,
+            files: Vec::new(),
             stderr: String::from_utf8_lossy(&report.stderr_tail).into_owned(),
         }),
+        Report::Unable(UnableReason::Fetch) => Err(PageError::new(
+            ErrorCode::InputChanged,
+            "a file of the job cannot be read",
+        )),
         Report::Unable(reason) => {
             let detail = format!("it could not be run here ({reason:?})");
             Err(PageError::new(ErrorCode::Guest, detail))

@@ -185,17 +185,27 @@ pub(super) async fn read_joined(
     pieces: &[Piece],
 ) -> Result<Vec<Uint8Array>, PageError> {
     let mut arrays = Vec::new();
-    for run in runs(joining, pieces) {
-        arrays.push(match run {
+    for run in joined_runs(joining, pieces) {
+        arrays.push(run.await?);
+    }
+    Ok(arrays)
+}
+
+/// Like [`read_joined`], one part at a time.
+pub(super) fn joined_runs(
+    joining: Joining,
+    pieces: &[Piece],
+) -> impl Iterator<Item = impl Future<Output = Result<Uint8Array, PageError>>> {
+    runs(joining, pieces).map(|run| async move {
+        Ok(match run {
             Run::Bytes(bytes) => Uint8Array::from(&*bytes),
             Run::Blob(blob) => {
                 let buffer = JsFuture::from(blob.array_buffer()).await;
                 let buffer = buffer.map_err(|error| no_memory(&words(&error)))?;
                 Uint8Array::new(&buffer)
             }
-        });
-    }
-    Ok(arrays)
+        })
+    })
 }
 
 fn no_memory(why: &str) -> PageError {

@@ -1,6 +1,7 @@
 //! Submits a prepared draft. An interrupted upload is resumed when the job's page is opened again.
 
 use super::api::Api;
+use super::chunks;
 use super::draft;
 use super::files::{Files, Progress, read_chunks};
 use super::listing;
@@ -8,10 +9,11 @@ use super::prepare::{Prepared, PreparedInput};
 use shared::api::jobs::JobSubmitted;
 use shared::api::public::SetListing;
 use shared::ids::JobNonce;
-use shared::job::Job;
 use shared::page::submit::{ListingDraft, PageError};
+use submitter::error::ClientError;
 use submitter::transport::Transport as _;
 use submitter::upload::{JobUpload, SubmitError};
+use web_sys::Blob;
 
 /// A signed job and the data to upload for it.
 #[derive(Debug)]
@@ -19,6 +21,8 @@ pub(super) struct Posting {
     pub(super) upload: JobUpload,
     /// `None` for a range and for shared data.
     pub(super) files: Option<Files>,
+    /// Chunks of the files for every task.
+    pub(super) file_chunks: Vec<Blob>,
     /// What everybody may see of the job. `None` if the form says nothing about it, and for an
     /// upload that goes on after a reload.
     pub(super) listing: Option<SetListing>,
@@ -27,18 +31,19 @@ pub(super) struct Posting {
 impl Posting {
     /// Publishes the program if the user uploaded it, then signs the job.
     pub(super) async fn sign(api: &Api, prepared: &Prepared) -> Result<Self, PageError> {
-        let module_sha256 = prepared.program.publish(api).await?;
         let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
         let nonce = JobNonce(api.transport().random_bytes()?);
-        let job = Job {
-            module_sha256,
-            ..prepared.job(key, nonce)
-        };
+        let mut job = prepared.job(key, nonce);
+        job.module_sha256 = prepared.program.publish(api, &job).await?;
         let (files, leaves) = match &prepared.input {
             PreparedInput::Chunks(cut) => (Some(cut.files.clone()), cut.leaves.to_vec()),
             PreparedInput::Range(_) | PreparedInput::Source(_) => (None, Vec::new()),
         };
-        let common = prepared.common.clone().map(Into::into);
+        let (common, file_chunks) = match &prepared.files {
+            Some(files) => (Some(files.list.encode()), files.chunks.clone()),
+            None => (prepared.common.clone(), Vec::new()),
+        };
+        let common = common.map(Into::into);
         let signing = JobUpload::sign(api, job, leaves, prepared.title.clone(), common);
         let upload = signing.await?;
         let listing = if prepared.listing == ListingDraft::default() {
@@ -50,6 +55,7 @@ impl Posting {
         Ok(Self {
             upload,
             files,
+            file_chunks,
             listing,
         })
     }
@@ -78,12 +84,27 @@ impl Posting {
         submitted: JobSubmitted,
         on_progress: impl Fn(u64, u64),
     ) -> Result<(), PageError> {
-        let progress = Progress::new(self.upload.input_bytes(), on_progress);
+        let file_bytes: u64 = self.file_chunks.iter().map(chunks::len).sum();
+        let progress = Progress::new(file_bytes + self.upload.input_bytes(), on_progress);
+        let on_uploaded = |len| progress.add(len);
+        let read_file = |chunk: usize| async move {
+            let blob = self
+                .file_chunks
+                .get(chunk)
+                .ok_or(SubmitError::FilesChanged)?;
+            Ok(chunks::whole(blob, chunks::len(blob))
+                .await
+                .map_err(ClientError::from)?)
+        };
+        let submitted = self
+            .upload
+            .upload_files(api, submitted, read_file, on_uploaded)
+            .await?;
         let read = || {
             progress.begin();
+            progress.add(file_bytes);
             read_chunks(self.files.as_ref(), api.status().limits.chunk_bytes)
         };
-        let on_uploaded = |len| progress.add(len);
         self.upload
             .upload(api, submitted, read, on_uploaded)
             .await?;

@@ -1,45 +1,45 @@
 //! Turns a draft into tasks: checks all fields, then splits and hashes the input.
 
+mod input;
+
+pub(super) use input::{InputCaches, PREVIEW_TASKS, PreparedInput, preview};
+
 use super::api::Api;
 use super::chunks;
-use super::files::CutFiles;
+use super::labels::Labels;
 use super::listing;
 use super::program::ChosenProgram;
-use super::split_cache::{FilesOrText, SplitCache};
+use super::task_files::{ChosenFiles, TaskFiles, refused};
 use super::trial_input::TrialInput;
-use super::version::{Version, VersionCache};
-use shared::api::status::{ServerLimits, Status};
+use input::DraftInput;
+use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::input::{InputNotes, SHARED_FILE, note_unchanged};
-use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
 use shared::page::submit::{
-    Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, PreviewTask,
-    SplitFacts, TaskEstimate,
+    Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, SplitFacts,
+    TaskEstimate,
 };
-use shared::program::function::{FunctionError, FunctionNeeds, TABLE_SPLIT};
-use shared::program::manifest::{ArgError, DefaultSplit};
-use shared::program::notes::check_range;
+use shared::program::function::{FunctionError, FunctionInput, FunctionNeeds, TABLE_SPLIT};
+use shared::program::manifest::ArgError;
 use shared::submitter::job_request::{self, JobRequest, LimitArg, Tasks};
-use shared::submitter::time_estimate::{Cut, TrialRun};
+use shared::submitter::sizing::TaskSize;
+use shared::submitter::time_estimate::{Cut, TrialRun, volunteer_ms};
 use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
 use web_sys::Blob;
 
-/// Characters of each task in a preview.
-const PREVIEW_CHARS: usize = 240;
-
-/// Tasks in a preview.
-pub(super) const PREVIEW_TASKS: usize = 3;
-
 /// A draft that can be submitted.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Prepared {
+    pub(super) draft: Draft,
     pub(super) program: Rc<ChosenProgram>,
     pub(super) request: JobRequest,
     pub(super) input: PreparedInput,
+    /// `None` in a job with files, which has it among them.
     pub(super) common: Option<Vec<u8>>,
+    pub(super) files: Option<TaskFiles>,
     pub(super) title: String,
     /// What everybody may see of the job.
     pub(super) listing: ListingDraft,
@@ -47,27 +47,14 @@ pub(super) struct Prepared {
     pub(super) trial_input: TrialInput,
 }
 
-/// An input that is split into tasks.
-#[derive(Debug, Clone)]
-pub(super) enum PreparedInput {
-    Chunks(CutFiles),
-    Range(RangeInput),
-    Source(Version),
-}
-
-/// The last inputs, which are not read again for each change of the draft.
-#[derive(Debug, Default)]
-pub(super) struct InputCaches {
-    pub(super) files: SplitCache,
-    pub(super) versions: VersionCache,
-}
-
 /// Program and files of a draft.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Material {
     pub(super) program: Option<Rc<ChosenProgram>>,
     pub(super) files: Vec<Blob>,
     pub(super) common: Option<Blob>,
+    pub(super) task_files: ChosenFiles,
+    pub(super) sweep_file: Option<Blob>,
 }
 
 impl Prepared {
@@ -93,44 +80,51 @@ impl Prepared {
             (None, None) => None,
         };
         let reuse = ReuseMode::on(&api.status().ledger_features, draft.fresh);
-        let request = request_of(draft, &program, common.as_deref(), reuse)?;
-        let needs = FunctionNeeds::of(&program.manifest, &request.args, common.as_deref());
-        let (input, facts, trial_input) = match &draft.input {
-            InputDraft::Range { start, end, chunk } => {
-                let range = range_of(start, end, chunk, &program, &limits)?;
-                fits_args(range, &program, draft)?;
-                let (facts, first) = range_facts(range);
-                (PreparedInput::Range(range), facts, first)
-            }
-            InputDraft::Files { split } => {
-                let split = split_of(split, &program, needs)?;
-                let files = FilesOrText::Files(material.files);
-                let cutting = caches.files.cut(files, split, &limits, on_progress);
-                let (cut, facts, first) = cutting.await?;
-                (PreparedInput::Chunks(cut), facts, first)
-            }
-            InputDraft::Text { text, .. } if text.is_empty() => {
-                return Err(PageError::new(ErrorCode::NoInput, "there is no text yet"));
-            }
-            InputDraft::Text { text, split } => {
-                let split = split_of(split, &program, needs)?;
-                let text = FilesOrText::Text(text.clone());
-                let cutting = caches.files.cut(text, split, &limits, on_progress);
-                let (cut, facts, first) = cutting.await?;
-                (PreparedInput::Chunks(cut), facts, first)
-            }
-            InputDraft::Source { source } => {
-                let accepted = &program.manifest.splits;
-                let finding = caches.versions.find(api, source.trim(), accepted);
-                let (version, facts, first) = finding.await?;
-                (PreparedInput::Source(version), facts, first)
-            }
+        let mut request = request_of(draft, &program, common.as_deref(), reuse)?;
+        limits
+            .check_limits(&request.limits)
+            .map_err(|error| PageError::new(ErrorCode::Limits, error.to_string()))?;
+        let manifest = &program.manifest;
+        let needs = FunctionNeeds::of(manifest, &request.args, common.as_deref()).with_input(
+            match draft.input {
+                InputDraft::Range { .. } => FunctionInput::Range,
+                InputDraft::Parameters => FunctionInput::Sweep,
+                _ => FunctionInput::Data,
+            },
+        );
+        let labels = Labels::of_draft(draft, material.sweep_file, manifest, &request.args)?;
+        let mut notes = InputNotes::default();
+        if let Some(common) = &common {
+            note_unchanged(SHARED_FILE, common, &mut notes);
+        }
+        let (common, files) = if request.files {
+            program.check_takes_files(api.status()).map_err(refused)?;
+            let listed = material
+                .task_files
+                .list(draft, common.as_deref(), &limits)?;
+            let files = listed
+                .hash(labels.is_some(), &mut notes, &on_progress)
+                .await?;
+            request.common_sha256 = Digest::of(&files.list.encode());
+            (None, Some(files))
+        } else {
+            (common, None)
         };
+        let input = DraftInput {
+            draft,
+            program: &program,
+            needs,
+            files: material.files,
+            labels,
+        };
+        let (input, facts, trial_input) = input.cut(api, caches, on_progress).await?;
         let mut prepared = Self {
+            draft: draft.clone(),
             program,
             request,
             input,
             common,
+            files,
             title: draft.title.trim().to_owned(),
             listing: draft.listing.clone(),
             facts,
@@ -157,17 +151,24 @@ impl Prepared {
             return Err(error);
         }
         prepared.facts.pace = prepared.pace(api.status(), None);
-        if let Some(common) = &prepared.common {
-            let mut notes = InputNotes::default();
-            note_unchanged(SHARED_FILE, common, &mut notes);
-            prepared.facts.notes.extend(notes.list());
-        }
+        prepared.facts.notes.extend(notes.list());
         Ok(prepared)
+    }
+
+    /// How the data is cut, if there is some.
+    pub(super) fn split(&self) -> Option<&SplitSpec> {
+        match &self.input {
+            PreparedInput::Chunks(cut) => {
+                Some(&cut.files.split).filter(|_| !cut.files.blobs.is_empty())
+            }
+            PreparedInput::Source(version) => Some(&version.split),
+            PreparedInput::Range(_) => None,
+        }
     }
 
     /// Tells the program of a function about the seed and the split.
     fn complete_args(&mut self, needs: FunctionNeeds) -> Result<(), PageError> {
-        let split = self.facts.split.parse().ok();
+        let split = self.split().cloned();
         let (args, seed) = (&mut self.request.args, self.request.seed);
         let completed = needs.complete_args(&self.program.manifest, args, seed, split.as_ref());
         completed.map_err(|error| match &error {
@@ -216,11 +217,18 @@ impl Prepared {
         });
         let size = (tasks, status.nodes.slots);
         let (task_ms, advice) = cut.estimate(size, self.program.speed, trial);
+        let sizing = self.facts.pace.sizing;
+        let measured = sizing.and_then(|sizing| sizing.fuel).map(|task| {
+            let fuel = trial.map_or(task.fuel, |trial| trial.fuel);
+            [volunteer_ms(fuel, self.program.speed); 2]
+        });
         // The owner of shared data has chosen how it is cut.
-        let is_changeable = !matches!(self.input, PreparedInput::Source(_));
+        let is_changeable = !matches!(self.input, PreparedInput::Source(_))
+            && sizing.is_none_or(|sizing| sizing.size == TaskSize::Default);
         TaskEstimate {
-            task_ms,
+            task_ms: measured.or(task_ms),
             advice: advice.filter(|_| is_changeable),
+            sizing,
         }
     }
 }
@@ -252,7 +260,7 @@ fn request_of(
         argv_mode: manifest.argv_mode,
         args,
         common_sha256: common.map_or(Digest::NONE, Digest::of),
-        files: false,
+        files: draft.has_files(),
         trust: draft.trust,
         policy: draft
             .chosen_policy()
@@ -293,112 +301,5 @@ fn of_limit(name: &str, detail: String) -> PageError {
     PageError {
         arg: Some(name.to_owned()),
         ..PageError::new(ErrorCode::Limits, detail)
-    }
-}
-
-/// Parses the split that the user typed. An empty text means the program's default.
-fn split_of(
-    text: &str,
-    program: &ChosenProgram,
-    needs: FunctionNeeds,
-) -> Result<SplitSpec, PageError> {
-    let wrong = |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Split);
-    let split = match (text.trim(), needs.default_split(&program.manifest)) {
-        ("", DefaultSplit::Data(split)) => split,
-        ("", DefaultSplit::Range { .. }) => {
-            return Err(wrong("say how the input is cut".into()));
-        }
-        (text, _) => text
-            .parse::<SplitSpec>()
-            .map_err(|error| wrong(error.to_string()))?,
-    };
-    if program.manifest.splits.takes(&split) {
-        return Ok(split);
-    }
-    Err(wrong(format!(
-        "the program does not take the split {split}"
-    )))
-}
-
-fn range_of(
-    start: &str,
-    end: &str,
-    chunk: &str,
-    program: &ChosenProgram,
-    limits: &ServerLimits,
-) -> Result<RangeInput, PageError> {
-    let wrong = |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Range);
-    if !program.manifest.splits.takes_range() {
-        return Err(wrong("the program does not take a range".into()));
-    }
-    if start.trim().is_empty() || end.trim().is_empty() {
-        let detail = "say from which number to which";
-        return Err(PageError::new(ErrorCode::NoInput, detail));
-    }
-    let range = format!("{}..{}", start.trim(), end.trim());
-    let range: job_request::RangeArg = range.parse().map_err(wrong)?;
-    let chunk = match (chunk.trim(), &program.manifest.splits.default) {
-        ("", DefaultSplit::Range { chunk }) => *chunk,
-        (text, _) => text
-            .parse()
-            .ok()
-            .filter(|chunk| *chunk > 0)
-            .ok_or_else(|| wrong("say how many numbers a task gets".into()))?,
-    };
-    let range = RangeInput {
-        start: range.start,
-        end: range.end,
-        chunk,
-    };
-    match range.task_count() {
-        Some(count) if count <= limits.tasks => Ok(range),
-        _ => {
-            let detail = format!(
-                "it comes to more than {} tasks: give each more numbers",
-                limits.tasks
-            );
-            Err(PageError::new(ErrorCode::Split, detail).caused_by(Cause::TooManyTasks))
-        }
-    }
-}
-
-/// Refuses a range that is larger than the program's arguments allow. Some of its tasks would fail.
-fn fits_args(range: RangeInput, program: &ChosenProgram, draft: &Draft) -> Result<(), PageError> {
-    let facts = program.facts();
-    let whole = facts.whole_range_end(&draft.args);
-    check_range(&facts.range_end, whole, range).map_err(|detail| {
-        let cause = whole.map(|end| Cause::LongRange { end });
-        PageError::new(ErrorCode::Split, detail).caused_by(cause)
-    })
-}
-
-fn range_facts(range: RangeInput) -> (SplitFacts, TrialInput) {
-    let line = |leaf| match leaf {
-        Leaf::Range { start, end } => range_line(start, end),
-        Leaf::Chunk { .. } | Leaf::Subset { .. } => String::new(),
-    };
-    let lines: Vec<String> = range.leaves().take(PREVIEW_TASKS).map(line).collect();
-    let first = lines.first().map_or(&[][..], |line| line.as_bytes());
-    let first = TrialInput::of_first(first);
-    let tasks = lines.into_iter().map(|line| preview(line.as_bytes()));
-    let facts = SplitFacts {
-        task_count: range.task_count().unwrap_or(0),
-        total_bytes: 0,
-        longest_bytes: 0,
-        first: tasks.collect(),
-        split: format!("range:{}", range.chunk),
-        source: None,
-        notes: Vec::new(),
-        pace: TaskEstimate::default(),
-    };
-    (facts, first)
-}
-
-pub(super) fn preview(chunk: &[u8]) -> PreviewTask {
-    let beginning = chunk.get(..PREVIEW_CHARS * 4).unwrap_or(chunk);
-    let text = String::from_utf8_lossy(beginning);
-    PreviewTask {
-        bytes: chunk.len() as u64,
-        beginning: text.chars().take(PREVIEW_CHARS).collect(),
     }
 }

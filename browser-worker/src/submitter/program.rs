@@ -2,9 +2,15 @@
 //! published with the job.
 
 use super::api::Api;
+use super::guest::made_ready;
+use crate::program::Program;
+use crate::sandbox_worker::SandboxKit;
 use shared::api::programs::{ProgramSpeed, ProgramView};
+use shared::api::status::Status;
+use shared::guest::exit_codes::SuccessCodes;
+use shared::guest::rewrite::WITH_FILE_SYSTEM;
 use shared::ids::Digest;
-use shared::job::{ArgvMode, Job};
+use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job};
 use shared::page::submit::{
     ArgFacts, ArgKindFacts, Cause, ErrorCode, FileFacts, InputDraft, PageError, ProgramFacts,
     UploadFacts,
@@ -14,7 +20,9 @@ use shared::program::local::LocalProgram;
 use shared::program::manifest::{ArgKind, ArgSpec, DefaultSplit, ExampleInput, Manifest, Reduce};
 use shared::program::notes::Notes;
 use shared::program::picture::PictureShape;
-use submitter::publication::publish;
+use shared::submitter::job_files::{Unsupported, check_server};
+use std::cell::OnceCell;
+use submitter::publication::{publish, publish_for_files};
 
 /// Text args that may be longer than this get a field with several lines, bytes. A field with one
 /// line would remove the line breaks of what is pasted.
@@ -34,6 +42,9 @@ pub(super) struct ChosenProgram {
     pub(super) speed: Option<ProgramSpeed>,
     /// The user's own module, if the program is not published yet.
     upload: Option<LocalProgram>,
+    /// Version of the rewriter that made the module.
+    pub(super) rewriter: u16,
+    compiled: OnceCell<(SandboxKit, Program)>,
 }
 
 impl ChosenProgram {
@@ -53,6 +64,8 @@ impl ChosenProgram {
             },
             speed: view.speed,
             upload: None,
+            rewriter: view.rewriter,
+            compiled: OnceCell::new(),
         })
     }
 
@@ -74,15 +87,35 @@ impl ChosenProgram {
             name: file.name.clone(),
             notes: Notes::default(),
             speed: None,
+            rewriter: program.rewriter,
+            compiled: OnceCell::new(),
             upload: Some(program),
         })
     }
 
-    pub(super) async fn module(&self, api: &Api) -> Result<Vec<u8>, PageError> {
-        match &self.upload {
-            Some(program) => Ok(program.module.clone()),
-            None => Ok(api.module_of(self.module_sha256).await?.to_vec()),
+    /// Compiles the module, once for all trial runs.
+    pub(super) async fn compiled(&self, api: &Api) -> Result<(SandboxKit, Program), PageError> {
+        if let Some(compiled) = self.compiled.get() {
+            return Ok(compiled.clone());
         }
+        let compiled = match &self.upload {
+            Some(program) => made_ready(&program.module).await?,
+            None => made_ready(&api.module_of(self.module_sha256).await?).await?,
+        };
+        Ok(self.compiled.get_or_init(|| compiled).clone())
+    }
+
+    /// Fails unless it can run in a job with files on this server.
+    pub(super) fn check_takes_files(&self, status: &Status) -> Result<(), Unsupported> {
+        check_server(status)?;
+        if self.rewriter < WITH_FILE_SYSTEM {
+            return Err(Unsupported::Program(self.name.clone()));
+        }
+        Ok(())
+    }
+
+    pub(super) fn success_codes(&self) -> SuccessCodes {
+        SuccessCodes::Listed(self.notes.success_exit_codes.clone())
     }
 
     /// Whether this job draws a picture. The form says that of every job of such a program.
@@ -93,8 +126,11 @@ impl ChosenProgram {
 
     /// Publishes the user's module ad hoc. Does nothing for a published program. Returns the hash
     /// of the module that runs, which may be that of an earlier publication.
-    pub(super) async fn publish(&self, api: &Api) -> Result<Digest, PageError> {
+    pub(super) async fn publish(&self, api: &Api, job: &Job) -> Result<Digest, PageError> {
         match &self.upload {
+            Some(program) if job.files || job.limits.memory_pages > BASE_MEMORY_PAGES => {
+                Ok(publish_for_files(program, api).await?.module_sha256)
+            }
             Some(program) => Ok(publish(program, api, true).await?.module_sha256),
             None => Ok(self.module_sha256),
         }

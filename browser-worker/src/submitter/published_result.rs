@@ -23,6 +23,7 @@ use shared::page::submit::{ErrorCode, PageError};
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
+use std::cell::OnceCell;
 use std::pin::pin;
 use submitter::collection::Host as _;
 use submitter::error::ClientError;
@@ -120,9 +121,7 @@ impl PublishedResult {
         });
         let mut fetched = pin!(fetched.buffered(FETCHES_AT_ONCE));
         while let Some(chunk) = fetched.next().await {
-            if stop.is_set() {
-                return Err(PageError::new(ErrorCode::Stopped, "it was stopped"));
-            }
+            stop.check()?;
             let (sha256, output) = chunk?;
             pieces.push(outputs.store(&output, sha256)?);
             progress.add(output.len() as u64);
@@ -145,6 +144,8 @@ impl PublishedResult {
             runner: Runner::of_job(&self.job, &module, common).await?,
             success: self.success.clone(),
             stop,
+            posted: None,
+            with_all_files: OnceCell::new(),
         })
     }
 }

@@ -1,11 +1,13 @@
 //! Runs the reduce stage in a sandbox.
 
-use super::guest::Runner;
+use super::guest::{Run, Runner};
 use super::pieces::{Outputs, Piece, read_joined};
+use super::posted_files::PostedFiles;
 use super::stop::Stop;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::page::submit::{Cause, ErrorCode, PageError};
 use shared::submitter::folding::joining::Joining;
+use std::cell::OnceCell;
 use submitter::error::ClientError;
 use submitter::reduction::{ReduceError, Reducer};
 
@@ -15,6 +17,33 @@ pub(super) struct SandboxReducer {
     /// Exit codes that count as answers.
     pub(super) success: SuccessCodes,
     pub(super) stop: Stop,
+    /// The job's files, of which `runner` has only the common one.
+    pub(super) posted: Option<PostedFiles>,
+    /// Replaces `runner` once a run has needed another file.
+    pub(super) with_all_files: OnceCell<Runner>,
+}
+
+impl SandboxReducer {
+    async fn run(&self, joining: Joining, group: &[Piece]) -> Result<Run, PageError> {
+        let reduce = async |runner: &Runner| {
+            runner
+                .reduce(read_joined(joining, group).await?, &self.stop)
+                .await
+        };
+        if let Some(runner) = self.with_all_files.get() {
+            return reduce(runner).await;
+        }
+        match (reduce(&self.runner).await, &self.posted) {
+            (Err(error), Some(posted)) if error.code == ErrorCode::InputChanged => {
+                let runner = Runner {
+                    files: Some(posted.all(&self.stop).await?),
+                    ..self.runner.clone()
+                };
+                reduce(self.with_all_files.get_or_init(|| runner)).await
+            }
+            (run, _) => run,
+        }
+    }
 }
 
 impl Reducer<Outputs> for SandboxReducer {
@@ -31,9 +60,7 @@ impl Reducer<Outputs> for SandboxReducer {
     ) -> Result<Vec<Piece>, ReduceError> {
         let mut reduced = Vec::with_capacity(groups.len());
         for group in groups {
-            let input = read_joined(joining, group).await;
-            let input = input.map_err(ClientError::from)?;
-            let run = self.runner.reduce(input, &self.stop).await;
+            let run = self.run(joining, group).await;
             let run = run.map_err(ClientError::from)?;
             if !self.success.accept(&run.outcome) {
                 let cause = Cause::Reduce(Box::new(run.outcome));

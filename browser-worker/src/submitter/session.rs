@@ -124,6 +124,8 @@ impl Session {
             }
             ToSubmitter::InputFiles => self.form.take_files(files).await,
             ToSubmitter::CommonFile => self.form.take_common(files).await,
+            ToSubmitter::TaskFiles { kept } => self.form.take_task_files(&kept, files).await,
+            ToSubmitter::SweepFile => self.form.take_sweep_file(files).await,
             ToSubmitter::LoadDraft => self.form.load_draft().await?,
             ToSubmitter::TryFirst => self.form.try_first(&self.stop).await?,
             ToSubmitter::Submit => self.form.submit(&self.job).await?,
@@ -137,6 +139,7 @@ impl Session {
             } => self.job.list_tasks(failed_only, &page_token).await?,
             ToSubmitter::Task { task } => self.job.find_task(task).await?,
             ToSubmitter::Rows(query) => self.job.find_rows(&query).await?,
+            ToSubmitter::SaveFiles => self.job.save_files().await?,
             ToSubmitter::Cancel => self.job.cancel().await?,
             ToSubmitter::Publish { title, listing } => self.job.show_job(&title, &listing).await?,
             ToSubmitter::Share { shared } => self.job.link_job(shared).await?,
@@ -189,6 +192,7 @@ const fn is_about_job(kind: RequestKind) -> bool {
     matches!(
         kind,
         RequestKind::Rows
+            | RequestKind::Zip
             | RequestKind::Listing
             | RequestKind::Link
             | RequestKind::Tasks
@@ -213,6 +217,8 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::CheckModule
         | ToSubmitter::LoadDraft
         | ToSubmitter::InputFiles
+        | ToSubmitter::TaskFiles { .. }
+        | ToSubmitter::SweepFile
         | ToSubmitter::CommonFile => RequestKind::Program,
         ToSubmitter::TryFirst | ToSubmitter::StopRun | ToSubmitter::Prepare { .. } => {
             RequestKind::Try
@@ -230,6 +236,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::FoldPartial
         | ToSubmitter::Head { .. } => RequestKind::Job,
         ToSubmitter::Rows(_) => RequestKind::Rows,
+        ToSubmitter::SaveFiles => RequestKind::Zip,
         ToSubmitter::Publish { .. } => RequestKind::Listing,
         ToSubmitter::Share { .. } => RequestKind::Link,
         ToSubmitter::Qr { .. } => RequestKind::Qr,

@@ -2,30 +2,36 @@
 //! read and hashed again each time.
 
 use super::chunks::{self, Chunks};
-use super::files::{CutFiles, Files};
+use super::files::{CutFiles, Files, TaskInputs};
+use super::labels::{Labels, sort_by_path};
 use super::prepare::{PREVIEW_TASKS, preview};
+use super::task_files::refused;
 use super::trial_input::TrialInput;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::Array;
 use shared::api::status::ServerLimits;
+use shared::guest::files::TaskLabel;
 use shared::ids::Digest;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::page::submit::{Cause, ErrorCode, PageError, SplitFacts, TaskEstimate};
+use shared::submitter::output_tree::label_text;
 use std::cell::RefCell;
 use web_sys::Blob;
 
-/// Let other work run after reading this many bytes.
+/// Let other work run after hashing this many bytes.
 const YIELD_EVERY_BYTES: u64 = 8 << 20;
 
-/// The last input, its split, and the tasks that it gave.
+/// The last input, and the tasks that it gave.
 #[derive(Debug, Default)]
-pub(super) struct SplitCache(RefCell<Option<(FilesOrText, SplitSpec, Cut)>>);
+pub(super) struct SplitCache(RefCell<Option<(FilesOrText, Cut)>>);
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum FilesOrText {
     Files(Vec<Blob>),
     Text(String),
+    /// Tasks have only their labels.
+    Neither,
 }
 
 /// The tasks, facts about them for the page, and the input of the first ones.
@@ -38,16 +44,22 @@ impl SplitCache {
         &self,
         input: FilesOrText,
         split: SplitSpec,
+        labels: Option<Labels>,
         limits: &ServerLimits,
         on_progress: impl Fn(u64, u64) -> bool,
     ) -> Result<Cut, PageError> {
-        if let Some((last, last_split, cut)) = &*self.0.borrow()
+        if let Some((last, cut)) = &*self.0.borrow()
             && *last == input
-            && *last_split == split
+            && cut.0.files.split == split
+            && cut.0.files.labels == labels
         {
             return Ok(cut.clone());
         }
-        let blobs = match &input {
+        let mut blobs = match &input {
+            FilesOrText::Neither => Vec::new(),
+            FilesOrText::Files(blobs) if blobs.is_empty() => {
+                return Err(PageError::new(ErrorCode::NoInput, "no file is chosen"));
+            }
             FilesOrText::Files(blobs) => blobs.clone(),
             FilesOrText::Text(text) => {
                 let blob = Blob::new_with_str_sequence(&Array::of1(&text.as_str().into()));
@@ -55,36 +67,42 @@ impl SplitCache {
                 vec![blob.map_err(too_long)?]
             }
         };
-        let made = cut(blobs, split.clone(), limits, on_progress).await?;
-        self.0.replace(Some((input, split, made.clone())));
+        if labels.is_some() {
+            sort_by_path(&mut blobs)?;
+        }
+        let files = Files {
+            blobs,
+            split,
+            is_unchanged: false,
+            labels,
+        };
+        let made = cut(files, limits, on_progress).await?;
+        self.0.replace(Some((input, made.clone())));
         Ok(made)
     }
 }
 
 async fn cut(
-    blobs: Vec<Blob>,
-    split: SplitSpec,
+    files: Files,
     limits: &ServerLimits,
     on_progress: impl Fn(u64, u64) -> bool,
 ) -> Result<Cut, PageError> {
-    if blobs.is_empty() {
-        return Err(PageError::new(ErrorCode::NoInput, "no file is chosen"));
-    }
-    let total: u64 = blobs.iter().map(chunks::len).sum();
-    let mut chunks = Chunks::new(blobs.clone(), &split, limits.chunk_bytes)?;
+    let total: u64 = files.blobs.iter().map(chunks::len).sum();
+    let mut inputs = TaskInputs::open(&files, limits.chunk_bytes)?;
     let mut facts = SplitFacts {
         task_count: 0,
         total_bytes: 0,
         longest_bytes: 0,
         first: Vec::new(),
-        split: split.to_string(),
+        split: files.split.to_string(),
         source: None,
         notes: Vec::new(),
         pace: TaskEstimate::default(),
     };
     let (mut leaves, mut first, mut second) = (Vec::new(), Vec::new(), None);
+    let mut labels = Vec::new();
     let mut yield_at = YIELD_EVERY_BYTES;
-    while let Some(chunk) = chunks.next()? {
+    while let Some(chunk) = inputs.next()? {
         let len = chunk.len() as u64;
         leaves.push(Leaf::Chunk {
             sha256: Digest::of(&chunk),
@@ -98,33 +116,43 @@ async fn cut(
         facts.total_bytes = facts.total_bytes.saturating_add(len);
         facts.longest_bytes = facts.longest_bytes.max(len);
         if facts.first.len() < PREVIEW_TASKS {
-            facts.first.push(preview(&chunk));
+            let mut data = chunk.as_slice();
+            let mut shown = preview(data);
+            if files.labels.is_some() {
+                let label;
+                (label, data) = TaskLabel::split(data).map_err(refused)?;
+                shown.beginning = label_text(&label);
+                if !files.blobs.is_empty() {
+                    shown.beginning = format!("{}\n{}", shown.beginning, preview(data).beginning);
+                }
+                labels.push(label);
+            }
+            facts.first.push(shown);
+            match leaves.len() {
+                1 => first = data.to_vec(),
+                2 => second = Some(data.into()),
+                _ => {}
+            }
         }
-        match leaves.len() {
-            1 => first = chunk,
-            2 => second = Some(chunk.into()),
-            _ => {}
-        }
-        if chunks.bytes_read() >= yield_at {
-            yield_at = chunks.bytes_read().saturating_add(YIELD_EVERY_BYTES);
+        if facts.total_bytes >= yield_at {
+            yield_at = facts.total_bytes.saturating_add(YIELD_EVERY_BYTES);
             TimeoutFuture::new(0).await;
-            if !on_progress(chunks.bytes_read(), total) {
+            if !on_progress(inputs.chunks.as_ref().map_or(0, Chunks::bytes_read), total) {
                 return Err(PageError::new(ErrorCode::Stopped, "another draft came"));
             }
         }
     }
-    let places = std::mem::take(&mut chunks.places);
-    facts.notes = chunks.notes();
-    let files = Files {
-        blobs,
-        split,
-        is_unchanged: false,
-    };
+    let mut places = Vec::new();
+    if let Some(mut chunks) = inputs.chunks {
+        places = std::mem::take(&mut chunks.places);
+        facts.notes = chunks.notes();
+    }
     let leaves = leaves.into();
     let trial_input = TrialInput {
         first: first.into(),
         second,
         places,
+        labels,
     };
     Ok((CutFiles { files, leaves }, facts, trial_input))
 }

@@ -19,6 +19,10 @@ use submitter::standing_jobs::{Bounds, RenewError, Renewal, request_of};
 pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), PageError> {
     let view = api.job(draft.job).await?;
     let job = own_job(api, &view)?;
+    if job.files && (job.input.source().is_none() || draft.publishes.is_some()) {
+        let error = PageError::new(ErrorCode::Job, "the job has files or a sweep");
+        return Err(error.caused_by(Cause::NotRepeatable));
+    }
     let common = common_file(api, &view, &job).await?;
     let newest = api.version_to_run(&draft.reads).await?;
     let publishes = match &draft.publishes {

@@ -2,6 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Function, Promise};
+use shared::page::submit::{ErrorCode, PageError};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
@@ -32,6 +33,19 @@ impl Stop {
 
     pub(super) fn is_set(&self) -> bool {
         self.0.is_set.get()
+    }
+
+    /// Fails if the flag is set.
+    pub(super) fn check(&self) -> Result<(), PageError> {
+        if self.is_set() {
+            return Err(PageError::new(ErrorCode::Stopped, "it was stopped"));
+        }
+        Ok(())
+    }
+
+    /// Ends when the flag is set.
+    pub(super) fn stopped(&self) -> JsFuture {
+        Promise::new(&mut |resolve, _| self.on_wake(resolve)).into()
     }
 
     /// Calls `wake` once: when the flag is set, or now if it is set already.

@@ -2,31 +2,36 @@
 //! function runs as in the job: `map` over the first lines, then `reduce` over all that `map`
 //! returned. Then it runs over the same lines cut in two, which should give the same result.
 
+use super::api::Api;
 use super::guest::{Run, Runner};
 use super::likely_faults::TrialTexts;
 use super::pieces::{Piece, read_joined};
-use super::prepare::{Prepared, PreparedInput};
+use super::prepare::Prepared;
 use super::stop::Stop;
+use super::task_files::refused;
 use super::trial_input::TrialParts;
 use crate::clock;
 use js_sys::Uint8Array;
+use shared::guest::argv::Stage;
+use shared::guest::files::TaskOutput;
+use shared::guest::wasi::REDUCE_RANDOM_TASK;
 use shared::ids::{Digest, JobSeed, UnixMs};
-use shared::job::split::{SplitSpec, halves};
-use shared::job::{ReuseMode, seed_for_input};
+use shared::job::split::halves;
+use shared::job::{Limits, ReuseMode, seed_for_input};
 use shared::page::submit::{FunctionReport, LikelyFault, PageError};
 use shared::submitter::folding::joining::Joining;
 use shared::vote::outcome::{Outcome, Status};
 
 /// Characters of what `map` returned that the page gets.
 const SHOWN_CHARS: usize = 2_000;
+/// Output files whose paths the page gets.
+const SHOWN_FILES: usize = 10;
 
 #[derive(Debug)]
 pub(super) struct Trial<'a> {
-    pub(super) prepared: &'a Prepared,
-    /// The user's own function, if the program runs it.
-    pub(super) function: Option<&'a str>,
-    pub(super) runner: Runner,
-    pub(super) stop: Stop,
+    prepared: &'a Prepared,
+    runner: Runner,
+    stop: Stop,
 }
 
 /// Result of a trial run.
@@ -40,10 +45,34 @@ pub(super) struct Tried {
     pub(super) function: FunctionReport,
 }
 
-impl Trial<'_> {
+impl<'a> Trial<'a> {
+    pub(super) async fn new(
+        api: &Api,
+        prepared: &'a Prepared,
+        stop: Stop,
+    ) -> Result<Self, PageError> {
+        let (kit, program) = prepared.program.compiled(api).await?;
+        let runner = Runner {
+            kit,
+            program,
+            argv_mode: prepared.request.argv_mode,
+            args: prepared.request.args.clone(),
+            seed: prepared.request.seed,
+            common: prepared.common.clone(),
+            files: prepared.files.clone(),
+        };
+        Ok(Self {
+            prepared,
+            runner,
+            stop,
+        })
+    }
+
     pub(super) async fn run(&self) -> Result<Tried, PageError> {
         let began = clock::now();
-        if let Some(function) = self.function {
+        let draft = &self.prepared.draft;
+        // A sweep has no reduce stage.
+        if let Some(function) = draft.own_function().filter(|_| !draft.has_sweep()) {
             return self.run_function(function, began).await;
         }
         let run = self.map(0, &self.prepared.trial_input.first).await?;
@@ -58,7 +87,10 @@ impl Trial<'_> {
 
     async fn run_function(&self, function: &str, began: UnixMs) -> Result<Tried, PageError> {
         let input = &self.prepared.trial_input;
-        let halves = self.split().and_then(|split| halves(&input.first, split));
+        let halves = self
+            .prepared
+            .split()
+            .and_then(|split| halves(&input.first, split));
         let parts = input.parts(function, halves.is_some());
         let (mapped, outputs, fuel) = self.map_parts(&parts).await?;
         let map_ms = ms_since(began);
@@ -138,26 +170,56 @@ impl Trial<'_> {
         Ok((as_one(first, second), outputs, fuel))
     }
 
-    async fn map(&self, task: u32, input: &[u8]) -> Result<Run, PageError> {
+    /// Runs `map` and unpacks its output.
+    async fn map(&self, task: u32, data: &[u8]) -> Result<Run, PageError> {
         let request = &self.prepared.request;
-        let randomness = randomness(request.reuse, request.seed, task, input);
-        let running = self
-            .runner
-            .map(randomness, input, &request.limits, &self.stop);
-        running.await
+        let mut run = self
+            .run_stage(Stage::Map, task, data, request.limits.fuel)
+            .await?;
+        if request.files && run.outcome.status == Status::Ok {
+            let encoded = run.output.to_vec();
+            let output = TaskOutput::decode(&encoded).map_err(refused)?;
+            let files = output.files.iter().take(SHOWN_FILES);
+            run.files = files.map(|(path, _)| (*path).to_owned()).collect();
+            run.output = output.stdout.into();
+        }
+        Ok(run)
     }
 
-    fn split(&self) -> Option<&SplitSpec> {
-        match &self.prepared.input {
-            PreparedInput::Chunks(cut) => Some(&cut.files.split),
-            PreparedInput::Source(version) => Some(&version.split),
-            PreparedInput::Range(_) => None,
-        }
+    /// Runs a stage on `data`. `map` runs as in this task of the job.
+    pub(super) async fn run_stage(
+        &self,
+        stage: Stage,
+        task: u32,
+        data: &[u8],
+        fuel: u64,
+    ) -> Result<Run, PageError> {
+        self.stop.check()?;
+        let request = &self.prepared.request;
+        let label = self.prepared.trial_input.labels.get(task as usize);
+        let labelled = label
+            .filter(|_| stage == Stage::Map)
+            .map(|label| label.wrap(data));
+        let input = labelled.as_deref().unwrap_or(data);
+        let randomness = match stage {
+            Stage::Map => randomness(request.reuse, request.seed, task, input),
+            Stage::Reduce => (request.seed, REDUCE_RANDOM_TASK),
+        };
+        let limits = Limits {
+            fuel,
+            ..request.limits
+        };
+        self.runner
+            .run_within(stage, randomness, input, &limits, &self.stop)
+            .await
     }
 
     /// How the job joins the outputs.
     fn joining(&self) -> Joining {
-        Joining::new(self.split(), Some(self.prepared.program.manifest.output))
+        Joining::new(
+            self.prepared.split(),
+            Some(self.prepared.program.manifest.output),
+        )
     }
 
     fn report(&self, parts: &TrialParts<'_>, mapped: &str, reduced: &Run) -> FunctionReport {
@@ -202,6 +264,7 @@ fn as_one(first: Run, second: Run) -> Run {
     Run {
         memory_pages: first.memory_pages.max(second.memory_pages),
         stderr: first.stderr + &second.stderr,
+        files: first.files,
         ..second
     }
 }

@@ -1,5 +1,6 @@
 //! Input of a trial run: the first tasks, and where they are in the user's data.
 
+use shared::guest::files::TaskLabel;
 use shared::job::input::{ChunkPlace, PASTED_TEXT};
 use std::rc::Rc;
 
@@ -8,7 +9,7 @@ const OF_MANY_LINES: [&str; 4] = ["mapLines", "map_lines", "mapRows", "map_rows"
 /// What messages call data that is no file.
 const DATA: &str = "your data";
 
-/// Inputs of a draft's first tasks.
+/// Inputs of a draft's first tasks, without their labels.
 #[derive(Debug, Clone)]
 pub(super) struct TrialInput {
     pub(super) first: Rc<[u8]>,
@@ -16,6 +17,8 @@ pub(super) struct TrialInput {
     pub(super) second: Option<Rc<[u8]>>,
     /// Their places, if the split keeps lines whole.
     pub(super) places: Vec<ChunkPlace>,
+    /// Their labels, if the job has some.
+    pub(super) labels: Vec<TaskLabel>,
 }
 
 /// Input of the user's own function in a trial run.
@@ -31,6 +34,7 @@ impl TrialInput {
             first: first.into(),
             second: None,
             places: vec![ChunkPlace::start_of(DATA)],
+            labels: Vec::new(),
         }
     }
 

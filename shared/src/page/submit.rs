@@ -22,8 +22,8 @@ pub use cause::Cause;
 pub use command::{command_line, quoted};
 pub use draft::{
     ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, FileFacts, InputDraft, LimitsDraft, POOL_POLICY,
-    PreviewTask, ProgramChoice, ProgramFacts, ProgramLine, RANGE, SplitFacts, TaskEstimate,
-    UploadFacts,
+    PreviewTask, ProgramChoice, ProgramFacts, ProgramLine, RANGE, SplitFacts, TEXT_FILE,
+    TaskEstimate, TaskSizing, UploadFacts, top_name,
 };
 pub use error::{ErrorCode, PageError};
 pub use job_updates::{
@@ -87,6 +87,13 @@ pub enum ToSubmitter {
     /// Use the file that comes with this message as the common file. Without a file, the job has
     /// none.
     CommonFile,
+    /// Use the files that come with this message for every task. Their names are their paths.
+    TaskFiles {
+        /// Earlier files and folders that stay.
+        kept: Vec<String>,
+    },
+    /// Use the file that comes with this message as the table of a sweep's parameters.
+    SweepFile,
     /// Store the draft, check it, and cut its input into tasks.
     Prepare {
         /// Repeated in every answer. Only answers to the newest request count.
@@ -122,6 +129,8 @@ pub enum ToSubmitter {
     FoldPartial,
     /// Return rows of the open job's tab-separated result.
     Rows(RowsQuery),
+    /// Make a zip of the open job's output files.
+    SaveFiles,
     /// List tasks of the open job.
     Tasks {
         /// Only tasks without a good answer.
@@ -221,7 +230,7 @@ pub enum FromSubmitter {
         /// Bytes of the input.
         total_bytes: u64,
     },
-    /// The draft can be submitted.
+    /// The draft can be submitted. Comes again when its tasks are sized.
     Prepared {
         /// Number of the request.
         number: u32,
@@ -275,6 +284,10 @@ pub enum FromSubmitter {
     Part { task: u32 },
     /// Rows of the result.
     Rows(Box<RowsPage>),
+    /// Progress of making the zip: the number of files in it.
+    Zipping { done: u32 },
+    /// The zip of the open job's output files comes with this message.
+    Zip,
     /// The coordinator has recorded what everybody may see of the open job.
     ListingRecorded,
     /// The link of the open job, if it has one.
@@ -357,6 +370,8 @@ pub enum RequestKind {
     Job,
     /// Rows of a result.
     Rows,
+    /// The zip of output files.
+    Zip,
     /// What everybody may see of a job.
     Listing,
     /// The link of a job.

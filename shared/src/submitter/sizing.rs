@@ -14,6 +14,7 @@ use super::time_estimate::{USUAL_FUEL_PER_SECOND, scaled};
 use crate::guest::argv::Stage;
 use crate::guest::files::TaskOutput;
 use crate::ids::Digest;
+use crate::job::leaf::RangeInput;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -92,6 +93,12 @@ pub enum TaskSize {
     DependsOnCut,
     /// So many lines, rows or numbers for each task.
     Units(u64),
+}
+
+/// By what to multiply tasks of `count` numbers, so that the range has at most `max_tasks`.
+pub fn range_factor(range: RangeInput, count: u64, max_tasks: u32) -> u64 {
+    let tasks = range.end.abs_diff(range.start).div_ceil(count);
+    tasks.div_ceil(max_tasks.max(1).into())
 }
 
 /// Trial runs on the first task of a job.

@@ -125,6 +125,11 @@ job-result-missing =
        *[other] This result is partial: { $missing } tasks are not in it.
     }
 job-result-download = Download
+job-result-zip =
+    { $count ->
+        [one] Download { $count } file (zip)
+       *[other] Download { $count } files (zip)
+    }
 job-result-download-named = Download with column names
 job-warnings =
     { $count ->

@@ -87,6 +87,7 @@ job-result-first = 任务 { $task }：
 job-result-partial = 显示部分结果
 job-result-missing = 此结果不完整：缺少 { $missing } 个任务。
 job-result-download = 下载
+job-result-zip = 下载 { $count } 个文件（zip）
 job-result-download-named = 下载（含列名）
 job-warnings = 程序在 { $count } 个任务中给出的消息
 job-warnings-what = 这是程序写到标准错误的内容。它来自志愿者，未经任何人验证。

@@ -32,6 +32,8 @@ pub(crate) fn error_sentence(texts: &Texts, code: ErrorCode) -> String {
         ErrorCode::NoArg => texts.say("error-no-arg"),
         ErrorCode::TooLarge => texts.say("error-too-large"),
         ErrorCode::Split => texts.say("error-split"),
+        ErrorCode::Sweep => texts.say("error-sweep"),
+        ErrorCode::Files => texts.say("error-files"),
         ErrorCode::Args => texts.say("error-args"),
         ErrorCode::Policy => texts.say("error-policy"),
         ErrorCode::Limits => texts.say("error-limits"),

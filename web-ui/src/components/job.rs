@@ -26,3 +26,4 @@ pub(crate) mod state;
 mod table;
 pub(crate) mod tasks;
 mod visibility;
+mod zip;

@@ -222,9 +222,9 @@ impl Form {
         let is_free = match &self.draft.input {
             InputDraft::Files { .. } => self.files.is_empty(),
             InputDraft::Text { text, .. } => text.is_empty() || Example::has_input(text),
-            // No program takes a range for a function.
+            // No example reads numbers.
             InputDraft::Range { .. } => true,
-            InputDraft::Source { .. } => false,
+            InputDraft::Source { .. } | InputDraft::Parameters => false,
         };
         if is_free && let Some(example) = Example::of(&self.draft.function) {
             self.draft.input = InputDraft::Text {
@@ -285,7 +285,10 @@ impl Form {
         let whole = program.whole_range_end(&self.draft.args);
         let is_whole = match &self.draft.input {
             InputDraft::Range { end, .. } => whole.is_some_and(|whole| *end == whole.to_string()),
-            InputDraft::Files { .. } | InputDraft::Text { .. } | InputDraft::Source { .. } => false,
+            InputDraft::Files { .. }
+            | InputDraft::Text { .. }
+            | InputDraft::Source { .. }
+            | InputDraft::Parameters => false,
         };
         is_whole || self.draft.input == program.example_input
     }
@@ -339,6 +342,7 @@ impl Form {
             }
             FromSubmitter::NotPrepared { number, error } if self.is_current(number) => {
                 self.preparing = None;
+                self.split = None;
                 self.error = Some(error);
             }
             // Another key may be allowed to read the data.
@@ -374,7 +378,7 @@ impl Form {
         let is_of_another =
             before.is_some() && matches!(self.draft.input, InputDraft::Range { .. });
         let wants_range = is_untouched && program.default_split.is_none();
-        if is_other && (is_of_another || wants_range || !input_fits(&self.draft.input, &program)) {
+        if is_other && (is_of_another || wants_range || !input_fits(&self.draft, &program)) {
             let whole = program.whole_range_end(&self.draft.args);
             self.draft.input = if program.takes_range() {
                 InputDraft::Range {
@@ -427,6 +431,7 @@ impl Form {
             | RequestKind::Jobs
             | RequestKind::Job
             | RequestKind::Rows
+            | RequestKind::Zip
             | RequestKind::Listing
             | RequestKind::Link
             | RequestKind::Qr
@@ -446,8 +451,14 @@ impl Form {
     }
 }
 
-fn input_fits(input: &InputDraft, program: &ProgramFacts) -> bool {
-    match input {
+/// Whether the program gives an answer for each point of a sweep.
+pub(crate) fn takes_sweep(draft: &Draft, program: &ProgramFacts) -> bool {
+    draft.own_function().is_some() || program.reduce == "none"
+}
+
+fn input_fits(draft: &Draft, program: &ProgramFacts) -> bool {
+    match draft.input {
+        InputDraft::Parameters => takes_sweep(draft, program),
         InputDraft::Files { .. } | InputDraft::Text { .. } => program.takes_data(),
         InputDraft::Range { .. } => program.takes_range(),
         // The user has come for this data. Another program can be chosen.

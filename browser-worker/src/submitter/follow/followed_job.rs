@@ -58,6 +58,8 @@ pub(super) struct FollowedJob {
     pub(super) proving: Proving,
     pub(super) reduction: Reduction<Piece, SandboxReducer>,
     pub(super) result: ResultState,
+    /// Number of files in the zip.
+    pub(super) output_files: usize,
     pub(super) logs: Logs,
     /// The beginning of the first verified output that is not empty.
     pub(super) first_output: Vec<u8>,
@@ -129,6 +131,7 @@ impl FollowedJob {
             proving: Proving::default(),
             reduction: Reduction::new(manifest.reduce, joining, None),
             result,
+            output_files: 0,
             logs: Logs::default(),
         })
     }

@@ -3,6 +3,7 @@
 use crate::submitter::port::Port;
 use crate::submitter::stop::{Notifier, Stop};
 use crate::submitter::table::ResultRows;
+use crate::submitter::zip::OutputFiles;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
 use shared::page::submit::FromSubmitter;
@@ -37,6 +38,8 @@ pub(in crate::submitter) struct OpenJob {
     pub(in crate::submitter) is_proof_wanted: Cell<bool>,
     verified: RefCell<Option<Verified>>,
     rows: RefCell<Option<Rc<ResultRows>>>,
+    /// Set with the result of a job with files.
+    pub(in crate::submitter) files: RefCell<Option<Rc<OutputFiles>>>,
 }
 
 impl OpenJob {
@@ -61,6 +64,7 @@ impl OpenJob {
             is_proof_wanted: Cell::new(false),
             verified: RefCell::default(),
             rows: RefCell::default(),
+            files: RefCell::default(),
         }
     }
 

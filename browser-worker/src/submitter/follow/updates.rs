@@ -125,6 +125,7 @@ fn update(
         checked,
         ledger,
         result,
+        output_files: known.output_files,
         lacking: known.collection.lacking(),
         offered: known.offered,
         subsets: known.jobs.subsets().iter().map(subset).collect(),

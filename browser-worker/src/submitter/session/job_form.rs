@@ -4,36 +4,43 @@ use super::account::Account;
 use super::job_page::JobPage;
 use crate::submitter::chunks;
 use crate::submitter::draft::{self, Kind};
-use crate::submitter::guest::{Runner, made_ready};
 use crate::submitter::port::Port;
 use crate::submitter::post::Posting;
 use crate::submitter::prepare::{InputCaches, Material, Prepared};
 use crate::submitter::program::ChosenProgram;
 use crate::submitter::program_line;
+use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
+use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::Trial;
+use futures_util::future::{Either, select};
+use gloo_timers::future::TimeoutFuture;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
-use shared::page::submit::{Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, TryReport};
+use shared::page::submit::{
+    Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, TaskSizing, TryReport,
+};
 use shared::program::is_ad_hoc_name;
 use shared::program::manifest::MAX_MANIFEST_BYTES;
+use shared::submitter::sizing::TaskSize;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use web_sys::Blob;
+
+/// Time without a change of the draft after which its tasks are sized, ms.
+const SIZING_PAUSE_MS: u32 = 1_000;
 
 #[derive(Debug)]
 pub(super) struct JobForm {
     port: Port,
     account: Rc<Account>,
-    program: RefCell<Option<Rc<ChosenProgram>>>,
+    material: RefCell<Material>,
     /// Number of program choices so far. Only the newest counts, even if an older one loads later.
     choices: Cell<u32>,
-    files: RefCell<Vec<Blob>>,
-    common: RefCell<Option<Blob>>,
     caches: InputCaches,
     /// Number of the newest draft.
     newest: Cell<u32>,
     prepared: RefCell<Option<Rc<Prepared>>>,
-    draft: RefCell<Draft>,
+    sizing: SizingCache,
 }
 
 impl JobForm {
@@ -41,14 +48,12 @@ impl JobForm {
         Self {
             port,
             account,
-            program: RefCell::default(),
+            material: RefCell::default(),
             choices: Cell::new(0),
-            files: RefCell::default(),
-            common: RefCell::default(),
             caches: InputCaches::default(),
             newest: Cell::new(0),
             prepared: RefCell::default(),
-            draft: RefCell::default(),
+            sizing: SizingCache::default(),
         }
     }
 
@@ -72,7 +77,7 @@ impl JobForm {
     fn new_choice(&self) -> u32 {
         let choice = self.choices.get().wrapping_add(1);
         self.choices.set(choice);
-        self.program.replace(None);
+        self.material.borrow_mut().program = None;
         choice
     }
 
@@ -97,27 +102,38 @@ impl JobForm {
             return; // another was chosen meanwhile
         }
         let facts = Box::new(program.facts());
-        self.program.replace(Some(Rc::new(program)));
+        self.material.borrow_mut().program = Some(Rc::new(program));
         self.port.post(&FromSubmitter::Program(facts));
     }
 
     pub(super) async fn take_files(&self, mut files: Vec<Blob>) {
         chunks::sort_by_name(&mut files);
+        self.material.borrow_mut().files.clone_from(&files);
         draft::keep_files(Kind::Input, &files).await;
-        self.files.replace(files);
     }
 
     pub(super) async fn take_common(&self, files: Vec<Blob>) {
+        self.material.borrow_mut().common = files.first().cloned();
         draft::keep_files(Kind::Common, &files).await;
-        self.common.replace(files.into_iter().next());
+    }
+
+    pub(super) async fn take_sweep_file(&self, files: Vec<Blob>) {
+        self.material.borrow_mut().sweep_file = files.first().cloned();
+        draft::keep_files(Kind::Sweep, &files).await;
+    }
+
+    /// Adds `files` to the earlier files and folders that are `kept`.
+    pub(super) async fn take_task_files(&self, kept: &[String], mut files: Vec<Blob>) {
+        files.extend(self.material.borrow().task_files.below(kept));
+        self.material.borrow_mut().task_files = ChosenFiles::new(files.clone());
+        draft::keep_files(Kind::Task, &files).await;
     }
 
     pub(super) async fn load_draft(&self) -> Result<(), PageError> {
         let Some(kept) = draft::load().await else {
             // The form is empty, so nothing of a posted job may stay behind it.
             draft::forget_files().await;
-            self.files.take();
-            self.common.take();
+            self.material.take();
             self.prepared.take();
             self.new_choice();
             self.port.post(&FromSubmitter::NoDraft);
@@ -125,13 +141,20 @@ impl JobForm {
         };
         let files = draft::load_files(Kind::Input).await;
         let common = draft::load_files(Kind::Common).await.into_iter().next();
+        let task_files = ChosenFiles::new(draft::load_files(Kind::Task).await);
+        let sweep_file = draft::load_files(Kind::Sweep).await.pop();
         self.port.post(&FromSubmitter::Draft {
             draft: Box::new(kept.clone()),
             files: files.iter().map(draft::facts).collect(),
             common: common.as_ref().map(draft::facts),
         });
-        self.files.replace(files);
-        self.common.replace(common);
+        self.material.replace(Material {
+            program: None,
+            files,
+            common,
+            task_files,
+            sweep_file,
+        });
         match kept.program {
             ProgramChoice::None => Ok(()),
             ProgramChoice::Published(name) => self.choose_program(&name).await,
@@ -176,16 +199,67 @@ impl JobForm {
                 return;
             }
         }
-        let message = match made {
-            Ok(prepared) => {
-                let split = Box::new(prepared.facts.clone());
-                self.prepared.replace(Some(Rc::new(prepared)));
-                self.draft.replace(kept);
-                FromSubmitter::Prepared { number, split }
-            }
-            Err(error) => FromSubmitter::NotPrepared { number, error },
+        let prepared = match made {
+            Ok(prepared) => Rc::new(prepared),
+            Err(error) => return self.tell(number, Err(error)),
         };
-        self.port.post(&message);
+        if !self.sizing.keep_only(&prepared) {
+            self.tell(number, Ok(Rc::clone(&prepared)));
+            TimeoutFuture::new(SIZING_PAUSE_MS).await;
+            let newest = self.prepared.borrow().clone();
+            if !newest.is_some_and(|newest| Rc::ptr_eq(&newest, &prepared)) {
+                return;
+            }
+        }
+        if self
+            .size(number, &prepared)
+            .await
+            .is_err_and(|error| error.is_temporary())
+        {
+            // The page stops waiting. Posting sizes the tasks again.
+            let mut split = Box::new(prepared.facts.clone());
+            split.pace.sizing = Some(TaskSizing::UNKNOWN);
+            self.port.post(&FromSubmitter::Prepared { number, split });
+        }
+    }
+
+    /// Keeps the tasks of the draft with this number and tells the page, unless there is a newer one.
+    fn tell(&self, number: u32, made: Result<Rc<Prepared>, PageError>) {
+        if self.newest.get() != number {
+            return;
+        }
+        self.prepared.replace(made.clone().ok());
+        self.port.post(&match made {
+            Ok(prepared) => FromSubmitter::Prepared {
+                number,
+                split: Box::new(prepared.facts.clone()),
+            },
+            Err(error) => FromSubmitter::NotPrepared { number, error },
+        });
+    }
+
+    /// Measures the tasks, cuts heavy ones, and tells the page.
+    async fn size(&self, number: u32, prepared: &Rc<Prepared>) -> Result<Rc<Prepared>, PageError> {
+        let api = self.account.api().await?;
+        let sizing = self.sizing.size(&api, prepared).await?;
+        let is_newest = || self.newest.get() == number;
+        let made = match sizing.size {
+            TaskSize::Units(units) if is_newest() => {
+                self.make_tasks(&with_units(prepared, units), |_, _| is_newest())
+                    .await
+            }
+            TaskSize::Units(_) => Err(PageError::new(ErrorCode::Stopped, "another draft came")),
+            TaskSize::Default | TaskSize::DependsOnCut => Ok(Prepared::clone(prepared)),
+        };
+        let made = made.map(|mut sized| {
+            // A copy of the job is sized anew.
+            sized.draft.clone_from(&prepared.draft);
+            sized.facts.pace.sizing = Some(sizing);
+            sized.facts.pace = sized.pace(api.status(), None);
+            Rc::new(sized)
+        });
+        self.tell(number, made.clone());
+        made
     }
 
     async fn make_tasks(
@@ -194,42 +268,31 @@ impl JobForm {
         on_progress: impl Fn(u64, u64) -> bool,
     ) -> Result<Prepared, PageError> {
         let api = self.account.api().await?;
-        let material = Material {
-            program: self.program.borrow().clone(),
-            files: self.files.borrow().clone(),
-            common: self.common.borrow().clone(),
-        };
+        let material = self.material.borrow().clone();
         Prepared::make(&api, draft, material, &self.caches, on_progress).await
     }
 
-    fn ready(&self) -> Result<Rc<Prepared>, PageError> {
+    /// The tasks of the newest draft, once their size is known.
+    async fn ready(&self) -> Result<Rc<Prepared>, PageError> {
         let prepared = self.prepared.borrow().clone();
-        prepared.ok_or_else(|| PageError::new(ErrorCode::NoInput, "the draft is not ready"))
+        let prepared =
+            prepared.ok_or_else(|| PageError::new(ErrorCode::NoInput, "the draft is not ready"))?;
+        if prepared.facts.pace.sizing.is_none() && may_cut(&prepared) {
+            return self.size(self.newest.get(), &prepared).await;
+        }
+        Ok(prepared)
     }
 
     pub(super) async fn try_first(&self, running: &RefCell<Stop>) -> Result<(), PageError> {
-        let prepared = self.ready()?;
-        let draft = self.draft.borrow().clone();
         let stop = Stop::default();
         running.replace(stop.clone());
         self.port.post(&FromSubmitter::Trying);
+        let prepared = match select(Box::pin(self.ready()), stop.stopped()).await {
+            Either::Left((prepared, _)) => prepared?,
+            Either::Right(_) => return stop.check(),
+        };
         let api = self.account.api().await?;
-        let module = prepared.program.module(&api).await?;
-        let (kit, program) = made_ready(&module).await?;
-        let runner = Runner {
-            kit,
-            program,
-            argv_mode: prepared.request.argv_mode,
-            args: prepared.request.args.clone(),
-            seed: prepared.request.seed,
-            common: prepared.common.clone(),
-        };
-        let trial = Trial {
-            prepared: &prepared,
-            function: draft.own_function(),
-            runner,
-            stop,
-        };
+        let trial = Trial::new(&api, &prepared, stop).await?;
         let tried = trial.run().await?;
         let (task, task_ms) = &tried.task;
         let run = tried.run;
@@ -239,6 +302,7 @@ impl JobForm {
             took_ms: tried.took_ms,
             memory_pages: run.memory_pages,
             stderr: run.stderr,
+            files: run.files,
             function: tried.function,
         };
         self.port
@@ -248,7 +312,7 @@ impl JobForm {
 
     /// Posts the prepared draft. Makes a key if there is none.
     pub(super) async fn submit(&self, job_page: &JobPage) -> Result<(), PageError> {
-        let prepared = self.ready()?;
+        let prepared = self.ready().await?;
         self.account.make_key().await?;
         let api = self.account.api().await?;
         let posting = Posting::sign(&api, &prepared).await?;
@@ -263,13 +327,14 @@ impl JobForm {
         // if nobody else may see it.
         let shown = posting.show(&api).await;
         let job_id = posting.upload.id();
-        let kept = self.draft.borrow().clone();
-        draft::keep_for(job_id, &kept).await;
+        draft::keep_for(job_id, &prepared.draft).await;
         draft::forget().await;
         posting.upload_missing(&api, submitted, on_progress).await?;
         // Typing during the upload has stored the draft again.
         draft::forget().await;
         job_page.set_not_shown(shown.err().map(|error| (job_id, error)));
+        self.prepared.take();
+        self.sizing.stop();
         self.port.post(&FromSubmitter::Submitted { job_id });
         Ok(())
     }

@@ -164,6 +164,20 @@ impl JobPage {
         Ok(())
     }
 
+    pub(super) async fn save_files(&self) -> Result<(), PageError> {
+        let open = self.open_job()?;
+        let files = open.files.borrow().clone();
+        let files =
+            files.ok_or_else(|| PageError::new(ErrorCode::NotFound, "there are no files yet"))?;
+        let on_progress = |done| {
+            open.post(&FromSubmitter::Zipping { done });
+            !open.is_closed()
+        };
+        let zip = files.zip(on_progress).await?;
+        open.post_with(&FromSubmitter::Zip, &zip);
+        Ok(())
+    }
+
     pub(super) async fn duplicate(&self) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.account.api().await?);
         let copy = draft_of(&api, open.id).await?;

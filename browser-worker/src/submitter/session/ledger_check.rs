@@ -3,11 +3,9 @@
 use crate::ledger::whole;
 use crate::submitter::port::Port;
 use crate::submitter::stop::Stop;
-use js_sys::Promise;
 use shared::page::ledger::PinnedLedger;
 use shared::page::submit::FromSubmitter;
 use std::cell::RefCell;
-use wasm_bindgen_futures::JsFuture;
 
 /// Holds the stop flag of the verification. `None` while none is running.
 #[derive(Debug, Default)]
@@ -20,10 +18,10 @@ impl LedgerCheck {
             return;
         }
         let stop = Stop::default();
-        let stopped = Promise::new(&mut |resolve, _| stop.on_wake(resolve));
+        let stopped = stop.stopped();
         self.0.replace(Some(stop));
         let tell = |state| port.post(&FromSubmitter::Whole(Box::new(state)));
-        whole::verify(kept, JsFuture::from(stopped), tell).await;
+        whole::verify(kept, stopped, tell).await;
         self.0.replace(None);
     }
 

@@ -5,6 +5,7 @@ use crate::guest::module_check::ModuleRefusal;
 use crate::guest::rewrite::RewriteError;
 use crate::job::input::InputProblem;
 use crate::job::split::SplitError;
+use crate::job::sweep::SweepError;
 use crate::program::local::LocalProgramError;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
@@ -54,6 +55,21 @@ pub enum Cause {
         /// Greatest length that is allowed, bytes.
         most: u64,
     },
+    /// A line of a sweep is not `NAME=VALUES`.
+    SweepForm,
+    TooManyPoints,
+    /// No argument of a tool has this parameter.
+    UnusedParameter(String),
+    /// A sweep is combined with an input that cannot have one.
+    SweepWithData,
+    /// The draft names this file or folder, and the browser has not kept it.
+    NotKept(String),
+    /// The reduce stage reads files that this reader does not get.
+    PrivateFiles,
+    /// A job with files is duplicated in a browser that has not posted it.
+    PostedElsewhere,
+    /// A job with files cannot become this standing job.
+    NotRepeatable,
     NotAModule,
     /// This version of the program that runs functions takes no seed and no table.
     OldProgram,
@@ -78,6 +94,16 @@ impl Cause {
             SplitError::NotFasta { at, .. } => Self::NotFasta { line: at.line },
             SplitError::TooManyTasks => Self::TooManyTasks,
             SplitError::Empty { .. } => Self::NoData,
+        }
+    }
+
+    pub fn of_sweep(error: SweepError) -> Option<Self> {
+        match error {
+            SweepError::Form => Some(Self::SweepForm),
+            SweepError::TooManyPoints => Some(Self::TooManyPoints),
+            SweepError::Unused(name) => Some(Self::UnusedParameter(name)),
+            SweepError::FunctionWithInput => Some(Self::SweepWithData),
+            _ => None,
         }
     }
 

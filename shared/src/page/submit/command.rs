@@ -1,7 +1,7 @@
 //! Command line for a draft: the `manyhands job submit` command that posts the same job.
 
 use super::ListingDraft;
-use super::draft::{Draft, InputDraft, ProgramChoice};
+use super::draft::{Draft, InputDraft, ProgramChoice, TEXT_FILE};
 use crate::job::Shown;
 
 /// Builds the command. `files` are the names of the input files, and `common` is the name of the
@@ -23,7 +23,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
             words.extend(given("split", split));
         }
         InputDraft::Text { split, .. } => {
-            words.push(option("input", "input.txt"));
+            words.push(option("input", TEXT_FILE));
             words.extend(given("split", split));
         }
         InputDraft::Range { start, end, chunk } => {
@@ -32,7 +32,21 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
             words.extend(given("chunk", chunk));
         }
         InputDraft::Source { source } => words.extend(given("source", source)),
+        InputDraft::Parameters => {}
     }
+    words.extend(draft.sweep.lines().filter_map(|axis| given("sweep", axis)));
+    words.extend(
+        draft
+            .sweep_file
+            .iter()
+            .map(|name| option("sweep", &path(name))),
+    );
+    words.extend(
+        draft
+            .task_files
+            .iter()
+            .map(|file| option("files", &path(&file.name))),
+    );
     words.extend(common.map(|name| option("common", &path(name))));
     let args = draft.args.iter();
     words.extend(args.map(|(name, value)| option("arg", &format!("{name}={value}"))));
@@ -46,6 +60,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     words.extend(given("title", &draft.title));
     words.extend(listing_options(&draft.listing));
     words.push("--wait --output result".to_owned());
+    words.extend(draft.output_files.then(|| option("output-dir", "results")));
     let plain: Vec<_> = draft.plain_args.lines().map(quoted).collect();
     if !plain.is_empty() {
         words.push(format!("-- {}", plain.join(" ")));

@@ -1,6 +1,7 @@
 //! Draft of a job, and what the page knows about programs, files and tasks.
 
 use super::ListingDraft;
+use crate::api::programs::ProgramSpeed;
 use crate::guest::rewrite::Changes;
 use crate::ids::Digest;
 use crate::job::Policy;
@@ -8,6 +9,7 @@ use crate::job::input::InputNote;
 use crate::program::caveat::Caveat;
 use crate::program::notes::{Translation, whole_range_end};
 use crate::program::{JAVASCRIPT, PYTHON};
+use crate::submitter::sizing::{TaskFuel, TaskSize};
 use crate::submitter::time_estimate::SplitAdvice;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,6 +22,18 @@ pub struct Draft {
     #[serde(default)]
     pub function: String,
     pub input: InputDraft,
+    /// Parameters of a sweep, `NAME=VALUES` on each line.
+    #[serde(default)]
+    pub sweep: String,
+    /// Name of a CSV file with further parameters.
+    #[serde(default)]
+    pub sweep_file: Option<String>,
+    /// Files and folders that every task can read.
+    #[serde(default)]
+    pub task_files: Vec<FileFacts>,
+    /// Whether the user asks for output files.
+    #[serde(default)]
+    pub output_files: bool,
     /// Args of a staged program by name. Missing ones have their defaults.
     pub args: Vec<(String, String)>,
     /// Args of a plain tool, one per line.
@@ -56,6 +70,15 @@ impl Draft {
         matches!(name, Some(JAVASCRIPT | PYTHON)).then_some(self.function.as_str())
     }
 
+    pub fn has_sweep(&self) -> bool {
+        !self.sweep.trim().is_empty() || self.sweep_file.is_some()
+    }
+
+    /// Whether it makes a job with files.
+    pub fn has_files(&self) -> bool {
+        self.has_sweep() || !self.task_files.is_empty() || self.output_files
+    }
+
     /// Parses the selection policy. The error says which policies there are.
     pub fn chosen_policy(&self) -> Result<Policy, String> {
         match &*self.policy {
@@ -65,6 +88,13 @@ impl Draft {
     }
 }
 
+/// The file or folder with which a path begins.
+pub fn top_name(path: &str) -> &str {
+    path.split_once('/').map_or(path, |(top, _)| top)
+}
+
+/// Name of pasted text, for tasks and on the command line.
+pub const TEXT_FILE: &str = "input.txt";
 /// Selection policy when the user chooses none.
 pub const DEFAULT_POLICY: &str = "balanced";
 /// Prefix of the policy for a private group. The name of the group follows.
@@ -115,6 +145,8 @@ pub enum InputDraft {
         /// `NAME`, `NAME@VERSION` or the id of a version.
         source: String,
     },
+    /// No data: tasks get only their parameters and files.
+    Parameters,
 }
 
 impl Default for InputDraft {
@@ -357,10 +389,30 @@ pub struct SplitFacts {
 /// Estimated time for a task, and advice about its size.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TaskEstimate {
-    /// Time on a volunteer, ms, lowest and highest. `None` until volunteers have run the program.
+    /// Time on a volunteer, ms, lowest and highest. `None` until it is measured.
     pub task_ms: Option<[u64; 2]>,
     /// A better split, if there is one.
     pub advice: Option<SplitAdvice>,
+    /// `None` while the trial runs that size the tasks go on.
+    pub sizing: Option<TaskSizing>,
+}
+
+/// What trial runs say about the tasks of a draft.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TaskSizing {
+    pub size: TaskSize,
+    /// `None` if the program has failed, or cannot run in this browser.
+    pub fuel: Option<TaskFuel>,
+    /// How fast volunteers run the program.
+    pub speed: Option<ProgramSpeed>,
+}
+
+impl TaskSizing {
+    pub const UNKNOWN: Self = Self {
+        size: TaskSize::Default,
+        fuel: None,
+        speed: None,
+    };
 }
 
 /// Preview of one task.

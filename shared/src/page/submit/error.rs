@@ -62,6 +62,10 @@ pub enum ErrorCode {
     TooLarge,
     /// The input cannot be cut as the draft says.
     Split,
+    /// The parameters of a sweep are refused.
+    Sweep,
+    /// The files of a job are refused or missing.
+    Files,
     /// The args do not fit the program.
     Args,
     /// The selection policy is incomplete or unknown.

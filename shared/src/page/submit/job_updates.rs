@@ -62,6 +62,8 @@ pub struct JobUpdate {
     pub ledger: OnLedger,
     /// State of the result.
     pub result: ResultState,
+    /// Number of files in the zip of the outputs; 0 while there is none.
+    pub output_files: usize,
     /// Why tasks have no output, as verified here. Tasks that ran again are included.
     pub lacking: FailureCounts,
     /// The coordinator's limits.

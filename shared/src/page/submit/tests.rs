@@ -152,6 +152,9 @@ fn limits_are_typed_as_they_are_read_back() {
 fn a_draft_that_a_released_page_stored_keeps_its_listing() {
     let mut stored = serde_json::to_value(Draft::default()).unwrap();
     stored["face"]["by"] = "Ana".into();
+    for later in ["sweep", "sweep_file", "task_files", "output_files"] {
+        stored.as_object_mut().unwrap().remove(later).unwrap();
+    }
     let draft: Draft = serde_json::from_value(stored).unwrap();
     assert_eq!(draft.listing.by, "Ana");
 }

@@ -15,6 +15,8 @@ pub struct TryReport {
     pub memory_pages: u32,
     /// End of what each run wrote to stderr. Invalid UTF-8 is replaced.
     pub stderr: String,
+    /// The first files that the task has written below `out/`.
+    pub files: Vec<String>,
     /// Estimated time for a task, now that its fuel is known.
     pub pace: TaskEstimate,
     /// More about the user's own function. Empty for other programs.

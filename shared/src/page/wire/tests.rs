@@ -22,7 +22,7 @@ use crate::page::submit::{
     Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
     LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine,
     ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts, StandingJobBounds,
-    StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate, ToSubmitter,
+    StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate, TaskSizing, ToSubmitter,
 };
 use crate::program::notes::ChartNotes;
 use crate::program::picture::PictureShape;
@@ -271,6 +271,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
         pace: TaskEstimate {
             task_ms: Some([4, 6]),
             advice: Some(advice),
+            sizing: Some(TaskSizing::UNKNOWN),
         },
     };
     assert_read_back(&FromSubmitter::Prepared {
@@ -348,6 +349,7 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
             ..job()
         },
         reader: JobReader::Link,
+        output_files: 2,
         listing: Some(Listing {
             job_id: JobId([0x11; 32]),
             time_ms: UnixMs(3),

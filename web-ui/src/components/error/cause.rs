@@ -3,6 +3,7 @@
 use crate::components::bytes::bytes;
 use crate::components::outcome::outcome_words;
 use crate::texts::Texts;
+use shared::job::MAX_TASKS;
 use shared::page::submit::Cause;
 
 pub(super) fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
@@ -32,6 +33,17 @@ pub(super) fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
                 [("size", found.into()), ("most", most.into())],
             )
         }
+        Cause::SweepForm => texts.say("error-sweep-form"),
+        Cause::TooManyPoints => texts.say_with("error-many-points", [("most", MAX_TASKS.into())]),
+        Cause::UnusedParameter(name) => {
+            let braces = format!("{{{name}}}");
+            texts.say_with("error-unused-parameter", [("braces", braces.into())])
+        }
+        Cause::SweepWithData => texts.say("error-sweep-data"),
+        Cause::NotKept(name) => texts.say_with("error-not-kept", [("name", name.clone().into())]),
+        Cause::PrivateFiles => texts.say("error-private-files"),
+        Cause::PostedElsewhere => texts.say("error-posted-elsewhere"),
+        Cause::NotRepeatable => texts.say("error-not-repeatable"),
         Cause::NotAModule => texts.say("error-no-module"),
         Cause::KeyFile => texts.say("error-key-file"),
         Cause::LongRun { limit_ms } => {

@@ -1,6 +1,7 @@
 //! Result of a job: put together in this browser, shown, and offered as a download.
 
 use super::preview::ResultPreview;
+use super::zip::SaveFiles;
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
@@ -44,6 +45,10 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
         let fold = on_click(ToSubmitter::FoldPartial);
         html! { <button type="button" id="fold-partial" onclick={fold}>{ texts.say("job-result-partial") }</button> }
     };
+    // A tool that only writes files has nothing else to show.
+    let result = result
+        .as_ref()
+        .filter(|blob| update.output_files == 0 || blob.size() > 0.0);
     let checked = &update.checked;
     let body = match &update.result {
         // The page shows the broken rule instead. The result of a rerun is part of its parent's.
@@ -98,7 +103,7 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
                 <div class="row">
                     <span role="status" id="result-ready">
                         { state_mark(IconName::Done, &texts.say("job-result-verified")) }{ " " }
-                        <span class="note">{ bytes(&texts, *len) }</span>
+                        if result.is_some() { <span class="note">{ bytes(&texts, *len) }</span> }
                     </span>
                     if let Some(blob) = result {
                         { download(&texts, update, blob) }
@@ -108,7 +113,7 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
                 if *missing > 0 {
                     <p class="notice">{ texts.say_with("job-result-missing", [("missing", (*missing).into())]) }</p>
                 }
-                if let Some(blob) = result.as_ref().filter(|_| !props.is_drawn) {
+                if let Some(blob) = result.filter(|_| !props.is_drawn) {
                     <ResultPreview blob={blob.clone()} media_type={update.media_type.clone()} len={*len} sha256={*sha256}
                         columns={update.columns_in(texts.language().tag()).to_vec()} chart={update.chart} />
                 }
@@ -118,6 +123,9 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
     html! {
         <section class="stack" aria-labelledby="result">
             <h2 id="result">{ texts.say("job-result") }</h2>
+            if update.output_files > 0 && update.result != ResultState::Waiting {
+                <SaveFiles update={update.clone()} />
+            }
             { body }
             { warnings(&texts, update) }
         </section>

@@ -15,7 +15,7 @@ use crate::components::command::Command;
 use crate::submitter::form::Form;
 use crate::submitter::function::FunctionLanguage;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{DEFAULT_POLICY, command_line};
+use shared::page::submit::{DEFAULT_POLICY, command_line, top_name};
 use yew::prelude::*;
 
 #[component]
@@ -84,10 +84,13 @@ fn chosen(texts: &Texts, form: &Form) -> String {
 
 /// The command that posts the same job.
 fn line(form: &Form) -> String {
-    let files: Vec<_> = match &form.folder {
-        Some(folder) => vec![folder.clone()],
-        None => form.files.iter().map(|file| file.name.clone()).collect(),
-    };
+    let mut files = Vec::new();
+    for file in &form.files {
+        let name = top_name(&file.name).to_owned();
+        if name == file.name || !files.contains(&name) {
+            files.push(name);
+        }
+    }
     let common = if form.draft.own_function().is_some() {
         Some(FunctionLanguage::of(&form.draft).file())
     } else {

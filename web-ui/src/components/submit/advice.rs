@@ -28,8 +28,8 @@ pub(super) fn Advice(props: &PartProps) -> Html {
             split.clone_from(&advice.split);
         }
         InputDraft::Range { chunk, .. } => chunk.clone_from(&advice.split),
-        // There is no advice: the owner has split the data.
-        InputDraft::Source { .. } => {}
+        // There is no advice: the user cannot cut these.
+        InputDraft::Source { .. } | InputDraft::Parameters => {}
     });
     html! {
         <div class="notice stack" id="parts-advice">

@@ -18,10 +18,17 @@ pub(super) fn Args(props: &PartProps) -> Html {
     };
     if program.takes_plain_args {
         let oninput = props.edit(|draft, event: InputEvent| draft.plain_args = input_value(&event));
+        let braces = if form.draft.has_files() {
+            texts.say_with("submit-args-braces", [("braces", "{}".into())])
+        } else {
+            texts.say_with("submit-args-no-braces", [("braces", "{}".into())])
+        };
         return html! {
             <div class="field">
                 <label for="plain-args">{ texts.say("submit-args-plain") }</label>
-                <textarea id="plain-args" rows="3" value={form.draft.plain_args.clone()} {oninput} spellcheck="false" />
+                <textarea id="plain-args" rows="3" value={form.draft.plain_args.clone()} {oninput} spellcheck="false"
+                    aria-describedby="plain-args-note" />
+                <span id="plain-args-note" class="note">{ braces }</span>
             </div>
         };
     }

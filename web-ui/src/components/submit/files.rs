@@ -11,6 +11,7 @@ use crate::components::ledger::joined;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use js_sys::Array;
 use shared::job::input::is_system_file;
 use shared::page::submit::{FileFacts, ToSubmitter};
 use wasm_bindgen::JsValue;
@@ -122,7 +123,25 @@ fn without_system_files(mut files: Vec<File>) -> Chosen {
     let first = files.first().map(path).unwrap_or_default();
     let folder = first.split_once('/').map(|(folder, _)| folder.to_owned());
     files.retain(|file| !path(file).split('/').skip(1).any(is_system_file));
-    (files, folder)
+    let files = files.into_iter().map(|file| with_path(&path(&file), file));
+    (files.collect(), folder)
+}
+
+/// The files of a field, named by their paths. Empties it, so that they can be chosen again.
+pub(super) fn take_chosen(event: &Event) -> Vec<File> {
+    let field: HtmlInputElement = event.target_unchecked_into();
+    let (files, _) = without_system_files(chosen_files(&field));
+    field.set_value("");
+    files
+}
+
+/// Names a file of a folder by its path. Messages and storage keep a file's name, but need not keep
+/// its folder (File API, serialization steps of `File`).
+fn with_path(path: &str, file: File) -> File {
+    if !path.contains('/') {
+        return file;
+    }
+    File::new_with_blob_sequence(&Array::of1(&file), path).unwrap_or(file)
 }
 
 /// The first names or that of their folder, and how much they are.

@@ -1,4 +1,4 @@
-//! Data of the job: files, a text, a range of numbers, or published data. Then the program's
+//! Data of the job: files, a text, numbers, parameters, or published data. Then the program's
 //! arguments, and what tasks come of it.
 
 use super::advice::Advice;
@@ -7,11 +7,13 @@ use super::files::Files;
 use super::preview::Preview;
 use super::range::Range;
 use super::source::PublishedData;
+use super::sweep::Sweep;
+use super::task_files::TaskFiles;
 use super::{PartProps, input_value};
 use crate::components::tabs::Tabs;
-use crate::submitter::form::Form;
+use crate::submitter::form::{Form, takes_sweep};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{InputDraft, ProgramFacts};
+use shared::page::submit::InputDraft;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,10 +22,17 @@ enum Kind {
     Text,
     Range,
     Source,
+    Parameters,
 }
 
 impl Kind {
-    const ALL: [Self; 4] = [Self::Files, Self::Text, Self::Range, Self::Source];
+    const ALL: [Self; 5] = [
+        Self::Files,
+        Self::Text,
+        Self::Range,
+        Self::Parameters,
+        Self::Source,
+    ];
 
     const fn of(input: &InputDraft) -> Self {
         match input {
@@ -31,6 +40,7 @@ impl Kind {
             InputDraft::Text { .. } => Self::Text,
             InputDraft::Range { .. } => Self::Range,
             InputDraft::Source { .. } => Self::Source,
+            InputDraft::Parameters => Self::Parameters,
         }
     }
 
@@ -41,6 +51,7 @@ impl Kind {
             Self::Text => "text",
             Self::Range => "range",
             Self::Source => "source",
+            Self::Parameters => "parameters",
         }
     }
 
@@ -50,6 +61,7 @@ impl Kind {
             Self::Text => texts.say("submit-input-text"),
             Self::Range => texts.say("submit-input-range"),
             Self::Source => texts.say("submit-input-source"),
+            Self::Parameters => texts.say("submit-input-parameters"),
         }
     }
 
@@ -67,15 +79,20 @@ impl Kind {
                 chunk: none(),
             },
             Self::Source => InputDraft::Source { source: none() },
+            Self::Parameters => InputDraft::Parameters,
         }
     }
 
-    /// Whether the program takes it. Without a program, everything can be chosen.
-    fn is_taken(self, program: Option<&ProgramFacts>) -> bool {
-        program.is_none_or(|program| match self {
+    /// Whether the program takes it. Without a program, all data can be chosen.
+    fn is_taken(self, form: &Form) -> bool {
+        let Some(program) = &form.program else {
+            return self != Self::Parameters;
+        };
+        match self {
             Self::Files | Self::Text | Self::Source => program.takes_data(),
             Self::Range => program.takes_range(),
-        })
+            Self::Parameters => takes_sweep(&form.draft, program),
+        }
     }
 }
 
@@ -89,14 +106,17 @@ pub(super) fn has_own_range(form: &Form) -> bool {
 pub(crate) fn Input(props: &PartProps) -> Html {
     let texts = use_texts();
     let form = &props.form;
-    let program = form.program.as_deref();
     let chosen = Kind::of(&form.draft.input);
     let offered = Kind::ALL.into_iter();
-    let offered = offered.filter(|kind| *kind == chosen || kind.is_taken(program));
+    let offered = offered.filter(|kind| *kind == chosen || kind.is_taken(form));
     let offered = offered.map(|kind| (kind.name(), kind.own_name(&texts).into()));
     let tabs: Vec<(&'static str, AttrValue)> = offered.collect();
     let on_choose = props.edit(|draft, name: String| {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == name);
+        if kind != Some(Kind::Parameters) {
+            draft.sweep.clear();
+            draft.sweep_file = None;
+        }
         draft.input = kind.map(Kind::empty).unwrap_or_default();
     });
     html! {
@@ -114,8 +134,10 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                     InputDraft::Range { .. } if has_own_range(form) => Html::default(),
                     InputDraft::Range { .. } => html! { <Range form={form.clone()} /> },
                     InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
+                    InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                 } }
                 <Args form={form.clone()} />
+                <TaskFiles form={form.clone()} />
             </div>
             <div class="stack">
                 <Preview form={form.clone()} />

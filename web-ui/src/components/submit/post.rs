@@ -2,6 +2,7 @@
 
 use super::listing::ListingFields;
 use super::preview::missing_input;
+use super::time::local_time;
 use super::trust::{odds_of, price_of};
 use super::try_here::{TryButton, TryResult};
 use super::{PartProps, input_value};
@@ -75,6 +76,8 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                         { texts.say("submit-post") }
                     </button>
                     <p id="submit-lacks" class="note" role="status">{ lacks }</p>
+                    // Below the button, which must not move when this arrives.
+                    { local_time(&texts, form) }
                     if let Some((done, total)) = form.submitting {
                         <div>
                             <label for="uploading">{ texts.say_with("submit-uploading", [

@@ -2,11 +2,12 @@
 
 use super::PartProps;
 use super::input_notes::{note_class, note_words};
+use super::time::sizing_note;
 use crate::components::bytes::bytes;
 use crate::components::error::{ErrorBox, error_sentence};
 use crate::submitter::form::Form;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{ErrorCode, PageError, SplitFacts};
+use shared::page::submit::{ErrorCode, InputDraft, PageError, SplitFacts};
 use yew::prelude::*;
 
 /// The number of tasks, progress of counting them, or why there are none.
@@ -53,6 +54,9 @@ pub(super) fn missing_input(texts: &Texts, form: &Form) -> String {
         };
     };
     match (error.code, &error.arg) {
+        (ErrorCode::NoInput, _) if form.draft.input == InputDraft::Parameters => {
+            texts.say("submit-lacks-parameters")
+        }
         (ErrorCode::NoInput, _) => texts.say("submit-lacks-data"),
         (ErrorCode::NoArg, Some(name)) => {
             let label = label(texts, form, name);
@@ -93,6 +97,7 @@ fn tasks(texts: &Texts, split: &SplitFacts) -> Html {
                 }
             </p>
             <p class="note">{ texts.say("submit-preview-what") }</p>
+            { sizing_note(texts, split) }
             { for split.notes.iter().map(|note| html! {
                 <p class={note_class(note)}>{ note_words(texts, note) }</p>
             }) }

@@ -6,7 +6,7 @@ use crate::texts::{Texts, use_texts};
 use shared::page::submit::{InputDraft, RANGE};
 use yew::prelude::*;
 
-/// Shows nothing for published data, which its owner has split.
+/// Shows nothing for published data, which its owner has split, and without data.
 #[component]
 pub(super) fn Split(props: &PartProps) -> Html {
     let texts = use_texts();
@@ -16,7 +16,7 @@ pub(super) fn Split(props: &PartProps) -> Html {
             *split = input_value(&event);
         }
         InputDraft::Range { chunk, .. } => *chunk = input_value(&event),
-        InputDraft::Source { .. } => {}
+        InputDraft::Source { .. } | InputDraft::Parameters => {}
     });
     let program = form.program.as_deref();
     match &form.draft.input {
@@ -42,7 +42,7 @@ pub(super) fn Split(props: &PartProps) -> Html {
                 </div>
             }
         }
-        InputDraft::Source { .. } => Html::default(),
+        InputDraft::Source { .. } | InputDraft::Parameters => Html::default(),
     }
 }
 

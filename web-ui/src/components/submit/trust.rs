@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 const LEVELS: [u8; 3] = [3, 5, 7];
 /// Share of dishonest volunteers that is assumed at first, percent.
-const DEFAULT_PERCENT: u8 = 5;
+pub(super) const DEFAULT_PERCENT: u8 = 5;
 /// Largest share that can be assumed, percent.
 const MAX_PERCENT: u8 = 30;
 
@@ -131,7 +131,7 @@ fn price(texts: &Texts, k: u8, percent: u8) -> String {
 }
 
 /// Estimated time of the job with the current volunteers. `None` if it is unknown.
-fn seconds(form: &Form, percent: u8) -> Option<[u64; 2]> {
+pub(super) fn seconds(form: &Form, percent: u8) -> Option<[u64; 2]> {
     let (split, status) = (form.split.as_ref()?, form.status.as_ref()?);
     let tried = form.tried.as_ref();
     let tried = tried.and_then(|(report, _)| report.pace.task_ms);

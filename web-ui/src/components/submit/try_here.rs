@@ -27,7 +27,7 @@ pub(super) fn TryButton(props: &PartProps) -> Html {
         let submitter = submitter.clone();
         Callback::from(move |_: MouseEvent| submitter.send(&message))
     };
-    let (name, note) = if form.draft.own_function().is_some() {
+    let (name, note) = if form.draft.own_function().is_some() && !form.draft.has_sweep() {
         let note = texts.say("submit-try-function-what");
         (texts.say("submit-try-function"), note)
     } else {
@@ -111,13 +111,16 @@ pub(super) fn TryResult(props: &PartProps) -> Html {
             <p role="status">{ ended }{ " " }{ used(&texts, report) }</p>
             { mapped(&texts, report) }
             <div id="tried-result" class="tight">
-                if output.is_empty() {
+                if output.is_empty() && report.files.is_empty() {
                     <p class="note">{ texts.say("submit-try-no-output") }</p>
-                } else {
+                } else if !output.is_empty() {
                     <p class="note">{ begins }</p>
                     <pre tabindex="0"><code>{ output }</code></pre>
                 }
             </div>
+            if !report.files.is_empty() {
+                <p id="tried-files" class="chosen-file">{ texts.say("submit-try-files") }{ " " }<code>{ report.files.join(", ") }</code></p>
+            }
             { hints(&texts, form, report) }
             { stderr }
         </div>

@@ -1,7 +1,7 @@
 //! Files in dropped folders. A browser lists a dropped folder as if it were a file, and only its
 //! older interface for files and directories can look into it.
 
-use super::Chosen;
+use super::{Chosen, with_path};
 use crate::browser::property;
 use js_sys::{Array, Function, Promise};
 use shared::job::input::is_system_file;
@@ -47,7 +47,10 @@ pub(super) async fn files_below(entries: Vec<JsValue>) -> Chosen {
                 }
             }
         } else if let Some(file) = result_of(&entry, "file").await {
-            files.extend(file.dyn_into::<File>().ok());
+            // It begins with `/` and the dropped folder (Entries API, "full path").
+            let path = property(&entry, "fullPath").as_string().unwrap_or_default();
+            let file = file.dyn_into::<File>().ok();
+            files.extend(file.map(|file| with_path(path.trim_start_matches('/'), file)));
         }
     }
     (files, folder)

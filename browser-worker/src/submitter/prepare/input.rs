@@ -1,0 +1,229 @@
+//! Cuts the input of a draft into tasks.
+
+use crate::submitter::api::Api;
+use crate::submitter::files::CutFiles;
+use crate::submitter::labels::Labels;
+use crate::submitter::program::ChosenProgram;
+use crate::submitter::split_cache::{FilesOrText, SplitCache};
+use crate::submitter::trial_input::TrialInput;
+use crate::submitter::version::{Version, VersionCache};
+use shared::api::status::ServerLimits;
+use shared::job::ArgvMode;
+use shared::job::leaf::{Leaf, RangeInput, range_line};
+use shared::job::split::SplitSpec;
+use shared::page::submit::{
+    Cause, Draft, ErrorCode, InputDraft, PageError, PreviewTask, SplitFacts, TaskEstimate,
+};
+use shared::program::function::FunctionNeeds;
+use shared::program::manifest::DefaultSplit;
+use shared::program::notes::check_range;
+use shared::submitter::job_request;
+use web_sys::Blob;
+
+/// Characters of each task in a preview.
+const PREVIEW_CHARS: usize = 240;
+
+/// Tasks in a preview.
+pub(in crate::submitter) const PREVIEW_TASKS: usize = 3;
+
+/// An input that is split into tasks.
+#[derive(Debug, Clone)]
+pub(in crate::submitter) enum PreparedInput {
+    Chunks(CutFiles),
+    Range(RangeInput),
+    Source(Version),
+}
+
+/// The last inputs, which are not read again for each change of the draft.
+#[derive(Debug, Default)]
+pub(in crate::submitter) struct InputCaches {
+    files: SplitCache,
+    /// The same files, cut by a number of lines. Sizing needs both cuts.
+    counted: SplitCache,
+    versions: VersionCache,
+}
+
+#[derive(Debug)]
+pub(super) struct DraftInput<'a> {
+    pub(super) draft: &'a Draft,
+    pub(super) program: &'a ChosenProgram,
+    pub(super) needs: FunctionNeeds,
+    pub(super) files: Vec<Blob>,
+    pub(super) labels: Option<Labels>,
+}
+
+impl DraftInput<'_> {
+    /// `on_progress` gets the bytes done and the total, and returns whether to continue.
+    pub(super) async fn cut(
+        self,
+        api: &Api,
+        caches: &InputCaches,
+        on_progress: impl Fn(u64, u64) -> bool,
+    ) -> Result<(PreparedInput, SplitFacts, TrialInput), PageError> {
+        let Self { draft, program, .. } = self;
+        let (limits, default) = (&api.status().limits, self.default_split());
+        let (data, split) = match &draft.input {
+            InputDraft::Range { start, end, chunk } => {
+                let range = range_of(start, end, chunk, program, &default, limits)?;
+                fits_args(range, program, draft)?;
+                let (facts, first) = range_facts(range);
+                return Ok((PreparedInput::Range(range), facts, first));
+            }
+            InputDraft::Source { source } => {
+                let finding = caches
+                    .versions
+                    .find(api, source.trim(), &program.manifest.splits);
+                let (version, facts, first) = finding.await?;
+                return Ok((PreparedInput::Source(version), facts, first));
+            }
+            InputDraft::Files { split } => (
+                FilesOrText::Files(self.files),
+                split_of(split, program, default)?,
+            ),
+            InputDraft::Text { text, .. } if text.is_empty() => {
+                return Err(PageError::new(ErrorCode::NoInput, "there is no text yet"));
+            }
+            InputDraft::Text { text, split } => (
+                FilesOrText::Text(text.clone()),
+                split_of(split, program, default)?,
+            ),
+            InputDraft::Parameters => {
+                let runs_once = !draft.task_files.is_empty() && draft.own_function().is_none();
+                if !draft.has_sweep() && !runs_once {
+                    return Err(PageError::new(
+                        ErrorCode::NoInput,
+                        "there are no parameters yet",
+                    ));
+                }
+                (FilesOrText::Neither, SplitSpec::Files)
+            }
+        };
+        let cache = if split.count().is_some() {
+            &caches.counted
+        } else {
+            &caches.files
+        };
+        let cutting = cache.cut(data, split, self.labels, limits, on_progress);
+        let (cut, facts, first) = cutting.await?;
+        Ok((PreparedInput::Chunks(cut), facts, first))
+    }
+
+    /// A tool with `{}` in its arguments gets whole files.
+    fn default_split(&self) -> DefaultSplit {
+        let manifest = &self.program.manifest;
+        let names_input =
+            manifest.argv_mode == ArgvMode::Plain && self.draft.plain_args.contains("{}");
+        if self.labels.is_some() && names_input && manifest.splits.takes(&SplitSpec::Files) {
+            return DefaultSplit::Data(SplitSpec::Files);
+        }
+        self.needs.default_split(manifest)
+    }
+}
+
+/// Parses the split that the user typed. An empty text means the program's default.
+fn split_of(
+    text: &str,
+    program: &ChosenProgram,
+    default: DefaultSplit,
+) -> Result<SplitSpec, PageError> {
+    let wrong = |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Split);
+    let split = match (text.trim(), default) {
+        ("", DefaultSplit::Data(split)) => split,
+        ("", DefaultSplit::Range { .. }) => {
+            return Err(wrong("say how the input is cut".into()));
+        }
+        (text, _) => text
+            .parse::<SplitSpec>()
+            .map_err(|error| wrong(error.to_string()))?,
+    };
+    if program.manifest.splits.takes(&split) {
+        return Ok(split);
+    }
+    Err(wrong(format!(
+        "the program does not take the split {split}"
+    )))
+}
+
+fn range_of(
+    start: &str,
+    end: &str,
+    chunk: &str,
+    program: &ChosenProgram,
+    default: &DefaultSplit,
+    limits: &ServerLimits,
+) -> Result<RangeInput, PageError> {
+    let wrong = |detail: String| PageError::new(ErrorCode::Split, detail).caused_by(Cause::Range);
+    if !program.manifest.splits.takes_range() {
+        return Err(wrong("the program does not take a range".into()));
+    }
+    if start.trim().is_empty() || end.trim().is_empty() {
+        let detail = "say from which number to which";
+        return Err(PageError::new(ErrorCode::NoInput, detail));
+    }
+    let range = format!("{}..{}", start.trim(), end.trim());
+    let range: job_request::RangeArg = range.parse().map_err(wrong)?;
+    let chunk = match (chunk.trim(), default) {
+        ("", DefaultSplit::Range { chunk }) => *chunk,
+        (text, _) => text
+            .parse()
+            .ok()
+            .filter(|chunk| *chunk > 0)
+            .ok_or_else(|| wrong("say how many numbers a task gets".into()))?,
+    };
+    let range = RangeInput {
+        start: range.start,
+        end: range.end,
+        chunk,
+    };
+    match range.task_count() {
+        Some(count) if count <= limits.tasks => Ok(range),
+        _ => {
+            let detail = format!(
+                "it comes to more than {} tasks: give each more numbers",
+                limits.tasks
+            );
+            Err(PageError::new(ErrorCode::Split, detail).caused_by(Cause::TooManyTasks))
+        }
+    }
+}
+
+/// Refuses a range that is larger than the program's arguments allow. Some of its tasks would fail.
+fn fits_args(range: RangeInput, program: &ChosenProgram, draft: &Draft) -> Result<(), PageError> {
+    let facts = program.facts();
+    let whole = facts.whole_range_end(&draft.args);
+    check_range(&facts.range_end, whole, range).map_err(|detail| {
+        let cause = whole.map(|end| Cause::LongRange { end });
+        PageError::new(ErrorCode::Split, detail).caused_by(cause)
+    })
+}
+
+fn range_facts(range: RangeInput) -> (SplitFacts, TrialInput) {
+    let line = |leaf| match leaf {
+        Leaf::Range { start, end } => range_line(start, end),
+        Leaf::Chunk { .. } | Leaf::Subset { .. } => String::new(),
+    };
+    let lines: Vec<String> = range.leaves().take(PREVIEW_TASKS).map(line).collect();
+    let first = lines.first().map_or(&[][..], |line| line.as_bytes());
+    let first = TrialInput::of_first(first);
+    let tasks = lines.into_iter().map(|line| preview(line.as_bytes()));
+    let facts = SplitFacts {
+        task_count: range.task_count().unwrap_or(0),
+        total_bytes: 0,
+        longest_bytes: 0,
+        first: tasks.collect(),
+        split: format!("range:{}", range.chunk),
+        source: None,
+        notes: Vec::new(),
+        pace: TaskEstimate::default(),
+    };
+    (facts, first)
+}
+
+pub(in crate::submitter) fn preview(chunk: &[u8]) -> PreviewTask {
+    let beginning = chunk.get(..PREVIEW_CHARS * 4).unwrap_or(chunk);
+    let text = String::from_utf8_lossy(beginning);
+    PreviewTask {
+        bytes: chunk.len() as u64,
+        beginning: text.chars().take(PREVIEW_CHARS).collect(),
+    }
+}

@@ -1,0 +1,154 @@
+//! Sweeps, files and heavy work on the submit page, which makes the jobs of the command line.
+
+use std::fs;
+use std::process::Command;
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+
+const PRODUCT: &str = "const mapRow = row => ({ product: row.rate * row.seed });";
+const GREETING: &str = "const fs = require('fs');
+const read = name => fs.readFileSync(name, 'utf8');
+const map = line => (fs.writeFileSync('out/ü.txt', read('data/deep/hello') + line), line);
+const reduce = lines => lines.join(read('comma.txt'));";
+
+fn cluster() -> Cluster {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster.until_results_are_shared();
+    cluster
+}
+
+fn writes_function(cluster: &Cluster, function: &str) -> Browser {
+    cluster.user.file("function.js", function);
+    let browser = Browser::start();
+    browser.open(&format!("{}/jobs/new", cluster.url()));
+    browser.press("Your own function");
+    browser.until_text("#task-count", "task");
+    browser.fill("#function", function);
+    browser
+}
+
+/// The options of the command that the page shows, after the address.
+fn shown_options(browser: &Browser) -> Vec<String> {
+    browser.opens_until_text("#submit-line", "manyhands job submit --url");
+    let line = browser.text("#submit-line").unwrap();
+    let words = line.split_whitespace().filter(|word| *word != "\\");
+    words.skip(5).map(str::to_owned).collect()
+}
+
+/// Runs that command with the browser's key. Only a job with the same tasks reuses all results.
+fn assert_command_reuses(cluster: &Cluster, browser: &Browser, options: &[String], said: &str) {
+    let key = browser.key_file();
+    let mut words = vec![
+        "job",
+        "submit",
+        "--engine",
+        "wasmi",
+        "--key",
+        key.to_str().unwrap(),
+    ];
+    words.extend(options.iter().map(String::as_str));
+    let stderr = cluster.run(&words).ended(0).stderr;
+    assert!(stderr.contains(said), "{stderr}");
+}
+
+#[test]
+fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
+    let cluster = cluster();
+    let browser = writes_function(&cluster, PRODUCT);
+    browser.press("Parameters");
+    browser.fill("#sweep", "seed");
+    browser.until_text("#tasks", "Write a name and its values");
+    browser.fill("#sweep", "seed=1..3");
+    browser.upload(
+        "#sweep-file",
+        &cluster
+            .user
+            .file("rates.csv", "\u{feff}rate\r\n10\r\n7\r\n"),
+    );
+    browser.until_text("#task-count", "4 tasks");
+    browser.until_text("#local-time", "This computer alone is faster");
+    browser.until_text(".price", "ready in");
+    browser.assert_is_in_order_in_both_languages("submit-sweep");
+    let options = shown_options(&browser);
+    let job = browser.agrees_and_submits();
+    let table = "seed\trate\tproduct\n1\t10\t10\n1\t7\t7\n2\t10\t20\n2\t7\t14\n";
+    assert_eq!(browser.result_as(&job, "tsv"), table.as_bytes());
+    browser.until_text("#preview thead", "product");
+    assert!(!browser.has("#download-files"));
+    assert_command_reuses(&cluster, &browser, &options, "4 of 4");
+}
+
+#[test]
+fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
+    let cluster = cluster();
+    let at = |path: &str| cluster.user.home().join(path);
+    for (path, text) in [
+        ("in/b", "Bob\n"),
+        ("in/late/a", "Ann\n"),
+        ("data/deep/hello", "Hello "),
+        ("data/.env", "A=1"),
+        ("data/.DS_Store", "x"),
+        ("comma.txt", ", "),
+    ] {
+        fs::create_dir_all(at(path).parent().unwrap()).unwrap();
+        cluster.user.file(path, text);
+    }
+    let browser = writes_function(&cluster, GREETING);
+    browser.press("Files");
+    browser.upload("#folder", &at("in"));
+    browser.click("#more-files summary");
+    browser.upload("#task-files", &at("comma.txt"));
+    browser.click("#output-files");
+    browser.upload("#task-folder", &at("data"));
+    browser.until_text(".notice.input-note", "data/.env");
+    browser.reload();
+    browser.until_text("#task-count", "2 tasks");
+    browser.click("#try-first");
+    browser.until_text("#tried-files", "ü.txt");
+    browser.assert_is_in_order_in_both_languages("submit-files");
+    let options = shown_options(&browser);
+    let job = browser.agrees_and_submits();
+    browser.until_text("#preview", "Bob, Ann");
+    assert_command_reuses(&cluster, &browser, &options, "2 of 2");
+
+    browser.reload();
+    browser.until_text("#preview", "Bob, Ann");
+    browser.until_text("#download-files", "4 files");
+    browser.click("#download-files");
+    let zip = browser.downloaded(&format!("result-{}.zip", &job[..8]));
+    let unzip = Command::new("python3")
+        .args(["-m", "zipfile", "-e"])
+        .args([zip, at("unzipped")])
+        .status();
+    assert!(unzip.unwrap().success());
+    for (path, text) in [
+        ("in/b/ü.txt", "Hello Bob"),
+        ("in/late/a/ü.txt", "Hello Ann"),
+        ("in/b/stdout", "Bob\n"),
+    ] {
+        for folder in ["unzipped", "results"] {
+            assert_eq!(fs::read_to_string(at(folder).join(path)).expect(path), text);
+        }
+    }
+    browser.click("#duplicate");
+    browser.until_text("#task-count", "2 tasks");
+    assert_eq!(shown_options(&browser), options);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn heavy_work_over_a_range_is_cut_on_the_page_as_on_the_command_line() {
+    let cluster = Cluster::start(&[]);
+    let heavy =
+        "const map = n => { let sum = 0; for (let i = 0; i < 1e5; i++) sum += i % n; return sum };";
+    let browser = writes_function(&cluster, heavy);
+    browser.press("Numbers");
+    browser.fill("#range-start", "1");
+    browser.fill("#range-end", "50000");
+    browser.until_text("#sized", "cut into smaller tasks");
+    let on_page = cluster.job_of(&browser.agrees_and_submits(), &browser.key_file());
+    let job = cluster.submit(&["--function", "function.js", "--range", "1..50000"]);
+    assert!(on_page.task_count > 1);
+    assert_eq!(on_page.task_count, cluster.job(&job).task_count);
+}
