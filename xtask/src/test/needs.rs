@@ -48,7 +48,8 @@ const END_TO_END: [(Need, &str); 11] = [
     (Need::Axe, "::browser::"),
     (
         Need::Python,
-        "::ledger_verifier:: ::ledger::tools:: ::ledger::bundles:: the_client_of_the_page",
+        "::ledger_verifier:: ::ledger::tools:: ::ledger::bundles:: the_client_of_the_page \
+         the_page_gives_a_zip",
     ),
     (
         Need::Npm,
