@@ -415,9 +415,9 @@ impl LocalJob {
         };
         let (output, stderr_tail) = self.output(|| what.to_owned(), end)?;
         Ok(Some(TrialRun {
+            fuel,
             output,
             stderr_tail,
-            fuel,
         }))
     }
 }

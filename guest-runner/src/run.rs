@@ -29,7 +29,7 @@ pub struct RunSpec {
     pub memory_pages: u32,
     /// Output limit, in bytes.
     pub output_limit: u64,
-    /// Wall-clock limit. `None` means no limit.
+    /// Wall-clock limit. `None` means no limit. It begins anew when the run changes engines.
     pub wall: Option<Duration>,
     /// How long the run may wait while its program is compiled. Waiting saves processor time.
     /// Interpreting gives short runs an earlier end.

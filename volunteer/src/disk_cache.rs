@@ -17,7 +17,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 /// Default size, bytes: the files of several of the largest jobs.
 const DEFAULT_BYTES: u64 = 4 << 30;
 /// A smaller file takes this much of the disk too, bytes.
-const BLOCK_BYTES: u64 = 4096;
+pub(super) const BLOCK_BYTES: u64 = 4096;
 
 #[derive(Debug)]
 pub(super) struct DiskCache {

@@ -1,7 +1,7 @@
 //! Files of jobs: fetches their lists and chunks once for all slots, into the cache on disk.
 
 use super::cache::Cache;
-use super::disk_cache::{CachedFile, DiskCache};
+use super::disk_cache::{BLOCK_BYTES, CachedFile, DiskCache};
 use super::fetch::Fetcher;
 use super::prepare::fetch_failed;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
@@ -11,12 +11,15 @@ use shared::guest::files::{
 use shared::ids::Digest;
 use shared::volunteer::protocol::{MAX_FILE_LISTS, UnableReason};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::time::Duration;
 use tokio::task::spawn_blocking;
 
 /// Cache size, decoded lists.
 const LISTS: usize = 4;
 /// Chunks of one list that are downloaded at the same time.
 const PARALLEL_CHUNKS: usize = 4;
+/// Time between two looks for room, while the files of other tasks fill the cache.
+const ROOM_RETRY: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(super) struct FileStore {
@@ -75,10 +78,21 @@ impl FileStore {
             .lists
             .get(sha256, self.load_list(sha256, token))
             .await?;
-        if list.bytes() > self.max_bytes {
+        let lengths = list
+            .chunks()
+            .iter()
+            .map(|chunk| chunk.len.into())
+            .chain([list_len]);
+        let disk_bytes: u64 = lengths.map(|len| BLOCK_BYTES.max(len)).sum();
+        if list.bytes() > self.max_bytes || disk_bytes > self.disk.max_bytes {
             return Err(UnableReason::Capability);
         }
-        let (list_file, files) = self.reserve(sha256, list_len, &list)?;
+        let (list_file, files) = loop {
+            match self.reserve(sha256, list_len, &list) {
+                Some(reserved) => break reserved,
+                None => tokio::time::sleep(ROOM_RETRY).await,
+            }
+        };
         let mut unverified: Vec<_> = files.iter().cloned().zip(list.chunks().to_vec()).collect();
         unverified.retain(|(file, _)| !file.is_verified());
         if missing_bytes(&unverified) > self.fetcher.limit.left() {
@@ -88,8 +102,8 @@ impl FileStore {
             let (fetcher, token) = (self.fetcher.clone(), Arc::clone(token));
             fill(file, Digest(chunk.sha256), download(fetcher, chunk, token))
         };
-        let fills = stream::iter(unverified).map(Ok);
-        fills
+        stream::iter(unverified)
+            .map(Ok)
             .try_for_each_concurrent(PARALLEL_CHUNKS, fill_chunk)
             .await?;
         let decoded = Arc::clone(&list);
@@ -121,25 +135,20 @@ impl FileStore {
         Ok((Arc::new(list), bytes.len() as u64))
     }
 
-    /// Makes room for a list and for its chunks.
+    /// Makes room for a list and for its chunks. `None` while other tasks use too much.
     fn reserve(
         &self,
         sha256: Digest,
         list_len: u64,
         list: &FileList,
-    ) -> Result<(Arc<CachedFile>, Vec<Arc<CachedFile>>), UnableReason> {
+    ) -> Option<(Arc<CachedFile>, Vec<Arc<CachedFile>>)> {
         let chunks = list.chunks().iter();
         let chunks = chunks.map(|chunk| (self.chunk_name(chunk), chunk.len.into()));
-        let reserved = self
-            .disk
-            .reserve(chunks.chain([(self.list_name(sha256), list_len)]));
-        let Some(mut files) = reserved else {
-            tracing::warn!("no room for the files of another job; --disk sets how much there is");
-            return Err(UnableReason::HostMemory);
-        };
+        let wanted = chunks.chain([(self.list_name(sha256), list_len)]);
+        let mut files = self.disk.reserve(wanted)?;
         let is_whole = |list: &HeldList| list.chunks.iter().all(|file| file.strong_count() > 0);
         self.held().retain(is_whole);
-        Ok((files.pop().expect("the list comes last"), files))
+        Some((files.pop()?, files))
     }
 
     /// A list that an earlier process has left, if its chunks are there too.

@@ -152,3 +152,25 @@ async fn files_above_a_limit_are_not_fetched_and_the_download_limit_pauses_the_v
     node.next(paused).await;
     running.stop().await.unwrap();
 }
+
+#[tokio::test]
+async fn jobs_whose_files_do_not_fit_together_take_turns() {
+    let mut coordinator = start_coordinator().await;
+    let running = start(VolunteerConfig {
+        slots: 2,
+        disk_bytes: Some(8 << 20),
+        ..config(&coordinator)
+    });
+    let mut node = coordinator.welcome(LIMITS).await;
+    let tasks =
+        [1, 2].map(|number| task(&coordinator, number, &[&number.to_string().repeat(4 << 20)]));
+    let mut found = outputs(&mut node, &tasks).await;
+    found.sort();
+    assert_eq!(found, [b"111111", b"222222"]);
+    let cached = running.data.path().join("job-files").read_dir().unwrap();
+    let bytes: u64 = cached
+        .map(|file| file.unwrap().metadata().unwrap().len())
+        .sum();
+    assert!(bytes < 8 << 20, "{bytes}");
+    running.stop().await.unwrap();
+}
