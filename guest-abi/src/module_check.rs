@@ -52,10 +52,13 @@ pub(crate) const FEATURES: WasmFeatures = WasmFeatures::MUTABLE_GLOBAL
     .union(WasmFeatures::REFERENCE_TYPES)
     .union(WasmFeatures::SIMD)
     .union(WasmFeatures::FLOATS);
-/// Those that an upload may use. The rewriter lowers exceptions.
-pub(crate) const FEATURES_WITH_EXCEPTIONS: WasmFeatures = FEATURES.union(WasmFeatures::EXCEPTIONS);
-/// Their name in [`ModuleFacts::features`].
-const EXCEPTIONS: &str = "exception-handling";
+/// Those that an upload may use: also the [`LOWERED`] ones.
+pub(crate) const UPLOAD_FEATURES: WasmFeatures = FEATURES.union(LOWERED[0].0).union(LOWERED[1].0);
+/// Features that the rewriter lowers, with their names. A shared memory is refused.
+const LOWERED: [(WasmFeatures, &str); 2] = [
+    (WasmFeatures::EXCEPTIONS, "exception-handling"),
+    (WasmFeatures::THREADS, "atomics"),
+];
 
 /// What is known of an accepted module, for display and for running it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,8 +85,8 @@ pub struct ModuleFacts {
 }
 
 impl ModuleFacts {
-    pub(crate) fn has_exceptions(&self) -> bool {
-        self.features.contains(&EXCEPTIONS)
+    pub(crate) fn needs_lowering(&self) -> bool {
+        LOWERED.iter().any(|(_, name)| self.features.contains(name))
     }
 }
 
@@ -96,17 +99,23 @@ pub const fn runs_on_every_release(rewritten_bytes: u64) -> bool {
 /// Checks an uploaded module.
 pub fn check_module(bytes: &[u8]) -> Result<ModuleFacts, ModuleRefusal> {
     let mut bounds = Bounds::upload(bytes.len());
-    // The validator finds every use of exceptions, also one in a type. Tags come before the code,
-    // so little is read twice.
-    match check(bytes, bounds) {
-        Err(ModuleRefusal::Exceptions { .. }) => {
-            bounds.features = FEATURES_WITH_EXCEPTIONS;
-            let mut facts = check(bytes, bounds)?;
-            facts.features.push(EXCEPTIONS);
-            facts.features.sort_unstable();
-            Ok(facts)
+    let mut lowered = Vec::new();
+    // A feature is allowed once the validator has missed it. That finds every use, also in a type.
+    loop {
+        match check(bytes, bounds) {
+            Err(ModuleRefusal::NeedsLowering { feature, name, .. })
+                if !bounds.features.contains(feature) =>
+            {
+                bounds.features |= feature;
+                lowered.push(name);
+            }
+            checked => {
+                let mut facts = checked?;
+                facts.features.append(&mut lowered);
+                facts.features.sort_unstable();
+                return Ok(facts);
+            }
         }
-        other => other,
     }
 }
 
@@ -259,6 +268,10 @@ impl Check {
         }
         for memory in reader.clone() {
             let memory = memory?;
+            if memory.shared {
+                let offset = reader.range().start;
+                return Err(ModuleRefusal::SharedMemory { offset });
+            }
             self.facts.memory_pages = memory.initial;
             self.facts.memory_max_pages = memory.maximum;
         }

@@ -6,16 +6,17 @@ mod by_loop;
 mod by_path;
 mod canonical;
 mod code;
-mod exceptions;
 mod files;
 mod floats;
 mod injected;
+mod lowering;
 mod reading;
 mod runnable;
 mod sections;
 mod vectors;
 
-#[cfg(all(test, not(target_family = "wasm")))]
+#[cfg(test)]
+#[cfg(not(target_family = "wasm"))]
 mod tests;
 
 pub(crate) use files::at;
@@ -48,7 +49,7 @@ const BY_PATH: u16 = 2;
 const FOLLOWS_VECTORS: u16 = 3;
 /// First version whose programs can run in jobs with files: see [`RunnableModule::files_switch`].
 pub const WITH_FILE_SYSTEM: u16 = 3;
-/// First version that takes modules of more than 16 MiB or with exceptions, and allows more than
+/// First version that takes modules of more than 16 MiB or that need lowering, and allows more than
 /// 1 GiB of memory.
 pub const WITH_HIGH_LIMITS: u16 = 3;
 
@@ -140,12 +141,12 @@ pub fn rewrite_by(version: u16, module: &[u8]) -> Result<RewrittenModule, Rewrit
         (check(module, Bounds::SMALL_UPLOAD)?, SMALL_MODULE_BYTES)
     };
     let names = InjectedNames::unused(&facts.exports, version >= WITH_FILE_SYSTEM);
-    let sections = if facts.has_exceptions() {
+    let sections = if facts.needs_lowering() {
         let lowered = ModuleFacts {
-            functions: facts.functions + exceptions::FUNCTIONS,
+            functions: facts.functions + lowering::FUNCTIONS,
             ..facts.clone()
         };
-        Sections::new(&lowered, version).read(&exceptions::lower(module)?)?
+        Sections::new(&lowered, version).read(&lowering::lower(module)?)?
     } else {
         Sections::new(&facts, version).read(module)?
     };

@@ -4,9 +4,9 @@
 //! Chromium is always tested, Firefox and WebKit with `cargo xtask test --engines all`.
 
 mod ends;
-mod exceptions;
 mod files;
 mod floats;
+mod lowering;
 mod programs;
 mod random;
 mod rules;

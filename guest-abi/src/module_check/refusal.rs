@@ -1,5 +1,6 @@
 //! Reasons to refuse a module. Each message says what is wrong, where, and what to do.
 
+use super::LOWERED;
 use crate::wasi::{ValueType, WasiFunction};
 use wasmparser::WasmFeatures;
 
@@ -64,9 +65,17 @@ pub enum ModuleRefusal {
     )]
     TableGrow { offset: u64 },
     #[error(
-        "it uses exceptions (at offset {offset:#x}), which need version 3 of the rewriter: publish it at a coordinator of 0.3.0 or later"
+        "it uses {name} (at offset {offset:#x}), which needs version 3 of the rewriter: publish it at a coordinator of 0.3.0 or later"
     )]
-    Exceptions { offset: u64 },
+    NeedsLowering {
+        feature: WasmFeatures,
+        name: &'static str,
+        offset: u64,
+    },
+    #[error(
+        "its memory is shared (at offset {offset:#x}): a program has one thread, build it without threads"
+    )]
+    SharedMemory { offset: u64 },
     #[error(
         "it uses the legacy encoding of exceptions (at offset {offset:#x}): build it and its libraries with \
          `-mllvm -wasm-use-legacy-eh=false`, or convert it with `wasm-opt --translate-to-exnref`"
@@ -88,12 +97,19 @@ impl ModuleRefusal {
 impl From<wasmparser::Error> for ModuleRefusal {
     fn from(error: wasmparser::Error) -> Self {
         let offset = error.offset();
-        let advice = match error.missing_wasm_feature() {
-            Some(WasmFeatures::EXCEPTIONS) => return Self::Exceptions { offset },
+        let missing = error.missing_wasm_feature();
+        if let Some(&(feature, name)) = LOWERED.iter().find(|(known, _)| missing == Some(*known)) {
+            return Self::NeedsLowering {
+                feature,
+                name,
+                offset,
+            };
+        }
+        let advice = match missing {
             Some(WasmFeatures::LEGACY_EXCEPTIONS) => return Self::LegacyExceptions { offset },
             Some(_) => {
                 ": programs may use only MVP, mutable-global, sign-extension, saturating float-to-int, bulk-memory, \
-                 multi-value, reference-types (funcref), exception-handling and simd128; build it without other features"
+                 multi-value, reference-types (funcref), exception-handling, atomics and simd128; build it without other features"
             }
             None => "",
         };

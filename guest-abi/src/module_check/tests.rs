@@ -87,7 +87,6 @@ fn features_off_the_list_are_refused_with_offset_and_advice() {
             "relaxed",
             "(func v128.const i32x4 1 2 3 4 v128.const i32x4 1 2 3 4 i8x16.relaxed_swizzle drop)",
         ),
-        ("atomics", "(func i32.const 0 i32.atomic.load drop)"),
         ("gc", "(type (struct))"),
         ("function references", "(func (param (ref func)))"),
         (

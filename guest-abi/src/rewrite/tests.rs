@@ -1,6 +1,7 @@
 //! Runs programs before and after rewriting. Both must give the same results, and the fuel must be
 //! as specified.
 
+mod atomics;
 mod exceptions;
 mod hostile;
 mod nans;

@@ -2,8 +2,9 @@
 //! be lowered.
 
 use super::super::RewriteError;
+use super::atomics::Operands;
 use super::is_exnref;
-use crate::module_check::FEATURES_WITH_EXCEPTIONS;
+use crate::module_check::UPLOAD_FEATURES;
 use std::collections::BTreeSet;
 use wasmparser::{
     BlockType, ElementItems, FuncToValidate, FuncType, FuncValidatorAllocations, FunctionBody,
@@ -41,7 +42,7 @@ impl<'a> Survey<'a> {
     pub(super) fn of(module: &'a [u8]) -> Result<Self, RewriteError> {
         let mut survey = Self::default();
         let mut throwing = Vec::new();
-        let mut validator = Validator::new_with_features(FEATURES_WITH_EXCEPTIONS);
+        let mut validator = Validator::new_with_features(UPLOAD_FEATURES);
         for payload in Parser::new(0).parse_all(module) {
             let payload = payload?;
             if let ValidPayload::Func(function, body) = validator.payload(&payload)? {
@@ -74,6 +75,10 @@ impl<'a> Survey<'a> {
         self.globals + 1
     }
 
+    pub(super) const fn atomic_operands(&self) -> Operands {
+        Operands::at(self.globals + 2)
+    }
+
     pub(super) fn function_count(&self) -> u32 {
         u32::try_from(self.functions.len()).unwrap_or(u32::MAX)
     }
@@ -88,7 +93,7 @@ impl<'a> Survey<'a> {
         ty.map_or(&[], FuncType::results)
     }
 
-    /// Whether the function, or any that it calls, has a throw or an indirect call.
+    /// Whether an exception may begin in the function, or in any that it calls.
     pub(super) fn may_throw(&self, function: u32) -> bool {
         let function = self.functions.get(function as usize);
         function.is_some_and(|function| function.may_throw)
@@ -193,7 +198,7 @@ impl<'a> Survey<'a> {
         Ok(())
     }
 
-    /// Returns whether the function itself has a throw or an indirect call.
+    /// Returns whether the function itself has a throw, or an indirect call in a module with tags.
     fn read_body(
         &mut self,
         function: FuncToValidate<ValidatorResources>,
@@ -207,7 +212,7 @@ impl<'a> Survey<'a> {
                 Operator::Throw { .. } | Operator::ThrowRef => throws = true,
                 Operator::CallIndirect { type_index, .. } => {
                     self.check_signature(type_index, offset)?;
-                    throws = true;
+                    throws |= !self.payloads.is_empty();
                 }
                 Operator::Call { function_index } => {
                     if let Some(callee) = self.functions.get_mut(function_index as usize)

@@ -16,8 +16,8 @@
 //! ```
 
 use super::super::RewriteError;
-use super::ExnAsInteger;
 use super::survey::Survey;
+use super::{ExnAsInteger, atomics};
 use wasm_encoder::reencode::Reencode as _;
 use wasm_encoder::{BlockType, Function, HeapType, InstructionSink};
 use wasmparser::{Catch, FunctionBody, Operator, ValType};
@@ -64,7 +64,12 @@ pub(super) fn lower(
     let mut operators = body.get_operators_reader()?;
     while !operators.eof() {
         let (operator, offset) = operators.read_with_offset()?;
-        writer.write(operator, offset)?;
+        let at = usize::try_from(offset - body.range().start).unwrap_or(usize::MAX);
+        if let Some([atomics::PREFIX, code @ ..]) = body.as_bytes().get(at..) {
+            atomics::lower(&mut writer.sink(), survey.atomic_operands(), code)?;
+        } else {
+            writer.write(operator, offset)?;
+        }
     }
     Ok(writer.function)
 }

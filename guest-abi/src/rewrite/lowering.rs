@@ -1,5 +1,5 @@
-//! Lowers exception handling to instructions that every engine has (GUEST.md section 3, item 8).
-//! The result is an ordinary module, which is then metered.
+//! Lowers exception handling and [`atomics`] to instructions that every engine has (GUEST.md
+//! section 3, items 8 and 9). The result is an ordinary module, which is then metered.
 //!
 //! A throw puts the exception into a global, sets a flag and jumps to the nearest handler, or
 //! returns. Each call that may throw is followed by a look at the flag.
@@ -7,6 +7,7 @@
 //! An exception, and so an `exnref`, is an i64. Its low half is the index of the tag plus 1, and its
 //! high half is the payload. Null is 0.
 
+mod atomics;
 mod body;
 mod survey;
 
@@ -80,9 +81,11 @@ fn types(survey: &Survey<'_>) -> Result<TypeSection, RewriteError> {
     Ok(section)
 }
 
+/// [`Survey`] has their indices.
 fn add_globals(globals: &mut GlobalSection, survey: &Survey<'_>) {
     globals.global(mutable(ValType::I32), &ConstExpr::i32_const(0));
     globals.global(mutable(ValType::I64), &ConstExpr::i64_const(0));
+    atomics::Operands::add_globals(globals);
     // `ref.func` is valid only for functions that are named outside the code, and the program's
     // `_start` loses its export.
     globals.global(

@@ -1,4 +1,4 @@
-//! Lowered exceptions mean what a browser's own exceptions mean, and end alike in every engine.
+//! Lowered exceptions and atomics mean what those of a browser mean, and end alike in every engine.
 
 use super::assert_all_end_alike;
 use super::ends::guest;
@@ -124,7 +124,54 @@ impl Generator {
     }
 }
 
-/// Runs the random program as it is, and returns what it prints.
+/// A program that prints the results of every atomic access, and the memory around it.
+fn atomics() -> String {
+    const BEFORE: &str = "0xf1e2d3c4b5a69788";
+    let forms = [
+        ("i32", ""),
+        ("i64", ""),
+        ("i32", "8"),
+        ("i32", "16"),
+        ("i64", "8"),
+        ("i64", "16"),
+        ("i64", "32"),
+    ];
+    let accesses = forms.into_iter().flat_map(|(ty, bits)| {
+        let sign = if bits.is_empty() { "" } else { "_u" };
+        let (at, value) = ("offset=8 (local.get 0)", format!("({ty}.const -0x1234567)"));
+        let same = format!("({ty}.load {at})");
+        let changes = ["add", "sub", "and", "or", "xor", "xchg"].map(|name| (name, ""));
+        let changes = changes
+            .into_iter()
+            .chain([("cmpxchg", &*same), ("cmpxchg", &*value)]);
+        changes
+            .map(|(name, expected)| {
+                format!("({ty}.atomic.rmw{bits}.{name}{sign} {at} {expected} {value})")
+            })
+            .chain([
+                format!("({ty}.atomic.load{bits}{sign} {at})"),
+                format!("({ty}.atomic.store{bits} {at} {value}) {same}"),
+            ])
+            .map(|access| {
+                format!(
+                    "(local.set 0 (i32.add (local.get 0) (i32.const 16)))
+                    (i64.store {at} (i64.const {BEFORE})) ({ty}.store (local.get 0) {access})"
+                )
+            })
+            .collect::<Vec<_>>()
+    });
+    let accesses: String = accesses.collect();
+    format!(
+        r#"(module
+        (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+        (memory (export "memory") 1)
+        (func (export "_start") (local i32) {accesses}
+            (i32.store (i32.const 0) (i32.const 16)) (i32.store (i32.const 4) (local.get 0))
+            (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))))"#
+    )
+}
+
+/// Runs one of these programs as it is, and returns what it prints.
 const RUN: &str = r"
     const [text, done] = arguments;
     const imports = { wasi_snapshot_preview1: { fd_write: () => 0 } };
@@ -151,18 +198,25 @@ fn recursion(depth: u32) -> Case {
 }
 
 #[test]
-fn lowered_exceptions_mean_what_those_of_chromium_mean_and_end_alike_in_every_engine() {
+fn lowered_programs_mean_what_they_do_in_chromium_and_end_alike_in_every_engine() {
     let state = Digest::of(&tests::seed().to_be_bytes());
-    let original = wat::parse_str(Generator { state, function: 0 }.module()).unwrap();
-    let random = Case::new("a random program", &original);
-    let output = random.output();
-    assert!(output.len() > 1_000, "it passes {} places", output.len());
-    let native = Browser::start().script_async(RUN, &json!([BASE64_STANDARD.encode(original)]));
-    assert_eq!(native, json!(output));
+    let random = Generator { state, function: 0 }.module();
+    let browser = Browser::start();
+    let [random, atomics] = [("exceptions", random), ("atomics", atomics())].map(|(name, text)| {
+        let original = wat::parse_str(text).unwrap();
+        let case = Case::new(name, &original);
+        let output = case.output();
+        assert!(output.len() > 1_000, "{name}: {} bytes", output.len());
+        let native = browser.script_async(RUN, &json!([BASE64_STANDARD.encode(original)]));
+        assert_eq!(native, json!(output), "{name}");
+        case
+    });
+    drop(browser);
 
     let endless = "(loop (try_table (catch_all 0) (throw 0)))";
     let (cases, statuses): (Vec<_>, Vec<_>) = [
         (random, Status::Ok),
+        (atomics, Status::Ok),
         // A frame has 11 words, so the budget ends between these two.
         (recursion(2_970), Status::Ok),
         (recursion(2_980), Status::Trap),
