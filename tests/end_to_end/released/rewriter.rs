@@ -94,9 +94,14 @@ const MODULES: [(&str, &str); 6] = [
     ),
 ];
 
-/// The snapshot was made with the released rewriter. Update it only to add a module.
+/// The snapshots were made with the released rewriters. Update them only to add a module.
 #[test]
-fn version_1_makes_the_same_bytes_of_whatever_a_module_has() {
+fn released_versions_make_the_same_bytes_of_whatever_a_module_has() {
+    insta::assert_snapshot!("version_1", hashes(1));
+    insta::assert_snapshot!("version_2", hashes(2));
+}
+
+fn hashes(version: u16) -> String {
     let lines = MODULES.map(|(name, functions)| {
         let functions = functions.replace("MANY", &"i64 ".repeat(130));
         let text = format!(
@@ -108,8 +113,8 @@ fn version_1_makes_the_same_bytes_of_whatever_a_module_has() {
             {functions})"#
         );
         let module = wat::parse_str(text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        let module = rewrite_by(1, &module).unwrap_or_else(|error| panic!("{name}: {error}"));
+        let module = rewrite_by(version, &module).unwrap_or_else(|error| panic!("{name}: {error}"));
         format!("{} {name}", Digest::of(&module.module))
     });
-    insta::assert_snapshot!("version_1", lines.join("\n"));
+    lines.join("\n")
 }
