@@ -2,7 +2,7 @@
 
 use super::memory::{GuestMemory, check};
 use super::tree::{Inode, ROOT};
-use super::{Args, Errno, Wasi, rights};
+use super::{Args, Errno, PREOPEN_FD, Wasi, rights};
 
 /// Name of the preopened directory. Go takes the first one as its working directory
 /// (`syscall/fs_wasip1.go`), and that of wasi-libc and Rust begins as "/".
@@ -155,7 +155,11 @@ impl Wasi {
         let (from, to) = (args.u32(0), args.u32(1));
         self.descriptors.get(from)?;
         if from != to {
-            self.fd_close(to)?;
+            // WASI has no `dup2`. Tools such as Yosys move a standard stream away and back instead,
+            // so its number may be closed.
+            if to >= PREOPEN_FD || self.descriptors.get(to).is_ok() {
+                self.fd_close(to)?;
+            }
             self.descriptors.0.swap(from as usize, to as usize);
         }
         Ok(())

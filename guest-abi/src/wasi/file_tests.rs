@@ -291,6 +291,17 @@ fn a_task_gets_its_label_in_its_arguments_and_gives_it_back_with_its_files() {
 }
 
 #[test]
+fn standard_output_can_be_moved_away_and_back() {
+    let mut world = World::with_files(&[]);
+    let spare = world.create("spare");
+    for (from, to, errno) in [(1, spare, 0), (spare, 1, 0), (1, spare, 8)] {
+        assert_eq!(world.call(F::FdRenumber, &[from, to]), errno);
+    }
+    world.write(1, "back");
+    assert_eq!(world.finish().stdout, b"back");
+}
+
+#[test]
 fn an_input_hides_nothing_of_the_job() {
     for (name, path) in [
         ("", "input"),
