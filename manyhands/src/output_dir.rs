@@ -78,7 +78,9 @@ pub(super) fn write_output_dir(
         count => format!(" ({count} replaced)"),
     };
     let (count, bytes, folder) = (counted(files.len(), "file"), size(bytes), folder.display());
-    console.say(&format!("Wrote {count} of {bytes} to {folder}{replaced}"));
+    console.say(&format!(
+        "Wrote {count} with {bytes} in all to {folder}{replaced}"
+    ));
     Ok(files.len())
 }
 

@@ -127,11 +127,20 @@ fn the_reduce_stage_gets_the_files_from_the_server_and_from_an_export() {
     let cluster = cluster();
     let function = "const read = (name) => require('fs').readFileSync(name, 'utf8');
         const map = (line) => line + read('data/x');
-        const reduce = (lines) => lines.join(read('data/y'));";
+        const reduce = (lines) => lines.length > 1 ? lines.join(read('data/y')) : lines;";
     cluster.user.file("own.js", function);
-    let job = cluster.submit(&words("--function own.js --input in --files data"));
+    let [job, short] = ["in", "in/a"].map(|input| {
+        let job = format!("--function own.js --input {input} --files data --title T --show result");
+        cluster.submit(&words(&job))
+    });
     fs::remove_dir_all(cluster.user.home().join("data")).unwrap();
     assert_eq!(cluster.result(&job), b"AXYBX\n");
+    // Visitors get only the function, which is enough unless its reduce reads a file.
+    let visit = |id: &str| cluster.run(&words(&format!("job results {id} --data other -o seen")));
+    assert!(visit(&job).ended(1).stderr.contains("job share"));
+    assert_eq!(cluster.result(&short), b"AX\n");
+    let _ = visit(&short).ended(0);
+    assert_eq!(text(&cluster, "seen"), "AX\n");
     let _ = cluster
         .run(&["job", "export", &job, "-o", "saved"])
         .ended(0);
