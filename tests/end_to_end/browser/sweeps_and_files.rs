@@ -75,7 +75,6 @@ fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
     let table = "seed\trate\tproduct\n1\t10\t10\n1\t7\t7\n2\t10\t20\n2\t7\t14\n";
     assert_eq!(browser.result_as(&job, "tsv"), table.as_bytes());
     browser.until_text("#preview thead", "product");
-    assert!(!browser.has("#download-files"));
     assert_command_reuses(&cluster, &browser, &options, "4 of 4 results were there");
 }
 

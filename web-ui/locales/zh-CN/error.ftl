@@ -50,7 +50,7 @@ error-large-file = 它有 { $size }，最多允许 { $most }。
 error-sweep-form = 请在每行写一个名称及其取值，例如 rate=0.1,0.2 或 seed=1..100。
 error-many-points = 组合超过 { $most } 种。请减少取值。
 error-unused-parameter = 请在程序参数中需要该值的位置写上 { $braces }，或去掉这个参数。
-error-sweep-data = 它们不能与这种数据一起使用。请选择“参数”，并在“更多文件”中添加数据。
+error-sweep-data = 它们不能与这种数据一起使用。请选择“参数扫描”，并在“更多文件”中添加数据。
 error-not-kept = 浏览器没有保存 { $name }。请重新选择或将其移除。
 error-private-files = 汇总结果需要这些文件。请向作业的发布者索取链接。
 error-posted-elsewhere = 带文件或参数的作业只能在发布它的浏览器中复制。

@@ -77,11 +77,11 @@ impl ResultBuilder<'_> {
         Ok(())
     }
 
-    /// Lists the files of the zip. The table of a sweep has all that its tasks have printed.
+    /// Lists the files of the zip.
     fn offer_files(&self, known: &mut FollowedJob) {
         let collection = &known.collection;
         let job = collection.job().job();
-        if collection.has_written_files() || (job.files && !collection.is_sweep()) {
+        if job.files {
             let files = lay_out(&collection.outputs(), job.task_count);
             known.output_files = files.len();
             let joining = known.reduction.joining();

@@ -120,30 +120,32 @@ pub(crate) fn Input(props: &PartProps) -> Html {
         draft.input = kind.map(Kind::empty).unwrap_or_default();
     });
     html! {
-        <div class="two">
-            <div class="stack">
-                <div class="row">
-                    if tabs.len() > 1 {
-                        <Tabs name="input-kind" label={texts.say("submit-input-kind")} {tabs} chosen={chosen.name()} {on_choose} />
-                    }
-                    { example(props, &texts) }
+        <>
+            <div class="row">
+                if tabs.len() > 1 {
+                    <Tabs name="input-kind" label={texts.say("submit-input-kind")} {tabs} chosen={chosen.name()} {on_choose} />
+                }
+                { example(props, &texts) }
+            </div>
+            <div class="two">
+                <div class="stack">
+                    { match &form.draft.input {
+                        InputDraft::Files { .. } => html! { <Files form={form.clone()} /> },
+                        InputDraft::Text { text, .. } => text_field(props, &texts, text),
+                        InputDraft::Range { .. } if has_own_range(form) => Html::default(),
+                        InputDraft::Range { .. } => html! { <Range form={form.clone()} /> },
+                        InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
+                        InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
+                    } }
+                    <Args form={form.clone()} />
+                    <TaskFiles form={form.clone()} />
                 </div>
-                { match &form.draft.input {
-                    InputDraft::Files { .. } => html! { <Files form={form.clone()} /> },
-                    InputDraft::Text { text, .. } => text_field(props, &texts, text),
-                    InputDraft::Range { .. } if has_own_range(form) => Html::default(),
-                    InputDraft::Range { .. } => html! { <Range form={form.clone()} /> },
-                    InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
-                    InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
-                } }
-                <Args form={form.clone()} />
-                <TaskFiles form={form.clone()} />
+                <div class="stack">
+                    <Preview form={form.clone()} />
+                    <Advice form={form.clone()} />
+                </div>
             </div>
-            <div class="stack">
-                <Preview form={form.clone()} />
-                <Advice form={form.clone()} />
-            </div>
-        </div>
+        </>
     }
 }
 
