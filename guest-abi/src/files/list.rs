@@ -137,7 +137,7 @@ impl FileList {
     }
 
     /// The chunk that has byte `at` of the joined contents, and its bytes from there on.
-    pub(super) fn locate(&self, at: u64) -> Option<(usize, std::ops::Range<u32>)> {
+    pub(crate) fn locate(&self, at: u64) -> Option<(usize, std::ops::Range<u32>)> {
         let index = self.ends.partition_point(|end| *end <= at);
         let left = u32::try_from(self.ends.get(index)? - at).ok()?;
         let len = self.chunks.get(index)?.len;

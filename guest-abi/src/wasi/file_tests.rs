@@ -12,7 +12,7 @@ use std::sync::Arc;
 const FILES: &[(&str, &str)] = &[
     ("common", "shared"),
     ("data/empty", ""),
-    ("data/model.bin", "weights in three chunks"),
+    ("data/model.bin", "weights in two chunks"),
 ];
 /// Where tests put the first and the second path of a call.
 const FIRST: u64 = 8 * 1024;
@@ -254,16 +254,18 @@ fn names_space_and_pages_cost_fuel() {
     let fd = world.open("large", 0, FD_READ).unwrap();
     let mut read = String::new();
     let prices = [(); 3].map(|()| world.price(|world| read += &world.read(fd)));
-    assert_eq!(prices, [4 + 7500 + 16_384, 4 + 7500, 4 + 7000 + 5616]);
+    assert_eq!(prices, [4 + 7500 + 16_384, 4 + 7500, 4 + 7000 + 2 * 16_384]);
     assert_eq!(read, large);
 }
 
 #[test]
-fn a_lost_chunk_ends_the_run_without_an_answer() {
+fn a_missing_chunk_ends_the_run_only_when_it_is_read() {
     let mut files = job_files(FILES);
-    files.chunks = Arc::new(Vec::<Vec<u8>>::new());
+    files.chunks = Arc::new(vec![b"sharedweights in two".to_vec()]);
     let mut world = World::build(|config| config.files = Some(files));
-    let args = [world.open_common(), world.iovecs(&[(DATA, 1)]), 1, OUT];
+    assert_eq!(world.load("common"), "shared");
+    let fd = world.open("data/model.bin", 0, FD_READ).unwrap();
+    let args = [fd, world.iovecs(&[(DATA, 100)]), 1, OUT];
     assert_eq!(world.result(F::FdRead, &args), WasiResult::Unreadable);
 }
 

@@ -15,11 +15,11 @@ pub(super) const BAD: u64 = 0xffff_fff0;
 pub(super) const SEED: [u8; 32] = [7; 32];
 pub(super) const TASK: u32 = 0x0102_0304;
 
-/// Sorted files, in many small chunks, for labelled inputs.
+/// Sorted files, for labelled inputs. The first chunk has three quarters of their bytes.
 pub(super) fn job_files(files: &[(&str, &str)]) -> JobFiles {
     let joined: Vec<u8> = files.iter().flat_map(|(_, text)| text.bytes()).collect();
     let chunks: Vec<_> = joined
-        .chunks(7.max(joined.len() / 100))
+        .chunks(7.max(joined.len() * 3 / 4))
         .map(<[u8]>::to_vec)
         .collect();
     let entries = files.iter().map(|(path, text)| FileEntry {

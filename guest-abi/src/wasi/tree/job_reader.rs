@@ -3,8 +3,9 @@
 
 use super::index;
 use crate::files::JobFiles;
-use crate::wasi::{Fuel, WasiResult};
+use crate::wasi::{Fuel, WasiResult, low_half};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 const PAGE_BYTES: u64 = 64 << 10;
 /// Page n is cached in slot n modulo this. It is a prime, so that files whose sizes are powers of
@@ -19,7 +20,8 @@ pub(super) struct JobReader {
 
 #[derive(Debug, Default)]
 struct Slot {
-    page: Option<u64>,
+    /// The part of one page that lies in one chunk.
+    loaded: Range<u64>,
     bytes: Vec<u8>,
 }
 
@@ -31,7 +33,7 @@ impl JobReader {
         }
     }
 
-    /// The bytes of the joined contents from `from` to the end of its page.
+    /// The bytes of the joined contents from `from` to the end of its page or chunk.
     pub(super) fn piece(
         &mut self,
         fuel: &mut Fuel,
@@ -39,20 +41,21 @@ impl JobReader {
     ) -> Result<Option<&[u8]>, WasiResult> {
         let page = from / PAGE_BYTES;
         let slot = self.slots.entry(page % SLOTS).or_default();
-        if slot.page != Some(page) {
-            let start = page * PAGE_BYTES;
-            let len = self
+        if !slot.loaded.contains(&from) {
+            // A host may have only some chunks: readers of a public result get those of `common`.
+            let (chunk, rest) = self.files.list.locate(from).ok_or(WasiResult::Unreadable)?;
+            let before = rest.start.min(low_half(from % PAGE_BYTES));
+            let end = (from + rest.len() as u64).min((page + 1) * PAGE_BYTES);
+            let start = from - u64::from(before);
+            fuel.charge_for_bytes(PAGE_BYTES)?;
+            slot.bytes.resize(index(end - start), 0);
+            let read = self
                 .files
-                .list
-                .bytes()
-                .saturating_sub(start)
-                .min(PAGE_BYTES);
-            fuel.charge_for_bytes(len)?;
-            slot.bytes.resize(index(len), 0);
-            let read = self.files.read(start, &mut slot.bytes);
+                .chunks
+                .read(chunk, rest.start - before, &mut slot.bytes);
             read.map_err(|_| WasiResult::Unreadable)?;
-            slot.page = Some(page);
+            slot.loaded = start..end;
         }
-        Ok(slot.bytes.get(index(from % PAGE_BYTES)..))
+        Ok(slot.bytes.get(index(from - slot.loaded.start)..))
     }
 }
