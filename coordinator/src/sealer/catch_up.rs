@@ -3,11 +3,10 @@
 use crate::store::Store;
 use shared::ids::Digest;
 use std::sync::Arc;
-use storage_node::wire::{Append, AppendAnswer, Committed, CommittedBlock, ReadBlocks};
+use storage_node::wire::{
+    Append, AppendAnswer, Committed, CommittedBlock, MAX_BLOB_BYTES, ReadBlocks,
+};
 use storage_node::{Link, LinkError, gone};
-
-/// Largest blob that is read into memory.
-const MAX_BLOB: u64 = 64 << 20;
 
 /// A storage node that lacks blocks, and the sources for them.
 pub(super) struct CatchUp {
@@ -91,7 +90,7 @@ impl CatchUp {
 
     /// Reads a blob from the coordinator's store or from another storage node.
     pub(super) async fn find_blob(&self, sha256: Digest) -> Option<Vec<u8>> {
-        match self.store.blob_bytes(sha256, MAX_BLOB).await {
+        match self.store.blob_bytes(sha256, MAX_BLOB_BYTES as u64).await {
             Ok(Some(bytes)) => return Some(bytes),
             Ok(None) => {}
             Err(error) => tracing::error!(%error, %sha256, "a blob cannot be read"),

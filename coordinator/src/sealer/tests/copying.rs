@@ -5,7 +5,7 @@ use super::world::{AT_ONCE, World, evidence};
 use crate::store::{BlobRole, BlobUse, NewJob, Stored};
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{Leaf, encode_list, input_root};
-use shared::job::{Input, Job};
+use shared::job::{Input, Job, MAX_OUTPUT_BYTES};
 use shared::ledger::fixture;
 use shared::program::Prog;
 
@@ -113,4 +113,15 @@ async fn a_large_job_that_waits_for_its_inputs_leaves_the_ledger_to_others() {
         world.queue(vec![evidence(liar)]).await;
         assert_eq!(sealing.stored().await, Stored::default());
     }
+}
+
+#[tokio::test]
+async fn a_module_that_is_larger_than_any_output_reaches_a_quorum() {
+    let world = World::new().await;
+    let mut sealing = world.seal(AT_ONCE).await;
+    let prog = world.publish("large", MAX_OUTPUT_BYTES as usize + 1).await;
+    sealing.stored().await;
+    let record = world.store.program_by_name(&prog.name, Some(&prog.version));
+    assert!(record.await.unwrap().unwrap().index.is_some());
+    assert!(world.store.uses_files_feature().await.unwrap());
 }

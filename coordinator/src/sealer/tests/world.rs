@@ -229,7 +229,7 @@ pub(super) async fn open_node(folder: &TempDir, clock: &Clock, name: &str) -> Ar
         directory: folder.path().join(name),
         name: name.to_owned(),
         approvals: Approvals::Automatic,
-        max_blob_bytes: 64 << 20,
+        max_blob_bytes: storage_node::wire::MAX_BLOB_BYTES as u64,
         goes_on_from_copies: false,
     };
     let node = StorageNode::open(settings, clock.clone(), Arc::default());
