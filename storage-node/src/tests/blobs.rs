@@ -204,7 +204,7 @@ async fn a_module_that_the_rewriter_does_not_make_is_refused() {
     let mut prog = fixture::prog();
     prog.original_sha256 = Digest::of(&original);
     prog.module_sha256 = Digest::of(b"module");
-    prog.rewriter = 1;
+    prog.rewriter = shared::guest::rewrite::REWRITER;
     let made = world.make(1, &[fixture::prog_entry(&prog)]);
     let AppendAnswer::Broken { entry: 0, rule } = world.append(0, 1, &made).await else {
         panic!("refused");
