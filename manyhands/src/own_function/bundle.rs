@@ -96,7 +96,8 @@ fn offer_unexported(script: &str) -> String {
         let mut pairs = words(script).zip(words(script).skip(1));
         let is_imported = script
             .lines()
-            .any(|line| line.contains("require(") && words(line).any(|word| word == *name));
+            .filter_map(|line| line.split_once("= require("))
+            .any(|(declared, _)| words(declared).last() == Some(*name));
         !is_imported
             && pairs.any(|(first, second)| {
                 matches!(first, "function" | "const" | "let" | "var") && second == *name
@@ -140,6 +141,13 @@ fn is_typescript(path: &Path) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_own_function_is_offered() {
+        let own = "const sum = require('./a').reduce(add)\nfunction reduce(lines) {}";
+        assert!(offer_unexported(own).contains("globalThis.reduce"));
+        assert_eq!(offer_unexported("const map = require('lodash/map')"), "");
+    }
 
     #[test]
     fn a_script_that_runs_as_it_is_needs_no_esbuild() {
