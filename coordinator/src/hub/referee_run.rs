@@ -17,12 +17,8 @@ use shared::vote::outcome::Outcome;
 use shared::vote::{REFEREE_SEAT, Vote};
 use std::time::Duration;
 
-/// Maximum time for a short task. Otherwise the referee may take as long as the slowest volunteer:
-/// it has the lowest priority, and interprets programs where executable memory is forbidden.
-const MAX_TIME: Duration = Duration::from_mins(10);
-/// A task of a heavy job gets this many times its wall-clock limit, and at least [`MAX_TIME`]. The
-/// factor of the slowest volunteer would let one case take five days.
-const HEAVY_WALL_FACTOR: u32 = 4;
+/// The least time for a task of a heavy job, and the most for any other.
+const TIME_BOUND: Duration = Duration::from_mins(10);
 
 /// Runs a task for at most this time. Tests replace [`in_own_process`].
 pub(super) type RunTask =
@@ -84,13 +80,20 @@ pub(super) async fn run(
     let request = request(hub, job, task, input).await?;
     let input_sha256 = Digest::of(&request.input);
     let wall = Duration::from_millis(job.job.limits.wall_ms.into());
-    let most = if job.needs().is_heavy() {
-        wall.saturating_mul(HEAVY_WALL_FACTOR).max(MAX_TIME)
-    } else {
-        wall.saturating_mul(MAX_WALL_FACTOR).min(MAX_TIME)
-    };
+    let most = time_limit(wall, job.needs().is_heavy());
     let result = (hub.run_task)(request, most, chunk_reader(hub)).await?;
     Ok((input_sha256, result))
+}
+
+/// The referee may take as long as the slowest volunteer: it has the lowest priority, and
+/// interprets programs where executable memory is forbidden.
+fn time_limit(wall: Duration, is_heavy: bool) -> Duration {
+    let slowest = wall.saturating_mul(MAX_WALL_FACTOR);
+    if is_heavy {
+        slowest.max(TIME_BOUND)
+    } else {
+        slowest.min(TIME_BOUND)
+    }
 }
 
 fn chunk_reader(hub: &HubContext) -> ReadChunk {
@@ -189,4 +192,17 @@ async fn request(
         random_task: assignment.random_task,
         limits: assignment.limits,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_heavy_task_gets_the_time_of_the_slowest_volunteer() {
+        let limit =
+            |seconds, is_heavy| time_limit(Duration::from_secs(seconds), is_heavy).as_secs();
+        assert_eq!([limit(1, false), limit(120, false)], [20, 600]);
+        assert_eq!([limit(1, true), limit(3600, true)], [600, 72_000]);
+    }
 }
