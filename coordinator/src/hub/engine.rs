@@ -88,7 +88,10 @@ pub(super) enum ToEngine {
     },
     /// The referee has compared two certificates that contradict each other. Those that it
     /// contradicts are void.
-    Settled(Vec<Refuted>),
+    Settled {
+        refuted: Vec<Refuted>,
+        is_long: bool,
+    },
     /// A request of the [`Hub`](super::Hub) handle.
     Request(Box<dyn FnOnce(&mut Engine) + Send>),
 }
@@ -281,7 +284,7 @@ impl Engine {
                 judged,
             } => self.on_judged(job, task, case, judged.map(|judged| *judged)),
             ToEngine::Voided { job, task, voided } => self.on_voided(job, task, voided),
-            ToEngine::Settled(refuted) => self.on_settled(refuted),
+            ToEngine::Settled { refuted, is_long } => self.on_settled(refuted, is_long),
             ToEngine::Request(request) => request(self),
         }
         self.apply_effects();

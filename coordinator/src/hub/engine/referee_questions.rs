@@ -1,6 +1,7 @@
 //! Referee questions: what the scheduler asks the referee, and what follows from the answers.
 //!
-//! The referee also settles open contradictions between certificates, one after the other.
+//! The referee also settles open contradictions between certificates: one of a long task and one
+//! other at a time.
 
 use super::nodes::{NewBan, REFUTED};
 use super::{Engine, ToEngine};
@@ -17,7 +18,7 @@ use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
 use std::collections::VecDeque;
 use tokio::task::JoinSet;
 
-/// Maximum number of contradictions that wait for the referee. The store has the others, until the
+/// Maximum number of contradictions that wait in a lane. The store has the others, until the
 /// coordinator starts again.
 pub(super) const MAX_WAITING: u32 = 1024;
 
@@ -147,25 +148,29 @@ impl Engine {
         let ContradictionRecord { job, task, earlier } = record;
         let (earlier_job, earlier_task) = earlier;
         tracing::warn!(job.id = %job, task.id = task, earlier.job = %earlier_job, earlier.task = earlier_task, "a certificate contradicts that of an earlier job");
-        self.compare_certificates(record);
+        let running = self.jobs.get(&job);
+        // A job that does not run here waits for nothing, so it must not delay short tasks.
+        let is_long = running.is_none_or(|running| running.context.needs().is_long());
+        self.compare_certificates(record, is_long);
     }
 
     /// Has the referee compare two certificates. Without a referee both stand.
-    pub(super) fn compare_certificates(&mut self, record: ContradictionRecord) {
-        let has_room = self.contradictions.waiting.len() < MAX_WAITING as usize;
+    pub(super) fn compare_certificates(&mut self, record: ContradictionRecord, is_long: bool) {
+        let lane = self.contradictions.lane(is_long);
+        let has_room = lane.waiting.len() < MAX_WAITING as usize;
         if self.hub.config.scheduler.defences.referee && has_room {
             let running = self.jobs.get(&record.job);
-            self.contradictions.waiting.push_back(Contradiction {
+            lane.waiting.push_back(Contradiction {
                 record,
                 job: running.map(|running| running.context.clone()),
             });
-            self.settle_next();
+            self.settle_next(is_long);
         }
     }
 
-    /// Starts the next run of the referee, unless there is one.
-    fn settle_next(&mut self) {
-        let open = &mut self.contradictions;
+    /// Starts the next run of the referee in a lane, unless there is one.
+    fn settle_next(&mut self, is_long: bool) {
+        let open = self.contradictions.lane(is_long);
         if open.current.is_some() {
             return;
         }
@@ -178,20 +183,23 @@ impl Engine {
         open.settling.spawn(async move {
             let refuted = contradiction::settle(&hub, &next).await;
             // If the engine has stopped, it no longer needs the answer.
-            let _ = hub.engine.send(ToEngine::Settled(refuted)).await;
+            let _ = hub
+                .engine
+                .send(ToEngine::Settled { refuted, is_long })
+                .await;
         });
     }
 
     /// Penalises the nodes that agreed with void certificates, and opens the tasks again. In this
     /// order, as other nodes should run them.
-    pub(super) fn on_settled(&mut self, refuted: Vec<Refuted>) {
-        let job = self.contradictions.current.take();
+    pub(super) fn on_settled(&mut self, refuted: Vec<Refuted>, is_long: bool) {
+        let job = self.contradictions.lane(is_long).current.take();
         let voters = refuted.iter().flat_map(|one| one.voters.iter().copied());
         self.penalise(voters.collect());
         for one in refuted {
             self.on_voided(one.job, one.task, one.voided);
         }
-        self.settle_next();
+        self.settle_next(is_long);
         if let Some(job) = job {
             self.complete_if_done(job);
         }
@@ -222,8 +230,15 @@ impl Engine {
     }
 }
 
+/// Long tasks have their own lane, so that other jobs do not wait hours for them.
 #[derive(Debug, Default)]
 pub(super) struct Contradictions {
+    long: Lane,
+    short: Lane,
+}
+
+#[derive(Debug, Default)]
+struct Lane {
     waiting: VecDeque<Contradiction>,
     /// The job whose new certificate is being examined.
     current: Option<JobId>,
@@ -234,7 +249,35 @@ pub(super) struct Contradictions {
 impl Contradictions {
     /// Number of a job's new certificates that are not settled.
     pub(super) fn of_job(&self, job: JobId) -> usize {
+        self.long.of_job(job) + self.short.of_job(job)
+    }
+
+    const fn lane(&mut self, is_long: bool) -> &mut Lane {
+        if is_long {
+            &mut self.long
+        } else {
+            &mut self.short
+        }
+    }
+}
+
+impl Lane {
+    fn of_job(&self, job: JobId) -> usize {
         let waiting = self.waiting.iter().filter(|one| one.record.job == job);
         waiting.count() + usize::from(self.current == Some(job))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_task_leaves_the_other_lane_free_and_jobs_wait_for_both() {
+        let (long, short) = (JobId([1; 32]), JobId([2; 32]));
+        let mut open = Contradictions::default();
+        open.lane(true).current = Some(long);
+        assert_eq!(open.lane(false).current.replace(short), None);
+        assert_eq!([open.of_job(long), open.of_job(short)], [1, 1]);
     }
 }

@@ -10,6 +10,8 @@ use shared::api::nodes::{NodePair, NodeState};
 use shared::api::programs::ProgramSpeed;
 use shared::api::status::{JobWaits, NodeCounts};
 use shared::ids::{Digest, JobId, NodeKey};
+use shared::job::read_job;
+use shared::volunteer::protocol::SHORT_WALL_MS;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -30,10 +32,16 @@ impl Hub {
     /// Goes on with certificates that the referee had not compared when the last coordinator
     /// stopped. Call this before the jobs are taken up, as they wait for it.
     pub(in crate::hub) async fn resume_contradictions(&self, store: &Store) -> anyhow::Result<()> {
-        let open = store.contradictions(MAX_CONTRADICTIONS).await?;
+        let mut open = Vec::new();
+        for record in store.contradictions(MAX_CONTRADICTIONS).await? {
+            let stored = store.job_get(record.job).await?;
+            let job = stored.and_then(|stored| read_job(&stored.job.signed).ok());
+            let is_long = job.is_some_and(|job| job.limits.wall_ms > SHORT_WALL_MS);
+            open.push((record, is_long));
+        }
         let comparing = self.tell(move |engine| {
-            for record in open {
-                engine.compare_certificates(record);
+            for (record, is_long) in open {
+                engine.compare_certificates(record, is_long);
             }
         });
         Ok(comparing.await?)
