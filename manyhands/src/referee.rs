@@ -9,7 +9,9 @@ use guest_runner::{Engine, ProcessSettings, RunEnd, RunSpec, confinement};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use std::io::{self, Read as _, Write as _};
+use std::os::unix::process::parent_id;
 use std::sync::{Arc, Mutex};
+use std::thread;
 use std::time::Duration;
 
 pub(super) const EXAMPLES: &str =
@@ -17,6 +19,8 @@ pub(super) const EXAMPLES: &str =
 
 /// Chunks of a job's files that are kept in memory: at most 256 MiB.
 const KEPT_CHUNKS: usize = 64;
+/// How often the process checks that its coordinator still runs.
+const PARENT_CHECK: Duration = Duration::from_secs(1);
 
 /// No arguments: the task comes on stdin.
 #[derive(Debug, Args)]
@@ -32,15 +36,28 @@ struct RequestedChunks {
 
 /// Main function of the referee process. `coordinator::referee` describes its messages.
 pub(super) fn run() -> Result<()> {
+    end_with_parent()?;
     // The coordinator comes first. Not every system has priorities.
     let _ = rustix::process::nice(19);
     let mut len = [0; 8];
     io::stdin().read_exact(&mut len)?;
     let (task, most): (RefereeTask, Duration) =
         postcard::from_bytes(&read(u64::from_le_bytes(len))?)?;
-    // Ends the guest if the coordinator, which watches the time, was killed.
+    // Ends the guest if the coordinator, which watches the time, hangs or was gone at the start.
     confinement::limit_processor_time(most.as_secs().saturating_add(1))?;
     send(&RefereeReport::Done(run_task(task)?))
+}
+
+/// Ends this process once it has another parent. The guest's process ends with it.
+fn end_with_parent() -> io::Result<()> {
+    let parent = parent_id();
+    thread::Builder::new().spawn(move || {
+        while parent_id() == parent {
+            thread::sleep(PARENT_CHECK);
+        }
+        std::process::exit(1);
+    })?;
+    Ok(())
 }
 
 fn read(len: u64) -> io::Result<Vec<u8>> {

@@ -4,12 +4,12 @@ use coordinator::referee::{RefereeTask, encode};
 use shared::guest::rewrite::rewrite;
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, Limits, MAX_FUEL};
-use std::fs::{File, read_dir, read_to_string};
+use std::fs::{read_dir, read_to_string};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use tests::bad_ends::command;
 use tests::cluster::Cluster;
-use tests::command_line::CommandLine;
+use tests::command_line::{CommandLine, manyhands};
 use tests::guests::Guest;
 use tests::running::open_file_limits;
 
@@ -59,7 +59,10 @@ fn assert_compiles(mut command: Command) {
     // The cache of the other tests may have the program already.
     command.env_remove("MANYHANDS_CACHE");
     command.stdout(Stdio::null()).stderr(Stdio::null());
-    let mut started = Started(command.spawn().unwrap());
+    until_compiled(&mut Started(command.spawn().unwrap()));
+}
+
+fn until_compiled(started: &mut Started) {
     let began = Instant::now();
     while !has_machine_code(&started.0.id().to_string()) {
         assert_eq!(started.0.try_wait().unwrap(), None, "it has ended");
@@ -78,7 +81,7 @@ fn program_run_compiles_a_program_that_runs_for_long() {
 }
 
 #[test]
-fn the_referee_compiles_a_program_that_runs_for_long() {
+fn the_referee_compiles_a_program_that_runs_for_long_and_ends_with_its_parent() {
     let task = RefereeTask {
         module: rewrite(&command(ENDLESS)).unwrap().module,
         argv_mode: ArgvMode::Plain,
@@ -95,9 +98,18 @@ fn the_referee_compiles_a_program_that_runs_for_long() {
     };
     let user = CommandLine::default();
     let request = user.file("order", encode(&(task, Duration::from_mins(2))).unwrap());
-    let mut referee = user.command(&["referee"]);
-    referee.stdin(File::open(request).unwrap());
-    assert_compiles(referee);
+    let mut shell = Command::new("/bin/sh");
+    shell.args(["-c", r#""$0" referee < "$1" & wait"#]);
+    shell.arg(manyhands()).arg(request).env_clear();
+    let mut parent = Started(shell.stdout(Stdio::piped()).spawn().unwrap());
+    let mut reports = parent.0.stdout.take().unwrap();
+    until_compiled(&mut parent);
+    drop(parent);
+    let killed = Instant::now();
+    // The pipe closes when the referee ends.
+    let reported = std::io::copy(&mut reports, &mut std::io::sink()).unwrap();
+    assert_eq!(reported, 0);
+    assert!(killed.elapsed() < Duration::from_mins(1), "it ran on");
 }
 
 #[test]
