@@ -3,7 +3,7 @@
 //! slowly is disconnected.
 
 use super::assigned::Assigned;
-use super::handover::{Handover, next_socket};
+use super::handover::{Handover, SeatedSocket, next_socket};
 use super::incoming::Incoming;
 use super::job_context::{JobContext, Seat};
 use super::{HubContext, engine::ToEngine};
@@ -59,7 +59,6 @@ pub(super) struct Connection {
     pub(super) hub: Arc<HubContext>,
     pub(super) node: NodeId,
     pub(super) node_key: NodeKey,
-    pub(super) socket: WebSocket,
     pub(super) outgoing: mpsc::Receiver<Outgoing>,
     pub(super) assigned: Assigned,
     /// Set with its first long task.
@@ -73,7 +72,7 @@ enum End {
     /// The socket broke, or the node is silent.
     Lost,
     /// The node has opened this socket instead.
-    Replaced(Box<WebSocket>),
+    Replaced(Box<SeatedSocket>),
     /// The node is told this reason.
     Refused(RefuseReason),
 }
@@ -86,24 +85,29 @@ impl From<Option<RefuseReason>> for End {
 
 impl Connection {
     /// Serves the node until it is gone, then returns its assignments.
-    pub(super) async fn run(mut self) {
+    pub(super) async fn run(mut self, mut seated: Box<SeatedSocket>) {
         let mut incoming = Incoming::new(self.hub.clone(), self.node, self.node_key);
-        let mut end = self.serve(&mut incoming).await;
+        let mut end = self.serve(&mut seated.socket, &mut incoming).await;
         loop {
-            end = match end {
-                End::Lost if self.assigned.has_long() => self.wait_for_node(&mut incoming).await,
-                End::Replaced(socket) => {
-                    self.socket = *socket;
-                    match self.resume(&mut incoming).await {
-                        Ok(()) => self.serve(&mut incoming).await,
-                        Err(end) => end,
-                    }
+            seated = match end {
+                End::Lost if self.assigned.has_long() => {
+                    // The node may need this seat to come back.
+                    drop(seated);
+                    let Some(next) = self.wait_for_node(&mut incoming).await else {
+                        break;
+                    };
+                    next
                 }
+                End::Replaced(next) => next,
                 End::Refused(reason) => {
-                    refuse(&mut self.socket, reason).await;
+                    refuse(&mut seated.socket, reason).await;
                     break;
                 }
                 End::Left | End::Lost => break,
+            };
+            end = match self.resume(&mut seated.socket, &mut incoming).await {
+                Ok(()) => self.serve(&mut seated.socket, &mut incoming).await,
+                Err(end) => end,
             };
         }
         let left = ToEngine::Left { node: self.node };
@@ -113,35 +117,33 @@ impl Connection {
     }
 
     /// Waits for the new socket of a node with long tasks. Messages for it stay in their queue.
-    async fn wait_for_node(&mut self, incoming: &mut Incoming) -> End {
-        if let Err(reason) = incoming.suspend(&mut self.assigned).await {
-            return reason.into();
-        }
+    async fn wait_for_node(&mut self, incoming: &mut Incoming) -> Option<Box<SeatedSocket>> {
+        incoming.suspend(&mut self.assigned).await.ok()?;
         let deadline = Instant::now() + Duration::from_millis(RESUME_MS);
         // The engine closes the queue when the node's key has joined anew or is banned.
         while !self.outgoing.is_closed() && Instant::now() < deadline {
             let next = timeout(AWAY_CHECK, next_socket(self.handover.as_mut()));
             if let Ok(socket) = next.await {
-                return socket.map_or(End::Left, End::Replaced);
+                return socket;
             }
         }
-        End::Left
+        None
     }
 
     /// Sends a node on its new socket what it has missed.
-    async fn resume(&mut self, incoming: &mut Incoming) -> Result<(), End> {
+    async fn resume(&mut self, socket: &mut WebSocket, incoming: &mut Incoming) -> Result<(), End> {
         for request in incoming.resume(&self.assigned) {
-            send_message(&mut self.socket, &request).await?;
+            send_message(socket, &request).await?;
         }
         while let Ok(outgoing) = self.outgoing.try_recv() {
-            self.handle_outgoing(incoming, outgoing).await?;
+            self.handle_outgoing(socket, incoming, outgoing).await?;
         }
         // The node repeats the votes whose results it has missed. That is no replay.
         self.assigned.forget_ended();
         Ok(())
     }
 
-    async fn serve(&mut self, incoming: &mut Incoming) -> End {
+    async fn serve(&mut self, socket: &mut WebSocket, incoming: &mut Incoming) -> End {
         let ping_every = Duration::from_millis(PING_MS);
         let mut next_ping = Instant::now() + ping_every;
         let mut unanswered = 0_u8;
@@ -149,16 +151,16 @@ impl Connection {
             let capacity_due = incoming.capacity_due();
             let wake_at = capacity_due.unwrap_or(next_ping);
             tokio::select! {
-                Some(socket) = next_socket(self.handover.as_mut()) => return End::Replaced(socket),
+                Some(next) = next_socket(self.handover.as_mut()) => return End::Replaced(next),
                 () = tokio::time::sleep_until(wake_at), if capacity_due.is_some() => {
                     if let Err(reason) = incoming.pass_on_capacity().await {
                         return reason.into();
                     }
                 }
-                message = self.socket.recv() => {
+                message = socket.recv() => {
                     unanswered = 0;
                     let Some(Ok(message)) = message else { return End::Lost };
-                    if let Err(end) = self.handle_message(incoming, message).await {
+                    if let Err(end) = self.handle_message(socket, incoming, message).await {
                         return end;
                     }
                 }
@@ -166,7 +168,7 @@ impl Connection {
                     // The engine drops its sender when the node's key has joined again, or when
                     // this queue was full.
                     let Some(outgoing) = outgoing else { return End::Refused(RefuseReason::Busy) };
-                    if let Err(end) = self.handle_outgoing(incoming, outgoing).await {
+                    if let Err(end) = self.handle_outgoing(socket, incoming, outgoing).await {
                         return end;
                     }
                 }
@@ -177,10 +179,10 @@ impl Connection {
                     }
                     unanswered += 1;
                     next_ping += ping_every;
-                    if send(&mut self.socket, Message::Ping(bytes::Bytes::new())).await.is_err() {
+                    if send(socket, Message::Ping(bytes::Bytes::new())).await.is_err() {
                         return End::Lost;
                     }
-                    if let Err(end) = send_message(&mut self.socket, &ToNode::Beat).await {
+                    if let Err(end) = send_message(socket, &ToNode::Beat).await {
                         return end;
                     }
                 }
@@ -190,6 +192,7 @@ impl Connection {
 
     async fn handle_message(
         &mut self,
+        socket: &mut WebSocket,
         incoming: &mut Incoming,
         message: Message,
     ) -> Result<(), End> {
@@ -211,13 +214,14 @@ impl Connection {
         drop(frame);
         let answers = incoming.receive(&mut self.assigned, message).await?;
         for answer in answers {
-            send_message(&mut self.socket, &answer).await?;
+            send_message(socket, &answer).await?;
         }
         Ok(())
     }
 
     async fn handle_outgoing(
         &mut self,
+        socket: &mut WebSocket,
         incoming: &mut Incoming,
         outgoing: Outgoing,
     ) -> Result<(), End> {
@@ -228,7 +232,7 @@ impl Connection {
                     self.handover = Some(self.hub.handovers.open(self.node_key, token));
                 }
                 for frame in self.assigned.assign(&self.hub, seats).await {
-                    send(&mut self.socket, Message::Binary(frame.into())).await?;
+                    send(socket, Message::Binary(frame.into())).await?;
                 }
                 return Ok(());
             }
@@ -253,7 +257,7 @@ impl Connection {
             Outgoing::Idle(reason) => ToNode::Idle { reason },
             Outgoing::Refuse(reason) => return Err(End::Refused(reason)),
         };
-        send_message(&mut self.socket, &message).await
+        send_message(socket, &message).await
     }
 }
 

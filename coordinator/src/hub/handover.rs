@@ -1,6 +1,7 @@
 //! Handover of sockets: a node with long tasks that reconnects continues its old connection, so
 //! the scheduler sees neither a leave nor a join.
 
+use super::NodeSeat;
 use axum::extract::ws::WebSocket;
 use shared::ids::NodeKey;
 use std::collections::HashMap;
@@ -9,7 +10,23 @@ use tokio::sync::mpsc;
 
 /// Key of a node, and blob token of its connection. A node must have both to resume.
 type Claim = (NodeKey, String);
-type SocketSender = mpsc::Sender<Box<WebSocket>>;
+type SocketSender = mpsc::Sender<Box<SeatedSocket>>;
+
+/// A socket that counts towards the limits on nodes until it is dropped.
+#[derive(Debug)]
+pub(super) struct SeatedSocket {
+    pub(super) socket: WebSocket,
+    _seat: NodeSeat,
+}
+
+impl SeatedSocket {
+    pub(super) fn boxed(socket: WebSocket, seat: NodeSeat) -> Box<Self> {
+        Box::new(Self {
+            socket,
+            _seat: seat,
+        })
+    }
+}
 
 /// The connections that can be resumed.
 #[derive(Debug, Default)]
@@ -20,7 +37,7 @@ pub(super) struct Handovers(Mutex<HashMap<Claim, SocketSender>>);
 pub(super) struct Handover {
     all: Arc<Handovers>,
     claim: Claim,
-    sockets: mpsc::Receiver<Box<WebSocket>>,
+    sockets: mpsc::Receiver<Box<SeatedSocket>>,
 }
 
 impl Handovers {
@@ -47,7 +64,7 @@ impl Handovers {
 }
 
 /// Waits for the next socket of a connection. `None` at once if it cannot be resumed.
-pub(super) async fn next_socket(handover: Option<&mut Handover>) -> Option<Box<WebSocket>> {
+pub(super) async fn next_socket(handover: Option<&mut Handover>) -> Option<Box<SeatedSocket>> {
     handover?.sockets.recv().await
 }
 

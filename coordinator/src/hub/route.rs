@@ -5,6 +5,7 @@ use super::assigned::Assigned;
 use super::blob_tokens::BlobToken;
 use super::connection::{Connection, Outgoing, QUEUE, refuse};
 use super::engine::{NewNode, ToEngine};
+use super::handover::SeatedSocket;
 use super::handshake::{Handshake, Joined};
 use super::network::network_of;
 use super::network_limits::NetworkSlot;
@@ -108,22 +109,20 @@ async fn accept(
                 hub,
                 node,
                 node_key,
-                socket,
                 outgoing,
                 assigned,
                 handover: None,
             };
             // On the heap, so that the task of an idle node is small.
-            Box::pin(connection.run()).await;
+            Box::pin(connection.run(SeatedSocket::boxed(socket, seat))).await;
         }
         Ok(Admitted::Resumed(connection)) => {
             // If the connection has just ended, the socket closes and the node joins anew.
-            let _ = connection.try_send(Box::new(socket));
+            let _ = connection.try_send(SeatedSocket::boxed(socket, seat));
         }
         Err(Some(reason)) => refuse(&mut socket, reason).await,
         Err(None) => {}
     }
-    drop(seat);
 }
 
 /// A node that was sent its Welcome.
@@ -135,7 +134,7 @@ enum Admitted {
         token: BlobToken,
     },
     /// It continues a connection, which gets the socket.
-    Resumed(mpsc::Sender<Box<WebSocket>>),
+    Resumed(mpsc::Sender<Box<SeatedSocket>>),
 }
 
 /// Performs the handshake. An error without a reason means that the socket broke or the hub has

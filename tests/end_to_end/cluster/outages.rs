@@ -42,7 +42,8 @@ fn a_job_goes_on_after_the_router_of_its_only_volunteers_was_restarted_in_the_mi
 
 #[test]
 fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
-    let mut cluster = Cluster::start(&[]);
+    // They can come back only if their lost connections no longer count.
+    let mut cluster = Cluster::start(&["--max-nodes", "2"]);
     let relay = Relay::before(cluster.address());
     let names = ["ann", "bob"];
     for name in names {
