@@ -83,6 +83,17 @@ impl From<Option<RefuseReason>> for End {
     }
 }
 
+impl End {
+    /// Why a message ends its socket. `Busy` means that the store failed. A refusal would end the
+    /// node's long tasks, so such a node only loses its socket, and resumes.
+    fn after_message(reason: Option<RefuseReason>, has_long: bool) -> Self {
+        match reason {
+            Some(RefuseReason::Busy) if has_long => Self::Lost,
+            _ => reason.into(),
+        }
+    }
+}
+
 impl Connection {
     /// Serves the node until it is gone, then returns its assignments.
     pub(super) async fn run(mut self, mut seated: Box<SeatedSocket>) {
@@ -212,7 +223,9 @@ impl Connection {
         };
         // Free the frame before waiting for the queues below: `message` has its own copy.
         drop(frame);
-        let answers = incoming.receive(&mut self.assigned, message).await?;
+        let answers = incoming.receive(&mut self.assigned, message).await;
+        let answers =
+            answers.map_err(|reason| End::after_message(reason, self.assigned.has_long()))?;
         for answer in answers {
             send_message(socket, &answer).await?;
         }
@@ -332,5 +345,13 @@ mod tests {
         };
         assert_eq!(decode::<ToNode>(&frame).unwrap(), refused);
         serving.abort();
+    }
+
+    #[test]
+    fn a_failure_of_the_store_does_not_refuse_a_node_with_long_tasks() {
+        let end = |reason, has_long| End::after_message(Some(reason), has_long);
+        assert!(matches!(end(RefuseReason::Busy, true), End::Lost));
+        assert!(matches!(end(RefuseReason::Busy, false), End::Refused(_)));
+        assert!(matches!(end(RefuseReason::Protocol, true), End::Refused(_)));
     }
 }
