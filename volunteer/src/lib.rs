@@ -131,6 +131,7 @@ async fn run_with(
     let route = Route::new(config.url.clone(), config.bind, tls);
     let limit = DownloadLimit::new(config.daily_download_bytes, clock.clone(), data.path());
     let fetcher = Fetcher::new(route.clone(), limit)?;
+    let capacity = offered_capacity(&config);
     let input_cache = open_input_cache(&config, &fetcher, &clock)?;
     let console = Console::new(config.json, config.misbehave.map(|liar| liar.to_string()));
     console.starts(key.node_key(), &config.url.to_string(), config.slots);
@@ -145,7 +146,7 @@ async fn run_with(
             agent: concat!("manyhands ", env!("CARGO_PKG_VERSION")).into(),
             memory_pages: config.memory_pages,
         },
-        capacity: config.capacity,
+        capacity,
         least_wall_factor: WASMI_WALL_FACTOR,
         known_origin,
     });
@@ -167,12 +168,21 @@ async fn run_with(
         route,
         fetcher,
         input_cache: Arc::new(input_cache),
-        capacity: config.capacity,
+        capacity,
         outputs,
         ledgers,
         console,
     };
     Shell::run(parts, shutdown).await
+}
+
+/// A module comes in one download, so one above the daily limit would use that up every day.
+fn offered_capacity(config: &VolunteerConfig) -> Capacity {
+    let daily = config.daily_download_bytes.unwrap_or(u64::MAX);
+    Capacity {
+        module_bytes: config.capacity.module_bytes.min(daily),
+        ..config.capacity
+    }
 }
 
 fn open_input_cache(
@@ -184,7 +194,7 @@ fn open_input_cache(
         module_bytes,
         files_bytes,
         ..
-    } = config.capacity;
+    } = offered_capacity(config);
     let folder = config.data.join("job-files");
     let disk = DiskCache::open(folder.clone(), config.disk_bytes, clock.clone())
         .with_context(|| format!("cannot use {}", folder.display()))?;

@@ -129,7 +129,8 @@ async fn files_above_a_limit_are_not_fetched_and_the_download_limit_pauses_the_v
         ..config(&coordinator)
     });
     let mut node = coordinator.welcome(LIMITS).await;
-    assert_eq!(next_capacity(&mut node).await.0.files_bytes, 65_536);
+    let (offered, _) = next_capacity(&mut node).await;
+    assert_eq!([offered.module_bytes, offered.files_bytes], [65_536; 2]);
     for (number, len, reason) in [
         (1, 100_001, UnableReason::Capability),
         (2, 70_000, UnableReason::Stopped),
