@@ -30,6 +30,22 @@ impl<T: Clone> Cache<T> {
         cell.get_or_try_init(|| make).await.cloned()
     }
 
+    /// Drops the oldest values until the rest has at most `most_bytes`. The newest one stays, and so
+    /// do those that are being made.
+    pub(super) fn shrink_to(&self, most_bytes: usize, bytes_of: impl Fn(&T) -> usize) {
+        let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut sum = 0_usize;
+        entries.reverse();
+        entries.retain(|(_, cell)| {
+            cell.get().is_none_or(|value| {
+                let is_newest = sum == 0;
+                sum = sum.saturating_add(bytes_of(value));
+                is_newest || sum <= most_bytes
+            })
+        });
+        entries.reverse();
+    }
+
     fn cell(&self, key: Digest) -> Arc<OnceCell<T>> {
         let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
         let found = entries.iter().position(|(other, _)| *other == key);
@@ -85,5 +101,16 @@ mod tests {
         let key = Digest([1; 32]);
         assert_eq!(cache.get(key, async { Err("no") }).await, Err("no"));
         assert_eq!(cache.get(key, async { Ok::<_, ()>(7) }).await, Ok(7));
+    }
+
+    #[tokio::test]
+    async fn the_oldest_values_go_until_the_rest_fits_and_the_newest_stays() {
+        let cache = Cache::new(8);
+        let made = Cell::new(0);
+        for (key, count) in [(3, 1), (4, 2), (5, 3), (4, 3), (3, 4), (20, 5), (20, 5)] {
+            get(&cache, key, &made).await;
+            cache.shrink_to(9, |value| *value as usize);
+            assert_eq!(made.get(), count, "{key}");
+        }
     }
 }

@@ -12,6 +12,8 @@ use std::sync::Arc;
 
 /// Cache size, compiled programs.
 const PROGRAMS: usize = 8;
+/// Cache size for compiled programs, as bytes of their modules.
+const PROGRAM_BYTES: usize = 256 << 20;
 /// Cache size, common files.
 const COMMONS: usize = 2;
 /// Largest module or input, even if the coordinator allows more, bytes.
@@ -32,7 +34,8 @@ pub(super) struct Prepared {
 pub(super) struct InputCache {
     fetcher: Fetcher,
     engine: Engine,
-    programs: Cache<CompiledProgram>,
+    /// Each with the size of its module.
+    programs: Cache<(CompiledProgram, usize)>,
     commons: Cache<Arc<[u8]>>,
     pub(super) files: FileStore,
     /// Largest module that the owner allows, bytes.
@@ -112,9 +115,13 @@ impl InputCache {
                 FetchError::TooLong { .. } if self.module_bytes < limit => UnableReason::Capability,
                 error => fetch_failed(&error),
             })?;
-            compile(self.engine.clone(), bytes).await
+            let len = bytes.len();
+            let compiled = compile(self.engine.clone(), bytes).await;
+            compiled.map(|program| (program, len))
         };
-        self.programs.get(sha256, make).await
+        let (program, _) = self.programs.get(sha256, make).await?;
+        self.programs.shrink_to(PROGRAM_BYTES, |(_, len)| *len);
+        Ok(program)
     }
 
     async fn input(
