@@ -216,7 +216,14 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
                 return (TaskSize::DependsOnCut, Some(uncut));
             }
             Some(_) => sample.units_for(sample.good_work()),
-            None => 1,
+            None => {
+                let next = sample.units..sample.units + 1;
+                if self.map(next, unit_fuel).await != TrialEnd::OutOfFuel {
+                    // One heavy unit may prepare what the others need.
+                    return (TaskSize::Default, Some(sample.task_fuel(sample.units)));
+                }
+                1
+            }
         };
         (TaskSize::Units(count), Some(sample.task_fuel(count)))
     }

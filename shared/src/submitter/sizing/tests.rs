@@ -117,6 +117,17 @@ fn light_first_lines_do_not_hide_heavy_ones() {
 }
 
 #[test]
+fn a_heavy_first_line_before_light_ones_keeps_the_split() {
+    let program = Program {
+        line_fuel: |line| if line == 0 { 22 * SECOND } else { 10 },
+        ..HEAVY
+    };
+    let (size, task, _) = program.sized(1000);
+    assert_eq!((size, task.is_lower_bound), (TaskSize::Default, true));
+    assert!(task.fuel < 22 * SECOND, "{task:?}");
+}
+
+#[test]
 fn a_result_that_depends_on_the_cut_keeps_its_split() {
     let sum: fn(Vec<u64>) -> Vec<u64> = |lines| vec![lines.iter().sum()];
     let sort: fn(Vec<u64>) -> Vec<u64> = |mut lines| {
