@@ -50,6 +50,22 @@ fn a_sum_becomes_canonical_after_its_loop() {
     assert_eq!(depths(3, &too_many_steps), [1]);
 }
 
+#[test]
+fn only_sixteen_locals_become_canonical_after_one_loop() {
+    let each = |code: &str| -> String {
+        (2..22)
+            .map(|local: u32| code.replace("$v", &local.to_string()))
+            .collect()
+    };
+    let locals = each("(local v128)");
+    let load = each("(local.set $v (v128.load (local.get $n)))");
+    let root = each("(local.set $v (f32x4.sqrt (local.get $v)))");
+    let store = each("(v128.store (local.get $n) (local.get $v))");
+    let roots = format!("(loop {root} (br_if 0 (local.get $n)))");
+    let body = format!("{locals} {load} (if (local.get $n) (then {roots})) {store}");
+    assert_eq!(depths(3, &body), [vec![1; 4], vec![0; 16]].concat());
+}
+
 fn vector() -> impl Strategy<Value = String> {
     let leaf = prop_oneof![
         6 => (0..3).prop_map(|local| format!("(local.get {local})")),

@@ -3,9 +3,12 @@
 
 use super::super::canonical::Lane;
 use super::super::floats::Position;
+use std::collections::BTreeMap;
 
 /// Deeper loops count as this deep. It bounds how often the [`Origins`] of a value change.
 const MAX_DEPTH: usize = 10;
+/// At most so many locals are made canonical after one loop, because its `end` costs no fuel.
+const MAX_LOCALS_PER_END: usize = 16;
 
 /// Index of a value in the graph.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -145,6 +148,12 @@ impl Graph {
         let mut sources: Vec<_> = self.flows.iter().map(|(from, to)| (*to, *from)).collect();
         sources.sort_unstable();
         let mut places = Places::default();
+        let mut locals_per_end = BTreeMap::<usize, usize>::new();
+        let mut take_place = |end: Position| {
+            let count = locals_per_end.entry(end.number).or_default();
+            *count += 1;
+            *count <= MAX_LOCALS_PER_END
+        };
         while let Some((node, ignored)) = self.uses.pop() {
             let is_open = |value: &&mut Value| !value.is_seen && value.origins.shows_nans(ignored);
             let Some(value) = self.values.get_mut(node.0).filter(is_open) else {
@@ -153,7 +162,9 @@ impl Graph {
             value.is_seen = true;
             match (value.kind, value.origins.only_lane()) {
                 (Kind::Result(at), Some(lane)) => places.on_stack.push((at.number, lane)),
-                (Kind::Copy(at, local), Some(lane)) if at.depth < value.origins.depth => {
+                (Kind::Copy(at, local), Some(lane))
+                    if at.depth < value.origins.depth && (local.is_none() || take_place(at)) =>
+                {
                     match local {
                         Some(local) => places.in_locals.push((at.number, local, lane)),
                         None => places.on_stack.push((at.number, lane)),
