@@ -53,10 +53,6 @@ pub(super) fn write_output_dir(
     (spool, joining): (&Spool, Joining),
     console: &Console,
 ) -> Result<usize> {
-    for output in outputs {
-        let name = &output.label.name;
-        check_spares_input(folder, name, Path::new(name))?;
-    }
     let files = lay_out(outputs, task_count);
     let len = |pieces: &[Piece]| pieces.iter().map(|piece| piece.len).sum::<u64>();
     let bytes = files.iter().map(|file| len(&file.pieces)).sum();

@@ -86,6 +86,12 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
         assert_eq!(text(&cluster, "one"), "YX");
         assert!(said.contains("--output-dir DIR"), "{said}");
 
+        cluster.user.file("a", "an earlier result");
+        let home = cluster.user.home();
+        let input = format!("--input {}/in/a", home.display());
+        let _ = run(&format!("{input} --output-dir . -- tmp/all {{}}")).ended(0);
+        assert_eq!(text(&cluster, "a"), "A");
+
         for (rest, code, expected) in [
             (
                 "--input in/a --sweep d=x,z -- tmp/all data/{d}",

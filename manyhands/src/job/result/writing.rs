@@ -5,8 +5,9 @@ use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::job::progress::byte_bar;
 use crate::output_check::write_error;
-use crate::output_dir::write_output_dir;
+use crate::output_dir::{check_spares_input, write_output_dir};
 use anyhow::Result;
+use std::path::Path;
 use submitter::job_files::FilesSource;
 use submitter::output_file::{Output, Written};
 
@@ -79,9 +80,16 @@ impl ResultCollector {
             return Ok(0);
         };
         let outputs = self.collection.outputs();
+        let advise = || console.say(&format!("To write the files elsewhere: {again}"));
+        // The command that posts a job checks the real paths. Others know only the inputs' names.
+        if self.own_files.read_only.is_none() {
+            for output in &outputs {
+                let name = &output.label.name;
+                check_spares_input(folder, name, Path::new(name)).inspect_err(|_| advise())?;
+            }
+        }
         let task_count = self.collection.job().job().task_count;
         let stored = (&*self.collection.host(), self.reduction.joining());
-        write_output_dir(folder, &outputs, task_count, stored, console)
-            .inspect_err(|_| console.say(&format!("To write the files elsewhere: {again}")))
+        write_output_dir(folder, &outputs, task_count, stored, console).inspect_err(|_| advise())
     }
 }
