@@ -48,12 +48,16 @@ fn read_text(file: &str, source: impl Read) -> Result<String, String> {
 }
 
 fn read_table(text: &str) -> Result<Axis, String> {
-    let width = |separator: &u8| records(text, *separator).next().map(|cells| cells.len());
+    let width = |separator: &u8| {
+        records(text, *separator)
+            .next()
+            .map(|(cells, _)| cells.len())
+    };
     // Of equal ones `max_by_key` takes the last. So a single column is cut only at tabs.
     let separator = b";,\t".iter().copied().max_by_key(width).unwrap_or(b',');
     let mut rows =
-        records(text, separator).filter(|cells| cells.iter().any(|cell| !cell.is_empty()));
-    let header = rows.next().ok_or(NO_ROWS)?;
+        records(text, separator).filter(|(cells, _)| cells.iter().any(|cell| !cell.is_empty()));
+    let (header, _) = rows.next().ok_or(NO_ROWS)?;
     let filled = || {
         header
             .iter()
@@ -67,7 +71,7 @@ fn read_table(text: &str) -> Result<Axis, String> {
         return Err(SweepError::TooManyParameters.to_string());
     }
     let mut values = Vec::new();
-    for (mut cells, row) in rows.zip(1_u32..) {
+    for ((mut cells, is_quoted), row) in rows.zip(1_u32..) {
         let in_row = |problem: &str| format!("row {row} below the header: {problem}");
         if row > MAX_TASKS {
             return Err(SweepError::TooManyPoints.to_string());
@@ -81,7 +85,9 @@ fn read_table(text: &str) -> Result<Axis, String> {
                 .map(std::mem::take)
                 .unwrap_or_default();
             check_value(&value).map_err(|problem| in_row(&problem))?;
-            values.push(value);
+            // In a single column, quotes show that the comma is the file's separator.
+            let is_literal = separator == b',' || (is_quoted && header.len() == 1);
+            values.push((value, is_literal));
         }
         // pandas and R number the rows in a first column without a name.
         if cells.iter().skip(1).any(|cell| !cell.is_empty()) {
@@ -94,18 +100,20 @@ fn read_table(text: &str) -> Result<Axis, String> {
     if values.is_empty() {
         return Err(NO_ROWS.to_owned());
     }
-    if separator != b',' {
-        use_decimal_points(&mut values, separator)?;
-    }
+    let others = values.iter_mut().filter(|(_, is_literal)| !is_literal);
+    use_decimal_points(others.map(|(value, _)| value).collect(), separator)?;
+    let values = values.into_iter().map(|(value, _)| value).collect();
     Ok(Axis { names, values })
 }
 
-/// The cells of each record, without quotes and the white space around them.
-fn records(text: &str, separator: u8) -> impl Iterator<Item = Vec<String>> {
+/// The cells of each record, without quotes and the white space around them, and whether the first
+/// one had quotes.
+fn records(text: &str, separator: u8) -> impl Iterator<Item = (Vec<String>, bool)> {
     let mut reader = ReaderBuilder::new().delimiter(separator).build();
     let mut rest = text.as_bytes();
     std::iter::from_fn(move || {
         let (mut cells, mut cell, mut buffer) = (Vec::new(), Vec::new(), [0; 256]);
+        let is_quoted = rest.trim_ascii_start().starts_with(b"\"");
         loop {
             // An empty input tells the reader that the file ends (csv_core::Reader::read_field).
             let (result, read, written) = reader.read_field(rest, &mut buffer);
@@ -121,7 +129,7 @@ fn records(text: &str, separator: u8) -> impl Iterator<Item = Vec<String>> {
                         rest = after;
                     }
                     if record_end {
-                        return Some(cells);
+                        return Some((cells, is_quoted));
                     }
                 }
                 ReadFieldResult::End => return None,
@@ -131,7 +139,7 @@ fn records(text: &str, separator: u8) -> impl Iterator<Item = Vec<String>> {
 }
 
 /// Makes `0.5` of `0,5`. Refuses a number such as `1.200` unless it has the table's decimal mark.
-fn use_decimal_points(values: &mut [String], separator: u8) -> Result<(), String> {
+fn use_decimal_points(values: Vec<&mut String>, separator: u8) -> Result<(), String> {
     let has_mark = |value: &str, mark: char| {
         value.contains(mark) && number(&value.replace(mark, ".")).is_some()
     };
@@ -163,4 +171,20 @@ fn may_be_thousands(value: &str) -> bool {
         let is_group = last.len() == 3 && last.bytes().all(|byte| byte.is_ascii_digit());
         is_group && (1..=3).contains(&first.len()) && !first.starts_with('0')
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quoted_cells_of_a_single_column_keep_their_commas() {
+        let values = |text: &str| read_table(text).unwrap().values;
+        assert_eq!(
+            values("a\r\n\"64,32\"\r\n\"256,128\""),
+            ["64,32", "256,128"]
+        );
+        assert_eq!(values("\"a\"\n0,5\n"), ["0.5"]);
+        assert_eq!(values("a;b\n\"0,5\";1\n"), ["0.5", "1"]);
+    }
 }
