@@ -4,7 +4,7 @@ use super::number;
 use crate::guest::files::TaskOutput;
 use crate::text::plain::plain_lines;
 use serde::de::IgnoredAny;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
 /// An answer that needs columns beyond these stays in one cell. Otherwise objects with ever new
@@ -69,6 +69,8 @@ type Cells = Vec<(usize, String)>;
 pub struct SweepTable {
     /// Each column with a number, in the order in which they were first seen.
     columns: BTreeMap<(Origin, String), usize>,
+    /// Columns of answers with a cell that does not repeat a parameter. The others are left out.
+    shown_answers: BTreeSet<usize>,
     /// For each task, the cells of its label and those of each answer.
     tasks: Vec<(Cells, Vec<Cells>)>,
 }
@@ -99,7 +101,6 @@ impl SweepTable {
 
     fn answer(&mut self, line: &str, parameters: &[(String, String)]) -> Cells {
         let mut fields = object_fields(line).unwrap_or_else(|| tab_fields(line));
-        fields.retain(|field| !parameters.iter().any(|given| repeats(field, given)));
         let keys = fields
             .iter()
             .map(|(name, _)| (Origin::Answer, name.clone()));
@@ -107,7 +108,13 @@ impl SweepTable {
         if added > MAX_COLUMNS.saturating_sub(self.columns.len()) {
             fields = vec![(RESULT.to_owned(), line.to_owned())];
         }
-        let cell = |(name, text): (String, String)| (self.column(Origin::Answer, &name), text);
+        let cell = |field: (String, String)| {
+            let column = self.column(Origin::Answer, &field.0);
+            if !parameters.iter().any(|given| repeats(&field, given)) {
+                self.shown_answers.insert(column);
+            }
+            (column, field.1)
+        };
         fields.into_iter().map(cell).collect()
     }
 
@@ -122,6 +129,9 @@ impl SweepTable {
     /// Writes the header and all rows.
     pub fn write(&self, format: TableFormat, out: &mut dyn Write) -> io::Result<()> {
         let mut columns: Vec<_> = self.columns.iter().collect();
+        columns.retain(|((origin, _), column)| {
+            *origin != Origin::Answer || self.shown_answers.contains(*column)
+        });
         columns.sort_by_key(|((origin, _), column)| (*origin, **column));
         let mut header = Vec::new();
         for ((_, name), _) in &columns {

@@ -139,8 +139,15 @@ fn lines_are_rows_and_fields_are_columns() {
         r#"{"n":0,"z":123456789012345678901234567890,"a":[1,2]}"#,
         "{\n \"a\": NaN,\n \"z\": null, \"n\": \"x\"\n}\n",
     ];
-    let expected = "n,z,a,n (2)\n0,123456789012345678901234567890,\"[1,2]\",\n1,,NaN,x\n";
+    let expected = "n,n (2),z,a\n0,0,123456789012345678901234567890,\"[1,2]\"\n1,x,,NaN\n";
     assert_eq!(table_of(TableFormat::Csv, &objects), expected);
+}
+
+#[test]
+fn a_field_is_left_out_only_if_it_always_repeats_its_parameter() {
+    let table = |second: &str| table_of(TableFormat::Csv, &[r#"{"n":0,"a":5}"#, second]);
+    assert_eq!(table(r#"{"n":1,"a":6}"#), "n,a\n0,5\n1,6\n");
+    assert_eq!(table(r#"{"n":37,"a":6}"#), "n,n (2),a\n0,0,5\n1,37,6\n");
 }
 
 #[test]
