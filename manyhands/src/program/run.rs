@@ -247,8 +247,12 @@ impl RunArgs {
         let split = split.filter(|_| !self.whole);
         job.joining = Joining::new(split, program.stated_output());
         if let Some(mut plan) = plan {
-            if let (ProgramInput::Files(files), false) = (&mut input, self.whole) {
-                plan.label(files, manifest, &job.args, console)?;
+            if let ProgramInput::Files(files) = &mut input {
+                if !self.whole {
+                    plan.label(files, manifest, &job.args, console)?;
+                } else if let Some(folder) = &self.output_dir {
+                    files.leave_out_results(folder);
+                }
             }
             job.files = Some(plan.hash(job.common.take().map(Bytes::from_owner), console)?);
         }

@@ -113,6 +113,13 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
             assert!(said.contains(expected), "{said}");
         }
     }
+
+    let whole = || {
+        let _ = here("join.wasm --input in --whole --output-dir in/to -- tmp/all {}").ended(0);
+        text(&cluster, "in/to/stdout")
+    };
+    let first = whole();
+    assert_eq!(whole(), first, "the first result is no input");
 }
 
 #[test]
