@@ -101,7 +101,9 @@ fn way_out(what: &str) -> &'static str {
         }
         "record" => "choose a separator that occurs more often",
         "file" => {
-            "cut it first, or choose a split that cuts files, such as lines:SIZE, if the program takes one"
+            "cut it first, or choose a split that cuts files, such as lines:SIZE, if the program takes one. \
+             Tasks can read a larger file of --files, and the operator can raise a server's limit with \
+             `manyhands serve --max-chunk`"
         }
         fasta::UNIT => "choose a smaller SIZE, so that long records are cut",
         _ => "look for a quote there that is never closed",

@@ -225,7 +225,10 @@ fn each_file_is_split_on_its_own() {
 
 #[test]
 fn a_file_above_the_chunk_limit_is_refused_by_files() {
-    assert!(refused("files", &"x".repeat(LIMIT + 1)).contains("the file that begins"));
+    let said = refused("files", &"x".repeat(LIMIT + 1));
+    for part in ["the file that begins", "--files", "serve --max-chunk"] {
+        assert!(said.contains(part), "{said}");
+    }
 }
 
 #[test]
