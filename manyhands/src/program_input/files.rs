@@ -113,10 +113,10 @@ impl FilesPlan {
         }
         if let Some(sweep) = &self.sweep {
             let unused = sweep.check(manifest, args, input.has_data());
-            if let Some(name) = unused.map_err(|error| refused(&error))?.first() {
-                return Err(usage(format!(
-                    "--sweep: no argument of the program has the parameter {name}: write {{{name}}} where its value belongs, or leave it out"
-                )));
+            for name in unused.map_err(|error| refused(&error))? {
+                console.say(&format!(
+                    "Warning: the parameter {name} only labels the rows. To give it to the program, write {{{name}}} in its arguments."
+                ));
             }
             let repeats = u64::from(sweep.point_count() - 1);
             let copied = input.total_bytes().saturating_mul(repeats);

@@ -100,9 +100,10 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
             ),
             (
                 "--sweep d=x --sweep n=1 -- tmp/all data/{d}",
-                2,
+                0,
                 "write {n}",
             ),
+            ("--sweep n=1 -- tmp/all data/x", 2, "write {n}"),
             (
                 "--input in --output-dir . -- tmp/all {}",
                 2,
