@@ -39,20 +39,6 @@ pub struct JobFiles {
     pub chunks: Arc<dyn ChunkReader>,
 }
 
-impl JobFiles {
-    /// Fills `into` from byte `at` of the joined contents on.
-    pub fn read(&self, mut at: u64, mut into: &mut [u8]) -> Result<(), Unreadable> {
-        while !into.is_empty() {
-            let (chunk, rest) = self.list.locate(at).ok_or(Unreadable)?;
-            let (now, later) = into.split_at_mut(rest.len().min(into.len()));
-            self.chunks.read(chunk, rest.start, now)?;
-            at += now.len() as u64;
-            into = later;
-        }
-        Ok(())
-    }
-}
-
 /// Lengths of the chunks for `files`, which are sorted and within the limits.
 ///
 /// Large files and the common file have chunks of their own. Small files share chunks that end at

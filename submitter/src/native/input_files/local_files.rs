@@ -254,9 +254,13 @@ mod tests {
         );
         assert_eq!(files.list.chunks()[0].sha256, Digest::of(b"onetwo").0);
         let mut joined = vec![0; 4 + large.len()];
-        files.read(2, &mut joined).unwrap();
+        let (small, rest) = joined.split_at_mut(4);
+        let (full, last) = rest.split_at_mut(MAX_CHUNK_BYTES as usize);
+        for (chunk, offset, into) in [(0, 2, small), (1, 0, full), (2, 0, last)] {
+            files.chunks.read(chunk, offset, into).unwrap();
+        }
         assert!(joined.starts_with(b"etwo") && joined.ends_with(&large));
         fs::write(at("b"), "longer").unwrap();
-        assert_eq!(files.read(2, &mut joined), Err(Unreadable));
+        assert_eq!(files.chunks.read(0, 2, &mut [0; 4]), Err(Unreadable));
     }
 }
