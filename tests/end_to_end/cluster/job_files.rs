@@ -71,6 +71,7 @@ fn text(cluster: &Cluster, path: &str) -> String {
 #[test]
 fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
     let cluster = cluster();
+    cluster.user.file("data/w", "W");
     let there =
         |command: &str| cluster.run(&words(&format!("job submit --wait --program {command}")));
     let here = |command: &str| cluster.user.run(&words(&format!("program run {command}")));
@@ -114,6 +115,11 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
             assert!(said.contains(expected), "{said}");
         }
     }
+
+    let more = "join.wasm --files data --input in --sweep d=w,x,y -- out/all {} data/{d}";
+    let summary = there(more).ended(0).json();
+    // Of the four earlier results, one is checked again.
+    assert_eq!(summary["reuse"]["taken"], 3, "{summary}");
 
     let whole = || {
         let _ = here("join.wasm --input in --whole --output-dir in/to -- tmp/all {}").ended(0);
