@@ -202,10 +202,10 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
         let Some(sample) = self.sample(unit_fuel).await else {
             return (TaskSize::Default, None);
         };
-        if sample.units == 1 && self.map(0..0, UNIT_FUEL / 2).await == TrialEnd::OutOfFuel {
+        let Some(start) = self.start_fuel(&sample).await else {
             // The start is what takes long, and more tasks would only repeat it.
             return (TaskSize::Default, Some(sample.task_fuel(1)));
-        }
+        };
         let uncut = sample.task_fuel(units);
         // Without an output to compare, only a task that would give no result at all is cut.
         if !sample.is_heavy(units) || (uncut.is_lower_bound && uncut.fuel <= self.fuel_limit) {
@@ -218,7 +218,9 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             Some(_) => sample.units_for(sample.good_work()),
             None => {
                 let next = sample.units..sample.units + 1;
-                if self.map(next, unit_fuel).await != TrialEnd::OutOfFuel {
+                // If the other units need more than this, the default task runs out of fuel.
+                let share = (self.fuel_limit / units).max(QUICK_FUEL);
+                if self.map(next, start.saturating_add(share)).await != TrialEnd::OutOfFuel {
                     // One heavy unit may prepare what the others need.
                     return (TaskSize::Default, Some(sample.task_fuel(sample.units)));
                 }
@@ -226,6 +228,18 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             }
         };
         (TaskSize::Units(count), Some(sample.task_fuel(count)))
+    }
+
+    /// Fuel of the program's start, or more. `None` if the start alone outlasts its trial.
+    async fn start_fuel(&mut self, sample: &Sample) -> Option<u64> {
+        if sample.units > 1 {
+            return Some(sample.start);
+        }
+        match self.map(0..0, UNIT_FUEL / 2).await {
+            TrialEnd::Done(empty) => Some(empty.fuel),
+            TrialEnd::Failed => Some(UNIT_FUEL / 2),
+            TrialEnd::OutOfFuel => None,
+        }
     }
 
     /// Runs a part of the task, or all of it if it is small or the program fails on a part.

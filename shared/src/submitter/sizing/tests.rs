@@ -119,12 +119,22 @@ fn light_first_lines_do_not_hide_heavy_ones() {
 #[test]
 fn a_heavy_first_line_before_light_ones_keeps_the_split() {
     let program = Program {
+        start: 2 * SECOND,
         line_fuel: |line| if line == 0 { 22 * SECOND } else { 10 },
         ..HEAVY
     };
     let (size, task, _) = program.sized(1000);
     assert_eq!((size, task.is_lower_bound), (TaskSize::Default, true));
     assert!(task.fuel < 22 * SECOND, "{task:?}");
+}
+
+#[test]
+fn heavy_lines_are_cut_also_if_only_some_outlast_the_trial() {
+    let program = Program {
+        line_fuel: |line| if line % 2 == 0 { 6 * SECOND } else { SECOND },
+        ..HEAVY
+    };
+    assert_eq!(program.sized(10_000).0, TaskSize::Units(1));
 }
 
 #[test]
