@@ -75,7 +75,12 @@ impl Labels {
         )?;
         if let Some(sweep) = &labels.sweep {
             let unused = sweep.check(manifest, args, draft.input != InputDraft::Parameters);
-            if let Some(name) = unused.map_err(of_sweep)?.into_iter().next() {
+            // A column of a file may only label the rows. A typed name is more likely a mistake.
+            let is_typed = |name: &String| {
+                let mut typed = draft.sweep.lines().filter_map(|line| line.split_once('='));
+                typed.any(|(typed, _)| typed.trim() == name)
+            };
+            if let Some(name) = unused.map_err(of_sweep)?.into_iter().find(is_typed) {
                 return Err(of_sweep(SweepError::Unused(name)));
             }
         }
