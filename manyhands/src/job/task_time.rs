@@ -5,6 +5,7 @@ use super::trial::TrialReport;
 use crate::coordinator_args::Session;
 use indicatif::HumanDuration;
 use shared::api::programs::ProgramView;
+use shared::job::Limits;
 use shared::job::split::SplitSpec;
 use shared::submitter::time_estimate::{
     Cut, VolunteerCapacity, is_faster, job_seconds, local_seconds, volunteer_ms,
@@ -80,9 +81,20 @@ pub(super) fn times(
             _ => format!("{from} to {to}"),
         }
     };
+    let (limits, usual) = (job.limits, Limits::default());
+    let condition = if limits.memory_pages > usual.memory_pages || limits.wall_ms > usual.wall_ms {
+        ", if they all take tasks with these limits"
+    } else {
+        ""
+    };
     let first_line = on_volunteers.map_or_else(
         || NO_TIME.to_owned(),
-        |seconds| format!("Time with the connected volunteers: {}.", span(seconds)),
+        |seconds| {
+            format!(
+                "Time with the connected volunteers: {}{condition}.",
+                span(seconds)
+            )
+        },
     );
     let Some(task) = trial.task else {
         return first_line;

@@ -237,6 +237,7 @@ submit-price-time = Free, ready in { $time }
 submit-time-measuring = Your browser is measuring how long a task takes…
 submit-time-here = On this computer alone: { $time } with
 submit-time-faster = This computer alone is faster: { $time } with
+submit-time-limits = Volunteers need longer if some of them do not take tasks with your limits.
 submit-time-longer = The test did not reach its end, so the job may take much longer.
 submit-post = Post the job
 submit-no-volunteers = Nobody is connected now. The job waits until volunteers come.

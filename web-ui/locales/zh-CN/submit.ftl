@@ -213,6 +213,7 @@ submit-price-time = 免费，所需时间：{ $time }
 submit-time-measuring = 浏览器正在测量一个任务需要多久…
 submit-time-here = 只用这台计算机需要 { $time }，命令为
 submit-time-faster = 只用这台计算机更快，需要 { $time }，命令为
+submit-time-limits = 如果部分志愿者不接受这些上限的任务，志愿者所需的时间会更长。
 submit-time-longer = 测试未运行到结束，作业实际耗时可能长得多。
 submit-post = 发布作业
 submit-no-volunteers = 目前没有人连接。作业会等到志愿者到来。

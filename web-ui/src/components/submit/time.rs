@@ -41,6 +41,9 @@ pub(super) fn local_time(texts: &Texts, form: &Form) -> Html {
     html! {
         <p id="local-time" class="note">
             { said }{ " " }<code>{ "manyhands program run" }</code>
+            if form.draft.limits.named().any(|(name, _)| matches!(name, "memory" | "wall")) {
+                <br />{ texts.say("submit-time-limits") }
+            }
             if task.is_lower_bound {
                 <br />{ texts.say("submit-time-longer") }
             }
