@@ -8,6 +8,7 @@ use shared::api::problem::Problem;
 use shared::ids::Digest;
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::time::Duration;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -251,8 +252,16 @@ impl RequestTimeout {
 
     /// Starts the timeout, or starts it again when data arrived.
     pub fn restart(&self) {
+        self.start_with_extra_time(Duration::ZERO);
+    }
+
+    /// Starts a timeout that is `extra` longer than usual, until the next restart.
+    pub fn start_with_extra_time(&self, extra: Duration) {
+        // `setTimeout` takes a signed number.
+        let ms = i32::try_from(extra.as_millis().saturating_add(SILENCE_MS.into()));
+        let ms = ms.unwrap_or(i32::MAX).unsigned_abs();
         let controller = self.controller.clone();
-        let timer = Timeout::new(SILENCE_MS, move || controller.abort());
+        let timer = Timeout::new(ms, move || controller.abort());
         self.timer.replace(Some(timer));
     }
 }

@@ -106,7 +106,7 @@ impl FetchTransport {
             request.headers().set(name, &value)?;
         }
         let scope: WorkerGlobalScope = js_sys::global().dyn_into()?;
-        watch.restart();
+        watch.start_with_extra_time(call.extra_time());
         let response = JsFuture::from(scope.fetch_with_request(&request)).await?;
         let response: Response = response.dyn_into()?;
         let status = StatusCode::from_u16(response.status());

@@ -1,8 +1,13 @@
 //! Describes an API request: what to send, with which credentials, and whether it may be repeated.
 
+use crate::upload::UPLOADS_AT_ONCE;
 use bytes::Bytes;
 use http::Method;
 use serde::Serialize;
+use std::time::Duration;
+
+/// Speed at which a body still arrives in time. Parallel uploads share a line of 32 KiB/s.
+const SLOWEST_BYTES_PER_SECOND: usize = (32 << 10) / UPLOADS_AT_ONCE;
 
 /// Credentials of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,6 +31,8 @@ pub struct Call {
     pub caller: Caller,
     /// Whether the request is idempotent. Others are not repeated if the connection breaks.
     pub repeatable: bool,
+    /// How much longer than usual the server may work before it answers.
+    pub work_time: Duration,
 }
 
 impl Call {
@@ -37,6 +44,7 @@ impl Call {
             body: None,
             caller,
             repeatable: true,
+            work_time: Duration::ZERO,
         }
     }
 
@@ -49,6 +57,13 @@ impl Call {
         }
     }
 
+    /// Time that a transport adds to its usual timeout. It cannot see how far a body has been sent.
+    pub fn extra_time(&self) -> Duration {
+        let body_bytes = self.body.as_ref().map_or(0, |(_, body)| body.len());
+        let sending = Duration::from_secs((body_bytes / SLOWEST_BYTES_PER_SECOND) as u64);
+        sending.saturating_add(self.work_time)
+    }
+
     /// Marks the request as not idempotent.
     #[must_use]
     pub fn once(self) -> Self {
@@ -56,5 +71,20 @@ impl Call {
             repeatable: false,
             ..self
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_body_and_long_work_get_extra_time() {
+        let mut call = Call::with_json(Method::POST, Caller::Anyone, "jobs", &"short");
+        assert_eq!(call.extra_time(), Duration::ZERO);
+        call.body = Some(("text/plain", Bytes::from(vec![0_u8; 1 << 20])));
+        assert_eq!(call.extra_time().as_secs(), 192);
+        call.work_time = Duration::from_secs(8);
+        assert_eq!(call.extra_time().as_secs(), 200);
     }
 }

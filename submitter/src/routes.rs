@@ -25,7 +25,11 @@ use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::Leaf;
 use std::fmt::Write as _;
 use std::ops::Range;
+use std::time::Duration;
 
+/// Time to queue, rewrite and store a module. The coordinator closes a connection that is silent
+/// for longer.
+const PUBLISH_TIME: Duration = Duration::from_mins(2);
 /// Page size of lists.
 const PAGE_SIZE: u32 = 200;
 /// Page size of results. The coordinator sends fewer if they are large.
@@ -122,7 +126,10 @@ impl<T: Transport> Client<T> {
     }
 
     pub async fn publish(&self, publication: &PublishProgram) -> Result<ProgramView, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Submitter, "programs", publication);
+        let call = Call {
+            work_time: PUBLISH_TIME,
+            ..Call::with_json(Method::POST, Caller::Submitter, "programs", publication)
+        };
         self.json(&call).await
     }
 

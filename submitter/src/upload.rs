@@ -20,7 +20,7 @@ use shared::submitter::upload_list::Missing;
 use shared::submitter::verified_job::VerifyError;
 
 /// Parallel uploads.
-const UPLOADS_AT_ONCE: usize = 6;
+pub(crate) const UPLOADS_AT_ONCE: usize = 6;
 /// Upload rounds before giving up, if the coordinator keeps reporting missing data.
 pub(crate) const MAX_ROUNDS: usize = 10;
 

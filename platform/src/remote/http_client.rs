@@ -30,7 +30,7 @@ pub struct HttpClient {
     usual: Client,
     /// Has no read timeout. That runs from the start of a request until its answer begins, also
     /// while the body is sent (`PendingRequest::poll` in reqwest 0.13).
-    for_large_bodies: Client,
+    for_slow_requests: Client,
 }
 
 impl HttpClient {
@@ -52,7 +52,7 @@ impl HttpClient {
         };
         Ok(Self {
             usual: builder().read_timeout(SILENCE_TIMEOUT).build()?,
-            for_large_bodies: builder().build()?,
+            for_slow_requests: builder().build()?,
         })
     }
 
@@ -66,8 +66,21 @@ impl HttpClient {
             return self.usual.request(method, url);
         }
         let sending = Duration::from_secs(body_bytes as u64 / SLOWEST_BYTES_PER_SECOND);
-        self.for_large_bodies
+        self.request_with_extra_time(method, url, sending)
+    }
+
+    /// Begins a request that may take `extra` longer than usual.
+    pub fn request_with_extra_time(
+        &self,
+        method: Method,
+        url: impl IntoUrl,
+        extra: Duration,
+    ) -> RequestBuilder {
+        if extra.is_zero() {
+            return self.usual.request(method, url);
+        }
+        self.for_slow_requests
             .request(method, url)
-            .timeout(SILENCE_TIMEOUT + sending)
+            .timeout(SILENCE_TIMEOUT + extra)
     }
 }

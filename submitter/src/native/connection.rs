@@ -173,8 +173,8 @@ impl Transport for HttpTransport {
 
     async fn send(&self, call: &Call, headers: Vec<Header>) -> Result<reqwest::Response, Broken> {
         let url = self.settings.address.join(&call.target);
-        let body_bytes = call.body.as_ref().map_or(0, |(_, body)| body.len());
-        let mut request = self.http.request(call.method.clone(), url, body_bytes);
+        let (method, extra) = (call.method.clone(), call.extra_time());
+        let mut request = self.http.request_with_extra_time(method, url, extra);
         for (name, value) in headers {
             request = request.header(name, value);
         }
