@@ -12,6 +12,7 @@ use shared::page::submit::{
     Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
 };
 use shared::program::function::{CODE_ARG, JOB_ARGS};
+use shared::program::manifest::Manifest;
 
 /// A signed job does not say which files were used or how they were split. Without a stored draft,
 /// the user must choose the files again.
@@ -30,6 +31,9 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
     if job.files && !matches!(job.input, Input::Subset { .. }) {
         return Err(refused("the job has files or a sweep").caused_by(Cause::PostedElsewhere));
     }
+    let program = api.program(&view.program).await.ok();
+    let manifest = program.and_then(|program| Manifest::parse(&program.manifest).ok());
+    let limits = LimitsDraft::for_copy(&job.limits, manifest.map(|manifest| manifest.limits));
     let (args, plain_args) = args_of(job);
     let mut draft = Draft {
         program: ProgramChoice::Published(view.program),
@@ -50,7 +54,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
             // limits of this job.
             Input::Subset { parent } => {
                 let mut draft = Box::pin(draft_of(api, parent)).await?;
-                draft.limits = LimitsDraft::of(&job.limits);
+                draft.limits = limits;
                 return Ok(draft);
             }
         },
@@ -62,7 +66,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
         policy: job.policy.to_string(),
         referee: job.referee_allowed,
         fresh: job.reuse == ReuseMode::Fresh,
-        limits: LimitsDraft::of(&job.limits),
+        limits,
         seed: job.seed.to_string(),
         ..Draft::default()
     };

@@ -4,11 +4,12 @@ use super::ListingDraft;
 use crate::api::programs::ProgramSpeed;
 use crate::guest::rewrite::Changes;
 use crate::ids::Digest;
-use crate::job::Policy;
 use crate::job::input::InputNote;
+use crate::job::{Limits, Policy};
 use crate::program::caveat::Caveat;
 use crate::program::notes::{Translation, whole_range_end};
 use crate::program::{JAVASCRIPT, PYTHON};
+use crate::submitter::job_request::{self, LimitArg};
 use crate::submitter::sizing::{TaskFuel, TaskSize};
 use crate::submitter::time_estimate::SplitAdvice;
 use serde::{Deserialize, Serialize};
@@ -168,13 +169,47 @@ pub struct LimitsDraft {
 
 impl LimitsDraft {
     /// Writes limits as a user would type them.
-    pub fn of(limits: &crate::job::Limits) -> Self {
+    pub fn of(limits: &Limits) -> Self {
         Self {
             fuel: limits.fuel.to_string(),
             memory: size(u64::from(limits.memory_pages) << 16),
             output: size(limits.output_bytes.into()),
             wall: limits.wall_ms.div_ceil(1000).to_string(),
         }
+    }
+
+    /// Limits for the copy of a job. Fuel that follows from the program's `defaults` stays empty,
+    /// so that it grows with the time.
+    pub fn for_copy(limits: &Limits, defaults: Option<Limits>) -> Self {
+        let mut draft = Self::of(limits);
+        if defaults.is_some_and(|base| draft.fuel_for_time(base) == limits.fuel) {
+            draft.fuel.clear();
+        }
+        draft
+    }
+
+    /// Limits for a rerun, where those of the `last` run that were too low are `raised`.
+    pub fn for_rerun(last: Limits, raised: Limits) -> Self {
+        let mut draft = Self::of(&raised);
+        draft.fuel = draft.rerun_fuel(last, raised);
+        draft
+    }
+
+    /// Lets the fuel of a rerun follow an edit of its time, unless the user has typed other fuel.
+    pub fn follow_time(&mut self, before: &Self, last: Limits, raised: Limits) {
+        if self.wall != before.wall && self.fuel == before.rerun_fuel(last, raised) {
+            self.fuel = self.rerun_fuel(last, raised);
+        }
+    }
+
+    fn rerun_fuel(&self, last: Limits, raised: Limits) -> String {
+        self.fuel_for_time(last).max(raised.fuel).to_string()
+    }
+
+    /// The fuel that `--limit wall=…` alone gives.
+    fn fuel_for_time(&self, base: Limits) -> u64 {
+        let wall: Option<LimitArg> = format!("wall={}", self.wall.trim()).parse().ok();
+        job_request::limits(base, wall.as_slice()).fuel
     }
 
     /// The limits that the user typed, with their names on the command line.
@@ -248,7 +283,7 @@ pub struct ProgramFacts {
     /// Media type of the result.
     pub output: String,
     /// Default limits of a task.
-    pub limits: crate::job::Limits,
+    pub limits: Limits,
     /// Args whose product is the end of a whole range, from its notes. Empty when any range is
     /// allowed.
     pub range_end: Vec<String>,

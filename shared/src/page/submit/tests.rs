@@ -158,3 +158,39 @@ fn a_draft_that_a_released_page_stored_keeps_its_listing() {
     let draft: Draft = serde_json::from_value(stored).unwrap();
     assert_eq!(draft.listing.by, "Ana");
 }
+
+#[test]
+fn the_fuel_of_a_rerun_follows_its_time_until_the_user_types_fuel() {
+    let last = Limits {
+        fuel: 1000,
+        wall_ms: 120_000,
+        ..Limits::default()
+    };
+    let raised = Limits {
+        wall_ms: 600_000,
+        ..last
+    };
+    let type_time = |draft: &mut LimitsDraft, wall: &str| {
+        let before = draft.clone();
+        draft.wall = wall.into();
+        draft.follow_time(&before, last, raised);
+    };
+    let mut draft = LimitsDraft::for_rerun(last, raised);
+    assert_eq!(draft.fuel, "5000");
+    for (wall, fuel) in [("", "1000"), ("6", "1000"), ("6h", "180000")] {
+        type_time(&mut draft, wall);
+        assert_eq!(draft.fuel, fuel);
+    }
+    draft.fuel = "2e9".into();
+    type_time(&mut draft, "1h");
+    assert_eq!(draft.fuel, "2e9");
+}
+
+#[test]
+fn the_copy_of_a_job_names_only_fuel_that_was_chosen() {
+    let defaults = Limits::default();
+    for (limit, fuel) in [(LimitArg::WallMs(600_000), ""), (LimitArg::Fuel(7), "7")] {
+        let limits = job_request::limits(defaults, &[limit]);
+        assert_eq!(LimitsDraft::for_copy(&limits, Some(defaults)).fuel, fuel);
+    }
+}

@@ -102,7 +102,7 @@ fn Form(props: &FormProps) -> Html {
     let (last, lacking) = (props.limits, props.lacking);
     let raised = lacking.raise(last, &props.offered);
     let limits = (*edited).clone();
-    let limits = limits.unwrap_or_else(|| LimitsDraft::of(&raised));
+    let limits = limits.unwrap_or_else(|| LimitsDraft::for_rerun(last, raised));
     let (rerun, is_posting, error) = use_rerun();
     let post = {
         let limits = limits.clone();
@@ -120,6 +120,7 @@ fn Form(props: &FormProps) -> Html {
         let oninput = Callback::from(move |event: InputEvent| {
             let mut edited = limits.clone();
             set(&mut edited, input_value(&event));
+            edited.follow_time(&limits, last, raised);
             setter.set(Some(edited));
         });
         let why = format!("{id}-why");
