@@ -87,7 +87,7 @@ pub(super) async fn run(
 
 /// The referee may take as long as the slowest volunteer: it has the lowest priority, and
 /// interprets programs where executable memory is forbidden.
-fn time_limit(wall: Duration, is_heavy: bool) -> Duration {
+pub(super) fn time_limit(wall: Duration, is_heavy: bool) -> Duration {
     let slowest = wall.saturating_mul(MAX_WALL_FACTOR);
     if is_heavy {
         slowest.max(TIME_BOUND)

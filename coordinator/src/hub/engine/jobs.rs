@@ -7,6 +7,7 @@ use crate::hub::engine::ToEngine;
 use crate::hub::job_context::JobContext;
 use crate::hub::load::{self, LoadedJob, Lookups};
 use crate::hub::program_speed::Work;
+use crate::hub::referee_run::time_limit;
 use crate::scheduler::{Event, JobPlan};
 use crate::store::{Committed, ContradictionRecord, JobEnd, TaskLogRecord};
 use server::outage;
@@ -15,6 +16,7 @@ use shared::ids::{JobId, SeatNonce, UnixMs};
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::task::JoinSet;
 
 /// The engine's record of a running job.
@@ -39,9 +41,7 @@ pub(super) struct RunningJob {
     waits_since: Option<UnixMs>,
 }
 
-/// Minimum time that a job without open tasks waits for the referee, ms. A job that ran longer
-/// waits as long as it ran. Without a limit, a node that disputes many certificates keep the
-/// job from ending.
+/// Minimum time that a job without open tasks waits for the referee, ms.
 const REFEREE_MS: u64 = 10 * 60 * 1000;
 
 impl RunningJob {
@@ -222,7 +222,8 @@ impl Engine {
         let now = self.hub.time.now();
         let since = *running.waits_since.get_or_insert(now);
         let cases = self.scheduler.open_cases(id) + self.contradictions.of_job(id);
-        let timeout_ms = REFEREE_MS.max(since.since(running.started_at_ms));
+        let (ran_ms, needs) = (since.since(running.started_at_ms), running.context.needs());
+        let timeout_ms = referee_wait_ms(ran_ms, needs.wall_ms, needs.is_heavy());
         if cases == 0 || now.since(since) > timeout_ms {
             if cases > 0 {
                 tracing::warn!(job.id = %id, cases, "a job ends before the referee has answered all that it was asked about it");
@@ -270,5 +271,26 @@ impl Engine {
         for id in waiting.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.complete_if_done(id);
         }
+    }
+}
+
+/// How long a job without open tasks waits for the referee: as long as it ran, and at least as long
+/// as one run of the referee may take. Without a limit, a node that disputes many certificates
+/// could keep the job from ending.
+fn referee_wait_ms(ran_ms: u64, wall_ms: u32, is_heavy: bool) -> u64 {
+    let one_run = time_limit(Duration::from_millis(wall_ms.into()), is_heavy);
+    let one_run_ms = u64::try_from(one_run.as_millis()).unwrap_or(u64::MAX);
+    REFEREE_MS.max(ran_ms).max(one_run_ms)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{REFEREE_MS, referee_wait_ms};
+
+    #[test]
+    fn a_job_waits_as_long_as_the_referee_may_run() {
+        assert_eq!(referee_wait_ms(1000, 3_600_000, true), 20 * 3_600_000);
+        assert_eq!(referee_wait_ms(1000, 120_000, false), REFEREE_MS);
+        assert_eq!(referee_wait_ms(900_000, 120_000, false), 900_000);
     }
 }
