@@ -30,8 +30,12 @@ pub(super) fn is_needed(path: &Path, script: &str) -> bool {
                 rest.starts_with([' ', '{', '*']) && rest.contains(['{', '"', '\''])
             }),
         Some(word @ ("const" | "let" | "var")) if line.starts_with(word) => {
-            let required = line.split_once("= require(");
-            required.is_some_and(|(_, name)| !words(name).take(2).any(|word| word == "fs"))
+            let required = requires(line).next();
+            // In a minified bundle, the line goes on with functions that may never run.
+            required.is_some_and(|(declared, name)| {
+                let is_minified = declared.contains('(') && !declared.ends_with(' ');
+                !is_minified && !words(name).take(2).any(|word| word == "fs")
+            })
         }
         _ => false,
     };
@@ -96,7 +100,7 @@ fn offer_unexported(script: &str) -> String {
         let mut pairs = words(script).zip(words(script).skip(1));
         let is_imported = script
             .lines()
-            .filter_map(|line| line.split_once("= require("))
+            .flat_map(requires)
             .any(|(declared, _)| words(declared).last() == Some(*name));
         !is_imported
             && pairs.any(|(first, second)| {
@@ -128,6 +132,16 @@ fn offer_unexported(script: &str) -> String {
         .join("\n")
 }
 
+/// The text before and after each `= require(` of a line, with any spacing.
+fn requires(line: &str) -> impl Iterator<Item = (&str, &str)> {
+    line.match_indices('=').filter_map(move |(at, _)| {
+        let (declared, rest) = line.split_at(at);
+        let value = rest.strip_prefix('=')?.trim_start();
+        let call = value.strip_prefix("require")?.trim_start();
+        Some((declared, call.strip_prefix('(')?))
+    })
+}
+
 fn words(text: &str) -> impl Iterator<Item = &str> {
     let parts = text.split(|char: char| !char.is_alphanumeric() && !"_$".contains(char));
     parts.filter(|word| !word.is_empty())
@@ -146,7 +160,13 @@ mod tests {
     fn only_an_own_function_is_offered() {
         let own = "const sum = require('./a').reduce(add)\nfunction reduce(lines) {}";
         assert!(offer_unexported(own).contains("globalThis.reduce"));
-        assert_eq!(offer_unexported("const map = require('lodash/map')"), "");
+        for script in [
+            "const map = require('lodash/map')",
+            "const map=require('lodash/map')",
+            "const a = require('a'); const map =  require ('lodash/map')",
+        ] {
+            assert_eq!(offer_unexported(script), "", "{script}");
+        }
     }
 
     #[test]
@@ -156,6 +176,8 @@ mod tests {
             ("  import {\n a } from 'x'", true),
             ("import*as a from'node:path'", true),
             ("const { a } = require('x')", true),
+            ("const a=require('x')", true),
+            ("var f=()=>{var a=require('x')}", false),
             ("const fs = require('node:fs')", false),
             ("  var a = require('x')", false),
             ("// import x from 'x'", false),
