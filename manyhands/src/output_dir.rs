@@ -45,6 +45,17 @@ pub(super) fn check_spares_input(folder: &Path, name: &str, path: &Path) -> Resu
     )))
 }
 
+/// As [`check_spares_input`], where only the input's name is known. A file of that name in the
+/// current folder cannot be told from an earlier result.
+pub(super) fn check_spares_possible_input(folder: &Path, name: &str) -> Result<()> {
+    if !is_same_file(&folder.join(name), Path::new(name)) {
+        return Ok(());
+    }
+    Err(usage(format!(
+        "results would replace {name}, which may be an input of the job or an earlier result: move it away, or choose another --output-dir"
+    )))
+}
+
 /// Writes the outputs of a job with `task_count` tasks, and returns the number of files.
 pub(super) fn write_output_dir(
     folder: &Path,
@@ -124,6 +135,17 @@ fn open_folder(parent: &File, name: &str) -> io::Result<File> {
 mod tests {
     use super::*;
     use std::os::unix::fs::symlink;
+
+    #[test]
+    fn a_file_that_is_named_like_an_input_may_be_an_earlier_result() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let check = |name: &str| check_spares_possible_input(Path::new("."), name);
+        let refused = check(file.path().to_str().unwrap())
+            .unwrap_err()
+            .to_string();
+        assert!(refused.contains("or an earlier result"), "{refused}");
+        check("missing").unwrap();
+    }
 
     #[test]
     fn nothing_is_written_through_a_link() {

@@ -5,9 +5,8 @@ use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::job::progress::byte_bar;
 use crate::output_check::write_error;
-use crate::output_dir::{check_spares_input, write_output_dir};
+use crate::output_dir::{check_spares_possible_input, write_output_dir};
 use anyhow::Result;
-use std::path::Path;
 use submitter::job_files::FilesSource;
 use submitter::output_file::{Output, Written};
 
@@ -85,7 +84,7 @@ impl ResultCollector {
         if self.own_files.read_only.is_none() {
             for output in &outputs {
                 let name = &output.label.name;
-                check_spares_input(folder, name, Path::new(name)).inspect_err(|_| advise())?;
+                check_spares_possible_input(folder, name).inspect_err(|_| advise())?;
             }
         }
         let task_count = self.collection.job().job().task_count;
