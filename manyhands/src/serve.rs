@@ -23,6 +23,7 @@ use shared::api::status::{ServerLimits, Submitters};
 use shared::guest::files::MAX_FILES_BYTES;
 use shared::guest::module_check::MAX_MODULE_BYTES;
 use shared::ids::from_hex;
+use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{MAX_MEMORY_PAGES, MAX_WALL_MS};
 use shared::ledger::log::restore_notice::MAX_REASON_BYTES;
 use shared::submitter::job_request;
@@ -134,7 +135,7 @@ pub(super) struct ServeArgs {
     #[arg(long, value_name = "ADDRESS[/BITS]")]
     trusted_proxy: Vec<TrustedProxy>,
     /// Largest input chunk or common file, in MiB
-    #[arg(long, value_name = "MIB", default_value = "16", value_parser = clap::value_parser!(u64).range(1..=64))]
+    #[arg(long, value_name = "MIB", default_value = "16", value_parser = clap::value_parser!(u64).range(1..=MAX_CHUNK_LIMIT >> 20))]
     max_chunk: u64,
     /// Largest module of a program, in MiB
     #[arg(long, value_name = "MIB", default_value = "128", value_parser = clap::value_parser!(u64).range(1..=MAX_MODULE_BYTES as u64 >> 20))]

@@ -26,7 +26,7 @@ use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::TaskLabel;
 use shared::ids::JobSeed;
 use shared::job::input::ChunkPlace;
-use shared::job::split::DEFAULT_CHUNK_LIMIT;
+use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
 use shared::program::PYTHON;
 use shared::program::function::{FunctionInput, FunctionNeeds};
@@ -228,8 +228,7 @@ impl RunArgs {
         let mut input = if self.whole {
             self.input.open_whole(manifest)?
         } else {
-            let limit = DEFAULT_CHUNK_LIMIT as u64;
-            self.input.open(manifest, limit, MAX_TASKS)?
+            self.input.open(manifest, MAX_CHUNK_LIMIT, MAX_TASKS)?
         };
         input.leave_out_result(self.output.as_deref());
         let notes = notes(name)?;

@@ -29,6 +29,8 @@ use units::{Scanner, Units};
 
 /// Largest chunk by default, bytes: 16 MiB.
 pub const DEFAULT_CHUNK_LIMIT: usize = 16 << 20;
+/// Largest chunk that a server can allow, bytes: 64 MiB.
+pub const MAX_CHUNK_LIMIT: u64 = 64 << 20;
 
 /// A position in a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,7 +105,7 @@ fn way_out(what: &str) -> &'static str {
         "file" => {
             "cut it first, or choose a split that cuts files, such as lines:SIZE, if the program takes one. \
              Tasks can read a larger file of --files, and the operator can raise a server's limit with \
-             `manyhands serve --max-chunk`"
+             `manyhands serve --max-chunk`, to at most 64 MiB"
         }
         fasta::UNIT => "choose a smaller SIZE, so that long records are cut",
         _ => "look for a quote there that is never closed",

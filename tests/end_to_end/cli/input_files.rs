@@ -99,7 +99,7 @@ fn what_is_no_text_or_too_long_a_line_is_refused_with_a_way_out() {
     let ran = count(&user, "book.docx", &[]).ended(2);
     let words = "book.docx: it is a ZIP archive or an office document (docx, xlsx, odt, ods, epub), and the split needs text: save";
     assert!(ran.stderr.contains(words), "{}", ran.stderr);
-    user.file("export.json", vec![b'x'; (16 << 20) + 1]);
+    user.file("export.json", vec![b'x'; (64 << 20) + 1]);
     let ran = count(&user, "export.json", &[]).ended(2);
     assert!(
         ran.stderr.contains("break it into shorter lines first"),

@@ -139,10 +139,11 @@ fn a_place_that_takes_no_result_is_refused_before_anything_is_computed_or_posted
 fn an_input_that_does_not_fit_ends_a_local_run_as_it_ends_a_submission() {
     let user = CommandLine::default();
     user.file("tool.wasm", solver());
-    user.file("long", "x".repeat((16 << 20) + 1));
+    user.file("long", "x".repeat((64 << 20) + 1));
     let run = ["program", "run", "tool.wasm", "--input", "long"];
     let ran = user.run(&run).ended(2);
     assert!(ran.stderr.contains("long"), "{}", ran.stderr);
+    assert!(ran.stderr.contains("67108864 bytes"), "{}", ran.stderr);
 }
 
 #[test]
