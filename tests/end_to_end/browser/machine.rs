@@ -15,6 +15,15 @@ const BATTERY: &str =
     navigator.getBattery = () => Promise.resolve(battery);
     window.plug = is => { battery.charging = is; battery.onchargingchange?.(); }";
 
+/// Makes the browser a phone on pages that are loaded with `?phone`.
+const PHONE: &str =
+    "if (location.search === '?phone') Object.defineProperty(navigator, 'userAgent',
+    {value: navigator.userAgent.replace('Safari', 'Mobile Safari')})";
+
+/// Shows another page without loading it, so that the node stays connected.
+const NAVIGATE: &str =
+    "history.pushState(null, '', arguments[0]); dispatchEvent(new PopStateEvent('popstate'))";
+
 fn icon(browser: &Browser) -> String {
     browser.string("return document.querySelector('link[rel=icon]').href")
 }
@@ -149,4 +158,44 @@ fn outside_the_chosen_hours_and_over_the_data_of_the_day_the_node_pauses() {
     browser.until_reason("paused.data_cap");
     browser.choose("#data-cap", "500");
     browser.until_connected();
+}
+
+#[test]
+fn a_long_task_goes_to_no_phone_and_only_to_a_computer_that_takes_large_tasks() {
+    let mut cluster = Cluster::start(&[]);
+    // With only one other volunteer, the task needs the browser's vote.
+    cluster.add_interpreting_volunteers(&["ann"]);
+    cluster.text_file(200);
+    let long = ["--limit", "wall=600", "--title", "T", "--show", "progress"];
+    let job = cluster.count_words("lines:2KiB", &long);
+    let browser = Browser::start();
+    let gets_no_task = || {
+        browser.click("#start");
+        browser.until_connected();
+        let key = browser.node_key();
+        let _ = browser.act(NAVIGATE, &json!([format!("/jobs/{job}")]));
+        browser.until_text("#waiting", "do not take tasks of up to 600 s");
+        browser.until_text("#waiting", "manyhands volunteer --max-wall 600");
+        let node = cluster.node_of_key(key).expect("the node is known");
+        assert_eq!(node.record.assigned, 0);
+        let _ = browser.act(NAVIGATE, &json!(["/"]));
+        browser.click("#stop");
+        cluster.until("the node is gone", |cluster| {
+            (cluster.status()?.nodes.connected == 1).then_some(())
+        });
+    };
+
+    browser.before_every_page(PHONE);
+    browser.open(&format!("{}/?phone", cluster.url()));
+    gets_no_task();
+    assert!(browser.has("#on-battery") && !browser.has("#large-tasks"));
+
+    // On a computer the box is ticked at first.
+    browser.open(&cluster.url());
+    browser.click("#large-tasks:checked");
+    gets_no_task();
+
+    browser.click("#large-tasks:not(:checked)");
+    browser.click("#start");
+    cluster.assert_wordcount(&job);
 }
