@@ -14,7 +14,7 @@ mod wasi_table;
 
 use bundle::builtin::MISSING;
 use guest_runner::EngineChoice;
-use shared::vote::outcome::Status;
+use shared::vote::outcome::{Outcome, Status};
 use tests::browser::{Browser, Engine, Settings};
 use tests::cluster::Cluster;
 use tests::guest_case::{Answer, Case};
@@ -100,4 +100,28 @@ fn real_programs_use_the_same_fuel_in_every_engine() {
 #[test]
 fn every_way_to_end_is_the_same_in_every_engine() {
     assert_all_end_alike(&ends::cases());
+}
+
+/// Leaves out wasmi, which fills all new pages with zeros. The others touch only two pages.
+#[test]
+fn a_guest_uses_the_last_bytes_of_2_gib_alike_in_wasmtime_and_browsers() {
+    // Writes the last eight bytes, a copy of them, and the results of both `memory.grow`.
+    let body = "(i32.store (i32.const 72) (memory.grow (i32.const 32767)))
+        (i32.store (i32.const 76) (memory.grow (i32.const 1)))
+        (i64.store (i32.const 0x7ffffff8) (i64.load (i32.const 32)))
+        (call $write (i32.const 1) (i32.const 0x7ffffff8) (i32.const 8))
+        (i64.store (i32.const 64) (i64.load (i32.const 0x7ffffff8)))
+        (call $write (i32.const 1) (i32.const 64) (i32.const 16))";
+    let mut case = ends::guest("2 GiB", body, r#"(data (i32.const 32) "the end.")"#);
+    case.memory_pages = 32_768;
+    let native = case.natively(EngineChoice::Jit);
+    let Answer::Finished(outcome, _) = &native else {
+        panic!("wasmtime was {native:?}");
+    };
+    let output = b"the end.the end.\x01\x00\x00\x00\xff\xff\xff\xff";
+    assert_eq!(*outcome, Outcome::ok(output, outcome.fuel));
+    let (cases, expected) = ([case], [native]);
+    in_every_browser(|engine, browser| {
+        assert_eq!(browser.runs_guests(&cases), expected, "{}", engine.name());
+    });
 }
