@@ -109,7 +109,9 @@ async fn a_blob_over_the_limit_is_refused_with_an_answer_that_arrives() {
     assert_eq!(user.put(&vec![1; 100_000]).send().await.status, 200);
     let problem = user.put(&vec![1; 100_001]).send().await.problem();
     assert_eq!(problem.code, ProblemCode::BodyTooLarge);
-    assert!(problem.detail.contains("100000"), "{}", problem.detail);
+    for words in ["100000", "`manyhands serve --max-module`"] {
+        assert!(problem.detail.contains(words), "{}", problem.detail);
+    }
 }
 
 /// Many simple clients do this.

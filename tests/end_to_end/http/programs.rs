@@ -126,14 +126,16 @@ async fn a_module_that_cannot_run_here_is_refused_with_the_reason() {
 }
 
 #[tokio::test]
-async fn a_module_over_the_limit_is_refused() {
+async fn a_module_over_the_limit_is_refused_with_the_flag_that_sets_it() {
     let server = TestServer::builder().limits(|limits| limits.module_bytes = 30);
     let server = server.start().await;
     let user = server.submitter();
     let program = programs::nothing("large", "1.0.0");
     let problem = user.is_refused(&program).await;
     assert_eq!(problem.code, ProblemCode::ModuleRefused);
-    assert!(problem.detail.contains("at most 30"), "{}", problem.detail);
+    for words in ["at most 30", "`manyhands serve --max-module`"] {
+        assert!(problem.detail.contains(words), "{}", problem.detail);
+    }
 }
 
 #[tokio::test]

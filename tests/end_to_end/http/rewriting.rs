@@ -20,7 +20,7 @@ async fn a_module_over_the_limit_only_when_it_is_rewritten_is_refused_with_both_
     let problem = user.is_refused(&program).await;
     assert_eq!(problem.code, ProblemCode::ModuleRefused);
     let words = format!(
-        "made deterministic and metered the module has {running} bytes: at most {}",
+        "made deterministic and metered the module has {running} bytes: at most {}, twice `manyhands serve --max-module`",
         2 * original
     );
     assert!(problem.detail.contains(&words), "{}", problem.detail);
