@@ -132,6 +132,28 @@ fn a_job_that_too_few_can_take_names_the_flag_with_which_a_volunteer_takes_it() 
 }
 
 #[test]
+fn a_volunteer_gets_no_job_whose_files_exceed_its_download_limit_or_its_disk() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.volunteer("ann", &[]);
+    cluster.volunteer("metered", &["--max-download", "4"]);
+    // The smallest disk. Of it, 4 MiB are reserved for the list of the files.
+    cluster.volunteer("cramped", &["--disk", "8"]);
+    cluster.until_results_are_shared();
+    cluster.text_file(200);
+    cluster.user.file("model.bin", vec![7_u8; (4 << 20) + 1]);
+    let job = cluster.submit(&[&JOB[..], &["--files", "model.bin"]].concat());
+    let files_mib = cluster.until("it says that room for files is lacking", |cluster| {
+        cluster.job(&job).waiting?.lacking()?.files_mib
+    });
+    assert_eq!(files_mib, 5);
+    cluster.volunteer("bob", &["--max-download", "16", "--disk", "9"]);
+    cluster.assert_wordcount(&job);
+    for name in ["metered", "cramped"] {
+        assert_eq!(cluster.node(name).unwrap().record.assigned, 0, "{name}");
+    }
+}
+
+#[test]
 fn a_volunteer_never_computes_for_its_owner() {
     let mut cluster = Cluster::start(&[]);
     cluster.text_file(60_000);
