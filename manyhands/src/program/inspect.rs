@@ -147,10 +147,13 @@ fn describe(program: &LocalProgram) -> String {
     );
     add("imports", &none_if_empty(&imports(program).join(", ")));
     add("features", &none_if_empty(&facts.features.join(", ")));
-    add("can", "read its input and args, write its output and a log");
+    add(
+        "can",
+        "read its input, args and job's files; write its output, a log and files in memory",
+    );
     add(
         "cannot",
-        "reach the network, files, the clock or true randomness",
+        "reach the network, the machine's files, the clock or true randomness",
     );
     for (at, caveat) in Caveat::all(program).iter().enumerate() {
         add(if at == 0 { "may fail at" } else { "" }, &caveat.words());
