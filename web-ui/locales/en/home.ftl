@@ -76,7 +76,7 @@ home-numbers-day-ago = 24 hours ago
 
 home-how = How it works
 home-how-cut = A big job is cut into tasks
-home-how-cut-what = Each takes your browser a few seconds.
+home-how-cut-what = Most take your browser seconds. Large tasks can take hours.
 home-how-agree = Several people compute each task
 home-how-agree-what = A result counts only when most of them get the same. One wrong computer changes nothing.
 home-how-join = The parts become one result

@@ -64,7 +64,7 @@ home-numbers-day-ago = 24 小时前
 
 home-how = 工作原理
 home-how-cut = 大作业拆成许多任务
-home-how-cut-what = 每个任务只需您的浏览器计算几秒。
+home-how-cut-what = 多数任务只需您的浏览器计算几秒，大型任务可能需要数小时。
 home-how-agree = 每个任务由几个人计算
 home-how-agree-what = 多数人得出相同的结果才算数。一台出错的电脑不会改变结果。
 home-how-join = 各部分合成一个结果
