@@ -60,7 +60,8 @@ pub(super) struct VolunteerArgs {
     /// Largest program to download, in MiB
     #[arg(long, value_name = "MIB", default_value = "256", value_parser = clap::value_parser!(u64).range(1..=MAX_REWRITTEN_BYTES as u64 >> 20))]
     max_module: u64,
-    /// Largest size of all files of a job together, in MiB
+    /// Largest size of all files of a job together, in MiB; they must also fit --max-download, and
+    /// --disk less 4 MiB
     #[arg(long, value_name = "MIB", default_value = "1024", value_parser = clap::value_parser!(u64).range(0..=MAX_FILES_BYTES >> 20))]
     max_files: u64,
     /// Take only jobs that ask for at most this time for each task, in seconds; most ask for 120
