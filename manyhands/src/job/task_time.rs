@@ -3,6 +3,7 @@
 use super::odds::runs;
 use super::trial::TrialReport;
 use crate::coordinator_args::Session;
+use crate::print::size;
 use indicatif::HumanDuration;
 use shared::api::programs::ProgramView;
 use shared::job::Limits;
@@ -16,6 +17,9 @@ use submitter::submission::{PreparedJob, SubmissionInput};
 
 /// Printed when a job's time cannot be estimated.
 pub(super) const NO_TIME: &str = "Time: not enough data yet.";
+
+/// A download above this takes seconds on a good line.
+const LARGE_DOWNLOAD_BYTES: u64 = 16 << 20;
 
 /// Published data is cut already, so there is no better size to suggest.
 const ALREADY_CUT: &SplitSpec = &SplitSpec::Files;
@@ -74,19 +78,17 @@ pub(super) fn times(
     let span = |seconds: [u64; 2]| {
         let [from, to] = seconds.map(|one| HumanDuration(Duration::from_secs(one)).to_string());
         match trial.task {
-            Some(task) if task.is_lower_bound && matches!(seconds, [0, _]) => "unknown".to_owned(),
+            Some(task) if task.is_lower_bound && matches!(seconds, [0, _]) => {
+                "not measured".to_owned()
+            }
             Some(task) if task.is_lower_bound => format!("more than {from}"),
             _ if matches!(seconds, [0, _]) => format!("up to {to}"),
             _ if from == to => format!("about {to}"),
             _ => format!("{from} to {to}"),
         }
     };
-    let (limits, usual) = (job.limits, Limits::default());
-    let condition = if limits.memory_pages > usual.memory_pages || limits.wall_ms > usual.wall_ms {
-        ", if they all take tasks with these limits"
-    } else {
-        ""
-    };
+    let files = prepared.files().map_or(0, |files| files.list.bytes());
+    let condition = conditions(job.limits, program.module_bytes.saturating_add(files));
     let first_line = on_volunteers.map_or_else(
         || NO_TIME.to_owned(),
         |seconds| {
@@ -104,13 +106,26 @@ pub(super) fn times(
     let here = local_seconds(task.fuel, program.speed, job.task_count, cores);
     let (cause, verdict) = match on_volunteers {
         None => (" Too few volunteers are known to take this job.", ""),
-        Some(seconds) if is_faster(here, seconds) => ("", " This machine is faster."),
-        Some(_) => ("", ""),
+        Some(seconds) if !is_faster(here, seconds) => ("", ""),
+        Some(_) if task.is_lower_bound => ("", " This machine is likely to be faster."),
+        Some(_) => ("", " This machine is faster."),
     };
     let (cores, here) = (counted(cores, "core"), span(here));
     format!(
         "{first_line}{cause}\nTime with manyhands program run on this machine ({cores}): {here}.{verdict}"
     )
+}
+
+/// What the time of volunteers leaves out. Each of them needs `download` bytes.
+fn conditions(limits: Limits, download: u64) -> String {
+    let (usual, mut text) = (Limits::default(), String::new());
+    if download > LARGE_DOWNLOAD_BYTES {
+        text = format!(" once each has downloaded {}", size(download));
+    }
+    if limits.memory_pages > usual.memory_pages || limits.wall_ms > usual.wall_ms {
+        text.push_str(", if they all take tasks with these limits");
+    }
+    text
 }
 
 /// Suggests a better task size for the next job.
@@ -138,4 +153,18 @@ pub(super) fn advice(
     Some(format!(
         "A task takes a volunteer about {time}: next time use {size} tasks, such as {option} {split}"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_of_a_large_job_comes_with_its_conditions() {
+        let mut limits = Limits::default();
+        assert_eq!(conditions(limits, LARGE_DOWNLOAD_BYTES), "");
+        assert!(conditions(limits, 1 << 30).ends_with("GiB"));
+        limits.wall_ms += 1;
+        assert!(conditions(limits, 0).starts_with(", if they all take"));
+    }
 }
