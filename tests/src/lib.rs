@@ -54,6 +54,11 @@ pub fn prepared(variable: &str) -> OsString {
     })
 }
 
+/// Whether a test should try its slowest variants too: `cargo xtask test --full`.
+pub fn is_full() -> bool {
+    std::env::var_os("MANYHANDS_FULL").is_some()
+}
+
 /// Seed of a random test: the same as that of the property tests. Prints it, so a failure shows it.
 pub fn seed() -> u64 {
     let seed = std::env::var_os("PROPTEST_RNG_SEED").unwrap_or_else(|| "1".into());

@@ -160,7 +160,7 @@ fn beside_the_web_part(supplies: &mut Supplies, report: &mut Report) -> Result<(
         cargo::finish(linted(&[PROGRAM_TESTS, &["--doc"]].concat()))?;
         select(&[PROGRAM_TESTS], "", supplies)?.run(supplies, report)
     })?;
-    for need in Need::beside_the_binary() {
+    for need in Need::beside_the_binary(supplies.is_full) {
         supplies.add(need)?;
     }
     step("lints of the program javascript", javascript::lint)

@@ -15,6 +15,11 @@ const IN_BROWSERS: usize = 200;
 
 #[test]
 fn random_modules_mean_the_same_when_they_are_rewritten() {
+    let count = if tests::is_full() {
+        MODULES
+    } else {
+        MODULES / 4
+    };
     let (mut compared, mut trapped) = (0, 0);
     for RandomModule { number, bytes } in random_modules() {
         let Some(before) = Trace::of(&bytes, None) else {
@@ -26,14 +31,11 @@ fn random_modules_mean_the_same_when_they_are_rewritten() {
         trapped += usize::from(before.came_back == 0);
         assert_eq!(before.meaning(), after.meaning(), "module {number}");
         compared += 1;
-        if compared == MODULES {
+        if compared == count {
             break;
         }
     }
-    assert!(
-        trapped < MODULES * 8 / 10,
-        "{trapped} of {MODULES} only trap"
-    );
+    assert!(trapped < count * 8 / 10, "{trapped} of {count} only trap");
 }
 
 /// Runs every module in the page and returns the state that it left, like [`Trace`].

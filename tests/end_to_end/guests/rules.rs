@@ -43,6 +43,7 @@ fn run(module: &[u8], args: &[&str]) -> (Outcome, String) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn the_tests_of_the_rules_pass_in_wasm_under_our_own_wasi() {
     let modules = tests::prepared("MANYHANDS_WASM_TESTS");
     let mut said = String::new();

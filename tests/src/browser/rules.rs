@@ -95,7 +95,8 @@ impl Browser {
         }
     }
 
-    /// Checks the page at both widths. axe-core checks the looks that `has_axe` chooses.
+    /// Checks the page at both widths. axe-core checks the looks that `has_axe` chooses, the narrow
+    /// ones only with `--full`.
     fn assert_looks_are_in_order(&self, name: &str, has_axe: impl Fn(bool, bool) -> bool) {
         self.assert_ids_are_unique();
         self.assert_no_codes();
@@ -110,7 +111,8 @@ impl Browser {
         for width in [375, 1280] {
             self.set_width(width);
             for (is_dark, theme) in [(false, "light"), (true, "dark")] {
-                let is_checked = has_axe(is_dark, width == 1280);
+                let is_wide = width == 1280;
+                let is_checked = has_axe(is_dark, is_wide) && (is_wide || crate::is_full());
                 if is_checked || screenshots.is_some() {
                     self.set_dark(is_dark);
                 }

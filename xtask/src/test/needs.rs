@@ -103,9 +103,11 @@ impl Need {
         }
     }
 
-    /// All that are neither part of the binary nor made of it.
-    pub(super) fn beside_the_binary() -> impl Iterator<Item = Self> {
-        END_TO_END.into_iter().map(|(need, _)| need)
+    /// All that are neither part of the binary nor made of it. Only a slow test needs the rules
+    /// in wasm.
+    pub(super) fn beside_the_binary(is_full: bool) -> impl Iterator<Item = Self> {
+        let all = END_TO_END.into_iter().map(|(need, _)| need);
+        all.filter(move |need| is_full || *need != Self::RulesInWasm)
     }
 }
 
@@ -179,6 +181,9 @@ impl Supplies {
     /// Tells a test program where everything is.
     pub(super) fn tell(&self, tests: &mut Command) -> Result<()> {
         tests.envs(&self.variables);
+        if self.is_full {
+            tests.env("MANYHANDS_FULL", "1");
+        }
         tests.env("CARGO_BIN_EXE_manyhands", self.binary());
         self.engines.tell(tests, &self.target)
     }
