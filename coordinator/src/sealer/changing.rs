@@ -44,6 +44,20 @@ pub struct StorageMembership {
     pub(super) features: LastAnswers,
 }
 
+/// The policy in force, and links to its storage nodes.
+pub(super) struct Members {
+    pub(super) policy: LedgerPolicy,
+    pub(super) nodes: Vec<(Seat, Link)>,
+}
+
+impl Members {
+    /// The storage nodes as they are now.
+    pub(super) async fn views(&self) -> Vec<StorageNodeView> {
+        let nodes = self.nodes.iter().map(|(seat, link)| node_view(seat, link));
+        futures_util::future::join_all(nodes).await
+    }
+}
+
 /// Why the storage nodes were not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum ChangeError {
@@ -126,8 +140,8 @@ impl StorageMembership {
             return Ok(None);
         }
         let mut waits = None;
-        for (seat, link) in self.added(&in_force, &proposed)? {
-            let bringing = self.bring_ledger(&link, in_force.policy_zero());
+        for (seat, link) in self.added(&in_force.policy, &proposed)? {
+            let bringing = self.bring_ledger(&link, in_force.policy.policy_zero());
             let brought = tokio::time::timeout(BRING_FOR, bringing).await;
             let lacks = self.lacks(&seat, &link).await?;
             let why = match brought {
@@ -205,17 +219,17 @@ impl StorageMembership {
             Some(proposed) => Some(self.proposal(&in_force, proposed).await?),
             None => None,
         };
-        let mut nodes = self.nodes_of(&in_force).await?;
-        let policy_zero = [Digest::of(in_force.policy_zero())];
-        for (node, (_, link)) in nodes.iter_mut().zip(self.reached(in_force.seats())?) {
+        let mut nodes = in_force.views().await;
+        let policy_zero = [Digest::of(in_force.policy.policy_zero())];
+        for (node, (_, link)) in nodes.iter_mut().zip(&in_force.nodes) {
             let is_new = node.blocks == Some(0) && !node.wiped && node.error.is_none();
-            if is_new && !has_approved(&link, &policy_zero).await {
+            if is_new && !has_approved(link, &policy_zero).await {
                 node.error = Some("has not approved the ledger's first policy".to_owned());
             }
         }
         Ok(StorageView {
-            policy: policy_view(&in_force),
-            policy_zero_sha256: Digest::of(in_force.policy_zero()),
+            policy: policy_view(&in_force.policy),
+            policy_zero_sha256: Digest::of(in_force.policy.policy_zero()),
             blocks: stored.map_or(0, |block| block.height.saturating_add(1)),
             nodes,
             proposal,
@@ -226,16 +240,6 @@ impl StorageMembership {
     pub(super) async fn stored(&self) -> Result<Option<NewBlock>, ChangeError> {
         let stored = self.store.ledger_last_stored().await?;
         Ok(stored.map(|record| record.block))
-    }
-
-    /// The storage nodes of a policy, as they are now.
-    pub(super) async fn nodes_of(
-        &self,
-        ledger_policy: &LedgerPolicy,
-    ) -> Result<Vec<StorageNodeView>, ChangeError> {
-        let seats = self.reached(ledger_policy.seats())?;
-        let nodes = seats.iter().map(|(seat, link)| node_view(seat, link));
-        Ok(futures_util::future::join_all(nodes).await)
     }
 
     /// Proposes to add the storage node at `url`.
@@ -262,7 +266,7 @@ impl StorageMembership {
 
     async fn propose(&self, change: Change) -> Result<StorageView, ChangeError> {
         let chain = self.reach.chain;
-        let entry = self.in_force().await?.changed(chain, change)?;
+        let entry = self.in_force().await?.policy.changed(chain, change)?;
         let body = entry.encode(chain);
         let is_new = self.store.ledger_propose(&self.lease, entry.version, &body);
         if !is_new.await? {
@@ -271,19 +275,30 @@ impl StorageMembership {
         self.view().await
     }
 
-    pub(super) async fn in_force(&self) -> Result<LedgerPolicy, ChangeError> {
-        let known = LedgerPolicy::known(&self.store, self.reach.chain).await?;
+    /// `None` until the ledger is founded.
+    pub(super) async fn members(&self) -> Result<Option<Members>, ChangeError> {
+        // Links come first: those of a newer policy may lack an embedded storage node.
+        let links = self.links.get();
+        let Some(policy) = LedgerPolicy::known(&self.store, self.reach.chain).await? else {
+            return Ok(None);
+        };
+        let nodes = self.reached(&links, policy.seats())?;
+        Ok(Some(Members { policy, nodes }))
+    }
+
+    pub(super) async fn in_force(&self) -> Result<Members, ChangeError> {
+        let known = self.members().await?;
         known.ok_or_else(|| SealerError::Setup("the ledger is not founded yet".to_owned()).into())
     }
 
     async fn proposal(
         &self,
-        in_force: &LedgerPolicy,
+        in_force: &Members,
         proposed: &LedgerPolicy,
     ) -> Result<ProposalView, ChangeError> {
-        let (old, new) = (in_force.seats(), proposed.seats());
+        let (old, new) = (in_force.nodes.clone(), proposed.seats());
         let mut asked = Vec::with_capacity(old.len() + 1);
-        for (seat, link) in self.reached(old)? {
+        for (seat, link) in old {
             let change = if has_seat(&new, &seat) {
                 SeatChange::Stays
             } else {
@@ -291,7 +306,7 @@ impl StorageMembership {
             };
             asked.push((seat, change, link));
         }
-        let added = self.added(in_force, proposed)?.into_iter();
+        let added = self.added(&in_force.policy, proposed)?.into_iter();
         asked.extend(added.map(|(seat, link)| (seat, SeatChange::Added, link)));
         let policies = [proposed.sha256(), Digest::of(proposed.policy_zero())];
         let asked = asked.into_iter().map(async |(seat, change, link)| {
@@ -312,7 +327,7 @@ impl StorageMembership {
             .iter()
             .filter(|one| one.approved && one.change != SeatChange::Added);
         let added = |one: &&ApprovalView| one.change == SeatChange::Added;
-        let is_approved = of_old.count() >= in_force.threshold()
+        let is_approved = of_old.count() >= in_force.policy.threshold()
             && approvals.iter().filter(added).all(|one| one.approved);
         Ok(ProposalView {
             policy: policy_view(proposed),
@@ -332,13 +347,12 @@ impl StorageMembership {
         let old = in_force.seats();
         let mut added = proposed.seats();
         added.retain(|seat| !has_seat(&old, seat));
-        self.reached(added)
+        self.reached(&self.links.get(), added)
     }
 
     /// Finds the links to storage nodes. Those of a new policy are made here, because the store
     /// knows a policy shortly before `self.links` has its links.
-    pub(super) fn reached(&self, seats: Vec<Seat>) -> Result<Vec<(Seat, Link)>, ChangeError> {
-        let links = self.links.get();
+    fn reached(&self, links: &[Link], seats: Vec<Seat>) -> Result<Vec<(Seat, Link)>, ChangeError> {
         let reached = seats.into_iter().map(|seat| {
             let of_seat = |link: &&Link| link.ack_key() == Some(seat.ack_key);
             let link = match (links.iter().find(of_seat), &seat.url) {

@@ -2,7 +2,7 @@
 //! block with an entry of the feature, and with it all later ones.
 
 use super::changing::{ChangeError, StorageMembership};
-use super::founding::{LedgerPolicy, Seat};
+use super::founding::Seat;
 use crate::store::StoreError;
 use shared::ids::AckKey;
 use shared::ledger::feature;
@@ -81,11 +81,11 @@ impl StorageMembership {
                 unused.push(feature);
             }
         }
-        let known = LedgerPolicy::known(&self.store, self.reach.chain).await?;
-        let seats = match known {
-            Some(known) if !unused.is_empty() => self.reached(known.seats())?,
-            _ => Vec::new(),
-        };
+        if unused.is_empty() {
+            return Ok(all);
+        }
+        let members = self.members().await?;
+        let seats = members.map(|members| members.nodes).unwrap_or_default();
         let asked = seats
             .iter()
             .map(|(seat, link)| self.known_features(seat, link));

@@ -107,12 +107,12 @@ impl StorageMembership {
         let in_force = self.in_force().await?;
         let stored = self.stored().await?;
         Ok(StorageHealth {
-            threshold: in_force.threshold(),
+            threshold: in_force.policy.threshold(),
             blocks: stored
                 .as_ref()
                 .map_or(0, |block| block.height.saturating_add(1)),
             entries: stored.map_or(0, |block| block.size),
-            nodes: self.nodes_of(&in_force).await?,
+            nodes: in_force.views().await,
             without: self.without_each(feature::KNOWN).await?,
         })
     }

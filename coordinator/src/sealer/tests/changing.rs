@@ -2,9 +2,31 @@
 
 use super::world::{AT_ONCE, World, founder, open_node};
 use crate::sealer::{Change, LedgerPolicy, StorageMembership};
+use futures_util::FutureExt as _;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::fixture;
+use std::sync::Arc;
 use storage_node::{Link, Links, RemoteAccess};
+
+fn membership(world: &World, links: Links) -> Arc<StorageMembership> {
+    let reach = RemoteAccess {
+        ca: None,
+        chain: fixture::chain(),
+        key: fixture::leader(),
+    };
+    StorageMembership::new(world.store.clone(), world.lease.clone(), reach, links)
+}
+
+#[tokio::test]
+async fn a_view_is_whole_also_if_a_storage_node_leaves_meanwhile() {
+    let world = World::new().await;
+    let links = Links::new(world.links());
+    let membership = membership(&world, links.clone());
+    let mut view = Box::pin(membership.view());
+    assert!(view.as_mut().now_or_never().is_none());
+    links.replace(world.links().split_off(1));
+    assert_eq!(view.await.unwrap().nodes.len(), 3);
+}
 
 #[tokio::test]
 async fn a_proposal_does_not_wait_for_what_a_withdrawn_one_waited_for() {
@@ -14,13 +36,7 @@ async fn a_proposal_does_not_wait_for_what_a_withdrawn_one_waited_for() {
     let mut links = world.links();
     links.push(Link::Embedded(fourth.clone()));
     let chain = fixture::chain();
-    let reach = RemoteAccess {
-        ca: None,
-        chain,
-        key: fixture::leader(),
-    };
-    let (store, lease) = (world.store.clone(), world.lease.clone());
-    let membership = StorageMembership::new(store, lease, reach, Links::new(links));
+    let membership = membership(&world, Links::new(links));
 
     let known = LedgerPolicy::known(&world.store, chain).await;
     let known = known.unwrap().unwrap();
