@@ -90,7 +90,6 @@ fn a_function_in_javascript_gives_the_same_bytes_in_browsers_and_on_native_volun
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_function_in_python_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
     let program = python_program().to_str().expect("UTF-8");
     let cluster = Cluster::start(&[]);

@@ -46,7 +46,6 @@ fn who_looks_at_their_jobs_reads_what_became_of_the_programs() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_page_of_a_job_says_that_its_time_is_over() {
     let cluster = without_volunteers();
     let submit = ["--program", "copying.wasm", "--input", "text"];

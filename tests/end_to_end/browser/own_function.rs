@@ -141,7 +141,6 @@ fn the_job_has_the_result_that_the_test_has_shown() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();

@@ -82,7 +82,6 @@ fn the_page_advises_smaller_tasks_where_a_limit_is_already_the_highest() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_page_says_which_fuel_was_too_little_and_runs_the_tasks_again_with_more() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);

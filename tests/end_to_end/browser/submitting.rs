@@ -34,7 +34,6 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
     let cluster = Cluster::start_with_volunteers(&[], 5_000);
     let volunteers: [Browser; 3] = std::array::from_fn(|_| {
@@ -63,7 +62,6 @@ fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disagreed() {
     let mut cluster = Cluster::start_with_volunteers(&[], 50_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
@@ -181,7 +179,6 @@ fn the_key_file_opens_the_job_in_a_new_profile_and_another_key_does_not() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
     let mut cluster = Cluster::start_with_volunteers(&[], 40_000);
     // The page of a job that has ended asks nothing more, and would not notice the crash.
