@@ -5,9 +5,7 @@ use futures_util::FutureExt as _;
 use guest_runner::local_run::{GuestFailed, LocalJob};
 use shared::guest::argv::Stage;
 use shared::job::leaf::RangeInput;
-use shared::submitter::sizing::{
-    FirstTask, Sizer, TaskFuel, TaskSize, TrialEnd, WORTH_WAITING, range_factor,
-};
+use shared::submitter::sizing::{FirstTask, Sizer, TaskFuel, TaskSize, TrialEnd, range_factor};
 use shared::text::fuel_words::instructions;
 use std::sync::mpsc::{RecvTimeoutError, sync_channel};
 use std::sync::{Once, OnceLock};
@@ -79,11 +77,11 @@ impl<'a> TaskSizer<'a> {
         &self,
         task: FirstTask<'_>,
         files: Option<&InputFiles>,
-        tasks: u32,
+        is_only: bool,
     ) -> Option<TaskFuel> {
         let run =
             async |stage: Stage, input: Vec<u8>, fuel: u64| self.run(files, stage, input, fuel);
-        let measuring = Sizer::new(task, self.job.limits.fuel, run).measure(tasks);
+        let measuring = Sizer::new(task, self.job.limits.fuel, run).measure(is_only);
         measuring.now_or_never().expect(NEVER_WAITS)
     }
 
@@ -94,7 +92,7 @@ impl<'a> TaskSizer<'a> {
         files: Option<&InputFiles>,
         smallest: &str,
     ) -> Option<SizedTasks> {
-        if task.units() < WORTH_WAITING {
+        if !task.is_divisible() {
             return None;
         }
         let run =

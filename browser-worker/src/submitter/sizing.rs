@@ -11,9 +11,7 @@ use shared::guest::rewrite::FIRST_REWRITER;
 use shared::page::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing};
 use shared::program::manifest::Reduce;
 use shared::submitter::job_request::JobRequest;
-use shared::submitter::sizing::{
-    FirstTask, Sizer, TaskSize, TrialEnd, WORTH_WAITING, range_factor,
-};
+use shared::submitter::sizing::{FirstTask, Sizer, TaskSize, TrialEnd, range_factor};
 use shared::vote::outcome::Status;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -98,7 +96,7 @@ fn first_task(prepared: &Prepared) -> FirstTask<'_> {
 pub(super) fn may_cut(prepared: &Prepared) -> bool {
     let mut input = prepared.draft.input.clone();
     size_field(&mut input).is_some_and(|size| size.trim().is_empty())
-        && first_task(prepared).units() >= WORTH_WAITING
+        && first_task(prepared).is_divisible()
 }
 
 /// Where the user can name the size of tasks.
@@ -158,7 +156,7 @@ async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<TaskSi
     } else {
         (
             TaskSize::Default,
-            sizer.measure(prepared.facts.task_count).await,
+            sizer.measure(prepared.facts.task_count == 1).await,
         )
     };
     interrupted?;

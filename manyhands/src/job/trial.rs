@@ -165,7 +165,7 @@ impl Trial {
         let (task, is_heavy) = match chosen {
             Some(chosen) => (chosen.fuel, chosen.size != TaskSize::Default),
             None => (
-                sizer.measure(input.units(first), input.files(), input.least_tasks()),
+                sizer.measure(input.units(first), input.files(), input.is_one_task()),
                 false,
             ),
         };
@@ -184,7 +184,7 @@ impl Trial {
         }
         if let Some(task) = task {
             let is_source = matches!(input, TrialInput::Source { .. });
-            let is_divisible = !is_heavy && !is_source && input.units(first).units() > 1;
+            let is_divisible = !is_heavy && !is_source && input.units(first).is_divisible();
             warn_of_long_tasks(task, job.limits.fuel, is_divisible, console);
         }
         TrialReport { task, is_heavy }

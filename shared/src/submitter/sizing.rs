@@ -31,8 +31,6 @@ const UNIT_FUEL: u64 = TASK_FUEL / 2;
 const LIGHT_SAMPLE_FUEL: u64 = QUICK_FUEL / 32;
 /// A sample has at most this many times the units of the one before.
 const MAX_GROWTH: u64 = 64;
-/// With fewer units or tasks, a long trial would do most of the job.
-pub const WORTH_WAITING: u64 = 8;
 
 /// How a trial run has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -172,13 +170,12 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
         }
     }
 
-    /// Fuel of a task of a job that is cut already, into so many tasks. `None` if it fails.
-    pub async fn measure(mut self, tasks: u32) -> Option<TaskFuel> {
-        let unit_fuel = if self.task.is_whole() && tasks > 1 {
+    /// Fuel of a task of a job that is cut already. `None` if it fails. `is_only`: whether the job
+    /// has no other task.
+    pub async fn measure(mut self, is_only: bool) -> Option<TaskFuel> {
+        let unit_fuel = if self.task.is_whole() && !is_only {
             // Such tasks are often long, and only their end tells how long.
             2 * TASK_FUEL
-        } else if u64::from(tasks) < WORTH_WAITING {
-            QUICK_FUEL
         } else {
             UNIT_FUEL
         };
@@ -194,8 +191,8 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
     /// Chooses the size of tasks. Also returns the fuel of such a task, unless the program fails.
     pub async fn choose(mut self) -> (TaskSize, Option<TaskFuel>) {
         let units = self.task.units();
-        if units < WORTH_WAITING || self.fuel_limit < TASK_FUEL {
-            return (TaskSize::Default, self.measure(1).await);
+        if !self.task.is_divisible() || self.fuel_limit < TASK_FUEL {
+            return (TaskSize::Default, self.measure(true).await);
         }
         // If possible, enough to show that the default task would run out of fuel.
         let unit_fuel = (self.fuel_limit / units + 1).clamp(UNIT_FUEL + 1, 2 * TASK_FUEL);

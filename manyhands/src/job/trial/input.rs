@@ -5,7 +5,7 @@ use bytes::Bytes;
 use shared::job::input::ChunkPlace;
 use shared::job::leaf::{Leaf, RangeInput};
 use shared::job::split::{SplitSpec, Splitter, halves};
-use shared::submitter::sizing::{FirstTask, QUICK_BYTES, WORTH_WAITING};
+use shared::submitter::sizing::{FirstTask, QUICK_BYTES};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
@@ -108,23 +108,24 @@ impl TrialInput {
         }
     }
 
-    /// Number of tasks. Files are read only until a long trial is worth it.
-    pub(super) fn least_tasks(&self) -> u32 {
+    /// Whether the job has only one task. Files are read only up to the second.
+    pub(super) fn is_one_task(&self) -> bool {
         match self {
             Self::Files(files) => {
                 let mut tasks = 0_u32;
-                let read = files.each_chunk(drop, |_| {
+                // What is wrong with an input is said when all of it is read.
+                let _ = files.each_chunk(drop, |_| {
                     tasks += 1;
-                    if u64::from(tasks) < WORTH_WAITING {
+                    if tasks == 1 {
                         ControlFlow::Continue(())
                     } else {
                         ControlFlow::Break(())
                     }
                 });
-                read.unwrap_or(tasks)
+                tasks == 1
             }
-            Self::Range(range) => range.task_count().unwrap_or(0),
-            Self::Source { tasks, .. } => *tasks,
+            Self::Range(range) => range.task_count() == Some(1),
+            Self::Source { tasks, .. } => *tasks == 1,
         }
     }
 }

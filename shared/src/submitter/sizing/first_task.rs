@@ -47,6 +47,11 @@ impl<'a> FirstTask<'a> {
         }
     }
 
+    /// Whether it has several units.
+    pub fn is_divisible(&self) -> bool {
+        self.units() > 1
+    }
+
     /// The input of a task that has only these units.
     pub fn input(&self, units: Range<u64>) -> Vec<u8> {
         if let Units::Numbers(range) = &self.0 {

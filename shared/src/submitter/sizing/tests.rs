@@ -71,6 +71,29 @@ fn heavy_work_is_cut_alike_however_long_the_input_is() {
 }
 
 #[test]
+fn a_few_heavy_lines_are_cut_like_many() {
+    let program = Program {
+        line_fuel: |_| 12 * SECOND,
+        ..HEAVY
+    };
+    for lines in [2, 4, 7, 8] {
+        let (size, task, _) = program.sized(lines);
+        assert_eq!(size, TaskSize::Units(1), "{lines}");
+        assert_eq!(task.fuel, 1000 + 12 * SECOND);
+    }
+}
+
+#[test]
+fn a_single_line_of_some_seconds_is_measured() {
+    let program = Program {
+        line_fuel: |_| 3 * SECOND,
+        ..HEAVY
+    };
+    let (_, task, _) = program.sized(1);
+    assert_eq!((task.fuel, task.is_lower_bound), (1000 + 3 * SECOND, false));
+}
+
+#[test]
 fn light_work_keeps_its_split_after_a_short_trial() {
     let light = Program {
         line_fuel: |_| 100_000,
@@ -191,9 +214,9 @@ fn a_part_of_a_table_has_the_header_and_a_part_of_a_range_is_a_range() {
 
 #[test]
 fn a_point_is_tried_for_twenty_seconds_unless_it_is_the_whole_job() {
-    for (tasks, fuel) in [(1, QUICK_FUEL), (2, 20 * SECOND)] {
+    for (is_only, fuel) in [(true, 5 * SECOND), (false, 20 * SECOND)] {
         let run = async |_: Stage, _: Vec<u8>, _: u64| TrialEnd::OutOfFuel;
-        let measuring = Sizer::new(FirstTask::whole(b""), u64::MAX, run).measure(tasks);
+        let measuring = Sizer::new(FirstTask::whole(b""), u64::MAX, run).measure(is_only);
         let polled = pin!(measuring).poll(&mut Context::from_waker(Waker::noop()));
         assert_eq!(
             polled,
