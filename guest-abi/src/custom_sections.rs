@@ -1,7 +1,7 @@
 //! Custom sections: names and debug information. Volunteers need none of them.
 
 use crate::module_check::{MANIFEST_SECTION, MAX_MODULE_BYTES};
-use wasm_encoder::{Module, RawSection};
+use wasm_encoder::{CustomSection, Module, RawSection, Section as _};
 use wasmparser::{Encoding, Parser, Payload};
 
 /// Maximum size of a module's file, bytes. Custom sections are often larger than the rest.
@@ -11,6 +11,16 @@ pub const MAX_FILE_BYTES: usize = 2 * MAX_MODULE_BYTES;
 /// module stay as they are.
 pub fn without_custom_sections(module: Vec<u8>) -> Vec<u8> {
     other_sections(&module).unwrap_or(module)
+}
+
+/// A module that has no manifest, with this one inside.
+pub fn with_manifest(mut module: Vec<u8>, manifest: &[u8]) -> Vec<u8> {
+    let section = CustomSection {
+        name: MANIFEST_SECTION.into(),
+        data: manifest.into(),
+    };
+    section.append_to(&mut module);
+    module
 }
 
 fn other_sections(module: &[u8]) -> Option<Vec<u8>> {
@@ -50,6 +60,7 @@ mod tests {
         let manifest = r#"(@custom "manyhands" "{}")"#;
         let lean = without_custom_sections(module(&format!("{debug} {manifest}")));
         assert_eq!(lean, module(manifest));
+        assert_eq!(with_manifest(module(""), b"{}"), lean);
         assert_eq!(without_custom_sections(lean.clone()), lean);
     }
 

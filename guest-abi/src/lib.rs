@@ -1,12 +1,11 @@
 //! What lies between a guest program and its host (GUEST.md): which modules are accepted, how they
-//! are rewritten, the WASI functions that they call, and how CPython becomes a program.
+//! are rewritten, and the WASI functions that they call.
 //!
 //! Nothing here does I/O, reads a clock or draws randomness, as in `shared`, whose module `guest`
 //! has all of this too. It is a crate of its own because it is optimised even in debug builds.
 
 #![forbid(unsafe_code)]
 
-pub mod cpython;
 pub mod custom_sections;
 pub mod files;
 pub mod module_check;

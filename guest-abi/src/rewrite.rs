@@ -19,7 +19,6 @@ mod vectors;
 #[cfg(not(target_family = "wasm"))]
 mod tests;
 
-pub(crate) use files::at;
 pub use injected::{
     FLAG_GROW_REFUSED, FLAG_HOST_REFUSED, FLAG_NOTHING, FLAG_OUT_OF_FUEL, InjectedNames,
 };

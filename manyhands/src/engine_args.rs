@@ -70,9 +70,14 @@ impl EngineArgs {
             },
             slots: std::thread::available_parallelism().map_or(1, usize::from),
             is_memory_limited: false,
-            cache: self.cache.clone().or_else(|| self.default_cache()),
+            cache: self.cache(),
             ..ProcessSettings::default()
         }
+    }
+
+    /// The directory of `--cache`. `None` for a user without a home.
+    pub(super) fn cache(&self) -> Option<PathBuf> {
+        self.cache.clone().or_else(|| self.default_cache())
     }
 
     fn default_cache(&self) -> Option<PathBuf> {

@@ -2,17 +2,21 @@
 //! and makes the function the job's common file.
 
 mod bundle;
+mod python;
 
 use super::console::Console;
 use super::failure::{Exit, unreadable, usage, with_exit};
+use crate::engine_args::EngineArgs;
+use crate::python::Python;
 use anyhow::Result;
 use bytes::Bytes;
 use clap::Args;
 use guest_runner::local_run::GuestFailed;
+use python::PythonFiles;
 use shared::api::problem::ProblemCode;
 use shared::job::input::{ChunkPlace, InputCutter, InputNotes, InputProblem, QUOTED_LINE, Remark};
 use shared::job::split::SplitSpec;
-use shared::program::{JAVASCRIPT, PYTHON};
+use shared::program::{JAVASCRIPT, is_python};
 use shared::vote::outcome::Status;
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -25,42 +29,25 @@ pub(super) struct FunctionArgs {
     /// with map(line), or in Python (.py) where the program python is published
     #[arg(long, value_name = "FILE", conflicts_with_all = ["program", "common"])]
     function: Option<PathBuf>,
+    /// Package that a function in Python imports, such as simpy or 'sympy==1.14.0'; can be repeated.
+    /// Your pip or uv fetches it. Apart from numpy, it must have no native code
+    #[arg(long, value_name = "PACKAGE", requires = "function")]
+    with: Vec<String>,
+    /// File that lists such packages, as for pip; can be repeated
+    #[arg(long, value_name = "FILE", requires = "function")]
+    requirements: Vec<PathBuf>,
 }
 
-/// A language of functions.
-#[derive(Debug)]
-struct Language {
-    /// Endings of its files.
-    endings: &'static [&'static str],
-    /// Name of the program that runs its functions.
-    program: &'static str,
-    /// What this program calls the file in messages. It is not told the name, because the arguments
-    /// of a job are public on the ledger.
-    file_name: &'static str,
-    /// How a coordinator gets this program.
-    way_to_get: &'static str,
-}
-
-static LANGUAGES: [Language; 2] = [
-    Language {
-        endings: &["js", "mjs", "ts", "mts"],
-        program: JAVASCRIPT,
-        file_name: "function.js",
-        way_to_get: "it comes with a newer version of manyhands",
-    },
-    Language {
-        endings: &["py"],
-        program: PYTHON,
-        file_name: "function.py",
-        way_to_get: "publish it there with: manyhands program add-python",
-    },
-];
+/// Endings of files in each language.
+const JAVASCRIPT_ENDINGS: [&str; 4] = ["js", "mjs", "ts", "mts"];
+const PYTHON_ENDING: &str = "py";
 
 /// The user's own function.
 #[derive(Debug, Clone)]
 pub(super) struct OwnFunction {
     pub(super) path: PathBuf,
-    language: &'static Language,
+    /// `None` in JavaScript.
+    pub(super) python: Option<PythonFiles>,
     /// The text of the file, as UTF-8.
     pub(super) source: Bytes,
     /// What tasks run: that text, or its bundle with what it imports.
@@ -68,8 +55,12 @@ pub(super) struct OwnFunction {
 }
 
 impl FunctionArgs {
-    /// Reads the function, if one was given.
-    pub(super) fn read(&self, console: &Console) -> Result<Option<OwnFunction>> {
+    /// Reads the function, if one was given, and finds what it imports.
+    pub(super) fn read(
+        &self,
+        engine: &EngineArgs,
+        console: &Console,
+    ) -> Result<Option<OwnFunction>> {
         let Some(path) = &self.function else {
             return Ok(None);
         };
@@ -77,27 +68,32 @@ impl FunctionArgs {
             let ending = path.extension();
             ending.is_some_and(|ending| ending.eq_ignore_ascii_case(known))
         };
-        let mut languages = LANGUAGES.iter();
-        let language = languages.find(|language| language.endings.iter().any(is_known));
-        let Some(language) = language else {
+        let is_python = is_known(&PYTHON_ENDING);
+        if !is_python && !JAVASCRIPT_ENDINGS.iter().any(is_known) {
             return Err(usage(format!(
                 "{}: --function takes a file in JavaScript (.js, .mjs), TypeScript (.ts) or Python (.py)",
                 path.display()
             )));
-        };
+        }
+        if !is_python && (!self.with.is_empty() || !self.requirements.is_empty()) {
+            return Err(usage(
+                "--with and --requirements are for Python; a function in JavaScript imports from node_modules",
+            ));
+        }
         let (source, notes) = read_text(path)?;
         for line in notes.lines() {
             console.say(&line);
         }
         let text = String::from_utf8_lossy(&source);
-        let script = if language.program == JAVASCRIPT && bundle::is_needed(path, &text) {
+        let script = if !is_python && bundle::is_needed(path, &text) {
             bundle::make(path, &text)?
         } else {
             source.clone()
         };
+        let python = is_python.then(|| PythonFiles::find(path, &text, self, engine, console));
         Ok(Some(OwnFunction {
             path: path.clone(),
-            language,
+            python: python.transpose()?,
             source: source.into(),
             script: script.into(),
         }))
@@ -105,6 +101,26 @@ impl FunctionArgs {
 }
 
 impl OwnFunction {
+    /// Name of the program that runs it.
+    fn program(&self) -> &'static str {
+        let python = self.python.as_ref();
+        python.map_or(JAVASCRIPT, |files| files.program.name())
+    }
+
+    /// What that program calls the file. It is not told the name, because the arguments of a job
+    /// are public on the ledger.
+    const fn name_in_messages(&self) -> &'static str {
+        match self.python {
+            Some(_) => "function.py",
+            None => "function.js",
+        }
+    }
+
+    /// What it needs among the files of its job, if anything.
+    pub(super) fn files(&self) -> Option<&PythonFiles> {
+        self.python.as_ref().filter(|files| !files.is_empty())
+    }
+
     /// Rewrites messages of the function, so that they name the user's files. `place` is that of
     /// the task's input.
     pub(super) fn translate(&self, messages: &str, place: Option<&ChunkPlace>) -> String {
@@ -115,7 +131,7 @@ impl OwnFunction {
         }
         let quote = messages.find(QUOTED_LINE).unwrap_or(messages.len());
         let (messages, quote) = messages.split_at(quote);
-        let named = messages.replace(self.language.file_name, &name) + quote;
+        let named = messages.replace(self.name_in_messages(), &name) + quote;
         match place {
             Some(place) => place.translate(&named),
             None => named,
@@ -142,11 +158,11 @@ impl OwnFunction {
         if error.code() != Some(ProblemCode::NotFound) {
             return error.into();
         }
-        let Language {
-            program,
-            way_to_get,
-            ..
-        } = self.language;
+        let program = self.program();
+        let way_to_get = Python::named(program).map_or_else(
+            || "it comes with a newer version of manyhands".to_owned(),
+            |python| format!("publish it there with: {}", python.command()),
+        );
         let path = self.path.display();
         with_exit(
             Exit::NotFound,
@@ -157,10 +173,7 @@ impl OwnFunction {
 
 /// Whether the program `NAME@VERSION` runs functions.
 pub(super) fn runs_functions(program: &str) -> bool {
-    let name = program.split('@').next();
-    LANGUAGES
-        .iter()
-        .any(|language| Some(language.program) == name)
+    program.split('@').next() == Some(JAVASCRIPT) || is_python(program)
 }
 
 /// Name of the program to use: the one that runs the function, or the one that was given.
@@ -168,7 +181,7 @@ pub(super) fn program_name<'a>(
     function: Option<&OwnFunction>,
     given: Option<&'a str>,
 ) -> Result<&'a str> {
-    let own = function.map(|function| function.language.program);
+    let own = function.map(OwnFunction::program);
     own.or(given)
         .ok_or_else(|| usage("give a program, or --function FILE"))
 }
@@ -225,7 +238,7 @@ mod tests {
     fn notes_of_a_function_do_not_hide_the_limit_that_has_ended_it() {
         let function = OwnFunction {
             path: "own/cities.js".into(),
-            language: &LANGUAGES[0],
+            python: None,
             source: Bytes::new(),
             script: Bytes::new(),
         };

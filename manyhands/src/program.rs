@@ -2,7 +2,7 @@
 
 mod add;
 mod add_python;
-mod build;
+pub(super) mod build;
 mod inspect;
 mod list;
 mod run;
@@ -18,7 +18,7 @@ pub(super) enum ProgramCommand {
     /// Publish a program
     #[command(before_help = add::EXAMPLES)]
     Add(add::AddArgs),
-    /// Publish the program python, which runs your functions in Python: npm fetches CPython
+    /// Publish the program python, which runs your functions in Python
     #[command(before_help = add_python::EXAMPLES)]
     AddPython(add_python::AddPythonArgs),
     /// Make a module of files in C or C++, or of a Cargo project

@@ -1,8 +1,7 @@
 """Calls the user's function over the lines or rows of the input.
 
-The function is the common file. `manyhands program add-python` makes this text an
-argument of CPython's own module. The arguments after it are the texts of the `PARTS`,
-the stage, map or reduce, and the args of the manifest as name=value.
+The function is the common file. The arguments are the stage, map or reduce, and the
+args of the manifest as name=value. Submitters also run the stage compile.
 """
 
 import posix
@@ -23,40 +22,17 @@ FAILED = 2
 SHOWN_CHARS = 80
 # Warnings of one run. Volunteers send only the last 4 KiB of stderr.
 MAX_WARNINGS = 5
-# The other files of this folder. Compiling takes time in each task, so each is compiled
-# only when it is imported.
-PARTS = (
-    "harness_hints",
-    "harness_points",
-    "harness_random",
-    "harness_table",
-    "harness_values",
-)
 # Names of the function of the map stage. The first one that a script has counts.
 MAP_NAMES = ("map_lines", "map", "map_rows", "map_row")
 
-part_texts = {name: sys.argv.pop(1) for name in PARTS}
 stdin = sys.stdin.buffer
 stage = sys.argv[1]
 args = dict(arg.split("=", 1) for arg in sys.argv[2:])
+has_files = posix.access("/out", posix.F_OK)
 # Each warning once, with the first line that caused it.
 warnings: dict[str, int] = {}
 # Line for which the script is called now, or 0.
 line_number = 0
-
-
-class PartImporter:
-    """Finder and loader of the `PARTS` (importlib.abc)."""
-
-    def find_spec(self, name: str, *_: object, **__: object) -> "Any":
-        spec: Any = type(sys.__spec__)
-        return spec(name, self) if name in PARTS else None
-
-    def create_module(self, _: object) -> None:
-        return None
-
-    def exec_module(self, module: "Any") -> None:
-        exec(part_texts[module.__name__], module.__dict__)  # noqa: S102
 
 
 def warn(warning: str) -> None:
@@ -122,11 +98,9 @@ def load(code: str) -> "dict[str, Callable[..., object]]":
     # Modules such as dataclasses look for the module of a class.
     module = sys.modules["function"] = type(sys)("function")
     sys.modules["builtins"].__dict__["number"] = number
-    # Importing `random` takes time, so scripts that name no such module go without.
-    if any(name in code for name in ("random", "secrets", "uuid")):
+    # Importing `random` takes time, so scripts go without that cannot come to use it.
+    if has_files or any(name in code for name in ("random", "secrets", "uuid")):
         import harness_random  # noqa: F401
-    if "zoneinfo" in code:
-        warn("zoneinfo has no time zones here: use datetime.timezone with an offset")
     if any(word in code for word in ("stdin", "input(")):
         import harness_hints
 
@@ -136,7 +110,7 @@ def load(code: str) -> "dict[str, Callable[..., object]]":
     except SyntaxError:
         exec(compile(code, NAME, "exec"), module.__dict__)  # noqa: S102
     else:
-        module.__dict__["map"] = eval(lone, module.__dict__)
+        module.__dict__["map"] = eval(lone, module.__dict__)  # noqa: S307
     names = module.__dict__
     functions = {name: value for name, value in names.items() if callable(value)}
     if own_map := functions.get("map"):
@@ -307,16 +281,20 @@ def flush_files() -> None:
 
 
 def main() -> "NoReturn":
-    sys.modules["harness"] = sys.modules[__name__]
-    sys.meta_path.insert(0, PartImporter())
-    # Modules among the job's files can be imported.
-    sys.path.append("/")
-    sys.dont_write_bytecode = True
+    if stage == "compile":
+        import harness_packages
+
+        harness_packages.compile_files()
+        end(0)
     # What the script prints is a note, not a result.
     stdout, sys.stdout = sys.stdout.buffer, sys.stderr
     try:
+        if has_files:
+            import harness_packages
+
+            harness_packages.install()
         output = run(source(), stdout)
-        if posix.access("/out", posix.F_OK):
+        if has_files:
             flush_files()
     except BaseException as error:  # noqa: BLE001
         fail(explain(error))
@@ -326,6 +304,3 @@ def main() -> "NoReturn":
     stdout.write(output.encode(errors="replace"))
     stdout.flush()
     end(0)
-
-
-main()

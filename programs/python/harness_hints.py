@@ -11,13 +11,14 @@ if TYPE_CHECKING:
     from typing import Any
 
 FILES = "tasks read the files of --files, and write to out/ with --output-dir"
+NOT_BUILT = "functions have only a part of the standard library"
+PACKAGE = "give a package with --with NAME, or its wheel as a file"
 # Parts of errors that Python on the user's machine would not raise, and their causes.
 CAUSES = {
     "pbkdf2_hmac": "this Python has no OpenSSL",
     "scrypt": "this Python has no OpenSSL",
     "C ssize_t": "lengths and indexes have 32 bits here",
     "index-sized integer": "lengths and indexes have 32 bits here",
-    "No module named": "functions have only a part of the standard library",
     "No such file or directory": FILES,
     "Read-only file system": FILES,
     "event loop": "functions have no asyncio",
@@ -37,6 +38,9 @@ def explain(error: BaseException) -> str:
             place = f", at {code.co_name} ({NAME}:{trace.tb_lineno})"
         trace = trace.tb_next
     cause = next((f"; {why}" for part, why in CAUSES.items() if part in message), "")
+    if isinstance(error, ModuleNotFoundError):
+        is_standard = str(error.name).partition(".")[0] in sys.stdlib_module_names
+        cause = f"; {NOT_BUILT if is_standard else PACKAGE}"
     return f"{kind}: {message}{place}{cause}" if message else f"{kind}{place}"
 
 

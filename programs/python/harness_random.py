@@ -6,6 +6,7 @@ text that a function is called with. CPython's own source of random bytes gives 
 
 import os
 import random
+from _sha2 import sha256  # type: ignore[import-not-found]
 
 import harness
 
@@ -23,6 +24,10 @@ unseeded: list[random.Random] = []
 # Those with a seed. They would repeat their numbers in each task.
 seeded: list[random.Random] = []
 first_states: list[object] = []
+# numpy's module of `numpy.random.rand`, once it is imported.
+numpy: "Any" = None
+# What the top level has left in its generator, and the text of the present call.
+numpy_prefix = current_text = ""
 
 
 def seed(a: "Any" = None, version: int = 2) -> None:
@@ -40,16 +45,33 @@ def seed_own(self: random.Random, a: "Any" = None, version: int = 2) -> None:
         seeded.clear()
 
 
+def add_numpy(module: "Any", state: "Any") -> None:
+    """Importing it has drawn from `random`, which had this state before."""
+    global numpy
+    numpy = module
+    random.setstate(state)
+    seed_numpy()
+
+
+def seed_numpy() -> None:
+    text = prefix + numpy_prefix + current_text
+    numpy.seed(memoryview(sha256(text.encode(errors="replace")).digest()).cast("I"))
+
+
 def begin(text: str) -> None:
     """Begins the numbers that belong to this text."""
-    global is_top_level
+    global is_top_level, numpy_prefix, current_text
+    current_text = text
     if is_top_level:
         is_top_level = False
+        numpy_prefix = numpy.bytes(16).hex() if numpy else ""
         unseeded[:] = [generator for generator in unseeded if generator not in seeded]
         first_states.extend(generator.getstate() for generator in seeded)
     seed_module(prefix + text)
     for generator in unseeded:
         seed_generator(generator, random.getrandbits(128))
+    if numpy:
+        seed_numpy()
 
 
 def check_generators() -> None:

@@ -6,6 +6,7 @@ pub mod local;
 pub mod manifest;
 pub mod notes;
 pub mod picture;
+pub mod wheel;
 
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8};
 use crate::crypto::{PublicKey as _, SecretKey};
@@ -18,6 +19,14 @@ pub const JAVASCRIPT: &str = "javascript";
 
 /// Name of the program that runs functions in Python. It is not built in: somebody must publish it.
 pub const PYTHON: &str = "python";
+
+/// Name of the same with numpy inside. It is a program of its own, because it is twice as large.
+pub const PYTHON_NUMPY: &str = "python-numpy";
+
+/// Whether the program `NAME` or `NAME@VERSION` runs functions in Python.
+pub fn is_python(program: &str) -> bool {
+    matches!(program.split('@').next(), Some(PYTHON | PYTHON_NUMPY))
+}
 
 /// The version of every ad-hoc upload.
 pub const AD_HOC_VERSION: &str = "0.0.0";

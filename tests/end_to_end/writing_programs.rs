@@ -13,6 +13,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use tests::cluster::Cluster;
 use tests::command_line::{manyhands, shared_cache};
+use tests::python_program::copy_python_program;
 use tests::verifier::python;
 
 const API_PAGE: &str = include_str!("../../docs/api.md");
@@ -129,7 +130,8 @@ fn a_function_in_javascript_is_tried_here_and_computed_by_volunteers() {
 #[test]
 fn a_function_in_python_is_tried_here_and_computed_by_volunteers() {
     let mut example = Example::titled(PYTHON);
-    let _cluster = example.starts_volunteers();
+    let cluster = example.starts_volunteers();
+    copy_python_program(&cluster.user.data());
     example.does_what_is_shown();
 }
 

@@ -442,7 +442,7 @@ fn return_success(to: &mut InstructionSink<'_>) {
 }
 
 /// Where an instruction reads or writes: at this offset from the address on the stack.
-pub(crate) const fn at(offset: u64) -> MemArg {
+pub(super) const fn at(offset: u64) -> MemArg {
     MemArg {
         offset,
         align: 0,

@@ -10,6 +10,7 @@ use std::sync::PoisonError;
 use submitter::submission::Progress;
 
 const BYTES: &str = "{msg:10} {bar:32} {bytes}/{total_bytes} {binary_bytes_per_sec}";
+const FILES: &str = "{msg:10} {bar:32} {pos}/{len} files {elapsed}";
 const TASKS: &str = "{msg:10} {bar:32} {pos}/{len} tasks {elapsed}";
 
 fn bar(console: &Console, template: &str, message: &'static str, len: u64) -> ProgressBar {
@@ -27,6 +28,11 @@ fn bar(console: &Console, template: &str, message: &'static str, len: u64) -> Pr
 /// Progress of other work on so many bytes.
 pub(crate) fn byte_bar(console: &Console, message: &'static str, bytes: u64) -> ProgressBar {
     bar(console, BYTES, message, bytes)
+}
+
+/// Progress of work on so many files.
+pub(crate) fn file_bar(console: &Console, message: &'static str, files: usize) -> ProgressBar {
+    bar(console, FILES, message, files as u64)
 }
 
 /// Progress of hashing and uploading the input.

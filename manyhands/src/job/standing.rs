@@ -60,6 +60,11 @@ impl StandingArgs {
         let SubmissionInput::Source { id, source } = &submission.input else {
             return Err(usage("--standing needs --source NAME"));
         };
+        if self.publish.is_some() && submission.files.is_some() {
+            return Err(usage(
+                "--publish takes no function that imports packages or your own modules: put all into one file",
+            ));
+        }
         let client = &session.client;
         let changes = Changes {
             reach: self.everybody.then_some(Reach::Everybody),

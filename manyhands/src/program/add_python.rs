@@ -1,42 +1,68 @@
-//! `program add-python`: publishes the program that runs functions in Python.
+//! `program add-python`: publishes a program that runs functions in Python.
 
 use super::add::publish_with_notes;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
-use crate::python;
+use crate::engine_args::EngineArgs;
+use crate::module_file::read_module;
+use crate::python::Python;
 use anyhow::{Context as _, Result};
 use clap::Args;
+use serde_json::json;
+use std::path::PathBuf;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program add-python\n  \
+    manyhands program add-python --numpy\n  \
     manyhands program add-python --local";
 
 #[derive(Debug, Args)]
 pub(crate) struct AddPythonArgs {
+    /// Make the program python-numpy instead, for functions that import numpy. Needs python3
+    #[arg(long)]
+    numpy: bool,
     /// Only keep it on this machine, for `program run`; publish nothing
     #[arg(long)]
     local: bool,
+    /// Build it of the source archives in this directory; only missing ones are downloaded
+    #[arg(long, value_name = "DIR")]
+    sources: Option<PathBuf>,
+    #[command(flatten)]
+    engine: EngineArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
 impl AddPythonArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        // First, so that nothing is downloaded in vain.
+        // First, so that nothing is built in vain.
         let session = if self.local {
             None
         } else {
             Some(self.coordinator.connect_to_post(console).await?)
         };
-        console.say("Fetching CPython with npm: 12 MB.");
-        let data = self.coordinator.data_directory()?;
-        let making = tokio::task::spawn_blocking(move || python::make(&data));
-        let program = making.await.context("making the program has panicked")??;
+        let python = if self.numpy {
+            Python::WithNumpy
+        } else {
+            Python::Plain
+        };
+        let (data, sources) = (self.coordinator.data_directory()?, self.sources.clone());
+        let (engine, own_console) = (self.engine.clone(), console.clone());
+        let making = tokio::task::spawn_blocking(move || {
+            let engine = engine.for_reducing()?;
+            python.make(&data, sources.as_deref(), &engine, &own_console)
+        });
+        let file = making.await.context("making the program has panicked")??;
         if let Some(session) = session {
-            let notes = Some(python::NOTES.to_vec());
-            return publish_with_notes(&program, notes, &session, false).await;
+            let program = read_module(&file, None)?;
+            return publish_with_notes(&program, Some(python.notes().into()), &session, false)
+                .await;
         }
         console.say("Now `program run --function FILE.py` works on this machine.");
+        let print = self.coordinator.print();
+        if print.is_json() {
+            print.show(&json!({ "file": file }), String::new)?;
+        }
         Ok(())
     }
 }

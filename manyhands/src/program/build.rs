@@ -1,8 +1,8 @@
 //! `program build`: makes a module of C, C++ or Rust, with a compiler that the user has.
 
-mod c_runtime;
+pub(crate) mod c_runtime;
 mod cargo;
-mod zig;
+pub(crate) mod zig;
 
 use crate::console::Console;
 use crate::data_args::DataArgs;

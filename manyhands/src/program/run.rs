@@ -14,7 +14,7 @@ use crate::print::{Printer, size};
 use crate::program_input::{
     FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
 };
-use crate::python;
+use crate::python::{self, Python};
 use crate::task_size::{TaskSizer, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
 use bundle::builtin;
@@ -28,7 +28,6 @@ use shared::ids::JobSeed;
 use shared::job::input::ChunkPlace;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
-use shared::program::PYTHON;
 use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Reduce;
@@ -119,11 +118,12 @@ impl RunArgs {
     }
 
     fn run_here(&self, console: &Console) -> Result<()> {
-        let function = self.function.read(console)?;
+        let function = self.function.read(&self.engine, console)?;
         let name = program_name(function.as_ref(), self.program.as_deref())?;
-        let plan =
-            self.input
-                .plan_files(self.output.as_deref(), self.output_dir.as_deref(), console)?;
+        let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
+        let plan = self
+            .input
+            .plan_files(output, folder, function.as_ref(), console)?;
         let program = self.load(name)?;
         let (mut job, mut input) =
             self.prepare((name, &program), function.as_ref(), plan, console)?;
@@ -246,6 +246,7 @@ impl RunArgs {
         let split = split.filter(|_| !self.whole);
         job.joining = Joining::new(split, program.stated_output());
         if let Some(mut plan) = plan {
+            plan.add_packages(&program.module, &self.engine, console)?;
             if let ProgramInput::Files(files) = &mut input {
                 if !self.whole {
                     plan.label(files, manifest, &job.args, console)?;
@@ -267,8 +268,8 @@ impl RunArgs {
                 "--manifest is for a .wasm file; a built-in program has its own manifest",
             ));
         }
-        if program == PYTHON {
-            return python::kept(&self.data.directory()?);
+        if let Some(python) = Python::named(program) {
+            return python.kept(&self.data.directory()?);
         }
         built_in_program(program)
     }

@@ -2,10 +2,13 @@
 
 use super::InputArgs;
 use crate::console::Console;
+use crate::engine_args::EngineArgs;
 use crate::failure::{unreadable, usage};
 use crate::job::progress::byte_bar;
 use crate::output_dir::check_spares_input;
+use crate::own_function::OwnFunction;
 use crate::print::size;
+use crate::python::packages::Packages;
 use anyhow::Result;
 use bytes::Bytes;
 use shared::guest::files::JobFiles;
@@ -14,6 +17,7 @@ use shared::job::split::SplitSpec;
 use shared::job::sweep::{Axis, Sweep, SweepError};
 use shared::program::function::runs_functions;
 use shared::program::manifest::{DefaultSplit, Manifest};
+use shared::program::wheel::native_package;
 use shared::submitter::job_files::task_path;
 use std::fs::File;
 use std::path::{Component, Path, PathBuf};
@@ -28,6 +32,8 @@ pub(crate) struct FilesPlan {
     local: LocalFiles,
     sweep: Option<Sweep>,
     output_dir: Option<PathBuf>,
+    /// Packages that are not among the files yet.
+    packages: Option<Packages>,
     has_labels: bool,
 }
 
@@ -38,9 +44,11 @@ impl InputArgs {
         &self,
         output: Option<&Path>,
         output_dir: Option<&Path>,
+        function: Option<&OwnFunction>,
         console: &Console,
     ) -> Result<Option<FilesPlan>> {
-        if !self.has_files_or_sweep() && output_dir.is_none() {
+        let imported = function.and_then(OwnFunction::files);
+        if !self.has_files_or_sweep() && output_dir.is_none() && imported.is_none() {
             return Ok(None);
         }
         let sweep = if self.sweep.is_empty() {
@@ -53,7 +61,17 @@ impl InputArgs {
         // The shell may have redirected stdout to a file.
         let results = [output, output_dir, Some(Path::new("/dev/stdout"))];
         let results: Vec<_> = results.into_iter().flatten().collect();
-        let local = LocalFiles::find(&self.files, &results)?;
+        let mut local = LocalFiles::find(&self.files, &results)?;
+        for (name, path) in imported.iter().flat_map(|files| &files.modules) {
+            local.add_file(name.clone(), path.clone())?;
+        }
+        if function.is_some_and(|function| function.python.is_some())
+            && let Some(package) = local.names().find_map(native_package)
+        {
+            return Err(usage(format!(
+                "--files: volunteers cannot run the native code in the wheel of {package}"
+            )));
+        }
         for path in &self.files {
             if path.is_absolute() || path.components().any(|part| part == Component::ParentDir) {
                 let (given, seen) = (path.display(), task_path(&path.to_string_lossy()));
@@ -67,6 +85,7 @@ impl InputArgs {
             local,
             sweep,
             output_dir: output_dir.map(Path::to_owned),
+            packages: imported.and_then(|files| files.packages.clone()),
             has_labels: false,
         }))
     }
@@ -98,6 +117,25 @@ impl FilesPlan {
     /// Size of the files together.
     pub(crate) fn bytes(&self) -> u64 {
         self.local.bytes()
+    }
+
+    pub(crate) const fn has_packages(&self) -> bool {
+        self.packages.is_some()
+    }
+
+    /// Adds the function's packages, compiled by the program with this rewritten module. Blocks.
+    pub(crate) fn add_packages(
+        &mut self,
+        module: &[u8],
+        engine: &EngineArgs,
+        console: &Console,
+    ) -> Result<()> {
+        if let Some(packages) = self.packages.take() {
+            for (name, bytes) in packages.compile(module, engine, console)? {
+                self.local.add_bytes(name, bytes);
+            }
+        }
+        Ok(())
     }
 
     /// Gives each task the name of its input and its parameters.

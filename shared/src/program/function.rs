@@ -4,7 +4,7 @@
 //! task. So the submitter passes both as args.
 
 use super::manifest::{DefaultSplit, Manifest};
-use super::{JAVASCRIPT, PYTHON};
+use super::{JAVASCRIPT, is_python};
 use crate::ids::JobSeed;
 use crate::job::Job;
 use crate::job::split::SplitSpec;
@@ -47,7 +47,7 @@ pub fn runs_functions(manifest: &Manifest) -> bool {
         .args
         .first()
         .is_some_and(|arg| arg.name == CODE_ARG);
-    has_code && matches!(&*manifest.name, JAVASCRIPT | PYTHON)
+    has_code && (manifest.name == JAVASCRIPT || is_python(&manifest.name))
 }
 
 /// Whether the job's function would take the header of each chunk for data, or data for a header.
@@ -156,7 +156,7 @@ fn too_old(manifest: &Manifest, feature: &'static str) -> FunctionError {
     FunctionError::TooOld {
         program: format!("{}@{}", manifest.name, manifest.version),
         feature,
-        way_out: if manifest.name == PYTHON {
+        way_out: if is_python(&manifest.name) {
             "its publisher gets the newest version with: manyhands program add-python \
              (with --local for this machine only)"
         } else {

@@ -2,7 +2,7 @@
 
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
-use tests::python_program::python_program;
+use tests::python_program::copy_python_program;
 
 const UPPER: &str = "function map(line) {\n  return line.toUpperCase();\n}\n";
 /// Compiling QuickJS or CPython takes far longer than these functions run.
@@ -145,7 +145,7 @@ fn volunteers_give_what_this_machine_gives() {
 }
 
 #[test]
-fn a_function_in_python_runs_here_once_cpython_was_fetched() {
+fn a_function_in_python_runs_here_once_the_program_is_built() {
     let user = CommandLine::default();
     user.file("text", "one\n");
     user.file("own.py", "def map(line): return line.upper()\n");
@@ -154,9 +154,7 @@ fn a_function_in_python_runs_here_once_cpython_was_fetched() {
     let ran = user.run(&run).ended(3);
     let advice = "manyhands program add-python --local";
     assert!(ran.stderr.contains(advice), "{}", ran.stderr);
-    let program = python_program();
-    std::fs::create_dir_all(user.data()).expect("a data directory");
-    std::fs::copy(program, user.data().join("python.wasm")).expect("the program is copied");
+    copy_python_program(&user.data());
     assert_eq!(user.run(&run).ended(0).text(), "ONE\n");
     user.file("own.py", "def map(line): return line.city\n");
     let ran = user.run(&run).ended(1);

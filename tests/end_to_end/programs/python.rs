@@ -1,4 +1,4 @@
-//! python: functions as people write them. Starting CPython takes about a second here, so most
+//! python: functions as people write them. Starting CPython takes time, so most
 //! tests have many cases in one task.
 
 use crate::programs::job::{Job, assert_refused};
@@ -125,6 +125,46 @@ def reduce(lines):
         let result = job.text(b"fig\npear\nfig\nkiwi\nfig\n", split);
         assert_eq!(result, "fig: 3\nkiwi: 1\npear: 1\n", "{split}");
     }
+}
+
+#[test]
+fn the_library_has_its_modules_in_c_and_time_zones() {
+    let before = "import bz2, datetime, decimal, os, sqlite3, time, zlib, zoneinfo
+from xml.etree import ElementTree";
+    let cases = [
+        (
+            "bz2.decompress(bz2.compress(zlib.decompress(zlib.compress(b'a'))))",
+            "a\n",
+        ),
+        (
+            "sqlite3.connect(':memory:').execute('select 6 * 7').fetchone()",
+            "42\n",
+        ),
+        (
+            "datetime.datetime(2026, 7, 1, tzinfo=zoneinfo.ZoneInfo('Europe/Berlin'))",
+            "2026-07-01 00:00:00+02:00\n",
+        ),
+        ("decimal.Decimal(1) / 8", "0.125\n"),
+        (
+            "ElementTree.fromstring('<a>众</a>').text.encode('gbk').hex()",
+            "d6da\n",
+        ),
+        ("time.process_time() + sum(os.times()[1:4])", "0.0\n"),
+    ];
+    assert_all_give(before, &cases);
+    assert_fails(
+        "import ctypes",
+        "a line",
+        &["only a part of the standard library"],
+    );
+}
+
+/// They know the rewriter's version 2, and modules of 16 MiB.
+#[test]
+fn released_servers_and_volunteers_take_the_program() {
+    let module = std::fs::read(python_program()).expect("the program");
+    LocalProgram::made_by(2, module.clone(), None).unwrap();
+    assert!(LocalProgram::new(module, None).unwrap().module.len() <= 16 << 20);
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! Lowers atomic instructions to plain loads and stores. A program has one thread, but C++ libraries
 //! count references with them all the same.
 
+use super::super::RewriteError;
+use super::super::files::at;
 use super::super::injected::mutable;
-use super::super::{RewriteError, at};
 use wasm_encoder::{BlockType, ConstExpr, GlobalSection, InstructionSink, ValType};
 use wasmparser::BinaryReader;
 

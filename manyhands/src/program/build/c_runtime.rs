@@ -1,12 +1,11 @@
 //! Compiles C and C++ against `manyhands/c-runtime`, which adds what ordinary tools miss in WASI.
 //! The data directory keeps its files, and the libraries that are made of them.
 
-use super::zig::{self, Zig};
+use super::zig::{self, Compilation, Zig};
 use anyhow::{Context as _, Result};
 use platform::private_file;
 use shared::ids::Digest;
 use std::fs;
-use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -68,7 +67,7 @@ const SSE: [(&str, &str, &str); 6] = [
 const BUILT_IN: [&str; 4] = ["-lpthread", "-lstdc++", "-lz", "-pthread"];
 
 #[derive(Debug)]
-pub(super) struct Runtime {
+pub(crate) struct Runtime {
     zig: Zig,
     folder: PathBuf,
     /// Other builds wait for it, so that each library is made once.
@@ -76,10 +75,15 @@ pub(super) struct Runtime {
 }
 
 impl Runtime {
+    /// Hash of all that the runtime's objects depend on.
+    pub(crate) fn name(zig_version: &str) -> Digest {
+        let recipe = (zig_version, FILES, FLAGS, OWN_FLAGS, LIBCXX_FLAGS);
+        Digest::of(format!("{recipe:?}").as_bytes())
+    }
+
     /// Writes the runtime's files into the data directory.
-    pub(super) fn unpack(zig: Zig, data: &Path) -> Result<Self> {
-        let recipe = (&zig.version, FILES, FLAGS, OWN_FLAGS, LIBCXX_FLAGS);
-        let name = Digest::of(format!("{recipe:?}").as_bytes()).to_string();
+    pub(crate) fn unpack(zig: Zig, data: &Path) -> Result<Self> {
+        let name = Self::name(&zig.version).to_string();
         let folder = std::path::absolute(data.join("c-runtime").join(name))?;
         let lock = write_files(&folder);
         let lock = lock.with_context(|| format!("cannot write {}", folder.display()))?;
@@ -94,7 +98,7 @@ impl Runtime {
         flags: &[String],
         output: &Path,
     ) -> Result<()> {
-        let mut libraries = self.own_objects()?;
+        let mut libraries = self.own_objects(&["malloc.c", "posix.c", "tags.s", "threads.c"])?;
         if has_cpp {
             libraries.push(self.libcxx()?);
         }
@@ -109,7 +113,11 @@ impl Runtime {
     }
 
     /// `flags` override ours, and their folders are searched first.
-    fn compiler<'a>(&self, flags: impl Iterator<Item = &'a str>, has_cpp: bool) -> Command {
+    pub(crate) fn compiler<'a>(
+        &self,
+        flags: impl Iterator<Item = &'a str>,
+        has_cpp: bool,
+    ) -> Command {
         let mut compiler = self.zig.tool("cc");
         compiler
             .args(FLAGS.split(' '))
@@ -128,14 +136,13 @@ impl Runtime {
     }
 
     /// They are no archive, because the linker would then keep zig's functions of the same names.
-    fn own_objects(&self) -> Result<Vec<PathBuf>> {
-        let sources = ["malloc.c", "posix.c", "tags.s", "threads.c"];
-        let sources = sources.map(|name| self.folder.join(name));
+    pub(crate) fn own_objects(&self, names: &[&str]) -> Result<Vec<PathBuf>> {
+        let sources: Vec<_> = names.iter().map(|name| self.folder.join(name)).collect();
         self.objects(&sources, |_| self.compiler(OWN_FLAGS.split(' '), false))
     }
 
     /// zig's own libc++ for WASI has no exceptions, so we compile its sources again.
-    fn libcxx(&self) -> Result<PathBuf> {
+    pub(crate) fn libcxx(&self) -> Result<PathBuf> {
         let (archive, lib) = (self.folder.join("cxx.a"), &self.zig.lib);
         if archive.exists() {
             return Ok(archive);
@@ -163,41 +170,20 @@ impl Runtime {
         Ok(archive)
     }
 
-    /// Compiles the sources that have no object yet, on all cores.
     fn objects(
         &self,
         sources: &[PathBuf],
-        compiler: impl Fn(&Path) -> Command + Sync,
+        compiler: impl Fn(&Path) -> Command,
     ) -> Result<Vec<PathBuf>> {
-        let object_of = |source: &PathBuf| {
+        let compilations = sources.iter().map(|source| {
             let name = source.file_name().unwrap_or_default();
-            self.folder.join(name).with_added_extension("o")
-        };
-        let compile = |source: &PathBuf| -> Result<()> {
-            let object = object_of(source);
-            if !object.exists() {
-                let partial = object.with_extension("partial.o");
-                zig::run(
-                    compiler(source)
-                        .arg("-c")
-                        .arg(source)
-                        .arg("-o")
-                        .arg(&partial),
-                )?;
-                fs::rename(partial, object)?;
+            Compilation {
+                compiler: compiler(source),
+                source: source.clone(),
+                object: self.folder.join(name).with_added_extension("o"),
             }
-            Ok(())
-        };
-        let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
-        std::thread::scope(|scope| {
-            let shares = (0..cores).map(|core| sources.iter().skip(core).step_by(cores));
-            let start = shares.map(|mut share| scope.spawn(move || share.try_for_each(compile)));
-            let threads: Vec<_> = start.collect();
-            threads
-                .into_iter()
-                .try_for_each(|thread| thread.join().ok().context("a thread has panicked")?)
-        })?;
-        Ok(sources.iter().map(object_of).collect())
+        });
+        zig::compile_all(compilations.collect(), || ())
     }
 }
 

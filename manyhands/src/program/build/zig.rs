@@ -1,8 +1,10 @@
 //! zig, which is clang and lld with the sources of libc and libc++ for WASI in one package.
 
 use anyhow::{Context as _, Result, ensure};
+use std::num::NonZero;
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::Mutex;
 
 /// The runtime compiles some of zig's sources by name, so it is made for one release.
 const RELEASE: &str = "0.17.";
@@ -15,21 +17,25 @@ const COMMANDS: [(&str, &[&str]); 3] = [
 ];
 
 #[derive(Debug)]
-pub(super) struct Zig {
+pub(crate) struct Zig {
     binary: PathBuf,
     /// Folder with the sources of its libraries.
-    pub(super) lib: PathBuf,
-    pub(super) version: String,
+    pub(crate) lib: PathBuf,
+    pub(crate) version: String,
 }
 
 impl Zig {
-    pub(super) fn find() -> Result<Self> {
-        let mut installed = COMMANDS.iter().filter_map(|(program, args)| {
-            let said = Command::new(program).args(*args).arg("env").output().ok()?;
-            Self::parse(&String::from_utf8_lossy(&said.stdout))
-        });
+    pub(crate) fn find() -> Result<Self> {
+        let mut installed = COMMANDS
+            .iter()
+            .filter_map(|(program, args)| Self::started_by(Command::new(program).args(*args)));
         let found = installed.find(|zig| zig.version.starts_with(RELEASE));
         found.with_context(|| format!("C and C++ need the compiler zig {RELEASE}x: {INSTALL}"))
+    }
+
+    pub(crate) fn started_by(command: &mut Command) -> Option<Self> {
+        let said = command.arg("env").output().ok()?;
+        Self::parse(&String::from_utf8_lossy(&said.stdout))
     }
 
     /// Reads what `zig env` prints: lines such as `.version = "0.17.1",`.
@@ -46,7 +52,7 @@ impl Zig {
     }
 
     /// A call of one of its tools, such as `cc`.
-    pub(super) fn tool(&self, name: &str) -> Command {
+    pub(crate) fn tool(&self, name: &str) -> Command {
         let mut command = Command::new(&self.binary);
         command.arg(name);
         command
@@ -54,10 +60,49 @@ impl Zig {
 }
 
 /// Runs a tool. The user sees its messages.
-pub(super) fn run(tool: &mut Command) -> Result<()> {
+pub(crate) fn run(tool: &mut Command) -> Result<()> {
     let status = tool.status().context("cannot start zig")?;
     ensure!(status.success(), "the compiler has failed: see above");
     Ok(())
+}
+
+/// A source that becomes an object.
+#[derive(Debug)]
+pub(crate) struct Compilation {
+    pub(crate) compiler: Command,
+    pub(crate) source: PathBuf,
+    pub(crate) object: PathBuf,
+}
+
+impl Compilation {
+    fn run(mut self) -> Result<()> {
+        if !self.object.exists() {
+            let partial = self.object.with_extension("partial.o");
+            let compiler = self.compiler.arg("-c").arg(self.source);
+            run(compiler.arg("-o").arg(&partial))?;
+            std::fs::rename(partial, self.object)?;
+        }
+        Ok(())
+    }
+}
+
+/// Makes the objects that are missing, on all cores, and returns all.
+pub(crate) fn compile_all(
+    compilations: Vec<Compilation>,
+    on_done: impl Fn() + Sync,
+) -> Result<Vec<PathBuf>> {
+    let objects = compilations.iter().map(|one| one.object.clone()).collect();
+    let waiting = Mutex::new(compilations.into_iter());
+    let next = || waiting.lock().ok()?.next();
+    let work = || std::iter::from_fn(next).try_for_each(|one| one.run().map(|()| on_done()));
+    let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+        threads
+            .into_iter()
+            .try_for_each(|thread| thread.join().ok().context("a thread has panicked")?)
+    })?;
+    Ok(objects)
 }
 
 /// zig writes bytes outside ASCII as `\xHH` (`stringEscape` in lib/std/zig.zig).

@@ -82,7 +82,7 @@ impl Packing {
     }
 
     /// Unpacks the compressed bytes as they are read.
-    pub(super) fn unpack<'a>(self, packed: impl Read + 'a) -> Box<dyn Read + 'a> {
+    pub fn unpack<'a>(self, packed: impl Read + 'a) -> Box<dyn Read + 'a> {
         let packed = BufReader::new(packed);
         match self {
             Self::Gzip => Box::new(GzipMembers::new(packed)),

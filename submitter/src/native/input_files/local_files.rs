@@ -34,7 +34,7 @@ enum Content {
         path: PathBuf,
         len: u64,
     },
-    /// The common file.
+    /// The common file, or a file of a package.
     Memory(Bytes),
 }
 
@@ -57,32 +57,45 @@ impl LocalFiles {
                 )));
             }
             for file in files {
-                let (name, path, len) = (path_for_tasks(&file.path)?, file.path, file.len);
-                if let Some(other) = local.source_of(&name) {
-                    check_same(&name, other, &path)?;
-                }
-                local.files.insert(name, Content::File { path, len });
+                local.add_file(path_for_tasks(&file.path)?, file.path)?;
             }
         }
         FileList::check_files(&local.entries()).map_err(|error| refused(&error))?;
-        local.note_secrets()?;
         Ok(local)
     }
 
-    fn note_secrets(&mut self) -> Result<(), InputError> {
-        for (name, content) in &self.files {
-            let Content::File { path, .. } = content else {
-                continue;
-            };
-            let mut head = Vec::new();
-            let read =
-                File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
-            read.map_err(|error| unreadable(path, &error))?;
-            if has_secret_name(name) || is_key(&head) {
-                self.notes.add(Remark::Secret, &path.display().to_string());
-            }
+    fn note_secret(&mut self, name: &str, path: &Path) -> Result<(), InputError> {
+        let mut head = Vec::new();
+        let read = File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
+        read.map_err(|error| unreadable(path, &error))?;
+        if has_secret_name(name) || is_key(&head) {
+            self.notes.add(Remark::Secret, &path.display().to_string());
         }
         Ok(())
+    }
+
+    /// Adds a file that tasks see as `name`, unless one has this name already.
+    pub fn add_file(&mut self, name: String, path: PathBuf) -> Result<(), InputError> {
+        if let Some(other) = self.source_of(&name) {
+            return check_same(&name, other, &path);
+        }
+        let len = path
+            .metadata()
+            .map_err(|error| unreadable(&path, &error))?
+            .len();
+        self.note_secret(&name, &path)?;
+        self.files.insert(name, Content::File { path, len });
+        Ok(())
+    }
+
+    /// Adds a file that is not on the disk. One of the user with this name stays.
+    pub fn add_bytes(&mut self, name: String, bytes: Bytes) {
+        self.files.entry(name).or_insert(Content::Memory(bytes));
+    }
+
+    /// The paths that tasks see.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.files.keys().map(String::as_str)
     }
 
     /// Adds the job's common file.

@@ -1,0 +1,133 @@
+//! What a script in Python says that it needs: the packages of its inline metadata, and the user's
+//! own modules that it imports.
+
+use super::bytecode::files_below;
+use crate::failure::{unreadable, usage};
+use anyhow::Result;
+use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Deserialize)]
+struct Metadata {
+    #[serde(default)]
+    dependencies: Vec<String>,
+}
+
+/// The `dependencies` of the block `# /// script` (PEP 723).
+pub(crate) fn dependencies(path: &Path, script: &str) -> Result<Vec<String>> {
+    let lines = script.lines().map(str::trim_end);
+    let block = lines.skip_while(|line| *line != "# /// script").skip(1);
+    let comments = block.map_while(|line| line.strip_prefix("# ").or((line == "#").then_some("")));
+    let comments: Vec<&str> = comments.collect();
+    // The last such line ends the block. One that never ends is ignored.
+    let end = comments.iter().rposition(|line| *line == "///");
+    let text = comments.get(..end.unwrap_or(0)).unwrap_or_default();
+    let metadata: Metadata = toml::from_str(&text.join("\n")).map_err(|error| {
+        let (path, why) = (path.display(), error.message());
+        usage(format!(
+            "{path}: its block `# /// script` is not valid: {why}"
+        ))
+    })?;
+    Ok(metadata.dependencies)
+}
+
+/// The Python files beside the script that it imports, also through others, by their paths from
+/// there.
+pub(crate) fn own_modules(path: &Path, script: &str) -> Result<BTreeMap<String, PathBuf>> {
+    let (mut found, mut seen) = (BTreeMap::new(), BTreeSet::new());
+    let mut open: Vec<String> = imported(script).map(str::to_owned).collect();
+    while let Some(name) = open.pop() {
+        if !seen.insert(name.clone()) {
+            continue;
+        }
+        for (name, file) in own_module(path, &name)? {
+            let bytes = std::fs::read(&file).map_err(|error| unreadable(&file, &error))?;
+            open.extend(imported(&String::from_utf8_lossy(&bytes)).map(str::to_owned));
+            found.insert(name, file);
+        }
+    }
+    Ok(found)
+}
+
+/// The files of the module or package `name` beside the script.
+fn own_module(script: &Path, name: &str) -> Result<Vec<(String, PathBuf)>> {
+    let (folder, file) = (script.with_file_name(name), format!("{name}.py"));
+    let module = script.with_file_name(&file);
+    if module.is_file() && module != script && !folder.join("__init__.py").is_file() {
+        return Ok(vec![(file, module)]);
+    }
+    let is_code = |path: &Path| path.extension() == Some("py".as_ref()) && path.is_file();
+    // A folder of data may have the name of a module.
+    let entries = std::fs::read_dir(&folder).into_iter().flatten().flatten();
+    if !entries.into_iter().any(|entry| is_code(&entry.path())) {
+        return Ok(Vec::new());
+    }
+    let files = files_below(&folder).map_err(|error| unreadable(&folder, &error))?;
+    let is_module = |below: &str| !below.split('/').any(|part| part.starts_with('.'));
+    let files = files.into_iter();
+    let code = files.filter(|(below, path)| is_code(path) && is_module(below));
+    Ok(code
+        .map(|(below, path)| (format!("{name}/{below}"), path))
+        .collect())
+}
+
+/// The first names of the modules in `import` statements.
+fn imported(script: &str) -> impl Iterator<Item = &str> {
+    let code = script.lines().filter_map(|line| line.split('#').next());
+    let statements = code.flat_map(|line| line.split([';', ':']));
+    let modules = statements.flat_map(|statement| {
+        let statement = statement.trim_start_matches(['\u{feff}', ' ', '\t']);
+        let from = statement.strip_prefix("from ");
+        let from = from.and_then(|rest| Some(rest.split_once(" import")?.0));
+        let list = from.or_else(|| statement.strip_prefix("import "));
+        list.into_iter().flat_map(|list| list.split(','))
+    });
+    let names = modules.filter_map(|module| module.trim().split(['.', ' ']).next());
+    names.filter(|name| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_'))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    #[test]
+    fn inline_metadata_is_read_as_editors_save_it() {
+        let read = |script: &str| dependencies(Path::new("own.py"), script);
+        let block = "#!/usr/bin/env python\r\n# /// script\r\n# requires-python = '>=3.9'\r\n#\r\n\
+                     # dependencies = [\r\n#   'simpy>=4',\r\n#   \"mpmath\",\r\n# ]\r\n# /// \r\n\
+                     # A comment.\r\nimport simpy\r\n";
+        assert_eq!(read(block).unwrap(), ["simpy>=4", "mpmath"]);
+        for without in ["import os", "# /// script\n# dependencies = ['a']\nx = 1"] {
+            assert!(read(without).unwrap().is_empty());
+        }
+        let refused = read("# /// script\n# dependencies = 'a'\n# ///").unwrap_err();
+        assert!(refused.to_string().starts_with("own.py: its block"));
+    }
+
+    #[test]
+    fn only_imported_modules_beside_the_script_come_along() {
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in [
+            ("simpy.py", ""),
+            ("helper.py", "try: import numpy as np, shapes.round\n"),
+            (
+                "shapes/round.py",
+                "from . import flat\nfrom helper import x",
+            ),
+            ("shapes/.ipynb_checkpoints/round.py", ""),
+            ("shapes/notes.txt", ""),
+            ("json/data.json", ""),
+            ("private.py", ""),
+        ] {
+            let path = folder.path().join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, text).unwrap();
+        }
+        let script =
+            "import json, simpy  # import private\ndef f():\n\tfrom helper import a, private";
+        let found = own_modules(&folder.path().join("simpy.py"), script).unwrap();
+        assert!(found.keys().eq(["helper.py", "shapes/round.py"]));
+    }
+}
