@@ -1,7 +1,7 @@
 //! Finds signs of typical mistakes in what the user's own function returned.
 
 use shared::page::submit::LikelyFault;
-use shared::program::PYTHON;
+use shared::program::is_python;
 use std::collections::BTreeSet;
 
 /// Texts that JavaScript makes of values that are neither text nor number.
@@ -47,7 +47,7 @@ impl TrialTexts<'_> {
 
     /// Odd values in what a function returned that are not in what it got.
     fn odd_values(&self, returned: &str, given: &[&str]) -> Vec<LikelyFault> {
-        let odd = if self.program == PYTHON {
+        let odd = if is_python(self.program) {
             ODD_IN_PYTHON
         } else {
             ODD_IN_JAVASCRIPT
@@ -169,7 +169,7 @@ mod tests {
         assert_eq!(texts.faults_of_map(), [LikelyFault::ObjectAsText]);
         assert_eq!(texts.faults_of_reduce(), [LikelyFault::NotANumber]);
         let python = TrialTexts {
-            program: PYTHON,
+            program: shared::program::PYTHON,
             ..texts
         };
         assert_eq!(python.faults_of_map(), []);

@@ -7,6 +7,7 @@ use shared::guest::files::{COMMON_PATH, FileChunk, FileEntry, FileList, chunk_le
 use shared::ids::Digest;
 use shared::job::input::{InputNotes, Remark, has_secret_name, is_key};
 use shared::page::submit::{Cause, Draft, ErrorCode, PageError, top_name};
+use shared::program::wheel::native_package;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -71,6 +72,10 @@ impl ChosenFiles {
             .find(|file| !kept.remove(&*file.name))
         {
             return Err(not_kept(&lost.name));
+        }
+        let mut names = draft.task_files.iter().filter(|_| draft.has_python());
+        if let Some(name) = names.find_map(|file| native_package(&file.name)) {
+            return Err(refused(name).caused_by(Cause::NativeWheel(name.to_owned())));
         }
         // A page that was closed at once may have stored files that its draft does not name.
         let mut files = (*self.by_path).clone();

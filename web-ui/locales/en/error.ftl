@@ -51,6 +51,7 @@ error-sweep-form = Write a name and its values on each line, such as rate=0.1,0.
 error-many-points = There are more than { $most } combinations. Use fewer values.
 error-unused-parameter = Write { $braces } in an argument where its value belongs, or leave this parameter out.
 error-sweep-data = They can’t be combined with this data. Choose “Parameters”, and add your data under “More files”.
+error-native-wheel = The package { $name } has native code, which volunteers cannot run. Remove it. Wheels whose names end in none-any.whl work.
 error-not-kept = Your browser has not kept { $name }. Choose it again, or remove it.
 error-private-files = They are needed to put the result together. Ask the person who posted the job for its link.
 error-posted-elsewhere = A job with files or parameters can be duplicated only in the browser that posted it.

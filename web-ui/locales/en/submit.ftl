@@ -141,6 +141,7 @@ submit-sweep-file-what = Its header names the parameters. Each row is one combin
 submit-more = More files
 submit-more-sweep = More files, and parameters
 submit-more-what = Every task can read these files under their paths, such as data/model.bin. Volunteers can read them too.
+submit-more-wheels = Your function can import Python files and wheels (.whl) that you add here. pip download NAME fetches the wheels of a package.
 submit-more-files = Add files
 submit-more-folder = Add a folder
 submit-more-remove = Remove

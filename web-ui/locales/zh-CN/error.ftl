@@ -51,6 +51,7 @@ error-sweep-form = 请在每行写一个名称及其取值，例如 rate=0.1,0.2
 error-many-points = 组合超过 { $most } 种。请减少取值。
 error-unused-parameter = 请在程序参数中需要该值的位置写上 { $braces }，或去掉这个参数。
 error-sweep-data = 它们不能与这种数据一起使用。请选择“参数扫描”，并在“更多文件”中添加数据。
+error-native-wheel = 软件包 { $name } 含有原生代码，志愿者无法运行。请将其移除。文件名以 none-any.whl 结尾的 wheel 可以使用。
 error-not-kept = 浏览器没有保存 { $name }。请重新选择或将其移除。
 error-private-files = 汇总结果需要这些文件。请向作业的发布者索取链接。
 error-posted-elsewhere = 带文件或参数的作业只能在发布它的浏览器中复制。

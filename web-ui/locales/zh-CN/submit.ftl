@@ -121,6 +121,7 @@ submit-sweep-file-what = 表头是参数名，每行是一种组合。
 submit-more = 更多文件
 submit-more-sweep = 更多文件和参数扫描
 submit-more-what = 每个任务都能按路径读取这些文件，例如 data/model.bin。志愿者也能读取它们。
+submit-more-wheels = 您的函数可以导入在这里添加的 Python 文件和 wheel（.whl）。用 pip download NAME 可下载软件包的 wheel。
 submit-more-files = 添加文件
 submit-more-folder = 添加文件夹
 submit-more-remove = 移除

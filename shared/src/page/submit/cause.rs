@@ -64,6 +64,8 @@ pub enum Cause {
     SweepWithData,
     /// The draft names this file or folder, and the browser has not kept it.
     NotKept(String),
+    /// The wheel of this package has native code.
+    NativeWheel(String),
     /// The reduce stage reads files that this reader does not get.
     PrivateFiles,
     /// A job with files is duplicated in a browser that has not posted it.

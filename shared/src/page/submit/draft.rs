@@ -8,7 +8,7 @@ use crate::job::input::InputNote;
 use crate::job::{Limits, Policy};
 use crate::program::caveat::Caveat;
 use crate::program::notes::{Translation, whole_range_end};
-use crate::program::{JAVASCRIPT, PYTHON};
+use crate::program::{JAVASCRIPT, is_python};
 use crate::submitter::job_request::{self, LimitArg};
 use crate::submitter::sizing::{TaskFuel, TaskSize};
 use crate::submitter::time_estimate::SplitAdvice;
@@ -67,8 +67,13 @@ impl Draft {
         let ProgramChoice::Published(name) = &self.program else {
             return None;
         };
-        let name = name.split('@').next();
-        matches!(name, Some(JAVASCRIPT | PYTHON)).then_some(self.function.as_str())
+        let is_javascript = name.split('@').next() == Some(JAVASCRIPT);
+        (is_javascript || is_python(name)).then_some(self.function.as_str())
+    }
+
+    /// Whether the chosen program runs a function in Python.
+    pub fn has_python(&self) -> bool {
+        matches!(&self.program, ProgramChoice::Published(name) if is_python(name))
     }
 
     pub fn has_sweep(&self) -> bool {

@@ -41,6 +41,9 @@ pub(super) fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
         }
         Cause::SweepWithData => texts.say("error-sweep-data"),
         Cause::NotKept(name) => texts.say_with("error-not-kept", [("name", name.clone().into())]),
+        Cause::NativeWheel(name) => {
+            texts.say_with("error-native-wheel", [("name", name.clone().into())])
+        }
         Cause::PrivateFiles => texts.say("error-private-files"),
         Cause::PostedElsewhere => texts.say("error-posted-elsewhere"),
         Cause::NotRepeatable => texts.say("error-not-repeatable"),

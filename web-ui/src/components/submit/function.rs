@@ -10,7 +10,8 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::function::{Example, FunctionLanguage};
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::ToSubmitter;
+use shared::page::submit::{ProgramChoice, ToSubmitter};
+use shared::program::PYTHON_NUMPY;
 use yew::prelude::*;
 
 /// Id of the field with the function.
@@ -64,7 +65,7 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
     }
 }
 
-/// JavaScript, and Python once somebody has published its program.
+/// JavaScript, and each Python once somebody has published its program.
 #[component]
 fn Languages(props: &PartProps) -> Html {
     let texts = use_texts();
@@ -76,7 +77,14 @@ fn Languages(props: &PartProps) -> Html {
     };
     let offered = FunctionLanguage::ALL.into_iter().filter(is_offered);
     let offered = offered.map(|offered| (offered.program(), offered.own_name().into()));
-    let tabs: Vec<(&'static str, AttrValue)> = offered.collect();
+    let mut tabs: Vec<(&'static str, AttrValue)> = offered.collect();
+    let mut chosen = language.program();
+    if let Some(numpy) = form.newest(PYTHON_NUMPY) {
+        tabs.push((PYTHON_NUMPY, "Python + numpy".into()));
+        if matches!(&form.draft.program, ProgramChoice::Published(name) if *name == numpy.name) {
+            chosen = PYTHON_NUMPY;
+        }
+    }
     if tabs.len() < 2 {
         return html! { <strong>{ language.own_name() }</strong> };
     }
@@ -89,7 +97,7 @@ fn Languages(props: &PartProps) -> Html {
         })
     };
     html! {
-        <Tabs name="language" label={texts.say("submit-function-language")} {tabs} chosen={language.program()} {on_choose} />
+        <Tabs name="language" label={texts.say("submit-function-language")} {tabs} {chosen} {on_choose} />
     }
 }
 

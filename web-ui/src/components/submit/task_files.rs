@@ -66,6 +66,9 @@ pub(super) fn TaskFiles(props: &PartProps) -> Html {
             <summary>{ summary }</summary>
             <div class="stack">
                 <p id="task-files-note" class="note">{ texts.say("submit-more-what") }</p>
+                if draft.has_python() {
+                    <p id="wheels-note" class="note">{ texts.say("submit-more-wheels") }</p>
+                }
                 <div class="row">
                     { button("task-files", texts.say("submit-more-files"), false) }
                     { button("task-folder", texts.say("submit-more-folder"), true) }
