@@ -13,7 +13,7 @@ mod help;
 mod ids;
 mod input_files;
 mod inspect;
-mod installed;
+pub(crate) mod installed;
 mod keys;
 mod ledger;
 mod machine_code;

@@ -23,6 +23,10 @@ mod ledger_verifier;
 #[cfg(test)]
 mod programs;
 #[cfg(test)]
+mod python_client;
+#[cfg(test)]
+mod python_packages;
+#[cfg(test)]
 mod released;
 #[cfg(test)]
 mod store;

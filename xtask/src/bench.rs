@@ -3,6 +3,7 @@
 
 use crate::build;
 use crate::cargo::{self, Metadata};
+use crate::python;
 use crate::step::step;
 use crate::test::Engines;
 use crate::tools;
@@ -107,15 +108,23 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         engines.install(&target)?;
         engines.tell(&mut measure, &target)?;
     }
-    if matches!(bench, Bench::Functions(_) | Bench::Fuel(_)) {
-        // npm brings node.
-        step("npm", tools::install_npm)?;
-        step("Python", tools::python)?;
-        measure.env("MANYHANDS_EXAMPLES", target.join("examples"));
+    let python = |flags| python::program(&release.join("manyhands"), &target, flags);
+    if matches!(
+        bench,
+        Bench::Functions(_) | Bench::Fuel(_) | Bench::Workloads(_)
+    ) {
+        // It also installs npm, which brings node.
+        step("zig and esbuild", || tools::compilers(&target))?;
+        measure.env(
+            "MANYHANDS_PYTHON",
+            step("the program python", || python(&[]))?,
+        );
     }
     if matches!(bench, Bench::Workloads(_)) {
-        step("zig and esbuild", || tools::compilers(&target))?;
         step("zlib", tools::zlib)?;
+        step("the program python-numpy", || python(&["--numpy"]))?;
+        let install = || python::environment(&target, &["dask[distributed]"]);
+        measure.env("MANYHANDS_PYTHON_ENVIRONMENT", step("Dask", install)?);
     }
     let status = measure.status().context("cannot start the measurement")?;
     ensure!(status.success(), "the measurement ended with {status}");

@@ -1,4 +1,4 @@
-//! `cargo xtask dist`: a tarball and a Debian package, for the machine that builds them.
+//! `cargo xtask dist`: a tarball, a Debian package and a wheel, for the machine that builds them.
 
 mod debian;
 mod notices;
@@ -6,6 +6,7 @@ mod prefix;
 
 use crate::build;
 use crate::cargo::{Metadata, workspace};
+use crate::python;
 use crate::step::step;
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
@@ -34,7 +35,13 @@ pub(crate) fn run(args: &DistArgs) -> Result<()> {
         target.join("release/manyhands")
     };
     let release = Release::of_last_commit(args.maintainer.clone())?;
-    for package in pack(&binary, &target.join("dist"), &release, Effort::Best)? {
+    for package in pack(
+        &binary,
+        &target,
+        &target.join("dist"),
+        &release,
+        Effort::Best,
+    )? {
         println!("{}", package.display());
     }
     Ok(())
@@ -44,7 +51,7 @@ pub(crate) fn run(args: &DistArgs) -> Result<()> {
 pub(crate) fn pack_for_tests(binary: &Path, target: &Path) -> Result<PathBuf> {
     let folder = target.join("dist/tests");
     let release = Release::of_last_commit(None)?;
-    pack(binary, &folder, &release, Effort::Least)?;
+    pack(binary, target, &folder, &release, Effort::Least)?;
     Ok(folder)
 }
 
@@ -82,8 +89,17 @@ impl Release {
     }
 }
 
-/// Makes both packages in `folder`, which is emptied before.
-fn pack(binary: &Path, folder: &Path, release: &Release, effort: Effort) -> Result<[PathBuf; 2]> {
+/// Makes all packages in `folder`, which is emptied before.
+fn pack(
+    binary: &Path,
+    target: &Path,
+    folder: &Path,
+    release: &Release,
+    effort: Effort,
+) -> Result<[PathBuf; 3]> {
+    let python = step("the program python", || {
+        python::program(binary, target, &[])
+    })?;
     if folder.exists() {
         fs::remove_dir_all(folder).with_context(|| format!("cannot empty {}", folder.display()))?;
     }
@@ -94,13 +110,28 @@ fn pack(binary: &Path, folder: &Path, release: &Release, effort: Effort) -> Resu
         std::env::consts::OS
     );
     let prefix = folder.join(&name);
-    step("files of an installation", || prefix::fill(&prefix, binary))?;
+    step("files of an installation", || {
+        prefix::fill(&prefix, binary, &python)
+    })?;
     let tarball = step("tarball", || make_tarball(folder, &name, release, effort))?;
     let package = step("Debian package", || {
         debian::make(&prefix, folder, release, effort)
     })?;
+    let wheel = step("wheel", || make_wheel(&prefix, target, folder, release))?;
     fs::remove_dir_all(&prefix)?;
-    Ok([tarball, package])
+    Ok([tarball, package, wheel])
+}
+
+/// The client for Python, with the binary and the program. `hatch_build.py` adds them.
+fn make_wheel(prefix: &Path, target: &Path, folder: &Path, release: &Release) -> Result<PathBuf> {
+    let mut hatchling = Command::new(python::environment(target, &[])?.join("bin/hatchling"));
+    hatchling
+        .current_dir(workspace().join("clients/python"))
+        .env("MANYHANDS_PREFIX", prefix)
+        .env("SOURCE_DATE_EPOCH", &release.time)
+        .env("PYTHONDONTWRITEBYTECODE", "1")
+        .args(["build", "--target", "wheel", "--directory"]);
+    Ok(output(hatchling.arg(folder))?.trim().into())
 }
 
 fn make_tarball(folder: &Path, name: &str, release: &Release, effort: Effort) -> Result<PathBuf> {

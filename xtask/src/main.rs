@@ -18,6 +18,7 @@ mod javascript;
 mod json;
 mod memory_folder;
 mod programs;
+mod python;
 mod step;
 mod test;
 mod tools;
@@ -51,8 +52,8 @@ enum Task {
     /// Build the guest programs and the web part into a folder, for the build script of `bundle`.
     #[command(hide = true)]
     Embed { folder: PathBuf },
-    /// Build a tarball and a Debian package of `manyhands`, with completions, manual pages and a
-    /// systemd unit.
+    /// Build a tarball, a Debian package and a wheel of `manyhands`, with the program `python`,
+    /// completions, manual pages and a systemd unit.
     Dist(dist::DistArgs),
     /// Check everything: format, lints, guest programs, all tests. With a filter, only some tests.
     Test(test::TestArgs),

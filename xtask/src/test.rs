@@ -9,8 +9,8 @@ mod selection;
 use crate::cargo::{self, Metadata, compiled_once};
 use crate::programs::{TARGET_DIR, WORKSPACE};
 use crate::step::{step, summarize};
-use crate::{build, check, demo, deny, harness, javascript, memory_folder, tools};
-use anyhow::{Context as _, Result, ensure};
+use crate::{build, check, demo, deny, harness, javascript, memory_folder, python, tools};
+use anyhow::{Result, ensure};
 use clap::{Args, ValueEnum};
 use needs::{Need, Supplies};
 use report::Report;
@@ -66,7 +66,7 @@ impl Engines {
         if self == Self::All {
             command.env("MANYHANDS_ENGINES", "chromium,firefox,webkit");
         }
-        command.env("PATH", path_with(&target.join(tools::BIN))?);
+        command.env("PATH", tools::path_with(&target.join(tools::BIN))?);
         Ok(())
     }
 }
@@ -105,6 +105,7 @@ fn everything(mut supplies: Supplies, report: &mut Report) -> Result<()> {
         cargo::finish(linted(&[&all[..], &["--profile", "test"]].concat()))?;
         select(&[OWN_TESTS], "", &supplies)
     })?;
+    supplies.add(Need::PythonProgram)?;
     supplies.add(Need::Packages)?;
     step("tests", || tests.run(&supplies, report))?;
     step("the demo", || demo::rehearse(supplies.binary()))
@@ -163,6 +164,7 @@ fn beside_the_web_part(supplies: &mut Supplies, report: &mut Report) -> Result<(
     for need in Need::beside_the_binary(supplies.is_full) {
         supplies.add(need)?;
     }
+    step("lints of Python", || python::lint(&supplies.target))?;
     step("lints of the program javascript", javascript::lint)
 }
 
@@ -176,11 +178,4 @@ pub(crate) fn prepare(tests: &mut Command) {
     if let Some(folder) = memory_folder::find() {
         tests.env("TMPDIR", folder);
     }
-}
-
-/// The search path with this folder in front.
-fn path_with(folder: &Path) -> Result<OsString> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let folders = std::iter::once(folder.to_owned()).chain(std::env::split_paths(&path));
-    std::env::join_paths(folders).context("the target directory cannot stand in a search path")
 }

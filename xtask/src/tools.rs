@@ -3,6 +3,7 @@
 
 use crate::cargo;
 use anyhow::{Context as _, Result, bail, ensure};
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -107,6 +108,27 @@ pub(crate) fn python() -> Result<()> {
         })
     };
     install_missing(is_there, &["python3", "python3-cryptography"], advice)
+}
+
+/// Installs what Python needs to make virtual environments.
+pub(crate) fn venv() -> Result<()> {
+    let advice =
+        "Python's module venv is missing: install it (Debian: apt-get install python3-venv)";
+    let is_there = || runs("python3", &["-c", "import ensurepip"]);
+    install_missing(is_there, &["python3-venv"], advice)
+}
+
+/// Installs curl, which fetches the sources of the program `python`.
+pub(crate) fn curl() -> Result<()> {
+    let advice = "curl is missing: install it (Debian: apt-get install curl)";
+    install_missing(|| runs("curl", &["--version"]), &["curl"], advice)
+}
+
+/// The search path with this folder in front.
+pub(crate) fn path_with(folder: &Path) -> Result<OsString> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let folders = std::iter::once(folder.to_owned()).chain(std::env::split_paths(&path));
+    std::env::join_paths(folders).context("the target directory cannot stand in a search path")
 }
 
 /// Installs clang for WASI, and the tools that fetch and unpack sources.

@@ -7,7 +7,9 @@ use tests::cluster::{Cluster, get};
 use tests::command_line::CommandLine;
 
 /// Files of both packages besides the binary.
-const FILES: [&str; 7] = [
+const FILES: [&str; 9] = [
+    "share/manyhands/python.wasm",
+    "share/doc/manyhands/PYTHON-LICENSES",
     "lib/systemd/system/manyhands.service",
     STORAGE_UNIT,
     "lib/sysusers.d/manyhands.conf",
@@ -23,7 +25,7 @@ const STORAGE_UNIT: &str = "lib/systemd/system/manyhands-storage.service";
 const NOTICES: &str = "share/doc/manyhands/THIRD-PARTY-LICENSES";
 
 /// The package with this ending of its name, in the folder that `cargo xtask test` names.
-fn package(ending: &str) -> PathBuf {
+pub(crate) fn package(ending: &str) -> PathBuf {
     let folder = tests::prepared("MANYHANDS_PACKAGES");
     let files = std::fs::read_dir(folder).expect("the packages are there");
     let mut files = files.map(|file| file.expect("a readable folder").path());

@@ -17,7 +17,8 @@ const DESCRIPTION: &str = "Run jobs on volunteers' browsers and machines, and ve
 const COPYRIGHT: &str = "Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: Manyhands
 Comment: The binary also contains packages by others. They are listed with their
- licences in /usr/share/doc/manyhands/THIRD-PARTY-LICENSES.
+ licences in /usr/share/doc/manyhands/THIRD-PARTY-LICENSES, and those of the program
+ python in PYTHON-LICENSES.
 
 Files: *
 Copyright: 2026 The Manyhands authors

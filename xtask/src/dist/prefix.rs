@@ -36,8 +36,8 @@ const COPIES: [(&str, &str); 7] = [
 /// File with the licences of packages by others, beside the other documents.
 const NOTICES: &str = "THIRD-PARTY-LICENSES";
 
-/// Fills the folder `prefix`, which must not exist yet.
-pub(super) fn fill(prefix: &Path, binary: &Path) -> Result<()> {
+/// Fills the folder `prefix`, which must not exist yet. `python` is the file of that program.
+pub(super) fn fill(prefix: &Path, binary: &Path, python: &Path) -> Result<()> {
     let installed = prefix.join("bin/manyhands");
     create_parent(&installed)?;
     // Two thirds of the binary are names for debuggers.
@@ -56,6 +56,11 @@ pub(super) fn fill(prefix: &Path, binary: &Path) -> Result<()> {
     let documents = prefix.join("share/doc/manyhands");
     let guide = workspace().join("docs/operations");
     output(Command::new("cp").arg("-R").arg(guide).arg(&documents))?;
+    fs::copy(python, prefix.join("share/manyhands/python.wasm"))?;
+    fs::copy(
+        python.with_extension("licenses"),
+        documents.join("PYTHON-LICENSES"),
+    )?;
     notices::write(&documents, NOTICES)?;
     // The umask of this user must not decide who may read the files.
     let mut chmod = Command::new("chmod");

@@ -4,7 +4,7 @@ use super::{Engines, OWN_TESTS, linted};
 use crate::cargo::{self, compiled_once};
 use crate::programs::TARGET;
 use crate::step::step;
-use crate::{axe, build, dist, examples, harness, javascript, tools};
+use crate::{axe, build, dist, examples, harness, javascript, python, tools};
 use anyhow::{Context as _, Result, ensure};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -20,7 +20,7 @@ pub(super) enum Need {
     Browsers,
     Axe,
     Python,
-    Npm,
+    PythonEnvironment,
     Clang,
     Compilers,
     Go,
@@ -31,11 +31,12 @@ pub(super) enum Need {
     Pages,
     /// The binary and the test programs, with the current programs and pages in them.
     Embedding,
+    PythonProgram,
     Packages,
 }
 
 /// Parts of the names of the end-to-end tests that have each need, separated by spaces.
-const END_TO_END: [(Need, &str); 11] = [
+const END_TO_END: [(Need, &str); 12] = [
     (
         Need::Postgres,
         "postgres ::takeover:: a_coordinator_that_stands_by a_result_is_behind_new_data \
@@ -43,7 +44,7 @@ const END_TO_END: [(Need, &str); 11] = [
     ),
     (
         Need::Browsers,
-        "::browser:: ::engines:: _in_every_engine ::guests::a_program_finds",
+        "::browser:: ::engines:: _in_every_engine _in_a_browser_ ::guests::a_program_finds",
     ),
     (Need::Axe, "::browser::"),
     (
@@ -52,9 +53,10 @@ const END_TO_END: [(Need, &str); 11] = [
          the_page_gives_a_zip",
     ),
     (
-        Need::Npm,
-        "_in_python ::programs::python:: ::programs::functions::",
+        Need::PythonProgram,
+        "_in_python ::programs::python:: ::programs::functions:: ::python_",
     ),
+    (Need::PythonEnvironment, "::python_"),
     (Need::Clang, "::a_c_program"),
     (
         Need::Compilers,
@@ -81,6 +83,8 @@ impl Need {
             needs.extend(rows.map(|(need, _)| *need).chain([Self::Programs]));
         }
         for (need, implied) in [
+            (Self::Packages, Self::PythonProgram),
+            (Self::PythonProgram, Self::Compilers),
             (Self::Javascript, Self::Clang),
             (Self::Browsers, Self::Pages),
             (Self::Pages, Self::Embedding),
@@ -107,7 +111,7 @@ impl Need {
     /// in wasm.
     pub(super) fn beside_the_binary(is_full: bool) -> impl Iterator<Item = Self> {
         let all = END_TO_END.into_iter().map(|(need, _)| need);
-        all.filter(move |need| is_full || *need != Self::RulesInWasm)
+        all.filter(move |need| *need < Self::Embedding && (is_full || *need != Self::RulesInWasm))
     }
 }
 
@@ -143,9 +147,10 @@ impl Supplies {
             Need::Browsers => self.engines.install(target)?,
             Need::Axe => step("axe-core", || axe::fetch(target))?,
             Need::Python => step("Python", tools::python)?,
-            Need::Npm => {
-                step("npm", tools::install_npm)?;
-                self.variables.insert("MANYHANDS_EXAMPLES", examples);
+            Need::PythonEnvironment => {
+                let folder = step("packages for Python", || python::environment(target, &[]))?;
+                self.variables
+                    .insert("MANYHANDS_PYTHON_ENVIRONMENT", folder);
             }
             Need::Clang => step("clang for WASI", tools::c_for_wasi)?,
             Need::Compilers => {
@@ -170,6 +175,12 @@ impl Supplies {
             }
             Need::Pages => build::web_part()?,
             Need::Embedding => drop(step("embedding", || harness::build(linted(OWN_TESTS)))?),
+            Need::PythonProgram => {
+                let build = || python::program(&self.binary(), target, &[]);
+                let file = step("the program python", build)?;
+                self.variables.insert("MANYHANDS_PYTHON", file);
+                self.variables.insert("MANYHANDS_EXAMPLES", examples);
+            }
             Need::Packages => {
                 let folder = dist::pack_for_tests(&self.binary(), target)?;
                 self.variables.insert("MANYHANDS_PACKAGES", folder);
@@ -212,7 +223,9 @@ fn tests_in_wasm() -> Result<Vec<PathBuf>> {
 
 #[cfg(test)]
 mod tests {
-    use super::Need::{self, Axe, Browsers, Embedding, Packages, Pages, Programs};
+    use super::Need::{
+        self, Axe, Browsers, Compilers, Embedding, Packages, Pages, Programs, PythonProgram,
+    };
 
     #[test]
     fn a_test_gets_only_what_it_needs_and_the_binary_is_built_after_what_it_carries() {
@@ -221,7 +234,7 @@ mod tests {
         let in_browser = [Browsers, Axe, Programs, Pages, Embedding];
         assert_eq!(of("end_to_end", "browser::a", None), in_browser);
         let reason = Some("needs the packages: cargo xtask test");
-        let installed = [Programs, Embedding, Packages];
+        let installed = [Compilers, Programs, Embedding, PythonProgram, Packages];
         assert_eq!(of("end_to_end", "cli::a", reason), installed);
     }
 }

@@ -1,0 +1,21 @@
+"""Puts the binary into the wheel, if `cargo xtask dist` names an installation."""
+
+import os
+import sysconfig
+from pathlib import Path
+from typing import Any
+
+from hatchling.builders.hooks.plugin.interface import BuildHookInterface
+
+
+class Installation(BuildHookInterface):  # type: ignore[type-arg]
+    """See "Build data" in Hatch's documentation of its wheel builder."""
+
+    def initialize(self, version: str, build_data: dict[str, Any]) -> None:
+        if prefix := os.environ.get("MANYHANDS_PREFIX"):
+            platform = sysconfig.get_platform().replace("-", "_").replace(".", "_")
+            build_data["tag"] = f"py3-none-{platform}"
+            build_data["pure_python"] = False
+            build_data["shared_scripts"] = {f"{prefix}/bin/manyhands": "manyhands"}
+            folders = ["share/manyhands", "share/doc/manyhands"]
+            build_data["shared_data"] = {str(Path(prefix, one)): one for one in folders}

@@ -1,0 +1,22 @@
+"""Runs Python functions on the volunteers of a Manyhands server.
+
+    with manyhands.Executor("http://127.0.0.1:8080") as pool:
+        waits = list(pool.map(simulate, rates))
+
+The command `manyhands` signs each job and verifies each result.
+"""
+
+from ._errors import CannotTravel, Error, RemoteError, VerificationFailed
+from ._executor import Executor
+from ._job import Job
+from ._local import local
+
+__all__ = [
+    "CannotTravel",
+    "Error",
+    "Executor",
+    "Job",
+    "RemoteError",
+    "VerificationFailed",
+    "local",
+]

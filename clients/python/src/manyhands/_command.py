@@ -1,0 +1,107 @@
+"""Runs the command `manyhands`, which signs, verifies and reduces."""
+
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import sysconfig
+import threading
+from collections.abc import Callable, Iterable
+from pathlib import Path
+from typing import IO, Any
+
+from ._errors import Error, VerificationFailed
+
+
+def binary() -> str:
+    """That of the wheel, or else the one on the search path."""
+    schemes = [sysconfig.get_default_scheme(), sysconfig.get_preferred_scheme("user")]
+    folders = [sysconfig.get_path("scripts", scheme) for scheme in schemes]
+    found = shutil.which(
+        "manyhands", path=os.pathsep.join([*folders, *os.get_exec_path()])
+    )
+    if not found:
+        raise Error(
+            "the command manyhands is not on the PATH: install its package or its wheel, "
+            "or in a clone run: cargo install --locked --path manyhands"
+        )
+    return os.path.abspath(found)
+
+
+def start(
+    args: Iterable[str],
+    folder: Path | None = None,
+    wrapper: Iterable[str] = (),
+    **streams: Any,
+) -> "subprocess.Popen[str]":
+    """Ctrl-C reaches only Python, which then decides what becomes of the process."""
+    # So the command finds the pip of this environment.
+    path = os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])
+    return subprocess.Popen(  # noqa: S603
+        [*wrapper, binary(), *args],
+        cwd=folder,
+        env={**os.environ, "PATH": path},
+        start_new_session=True,
+        encoding="utf-8",
+        errors="replace",
+        **streams,
+    )
+
+
+class Command:
+    """A running command with `--json`."""
+
+    def __init__(
+        self,
+        args: Iterable[str],
+        folder: Path | None = None,
+        on_message: Callable[[str], object] = lambda _: None,
+    ) -> None:
+        pipe = subprocess.PIPE
+        self.process = start(
+            args, folder, stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe
+        )
+        self.messages: list[str] = []
+        self.error: dict[str, Any] | None = None
+        self.reader = threading.Thread(target=self.read, args=[on_message], daemon=True)
+        self.reader.start()
+
+    def read(self, on_message: Callable[[str], object]) -> None:
+        with piped(self.process.stderr) as lines:
+            for line in lines:
+                if line.startswith('{"error":'):
+                    self.error = json.loads(line)["error"]
+                else:
+                    self.messages.append(line.rstrip())
+                    on_message(line.rstrip())
+
+    def interrupt(self) -> None:
+        self.process.send_signal(signal.SIGINT)
+
+    def output(self) -> str:
+        """Waits for its end. Ends it if the wait is interrupted."""
+        try:
+            with piped(self.process.stdout) as stdout:
+                return stdout.read()
+        except BaseException:
+            self.interrupt()
+            raise
+        finally:
+            self.process.wait()
+            self.reader.join()
+
+    def answer(self) -> Any:
+        output = self.output()
+        if self.process.returncode == 0:
+            return json.loads(output) if output else None
+        error = self.error or {"kind": "", "message": "\n".join(self.messages)}
+        is_forged = error["kind"] == "verification_failed"
+        raise (VerificationFailed if is_forged else Error)(error["message"])
+
+
+def piped(stream: IO[str] | None) -> IO[str]:
+    if stream is None:
+        raise ValueError("the stream is no pipe")
+    return stream

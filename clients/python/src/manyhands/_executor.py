@@ -1,0 +1,324 @@
+"""The executor: posts calls and programs as jobs."""
+
+import collections
+import concurrent.futures
+import os
+import posixpath
+import tempfile
+import threading
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from pathlib import Path
+from types import TracebackType
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
+
+from . import _progress
+from ._answers import Call
+from ._batch import Batch, Settings
+from ._errors import Error
+from ._job import Job, Server
+
+if TYPE_CHECKING:
+    from ._joblib import Backend
+
+P = ParamSpec("P")
+T = TypeVar("T")
+PathLike = str | os.PathLike[str]
+
+# Calls of `submit` become one job until none has come for so long, or until the first
+# has waited so long. Seconds.
+QUIET, LONGEST_WAIT = 0.05, 2.0
+
+
+def flags_of(**options: object) -> list[str]:
+    """`None` and `False` are left out, and a mapping repeats its flag."""
+    flags = []
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        if isinstance(value, Mapping):
+            flags += [f"{flag}={key}={shown(item)}" for key, item in value.items()]
+        elif value is True:
+            flags.append(flag)
+        elif value is not None and value is not False:
+            flags.append(f"{flag}={value}")
+    return flags
+
+
+def shown(value: object) -> str:
+    return str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def absolute(path: PathLike | None) -> Path | None:
+    return None if path is None else Path(path).absolute()
+
+
+def requirement_of(package: PathLike) -> str:
+    """Makes a path absolute, because jobs are posted from another folder."""
+    text = os.fspath(package)
+    is_path = "/" in text or text.startswith(".") or text.endswith(".whl")
+    return os.path.abspath(text) if is_path and os.path.exists(text) else text
+
+
+def task_path(path: PathLike) -> str:
+    """Where tasks see a file, as with `--files`."""
+    if seen := posixpath.normpath(f"/{path}").lstrip("/"):
+        return seen
+    raise ValueError(f"files: instead of {path}, name the files and folders in it")
+
+
+def several(items: "Iterable[T] | str | os.PathLike[str]") -> list[Any]:
+    return [items] if isinstance(items, (str, os.PathLike)) else list(items)
+
+
+class Executor(concurrent.futures.Executor):
+    """Runs functions on the volunteers of a server. Each result is voted on and verified.
+
+    Args:
+        url: The server. By default that of `MANYHANDS_URL`, or this machine's.
+        packages: Requirements such as `"simpy"` or `"sympy==1.14.0"`. Those that a
+            function imports are added, in the versions that are installed here.
+        requirements: A file that lists more of them.
+        files: Files and folders that functions can read under the same paths.
+        trust: Volunteers for each task: odd, 3 to 15.
+        limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
+        seed: Changes all random numbers.
+        fresh: Whether to compute again what earlier jobs have computed.
+        title: What volunteers see.
+        initializer: Called with `initargs` at the start of each task.
+        progress: Whether to show a bar. By default in terminals and notebooks.
+        data, key, token_file, ca: As the flags of the command line.
+    """
+
+    def __init__(
+        self,
+        url: str | None = None,
+        *,
+        packages: Iterable[str] = (),
+        requirements: PathLike | None = None,
+        files: Iterable[PathLike] = (),
+        trust: int = 3,
+        limits: Mapping[str, object] | None = None,
+        seed: int = 0,
+        fresh: bool = False,
+        title: str | None = None,
+        initializer: Callable[..., object] | None = None,
+        initargs: tuple[Any, ...] = (),
+        progress: bool | None = None,
+        data: PathLike | None = None,
+        key: PathLike | None = None,
+        token_file: PathLike | None = None,
+        ca: PathLike | None = None,
+    ) -> None:
+        paths = {"data": data, "key": key, "token_file": token_file, "ca": ca}
+        flags = flags_of(
+            url=url, **{name: absolute(one) for name, one in paths.items()}
+        )
+        self.url = url
+        self._settings = Settings(
+            Server(tuple(flags), _progress.is_wanted(progress)),
+            tuple(
+                flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
+            ),
+            tuple(map(requirement_of, several(packages))),
+            absolute(requirements),
+            {task_path(one): Path(one).resolve(strict=True) for one in several(files)},
+            initializer,
+            initargs,
+        )
+        self._changed = threading.Condition()
+        self._batches: list[Batch] = []
+        self._open: Batch | None = None
+        self._repeats = collections.Counter[str]()
+        self._is_shut_down = False
+
+    @property
+    def jobs(self) -> list[Job]:
+        """The jobs that `map` and `submit` have posted so far."""
+        return [batch.job for batch in self._batches if batch.job]
+
+    def submit(
+        self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs
+    ) -> "concurrent.futures.Future[T]":
+        """Calls that follow each other closely become one job, and end together."""
+        with self._changed:
+            self._check_running()
+            batch = self._open or Batch(self._settings, repeats=self._repeats)
+            future = batch.add(Call(fn, args, kwargs))
+            if not self._open:
+                self._open = batch
+                self._begin(batch, self._gather)
+            return future
+
+    def map(  # type: ignore[override, unused-ignore]
+        self,
+        fn: Callable[..., T],
+        *iterables: Iterable[Any],
+        timeout: float | None = None,
+        chunksize: int | None = None,
+    ) -> Iterator[T]:
+        """Posts all calls as one job. Without `chunksize`, tasks size themselves."""
+        end = None if timeout is None else time.monotonic() + timeout
+        batch = self._batch_of(fn, iterables, chunksize)
+        futures = [future for _, _, future in batch.calls]
+        if futures:
+            with self._changed:
+                self._check_running()
+                self._begin(batch, Batch.run)
+
+        def results() -> Iterator[T]:
+            try:
+                for future in futures:
+                    yield future.result(None if end is None else end - time.monotonic())
+            finally:
+                batch.cancel()
+
+        return results()
+
+    def start(
+        self,
+        fn: Callable[..., object],
+        *iterables: Iterable[Any],
+        chunksize: int | None = None,
+    ) -> Job:
+        """Posts the job of `map` and returns at once. It goes on without this program."""
+        batch = self._batch_of(fn, iterables, chunksize)
+        with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
+            job = batch.post(bar)
+        if not job:
+            raise Error("there is nothing to compute")
+        return job
+
+    def job(self, id: str) -> Job:
+        """Returns to a job that was posted with the same key."""
+        return Job(self._settings.server, id)
+
+    def run(
+        self,
+        program: str,
+        input: bytes | PathLike | Iterable[PathLike] = (),
+        *,
+        source: str | None = None,
+        range: "range | None" = None,
+        args: Mapping[str, object] | Iterable[str] = (),
+        split: str | None = None,
+    ) -> Job:
+        """Posts a job of a built-in or published program, such as `wordcount`.
+
+        Its input is bytes, files, a source or a range. `args` are named, or a tool's own.
+        """
+        if range is not None and range.step != 1:
+            raise ValueError("a range of a job has no step")
+        flags = flags_of(
+            program=program,
+            source=source,
+            range=None if range is None else f"{range.start}..{range.stop}",
+            split=split,
+            arg=args if isinstance(args, Mapping) else None,
+        )
+        flags += self._settings.flags
+        flags += [f"--files={place}" for place in self._given_files()]
+        plain = [] if isinstance(args, Mapping) else several(args)
+        posted = self._with_input(["job", "submit", *flags], input, plain)
+        return self.job(posted["job_id"])
+
+    def publish(
+        self,
+        name: str,
+        input: bytes | PathLike | Iterable[PathLike],
+        *,
+        split: str | None = None,
+        title: str | None = None,
+        everybody: bool = False,
+    ) -> dict[str, Any]:
+        """Publishes data as a source, or as its next version."""
+        flags = flags_of(split=split, title=title, everybody=everybody)
+        return self._with_input(["source", "publish", *flags], input, [name])
+
+    def fetch(self, name: str, into: PathLike) -> Path:
+        """Copies the newest version of a source below `into`, and returns its folder."""
+        args = ["source", "follow", "--once", f"--into={os.fspath(into)}", "--", name]
+        self._settings.server.command(args).answer()
+        versions = (one for one in Path(into).iterdir() if one.name.isdecimal())
+        return max(versions, key=lambda one: int(one.name))
+
+    def joblib(self) -> "Backend":
+        """A back end for `joblib.Parallel` and `joblib.parallel_config`."""
+        from ._joblib import Backend
+
+        return Backend(self)
+
+    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
+        with self._changed:
+            self._is_shut_down = True
+            self._changed.notify_all()
+        for batch in self._batches if cancel_futures else []:
+            batch.cancel()
+        try:
+            for batch in self._batches if wait else []:
+                batch.ended.wait()
+        except KeyboardInterrupt:
+            if not cancel_futures:
+                self.shutdown(cancel_futures=True)
+            raise
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        """After an exception, volunteers need not finish what nobody will read."""
+        self.shutdown(cancel_futures=error is not None)
+
+    def _check_running(self) -> None:
+        if self._is_shut_down:
+            raise RuntimeError("cannot schedule new futures after shutdown")
+
+    def _begin(self, batch: Batch, work: Callable[[Batch], None]) -> None:
+        self._batches.append(batch)
+        threading.Thread(target=work, args=[batch], name="manyhands").start()
+
+    def _gather(self, batch: Batch) -> None:
+        """Waits for more calls of `submit`, and then runs them."""
+        end, count = time.monotonic() + LONGEST_WAIT, 0
+        with self._changed:
+            while count < len(batch.calls) and time.monotonic() < end:
+                count = len(batch.calls)
+                self._changed.wait_for(lambda: self._is_shut_down, QUIET)
+            self._open = None
+        batch.run()
+
+    def _batch_of(
+        self, fn: object, iterables: Iterable[Iterable[Any]], chunksize: int | None
+    ) -> Batch:
+        if chunksize is not None and chunksize < 1:
+            raise ValueError("chunksize must be at least 1")
+        batch = Batch(self._settings, fn, chunksize)
+        for args in zip(*iterables, strict=False):
+            batch.add(Call(None, args, {}))
+        batch.close()
+        return batch
+
+    def _given_files(self) -> list[str]:
+        files = self._settings.files.items()
+        return [
+            name if place == Path(name).resolve() else str(place)
+            for name, place in files
+        ]
+
+    def _with_input(
+        self,
+        args: list[str],
+        data: bytes | PathLike | Iterable[PathLike],
+        plain: list[str],
+    ) -> dict[str, Any]:
+        with tempfile.NamedTemporaryFile() as file:
+            if isinstance(data, bytes):
+                file.write(data)
+                file.flush()
+            paths = [file.name] if isinstance(data, bytes) else several(data)
+            args = [*args, *(f"--input={os.fspath(path)}" for path in paths)]
+            answer: dict[str, Any] = self._settings.server.command(
+                [*args, *(["--", *plain] if plain else [])]
+            ).answer()
+            return answer

@@ -1,0 +1,84 @@
+"""Sorts the modules that a job uses: the standard library, packages, the user's own."""
+
+import ast
+import functools
+import importlib.metadata
+import importlib.util
+import re
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+from . import _source
+
+# Tasks have these without being told.
+PRESENT = {*sys.stdlib_module_names, "__main__", "manyhands"}
+
+
+def normalized(requirement: str) -> str:
+    """The name of its package (PEP 503)."""
+    return re.sub(r"[-_.]+", "-", re.split(r"[^\w.-]", requirement)[0]).lower()
+
+
+def pinned(requirement: str) -> str:
+    """A bare name gets the version that is installed here, so that results are equal.
+
+    Volunteers have only one numpy.
+    """
+    if requirement == "numpy" or not re.fullmatch(r"\w[\w.-]*", requirement):
+        return requirement
+    try:
+        return f"{requirement}=={importlib.metadata.version(requirement)}"
+    except importlib.metadata.PackageNotFoundError:
+        return requirement
+
+
+@functools.cache
+def distributions_of(module: str) -> list[str]:
+    """Those that have the module and come from an index (PEP 610)."""
+    names = importlib.metadata.packages_distributions().get(module, [])
+    installed = map(importlib.metadata.distribution, dict.fromkeys(names))
+    return [one.name for one in installed if not one.read_text("direct_url.json")]
+
+
+def place_of(module: str) -> Path | None:
+    """The file or folder of a module at the top level."""
+    try:
+        spec = importlib.util.find_spec(module)
+    except ValueError:  # It was made in memory.
+        return None
+    places = spec and [*(spec.submodule_search_locations or []), spec.origin]
+    return Path(places[0]) if places and places[0] else None
+
+
+def sort(
+    modules: Iterable[str], given: Iterable[str]
+) -> tuple[list[str], dict[str, Path]]:
+    """The requirements, with those that are `given`, and the user's own modules."""
+    packages = {normalized(one) or one: pinned(one) for one in given}
+    own: dict[str, Path] = {}
+    # Each with whether it is certain to be imported.
+    waiting, seen = [(module, True) for module in sorted(modules)], set()
+    for module, is_certain in waiting:
+        name = module.partition(".")[0]
+        if name in PRESENT or name in own or (name, is_certain) in seen:
+            continue
+        seen.add((name, is_certain))
+        place = place_of(name)
+        is_installed = place and {"site-packages", "dist-packages"} & set(place.parts)
+        if is_installed and (found := distributions_of(name)):
+            for one in found if is_certain else []:
+                packages.setdefault(normalized(one), pinned(one))
+        elif place:
+            own[name] = place
+            for file in sorted(place.rglob("*.py")) if place.is_dir() else [place]:
+                tree = _source.parse(file.read_bytes().decode("utf-8-sig", "replace"))
+                is_loaded = file == place or module_of(file, place) in sys.modules
+                waiting += [(one, is_loaded) for one in _source.imported(tree.body)]
+                waiting += [(one, False) for one in _source.imported(ast.walk(tree))]
+    return sorted(packages.values()), own
+
+
+def module_of(file: Path, package: Path) -> str:
+    parts = file.relative_to(package.parent).with_suffix("").parts
+    return ".".join(parts).removesuffix(".__init__")

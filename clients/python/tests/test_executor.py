@@ -1,0 +1,124 @@
+"""The executor, with the server of MANYHANDS_URL and its two volunteers."""
+
+import concurrent.futures
+import random
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import joblib
+import pytest
+
+import manyhands
+import travelling
+from manyhands._command import Command
+
+# Tasks wait, because this needs three volunteers.
+UNMET_TRUST = 5
+
+
+def until(condition):
+    end = time.monotonic() + 240
+    while not (found := condition()):
+        assert time.monotonic() < end
+        time.sleep(0.02)
+    return found
+
+
+def test_a_script_sends_its_helpers_classes_and_constants():
+    subprocess.run([sys.executable, Path(__file__).with_name("script.py")], check=True)
+
+
+def test_map_keeps_the_order_reads_files_and_gives_equal_calls_other_numbers(
+    tmp_path, monkeypatch
+):
+    monkeypatch.chdir(tmp_path)
+    Path("data").mkdir()
+    Path("data/word").write_text("ä")
+
+    def draw(n, m):
+        return n * m, open("data/word").read(), random.random()
+
+    with manyhands.Executor(files="data") as pool:
+        assert list(pool.map(draw, [])) == []
+        values = list(pool.map(draw, [1, 2, 2, 2], [3, 4, 4], chunksize=2))
+    assert [value[:2] for value in values] == [(3, "ä"), (8, "ä"), (8, "ä")]
+    assert values[1] != values[2]
+    (job,) = pool.jobs
+    assert job.summary["verified"] and job.summary["task_count"] == 2
+    assert manyhands.Executor().job(job.id).values() == values
+    with pytest.raises(RuntimeError, match="after shutdown"):
+        pool.submit(len, "")
+
+
+def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
+    with manyhands.Executor(limits={"memory": "64MiB"}) as pool:
+        fine, divides, is_odd, is_large = (
+            pool.submit(travelling.inverse, 4),
+            pool.submit(lambda n: travelling.inverse(n), 0),
+            pool.submit(object),
+            pool.submit(bytes, 20_000_000),
+        )
+    assert fine.result() == 0.25
+    error = divides.exception()
+    assert type(error) is ZeroDivisionError and error.input == 0
+    for part in [
+        f'"{__file__}", line',
+        "travelling.py",
+        "return 1 / n",
+        "The input was: 0",
+    ]:
+        assert part in str(error.__cause__)
+    assert "the type object cannot travel back" in str(is_odd.exception())
+    assert type(is_large.exception()) is manyhands.Error
+    assert "its task has failed" in str(is_large.exception())
+
+
+def test_a_job_ends_when_its_last_future_is_cancelled():
+    with manyhands.Executor(trust=UNMET_TRUST) as pool:
+        futures = [pool.submit(abs, n) for n in range(2)]
+        (job,) = until(lambda: pool.jobs)
+        assert futures[0].cancel() and job.status()["state"] != "cancelled"
+        assert futures[1].cancel() and job.status()["state"] == "cancelled"
+        assert concurrent.futures.wait(futures, timeout=0).done == set(futures)
+
+
+def test_ctrl_c_cancels_the_job():
+    def titled():
+        jobs = Command(["job", "list", "--json"]).answer()
+        return [job["state"] for job in jobs if job["title"] == "interrupted"]
+
+    script = (
+        "import manyhands, signal\n"
+        "signal.signal(signal.SIGINT, signal.default_int_handler)\n"
+        f"list(manyhands.Executor(trust={UNMET_TRUST}, title='interrupted').map(abs, [1]))"
+    )
+    with subprocess.Popen(
+        [sys.executable, "-c", script], stderr=subprocess.PIPE
+    ) as user:
+        try:
+            until(titled)
+        finally:
+            user.send_signal(signal.SIGINT)
+        assert b"KeyboardInterrupt" in user.communicate()[1]
+    assert titled() == ["cancelled"]
+
+
+def test_joblib_posts_all_its_calls_as_one_job():
+    with manyhands.Executor() as pool, joblib.parallel_config(backend=pool.joblib()):
+        calls = (joblib.delayed(travelling.inverse)(n=n) for n in [1, 2, 4])
+        assert joblib.Parallel()(calls) == [1, 0.5, 0.25]
+    assert len(pool.jobs) == 1
+
+
+def test_built_in_programs_run_on_bytes_and_on_a_source(tmp_path):
+    pool = manyhands.Executor()
+    counts = pool.run("wordcount", b"a b a\n").result()
+    assert counts == b"a\t2\nb\t1\n"
+    pool.publish("words", b"a b a\n")
+    assert (pool.fetch("words", tmp_path / "copy") / "data").read_bytes() == b"a b a\n"
+    assert pool.run("wordcount", source="words").result() == counts
+    with pytest.raises(manyhands.Error, match="no program"):
+        pool.run("no-such", b"a")

@@ -1,0 +1,26 @@
+"""Packages of the index give the results that they give here."""
+
+import os
+import sys
+from functools import partial
+from pathlib import Path
+
+import manyhands
+
+sys.path.append(str(Path(__file__).parents[3] / "bench/python"))
+import workloads  # noqa: E402
+
+CALLS = [
+    partial(workloads.queue, customers=2000),
+    partial(workloads.zeta_zeros, count=1),
+]
+# Compiling it takes half a minute.
+if os.environ.get("MANYHANDS_FULL"):
+    CALLS.append(partial(workloads.integrals, count=1))
+
+
+def test_simpy_mpmath_and_sympy_give_the_same_values():
+    packages = ["simpy", "mpmath", "sympy"][: len(CALLS)]
+    with manyhands.Executor(packages=packages) as pool:
+        futures = [pool.submit(call, 1) for call in CALLS]
+    assert [future.result() for future in futures] == [call(1) for call in CALLS]

@@ -1,0 +1,104 @@
+//! The client of `clients/python`. Its own tests run here, against a cluster.
+
+use crate::cli::installed::package;
+use std::process::Command;
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+use tests::command_line::CommandLine;
+use tests::python_program::{
+    client_folder, copy_python_program, python_program, with_client, with_pip,
+};
+
+/// The first example of the guide.
+const GUIDE: &str = include_str!("../../docs/python-client.md");
+
+fn succeeds(command: &mut Command) -> String {
+    let ran = command.output().expect("it starts");
+    let [printed, said] =
+        [ran.stdout, ran.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    assert!(ran.status.success(), "{command:?}\n{printed}\n{said}");
+    printed
+}
+
+fn cluster(volunteers: &[&str]) -> Cluster {
+    let mut cluster = Cluster::start(&[]);
+    let program = python_program().to_str().expect("UTF-8");
+    let _ = cluster.run(&["program", "add", program]).ended(0);
+    cluster.add_volunteers(volunteers);
+    cluster
+}
+
+fn pytest(file: &str, cluster: Option<&Cluster>) {
+    let mut pytest = with_client();
+    pytest.args(["-m", "pytest", "--quiet", "-p", "no:cacheprovider"]);
+    if let Some(cluster) = cluster {
+        pytest.env("MANYHANDS_URL", cluster.url());
+        pytest.env("MANYHANDS_DATA", cluster.user.data());
+    }
+    succeeds(pytest.arg(client_folder().join("tests").join(file)));
+}
+
+#[test]
+fn values_and_functions_travel() {
+    pytest("test_travel.py", None);
+}
+
+#[test]
+fn the_executor_does_what_its_guide_says() {
+    pytest("test_executor.py", Some(&cluster(&["ann", "bob"])));
+}
+
+#[test]
+fn a_notebook_sweeps_and_plots() {
+    pytest("test_notebook.py", Some(&cluster(&["ann", "bob"])));
+}
+
+#[test]
+fn packages_give_the_results_of_python3_in_a_browser_and_on_a_native_volunteer() {
+    let cluster = cluster(&["ann"]);
+    let browser = Browser::start();
+    browser.volunteers(&cluster.url());
+    pytest("test_packages.py", Some(&cluster));
+    let node = cluster.node_of_key(browser.node_key()).expect("a node");
+    assert!(node.record.accepted > 0 && node.record.outvoted == 0);
+}
+
+/// Installs the client into a new environment, and runs the guide's first example on `local()`.
+fn assert_installs(user: &CommandLine, requirement: &str, path: Option<&str>) {
+    let environment = user.home().join("environment");
+    succeeds(with_pip("python3").args(["-m", "venv"]).arg(&environment));
+    succeeds(with_pip(environment.join("bin/pip")).args(["install", "simpy", requirement]));
+    let mut blocks = GUIDE.split("```").skip(1).step_by(2);
+    let example = blocks
+        .find_map(|block| block.strip_prefix("python\n"))
+        .expect("an example");
+    let shown = blocks.next().and_then(|block| block.strip_prefix("text\n"));
+    let example = example.replace(r#"Executor("http://127.0.0.1:8080", "#, "local(");
+    let mut python = with_pip(environment.join("bin/python"));
+    python
+        .arg(user.file("queues.py", example))
+        .env("MANYHANDS_DATA", user.data());
+    python.envs(path.map(|path| ("PATH", path)));
+    assert_eq!(Some(&*succeeds(python.current_dir(user.home()))), shown);
+}
+
+#[test]
+#[ignore = "needs the packages: cargo xtask test"]
+fn the_wheel_has_all_that_the_first_example_needs() {
+    let wheel = package(".whl");
+    assert_installs(
+        &CommandLine::default(),
+        wheel.to_str().expect("UTF-8"),
+        Some("/nowhere"),
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn the_client_of_a_git_url_uses_the_command_on_the_path() {
+    let user = CommandLine::default();
+    copy_python_program(&user.data());
+    let clone = tests::workspace().canonicalize().expect("the clone");
+    let url = format!("git+file://{}#subdirectory=clients/python", clone.display());
+    assert_installs(&user, &url, None);
+}

@@ -1,0 +1,219 @@
+//! Functions in Python with packages and own modules, on the command line and on the page. The
+//! wheels are made here, so that no index is needed.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+use tests::command_line::{CommandLine, Ran, manyhands};
+use tests::python_program::{copy_python_program, python_program, with_pip};
+
+const GREET: &str = "import greet\ndef map(line): return greet.greet(line)\n";
+const PURE: &str = "py3-none-any";
+/// Every pip takes it on this machine.
+const NATIVE: &str = "py3-none-linux_x86_64.linux_aarch64";
+
+/// Writes a wheel of one package into the user's folder `wheels`.
+fn wheel(user: &CommandLine, (name, tag): (&str, &str), needs: &str, code: &str) -> PathBuf {
+    let (tree, info) = (user.home().join("tree"), format!("{name}-1.0.dist-info"));
+    let tags = tag.replace('.', "\nTag: py3-none-");
+    let files = [
+        (format!("{name}/__init__.py"), code.to_owned()),
+        (format!("{name}/word.txt"), "Hello".to_owned()),
+        (
+            format!("{name}/python2.py"),
+            "print 'never imported'".to_owned(),
+        ),
+        (
+            format!("{info}/METADATA"),
+            format!("Metadata-Version: 2.1\nName: {name}\nVersion: 1.0\n{needs}"),
+        ),
+        (
+            format!("{info}/WHEEL"),
+            format!("Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tags}\n"),
+        ),
+    ];
+    let record = files.iter().map(|(path, _)| format!("{path},,\n"));
+    let record = (
+        format!("{info}/RECORD"),
+        record.collect::<Vec<_>>().concat(),
+    );
+    for (path, text) in files.iter().chain([&record]) {
+        write(&tree.join(path), text);
+    }
+    let wheel = user.home().join(format!("wheels/{name}-1.0-{tag}.whl"));
+    write(&wheel, "");
+    let mut zip = with_pip("python3");
+    zip.args(["-m", "zipfile", "-c"])
+        .arg(&wheel)
+        .args([name, &info]);
+    assert!(zip.current_dir(&tree).status().unwrap().success());
+    fs::remove_dir_all(tree).unwrap();
+    wheel
+}
+
+fn write(path: &Path, text: &str) {
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, text).unwrap();
+}
+
+/// `greet` reads a data file and needs `mark`, which has a native and a pure wheel.
+fn add_greet(user: &CommandLine) -> [PathBuf; 2] {
+    let code = "import mark, os, random\n\
+        word = open(os.path.dirname(__file__) + '/word.txt').read()\n\
+        def greet(name): return f'{word} {name}{mark.MARK}'";
+    wheel(user, ("mark", NATIVE), "", "MARK = ' natively'");
+    user.file("names", "Ann\nBob\n");
+    [
+        wheel(user, ("greet", PURE), "Requires-Dist: mark\n", code),
+        wheel(user, ("mark", PURE), "", "MARK = '!'"),
+    ]
+}
+
+/// Runs `manyhands` with an empty cache of packages, and with the user's wheels as the only index.
+/// Without `has_pip` it finds only uv.
+fn run(user: &CommandLine, args: &str, has_pip: bool) -> Ran {
+    let cache = tempfile::tempdir_in(user.home()).unwrap();
+    let mut command = with_pip(manyhands());
+    command
+        .args(args.split(' '))
+        .args(["--engine", "wasmi", "--cache"])
+        .arg(cache.path());
+    command
+        .current_dir(user.home())
+        .env("MANYHANDS_DATA", user.data());
+    command
+        .env("PIP_NO_INDEX", "1")
+        .env("PIP_FIND_LINKS", "wheels");
+    command.env(
+        "UV_CONFIG_FILE",
+        user.file("uv.toml", "no-index = true\nfind-links = ['wheels']"),
+    );
+    command.env("UV_CACHE_DIR", cache.path().join("uv"));
+    if !has_pip {
+        write(&user.home().join("no-pip/pip.py"), "raise SystemExit(1)");
+        command.env("PYTHONPATH", user.home().join("no-pip"));
+    }
+    let output = command.output().unwrap();
+    Ran {
+        code: output.status.code().unwrap(),
+        stdout: output.stdout,
+        stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
+    }
+}
+
+fn cluster() -> Cluster {
+    let mut cluster = Cluster::start(&[]);
+    let program = python_program().to_str().unwrap();
+    let _ = cluster.run(&["program", "add", program]).ended(0);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster
+}
+
+#[test]
+fn packages_are_the_same_bytes_however_they_are_named_and_whoever_installs_them() {
+    let cluster = cluster();
+    cluster.until_results_are_shared();
+    let user = &cluster.user;
+    add_greet(user);
+    user.file(
+        "own.py",
+        format!("# /// script\n# dependencies = ['mark']\n# ///\n{GREET}"),
+    );
+    user.file("list.txt", "\u{feff}# saved on Windows\r\ngreet>=1\r\n");
+    let url = cluster.url();
+    let submit = format!("job submit --url {url} --function own.py --input names --wait");
+    let first = run(user, &format!("{submit} --with greet"), true).ended(0);
+    assert_eq!(first.text(), "Hello Ann!\nHello Bob!\n");
+    let second = run(user, &format!("{submit} --requirements list.txt"), false).ended(0);
+    assert_eq!(second.text(), first.text());
+    assert!(second.stderr.contains("there already"), "{}", second.stderr);
+}
+
+#[test]
+fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
+    let user = CommandLine::default();
+    copy_python_program(&user.data());
+    add_greet(&user);
+    write(
+        &user.home().join("work/helper.py"),
+        "from common.loud import loud",
+    );
+    write(&user.home().join("work/common/loud.py"), "loud = str.upper");
+    let script = "# /// script\n# dependencies = ['greet']\n# ///\nimport greet, helper\n\
+                  def map(line): return helper.loud(greet.greet(line))";
+    user.file("work/own.py", script);
+    let ran = run(
+        &user,
+        "program run --function work/own.py --input names",
+        true,
+    )
+    .ended(0);
+    assert_eq!(ran.text(), "HELLO ANN!\nHELLO BOB!\n");
+    assert!(
+        ran.stderr.contains("your common/loud.py, helper.py"),
+        "{}",
+        ran.stderr
+    );
+
+    wheel(&user, ("fast", NATIVE), "", "");
+    wheel(&user, ("wrapper", PURE), "Requires-Dist: fast\n", "");
+    user.file("own.py", GREET);
+    user.file("own.js", "const map = line => line");
+    let native = format!("own.py --files fast-1.0-{NATIVE}.whl");
+    user.file(&format!("fast-1.0-{NATIVE}.whl"), "a wheel");
+    for (args, code, said) in [
+        (
+            "own.py",
+            1,
+            "No module named 'greet', at <module> (own.py:1); give a package with --with",
+        ),
+        ("own.py --with wrapper", 2, "the native code of fast 1.0."),
+        (&native, 2, "native code in the wheel of fast"),
+        ("own.py --with nowhere", 2, "nowhere"),
+        ("own.py --with numpy<2", 2, "numpy"),
+        (
+            "own.py --with numpy",
+            3,
+            "manyhands program add-python --numpy --local",
+        ),
+        ("own.py --requirements missing.txt", 3, "missing.txt"),
+        ("own.js --with greet", 2, "are for Python"),
+    ] {
+        let ran = run(
+            &user,
+            &format!("program run --input names --function {args}"),
+            true,
+        );
+        assert!(
+            ran.code == code && ran.stderr.contains(said),
+            "{args}: {ran:?}"
+        );
+    }
+}
+
+#[test]
+fn a_function_imports_the_wheels_that_are_added_in_a_browser_to_its_files() {
+    let cluster = cluster();
+    let wheels = add_greet(&cluster.user);
+    let native = wheel(&cluster.user, ("fast", NATIVE), "", "");
+    let browser = Browser::start();
+    browser.open(&format!("{}/jobs/new", cluster.url()));
+    browser.press("Your own function");
+    browser.press("Python");
+    browser.until_text("#task-count", "task");
+    browser.fill("#function", GREET);
+    browser.press("Files");
+    browser.upload("#files", &cluster.user.home().join("names"));
+    browser.click("#more-files summary");
+    browser.upload("#task-files", &native);
+    browser.until_text("main", "The package fast has native code");
+    browser.assert_is_in_order_in_both_languages("submit-wheels");
+    browser.click("#more-files .chosen-file button");
+    for wheel in wheels {
+        browser.upload("#task-files", &wheel);
+        browser.until_text("#more-files", wheel.file_name().unwrap().to_str().unwrap());
+    }
+    let job = browser.agrees_and_submits();
+    assert_eq!(browser.result_as(&job, "txt"), b"Hello Ann!\nHello Bob!\n");
+}

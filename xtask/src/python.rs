@@ -1,0 +1,79 @@
+//! The program `python`, which the binary builds, and what checks our files in Python.
+
+use crate::cargo::workspace;
+use crate::tools;
+use anyhow::{Context as _, Result, ensure};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+const REQUIREMENTS: &str = "clients/python/requirements-test.txt";
+/// Folders that ruff checks.
+const LINTED: [&str; 3] = ["bench/python", "clients/python", "programs/python"];
+/// Arguments of mypy. The benchmark imports packages without types.
+const TYPED: [&str; 3] = [
+    "programs/python clients/python/hatch_build.py",
+    "clients/python/src",
+    "bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",
+];
+
+/// Builds the program unless it is up to date, and returns its file. `flags` are those of
+/// `program add-python`.
+pub(crate) fn program(binary: &Path, target: &Path, flags: &[&str]) -> Result<PathBuf> {
+    tools::curl()?;
+    let data = target.join("python-program");
+    let mut command = Command::new(binary);
+    command
+        .args(["program", "add-python", "--local"])
+        .args(flags);
+    command
+        .arg("--data")
+        .arg(&data)
+        .arg("--cache")
+        .arg(data.join("cache"));
+    run(command.env("PATH", tools::path_with(&target.join(tools::BIN))?))?;
+    Ok(data.join("python.wasm"))
+}
+
+/// Makes a virtual environment with the packages of the tests, and these. Returns its folder.
+pub(crate) fn environment(target: &Path, more: &[&str]) -> Result<PathBuf> {
+    let folder = target.join("tools/python");
+    let (requirements, mark) = (workspace().join(REQUIREMENTS), folder.join("installed"));
+    let wanted = std::fs::read_to_string(&requirements)? + &more.join("\n");
+    if !std::fs::read_to_string(&mark).is_ok_and(|installed| installed.starts_with(&wanted)) {
+        tools::venv()?;
+        run(Command::new("python3").args(["-m", "venv"]).arg(&folder))?;
+        let mut pip = Command::new(folder.join("bin/pip"));
+        pip.args(["install", "--quiet", "--disable-pip-version-check"]);
+        run(pip.args(more).arg("--requirement").arg(requirements))?;
+        std::fs::write(mark, wanted)?;
+    }
+    Ok(folder)
+}
+
+/// Runs ruff and mypy.
+pub(crate) fn lint(target: &Path) -> Result<()> {
+    let environment = environment(target, &[])?;
+    let tool = |name: &str| {
+        let mut command = Command::new(environment.join("bin").join(name));
+        command.current_dir(workspace());
+        command
+    };
+    run(tool("ruff").args(["check", "--no-cache"]).args(LINTED))?;
+    run(tool("ruff")
+        .args(["format", "--no-cache", "--check"])
+        .args(LINTED))?;
+    TYPED.iter().try_for_each(|args| {
+        let mut mypy = tool("mypy");
+        mypy.args(["--strict", "--cache-dir"])
+            .arg(target.join("mypy"));
+        run(mypy.args(args.split(' ')))
+    })
+}
+
+fn run(command: &mut Command) -> Result<()> {
+    let program = command.get_program().display().to_string();
+    let status = command.stdin(Stdio::null()).status();
+    let status = status.with_context(|| format!("cannot start {program}"))?;
+    ensure!(status.success(), "{program} ended with {status}");
+    Ok(())
+}
