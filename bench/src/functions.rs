@@ -123,7 +123,7 @@ fn javascript() -> PathBuf {
 
 /// The module of the program `python`.
 fn python() -> Result<&'static Path> {
-    let made = std::env::var_os("MANYHANDS_EXAMPLES").map(|_| python_program());
+    let made = std::env::var_os("MANYHANDS_PYTHON").map(|_| python_program());
     made.context("there is no program python: `cargo xtask bench` makes it")
 }
 

@@ -1,7 +1,8 @@
-//! Benchmark of other people's tools, unchanged. A new browser and a new native volunteer vote on
+//! Benchmark of other people's tools and packages. A new browser and a new native volunteer vote on
 //! every task together, and the outputs must be those of the tool's ordinary run.
 
 mod inputs;
+mod python;
 mod tools;
 
 use crate::process::target;
@@ -26,7 +27,7 @@ const MEASURED_RUNS: f64 = 2.0;
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// The tools to measure [default: all]
-    #[arg(value_parser = PossibleValuesParser::new(TOOLS.map(|tool| tool.name)))]
+    #[arg(value_parser = PossibleValuesParser::new([TOOLS.map(|tool| tool.name), python::NAMES].concat()))]
     tools: Vec<String>,
     /// Tasks of each job
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u8).range(1..))]
@@ -44,13 +45,66 @@ struct Measured {
     volunteers_cpu_s: f64,
     /// Volunteer cores that equal one core with the ordinary tool.
     cores: f64,
+    /// The same for Dask's local cluster, which runs each task once and checks nothing.
+    dask_cores: Option<f64>,
+}
+
+impl Measured {
+    fn new(tool: &'static str, ordinary_cpu_s: f64, volunteers_cpu_s: f64) -> Self {
+        Self {
+            tool,
+            ordinary_cpu_s,
+            volunteers_cpu_s,
+            cores: volunteers_cpu_s / ordinary_cpu_s * USUAL_RUNS / MEASURED_RUNS,
+            dask_cores: None,
+        }
+    }
+}
+
+/// A coordinator with a new browser and a new native volunteer.
+struct Volunteers {
+    _browser: Browser,
+    cluster: Cluster,
+}
+
+impl Volunteers {
+    fn start() -> Self {
+        let mut cluster = Cluster::start(&[]);
+        cluster.volunteer("ann", &["--cache", "empty"]);
+        let browser = Browser::start();
+        browser.open(&cluster.url());
+        browser.fill("#cores", "1");
+        browser.choose("#memory", "2,048");
+        browser.click("#start");
+        browser.until_connected();
+        Self {
+            _browser: browser,
+            cluster,
+        }
+    }
+
+    /// Also returns the CPU time that the volunteers have used meanwhile.
+    #[expect(clippy::unused_self, reason = "they must run until it is read")]
+    fn with_cpu_s<T>(&self, work: impl FnOnce() -> Result<T>) -> Result<(T, f64)> {
+        let before = volunteers_cpu_s()?;
+        let done = work()?;
+        Ok((done, volunteers_cpu_s()? - before))
+    }
+}
+
+/// Also returns the CPU time of the processes that the work has waited for.
+fn with_cpu_s<T>(work: impl FnOnce() -> Result<T>) -> Result<(T, f64)> {
+    let own_cpu_s = || Process::read(std::process::id()).map(|own| own.children_cpu_s);
+    let before = own_cpu_s()?;
+    let done = work()?;
+    Ok((done, own_cpu_s()? - before))
 }
 
 impl Display for Figures {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(
             f,
-            "tool       ordinary CPU  volunteers' CPU  volunteer cores for one"
+            "tool       ordinary CPU  volunteers' CPU  volunteer cores for one  Dask's"
         )?;
         self.0.iter().try_for_each(|row| {
             let Measured {
@@ -58,21 +112,25 @@ impl Display for Figures {
                 ordinary_cpu_s,
                 volunteers_cpu_s,
                 cores,
+                dask_cores,
             } = row;
+            let dask = dask_cores.map_or_else(String::new, |cores| format!("{cores:8.1}"));
             writeln!(
                 f,
-                "{tool:10} {ordinary_cpu_s:10.1} s {volunteers_cpu_s:14.1} s {cores:24.1}"
+                "{tool:10} {ordinary_cpu_s:10.1} s {volunteers_cpu_s:14.1} s {cores:24.1}{dask}"
             )
         })
     }
 }
 
 pub(crate) fn run(options: &Options) -> Result<Figures> {
-    let is_chosen = |tool: &&Tool| {
-        options.tools.is_empty() || options.tools.iter().any(|name| name == tool.name)
-    };
-    let chosen = TOOLS.iter().filter(is_chosen);
-    let rows = chosen.map(|tool| measure(tool, options.tasks).context(tool.name));
+    let is_chosen =
+        |name: &str| options.tools.is_empty() || options.tools.iter().any(|one| one == name);
+    let tools = TOOLS.iter().filter(|tool| is_chosen(tool.name));
+    let tools = tools.map(|tool| measure(tool, options.tasks).context(tool.name));
+    let functions = python::NAMES.into_iter().filter(|name| is_chosen(name));
+    let rows =
+        tools.chain(functions.map(|name| python::measure(name, options.tasks).context(name)));
     Ok(Figures(rows.collect::<Result<_>>()?))
 }
 
@@ -80,10 +138,7 @@ fn measure(tool: &Tool, tasks: u8) -> Result<Measured> {
     let folder = target("workloads")?.join(tool.name);
     install(tool, &folder)?;
     eprintln!("{}: the ordinary run", tool.name);
-    let own_cpu_s = || Process::read(std::process::id()).map(|own| own.children_cpu_s);
-    let before = own_cpu_s()?;
-    let expected = run_ordinarily(tool, &folder, tasks)?;
-    let ordinary_cpu_s = own_cpu_s()? - before;
+    let (expected, ordinary_cpu_s) = with_cpu_s(|| run_ordinarily(tool, &folder, tasks))?;
     eprintln!("{}: the volunteers", tool.name);
     let volunteers_cpu_s = run_as_job(tool, &folder, tasks)?;
     ensure!(
@@ -91,12 +146,7 @@ fn measure(tool: &Tool, tasks: u8) -> Result<Measured> {
         "the outputs in {}/results differ from those of the ordinary run",
         folder.display()
     );
-    Ok(Measured {
-        tool: tool.name,
-        ordinary_cpu_s,
-        volunteers_cpu_s,
-        cores: volunteers_cpu_s / ordinary_cpu_s * USUAL_RUNS / MEASURED_RUNS,
-    })
+    Ok(Measured::new(tool.name, ordinary_cpu_s, volunteers_cpu_s))
 }
 
 /// Keeps what the same commands have installed before.
@@ -140,14 +190,8 @@ fn run_ordinarily(tool: &Tool, folder: &Path, tasks: u8) -> Result<Vec<Digest>> 
 
 /// Returns the volunteers' CPU time.
 fn run_as_job(tool: &Tool, folder: &Path, tasks: u8) -> Result<f64> {
-    let mut cluster = Cluster::start(&[]);
-    cluster.volunteer("ann", &["--cache", "empty"]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
-    browser.fill("#cores", "1");
-    browser.choose("#memory", "2,048");
-    browser.click("#start");
-    browser.until_connected();
+    let volunteers = Volunteers::start();
+    let cluster = &volunteers.cluster;
     let input = match tool.tasks {
         Tasks::Seeds => format!("--sweep seed=1..{}", u16::from(tasks) + 1),
         Tasks::Files(..) => "--input in --split files".to_owned(),
@@ -160,13 +204,10 @@ fn run_as_job(tool: &Tool, folder: &Path, tasks: u8) -> Result<f64> {
         .user
         .command(&line.split_whitespace().collect::<Vec<_>>());
     make_empty(&folder.join("results"))?;
-    let before = volunteers_cpu_s()?;
-    let status = submit
-        .current_dir(folder)
-        .stdout(std::io::stderr())
-        .status()?;
+    submit.current_dir(folder).stdout(std::io::stderr());
+    let (status, cpu_s) = volunteers.with_cpu_s(|| Ok(submit.status()?))?;
     ensure!(status.success(), "the job has failed");
-    Ok(volunteers_cpu_s()? - before)
+    Ok(cpu_s)
 }
 
 /// CPU time of all that this process has started and that still runs, apart from the coordinator.
