@@ -13,8 +13,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::{Builder, sleep};
 use std::time::Duration;
+use wasmparser::{Parser, Payload};
 
-/// A module of up to this size is compiled in about a second, so no run waits for it, bytes.
+/// A module with up to so much code is compiled in about a second, so no run waits for it, bytes.
 const SMALL_MODULE_BYTES: usize = 512 << 10;
 /// Interpreted computing time, over all runs, after which a small module is compiled. Larger ones
 /// get more in proportion. It is about a tenth of what compiling takes: what has run for so long
@@ -43,6 +44,8 @@ enum Stage {
 pub(super) struct Compilation {
     processes: Arc<Processes>,
     pub(super) module: Vec<u8>,
+    /// Size of its code section. Its data costs the compiler no time.
+    code_bytes: usize,
     cache: Option<CacheEntry>,
     stage: Mutex<Stage>,
     is_cancelled: Arc<AtomicBool>,
@@ -62,6 +65,7 @@ impl Compilation {
         };
         Self {
             processes,
+            code_bytes: code_bytes(&module),
             module,
             cache,
             stage: Mutex::new(stage),
@@ -79,7 +83,7 @@ impl Compilation {
 
     /// Whether the compiler is at work, and interpreting meanwhile would waste much time.
     pub(super) fn is_worth_waiting(&self) -> bool {
-        self.module.len() > SMALL_MODULE_BYTES && matches!(*self.stage(), Stage::Compiling)
+        self.code_bytes > SMALL_MODULE_BYTES && matches!(*self.stage(), Stage::Compiling)
     }
 
     /// Counts interpreted computing time. Once it is enough, another thread compiles the program.
@@ -165,11 +169,31 @@ impl Compilation {
 
     /// Turns a time for a small module into one for this module.
     fn scale(&self, time: Duration) -> Duration {
-        let factor = self.module.len().div_ceil(SMALL_MODULE_BYTES);
+        let factor = self.code_bytes.div_ceil(SMALL_MODULE_BYTES);
         time.saturating_mul(factor.try_into().unwrap_or(u32::MAX))
     }
 
     fn stage(&self) -> MutexGuard<'_, Stage> {
         self.stage.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn code_bytes(module: &[u8]) -> usize {
+    let mut parts = Parser::new(0).parse_all(module).map_while(Result::ok);
+    let size = parts.find_map(|part| match part {
+        Payload::CodeSectionStart { size, .. } => Some(size as usize),
+        _ => None,
+    });
+    size.unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn data_does_not_count_as_code() {
+        let size = |parts: &str| super::code_bytes(&wat::parse_str(parts).unwrap());
+        let (data, code) = ("x".repeat(9_000), "nop ".repeat(500));
+        let module = format!(r#"(module (memory 1) (func {code}) (data "{data}"))"#);
+        assert!((500..510).contains(&size(&module)));
     }
 }

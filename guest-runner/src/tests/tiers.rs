@@ -187,8 +187,8 @@ fn a_compiled_program_is_interpreted_when_addresses_are_short() {
 #[test]
 fn a_run_of_a_large_program_waits_for_the_code_that_another_process_compiles() {
     static HAS_WAITED: AtomicBool = AtomicBool::new(false);
-    let data = format!(r#"(data "{}")"#, "x".repeat(600_000));
-    let module = module("1", &counting(400_000_000), &data);
+    let more = format!("(func {})", "nop ".repeat(600_000));
+    let module = module("1", &counting(400_000_000), &more);
     let cache = tempfile::tempdir().unwrap();
     let expected = fill_cache(cache.path(), &module);
     // The test is that other process: it has the lock, and the code is not there yet.
