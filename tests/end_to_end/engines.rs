@@ -86,7 +86,7 @@ fn a_function_in_javascript_gives_the_same_bytes_in_browsers_and_on_native_volun
         return JSON.stringify([Math.random(), new Date(), Math.sin(line.length), words]);
     }";
     let here = ["--function", "own.js"];
-    assert_function_gives_the_same_bytes(Cluster::start(&[]), ("own.js", script), &here);
+    assert_function_gives_the_same_bytes(Cluster::start(&[]), ("own.js", script), &here, &here);
 }
 
 #[test]
@@ -101,8 +101,32 @@ def map(line):
     words = set(line.split())
     return json.dumps([random.random(), *words, hash(line) / 7])
 ";
+    let (here, posted) = ([program, "--common", "own.py"], ["--function", "own.py"]);
+    assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here, &posted);
+}
+
+/// The local run has all lines in one task, so the random numbers must not depend on the cut.
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn a_function_in_python_with_numpy_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
+    let program = python_program().with_file_name("python-numpy.wasm");
+    let program = program.to_str().expect("UTF-8");
+    let cluster = Cluster::start(&[]);
+    let _ = cluster.run(&["program", "add", program]).ended(0);
+    let script = "
+import numpy as np
+
+def map(line):
+    a = np.random.default_rng().normal(size=(6, 6)) + np.random.rand()
+    assert np.allclose(a @ np.linalg.inv(a), np.eye(6))
+    assert np.array_equal(a @ a, a @ np.asfortranarray(a))
+    assert np.allclose(np.fft.ifft(np.fft.fft(a)), a)
+    nans = np.log(a), (a - a) / 0 * a, np.sqrt(a.astype('f4')) + 1
+    return b''.join(part.tobytes() for part in [*nans, *np.linalg.svd(a)]).hex()
+";
     let here = [program, "--common", "own.py"];
-    assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here);
+    let posted = ["--program", "python-numpy", "--common", "own.py"];
+    assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here, &posted);
 }
 
 /// Compares a job of a browser and a native volunteer with `program run` and the arguments `here`.
@@ -110,6 +134,7 @@ fn assert_function_gives_the_same_bytes(
     mut cluster: Cluster,
     (file, script): (&str, &str),
     here: &[&str],
+    posted: &[&str],
 ) {
     cluster.text_file(2_000);
     cluster.user.file(file, script);
@@ -122,14 +147,7 @@ fn assert_function_gives_the_same_bytes(
     let expected = cluster.user.run(&here).ended(0).stdout;
     // Only the local run compiles the interpreter: that takes up to a minute without optimisation.
     cluster.add_interpreting_volunteers(&["ann"]);
-    let own = [
-        "--function",
-        file,
-        "--split",
-        "lines:1KiB",
-        "--engine",
-        "wasmi",
-    ];
+    let own = [posted, &["--split", "lines:1KiB", "--engine", "wasmi"]].concat();
     assert_each_browser_agrees(&cluster, &own, &expected);
 }
 

@@ -16,8 +16,8 @@ const TYPED: [&str; 3] = [
     "bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",
 ];
 
-/// Builds the program unless it is up to date, and returns its file. `flags` are those of
-/// `program add-python`.
+/// Builds the program unless it is up to date, and returns the file of `python`. `flags` are those
+/// of `program add-python`.
 pub(crate) fn program(binary: &Path, target: &Path, flags: &[&str]) -> Result<PathBuf> {
     tools::curl()?;
     let data = target.join("python-program");

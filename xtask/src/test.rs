@@ -106,6 +106,9 @@ fn everything(mut supplies: Supplies, report: &mut Report) -> Result<()> {
         select(&[OWN_TESTS], "", &supplies)
     })?;
     supplies.add(Need::PythonProgram)?;
+    if supplies.is_full {
+        supplies.add(Need::Numpy)?;
+    }
     supplies.add(Need::Packages)?;
     step("tests", || tests.run(&supplies, report))?;
     step("the demo", || demo::rehearse(supplies.binary()))

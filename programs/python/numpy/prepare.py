@@ -49,6 +49,47 @@ DISPATCH = """#undef NPY_MTARGETS_CONF_BASELINE
 CYTHON_MODULES = """_generator mtrand _bounded_integers _common bit_generator
     _mt19937 _pcg64 _philox _sfc64"""
 
+# Each is a file, a place in it, and what is put before that.
+PATCHES = [
+    # The harness seeds `numpy.random.rand` and the like, as it seeds `random`.
+    (
+        RANDOM / "__init__.py",
+        "from . import _bounded_integers",
+        "import harness_random as _harness\n_state = _harness.random.getstate()\n",
+    ),
+    (
+        RANDOM / "__init__.py",
+        "del PytestTester",
+        "_harness.add_numpy(mtrand, _state)\n",
+    ),
+    # numpy has no SIMD for WebAssembly. The compiler makes it of loops without strides.
+    (
+        SRC / "umath/loops_arithm_fp.dispatch.c.src",
+        "    for (; len > 0; --len, src0 += ssrc0, src1 += ssrc1, dst += sdst) {",
+        "    BINARY_LOOP_FAST(@type@, @type@, *out = in1 @OP@ in2);\n    return;\n",
+    ),
+    # The same for products of matrices. Each sum keeps its order, and so its bits.
+    (
+        SRC / "umath/matmul.c.src",
+        "    ib1_n = is1_n * dn;\n    ib2_n = is2_n * dn;\n    ib2_p = is2_p * dp;",
+        """#if !@IS_COMPLEX@ && !@IS_HALF@
+    if (is2_p == sizeof(@typ@) && os_p == is2_p && dp > 3) {
+        for (m = 0; m < dm; m++) {
+            @typ@ *restrict sums = memset(op + m * os_m, 0, dp * os_p);
+            for (n = 0; n < dn; n++) {
+                @typ@ factor = *(@typ@ *)(ip1 + m * is1_m + n * is1_n);
+                const @typ@ *row = (@typ@ *)(ip2 + n * is2_n);
+                _Pragma("clang loop interleave_count(4)")
+                for (p = 0; p < dp; p++) sums[p] += factor * row[p];
+            }
+        }
+        return;
+    }
+#endif
+""",
+    ),
+]
+
 INCLUDES = [CORE, CORE / "include", SRC / "common", SRC / "npymath"]
 FLAGS = (
     " ".join(f"-I{folder}" for folder in INCLUDES) + f" -idirafter{CORE}/include/numpy"
@@ -58,7 +99,11 @@ CORE_FLAGS = (
     "-DNPY_INTERNAL_BUILD -DHAVE_NPY_CONFIG_H -DNPY_DISABLE_OPTIMIZATION "
     "-DHWY_COMPILE_ONLY_SCALAR -fno-strict-aliasing"
 )
-RANDOM_FLAGS = f"{FLAGS} -I{RANDOM} -I{RANDOM}/src -DNPY_NO_DEPRECATED_API=0"
+# The compiler's own products of 128 bits are calls of a slower function.
+RANDOM_FLAGS = (
+    f"{FLAGS} -I{RANDOM} -I{RANDOM}/src -DNPY_NO_DEPRECATED_API=0 "
+    "-DPCG_FORCE_EMULATED_128BIT_MATH"
+)
 
 
 def python(*args: object, folder: Path = Path()) -> None:
@@ -133,17 +178,12 @@ def cythonize(name: str) -> None:
     python("-m", "cython", "-3", f"numpy/random/{name}.pyx", folder=PACKAGE.parent)
 
 
-def seed_by_task() -> None:
-    """Lets the harness seed `numpy.random.rand` and the like, as it seeds `random`."""
-    module = RANDOM / "__init__.py"
-    before = (
-        "\nimport harness_random as _harness\n_state = _harness.random.getstate()\n"
-    )
-    after = "\n_harness.add_numpy(mtrand, _state)\n"
-    text = module.read_text("utf-8").replace(
-        "\nfrom . import", before + "from . import", 1
-    )
-    module.write_text(text + after, "utf-8")
+def patch() -> None:
+    for file, place, before in PATCHES:
+        text = file.read_text("utf-8")
+        if text.count(place) != 1:
+            sys.exit(f"{file} is not the one that is expected")
+        file.write_text(text.replace(place, before + place), "utf-8")
 
 
 def compilations() -> "list[tuple[Path, str]]":
@@ -180,7 +220,7 @@ def compilations() -> "list[tuple[Path, str]]":
 
 if __name__ == "__main__":
     configure()
+    patch()
     generate()
-    seed_by_task()
     for path, options in compilations():
         print(path, options)

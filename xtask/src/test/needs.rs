@@ -32,11 +32,12 @@ pub(super) enum Need {
     /// The binary and the test programs, with the current programs and pages in them.
     Embedding,
     PythonProgram,
+    Numpy,
     Packages,
 }
 
 /// Parts of the names of the end-to-end tests that have each need, separated by spaces.
-const END_TO_END: [(Need, &str); 12] = [
+const END_TO_END: [(Need, &str); 13] = [
     (
         Need::Postgres,
         "postgres ::takeover:: a_coordinator_that_stands_by a_result_is_behind_new_data \
@@ -56,6 +57,7 @@ const END_TO_END: [(Need, &str); 12] = [
         Need::PythonProgram,
         "_in_python ::programs::python:: ::programs::functions:: ::python_",
     ),
+    (Need::Numpy, "_with_numpy"),
     (Need::PythonEnvironment, "::python_"),
     (Need::Clang, "::a_c_program"),
     (
@@ -180,6 +182,10 @@ impl Supplies {
                 let file = step("the program python", build)?;
                 self.variables.insert("MANYHANDS_PYTHON", file);
                 self.variables.insert("MANYHANDS_EXAMPLES", examples);
+            }
+            Need::Numpy => {
+                let build = || python::program(&self.binary(), target, &["--numpy"]);
+                step("the program python-numpy", build)?;
             }
             Need::Packages => {
                 let folder = dist::pack_for_tests(&self.binary(), target)?;
