@@ -9,6 +9,7 @@ import enum
 import functools
 import math as m
 import re
+import time
 import xml.dom.minidom
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -107,7 +108,7 @@ if __name__ == "__main__":
     ]
     calls = [*((function, 20) for function in functions), (Square.area, Square(2))]
     calls += [(Square(3).area,)]
-    calls += [(lambda: MODEL,)]
+    calls += [(lambda: MODEL,), (lambda: time.strptime("2026", "%Y").tm_year,)]
     with manyhands.Executor(initializer=load, initargs=(3,)) as pool:
         futures = [pool.submit(*call) for call in calls]
         load(3)

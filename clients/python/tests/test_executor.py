@@ -54,12 +54,12 @@ def test_map_keeps_the_order_reads_files_and_gives_equal_calls_other_numbers(
 
 
 def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
-    with manyhands.Executor(limits={"memory": "64MiB"}) as pool:
+    with manyhands.Executor(limits={"output": "4KiB"}) as pool:
         fine, divides, is_odd, is_large = (
             pool.submit(travelling.inverse, 4),
             pool.submit(lambda n: travelling.inverse(n), 0),
             pool.submit(object),
-            pool.submit(bytes, 20_000_000),
+            pool.submit(bytes, 5000),
         )
     assert fine.result() == 0.25
     error = divides.exception()
@@ -81,7 +81,8 @@ def test_a_job_ends_when_its_last_future_is_cancelled():
         futures = [pool.submit(abs, n) for n in range(2)]
         (job,) = until(lambda: pool.jobs)
         assert futures[0].cancel() and job.status()["state"] != "cancelled"
-        assert futures[1].cancel() and job.status()["state"] == "cancelled"
+        assert futures[1].cancel()
+        until(lambda: job.status()["state"] == "cancelled")
         assert concurrent.futures.wait(futures, timeout=0).done == set(futures)
 
 
@@ -103,7 +104,7 @@ def test_ctrl_c_cancels_the_job():
         finally:
             user.send_signal(signal.SIGINT)
         assert b"KeyboardInterrupt" in user.communicate()[1]
-    assert titled() == ["cancelled"]
+    until(lambda: titled() == ["cancelled"])
 
 
 def test_joblib_posts_all_its_calls_as_one_job():

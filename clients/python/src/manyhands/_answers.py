@@ -68,6 +68,8 @@ def exception_of(
         except (TypeError, ValueError):
             pass
     text = "\n" + printable(pickles.translate(str(data["traceback"])))
+    if kind is MemoryError:
+        text += 'Tasks get more memory with limits={"memory": "1GiB"}.\n'
     if call:
         error.input = call.input  # type: ignore[attr-defined]
         text += f"The input was: {reprlib.repr(call.input)}"

@@ -74,7 +74,7 @@ class Future(concurrent.futures.Future[T]):
             try:
                 value = answer()
             except Exception as error:  # noqa: BLE001
-                self.set_exception(error)
+                self.set_exception(error.with_traceback(None))
             else:
                 self.set_result(value)
         except concurrent.futures.InvalidStateError:
@@ -153,7 +153,7 @@ class Batch:
         def answer(line: str, call: Call) -> object:
             if found := answers.get(_task.key_of(line).encode()):
                 return _answers.value_of(found, call, self.pickles)
-            raise (problem or Error("the job was cancelled")).with_traceback(None)
+            raise problem or Error("the job was cancelled")
 
         for line, call, future in self.calls:
             future.resolve(lambda: answer(line, call))  # noqa: B023

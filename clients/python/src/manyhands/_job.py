@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 # Folder of the files with the calls. The outputs of their tasks get the same names.
 CALLS = "manyhands/calls"
+# What the command line is busy with, or why a job waits.
+STATE = re.compile(r"(.*…)|Job \w{64}: (?!\d+ tasks?$)(.*)")
 # What the command line says of a job that it has posted.
 JOB_ID = re.compile(r"(?:Job |\"job_id\": ?\")([0-9a-f]{64})")
 
@@ -42,8 +44,8 @@ class Server:
         def on_message(message: str) -> None:
             if "Warning: " in message:
                 warnings.warn(message.replace("Warning: ", "", 1), stacklevel=1)
-            elif bar is not None:
-                bar.set_postfix_str(re.sub(r"^Job \w{64}: ", "", message)[:80])
+            elif bar is not None and (found := STATE.fullmatch(message)):
+                bar.set_postfix_str(found[1] or found[2])
 
         noun, verb, *rest = args
         return Command([noun, verb, "--json", *self.flags, *rest], folder, on_message)

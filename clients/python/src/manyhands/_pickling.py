@@ -199,7 +199,9 @@ class Pickles:
             definition = self.add(kind, name, source)
             before = _source.names_outside_functions(source.node) - {name}
             code = compile(source.text, source.file, "exec", dont_inherit=True)
-            is_lazy = scope.get("annotations") is __future__.annotations
+            # Since Python 3.14 annotations may name what is defined later (PEP 649).
+            is_lazy = sys.version_info >= (3, 14)
+            is_lazy |= scope.get("annotations") is __future__.annotations
             definition.update(
                 flags=__future__.annotations.compiler_flag if is_lazy else 0,
                 before=self.add_variables(name, before, scope),

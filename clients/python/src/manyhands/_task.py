@@ -7,6 +7,7 @@ that line and, as JSON, {"value": …} or {"error": …}.
 from __future__ import annotations
 
 import binascii
+import builtins
 import hashlib
 import importlib
 import json
@@ -59,9 +60,14 @@ def inner_code(source: str, file: str, name: str) -> types.CodeType:
     return code
 
 
+def scope_of(module: str) -> dict[str, Any]:
+    """Code in C imports through the `__builtins__` of its caller (`PyImport_Import`)."""
+    return scopes.setdefault(module, {"__name__": module, "__builtins__": builtins})
+
+
 def load_variables(module: str, names: list[str]) -> None:
     """Loads each only once, so that what the initializer has set stays."""
-    scope = scopes.setdefault(module, {"__name__": module})
+    scope = scope_of(module)
     for name in names:
         if name not in scope:
             try:
@@ -99,7 +105,7 @@ def build_function(
 ) -> None:
     code = inner_code(source, file_name(index, name), name)
     cells = {free: types.CellType() for free in code.co_freevars}
-    scope = scopes.setdefault(module, {"__name__": module})
+    scope = scope_of(module)
     # It exists before what it refers to, which may be itself.
     function = built[index] = types.FunctionType(
         code, scope, name, None, (*cells.values(),)
@@ -131,6 +137,7 @@ def start() -> None:
     global mapped
     # Modules such as dataclasses look for the module of a class.
     main = sys.modules["__main__"] = types.ModuleType("__main__")
+    vars(main).update(scope_of("__main__"))
     scopes["__main__"] = vars(main)
     with open(SETUP, "rb") as file:
         definitions[:], sent, pickled = pickle.load(file)  # noqa: S301
