@@ -159,6 +159,22 @@ fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
     wheel(&user, ("fast", NATIVE), "", "");
     wheel(&user, ("wrapper", PURE), "Requires-Dist: fast\n", "");
     user.file("own.py", GREET);
+    let built = user.home().join("built");
+    let setup = format!("open({:?}, 'w')", built.display().to_string());
+    write(&user.home().join("stranger-1.0/setup.py"), &setup);
+    let mut zip = with_pip("python3");
+    zip.args([
+        "-m",
+        "zipfile",
+        "-c",
+        "wheels/stranger-1.0.zip",
+        "stranger-1.0",
+    ]);
+    assert!(zip.current_dir(user.home()).status().unwrap().success());
+    user.file(
+        "stranger.py",
+        "# /// script\n# dependencies = ['stranger']\n# ///",
+    );
     user.file("own.js", "const map = line => line");
     let native = format!("own.py --files fast-1.0-{NATIVE}.whl");
     user.file(&format!("fast-1.0-{NATIVE}.whl"), "a wheel");
@@ -170,6 +186,11 @@ fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
         ),
         ("own.py --with wrapper", 2, "the native code of fast 1.0."),
         (&native, 2, "native code in the wheel of fast"),
+        (
+            "stranger.py",
+            2,
+            "No matching distribution found for stranger",
+        ),
         ("own.py --with nowhere", 2, "nowhere"),
         ("own.py --with numpy<2", 2, "numpy"),
         (
@@ -190,6 +211,7 @@ fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
             "{args}: {ran:?}"
         );
     }
+    assert!(!built.exists(), "a script has had a package built");
 }
 
 #[test]

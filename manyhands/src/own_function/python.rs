@@ -27,8 +27,11 @@ impl PythonFiles {
         console: &Console,
     ) -> Result<Self> {
         let modules = own_modules(path, script)?;
+        let inline = dependencies(path, script)?;
         let requirements = Requirements {
-            packages: [args.with.clone(), dependencies(path, script)?].concat(),
+            // The script may be a stranger's.
+            only_wheels: !inline.is_empty(),
+            packages: [args.with.clone(), inline].concat(),
             files: args.requirements.clone(),
         };
         let packages = requirements.install(engine.cache(), console)?;

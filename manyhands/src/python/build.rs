@@ -101,10 +101,8 @@ pub(super) fn build(
 ) -> Result<Built> {
     let folder = std::path::absolute(data.join("python-build"))?;
     let downloads = Downloads::open(folder.join("downloads"), given, console)?;
-    let (work, has_numpy) = (folder.join("work"), python == Python::WithNumpy);
-    if work.exists() {
-        fs::remove_dir_all(&work)?;
-    }
+    let scratch = tempfile::tempdir_in(&folder)?;
+    let (work, has_numpy) = (scratch.path().to_owned(), python == Python::WithNumpy);
     for source in SOURCES
         .iter()
         .chain(numpy::SOURCES.iter().filter(|_| has_numpy))
@@ -145,12 +143,10 @@ pub(super) fn build(
         if has_numpy { numpy::MODULES } else { "" },
         &objects,
     )?;
-    let program = Built {
+    Ok(Built {
         module: with_manifest(module, python.manifest().as_bytes()),
         licences: build.licences()?,
-    };
-    fs::remove_dir_all(&build.work)?;
-    Ok(program)
+    })
 }
 
 /// Each source with its flags.

@@ -29,7 +29,32 @@ pub(crate) fn dependencies(path: &Path, script: &str) -> Result<Vec<String>> {
             "{path}: its block `# /// script` is not valid: {why}"
         ))
     })?;
+    // The installer would run the code of a project at a URL or a path.
+    let is_named = |one: &&String| {
+        let name = one.split(['[', '(', '<', '>', '=', '!', '~', ';']).next();
+        let name = name.unwrap_or_default().trim();
+        let is_plain = |sign: char| sign.is_ascii_alphanumeric() || "-_.".contains(sign);
+        name.starts_with(char::is_alphanumeric)
+            && name.chars().all(is_plain)
+            && !one.contains(['@', '/'])
+            && !one.split(['[', ';']).any(is_archive)
+    };
+    if let Some(other) = metadata.dependencies.iter().find(|one| !is_named(one)) {
+        let path = path.display();
+        return Err(usage(format!(
+            "{path}: its block `# /// script` may only name packages. If you trust {other:?}, move it to --with"
+        )));
+    }
     Ok(metadata.dependencies)
+}
+
+/// Whether pip takes this name for a file (`ARCHIVE_EXTENSIONS` in its utils/filetypes.py).
+fn is_archive(name: &str) -> bool {
+    let ending = name
+        .rsplit_once('.')
+        .map(|(_, ending)| ending.trim().to_lowercase());
+    let endings = "bz2 gz lz lzma tar tbz tgz tlz txz whl xz zip";
+    ending.is_some_and(|ending| endings.split(' ').any(|one| one == ending))
 }
 
 /// The Python files beside the script that it imports, also through others, by their paths from
@@ -104,6 +129,22 @@ mod tests {
         }
         let refused = read("# /// script\n# dependencies = 'a'\n# ///").unwrap_err();
         assert!(refused.to_string().starts_with("own.py: its block"));
+        for other in [
+            ".",
+            "./a",
+            "a @ https://a.example",
+            "a.tar.gz",
+            "-e a",
+            "file:a",
+        ] {
+            let refused = read(&format!(
+                "# /// script\n# dependencies = ['{other}']\n# ///"
+            ));
+            assert!(
+                refused.unwrap_err().to_string().contains("--with"),
+                "{other}"
+            );
+        }
     }
 
     #[test]

@@ -144,7 +144,11 @@ impl Installer {
             Self::Uv => ("uv", &["pip"]),
         };
         let mut command = Command::new(program);
-        command.args(args).stdin(Stdio::null());
+        // Otherwise a `pip.py` in the working directory would run.
+        command
+            .args(args)
+            .env("PYTHONSAFEPATH", "1")
+            .stdin(Stdio::null());
         command
     }
 

@@ -27,6 +27,8 @@ pub(crate) struct Requirements {
     /// Such as `simpy>=4` (PEP 508), or paths.
     pub(crate) packages: Vec<String>,
     pub(crate) files: Vec<PathBuf>,
+    /// Whether to refuse packages that must be built, which runs their code outside the sandbox.
+    pub(crate) only_wheels: bool,
 }
 
 /// Installed packages, with their sources.
@@ -75,7 +77,12 @@ impl Requirements {
             .flat_map(|file| ["-r".into(), file.into()]);
         // After `--`, no name is taken for a flag.
         let packages = self.packages.iter().map(OsString::from);
-        files.chain(["--".into()]).chain(packages).collect()
+        let flags = self.only_wheels.then(|| "--only-binary=:all:".into());
+        files
+            .chain(flags)
+            .chain(["--".into()])
+            .chain(packages)
+            .collect()
     }
 
     /// `None` if a requirement may name a file, a folder or a URL, whose content can change.
@@ -136,7 +143,7 @@ fn remove_old(cache: &Path) {
         let path = entry.path();
         let is_bytecode = path.extension() == Some("bytecode".as_ref());
         if !is_younger(&path, if is_bytecode { KEPT_FOR } else { RESOLVED_FOR }) {
-            let _ = fs::remove_file(&path).or_else(|_| fs::remove_dir_all(&path));
+            let _ = fs::remove_file(path);
         }
     }
 }
