@@ -88,7 +88,8 @@ fn a_function_that_fails_on_the_first_lines_is_not_posted_and_a_slow_one_is() {
     let submit = |script: &str| {
         cluster.user.file("own.js", script);
         let args = ["job", "submit", "--function", "own.js", "--input", "text"];
-        cluster.run(&[&args[..], &INTERPRETED].concat())
+        // The trial of the endless function ends with its fuel.
+        cluster.run(&[&args[..], &INTERPRETED, &["--limit", "fuel=2e9"]].concat())
     };
     let reduce = format!("{UPPER}function reduce(lines) {{ return lines.city.name; }}\n");
     for (script, words) in [

@@ -76,11 +76,17 @@ fn heavy_work_is_cut_alike_by_both_commands_unless_a_split_is_named() {
         .run(&[&submit[..], &["--split", "lines:count=99"]].concat())
         .ended(0);
     assert_eq!(named.json()["task_count"], 2);
+    // 99 lines take 26.6 s on a usual core. With one core the two tasks take twice as long.
+    let said = named.stderr;
     assert!(
-        named.stderr.contains("stopped before its end"),
-        "{}",
-        named.stderr
+        said.contains("): 19 seconds to ") || said.contains("): 39 seconds to "),
+        "{said}"
     );
+    cluster.user.file("lines", "1".repeat(200));
+    let said = cluster.run(&submit).ended(0).stderr;
+    for part in ["stopped before its end", "): more than 3 seconds"] {
+        assert!(said.contains(part), "{said}");
+    }
 }
 
 #[test]
