@@ -78,7 +78,8 @@ def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
 
 def test_a_job_ends_when_its_last_future_is_cancelled():
     with manyhands.Executor(trust=UNMET_TRUST) as pool:
-        futures = [pool.submit(abs, n) for n in range(2)]
+        with pool._changed:  # One job, even if this process stalls between the calls.
+            futures = [pool.submit(abs, n) for n in range(2)]
         (job,) = until(lambda: pool.jobs)
         assert futures[0].cancel() and job.status()["state"] != "cancelled"
         assert futures[1].cancel()
@@ -107,7 +108,9 @@ def test_ctrl_c_cancels_the_job():
     until(lambda: titled() == ["cancelled"])
 
 
-def test_joblib_posts_all_its_calls_as_one_job():
+def test_joblib_posts_all_its_calls_as_one_job(monkeypatch):
+    # This process may stall between the calls.
+    monkeypatch.setattr(manyhands._executor, "QUIET", 5)
     with manyhands.Executor() as pool, joblib.parallel_config(backend=pool.joblib()):
         calls = (joblib.delayed(travelling.inverse)(n=n) for n in [1, 2, 4])
         assert joblib.Parallel()(calls) == [1, 0.5, 0.25]
