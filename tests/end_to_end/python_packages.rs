@@ -175,6 +175,7 @@ fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
         "stranger.py",
         "# /// script\n# dependencies = ['stranger']\n# ///",
     );
+    user.file("empty.txt", "# nothing yet\n");
     user.file("own.js", "const map = line => line");
     let native = format!("own.py --files fast-1.0-{NATIVE}.whl");
     user.file(&format!("fast-1.0-{NATIVE}.whl"), "a wheel");
@@ -190,6 +191,11 @@ fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
             "stranger.py",
             2,
             "No matching distribution found for stranger",
+        ),
+        (
+            "own.py --requirements empty.txt",
+            1,
+            "No module named 'greet'",
         ),
         ("own.py --with nowhere", 2, "nowhere"),
         ("own.py --with numpy<2", 2, "numpy"),

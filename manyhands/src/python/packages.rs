@@ -39,7 +39,7 @@ pub(crate) struct Packages {
 }
 
 impl Requirements {
-    /// `None` if nothing is asked for. `cache` is that of `--cache`.
+    /// `None` if no package is needed. `cache` is that of `--cache`.
     pub(crate) fn install(
         &self,
         cache: Option<PathBuf>,
@@ -58,7 +58,7 @@ impl Requirements {
             .map(|name| cache.join(format!("{name}.sources")));
         let fresh = kept.as_ref().filter(|path| is_younger(path, RESOLVED_FOR));
         if let Some(sources) = fresh.and_then(|path| FileStream::read(path)) {
-            return Ok(Some(Packages { sources, cache }));
+            return Ok(Packages::of(sources, cache));
         }
         console.say("Installing the packages…");
         remove_old(&cache);
@@ -67,7 +67,7 @@ impl Requirements {
         if let Some(path) = kept {
             sources.write(&path)?;
         }
-        Ok(Some(Packages { sources, cache }))
+        Ok(Packages::of(sources, cache))
     }
 
     fn arguments(&self) -> Vec<OsString> {
@@ -102,6 +102,12 @@ impl Requirements {
 }
 
 impl Packages {
+    /// `None` without files: a list may be empty, or name only packages for other systems.
+    fn of(sources: FileStream, cache: PathBuf) -> Option<Self> {
+        let has_files = sources.files().next().is_some();
+        has_files.then_some(Self { sources, cache })
+    }
+
     pub(crate) fn has_numpy(&self) -> bool {
         installer::has_numpy(&self.sources)
     }
