@@ -103,13 +103,17 @@ fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
     let cluster = Cluster::start_with_volunteers(&["ann"], 5_000);
     let browser = Browser::start();
     let _ = post(&cluster, &browser);
+    let open = |cluster: &Cluster| cluster.status().map(|status| status.jobs_open);
+    // The page shows the job before it is on the ledger. Only then is it open.
+    cluster.until("the job is open", |cluster| {
+        (open(cluster) == Some(1)).then_some(())
+    });
     browser.click("#cancel");
     browser.until_text("[role=alertdialog]", "Cancel this job?");
     browser.click("#cancel-no");
     browser.until("the question is gone", |browser| {
         (!browser.has("[role=alertdialog]")).then_some(())
     });
-    let open = |cluster: &Cluster| cluster.status().map(|status| status.jobs_open);
     assert_eq!(open(&cluster), Some(1));
     browser.click("#cancel");
     browser.click("#cancel-yes");
