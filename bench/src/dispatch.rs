@@ -5,6 +5,7 @@
 //! coordinator's: sockets, scheduler, signature checks and commits.
 
 use crate::job::{self, Load};
+use crate::ledger::signature_us;
 use crate::node::{Done, Idlers, Volunteers};
 use crate::process::{Server, empty_folder};
 use crate::table::{row, write_rows};
@@ -27,6 +28,9 @@ pub(crate) struct Options {
     /// Connections that only wait
     #[arg(long, default_value_t = 5_000)]
     idle: u32,
+    /// Use a temporary PostgreSQL, which does not sync, instead of SQLite
+    #[arg(long)]
+    postgres: bool,
 }
 
 /// What was measured.
@@ -44,6 +48,8 @@ pub(crate) struct Figures {
     pub(crate) certificates_per_second: f64,
     /// User and system time of the coordinator's process for each vote, microseconds.
     pub(crate) coordinator_cpu_us_per_vote: f64,
+    /// The same in verifications of one signature.
+    pub(crate) coordinator_signatures_per_vote: f64,
     /// Median time from an assignment's arrival to the report of its certificate, milliseconds.
     pub(crate) assignment_to_certificate_p50_ms: f64,
     /// 99th percentile of the same, milliseconds.
@@ -72,8 +78,13 @@ impl Display for Figures {
                 "coordinator CPU for a vote",
                 self.coordinator_cpu_us_per_vote,
                 "µs",
+            ),
+            row(
+                "the same in checks of a signature",
+                self.coordinator_signatures_per_vote,
+                "",
             )
-            .at_most(100.0),
+            .at_most(2.0),
             row(
                 "assignment to certificate, half within",
                 self.assignment_to_certificate_p50_ms,
@@ -95,18 +106,26 @@ impl Display for Figures {
 pub(crate) async fn run(options: &Options) -> Result<Figures> {
     let folder = empty_folder("bench-dispatch")?;
     let load = options.load;
-    let work = work(load, &folder).await.context("measuring the work")?;
+    let database = options.postgres.then(::tests::postgres::new_database);
+    let flags = Vec::from_iter(database.map(|url| format!("--database={url}")));
+    let before = signature_us()?;
+    let work = work(load, &folder, &flags)
+        .await
+        .context("measuring the work")?;
+    let signature_us = f64::midpoint(before, signature_us()?);
     let memory = idle_memory(options.idle, &folder)
         .await
         .context("measuring idle connections")?;
     let (votes, tasks) = (f64::from(work.done.votes), f64::from(load.tasks));
+    let cpu_us = work.cpu.as_secs_f64() * 1e6 / votes;
     Ok(Figures {
         load,
         seconds: work.seconds,
         votes: work.done.votes,
         votes_per_second: votes / work.seconds,
         certificates_per_second: tasks / work.seconds,
-        coordinator_cpu_us_per_vote: work.cpu.as_secs_f64() * 1e6 / votes,
+        coordinator_cpu_us_per_vote: cpu_us,
+        coordinator_signatures_per_vote: cpu_us / signature_us,
         assignment_to_certificate_p50_ms: work.done.certified.percentile_ms(50),
         assignment_to_certificate_p99_ms: work.done.certified.percentile_ms(99),
         executions_per_task: f64::from(work.done.assignments) / tasks,
@@ -122,8 +141,8 @@ struct Work {
     done: Done,
 }
 
-async fn work(load: Load, folder: &Path) -> Result<Work> {
-    let server = Server::serve(&folder.join("work"), &[]).await?;
+async fn work(load: Load, folder: &Path, flags: &[String]) -> Result<Work> {
+    let server = Server::serve(&folder.join("work"), flags).await?;
     let client = Arc::new(job::client(&server, folder).await?);
     let program = job::publish(&client).await?;
     let volunteers = Volunteers::start(server.address(), load.volunteers, Duration::ZERO);

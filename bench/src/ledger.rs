@@ -116,7 +116,7 @@ pub(crate) async fn run(options: &Options) -> Result<Figures> {
 }
 
 /// CPU time of verifying one signature by the rule of the ledger, µs.
-fn signature_us() -> Result<f64> {
+pub(crate) fn signature_us() -> Result<f64> {
     const TIMES: u32 = 10_000;
     let key = SecretKey::from_seed(&[1; 32]);
     // As long as an encoded vote.

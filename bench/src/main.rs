@@ -2,19 +2,23 @@
 //! `manyhands` in release, and passes the flags on.
 
 mod browser;
+mod chaos;
 mod dispatch;
 mod functions;
 mod guests;
 mod job;
 mod latency;
 mod ledger;
+mod makespan;
 mod node;
 mod process;
 mod process_tree;
+mod scale;
 mod scheduler;
 mod sources;
 mod storage;
 mod table;
+mod throughput;
 mod trust;
 mod watching;
 mod workloads;
@@ -36,6 +40,14 @@ enum Measurement {
     /// Votes and certificates a second, the coordinator's CPU for each, latency, memory of idle
     /// connections
     Dispatch(Measured<dispatch::Options>),
+    /// Trivial tasks a second from `job submit` to the verified file, beside Dask
+    Throughput(Measured<throughput::Options>),
+    /// The time of 1,000 tasks of a second on 64 volunteers behind a slow network
+    Makespan(Measured<()>),
+    /// Time and memory for 5 GiB of input, a million tasks and 20,000 sockets, beside a tenth
+    Scale(Measured<scale::Options>),
+    /// A cluster with PostgreSQL, S3 and nginx, whose parts are killed at random
+    Chaos(Measured<chaos::Options>),
     /// Certificates on their way to the storage quorum: CPU of coordinator and storage nodes,
     /// latency, bytes
     Ledger(Measured<ledger::Options>),
@@ -100,6 +112,14 @@ fn main() -> Result<()> {
         Measurement::Dispatch(measured) => {
             measured.show(|options| runtime.block_on(dispatch::run(options)))
         }
+        Measurement::Throughput(measured) => {
+            measured.show(|options| runtime.block_on(throughput::run(options)))
+        }
+        Measurement::Makespan(measured) => measured.show(|()| runtime.block_on(makespan::run())),
+        Measurement::Scale(measured) => {
+            measured.show(|options| runtime.block_on(scale::run(options)))
+        }
+        Measurement::Chaos(measured) => measured.show(|options| Ok(chaos::run(options))),
         Measurement::Ledger(measured) => {
             measured.show(|options| runtime.block_on(ledger::run(options)))
         }

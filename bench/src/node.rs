@@ -2,10 +2,13 @@
 //! with a known outcome.
 
 use super::latency::Latencies;
+use super::process::http_client;
 use ::tests::peer::Peer;
 use anyhow::{Context as _, Result, bail, ensure};
+use platform::entropy::random_bytes;
+use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::SeatNonce;
+use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::protocol::{
     AssignedInput, Assignment, Settlement, SignedVote, ToCoordinator, ToNode,
 };
@@ -39,6 +42,18 @@ struct Node {
     window: u16,
     /// Its vote on every task, without output. With `None` the output is the input.
     known: Option<Outcome>,
+    /// Set for a node with one slot, which runs its tasks one after the other.
+    timing: Option<Timing>,
+    server: SocketAddr,
+    /// For large inputs, from the first one on.
+    http: Option<reqwest::Client>,
+}
+
+/// How long a task takes, and a message on its way in each direction.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Timing {
+    pub(super) task: Duration,
+    pub(super) delay: Duration,
 }
 
 /// Counters and latencies of nodes.
@@ -74,13 +89,29 @@ impl Volunteers {
         let work = |node: Node| {
             nodes.spawn(node.work(pause, stop.clone()));
         };
-        join_all(server, count, work).await?;
+        join_all(server, (count, CONNECT_AT_ONCE), SLOTS, work).await?;
+        Ok(Self { nodes, stop })
+    }
+
+    /// Lets `count` nodes with one slot join and work.
+    pub(super) async fn start_timed(
+        server: SocketAddr,
+        count: u32,
+        timing: Timing,
+    ) -> Result<Self> {
+        let stop = CancellationToken::new();
+        let mut nodes = JoinSet::new();
+        let work = |mut node: Node| {
+            node.timing = Some(timing);
+            nodes.spawn(node.work(Duration::ZERO, stop.clone()));
+        };
+        join_all(server, (count, CONNECT_AT_ONCE), 1, work).await?;
         Ok(Self { nodes, stop })
     }
 
     /// Lets one node join that votes for `outcome` at once on every task. Its output must be empty.
     pub(super) async fn start_one(server: SocketAddr, outcome: Outcome) -> Result<Self> {
-        let mut node = Node::join(server, Network::of(0), 0).await?;
+        let mut node = Node::join(server, SecretKey::from_seed(&random_bytes()), 0, SLOTS).await?;
         node.known = Some(outcome);
         let stop = CancellationToken::new();
         let mut nodes = JoinSet::new();
@@ -115,12 +146,21 @@ impl Idlers {
     /// Lets `count` nodes join, and waits until the coordinator has told each that there is no
     /// work.
     pub(super) async fn start(server: SocketAddr, count: u32) -> Result<Self> {
+        Self::start_with(server, count, CONNECT_AT_ONCE).await
+    }
+
+    /// Like [`start`](Self::start), with the same keys. All connect at the same moment.
+    pub(super) async fn start_at_once(server: SocketAddr, count: u32) -> Result<Self> {
+        Self::start_with(server, count, usize::MAX).await
+    }
+
+    async fn start_with(server: SocketAddr, count: u32, at_once: usize) -> Result<Self> {
         let mut nodes = JoinSet::new();
         let (told, mut events) = mpsc::channel(usize::try_from(count)?.max(1));
         let idle = |node: Node| {
             nodes.spawn(node.idle(told.clone()));
         };
-        join_all(server, count, idle).await?;
+        join_all(server, (count, at_once), SLOTS, idle).await?;
         for _ in 0..count {
             if timeout(TIMEOUT, events.recv()).await.is_err() {
                 while let Some(ended) = nodes.try_join_next() {
@@ -135,15 +175,21 @@ impl Idlers {
 
 /// Lets nodes join, each with its own key, on networks of 100 nodes each. `then` gets each node as
 /// soon as it has joined, because the coordinator drops a connection that nobody reads.
-async fn join_all(server: SocketAddr, count: u32, mut then: impl FnMut(Node)) -> Result<()> {
+async fn join_all(
+    server: SocketAddr,
+    (count, at_once): (u32, usize),
+    slots: u16,
+    mut then: impl FnMut(Node),
+) -> Result<()> {
     let mut joining = JoinSet::new();
     for number in 0..count {
-        if joining.len() >= CONNECT_AT_ONCE
+        if joining.len() >= at_once
             && let Some(node) = joining.join_next().await
         {
             then(node??);
         }
-        joining.spawn(Node::join(server, Network::of(number), number));
+        let key = SecretKey::from_seed(&Digest::of(&number.to_be_bytes()).0);
+        joining.spawn(Node::join(server, key, number, slots));
     }
     while let Some(node) = joining.join_next().await {
         then(node??);
@@ -161,22 +207,39 @@ impl Network {
 }
 
 impl Node {
-    /// Connects and joins.
-    async fn join(server: SocketAddr, network: Network, number: u32) -> Result<Self> {
-        let joining = Self::join_now(server, network);
-        timeout(TIMEOUT, joining)
-            .await
-            .ok()
-            .with_context(|| format!("volunteer {number} did not join in time"))?
+    /// Connects and joins. It tries again after a refusal, as volunteers do.
+    async fn join(server: SocketAddr, key: SecretKey, number: u32, slots: u16) -> Result<Self> {
+        let began = Instant::now();
+        loop {
+            let joining = Self::join_now(server, key.clone(), Network::of(number), slots);
+            match timeout(TIMEOUT, joining)
+                .await
+                .unwrap_or_else(|late| Err(late.into()))
+            {
+                Err(_) if began.elapsed() < TIMEOUT * 4 => {
+                    tokio::time::sleep(Duration::from_secs(1)).await;
+                }
+                joined => return joined.with_context(|| format!("volunteer {number} cannot join")),
+            }
+        }
     }
 
-    async fn join_now(server: SocketAddr, network: Network) -> Result<Self> {
+    async fn join_now(
+        server: SocketAddr,
+        key: SecretKey,
+        network: Network,
+        slots: u16,
+    ) -> Result<Self> {
         let mut peer = Peer::connect(server, network.0).await?;
-        let window = peer.join(SLOTS).await?.window;
+        peer.key = key;
+        let window = peer.join(slots).await?.window;
         Ok(Self {
             peer,
             window,
             known: None,
+            timing: None,
+            server,
+            http: None,
         })
     }
 
@@ -222,7 +285,14 @@ impl Node {
                     done.votes = done.votes.saturating_add(count);
                     let cast = assignments.iter().map(|task| (task.nonce, Vote::Cast(now)));
                     open.extend(cast);
-                    if pause.is_zero() {
+                    if let Some(Timing { task, delay }) = self.timing {
+                        // Both delays pass beside the tasks before, if there are any.
+                        for assignment in assignments {
+                            let first = tokio::time::Instant::now() + delay * 2;
+                            let start = running.back().map_or(first, |last| first.max(last.0));
+                            running.push_back((start + task, vec![assignment]));
+                        }
+                    } else if pause.is_zero() {
                         self.answer(&assignments).await?;
                     } else {
                         running.push_back((tokio::time::Instant::now() + pause, assignments));
@@ -255,10 +325,32 @@ impl Node {
     }
 
     async fn answer(&mut self, assignments: &[Assignment]) -> Result<()> {
+        for assignment in assignments {
+            if let AssignedInput::Fetch { sha256, len } = assignment.input
+                && self.known.is_none()
+            {
+                self.download(sha256, len).await?;
+            }
+        }
         let votes = assignments.iter().map(|task| self.vote(task)).collect();
         self.peer.send(&ToCoordinator::Vote(votes)).await?;
         let free = self.window;
         self.peer.send(&ToCoordinator::Slots { free }).await
+    }
+
+    async fn download(&mut self, sha256: Digest, len: u64) -> Result<()> {
+        let http = match &self.http {
+            Some(http) => http,
+            None => self.http.insert(http_client()?),
+        };
+        let request = http.get(format!("http://{}/api/v1/blobs/{sha256}", self.server));
+        let answer = request.bearer_auth(&self.peer.blob_token).send().await?;
+        // The task may have been decided meanwhile.
+        if answer.status() != reqwest::StatusCode::NOT_FOUND {
+            let bytes = answer.error_for_status()?.bytes().await?;
+            ensure!(bytes.len() as u64 == len, "the input {sha256} is cut short");
+        }
+        Ok(())
     }
 
     fn vote(&self, assignment: &Assignment) -> SignedVote {

@@ -56,11 +56,7 @@ impl Server {
             .stdout(Stdio::null())
             .stderr(File::create(&log)?)
             .kill_on_drop(true);
-        let tls = platform::remote::tls::client_config(None)?;
-        let http = reqwest::Client::builder()
-            .tls_backend_preconfigured(tls)
-            .no_proxy()
-            .build()?;
+        let http = http_client()?;
         let ready = format!("http://{address}{ready}");
         let began = Instant::now();
         let mut process = command.spawn().context("cannot start manyhands")?;
@@ -124,8 +120,22 @@ impl Server {
 
     /// Memory of the process that is in RAM, bytes.
     pub(super) fn resident_bytes(&self) -> Result<u64> {
+        self.memory("VmRSS:")
+    }
+
+    /// The most of that since its start.
+    pub(super) fn peak_bytes(&self) -> Result<u64> {
+        self.memory("VmHWM:")
+    }
+
+    fn memory(&self, field: &str) -> Result<u64> {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.pid))?;
-        resident_bytes(&status).context("/proc/PID/status has another form than expected")
+        bytes_of(&status, field).context("/proc/PID/status has another form than expected")
+    }
+
+    /// Kills the process with signal 9.
+    pub(super) async fn kill(mut self) -> Result<()> {
+        Ok(self.process.kill().await?)
     }
 
     /// Stops the process properly.
@@ -140,6 +150,12 @@ impl Server {
         );
         Ok(())
     }
+}
+
+pub(super) fn http_client() -> Result<reqwest::Client> {
+    let tls = platform::remote::tls::client_config(None)?;
+    let http = reqwest::Client::builder().tls_backend_preconfigured(tls);
+    Ok(http.no_proxy().build()?)
 }
 
 /// A path below cargo's target directory. This program is `release/bench` there.
@@ -180,10 +196,8 @@ pub(super) fn cpu_of(process: u32) -> Result<Duration> {
     Ok(Duration::from_secs_f64(Process::read(process)?.cpu_s))
 }
 
-fn resident_bytes(status: &str) -> Option<u64> {
-    let line = status
-        .lines()
-        .find_map(|line| line.strip_prefix("VmRSS:"))?;
+fn bytes_of(status: &str, field: &str) -> Option<u64> {
+    let line = status.lines().find_map(|line| line.strip_prefix(field))?;
     let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
     kib.checked_mul(1024)
 }
@@ -195,6 +209,6 @@ mod tests {
     #[test]
     fn memory_is_read_from_proc() {
         let status = "Name:\tmanyhands\nVmRSS:\t   2048 kB\nThreads:\t9\n";
-        assert_eq!(resident_bytes(status), Some(2048 * 1024));
+        assert_eq!(bytes_of(status, "VmRSS:"), Some(2048 * 1024));
     }
 }

@@ -43,6 +43,7 @@ async fn open(folder: &Path, number: u8, checks: &Arc<Checks>) -> Result<Arc<Sto
         approvals: Approvals::Automatic,
         max_blob_bytes: 1 << 26,
         goes_on_from_copies: false,
+        objects: None,
     };
     StorageNode::open(settings, Clock::manual(BEGAN), checks.clone()).await
 }

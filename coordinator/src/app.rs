@@ -1,6 +1,7 @@
 //! `manyhands serve`: starts the store, the hub and the HTTP server, leads by a lease, and shuts
 //! down in order.
 
+mod blobs;
 mod built_ins;
 pub mod config;
 mod copies;
@@ -134,7 +135,8 @@ impl Leader {
         let (reports, heard) = mpsc::channel(REPORTS);
         let forwarding = tokio::spawn(forward_reports(heard, hub.clone()));
         let stop = hub_stop.clone();
-        let mut sealing = self.sealing(opening, links, membership.clone(), reports, stop)?;
+        let mut sealing =
+            self.sealing(opening, links.clone(), membership.clone(), reports, stop)?;
         let api = Api::new(
             store.clone(),
             hub,
@@ -142,7 +144,7 @@ impl Leader {
             membership,
             clock.clone(),
             self.ledger(),
-            self.api_config(told.address.port())?,
+            self.api_config(told.address.port(), storage_nodes.embedded.len())?,
         );
         let pages = crate::http::pages(api.clone());
         let router = crate::http::router(api.clone(), sockets.merge(pages));
@@ -154,13 +156,15 @@ impl Leader {
         let result = tokio::select! {
             () = self.stop.cancelled() => Ok(()),
             lost = self.leadership.keep(store, clock) => Err(lost),
+            () = self.leadership.announce(store, self.config.peer_url.as_ref()) => Ok(()),
             ended = server.ended() => ended,
             ended = sealing.run(&mut storage_nodes) => ended,
             // `tasks.stopped()` below returns the reason.
             () = tasks.ended() => Ok(()),
             () = clean(store, &time, self.config.limits.keep_days) => Ok(()),
             () = copies::compare(store, lease, &time, self.config.copy_grace) => Ok(()),
-            () = crate::http::run_standing_jobs(api) => Ok(()),
+            () = Box::pin(crate::http::work(api)) => Ok(()),
+            () = Box::pin(blobs::maintain(store, &links, &time)) => Ok(()),
             () = keep_time(store, &time) => Ok(()),
         };
         server.stop_taking_requests();
@@ -199,6 +203,7 @@ impl Leader {
                 tls,
                 limits,
                 watch::channel(Waits::Rebuild(seen)).1,
+                None,
             )?;
             let recovered = tokio::select! {
                 recovered = opening.recover(&mut embedded, progress) => Some(recovered),
@@ -234,6 +239,7 @@ impl Leader {
             clock: &self.clock,
             signatures,
             checks: Arc::new(Checks::new(signatures.clone())),
+            objects: tokio::sync::OnceCell::new(),
         }
     }
 
@@ -303,14 +309,16 @@ impl Leader {
         }
     }
 
-    fn api_config(&self, port: u16) -> Result<ApiConfig> {
+    fn api_config(&self, port: u16, embedded: usize) -> Result<ApiConfig> {
         let public = self.config.public_url.as_ref();
         Ok(ApiConfig {
             submitters: self.config.submitters(),
             limits: self.config.limits,
             trusted_proxies: self.config.trusted_proxies.clone(),
             hosts: self.config.hosts(),
-            disk: self.config.disk(),
+            quota: self.config.quota,
+            folders: blobs::folders(&self.config, &self.store, embedded),
+            ballast: self.config.ballast(),
             own_token: identity::own_token(&self.data)?,
             addresses: self.config.addresses(port),
             public_origin: public.map(|url| url.origin().ascii_serialization()),

@@ -1,4 +1,5 @@
-//! Backups: one file with all databases of a data directory as of one moment, and all keys.
+//! Backups: one file with all databases of a data directory as of one moment, their blobs, and all
+//! keys.
 //!
 //! `layout` says what is copied, `snapshot` freezes databases that are in use, `archive` is the
 //! file format, `writing` and `restoring` are the two directions. By its `mark` a data directory

@@ -7,13 +7,18 @@ mod admin;
 mod auth;
 mod blobs;
 mod cursor;
+mod deletions;
 mod docs;
+mod download;
 mod error;
 mod event_stream;
 mod extract;
+mod follower;
 mod health;
+mod holds;
 mod jobs;
 mod ledger_features;
+mod meter;
 mod metrics;
 mod nodes;
 mod openapi;
@@ -24,18 +29,22 @@ mod posting;
 mod preview;
 mod problems;
 mod programs;
+mod quotas;
 mod rate;
 mod reason;
 mod recent;
 mod respond;
+mod room;
 mod shares;
 mod sources;
 mod standing_jobs;
 mod start_job;
 mod status;
+mod stopping;
 mod token;
 
 use error::ApiError;
+pub use follower::{Follower, FollowerConfig};
 use jobs::audience::Audience;
 use jobs::page_cache::PageCache;
 use jobs::picture::SmallPicture;
@@ -46,10 +55,10 @@ pub use openapi::document;
 pub use posting::approval_code;
 use programs::RewriteQueue;
 use recent::RecentAnswers;
+pub use room::{Ballast, Copies, Folder};
 pub use server::hosts::Hosts;
 pub use server::trusted_proxy::TrustedProxy;
 use shares::PublicShares;
-pub use standing_jobs::intake::run_standing_jobs;
 pub use storage_node::reads::{HasLedgerReads, LedgerReads};
 pub use token::{OwnToken, mint as mint_token};
 
@@ -58,7 +67,7 @@ use crate::sealer::StorageMembership;
 use crate::standing_jobs::events::Notifier;
 use crate::store::{Lease, Store, StoreError};
 use axum::Router;
-use axum::middleware::from_fn_with_state;
+use axum::middleware::{from_fn, from_fn_with_state};
 use bundle::web::Behind;
 use platform::clock::Clock;
 use server::forwarded::{self, TrustedProxies};
@@ -70,10 +79,10 @@ use server::slots::Slots;
 use shared::api::Page;
 use shared::api::problem::ProblemCode;
 use shared::api::public::PublicJob;
+use shared::api::quotas::Quota;
 use shared::api::status::{DayCounts, ServerLimits, Submitters};
 use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, JobId};
-use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Once};
 use tower_http::catch_panic::CatchPanicLayer;
@@ -112,8 +121,12 @@ pub struct ApiConfig {
     pub trusted_proxies: Vec<TrustedProxy>,
     /// Host names that the server answers to.
     pub hosts: Hosts,
-    /// A folder on the disk that stores the inputs, if that disk is in this machine.
-    pub disk: Option<PathBuf>,
+    /// The quota of keys without one of their own.
+    pub quota: Quota,
+    /// The folders of this machine that uploads end up in.
+    pub folders: Vec<Folder>,
+    /// Disk space for admins, if the database is on this machine.
+    pub ballast: Option<Ballast>,
     /// The admin token in the data directory.
     pub own_token: Option<OwnToken>,
     /// Addresses of the pages for other machines. Only the operator is told.
@@ -173,6 +186,12 @@ pub struct Api {
     last_day: RecentAnswers<(), DayCounts>,
     shares: PublicShares,
     standing_events: Notifier,
+    room: room::Room,
+    accounts: quotas::Accounts,
+    deleting: deletions::Deleting,
+    downloads: download::Downloads,
+    /// Locked while a job is paused or resumed.
+    pausing: tokio::sync::Mutex<()>,
 }
 
 impl Api {
@@ -195,6 +214,7 @@ impl Api {
             origin: ledger.origin,
             leader: ledger.leader,
             lease: ledger.lease,
+            room: room::Room::new(&config.folders),
             config,
             is_code_used: AtomicBool::default(),
             metrics: metrics::HttpMetrics::default(),
@@ -213,7 +233,18 @@ impl Api {
             last_day: RecentAnswers::new(1),
             shares: PublicShares::default(),
             standing_events: Notifier::default(),
+            accounts: quotas::Accounts::default(),
+            deleting: deletions::Deleting::default(),
+            downloads: download::Downloads::default(),
+            pausing: tokio::sync::Mutex::default(),
         })
+    }
+
+    /// Call this before a write that must work on a full disk.
+    fn make_room(&self) {
+        if let Some(ballast) = &self.config.ballast {
+            ballast.release();
+        }
     }
 
     async fn audit(
@@ -264,6 +295,17 @@ pub fn router(api: Arc<Api>, others: Router) -> Router {
         .layer(CatchPanicLayer::custom(problem::panicked))
         .layer(from_fn_with_state(api, respond::finish))
         .layer(from_fn_with_state(proxies, forwarded::client))
+        .layer(from_fn(follower::refuse_as_leader))
+}
+
+/// Does what no request waits for: runs standing jobs, enforces quotas and carries out deletions.
+/// Never returns.
+pub async fn work(api: Arc<Api>) {
+    tokio::join!(
+        standing_jobs::intake::run_standing_jobs(&api),
+        holds::watch(&api),
+        deletions::work(&api),
+    );
 }
 
 /// The pages, with what chats show of links to them.
@@ -297,6 +339,11 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(jobs::proof::proof))
         // Submitters
         .routes(routes!(jobs::list::list, jobs::submit::submit))
+        .routes(routes!(blobs::batch::post))
+        .routes(routes!(quotas::usage))
+        .routes(routes!(deletions::ask))
+        .routes(routes!(deletions::one))
+        .routes(routes!(jobs::pause::pause))
         .routes(routes!(jobs::tasks::tasks))
         .routes(routes!(jobs::tasks::task))
         .routes(routes!(jobs::log::log))
@@ -334,6 +381,9 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::tokens::revoke))
         .routes(routes!(admin::keys::list, admin::keys::approve))
         .routes(routes!(admin::keys::revoke))
+        .routes(routes!(admin::keys::cancel_jobs))
+        .routes(routes!(quotas::set))
+        .routes(routes!(admin::health::health))
         .routes(routes!(admin::nodes::trust))
         .routes(routes!(admin::nodes::ban))
         .routes(routes!(admin::nodes::pools))

@@ -313,6 +313,9 @@ impl Hub {
     async fn resume_jobs(&self, store: &Store, lease: &Lease) -> anyhow::Result<()> {
         for job in store.jobs_unfinished().await? {
             let id = job.job.id;
+            if job.paused.is_some() {
+                self.pause(id, job.paused).await?;
+            }
             match job.stage {
                 JobStage::Running => self.job_ready(id).await?,
                 // The last input may have arrived just before the coordinator was stopped.

@@ -48,7 +48,8 @@ use nodes::Roster;
 use reputation::{Conduct, Reputations};
 use seats::{Assignments, Pauses, ReturnReason};
 use shadows::HeldBack;
-use shared::ids::{NodeKey, UnixMs};
+use shared::api::jobs::Hold;
+use shared::ids::{JobId, NodeKey, UnixMs};
 use verdicts::OutputRequests;
 use votes::Vote;
 
@@ -76,6 +77,8 @@ pub struct Scheduler {
     counters: Counters,
     /// While true, no new task starts: too many decided ones wait for the storage quorum.
     held: bool,
+    /// The hold of the job that is added next.
+    next_hold: Option<(JobId, Hold)>,
     /// Time of the last [`Event::StoreFailed`].
     store_failed_at: Option<UnixMs>,
     /// Seats that the current event may still assign to nodes that did not ask for work. Bounds the
@@ -103,6 +106,7 @@ impl Scheduler {
             reputations: Reputations::new(config.defences.reputation),
             counters: Counters::default(),
             held: false,
+            next_hold: None,
             store_failed_at: None,
             may_assign: 0,
             config,
@@ -165,6 +169,7 @@ impl Scheduler {
             Event::SetReputation { key, reputation } => self.replace_reputation(&key, reputation),
             Event::Pools { key, pools } => self.regroup(&key, pools),
             Event::Held(held) => self.set_held(held),
+            Event::JobHeld { job, hold } => self.hold_job(job, hold),
             Event::StoreFailed => self.store_failed_at = Some(now),
             Event::Tick => self.tick(),
             Event::Refuted { keys } => {

@@ -15,6 +15,7 @@ mod commit_answer;
 mod connection;
 mod contradiction;
 mod decision;
+mod deletion;
 mod dispute;
 mod event;
 mod figures;
@@ -38,16 +39,19 @@ mod source;
 mod standing_job;
 mod target;
 mod token;
+mod usage;
 
 pub use approved_key::ApprovedKeyRecord;
 pub use audit::AuditRecord;
-pub use blob::upload::{BlobError, BlobWriter, PIECE_BYTES};
-pub use blob::{BlobInfo, INLINE_BYTES, Usage};
+pub(crate) use blob::objects::{BESIDE as BLOBS_BESIDE, LOCATION as BLOBS_LOCATION};
+pub use blob::upload::{BlobError, BlobWriter};
+pub use blob::{BlobInfo, Usage};
 pub use commit::{Commit, Committed, Decided, NewDecision, NewEvent, OutputPlace, TaskLogRecord};
 pub use connection::Timeouts;
 use connection::{Conn, Pool};
 pub use contradiction::ContradictionRecord;
 pub use decision::{DecisionRecord, TaskEnd, TaskOutput};
+pub use deletion::{DeletionRecord, DeletionScope, NodeDeletion};
 pub use event::EventRecord;
 pub use figures::StoreMetrics;
 pub use gc::GcReport;
@@ -65,6 +69,8 @@ pub use page::Page;
 pub use permission::{Permission, PermissionKind};
 pub use program::{ProgramAdded, ProgramRecord};
 pub use reuse::KeptResult;
+pub use server::blob_store::INLINE_BYTES;
+use server::blob_store::{BlobStore, BlobStoreError, Location};
 use server::database;
 use server::outage::Outage;
 use shared::ids::Digest;
@@ -77,6 +83,7 @@ use sqlx::{Any, AnyConnection, Connection as _};
 pub use standing_job::{
     NewStandingJob, PublishedRun, StandingJobRecord, StandingJobStage, WhichStandingJobs,
 };
+use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 use target::Dialect;
@@ -84,6 +91,7 @@ pub use target::StoreTarget;
 pub use token::{NewToken, TokenRecord};
 use tokio::sync::{Notify, watch};
 use tracing::Span;
+pub use usage::BlobBytes;
 
 /// Why the store failed. Results that a caller can act on are return values instead.
 #[derive(Debug, thiserror::Error)]
@@ -107,6 +115,14 @@ pub enum StoreError {
         "a blob was deleted before it was complete: writing it took longer than an hour, or the clock was set; try again"
     )]
     UnfinishedBlobGone,
+    #[error("{0}")]
+    Blobs(#[from] BlobStoreError),
+    #[error("an upload cannot be kept in a temporary file: {0}")]
+    Spool(#[source] std::io::Error),
+    #[error(
+        "the blobs of this database are in a blob store: start this coordinator with --blobs too"
+    )]
+    NoBlobStore,
     /// A change was asked for to a block that is stored already or was never cut.
     #[error("block {0} is stored already, or was never cut: another coordinator leads")]
     BlockStored(u64),
@@ -147,9 +163,15 @@ pub struct Store {
     reader: Pool,
     reserve: Arc<Reserve>,
     dialect: Dialect,
+    /// The file of SQLite.
+    file: Option<Arc<Path>>,
+    /// Has the large blobs. Without it, they are rows of the database.
+    blobs: Option<BlobStore>,
+    /// The folder in which uploads wait until they are complete.
+    spool: Arc<Path>,
     /// Finds out whether the database takes writes.
     probe: Arc<database::Probe>,
-    /// Uploads that were dropped unfinished. Their pieces are deleted when the next upload begins.
+    /// Uploads that were dropped unfinished. Their bytes are deleted when the next upload begins.
     abandoned: Arc<Mutex<Vec<blob::upload::UploadId>>>,
     /// Wakes the sealer when entries are queued.
     queue_grew: Arc<Notify>,
@@ -161,6 +183,17 @@ pub struct Store {
     program_status: Arc<watch::Sender<()>>,
     /// Number of writes to the listings and links of jobs.
     audience_changes: Arc<AtomicU64>,
+}
+
+/// How a store is opened.
+#[derive(Debug, Clone, Default)]
+pub struct StoreOptions {
+    pub timeouts: Timeouts,
+    /// Where large blobs are. By default SQLite has them in a folder beside its file, and
+    /// PostgreSQL in its tables, because coordinators that share it share no folder.
+    pub blobs: Option<Location>,
+    /// A folder for temporary files, if there is none of blobs. By default that of the system.
+    pub spool: Option<PathBuf>,
 }
 
 /// Connections that requests cannot take. SQLite has only one writer, which all use in turn.
@@ -217,13 +250,13 @@ const POSTGRES_RESERVED: u32 = 2;
 impl Store {
     /// Opens the database and migrates its tables. Creates the file of SQLite if it does not exist.
     pub async fn open(target: &StoreTarget) -> Result<Self> {
-        Self::open_with(target, Timeouts::default()).await
+        Self::open_with(target, StoreOptions::default()).await
     }
 
-    /// As [`Store::open`], with other timeouts.
-    pub async fn open_with(target: &StoreTarget, timeouts: Timeouts) -> Result<Self> {
+    /// As [`Store::open`], with other options.
+    pub async fn open_with(target: &StoreTarget, options: StoreOptions) -> Result<Self> {
         sqlx::any::install_default_drivers();
-        Self::connect(target, timeouts)
+        Self::connect(target, options)
             .await
             .map_err(|reason| StoreError::Open {
                 target: target.to_string(),
@@ -232,10 +265,18 @@ impl Store {
             })
     }
 
-    async fn connect(target: &StoreTarget, timeouts: Timeouts) -> Result<Self, anyhow::Error> {
-        if let StoreTarget::Sqlite(path) = target {
-            database::keep_private(path)?;
-        }
+    async fn connect(target: &StoreTarget, chosen: StoreOptions) -> Result<Self, anyhow::Error> {
+        let timeouts = chosen.timeouts;
+        let file: Option<Arc<Path>> = match target {
+            StoreTarget::Sqlite(path) => {
+                database::keep_private(path)?;
+                Some(path.as_path().into())
+            }
+            StoreTarget::Postgres(_) => None,
+        };
+        let location = chosen.blobs.or(file.as_deref().map(Location::beside));
+        let folder = location.as_ref().and_then(Location::folder);
+        let spool = folder.map(Path::to_owned).or(chosen.spool);
         let options: AnyConnectOptions = target.url()?.as_str().parse()?;
         let dialect = target.dialect();
         let limit = match dialect {
@@ -290,6 +331,9 @@ impl Store {
             reader,
             reserve: Arc::new(reserve),
             dialect,
+            file,
+            blobs: location.as_ref().map(BlobStore::open).transpose()?,
+            spool: spool.unwrap_or_else(std::env::temp_dir).into(),
             probe: Arc::default(),
             abandoned: Arc::default(),
             queue_grew: Arc::default(),

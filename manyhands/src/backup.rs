@@ -73,18 +73,26 @@ impl BackupArgs {
                  database with pg_dump; add a SQLite file with --database sqlite:FILE."
             );
         }
+        for store in &written.lacks_blobs {
+            eprintln!(
+                "This backup does not contain the blob store {store}. Copy that after this backup, with the tools of the store."
+            );
+        }
         let value = json!({
             "file": self.file,
             "bytes": written.bytes,
             "databases": written.databases,
             "files": written.files,
             "lacks_database": written.lacks_database,
+            "blobs": written.blobs,
+            "lacks_blobs": written.lacks_blobs,
         });
         Printer::new(self.json).show(&value, || {
             let (databases, files) = (written.databases.len(), written.files);
             format!(
-                "{file}: {}. Databases: {databases}, all from the same moment. Keys and other files: {files}.",
-                size(written.bytes)
+                "{file}: {}. Databases: {databases}, all from the same moment. Blobs: {}. Keys and other files: {files}.",
+                size(written.bytes),
+                written.blobs
             )
         })
     }

@@ -98,6 +98,20 @@ impl CoordinatorArgs {
         self.token_file.is_some()
     }
 
+    /// Whether there is a token, named or not.
+    pub(super) fn has_token(&self) -> Result<bool> {
+        Ok(self.has_token_file() || self.admin_token()?.is_some())
+    }
+
+    pub(super) const fn url(&self) -> &Address {
+        &self.url
+    }
+
+    /// File with more certificates to trust at this address.
+    pub(super) fn ca(&self, server: &Address) -> Option<PathBuf> {
+        self.data.ca(self.ca.as_deref(), server)
+    }
+
     pub(super) fn key_path(&self) -> Result<PathBuf> {
         match &self.key {
             Some(path) => Ok(path.clone()),
@@ -122,7 +136,7 @@ impl CoordinatorArgs {
     /// used.
     fn key_to_read(&self) -> Result<Option<SecretKey>> {
         let has_key = self.key.is_some() || self.key_path()?.exists();
-        if !has_key && (self.has_token_file() || self.admin_token()?.is_some()) {
+        if !has_key && self.has_token()? {
             return Ok(None);
         }
         self.own_key().map(Some)
@@ -197,7 +211,7 @@ impl CoordinatorArgs {
     ) -> Result<Session> {
         let settings = Settings {
             address: shared.address.clone(),
-            ca: self.data.ca(self.ca.as_deref(), &shared.address),
+            ca: self.ca(&shared.address),
             key: None,
             token: Some(shared.link.clone()),
             token_for_all: true,
@@ -228,7 +242,7 @@ impl CoordinatorArgs {
         };
         let settings = Settings {
             address: self.url.clone(),
-            ca: self.data.ca(self.ca.as_deref(), &self.url),
+            ca: self.ca(&self.url),
             key,
             token,
             token_for_all: self.token_file.is_some(),

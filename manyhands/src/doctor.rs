@@ -1,95 +1,98 @@
-//! `doctor replay`: replays the event log of a coordinator and compares the decisions.
+//! `doctor`: checks a running coordinator, and says what to do about each fault.
 
-use super::failure::{Exit, unreadable, usage, with_exit};
-use super::print::Printer;
+mod checks;
+mod probe;
+mod replay;
+
+use super::console::Console;
+use super::coordinator_args::CoordinatorArgs;
+use super::failure::{Exit, with_exit};
+use super::print::plain;
 use anyhow::Result;
+use checks::{Finding, Observed, Verdict};
 use clap::{Args, Subcommand};
-use coordinator::scheduler::Replay;
-use serde_json::json;
-use std::fs::File;
-use std::io::{BufReader, Read};
-use std::path::PathBuf;
+use platform::clock::Clock;
+use platform::remote::address::Address;
+use probe::{Probe, probe};
+use submitter::error::ClientError;
 
-/// Largest accepted frame of an event log, in bytes. A job of a million tasks needs 128 KiB.
-const MAX_FRAME_BYTES: u32 = 16 << 20;
-
-#[derive(Debug, Subcommand)]
-pub(super) enum DoctorCommand {
-    /// Replay an event log and check that every task is assigned as before
-    #[command(before_help = "Examples:\n  manyhands doctor replay events.log")]
-    Replay(ReplayArgs),
-}
+pub(super) const EXAMPLES: &str = "Examples:\n  \
+    manyhands doctor --data ./data\n  \
+    manyhands doctor --url https://hands.example.org --token-file admin.token --json\n  \
+    manyhands doctor replay events.log";
 
 #[derive(Debug, Args)]
-pub(super) struct ReplayArgs {
-    /// Event log written by `serve --event-log`
-    file: PathBuf,
-    /// Print JSON
-    #[arg(long)]
-    json: bool,
+#[command(args_conflicts_with_subcommands = true)]
+pub(super) struct DoctorArgs {
+    #[command(subcommand)]
+    command: Option<DoctorCommand>,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
 }
 
-impl DoctorCommand {
-    pub(super) async fn run(self) -> Result<()> {
-        let Self::Replay(args) = self;
-        tokio::task::spawn_blocking(move || args.replay()).await?
-    }
+#[derive(Debug, Subcommand)]
+enum DoctorCommand {
+    /// Replay an event log and check that every task is assigned as before
+    #[command(before_help = "Examples:\n  manyhands doctor replay events.log")]
+    Replay(replay::ReplayArgs),
 }
 
-impl ReplayArgs {
-    fn replay(&self) -> Result<()> {
-        let file = File::open(&self.file).map_err(|error| unreadable(&self.file, &error))?;
-        let mut file = BufReader::new(file);
-        let mut replay = Replay::default();
-        let mut first = true;
-        while let Some(frame) = next_frame(&mut file).map_err(|error| self.explain(first, error))? {
-            replay.frame(&frame).map_err(|error| {
-                let error = with_exit(Exit::VerificationFailed, error.to_string());
-                self.explain(first, error)
-            })?;
-            first = false;
+impl DoctorArgs {
+    pub(super) async fn run(self, console: &Console) -> Result<()> {
+        if let Some(DoctorCommand::Replay(args)) = self.command {
+            return tokio::task::spawn_blocking(move || args.replay()).await?;
         }
-        if first {
-            return Err(self.not_an_event_log());
+        let findings = self.examine(console).await?;
+        let text = || findings.iter().map(lines).collect::<Vec<_>>().join("\n");
+        self.coordinator.print().show(&findings, text)?;
+        if findings.iter().any(|one| one.verdict == Verdict::Failed) {
+            return Err(with_exit(Exit::Failed, "a check has failed"));
         }
-        let (events, effects) = replay.counts();
-        let value = json!({ "events": events, "effects": effects });
-        Printer::new(self.json).show(&value, || {
-            format!("{events} events replayed: all {effects} effects are as recorded")
-        })
+        Ok(())
+    }
+
+    async fn examine(&self, console: &Console) -> Result<Vec<Finding>> {
+        let look = async |at: &Address| probe(at, self.coordinator.ca(at).as_deref()).await;
+        // Other commands would wait for the end of an outage.
+        let own = look(self.coordinator.url()).await;
+        match own {
+            Probe::Unavailable(cause) => return Ok(vec![checks::unavailable(cause)]),
+            Probe::Expired => return Ok(vec![checks::expired()]),
+            Probe::Certificate(_) | Probe::Nothing => {}
+        }
+        let session = self.coordinator.connect(console).await?;
+        let health = match session.client.health().await {
+            Err(ClientError::Refused(problem)) if problem.status == 503 => {
+                return Ok(vec![checks::unavailable(problem.detail)]);
+            }
+            health => health?,
+        };
+        let now = Clock::System.now();
+        let public = health.public_url.as_deref();
+        let public = public.and_then(|url| url.parse::<Address>().ok());
+        // A proxy has a certificate of its own.
+        let shown = match &public {
+            Some(public) if public.is_tls() => look(public).await,
+            _ => own,
+        };
+        Ok(checks::all(&Observed {
+            health,
+            now,
+            public,
+            shown,
+        }))
     }
 }
 
-impl ReplayArgs {
-    fn not_an_event_log(&self) -> anyhow::Error {
-        usage(format!("{} is not an event log", self.file.display()))
-    }
-
-    /// Explains an error. If the first frame is already wrong, the file is not an event log.
-    fn explain(&self, first: bool, error: anyhow::Error) -> anyhow::Error {
-        if first {
-            self.not_an_event_log()
-        } else {
-            error
-        }
-    }
-}
-
-/// Reads the next frame. `None` at the end, and for a last frame that is incomplete because the
-/// coordinator was killed while writing it.
-fn next_frame(file: &mut impl Read) -> Result<Option<Vec<u8>>> {
-    let mut frame = Vec::new();
-    file.by_ref().take(4).read_to_end(&mut frame)?;
-    let Ok(len) = frame.as_slice().try_into().map(u32::from_be_bytes) else {
-        return Ok(None);
+fn lines(finding: &Finding) -> String {
+    let verdict = match finding.verdict {
+        Verdict::Ok => "ok",
+        Verdict::Warning => "WARNING",
+        Verdict::Failed => "FAILED",
     };
-    if len > MAX_FRAME_BYTES {
-        let words = format!(
-            "a frame of {len} bytes is too large: this is not an event log, or it is damaged"
-        );
-        return Err(with_exit(Exit::VerificationFailed, words));
+    let first = format!("{verdict:<9}{:<13}{}", finding.check, plain(&finding.found));
+    match finding.advice {
+        Some(advice) => format!("{first}\n{:<22}{advice}", ""),
+        None => first,
     }
-    frame.clear();
-    file.by_ref().take(len.into()).read_to_end(&mut frame)?;
-    Ok((frame.len() as u64 == u64::from(len)).then_some(frame))
 }

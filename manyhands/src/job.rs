@@ -2,6 +2,7 @@
 
 pub(super) mod call;
 mod cancel;
+mod delete;
 mod expired;
 mod export;
 mod failures;
@@ -13,6 +14,7 @@ mod odds;
 pub(super) mod outputs;
 pub(super) mod over_source;
 mod page;
+mod pause;
 mod program_notice;
 pub(super) mod progress;
 mod proof;
@@ -80,6 +82,17 @@ pub(super) enum JobCommand {
     /// Cancel a job; results that are already accepted are kept
     #[command(before_help = "Examples:\n  manyhands job cancel JOB")]
     Cancel(cancel::CancelArgs),
+    /// Let a job begin no more tasks for now
+    #[command(before_help = "Examples:\n  manyhands job pause JOB")]
+    Pause(pause::PauseArgs),
+    /// Let a paused job go on
+    #[command(before_help = "Examples:\n  manyhands job resume JOB")]
+    Resume(pause::PauseArgs),
+    /// End a job, and delete its inputs, results and logs on all servers
+    #[command(
+        before_help = "Examples:\n  manyhands job delete JOB\n  manyhands job delete JOB --token-file admin.token"
+    )]
+    Delete(delete::DeleteArgs),
 }
 
 impl JobCommand {
@@ -97,6 +110,9 @@ impl JobCommand {
             Self::Hide(args) => args.run(console).await,
             Self::Export(args) => args.run(console).await,
             Self::Cancel(args) => args.run(console).await,
+            Self::Pause(args) => args.run(true, console).await,
+            Self::Resume(args) => args.run(false, console).await,
+            Self::Delete(args) => args.run(console).await,
         }
     }
 }

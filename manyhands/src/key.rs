@@ -1,17 +1,21 @@
 //! `key` commands: the user's submitter key, and the keys that may post jobs.
 
+mod delete;
+pub(super) mod usage;
+
 use super::console::Console;
-use super::coordinator_args::CoordinatorArgs;
+use super::coordinator_args::{CoordinatorArgs, Session};
 use super::failure::{Exit, unreadable, with_exit};
-use super::print::{plain, table, time};
-use super::short_id::{IdArg, IdColumn};
+use super::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use clap::{Args, Subcommand};
 use platform::private_file;
 use serde_json::json;
 use shared::api::keys::ApproveKey;
+use shared::api::problem::ProblemCode;
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
+use shared::text::plural::counted;
 use std::path::PathBuf;
 use submitter::key_store;
 
@@ -33,12 +37,25 @@ pub(super) enum KeyCommand {
         before_help = "Examples:\n  manyhands key approve 1f2e…64 hex digits --note \"Ann, lab 3\""
     )]
     Approve(ApproveArgs),
-    /// Revoke the approval of a key; its running jobs continue
-    #[command(before_help = "Examples:\n  manyhands key list\n  manyhands key revoke 1f2e3d4c")]
+    /// Revoke the approval of a key
+    #[command(
+        before_help = "Examples:\n  manyhands key list\n  manyhands key revoke 1f2e3d4c --cancel-jobs"
+    )]
     Revoke(RevokeArgs),
-    /// List approved keys
-    #[command(before_help = "Examples:\n  manyhands key list")]
-    List(ListArgs),
+    /// List approved keys, with what they use
+    #[command(before_help = "Examples:\n  manyhands key list\n  manyhands key list --all")]
+    List(usage::ListArgs),
+    /// Show what your key uses, and its quota
+    #[command(before_help = "Examples:\n  manyhands key usage")]
+    Usage(usage::UsageArgs),
+    /// Set what a key may use, in place of the coordinator's default
+    #[command(
+        before_help = "Examples:\n  manyhands key quota 1f2e3d4c --bytes 50GiB --fuel 5e14\n  manyhands key quota 1f2e3d4c --tasks none"
+    )]
+    Quota(usage::QuotaArgs),
+    /// Stop all jobs of a key, and delete its jobs' data, sources and uploads on all servers
+    #[command(before_help = "Examples:\n  manyhands key delete 1f2e3d4c --yes")]
+    Delete(delete::DeleteArgs),
 }
 
 #[derive(Debug, Args)]
@@ -78,12 +95,9 @@ pub(super) struct ApproveArgs {
 pub(super) struct RevokeArgs {
     /// Approved key, or its first digits, as listed by `key list`
     public_key: IdArg<SubmitterKey>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-#[derive(Debug, Args)]
-pub(super) struct ListArgs {
+    /// Also stop its jobs and standing jobs, which continue otherwise
+    #[arg(long)]
+    cancel_jobs: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -96,7 +110,10 @@ impl KeyCommand {
             Self::Export(args) => export(args),
             Self::Approve(args) => approve(args, console).await,
             Self::Revoke(args) => revoke(args, console).await,
-            Self::List(args) => list(args, console).await,
+            Self::List(args) => args.run(console).await,
+            Self::Usage(args) => args.run(console).await,
+            Self::Quota(args) => args.run(console).await,
+            Self::Delete(args) => args.run(console).await,
         }
     }
 }
@@ -164,6 +181,9 @@ async fn approve(args: &ApproveArgs, console: &Console) -> Result<()> {
 }
 
 async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
+    if args.cancel_jobs {
+        return revoke_and_cancel(args, console).await;
+    }
     let key = args.public_key.resolve(&args.coordinator, console).await?;
     let session = args.coordinator.connect(console).await?;
     session.client.revoke_key(key).await?;
@@ -173,21 +193,29 @@ async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
     })
 }
 
-async fn list(args: &ListArgs, console: &Console) -> Result<()> {
+async fn revoke_and_cancel(args: &RevokeArgs, console: &Console) -> Result<()> {
     let session = args.coordinator.connect(console).await?;
-    let keys = session.client.approved_keys().await?;
-    session.print.show(&keys, || {
-        let ids = IdColumn::of(keys.iter().map(|key| key.key));
-        let rows: Vec<_> = keys
-            .iter()
-            .map(|key| {
-                vec![
-                    ids.text(&key.key),
-                    time(key.approved_at_ms),
-                    plain(&key.note),
-                ]
-            })
-            .collect();
-        table(&["KEY", "APPROVED", "NOTE"], &rows)
+    let key = known_key(&args.public_key, &session).await?;
+    // A key that was revoked before, or needed no approval, can have jobs too.
+    match session.client.revoke_key(key).await {
+        Err(error) if error.code() != Some(ProblemCode::NotFound) => return Err(error.into()),
+        _ => {}
+    }
+    let cancelled = session.client.cancel_jobs_of(key).await?;
+    let answer = json!({ "key": key, "approved": false, "cancelled": cancelled });
+    session.print.show(&answer, || {
+        let jobs = counted(cancelled.jobs, "job");
+        let standing_jobs = counted(cancelled.standing_jobs, "standing job");
+        format!("key {key} is not approved; stopped: {jobs} and {standing_jobs}")
     })
+}
+
+/// Finds a key by its first digits among all that an admin sees.
+async fn known_key(key: &IdArg<SubmitterKey>, session: &Session) -> Result<SubmitterKey> {
+    if let Some(key) = key.whole() {
+        return Ok(key);
+    }
+    let known = session.client.known_keys().await?;
+    let known = known.into_iter().map(|one| one.key);
+    key.find_in(known, "key", "manyhands key list --all")
 }

@@ -8,11 +8,14 @@ extern crate platform;
 
 mod audit;
 mod backup;
+mod blob_args;
 mod completions;
+mod config_file;
 mod console;
 mod coordinator_args;
 mod copy_progress;
 mod data_args;
+mod deletion;
 mod doctor;
 mod engine_args;
 mod failure;
@@ -28,6 +31,7 @@ mod node;
 mod output_check;
 mod output_dir;
 mod own_function;
+mod owners;
 mod print;
 mod program;
 mod program_input;
@@ -172,12 +176,9 @@ enum InterruptibleCommand {
     /// List changes made by admins and tokens
     #[command(before_help = "Examples:\n  manyhands audit\n  manyhands audit --last 500 --json")]
     Audit(audit::AuditArgs),
-    /// Check the event log of a coordinator
-    #[command(
-        subcommand,
-        before_help = "Examples:\n  manyhands doctor replay events.log"
-    )]
-    Doctor(doctor::DoctorCommand),
+    /// Check a coordinator's disk, clock, quorum, store and certificate
+    #[command(before_help = doctor::EXAMPLES)]
+    Doctor(doctor::DoctorArgs),
     /// Print a script that completes commands in a shell
     #[command(
         before_help = "Examples:\n  manyhands completions bash > ~/.local/share/bash-completion/completions/manyhands"
@@ -200,7 +201,7 @@ fn styled(command: clap::Command) -> clap::Command {
 /// Parses and runs a command line. `args` starts with the program's name.
 #[must_use]
 pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let args: Vec<OsString> = args.into_iter().collect();
+    let mut args: Vec<OsString> = args.into_iter().collect();
     // Arguments after `--` belong to the guest program.
     let mut own = args.iter().take_while(|arg| *arg != "--");
     let form = if own.any(|arg| arg == "--json") {
@@ -208,7 +209,12 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     } else {
         failure::Form::Text
     };
-    let parsed = command()
+    let command = command();
+    match config_file::flags(&command, &args) {
+        Ok(flags) => args.extend(flags),
+        Err(error) => return failure::tell(&error, form),
+    }
+    let parsed = command
         .try_get_matches_from(args)
         .and_then(|matches| Cli::from_arg_matches(&matches));
     let cli = match parsed {
@@ -261,7 +267,7 @@ async fn perform(command: Command) -> Result<()> {
         InterruptibleCommand::Key(command) => command.run(&console).await,
         InterruptibleCommand::Node(command) => command.run(&console).await,
         InterruptibleCommand::Audit(args) => args.run(&console).await,
-        InterruptibleCommand::Doctor(command) => command.run().await,
+        InterruptibleCommand::Doctor(args) => args.run(&console).await,
         InterruptibleCommand::Completions(args) => args.run(self::command()),
         InterruptibleCommand::Man(args) => args.run(self::command()),
     };

@@ -288,7 +288,8 @@ pub(super) fn warn_about_common_file(path: &Path, bytes: &[u8], console: &Consol
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Program")]
 pub(super) struct ToolArgs {
-    /// Argument of the program, in any order; can be repeated
+    /// Argument of the program, in any order; can be repeated. The arguments of a job stay on the
+    /// public ledger for good
     #[arg(long = "arg", value_name = "NAME=VALUE")]
     named: Vec<NamedArg>,
     /// Arguments of a plain tool; with --files, --sweep or --output-dir, {} is the task's
@@ -298,6 +299,10 @@ pub(super) struct ToolArgs {
 }
 
 impl ToolArgs {
+    pub(super) const fn is_given(&self) -> bool {
+        !self.named.is_empty() || !self.plain.is_empty()
+    }
+
     /// The arguments in the form that the program expects.
     pub(super) fn args_for(&self, manifest: &Manifest) -> Result<Vec<Vec<u8>>> {
         let name = &manifest.name;

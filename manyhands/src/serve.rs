@@ -3,8 +3,11 @@
 
 mod joining;
 
+use super::blob_args::BlobArgs;
+use super::config_file::ConfigArgs;
 use super::data_args::DataArgs;
 use super::failure::usage;
+use super::key::usage::count;
 use super::listen;
 use super::log::LogArgs;
 use super::print::line_of_server;
@@ -19,6 +22,7 @@ use coordinator::store::StoreTarget;
 use joining::joining;
 use platform::clock::Clock;
 use platform::remote::address::{Address, AddressError};
+use shared::api::quotas::Quota;
 use shared::api::status::{ServerLimits, Submitters};
 use shared::guest::files::MAX_FILES_BYTES;
 use shared::guest::module_check::MAX_MODULE_BYTES;
@@ -39,7 +43,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands serve\n  \
     manyhands serve --data ./data --listen 127.0.0.1:8080\n  \
     manyhands serve --listen 0.0.0.0:8443 --tls self-signed\n  \
-    manyhands serve --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem";
+    manyhands serve --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem\n  \
+    manyhands serve --config manyhands.toml";
 
 const PAGES_PER_MIB: u32 = 16;
 
@@ -47,6 +52,8 @@ const PAGES_PER_MIB: u32 = 16;
 pub(super) struct ServeArgs {
     #[command(flatten)]
     data: DataArgs,
+    #[command(flatten)]
+    _config: ConfigArgs,
     /// Address to listen on; port 0 picks a free port
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8080", value_parser = listen::address)]
     listen: SocketAddr,
@@ -56,11 +63,17 @@ pub(super) struct ServeArgs {
     /// Database: sqlite:FILE or postgres://… [default: a SQLite file in the data directory]
     #[arg(long, value_name = "URL", value_parser = database)]
     database: Option<StoreTarget>,
+    #[command(flatten)]
+    blobs: BlobArgs,
+    /// Address at which the other coordinators of a PostgreSQL database reach this one. While
+    /// another one leads, this one then serves pages, programs and blobs, and passes the rest on
+    #[arg(long, value_name = "URL", requires_all = ["database", "trusted_proxy"])]
+    peer_url: Option<Address>,
     /// Address of a separate storage node for a new ledger; repeat it for each one [default: three
     /// storage nodes inside this process]
     #[arg(long, value_name = "URL")]
     storage: Vec<Address>,
-    /// PEM file with more certificates to trust for storage nodes
+    /// PEM file with more certificates to trust for storage nodes and other coordinators
     #[arg(long, value_name = "FILE")]
     storage_ca: Option<PathBuf>,
     /// Rebuild a lost or outdated database from this storage node, or with "embedded" from those in
@@ -86,15 +99,26 @@ pub(super) struct ServeArgs {
     #[arg(long, value_name = "FILE", requires = "tls_cert")]
     tls_key: Option<PathBuf>,
     /// Serve https without a certificate of your own
-    #[arg(long, value_name = "HOW", conflicts_with = "tls_cert")]
+    #[arg(long, value_name = "HOW", conflicts_with_all = ["tls_cert", "tls_key"])]
     tls: Option<Tls>,
     /// Who may post jobs [default: open while only this machine can reach the coordinator,
     /// otherwise approved]
     #[arg(long, value_name = "WHO")]
     submitters: Option<Posting>,
-    /// Days to keep inputs and outputs after a job's end
-    #[arg(long, value_name = "DAYS", default_value = "30", value_parser = clap::value_parser!(u32).range(1..=3650))]
-    keep_days: u32,
+    /// Days to keep inputs and outputs after a job's end [default: 30, or more if an earlier start
+    /// has named more]
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=3650))]
+    keep_days: Option<u32>,
+    /// What each key may store, such as 50GiB; `key quota` makes exceptions [default: no limit]
+    #[arg(long, help_heading = "Quotas", value_name = "SIZE", value_parser = job_request::size)]
+    quota_bytes: Option<u64>,
+    /// Undecided tasks that each key may have [default: no limit]
+    #[arg(long, help_heading = "Quotas", value_name = "N", value_parser = count)]
+    quota_tasks: Option<u64>,
+    /// WebAssembly instructions that each key may use in a day, on all volunteers together, such as
+    /// 5e14 [default: no limit]
+    #[arg(long, help_heading = "Quotas", value_name = "N", value_parser = count)]
+    quota_fuel: Option<u64>,
     /// How strictly the rules about networks and new volunteers apply
     #[arg(long, value_name = "HOW", default_value = "auto")]
     diversity: Strictness,
@@ -286,7 +310,20 @@ impl ServeArgs {
         let mut config = ServeConfig::new(self.data.directory()?);
         config.listen = self.listen;
         config.origin = self.origin;
+        if self.peer_url.is_some() && !matches!(self.database, Some(StoreTarget::Postgres(_))) {
+            return Err(usage(
+                "--peer-url is for several coordinators, which need --database postgres://…",
+            ));
+        }
         config.database = self.database;
+        config.blobs = self.blobs.location()?;
+        config.peer_url = self.peer_url;
+        config.keep_days = self.keep_days;
+        config.quota = Quota {
+            stored_bytes: self.quota_bytes,
+            waiting_tasks: self.quota_tasks,
+            fuel_per_day: self.quota_fuel,
+        };
         config.storage = self.storage;
         config.storage_ca = self.storage_ca;
         config.recover_from = self.recover_from;
@@ -330,7 +367,6 @@ impl ServeArgs {
             wall_ms: self.max_wall * 1000,
             chunk_bytes: self.max_chunk << 20,
             output_bytes: self.max_output << 20,
-            keep_days: self.keep_days,
             source_bytes: self.source_room,
             ..ServerLimits::default()
         };

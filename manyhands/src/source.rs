@@ -6,6 +6,7 @@ pub(super) mod behind;
 mod check;
 mod chunk_numbers;
 mod decline;
+mod delete;
 mod follow;
 mod history;
 mod list;
@@ -55,6 +56,9 @@ pub(super) enum SourceCommand {
     /// Take data down: nobody can read it any longer
     #[command(before_help = remove::EXAMPLES)]
     Remove(remove::RemoveArgs),
+    /// Take data down, stop the jobs that read it, and delete all its versions on all servers
+    #[command(before_help = delete::EXAMPLES)]
+    Delete(delete::DeleteArgs),
 }
 
 impl SourceCommand {
@@ -70,6 +74,7 @@ impl SourceCommand {
             Self::Check(args) => Box::pin(args.run(console)).await,
             Self::Follow(args) => Box::pin(args.run(console)).await,
             Self::Remove(args) => Box::pin(args.run(console)).await,
+            Self::Delete(args) => args.run(console).await,
         }
     }
 }

@@ -1,5 +1,7 @@
 //! `storage`: runs a separate storage node, and records which policies its operator approves.
 
+use super::blob_args::BlobArgs;
+use super::config_file::ConfigArgs;
 use super::data_args::DataArgs;
 use super::failure::usage;
 use super::listen;
@@ -28,6 +30,10 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 pub(super) struct StorageArgs {
     #[command(flatten)]
     data: DataArgs,
+    #[command(flatten)]
+    _config: ConfigArgs,
+    #[command(flatten)]
+    blobs: BlobArgs,
     /// Address to listen on; port 0 picks a free port. Without it, the command only carries out
     /// --accept-policy
     #[arg(
@@ -57,9 +63,10 @@ pub(super) struct StorageArgs {
     /// PEM file with more certificates to trust for other storage nodes
     #[arg(long, value_name = "FILE")]
     ca: Option<PathBuf>,
-    /// Days to keep outputs after a job's end
-    #[arg(long, value_name = "DAYS", default_value = "30", value_parser = clap::value_parser!(u32).range(1..=3650))]
-    keep_days: u32,
+    /// Days to keep outputs after a job's end [default: 30, or more if an earlier start has named
+    /// more]
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=3650))]
+    keep_days: Option<u32>,
     /// Recover this storage node from a backup together with others, because too few storage nodes
     /// have newer data; give it to each of them until they take part again
     #[arg(long)]
@@ -92,6 +99,7 @@ impl StorageArgs {
         let stop = stop_on_signal()?;
         let config = StorageConfig {
             data: directory,
+            blobs: self.blobs.location()?,
             listen,
             name: self.name,
             tls: match (self.tls_cert, self.tls_key) {

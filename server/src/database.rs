@@ -1,6 +1,7 @@
 //! What both databases need: which connections can be used again, how to recognise a full disk, and
 //! private files for SQLite.
 
+use crate::outage::Outage;
 use platform::private_file;
 use sqlx::Connection;
 use std::error::Error as StdError;
@@ -41,6 +42,9 @@ pub fn is_full(error: &(dyn StdError + 'static)) -> bool {
         if let Some(sqlx::Error::Database(error)) = error.downcast_ref() {
             return error.code().is_some_and(|code| means_full(&code));
         }
+        if error.downcast_ref() == Some(&Outage::FullDisk) {
+            return true;
+        }
         if let Some(error) = error.downcast_ref::<io::Error>() {
             return matches!(
                 error.kind(),
@@ -79,7 +83,7 @@ pub fn keep_private(database: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Checks whether a database takes writes. The answer is cached, so that frequent requests do not
+/// Checks whether a database or store takes writes. The answer is cached, so that frequent requests do not
 /// keep the disk busy.
 #[derive(Debug, Default)]
 pub struct Probe(Mutex<Option<(Instant, Result<(), &'static str>)>>);
@@ -101,7 +105,7 @@ impl Probe {
             return answer;
         }
         let answer = check.await.map_err(|error| {
-            tracing::error!(%error, "the database does not take writes");
+            tracing::error!(%error, "a test write failed");
             if is_full(&error) {
                 "the disk is full"
             } else {

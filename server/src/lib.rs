@@ -1,8 +1,12 @@
 //! What coordinators and storage nodes need to serve HTTP: listening, TLS, problems, limits,
-//! metrics.
+//! metrics, and the store for blobs.
 
+pub mod blob_store;
+pub mod compaction;
 pub mod content_coding;
 pub mod database;
+pub mod disk;
+pub mod download;
 pub mod etag;
 pub mod file_limit;
 pub mod forwarded;
@@ -15,6 +19,7 @@ pub mod problem;
 pub mod prometheus;
 pub mod rate;
 pub mod request_body;
+pub mod retention;
 pub mod signatures;
 pub mod slots;
 pub mod trusted_proxy;

@@ -10,7 +10,7 @@ mod unread_body;
 
 use crate::problem::code_name;
 use anyhow::{Context as _, Result};
-use axum::http::{HeaderValue, header};
+use axum::http::{Extensions, HeaderValue, header};
 use axum::middleware::from_fn;
 use axum::{Extension, Router};
 use axum_server::Handle;
@@ -18,12 +18,14 @@ use axum_server::accept::DefaultAcceptor;
 use axum_server::tls_rustls::RustlsAcceptor;
 pub use certificate::{Certificate, Tls, TlsFiles};
 pub(crate) use certificate_end::CertificateEnd;
+pub use certificate_end::end_of as end_of_certificate;
 pub use connections::ConnectionLimits;
 use connections::{Acceptor, Connections};
 use hyper_util::rt::TokioTimer;
 pub use idle::IdleLimits;
 pub use self_signed::SelfSigned;
 use shared::api::problem::{Problem, ProblemCode};
+use shared::ids::UnixMs;
 use std::net::{SocketAddr, TcpListener};
 use std::time::Duration;
 use tokio::sync::Mutex;
@@ -134,6 +136,12 @@ impl Server {
             );
         }
     }
+}
+
+/// When the TLS certificate of the server ends that has got a request with these extensions.
+pub fn certificate_end(extensions: &Extensions) -> Option<UnixMs> {
+    let seconds = extensions.get().and_then(CertificateEnd::unix_seconds)?;
+    Some(UnixMs(seconds.saturating_mul(1000)))
 }
 
 /// The body of an error that does not come from a route.

@@ -1,4 +1,4 @@
-//! Outages: failures of a database or disk that end without a restart. Servers wait for their end.
+//! Outages: failures of a database, store or disk that end without a restart. Servers wait for their end.
 
 use crate::database;
 use std::error::Error as StdError;
@@ -22,6 +22,9 @@ pub enum Outage {
     /// The database cannot be reached, restarts, or has no free connection.
     #[error("the database is unavailable")]
     Database,
+    /// The blob store is away or slow, or returns wrong bytes.
+    #[error("the blob store is unavailable")]
+    BlobStore,
 }
 
 impl Outage {
@@ -45,6 +48,7 @@ impl Outage {
                 "the disk is full: nothing can be stored here until its operator makes room; try again then"
             }
             Self::Database => "the database is unavailable; jobs continue when it is back",
+            Self::BlobStore => "the blob store is unavailable; jobs continue when it is back",
         }
     }
 }

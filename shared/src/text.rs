@@ -4,3 +4,4 @@ pub mod fuel_words;
 pub mod plain;
 pub mod plural;
 pub mod qr;
+pub mod size_words;

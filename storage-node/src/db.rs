@@ -12,6 +12,7 @@ mod find;
 mod job_entries;
 mod leaves;
 mod meta;
+mod objects;
 mod policy;
 mod record;
 mod repair;
@@ -24,8 +25,8 @@ pub(super) use block::{BlockRow, NewAccepted, NewCommitted};
 pub(super) use expiry::ExpiringJob;
 pub(super) use facts::leaf_bytes;
 pub(super) use job_entries::{DecisionPlace, JobPlace, PolicyPlace, TakenPlace, VoidPlace};
+pub use objects::{Objects, Spare};
 pub(super) use policy::read as read_policy;
-use upload::{INLINE_BYTES, PIECE_BYTES};
 
 use super::error::{Result, StorageError};
 use server::outage::Outage;
@@ -38,7 +39,7 @@ use sqlx::sqlite::{
 };
 use sqlx::{ConnectOptions as _, Connection as _, Row as _, Sqlite, SqliteConnection};
 use std::path::Path;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 use tracing::Span;
 
@@ -53,6 +54,7 @@ static MIGRATIONS: LazyLock<Migrator> = LazyLock::new(|| {
         "0006_sources.sql",
         "0007_reuse.sql",
         "0008_files.sql",
+        "0009_objects.sql",
     ]
 });
 
@@ -68,7 +70,8 @@ const BUSY: Duration = Duration::from_secs(30);
 pub(super) struct Db {
     writer: SqlitePool,
     reader: SqlitePool,
-    abandoned: upload::Abandoned,
+    /// `None` for a copy whose blobs are not read.
+    objects: Option<Arc<Objects>>,
     jobs: facts::JobCache,
 }
 
@@ -124,6 +127,7 @@ impl Db {
             .pragma("temp_store", "MEMORY");
         let writing = options
             .clone()
+            .pragma("secure_delete", "ON")
             .pragma("wal_autocheckpoint", "8192")
             .pragma("cache_size", "-32768");
         // A pool would retry for 30 seconds. One connection reports at once what is wrong.
@@ -139,7 +143,7 @@ impl Db {
         Ok(Self {
             writer,
             reader,
-            abandoned: upload::Abandoned::default(),
+            objects: None,
             jobs: facts::JobCache::default(),
         })
     }

@@ -2,6 +2,7 @@
 
 use super::db::{is_malformed, is_unknown};
 use super::wire::Refusal;
+use server::blob_store::BlobStoreError;
 use server::outage::Outage;
 use shared::api::problem::Problem;
 use shared::ids::Digest;
@@ -37,6 +38,10 @@ pub enum StorageError {
     /// The database failed or stayed busy for more than 30 seconds.
     #[error("the storage node's database failed: {0}")]
     Database(#[from] sqlx::Error),
+    #[error("{0}")]
+    Blobs(#[from] BlobStoreError),
+    #[error("an upload cannot be kept in a temporary file: {0}")]
+    Spool(#[source] std::io::Error),
     /// A worker thread panicked.
     #[error("checking a block broke off: {0}")]
     Worker(#[from] tokio::task::JoinError),
@@ -86,4 +91,11 @@ pub enum LinkError {
     BadAnswer { node: String, reason: String },
     #[error("the storage node {node} failed: {error}")]
     Failed { node: String, error: StorageError },
+}
+
+impl LinkError {
+    /// Whether the node is of an earlier release, which does not have the route.
+    pub fn is_unknown_request(&self) -> bool {
+        matches!(self, Self::Problem { problem, .. } if matches!(problem.status, 404 | 405))
+    }
 }

@@ -33,6 +33,7 @@ mod write_ahead_log;
 
 pub use approvals::{Approvals, approve};
 pub use checks::Checks;
+pub use db::{Objects, Spare};
 pub use error::{LinkError, StorageError};
 pub use follow::{FollowError, Follower, Proven, VerifiedBlock, VoidPlace};
 pub use gone::gone;

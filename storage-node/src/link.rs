@@ -5,14 +5,15 @@ use super::error::{LinkError, StorageError};
 use super::node::StorageNode;
 use super::remote::RemoteNode;
 use super::wire::{
-    Append, AppendAnswer, Approval, Blocks, CommitProof, Committed, Heartbeat, HeartbeatAnswer,
-    Identity, IsApproved, Missing, Prepare, PrepareAnswer, ReadBlocks, WhichMissing,
+    Append, AppendAnswer, Approval, Blocks, CommitProof, Committed, Delete, Deleted, Heartbeat,
+    HeartbeatAnswer, Identity, IsApproved, Missing, Prepare, PrepareAnswer, PutBlobs, ReadBlocks,
+    WhichMissing,
 };
 use bytes::Bytes;
-use futures_util::stream;
 use serde::Deserialize;
 use shared::api::problem::Problem;
-use shared::ids::{AckKey, Digest};
+use shared::api::status::Status;
+use shared::ids::{AckKey, Digest, UnixMs};
 use shared::ledger::feature;
 use std::sync::Arc;
 
@@ -102,6 +103,16 @@ impl Link {
         }
     }
 
+    /// The clock of a node elsewhere, if it answers.
+    pub async fn clock(&self) -> Option<UnixMs> {
+        let Self::Remote(node) = self else {
+            return None;
+        };
+        let read = node.read_public(STATUS).await.ok()?;
+        let status = serde_json::from_slice::<Status>(&read.body).ok()?;
+        Some(status.server_time_ms)
+    }
+
     /// Whether the node's operator has approved a policy.
     pub async fn is_approved(&self, question: &IsApproved) -> Result<Approval> {
         match self {
@@ -164,11 +175,32 @@ impl Link {
     pub async fn put_blob(&self, sha256: Digest, bytes: Vec<u8>) -> Result<()> {
         let bytes = Bytes::from(bytes);
         match self {
-            Self::Embedded(node) => {
-                let bytes = Box::pin(stream::once(async { Ok(bytes) }));
-                inside(node, node.blobs.put(sha256, bytes).await)
-            }
+            Self::Embedded(node) => inside(node, node.blobs.put_bytes(sha256, bytes).await),
             Self::Remote(node) => node.put_blob(sha256, bytes).await,
+        }
+    }
+
+    /// Stores blobs that fit into one message together.
+    pub async fn put_blobs(&self, blobs: Vec<Vec<u8>>) -> Result<()> {
+        let remote = match self {
+            Self::Embedded(node) => return inside(node, node.blobs.put_all(&blobs).await),
+            Self::Remote(node) => node,
+        };
+        let request = PutBlobs { blobs };
+        match remote.ask("put", &request).await {
+            Err(error) if error.is_unknown_request() => {}
+            answer => return answer,
+        }
+        for blob in request.blobs {
+            remote.put_blob(Digest::of(&blob), blob.into()).await?;
+        }
+        Ok(())
+    }
+
+    pub async fn delete(&self, request: &Delete) -> Result<Deleted> {
+        match self {
+            Self::Embedded(node) => inside(node, node.delete(request).await),
+            Self::Remote(node) => node.ask("delete", request).await,
         }
     }
 

@@ -46,6 +46,7 @@ impl MaintenanceIntervals {
             self.catch_up_regularly(node, peers),
             self.clean_regularly(node, keep_days),
             save_time_regularly(node),
+            self.move_blobs(node),
             self.scrub_regularly(node, peers),
         );
     }
@@ -62,6 +63,13 @@ impl MaintenanceIntervals {
             if let Err(error) = peers.look(node).await {
                 tracing::warn!(storage.node = node.name(), %error, "cannot catch up; trying again");
             }
+        }
+    }
+
+    async fn move_blobs(&self, node: &StorageNode) {
+        while let Err(error) = node.move_blobs().await {
+            tracing::warn!(storage.node = node.name(), %error, "blobs cannot be moved to the blob store yet");
+            tokio::time::sleep(self.look).await;
         }
     }
 

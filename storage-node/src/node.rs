@@ -8,6 +8,7 @@ mod certificates;
 mod clean;
 mod commit;
 mod damage;
+mod deletion;
 mod evidence;
 mod jobs;
 mod log;
@@ -20,14 +21,14 @@ mod state;
 
 use crate::approvals::Approvals;
 use crate::checks::Checks;
-use crate::db::Db;
+use crate::db::{Db, Objects};
 use crate::error::{Result, StorageError};
-use crate::keys::Keys;
+use crate::keys::{DATABASE, Keys};
 use crate::link::Link;
 use crate::opening;
 use crate::quorum::Quorum;
 use crate::rebuild::is_block;
-use crate::wire::{AcceptedBlock, Identity, LogEnd, Refusal};
+use crate::wire::{AcceptedBlock, Delete, Deleted, Identity, LogEnd, Refusal};
 pub use blobs::BlobStream;
 use blobs::Blobs;
 use bundle::Bundles;
@@ -50,11 +51,13 @@ pub use restored::{ballot_after_copy, distrust_copy, policy_of_copy};
 use reuse::ReuseCheck;
 use scrub::Scrub;
 pub use scrub::ScrubReport;
+use server::blob_store::{BlobStore, Location};
+use server::compaction;
 use server::database::Probe;
 use server::slots::Slots;
 use shared::ids::{AckKey, ChainId, Digest, LeaderKey};
 pub(super) use state::State;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex as StdMutex, RwLock};
 use std::time::Duration;
 use tokio::sync::{Mutex, MutexGuard, Notify};
@@ -63,6 +66,7 @@ use tokio::sync::{Mutex, MutexGuard, Notify};
 const PROBE: &str = "probe";
 /// Meta entry with the record of the trusted time.
 const TIME: &str = "time";
+const KEEP_DAYS: &str = "keep days";
 
 #[derive(Debug, Clone)]
 pub struct NodeSettings {
@@ -76,6 +80,8 @@ pub struct NodeSettings {
     /// Whether the operator has declared that the ledger continues from copies. Nodes whose
     /// databases are copies then recover from each other.
     pub goes_on_from_copies: bool,
+    /// Where its large blobs are. By default in a folder beside its database.
+    pub objects: Option<Arc<Objects>>,
 }
 
 /// Answers the leader's PREPARE, APPEND and COMMIT. Its parts work without the lock of the state.
@@ -91,6 +97,7 @@ pub struct StorageNode {
     pub(crate) notices: RestoreNotices,
     reuse: ReuseCheck,
     db: Db,
+    store: BlobStore,
     keys: Keys,
     settings: NodeSettings,
     clock: Clock,
@@ -159,7 +166,13 @@ impl StorageNode {
         clock: Clock,
         checks: Arc<Checks>,
     ) -> anyhow::Result<Arc<Self>> {
-        let (db, keys, state) = opening::open(&data, &settings.name, clock.now()).await?;
+        let (mut db, keys, state) = opening::open(&data, &settings.name, clock.now()).await?;
+        let objects = match &settings.objects {
+            Some(objects) => objects.clone(),
+            None => Arc::new(Objects::open(None, &default_blobs(data.path()))?),
+        };
+        let (store, owner) = (objects.store().clone(), keys.ack.ack_key().to_string());
+        db.attach(objects, &settings.name, &owner).await?;
         let last_block = opening::last_block(&data)?;
         let time = trusted_time(&db, &state, clock.clone()).await?;
         let damage = Arc::new(Damage::new(settings.name.clone(), data.clone()));
@@ -174,6 +187,7 @@ impl StorageNode {
             checks: checks.clone(),
             damage: damage.clone(),
             max_bytes: settings.max_blob_bytes,
+            directory: data.path().to_owned(),
         });
         Ok(Arc::new(Self {
             bundles: Bundles {
@@ -207,6 +221,7 @@ impl StorageNode {
             blobs,
             damage,
             db,
+            store,
             keys,
             settings,
             clock,
@@ -315,6 +330,43 @@ impl StorageNode {
         self.probe.ask(self.db().keep_meta(PROBE, &value)).await
     }
 
+    pub const fn blob_store(&self) -> &BlobStore {
+        &self.store
+    }
+
+    pub fn directory(&self) -> &Path {
+        self.data.path()
+    }
+
+    /// Moves the large blobs of earlier releases out of the database, and shrinks its file.
+    pub async fn move_blobs(&self) -> Result<()> {
+        let moved = self.db.move_blobs().await?;
+        if moved > 0 {
+            tracing::info!(
+                storage.node = self.name(),
+                moved,
+                "blobs were moved to the blob store"
+            );
+        }
+        Ok(compaction::shrink(&self.data.join(DATABASE)).await?)
+    }
+
+    /// Deletes blobs on request, and overwrites their bytes.
+    pub async fn delete(&self, request: &Delete) -> Result<Deleted> {
+        Cleanup { node: self }.delete_on_request(request).await
+    }
+
+    /// Days that outputs are kept, if the operator has `named` this many at the present start.
+    pub async fn keep_days(&self, named: Option<u32>) -> Result<u32> {
+        let before = self.db.meta(KEEP_DAYS).await?;
+        let before = before.and_then(|days| String::from_utf8(days).ok());
+        let (days, record) = server::retention::keep_days(named, before.as_deref());
+        if let Some(record) = record {
+            self.db.keep_meta(KEEP_DAYS, record.as_bytes()).await?;
+        }
+        Ok(days)
+    }
+
     /// Saves the trusted time for the next start.
     pub async fn save_time(&self) -> Result<()> {
         let record = self.time.record();
@@ -349,6 +401,11 @@ impl StorageNode {
     pub async fn clean(&self, keep_days: u32) -> Result<CleanReport> {
         Cleanup { node: self }.run(keep_days).await
     }
+}
+
+/// Where a node in this directory keeps its large blobs, unless its operator names a place.
+pub(super) fn default_blobs(directory: &Path) -> Location {
+    Location::beside(&directory.join(DATABASE))
 }
 
 /// Whether a request is allowed on a wiped node.

@@ -93,6 +93,13 @@ pub(super) fn last_block(data: &DataDir) -> Result<Option<(u64, Digest)>> {
     }))
 }
 
+/// Whether a damaged database was set aside and is still there.
+pub(crate) fn has_set_aside(data: &DataDir) -> bool {
+    let prefix = format!("{DATABASE}.damaged-");
+    let mut files = fs::read_dir(data.join("")).into_iter().flatten().flatten();
+    files.any(|file| file.file_name().to_string_lossy().starts_with(&prefix))
+}
+
 fn set_aside(data: &DataDir, now: UnixMs, why: &str) -> Result<()> {
     let aside = format!("{DATABASE}.damaged-{}", now.0);
     tracing::error!(

@@ -2,13 +2,17 @@
 
 use crate::checks::Checks;
 use crate::http::ServerSettings;
+use crate::node::default_blobs;
 use crate::wire::Identity;
 use crate::wire::MAX_BLOB_BYTES;
-use crate::{Approvals, MaintenanceIntervals, NodeSettings, Peers, StorageNode, http, name};
+use crate::{
+    Approvals, MaintenanceIntervals, NodeSettings, Objects, Peers, StorageNode, http, name,
+};
 use anyhow::{Context as _, Result, anyhow};
 use bundle::web::{self, Behind};
 use platform::clock::Clock;
 use platform::data_dir::DataDir;
+use server::blob_store::Location;
 use server::file_limit;
 use server::hosts::Hosts;
 use server::listener::{
@@ -40,8 +44,10 @@ pub struct StorageConfig {
     pub trusted_proxies: Vec<TrustedProxy>,
     /// PEM file with additional certificates to trust when connecting to other storage nodes.
     pub ca: Option<PathBuf>,
-    /// Days that outputs are kept after their job's end.
-    pub keep_days: u32,
+    /// Where large blobs are kept. By default in a folder of the data directory.
+    pub blobs: Option<Location>,
+    /// Days that outputs are kept after their job's end. By default as long as before.
+    pub keep_days: Option<u32>,
     /// Whether the operator declares that the ledger continues from copies. This node then has one
     /// of them.
     pub declare_restored: bool,
@@ -65,7 +71,9 @@ pub async fn run_storage(
 ) -> Result<()> {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let data = Arc::new(DataDir::open(&config.data)?);
+    let objects = Objects::open(config.blobs.as_ref(), &default_blobs(&config.data))?;
     let settings = NodeSettings {
+        objects: Some(Arc::new(objects)),
         approvals: Approvals::of_operator(&config.data),
         directory: config.data,
         name: name::resolve(&data, config.name)?,
@@ -85,6 +93,7 @@ pub async fn run_storage(
         node = Box::pin(outage::retry("start", open)) => node?,
         () = stop.cancelled() => return Ok(()),
     };
+    let keep_days = outage::retry("start", || node.keep_days(config.keep_days)).await?;
     let listener = listener::bind(config.listen)?;
     let certificate = Certificate::open(config.tls, config.reload, clock).await?;
     let tls = certificate.tls();
@@ -94,7 +103,7 @@ pub async fn run_storage(
     let scheme = if tls.is_some() { "https" } else { "http" };
     let pages = web::router(Behind::StorageNode);
     let settings = ServerSettings {
-        keep_days: config.keep_days,
+        keep_days,
         hosts: hosts(config.listen, &config.trusted_proxies),
         trusted_proxies: config.trusted_proxies.clone(),
     };
@@ -119,7 +128,7 @@ pub async fn run_storage(
     let result = tokio::select! {
         () = stop.cancelled() => Ok(()),
         ended = server.ended() => ended,
-        () = rounds.maintain(&node, &peers, config.keep_days) => Ok(()),
+        () = rounds.maintain(&node, &peers, keep_days) => Ok(()),
         () = node.damage.wait_for_database() => Err(anyhow!(
             "the storage node's database is damaged; start it again: it then recovers from the other storage nodes"
         )),

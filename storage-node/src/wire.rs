@@ -226,6 +226,37 @@ pub struct Missing {
     pub blobs: Vec<Digest>,
 }
 
+/// Asks the node to store blobs under their hashes. Releases up to 0.2.0 take only one at a time.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutBlobs {
+    #[serde(with = "raw::list")]
+    pub blobs: Vec<Vec<u8>>,
+}
+
+/// Asks the node to delete blobs at once. Releases up to 0.2.0 do not know this request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Delete {
+    /// With this many entries, the log has the ends of all that used the blobs.
+    pub log_size: u64,
+    /// At most [`MAX_DIGESTS`].
+    pub blobs: Vec<Digest>,
+    /// No more blobs follow: the node erases what is left of them in its database.
+    pub is_last: bool,
+}
+
+/// Answer to [`Delete`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Deleted {
+    Done {
+        /// Number of blobs that stay, because something else needs them.
+        kept: u64,
+        /// Whether the database file was rewritten, so that it has no fragment of them.
+        is_erased: bool,
+    },
+    /// The node must catch up first.
+    Behind,
+}
+
 /// Asks whether the node's operator has approved a policy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IsApproved {

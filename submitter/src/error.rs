@@ -133,6 +133,8 @@ impl ClientError {
                     | ProblemCode::Busy
                     | ProblemCode::NotLeader
                     | ProblemCode::Draining
+                    // Each try is signed anew, so a load balancer has sent this one twice.
+                    | ProblemCode::ReplayedRequest
             ),
             _ => false,
         }

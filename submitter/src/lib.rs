@@ -18,6 +18,7 @@ pub mod job_proof;
 pub mod log;
 #[cfg(not(target_family = "wasm"))]
 mod native;
+mod operations;
 pub mod public;
 pub mod publication;
 pub mod reduction;

@@ -68,7 +68,7 @@ impl<'a, T: Transport> RequestSender<'a, T> {
                     connected: true,
                     ..
                 }
-            );
+            ) || error.code() == Some(ProblemCode::ReplayedRequest);
             // The coordinator may have acted on the request. Only idempotent ones are sent again.
             if may_have_been_done && !call.repeatable {
                 return Err(error);

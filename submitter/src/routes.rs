@@ -9,7 +9,7 @@ use form_urlencoded::byte_serialize;
 use http::Method;
 use shared::api::Page;
 use shared::api::audit::AuditView;
-use shared::api::blobs::BlobStored;
+use shared::api::blobs::{Batch, BatchStored, BlobStored};
 use shared::api::jobs::{
     CancelJob, JobState, JobSubmitted, JobView, JobWarnings, ResultsPage, SubmitJob, TaskLog,
     TaskView,
@@ -73,16 +73,25 @@ impl<T: Transport> Client<T> {
     }
 
     pub async fn put_blob(&self, sha256: Digest, bytes: Bytes) -> Result<BlobStored, ClientError> {
+        self.json(&self.upload(Method::PUT, &format!("blobs/{sha256}"), bytes))
+            .await
+    }
+
+    pub async fn put_blobs(&self, batch: Batch) -> Result<BatchStored, ClientError> {
+        self.json(&self.upload(Method::POST, "blobs", batch.into_body().into()))
+            .await
+    }
+
+    fn upload(&self, method: Method, path: &str, bytes: Bytes) -> Call {
         let path = match self.transport().upload_owner() {
-            Some(key) => format!("blobs/{sha256}?submitter_key={key}"),
-            None => format!("blobs/{sha256}"),
+            Some(key) => format!("{path}?submitter_key={key}"),
+            None => path.to_owned(),
         };
-        let call = Call {
-            method: Method::PUT,
+        Call {
+            method,
             body: Some(("application/octet-stream", bytes)),
             ..Call::get(Caller::Submitter, &path)
-        };
-        self.json(&call).await
+        }
     }
 
     /// Downloads a blob of a job, of at most `max` bytes, and checks its hash. Storage nodes need

@@ -1,5 +1,6 @@
 //! Submits signed jobs and uploads the inputs that the coordinator is missing.
 
+mod batches;
 mod files;
 
 pub(crate) use files::upload_files;
@@ -7,8 +8,9 @@ pub(crate) use files::upload_files;
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
+use batches::Batches;
 use bytes::Bytes;
-use futures_util::{Stream, StreamExt as _, TryStreamExt as _};
+use futures_util::{Stream, StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::{JobSubmitted, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
@@ -18,6 +20,7 @@ use shared::job::{Job, SignedError, SignedJob};
 use shared::page::submit::{ErrorCode, PageError};
 use shared::submitter::upload_list::Missing;
 use shared::submitter::verified_job::VerifyError;
+use std::future::ready;
 
 /// Parallel uploads.
 pub(crate) const UPLOADS_AT_ONCE: usize = 6;
@@ -313,14 +316,23 @@ pub(crate) async fn upload_chunks<T: Transport>(
             None => Err(SubmitError::InputChanged(count)),
         }
     });
+    let mut batches = Batches::for_client(client);
     let uploads = checked
-        .map(|chunk| async move {
-            let (Chunk { sha256, bytes }, is_missing) = chunk?;
-            let len = bytes.len() as u64;
-            if is_missing {
-                client.put_blob(sha256, bytes).await?;
-            }
-            on_uploaded(len);
+        .map(Some)
+        .chain(stream::iter([None]))
+        .filter_map(|next| {
+            ready(match next {
+                Some(Ok((chunk, true))) => batches.add(chunk).map(Ok),
+                Some(Ok((chunk, false))) => {
+                    on_uploaded(chunk.bytes.len() as u64);
+                    None
+                }
+                Some(Err(error)) => Some(Err(error)),
+                None => batches.rest().map(Ok),
+            })
+        })
+        .map(|upload| async move {
+            on_uploaded(upload?.send(client).await?);
             Ok::<_, SubmitError>(())
         })
         .buffer_unordered(UPLOADS_AT_ONCE);

@@ -21,6 +21,7 @@ mod ledger;
 #[cfg(test)]
 mod ledger_verifier;
 #[cfg(test)]
+mod operations;
 mod programs;
 #[cfg(test)]
 mod python_client;

@@ -3,7 +3,7 @@
 
 mod api;
 mod commands;
-mod data;
+pub(crate) mod data;
 mod format_2;
 mod frames;
 mod json_fields;

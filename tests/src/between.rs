@@ -19,6 +19,8 @@ pub enum Deed {
     Changed(&'static str),
     /// Changes one character of the line after the first one that begins with this text.
     Flipped(&'static str),
+    /// Changes the last byte of an answer that has a body.
+    Damaged,
     /// Puts this text before the body of the answer.
     Preceded(&'static str),
     /// Closes the connection without an answer.
@@ -164,6 +166,13 @@ fn serve(
         Deed::Flipped(begin) => {
             upstream.read_to_end(&mut answer)?;
             flipped(answer, begin)
+        }
+        Deed::Damaged => {
+            upstream.read_to_end(&mut answer)?;
+            if let Some(last) = answer.pop() {
+                answer.push(last ^ u8::from(!answer.ends_with(b"\r\n\r")));
+            }
+            answer
         }
         Deed::Preceded(text) => {
             upstream.read_to_end(&mut answer)?;

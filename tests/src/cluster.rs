@@ -45,6 +45,8 @@ pub struct Cluster {
     pub user: CommandLine,
     /// The certificate to trust, if the coordinator serves TLS.
     certificate: Option<&'static str>,
+    /// A proxy or follower through which users reach the coordinator.
+    front: Option<SocketAddr>,
     volunteers: Vec<Volunteer>,
 }
 
@@ -91,6 +93,7 @@ impl Cluster {
             coordinator: Coordinator::new(&user, "coordinator", args),
             user,
             certificate: certificate_of(serve_args),
+            front: None,
             volunteers: Vec::new(),
         };
         cluster.start_server();
@@ -181,9 +184,20 @@ impl Cluster {
     /// Like [`renew_certificate`](Self::renew_certificate), with the certificate of a CA, as
     /// `openssl req -x509` makes it.
     pub fn renew_with_certificate_of_ca(&self) {
+        self.renew_with(|certificate| {
+            certificate.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        });
+    }
+
+    /// Like [`renew_certificate`](Self::renew_certificate), with one that has ended.
+    pub fn renew_with_ended_certificate(&self) {
+        self.renew_with(|certificate| certificate.not_after = rcgen::date_time_ymd(2020, 1, 1));
+    }
+
+    fn renew_with(&self, change: impl FnOnce(&mut CertificateParams)) {
         let names = vec!["127.0.0.1".to_owned()];
         let mut certificate = CertificateParams::new(names).expect("the names are names");
-        certificate.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        change(&mut certificate);
         let key = KeyPair::generate().expect("a key can be made");
         let made = certificate.self_signed(&key).expect("the key signs");
         self.user.file(CERTIFICATE, made.pem());
@@ -201,8 +215,13 @@ impl Cluster {
     }
 
     /// Address of the coordinator.
-    pub const fn address(&self) -> SocketAddr {
-        self.coordinator.address()
+    pub fn address(&self) -> SocketAddr {
+        self.front.unwrap_or(self.coordinator.address())
+    }
+
+    /// Lets commands and new volunteers use this proxy or follower from now on.
+    pub const fn reach_at(&mut self, front: SocketAddr) {
+        self.front = Some(front);
     }
 
     /// Sets the further flags of the coordinator from its next start on.
@@ -462,6 +481,13 @@ impl Cluster {
 /// Sends a `GET` request without an HTTP library or TLS; `None` while nobody answers.
 pub fn get(host: SocketAddr, path: &str) -> Option<(u16, Vec<u8>)> {
     get_with(host, path, &[&format!("Host: {host}")])
+}
+
+/// A metric without labels of the server at this address; `None` while it has none.
+pub fn metric(server: SocketAddr, name: &str) -> Option<f64> {
+    let metrics = String::from_utf8(get(server, "/metrics")?.1).ok()?;
+    let mut lines = metrics.lines();
+    lines.find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok())
 }
 
 /// Like [`get`], with these header lines.

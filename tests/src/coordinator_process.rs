@@ -21,7 +21,8 @@ pub struct Coordinator {
 }
 
 impl Coordinator {
-    /// A coordinator that is not started yet, on a free port.
+    /// A coordinator that is not started yet, on a free port. `{listen}` in `args` stands for its
+    /// address.
     pub fn new(user: &CommandLine, data: &str, args: Vec<String>) -> Self {
         Self {
             home: user.home().to_owned(),
@@ -54,7 +55,9 @@ impl Coordinator {
     pub fn start(&mut self, user: &CommandLine) {
         let listen = self.address.to_string();
         let mut args = vec!["serve", "--data", &self.data, "--listen", &listen];
-        args.extend(self.args.iter().map(String::as_str));
+        let own = self.args.iter().map(|arg| arg.replace("{listen}", &listen));
+        let own: Vec<String> = own.collect();
+        args.extend(own.iter().map(String::as_str));
         let log = File::create(self.log_file()).expect("a log");
         let process = user
             .command(&args)

@@ -162,6 +162,18 @@ pub fn ask(database: &str, query: &str) -> Vec<String> {
     rows.lines().map(str::to_owned).collect()
 }
 
+/// Whether any row of a database of [`new_database`] has this text, also in a column of bytes.
+pub fn has_text(database: &str, text: &str) -> bool {
+    let programs = &SERVER.as_ref().expect("the database was made").programs;
+    let dumped = Command::new(programs.join("pg_dump"))
+        .args(["--dbname", database])
+        .output()
+        .expect("pg_dump is installed with PostgreSQL");
+    assert!(dumped.status.success(), "{dumped:?}");
+    let dump = String::from_utf8_lossy(&dumped.stdout);
+    dump.contains(text) || dump.contains(&shared::ids::to_hex(text.as_bytes()))
+}
+
 /// A new database with the contents of a dump of `pg_dump`.
 pub fn restored(dump: &Path) -> String {
     let database = new_database();

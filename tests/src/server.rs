@@ -6,7 +6,9 @@ use crate::playing_sealer;
 use crate::postgres;
 use crate::temp_dir::{TempDir, temp_dir};
 use crate::user::TestUser;
-use coordinator::http::{self, Api, ApiConfig, Hosts, Ledger, OwnToken, TrustedProxy};
+use coordinator::http::{
+    self, Api, ApiConfig, Copies, Folder, Hosts, Ledger, OwnToken, TrustedProxy,
+};
 use coordinator::hub::{Hub, HubConfig};
 use coordinator::scheduler::SchedulerConfig;
 use coordinator::sealer::StorageMembership;
@@ -14,6 +16,7 @@ use coordinator::store::{Lease, Store, StoreTarget};
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
 use server::listener::{self, ConnectionLimits, IdleLimits, Server};
+use shared::api::quotas::Quota;
 use shared::api::status::{ServerLimits, Submitters};
 use shared::api::tokens::{CreateToken, Scope};
 use shared::crypto::SecretKey;
@@ -291,6 +294,7 @@ impl TestServerBuilder {
             approvals: Approvals::Automatic,
             max_blob_bytes: 64 << 20,
             goes_on_from_copies: false,
+            objects: None,
         };
         let node = StorageNode::open(settings, self.clock.clone(), Arc::default());
         let reads = LedgerReads::of(node.await.expect("a new storage node"));
@@ -310,7 +314,7 @@ impl TestServerBuilder {
             ledger,
             config,
         );
-        let ordering = tokio::spawn(http::run_standing_jobs(api.clone()));
+        let ordering = tokio::spawn(http::work(api.clone()));
         let listener = listener::bind(([127, 0, 0, 1], 0).into()).expect("a free port");
         let address = listener
             .local_addr()
@@ -353,7 +357,14 @@ impl TestServerBuilder {
             limits: self.limits,
             trusted_proxies: self.trusted_proxies.clone(),
             hosts: self.hosts.clone(),
-            disk: self.disk.clone(),
+            quota: Quota::default(),
+            folders: Vec::from_iter(self.disk.clone().map(|path| Folder {
+                holds: "database",
+                path,
+                uploads: Copies { large: 1, small: 1 },
+                copies: Copies::default(),
+            })),
+            ballast: None,
             own_token: Some(OwnToken::new(own_token)),
             addresses: self.addresses.clone(),
             public_origin: None,

@@ -17,6 +17,18 @@ pub(crate) enum Bench {
     /// Votes and certificates a second, and what a vote costs the coordinator.
     #[command(disable_help_flag = true)]
     Dispatch(Flags),
+    /// Trivial tasks a second from `job submit` to the verified file, beside Dask.
+    #[command(disable_help_flag = true)]
+    Throughput(Flags),
+    /// The time of 1,000 tasks of a second on 64 volunteers behind a slow network.
+    #[command(disable_help_flag = true)]
+    Makespan(Flags),
+    /// Time and memory for 5 GiB of input, a million tasks and 20,000 sockets, beside a tenth.
+    #[command(disable_help_flag = true)]
+    Scale(Flags),
+    /// A cluster with PostgreSQL, S3 and nginx, whose parts are killed at random.
+    #[command(disable_help_flag = true)]
+    Chaos(Flags),
     /// What it costs to get certificates to their storage quorum.
     #[command(disable_help_flag = true)]
     Ledger(Flags),
@@ -64,6 +76,10 @@ pub(crate) struct Flags {
 pub(crate) fn run(bench: &Bench) -> Result<()> {
     let (name, Flags { flags }) = match bench {
         Bench::Dispatch(flags) => ("dispatch", flags),
+        Bench::Throughput(flags) => ("throughput", flags),
+        Bench::Makespan(flags) => ("makespan", flags),
+        Bench::Scale(flags) => ("scale", flags),
+        Bench::Chaos(flags) => ("chaos", flags),
         Bench::Ledger(flags) => ("ledger", flags),
         Bench::Browser(flags) => ("browser", flags),
         Bench::Guests(flags) => ("guests", flags),
@@ -80,11 +96,14 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         bench,
         Bench::Trust(_) | Bench::Scheduler(_) | Bench::Storage(_)
     );
-    let needs_browser = starts_processes
-        && !matches!(
-            bench,
-            Bench::Dispatch(_) | Bench::Watching(_) | Bench::Sources(_) | Bench::Fuel(_)
-        );
+    let needs_browser = matches!(
+        bench,
+        Bench::Ledger(_)
+            | Bench::Browser(_)
+            | Bench::Guests(_)
+            | Bench::Functions(_)
+            | Bench::Workloads(_)
+    );
     if starts_processes {
         build::embed(&build::embedded())?;
     }
@@ -123,6 +142,17 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
     if matches!(bench, Bench::Workloads(_)) {
         step("zlib", tools::zlib)?;
         step("the program python-numpy", || python(&["--numpy"]))?;
+    }
+    if matches!(bench, Bench::Chaos(_)) || flags.iter().any(|flag| flag == "--postgres") {
+        step("PostgreSQL", tools::postgresql)?;
+    }
+    if matches!(bench, Bench::Chaos(_)) {
+        step("MinIO and nginx", || {
+            tools::servers::minio_and_nginx(&target)
+        })?;
+        measure.env("PATH", tools::path_with(&target.join(tools::BIN))?);
+    }
+    if matches!(bench, Bench::Workloads(_) | Bench::Throughput(_)) {
         let install = || python::environment(&target, &["dask[distributed]"]);
         measure.env("MANYHANDS_PYTHON_ENVIRONMENT", step("Dask", install)?);
     }

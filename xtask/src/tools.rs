@@ -1,6 +1,8 @@
 //! Tools that the build and the tests need beside Rust. On Debian, root installs missing ones;
 //! elsewhere the error says what to install.
 
+pub(crate) mod servers;
+
 use crate::cargo;
 use anyhow::{Context as _, Result, bail, ensure};
 use std::ffi::OsString;

@@ -1,18 +1,20 @@
 //! Settings of `manyhands serve`.
 
 pub use crate::http::TrustedProxy;
-use crate::http::{Hosts, approval_code};
+use crate::http::{Ballast, Hosts, approval_code};
 use crate::scheduler::{Defences, Diversity};
 use crate::store::StoreTarget;
 use anyhow::Result;
 use platform::clock::Clock;
 use platform::own_address::own_addresses;
 use platform::remote::address::Address;
+use server::blob_store::Location;
 use server::file_limit;
 pub use server::listener::TlsFiles;
 use server::listener::{
     Certificate, ConnectionLimits, IdleLimits, MAX_CONNECTIONS_PER_ADDRESS, SelfSigned,
 };
+use shared::api::quotas::Quota;
 use shared::api::status::{ServerLimits, Submitters};
 use shared::volunteer::protocol::LEASE_MS;
 use std::net::SocketAddr;
@@ -35,10 +37,15 @@ pub struct ServeConfig {
     pub listen: SocketAddr,
     /// The database. By default it is the SQLite file in the data directory.
     pub database: Option<StoreTarget>,
+    /// Where large blobs are, if not at the default of the database.
+    pub blobs: Option<Location>,
+    /// Where other coordinators reach this one. With it, it is a follower while another one leads.
+    pub peer_url: Option<Address>,
     /// Storage nodes elsewhere that found the ledger. Without any, three run inside the process.
     /// Used only when the ledger begins: after that its policy names them.
     pub storage: Vec<Address>,
-    /// PEM file with additional certificates to trust when connecting to storage nodes.
+    /// PEM file with additional certificates to trust when connecting to storage nodes, or as a
+    /// follower to the leader.
     pub storage_ca: Option<PathBuf>,
     /// Storage nodes from which to rebuild a lost database before anything else.
     pub recover_from: Vec<RecoverFrom>,
@@ -58,8 +65,12 @@ pub struct ServeConfig {
     pub submitters: Option<Submitters>,
     /// The code with which the first browser is approved. By default a new one at each start.
     pub approval_code: String,
-    /// The coordinator's limits.
+    /// The coordinator's limits. A leader sets their `keep_days`.
     pub limits: ServerLimits,
+    /// Days to keep results, if the operator has named them at this start.
+    pub keep_days: Option<u32>,
+    /// The quota of keys without one of their own.
+    pub quota: Quota,
     /// How long a copy of a source may differ from it before readers of both are told.
     pub copy_grace: Duration,
     /// How strict the network and newcomer rules are.
@@ -110,6 +121,8 @@ impl ServeConfig {
             data,
             listen: SocketAddr::from(([127, 0, 0, 1], 8080)),
             database: None,
+            blobs: None,
+            peer_url: None,
             storage: Vec::new(),
             storage_ca: None,
             recover_from: Vec::new(),
@@ -122,6 +135,8 @@ impl ServeConfig {
             submitters: None,
             approval_code: approval_code(),
             limits: ServerLimits::default(),
+            keep_days: None,
+            quota: Quota::default(),
             copy_grace: Duration::from_hours(1),
             diversity: Diversity::Auto,
             join_work: None,
@@ -238,8 +253,13 @@ impl ServeConfig {
         if self.tls.is_some() { "https" } else { "http" }
     }
 
-    /// The folder that stores the inputs, if it is on this machine.
-    pub(super) fn disk(&self) -> Option<PathBuf> {
+    /// Disk space for admins, beside a database on this machine.
+    pub(super) fn ballast(&self) -> Option<Ballast> {
+        self.database_folder().as_deref().map(Ballast::in_folder)
+    }
+
+    /// The folder of the database, if it is on this machine.
+    pub(super) fn database_folder(&self) -> Option<PathBuf> {
         match &self.database {
             None => Some(self.data.clone()),
             Some(StoreTarget::Sqlite(file)) => {

@@ -2,13 +2,16 @@
 //! coordinator that loses it stops leading.
 
 use super::standby::Waits;
+use crate::http::Follower;
 use crate::store::{Lease, Store};
 use anyhow::{Error, Result, anyhow};
 use platform::clock::Clock;
 use platform::data_dir::DataDir;
 use platform::entropy::random_bytes;
+use platform::remote::address::Address;
 use server::outage;
 use shared::ids::to_hex;
+use std::convert::Infallible;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, sleep};
@@ -19,6 +22,8 @@ const NAME: &str = "leader";
 const TTL_MS: u64 = 15_000;
 /// How often the lease is renewed, or requested while another coordinator holds it.
 const RENEW_EVERY: Duration = Duration::from_secs(4);
+/// How often a follower reads who leads.
+const FOLLOW_EVERY: Duration = Duration::from_millis(500);
 
 /// The lease that this coordinator holds.
 #[derive(Debug)]
@@ -71,6 +76,44 @@ impl Leadership {
                 Ok(false) => return anyhow!("another coordinator leads now"),
                 Err(error) => tracing::error!(%error, "the leader's lease cannot be renewed"),
             }
+        }
+    }
+
+    /// Tells followers the address of this leader, if it has one for them. Never returns.
+    pub(super) async fn announce(&self, store: &Store, address: Option<&Address>) {
+        if let Some(url) = address.map(Address::text) {
+            let announce = || store.lease_announce(&self.lease, &url);
+            if let Err(error) = outage::retry("announce the leader", announce).await {
+                tracing::error!(%error, "followers cannot be told the leader's address");
+            }
+        }
+        std::future::pending::<()>().await;
+    }
+
+    /// Makes `follower` follow whoever leads. `own` is its own address. Never returns.
+    pub(super) async fn follow(
+        follower: &Follower,
+        store: &Store,
+        clock: &Clock,
+        own: &Address,
+    ) -> Infallible {
+        let (mut known, mut term) = (None, None);
+        loop {
+            // While the database is away, the leader that was known is the best guess.
+            if let Ok(found) = store.lease_address(NAME, clock.now()).await
+                && found != known
+            {
+                drop(term.take());
+                let address = found
+                    .as_ref()
+                    .and_then(|(url, _)| url.parse::<Address>().ok());
+                if let Some(address) = address.filter(|address| address != own) {
+                    tracing::info!(leader = address.text(), "following");
+                    term = Some(follower.follow(address, store.clone()));
+                }
+                known = found;
+            }
+            sleep(FOLLOW_EVERY).await;
         }
     }
 

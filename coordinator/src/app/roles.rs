@@ -5,8 +5,8 @@ use super::identity::{ADMIN_TOKEN, Identity};
 use super::leadership::Leadership;
 use super::standby::{Standby, Waits};
 use super::{Leader, Listening, ServeConfig, after_stop, recovering, storage_nodes};
-use crate::http::approval_code;
-use crate::store::{Store, StoreTarget};
+use crate::http::{Follower, FollowerConfig, approval_code};
+use crate::store::{Store, StoreOptions, StoreTarget};
 use anyhow::{Context as _, Result};
 use platform::clock::Clock;
 use platform::data_dir::DataDir;
@@ -37,7 +37,9 @@ pub async fn run(
     if !config.recover_from.is_empty() {
         recovering::check_keys(&data)?;
     }
+    let follower = config.peer_url.as_ref().map(|_| follower(&config));
     let mut coordinator = Coordinator {
+        follower: follower.transpose()?,
         config,
         clock,
         data,
@@ -52,6 +54,17 @@ pub async fn run(
     served
 }
 
+fn follower(config: &ServeConfig) -> Result<Arc<Follower>> {
+    let public = config.public_url.as_ref();
+    let own = FollowerConfig {
+        hosts: config.hosts(),
+        trusted_proxies: config.trusted_proxies.clone(),
+        public_origin: public.map(|url| url.origin().ascii_serialization()),
+        scheme: config.scheme(),
+    };
+    Follower::new(own, config.storage_ca.as_deref())
+}
+
 /// What both roles share.
 struct Coordinator {
     config: ServeConfig,
@@ -62,6 +75,7 @@ struct Coordinator {
     store: OnceCell<Store>,
     /// What the standby server answers.
     waits: watch::Sender<Waits>,
+    follower: Option<Arc<Follower>>,
     stop: CancellationToken,
 }
 
@@ -86,7 +100,13 @@ impl Coordinator {
         let mut pause = Duration::ZERO;
         loop {
             let (tls, limits) = (certificate.tls(), self.config.connection_limits());
-            let standby = Standby::start(&listener, tls.clone(), limits, self.waits.subscribe())?;
+            let standby = Standby::start(
+                &listener,
+                tls.clone(),
+                limits,
+                self.waits.subscribe(),
+                self.follower.as_ref(),
+            )?;
             let standing_by = Box::pin(self.stand_by(pause, &told.url));
             let leader = self.stop.run_until_cancelled(standing_by).await;
             standby.stop().await;
@@ -137,6 +157,9 @@ impl Coordinator {
     fn show_outage(&self, error: &anyhow::Error) -> Option<Outage> {
         let outage = Outage::of(error.as_ref())?;
         self.waits.send_replace(Waits::Outage(outage));
+        if let Some(ballast) = self.config.ballast() {
+            ballast.release();
+        }
         Some(outage)
     }
 
@@ -145,7 +168,13 @@ impl Coordinator {
         let Self { config, data, .. } = self;
         let target = config.database.clone();
         let target = target.unwrap_or_else(|| StoreTarget::Sqlite(data.join("manyhands.sqlite")));
-        let store = self.store.get_or_try_init(|| Store::open(&target)).await?;
+        let options = StoreOptions {
+            blobs: config.blobs.as_ref().map(|blobs| blobs.join("coordinator")),
+            spool: Some(config.data.clone()),
+            ..StoreOptions::default()
+        };
+        let open = || Store::open_with(&target, options);
+        let store = self.store.get_or_try_init(open).await?;
         let recovers = !config.recover_from.is_empty();
         let identity = Identity::open(data, store, config.origin.as_deref(), recovers).await?;
         // A lost database is claimed later, in `Leader::open`, once it is rebuilt.
@@ -155,9 +184,26 @@ impl Coordinator {
         if !recovers {
             storage_nodes::check_can_lead(store, data, &identity).await?;
         }
-        let leadership = Leadership::take(store, &self.clock, data, &self.waits, url).await?;
+        let owner = format!("coordinator {}", identity.leader.leader_key());
+        store.claim_blob_store(&owner, recovers).await?;
+        let following = async {
+            match self.follower.as_ref().zip(config.peer_url.as_ref()) {
+                Some((follower, own)) => {
+                    Leadership::follow(follower, store, &self.clock, own).await
+                }
+                None => std::future::pending().await,
+            }
+        };
+        let leadership = tokio::select! {
+            leadership = Leadership::take(store, &self.clock, data, &self.waits, url) => leadership?,
+            never = following => match never {},
+        };
+        // The leader before may have been started without a blob store, or with another.
+        store.claim_blob_store(&owner, recovers).await?;
+        let mut config = config.clone();
+        config.limits.keep_days = store.keep_days(config.keep_days).await?;
         Ok(Leader {
-            config: config.clone(),
+            config,
             clock: self.clock.clone(),
             data: data.clone(),
             store: store.clone(),

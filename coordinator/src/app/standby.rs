@@ -1,5 +1,6 @@
 //! Standby server: what a coordinator answers while it does not lead, or not yet.
 
+use crate::http::Follower;
 use anyhow::Result;
 use axum::Router;
 use axum::http::{Extensions, StatusCode, header};
@@ -10,6 +11,7 @@ use server::outage::Outage;
 use server::prometheus::{self, Text};
 use shared::api::problem::{MEDIA_TYPE, ProblemCode};
 use std::net::TcpListener;
+use std::sync::Arc;
 use tokio::sync::watch;
 
 /// Why the coordinator does not serve requests.
@@ -26,7 +28,8 @@ pub(super) enum Waits {
 /// Number of rebuilt blocks, and of all blocks.
 pub(super) type RebuildProgress = (u64, u64);
 
-/// Server that answers 503 to everything except `/livez` and `/metrics`.
+/// Server that answers 503 to everything except `/livez` and `/metrics`, unless a follower stands
+/// before it.
 #[derive(Debug)]
 pub(super) struct Standby(Server);
 
@@ -36,11 +39,17 @@ impl Standby {
         tls: Option<Tls>,
         limits: ConnectionLimits,
         waits: watch::Receiver<Waits>,
+        follower: Option<&Arc<Follower>>,
     ) -> Result<Self> {
-        let router = Router::new()
+        let counted = follower.cloned();
+        let metrics = move |extensions| metrics(extensions, counted.clone());
+        let mut router = Router::new()
             .route("/livez", get(|| async { "ok" }))
             .route("/metrics", get(metrics))
             .fallback(move || std::future::ready(waits.borrow().problem()));
+        if let Some(follower) = follower {
+            router = follower.router(router);
+        }
         let listener = listener.try_clone()?;
         Ok(Self(Server::start(listener, tls, limits, router)?))
     }
@@ -51,13 +60,16 @@ impl Standby {
 }
 
 /// Open to everyone, as nothing in it is secret.
-async fn metrics(extensions: Extensions) -> impl IntoResponse {
+async fn metrics(extensions: Extensions, follower: Option<Arc<Follower>>) -> impl IntoResponse {
     let mut text = Text::of_server(&extensions);
     text.gauge(
         "manyhands_leading",
         "1 for the coordinator that leads, 0 for one that stands by.",
         0,
     );
+    if let Some(follower) = follower {
+        follower.write_metrics(&mut text).await;
+    }
     ([prometheus::HEADER], text.finish())
 }
 

@@ -16,8 +16,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use storage_node::wire::MAX_BLOB_BYTES;
 use storage_node::{
-    Approvals, Checks, Link, MaintenanceIntervals, NodeSettings, Peers, RemoteAccess, StorageNode,
+    Approvals, Checks, Link, MaintenanceIntervals, NodeSettings, Objects, Peers, RemoteAccess,
+    StorageNode,
 };
+use tokio::sync::OnceCell;
 use tokio_util::sync::CancellationToken;
 
 /// Storage nodes inside the process, if no others are given.
@@ -39,6 +41,8 @@ pub(super) struct Opening<'a> {
     pub(super) signatures: &'a Arc<SignatureMemory>,
     /// Cache of block checks, shared by the storage nodes in this process.
     pub(super) checks: Arc<Checks>,
+    /// Their large blobs, once one of them is open.
+    pub(super) objects: OnceCell<Arc<Objects>>,
 }
 
 /// The ledger's storage nodes.
@@ -236,7 +240,12 @@ impl Opening<'_> {
     }
 
     async fn open_embedded(&self, name: &str) -> Result<Arc<StorageNode>> {
+        let objects = self.objects.get_or_try_init(async || {
+            let owner = format!("storage nodes of {}", self.identity.leader.leader_key());
+            super::blobs::of_storage_nodes(self.config, self.store, owner).map(Arc::new)
+        });
         let settings = NodeSettings {
+            objects: Some(objects.await?.clone()),
             directory: self.data.join(FOLDER).join(name),
             name: name.to_owned(),
             approvals: Approvals::Automatic,

@@ -1,7 +1,8 @@
-//! Files of a data directory that a backup contains: databases, keys, tokens, and what programs
-//! must remember. Not locks, caches and write-ahead logs.
+//! Files of a data directory that a backup contains: databases, blobs, keys, tokens, and what
+//! programs must remember. Not locks, caches and write-ahead logs.
 
 use anyhow::{Context as _, Result, bail};
+use server::blob_store::{self, Location};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -39,6 +40,8 @@ pub(super) struct Layout {
     /// The coordinator's comes first.
     pub(super) databases: Vec<Part>,
     pub(super) files: Vec<Part>,
+    /// Blob stores. Their files never change.
+    pub(super) stores: Vec<Part>,
 }
 
 impl Layout {
@@ -55,6 +58,15 @@ impl Layout {
                 path: path.to_owned(),
                 name: DATABASE.to_owned(),
             });
+            let [path, name] =
+                [path, Path::new(DATABASE)].map(|file| file.with_extension(Location::EXTENSION));
+            let name = name.display().to_string();
+            layout
+                .stores
+                .retain(|part| part.name != name && part.path != path);
+            layout
+                .stores
+                .extend(path.is_dir().then_some(Part { path, name }));
         }
         let has = |name: &str| layout.files.iter().any(|part| part.name == name);
         if !has(LEADER_KEY) && layout.databases.is_empty() {
@@ -100,7 +112,12 @@ impl Layout {
                 continue;
             };
             if found.is_dir() {
-                if depth < MAX_DEPTH && !name.starts_with('.') {
+                if path
+                    .extension()
+                    .is_some_and(|ending| ending == Location::EXTENSION)
+                {
+                    self.stores.push(Part { path, name: full });
+                } else if depth < MAX_DEPTH && !name.starts_with('.') {
                     self.add(&path, &format!("{full}/"), depth + 1)?;
                 }
                 continue;
@@ -115,6 +132,28 @@ impl Layout {
             }
         }
         Ok(())
+    }
+}
+
+impl Part {
+    /// The files of the blob store in this folder, with their lengths.
+    pub(super) fn objects(&self) -> std::io::Result<Vec<(Self, u64)>> {
+        let mut objects = Vec::new();
+        for entry in fs::read_dir(&self.path)? {
+            let entry = entry?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if !blob_store::is_backed_up(&name) {
+                continue;
+            }
+            let (path, name) = (entry.path(), format!("{}/{name}", self.name));
+            let (found, part) = (fs::metadata(&path)?, Self { path, name });
+            if found.is_dir() {
+                objects.extend(part.objects()?);
+            } else {
+                objects.push((part, found.len()));
+            }
+        }
+        Ok(objects)
     }
 }
 

@@ -35,7 +35,7 @@ const UNPACKING: &str = ".restoring-";
 const ALLOWED_WHEN_EMPTY: &[&str] = &["lock", "lost+found"];
 /// Folder of the storage nodes inside a coordinator.
 const STORAGE: &str = "storage";
-/// Maximum length of the first and the last file, bytes.
+/// How much longer than expected the first and the last file may be, bytes.
 const MAX_TEXT_BYTES: u64 = 16 << 20;
 
 /// Result of a restore.
@@ -188,13 +188,14 @@ fn unpack(
                 name == ABOUT,
                 "it is no backup that `manyhands backup` made"
             );
-            let (sum, text) = text_of(entry)?;
+            let (sum, text) = text_of(entry, 0)?;
             about = Some(read_about(&text)?);
             found.insert(name, sum);
             continue;
         }
         if name == SUMS {
-            let (_, text) = text_of(entry)?;
+            let lines = found.iter().map(|(name, sum)| name.len() + sum.len() + 3);
+            let (_, text) = text_of(entry, lines.sum())?;
             check_sums(&text, &found)?;
             return about.context("it is no backup that `manyhands backup` made");
         }
@@ -233,8 +234,9 @@ fn read_about(text: &str) -> Result<About> {
     Ok(about)
 }
 
-fn text_of(entry: impl Read) -> Result<(String, String)> {
-    let mut entry = HashingStream::new(entry.take(MAX_TEXT_BYTES));
+/// Reads a text that has about `expected` bytes.
+fn text_of(entry: impl Read, expected: usize) -> Result<(String, String)> {
+    let mut entry = HashingStream::new(entry.take(MAX_TEXT_BYTES + expected as u64));
     let mut text = String::new();
     entry.read_to_string(&mut text)?;
     Ok((entry.finish().0, text))

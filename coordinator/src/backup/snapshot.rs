@@ -4,7 +4,8 @@
 //! these see (<https://www.sqlite.org/isolation.html>), so the copies are what a loss of power
 //! would have left at that moment.
 
-use super::layout::Part;
+use super::layout::{DATABASE, Part};
+use crate::store::{BLOBS_BESIDE, BLOBS_LOCATION};
 use anyhow::{Context as _, Result, bail};
 use rusqlite::backup::{Backup, StepResult};
 use rusqlite::config::DbConfig;
@@ -78,6 +79,21 @@ fn open(path: &Path, mode: OpenFlags) -> rusqlite::Result<Connection> {
 }
 
 impl Snapshot {
+    /// The blob store of the database, if the operator has named one.
+    pub(super) fn blobs_elsewhere(&self) -> Option<String> {
+        let query = if self.name == DATABASE {
+            "SELECT value FROM meta WHERE key = ?"
+        } else {
+            "SELECT CAST(value AS TEXT) FROM meta WHERE name = ?"
+        };
+        let place = self
+            .connection
+            .query_row(query, [BLOBS_LOCATION], |row| row.get::<_, String>(0));
+        place
+            .ok()
+            .filter(|place| !place.is_empty() && place != BLOBS_BESIDE)
+    }
+
     /// Writes the database to a new file. `done` is called with the number of bytes that are
     /// written.
     pub(super) fn copy_to(

@@ -3,12 +3,14 @@
 
 use super::Progress;
 use super::archive::{ABOUT, About, FORMAT, HashingStream, SUMS};
-use super::layout::Layout;
+use super::layout::{Layout, Part};
 use super::leftover;
 use super::snapshot::{self, Snapshot};
 use anyhow::{Context as _, Result, bail};
 use platform::private_file;
+use server::blob_store::hold_folder;
 use shared::ids::UnixMs;
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{BufWriter, ErrorKind, Read, Write as _};
 use std::path::Path;
@@ -26,6 +28,10 @@ pub struct Written {
     pub files: usize,
     /// Whether the coordinator's database is missing, because it is not in the data directory.
     pub lacks_database: bool,
+    /// Number of the files of large blobs.
+    pub blobs: usize,
+    /// Blob stores that the databases use and that are missing, because `--blobs` has named them.
+    pub lacks_blobs: Vec<String>,
 }
 
 /// Writes a backup of a data directory to the new file `to`. A coordinator or storage node may be
@@ -46,7 +52,16 @@ pub fn write(
         layout,
         files,
         snapshots,
+        holds: _holds,
     } = freeze(data, database)?;
+    let mut objects = Vec::new();
+    for store in &layout.stores {
+        let listed = store.objects();
+        objects.extend(listed.with_context(|| format!("cannot read {}", store.path.display()))?);
+    }
+    let object_bytes: u64 = objects.iter().map(|(_, len)| len).sum();
+    let elsewhere = snapshots.iter().filter_map(Snapshot::blobs_elsewhere);
+    let lacks_blobs = elsewhere.collect::<BTreeSet<_>>().into_iter().collect();
     let failed = || format!("cannot write {}", to.display());
     let archive = private_file::temporary_beside(to).with_context(failed)?;
     let (file, archive) = archive.into_parts();
@@ -59,16 +74,21 @@ pub fn write(
         progress,
         done: 0,
         // Twice, because each database is copied first and then added to the archive.
-        all: snapshots.iter().map(|one| one.bytes).sum::<u64>() * 2,
+        all: snapshots.iter().map(|one| one.bytes).sum::<u64>() * 2 + object_bytes,
     };
     let written = Written {
         bytes: 0,
         databases: snapshots.iter().map(|one| one.name.clone()).collect(),
         files: files.len(),
         lacks_database: layout.has_leader() && !layout.has_database(),
+        blobs: objects
+            .iter()
+            .filter(|(part, _)| !part.name.ends_with("/owner"))
+            .count(),
+        lacks_blobs,
     };
     let bytes = writing
-        .write_archive(files, snapshots, to)
+        .write_archive(files, snapshots, &objects, to)
         .with_context(failed)?;
     private_file::rename_unless_exists(&archive, to).map_err(|error| {
         let is_taken = error.kind() == ErrorKind::AlreadyExists;
@@ -84,6 +104,8 @@ struct Frozen {
     /// Names and contents of all files that are no databases.
     files: Vec<(String, Vec<u8>)>,
     snapshots: Vec<Snapshot>,
+    /// While these are open, the blob stores keep every object that the snapshots name.
+    holds: Vec<File>,
 }
 
 /// Freezes the databases, and reads the other files at the same moment. On its first start a
@@ -91,11 +113,19 @@ struct Frozen {
 /// lead. If one of these is missing after a restore, it refuses to start.
 fn freeze(data: &Path, database: Option<&Path>) -> Result<Frozen> {
     loop {
-        let databases = Layout::of(data, database)?.databases;
+        let Layout {
+            databases, stores, ..
+        } = Layout::of(data, database)?;
+        let holds = stores.iter().map(|store| {
+            hold_folder(&store.path)
+                .with_context(|| format!("cannot lock {}", store.path.display()))
+        });
+        let holds = holds.collect::<Result<Vec<File>>>()?;
         let taken = snapshot::take(&databases, || {
             let layout = Layout::of(data, database)?;
             let files = read_files(&layout)?;
-            let is_complete = Layout::of(data, database)?.databases == databases;
+            let is_complete =
+                Layout::of(data, database)?.databases == databases && layout.stores == stores;
             Ok((layout, files, is_complete))
         });
         let (snapshots, (layout, files, is_complete)) = taken?;
@@ -105,6 +135,7 @@ fn freeze(data: &Path, database: Option<&Path>) -> Result<Frozen> {
                 layout,
                 files,
                 snapshots,
+                holds,
             });
         }
     }
@@ -134,6 +165,7 @@ impl Writing<'_> {
         mut self,
         files: Vec<(String, Vec<u8>)>,
         snapshots: Vec<Snapshot>,
+        objects: &[(Part, u64)],
         to: &Path,
     ) -> Result<u64> {
         let about = About {
@@ -157,6 +189,12 @@ impl Writing<'_> {
             let len = file.metadata()?.len();
             self.add(&snapshot.name, len, ProgressReader::new(&self, file))?;
             self.done += snapshot.bytes;
+        }
+        for (object, _) in objects {
+            let file = File::open(&object.path)?;
+            let len = file.metadata()?.len();
+            self.add(&object.name, len, ProgressReader::new(&self, file))?;
+            self.done += len;
         }
         let sums = std::mem::take(&mut self.sums);
         self.add(SUMS, sums.len() as u64, sums.as_bytes())?;

@@ -1,6 +1,7 @@
 //! Admin routes (`admin/*`): by token only. Every change is written to the audit log.
 
 pub(super) mod audit;
+pub(super) mod health;
 pub(super) mod hiding;
 pub(super) mod keys;
 pub(super) mod nodes;

@@ -155,6 +155,7 @@ impl Bearer {
             ApiError::new(ProblemCode::BadCredentials, detail)
         })?;
         let signer = verify(api, credentials, parts, body)?;
+        api.make_room();
         signer.change_once(api).await?;
         Self::find(api, sha256).await.map(Some)
     }
@@ -173,6 +174,9 @@ impl Bearer {
         let found = api.store.token_by_hash(sha256).await?;
         let found = found.filter(|found| found.is_valid(now));
         let found = found.ok_or_else(bad_token)?;
+        if found.token.scopes.contains(&Scope::Admin) {
+            api.make_room();
+        }
         // A token can still read while the disk is full.
         if let Err(error) = api.store.token_touch(&found, now).await {
             tracing::warn!(%error, "the use of a token cannot be recorded");

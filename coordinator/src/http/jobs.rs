@@ -15,6 +15,7 @@ pub(super) mod log;
 pub(super) mod manifest_check;
 pub(super) mod one;
 pub(super) mod page_cache;
+pub(super) mod pause;
 pub(super) mod picture;
 mod program_notes;
 pub(super) mod progress;

@@ -107,7 +107,13 @@ pub(super) async fn metrics(
     );
     let totals = api.hub.totals().await?;
     // During an outage each of these waits for its timeout, and alerts need the other metrics.
-    let (writable, tasks, figures) = tokio::join!(
+    let blobs = async {
+        if let Some(blobs) = api.store.blob_store() {
+            blobs.write_metrics(&mut text).await;
+        }
+    };
+    let ((), writable, tasks, figures) = tokio::join!(
+        blobs,
         api.store.check_writable(),
         task_counts(&api, &totals),
         api.store.figures()
@@ -123,6 +129,10 @@ pub(super) async fn metrics(
         Ok(figures) => write_store(&api, &figures, &mut text),
         Err(error) => tracing::warn!(%error, "the metrics of the database are left out"),
     }
+    let folders = api.config.folders.iter();
+    let folders: Vec<_> = folders.map(|one| (one.holds, one.path.as_path())).collect();
+    server::disk::write_metrics(&folders, &mut text);
+    api.downloads.write_metrics(&mut text);
     api.metrics.write(&mut text);
     Ok(([prometheus::HEADER], text.finish()))
 }
@@ -160,6 +170,15 @@ fn write_ledger(api: &Api, text: &mut Text) {
 fn write_store(api: &Api, figures: &StoreMetrics, text: &mut Text) {
     let bytes = figures.database_bytes;
     text.gauge("manyhands_database_bytes", "Size of the database.", bytes);
+    let (count, bytes) = figures.large_blobs;
+    text.gauge("manyhands_blobs", "Blobs of more than 64 KiB.", count);
+    text.gauge(
+        "manyhands_blob_bytes",
+        "Size of the blobs of more than 64 KiB.",
+        bytes,
+    );
+    let help = "Deletions that the coordinator has not carried out yet.";
+    text.gauge("manyhands_deletions_waiting", help, figures.deletions);
     text.family("manyhands_jobs", "gauge", "Recorded jobs by state.");
     for (state, jobs) in &figures.jobs {
         text.sample("manyhands_jobs", &format!("state=\"{state}\""), jobs);

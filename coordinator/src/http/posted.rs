@@ -5,11 +5,12 @@ use super::auth::{AuthHeader, Bearer, Caller, verify};
 use super::error::ApiError;
 use super::extract::{decode_json, require_type};
 use super::origin;
+use axum::body::Body;
 use axum::extract::{FromRequest, Request};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
 use serde::de::DeserializeOwned;
-use server::request_body::{Sender, check_digest, stated_digest};
+use server::request_body::{Sender, WholeBody, check_digest, stated_digest};
 use shared::api::problem::ProblemCode;
 use shared::api::status::Submitters;
 use shared::api::tokens::Scope;
@@ -56,22 +57,7 @@ impl<T: PostedBody> FromRequest<Arc<Api>> for Posted<T> {
             }
             (is_posting, max_bytes) = (false, T::NARROWING_BYTES);
         }
-        let stated = stated_digest(&parts.headers);
-        // If the request states the body's hash, the signature can be checked before the body is
-        // read.
-        let proven = match (stated, &claim) {
-            (Some(sha256), _) => Some(claim.prove(&parts, api, sha256)?),
-            (None, Claim::Token(token)) => Some(Caller::Token(token.clone())),
-            (None, Claim::Key(_)) => None,
-        };
-        let sender = proven.as_ref().map_or(Sender::Unproven, |_| Sender::Proven);
-        let body = api.bodies.read(body, max_bytes, sender).await?;
-        let (body, sha256) = body.aside(Digest::of).await?;
-        check_digest(stated, sha256)?;
-        let caller = match proven {
-            Some(caller) => caller,
-            None => claim.prove(&parts, api, sha256)?,
-        };
+        let (caller, body) = claim.read(&parts, api, body, max_bytes).await?;
         if is_posting {
             caller.change_once(api).await?;
         }
@@ -125,6 +111,32 @@ impl Claim {
         match self {
             Self::Key(credentials) => posting_refusal(api, parts, credentials.key).await,
             Self::Token(_) => Ok(None),
+        }
+    }
+
+    /// Reads a body of at most `max_bytes`, and verifies the signature over it.
+    pub(super) async fn read(
+        &self,
+        parts: &Parts,
+        api: &Api,
+        body: Body,
+        max_bytes: usize,
+    ) -> Result<(Caller, WholeBody), ApiError> {
+        let stated = stated_digest(&parts.headers);
+        // If the request states the body's hash, the signature can be checked before the body is
+        // read.
+        let proven = match (stated, self) {
+            (Some(sha256), _) => Some(self.prove(parts, api, sha256)?),
+            (None, Self::Token(token)) => Some(Caller::Token(token.clone())),
+            (None, Self::Key(_)) => None,
+        };
+        let sender = proven.as_ref().map_or(Sender::Unproven, |_| Sender::Proven);
+        let body = api.bodies.read(body, max_bytes, sender).await?;
+        let (body, sha256) = body.aside(Digest::of).await?;
+        check_digest(stated, sha256)?;
+        match proven {
+            Some(caller) => Ok((caller, body)),
+            None => Ok((self.prove(parts, api, sha256)?, body)),
         }
     }
 

@@ -53,6 +53,11 @@ pub(super) async fn add(
     next.run(request).await
 }
 
+/// Whether the preview of a page depends on a job.
+pub(super) fn names_job(page: &Uri) -> bool {
+    job_in(page).is_some()
+}
+
 /// The job that a page is about.
 fn job_in(page: &Uri) -> Option<Named> {
     if page.path() == "/" {

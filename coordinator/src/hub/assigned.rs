@@ -170,7 +170,7 @@ impl Assigned {
         let input = match job.input(seat.task)? {
             TaskInput::Line(line) => AssignedInput::Inline(line.into_bytes()),
             TaskInput::Blob { sha256, len } if len <= MAX_INLINE_BYTES as u64 => {
-                AssignedInput::Inline(hub.inputs.get(sha256, len).await?.to_vec())
+                AssignedInput::Inline(hub.inputs.get(&job, seat.task, sha256).await?.to_vec())
             }
             TaskInput::Blob { sha256, len } => {
                 fetches.push(sha256);

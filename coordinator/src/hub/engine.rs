@@ -5,6 +5,7 @@
 //! submitters hear of a decision only after its commit.
 
 mod effects;
+mod holds;
 mod jobs;
 mod nodes;
 mod pace;
@@ -29,9 +30,11 @@ use crate::scheduler::{
     CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug,
 };
 use crate::store::Voided;
+use holds::Holds;
 use jobs::RunningJob;
 use nodes::NewBan;
 use referee_questions::Contradictions;
+use server::blob_store::BlobStore;
 use shared::ids::{JobId, NodeKey};
 use shared::volunteer::protocol::RefuseReason;
 use std::collections::{BTreeMap, HashMap};
@@ -49,6 +52,9 @@ pub(super) const QUEUE: usize = 8192;
 const BATCH: usize = 256;
 /// Number of uncommitted decisions at which the engine stops taking messages.
 const MAX_UNCOMMITTED: usize = 10_000;
+/// Least time from the start of one commit to that of the next. A commit of one decision costs almost
+/// as much as one of twenty.
+const COMMIT_EVERY: Duration = Duration::from_millis(40);
 /// How often leases, deadlines and waiting reasons are checked.
 const TICK: Duration = Duration::from_millis(500);
 /// A commit that takes this long shows an outage of the store.
@@ -139,6 +145,8 @@ pub(super) struct Engine {
     /// Nodes with something in `unsent`.
     to_send: Vec<NodeId>,
     batch: Batch,
+    /// No commit begins before this.
+    next_commit: tokio::time::Instant,
     commits: mpsc::Sender<Batch>,
     /// When the running commit began.
     committing: Option<Instant>,
@@ -150,6 +158,9 @@ pub(super) struct Engine {
     /// reason.
     bans: BTreeMap<NodeKey, NewBan>,
     speeds: Speeds,
+    holds: Holds,
+    /// Number of errors of the blob store when it was last looked at.
+    blob_errors: u64,
     /// Cached totals, and when they were counted.
     totals: Option<(Instant, Totals)>,
     contradictions: Contradictions,
@@ -177,6 +188,7 @@ impl Engine {
             effects: Vec::new(),
             to_send: Vec::new(),
             batch: Batch::default(),
+            next_commit: tokio::time::Instant::now(),
             commits,
             committing: None,
             draining: false,
@@ -184,6 +196,8 @@ impl Engine {
             quorum_missing: false,
             bans: BTreeMap::new(),
             speeds: Speeds::default(),
+            holds: Holds::default(),
+            blob_errors: 0,
             totals: None,
             contradictions: Contradictions::default(),
             event_file,
@@ -203,6 +217,7 @@ impl Engine {
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         while !stop.is_cancelled() {
             let may_take = self.batch.decisions() < MAX_UNCOMMITTED;
+            let may_commit = self.committing.is_none() && !self.batch.is_empty();
             // Biased: a busy inbox must delay neither commits nor ticks.
             tokio::select! {
                 biased;
@@ -212,10 +227,12 @@ impl Engine {
                     None => break,
                 },
                 _ = tick.tick() => self.on_tick(),
+                () = tokio::time::sleep_until(self.next_commit), if may_commit => {}
                 count = inbox.recv_many(&mut messages, BATCH), if may_take => {
                     if count == 0 {
                         break;
                     }
+                    self.note_blob_errors();
                     for message in messages.drain(..) {
                         self.on_message(message);
                     }
@@ -223,7 +240,9 @@ impl Engine {
             }
             self.apply_effects();
             self.send_assignments();
-            self.start_commit();
+            if self.next_commit <= tokio::time::Instant::now() {
+                self.start_commit();
+            }
         }
         self.stop(&mut committed).await;
     }
@@ -297,6 +316,14 @@ impl Engine {
             .is_some_and(|began| began.elapsed() > STALLED)
     }
 
+    /// Tells the scheduler if the blob store has failed since the last call.
+    fn note_blob_errors(&mut self) {
+        let errors = self.hub.store.blob_store().map_or(0, BlobStore::errors);
+        if std::mem::replace(&mut self.blob_errors, errors) != errors {
+            self.event(Event::StoreFailed);
+        }
+    }
+
     fn on_tick(&mut self) {
         if self.is_commit_stalled() {
             self.event(Event::StoreFailed);
@@ -322,6 +349,7 @@ impl Engine {
             return;
         }
         let batch = std::mem::take(&mut self.batch);
+        self.next_commit = tokio::time::Instant::now() + COMMIT_EVERY;
         match self.commits.try_send(batch) {
             Ok(()) => self.committing = Some(Instant::now()),
             Err(TrySendError::Full(_)) => bug("two batches are committed at once"),

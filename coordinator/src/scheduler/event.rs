@@ -3,6 +3,7 @@
 use super::jobs::{JobPlan, Needs};
 use super::reputation::Reputation;
 use serde::{Deserialize, Serialize};
+use shared::api::jobs::Hold;
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::ledger::entry::void::RefereeOutcome;
 use shared::volunteer::protocol::{Capacity, UnableReason};
@@ -130,6 +131,9 @@ pub enum Event {
         capacity: Capacity,
         file_lists: Vec<Digest>,
     },
+    /// Why a job begins no tasks from now on; `None` lets it go on. Tasks that have begun go on. A
+    /// hold for an unknown job applies to the next job that is added, if that is the one.
+    JobHeld { job: JobId, hold: Option<Hold> },
 }
 
 /// A seat that is assigned to a node.

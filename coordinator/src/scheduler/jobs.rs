@@ -27,7 +27,7 @@ use super::nodes::Load;
 use super::reputation::Reputation;
 use super::seats::{JobRule, Rules, job_rule, may_take};
 use census::{Effort, FEW_JOBS};
-use shared::api::jobs::WaitingReason;
+use shared::api::jobs::{Hold, WaitingReason};
 use shared::ids::JobId;
 use shared::volunteer::protocol::IdleReason;
 use waiting::{has_candidate, idle_reason, waiting_reason};
@@ -56,10 +56,28 @@ impl Scheduler {
         }
         let takers = self.roster.watch_takers(needs);
         let at = self.jobs.insert(plan, needs, takers);
+        if let (Some(job), Some((id, hold))) = (self.jobs.get_mut(at), self.next_hold.take())
+            && job.id == id
+        {
+            job.set_hold(Some(hold));
+        }
         self.take_census(at, Effort::Some);
         self.jobs.enlist(at);
         self.assign_job(at);
         self.say_waiting(at);
+    }
+
+    pub(super) fn hold_job(&mut self, id: JobId, hold: Option<Hold>) {
+        let Some(at) = self.jobs.find(id) else {
+            self.next_hold = hold.map(|hold| (id, hold));
+            return;
+        };
+        if let Some(job) = self.jobs.get_mut(at).filter(|job| job.hold() != hold) {
+            job.set_hold(hold);
+            self.jobs.enlist(at);
+            self.assign_job(at);
+            self.say_waiting(at);
+        }
     }
 
     pub(super) fn job_ended(&mut self, id: JobId) {
@@ -223,7 +241,9 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(at) else {
             return; // a free place
         };
-        let reason = if self.held && !job.is_all_open() {
+        let reason = if job.hold().is_some() && job.counts().waiting > 0 {
+            Some(WaitingReason::AllBusy { held: job.hold() })
+        } else if self.held && !job.is_all_open() {
             Some(WaitingReason::StorageQuorum { late: true })
         } else {
             waiting_reason(job, diversity, || disputes.open_cases(job.id))

@@ -13,7 +13,7 @@ use shared::api::storage::{
     ApprovalView, PolicyView, ProposalView, SeatChange, StorageNodeView, StorageView,
 };
 use shared::crypto::codec::Canonical as _;
-use shared::ids::Digest;
+use shared::ids::{AckKey, Digest};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use storage_node::wire::{IsApproved, Prepare};
@@ -273,6 +273,15 @@ impl StorageMembership {
             return Err(ChangeError::Waiting);
         }
         self.view().await
+    }
+
+    /// Name, key and link of each storage node of the policy in force.
+    pub async fn nodes(&self) -> Result<Vec<(String, AckKey, Link)>, ChangeError> {
+        let members = self.members().await?.into_iter();
+        Ok(members
+            .flat_map(|members| members.nodes)
+            .map(|(seat, link)| (seat.name, seat.ack_key, link))
+            .collect())
     }
 
     /// `None` until the ledger is founded.

@@ -3,16 +3,16 @@
 //! entries do not wait for it.
 
 use super::Member;
-use crate::store::{InputsOf, Store, StoreError};
-use futures_util::StreamExt as _;
+use crate::store::{INLINE_BYTES, InputsOf, Store, StoreError};
 use futures_util::stream::FuturesUnordered;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::ids::Digest;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::LinkError;
 use storage_node::wire::WhichMissing;
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
@@ -25,6 +25,10 @@ const SLOWER: Duration = Duration::from_secs(30);
 const PAGE: u32 = 4096;
 /// KiB on their way to one storage node at the same time. The largest input must fit.
 const ON_THE_WAY_KIB: u32 = 128 << 10;
+/// Small blobs are sent once they have this many bytes together. Twice as many fit into a message.
+const BATCH_BYTES: usize = 4 << 20;
+/// Large blobs of one job that are on their way to one storage node.
+const LARGE_AT_ONCE: usize = 4;
 /// Copied jobs and sources that may wait for the sealer.
 const COPIED: usize = 256;
 /// Maximum number of Jobs and Sources that may be in the next block.
@@ -183,17 +187,63 @@ impl Work {
             return Ok(None);
         };
         let question = WhichMissing { blobs };
-        for sha256 in lane.member.link.which_missing(&question).await?.blobs {
-            let gone = || StoreError::BlobGone(sha256);
-            let len = self.store.blob_info(sha256).await?.ok_or_else(gone)?.len;
-            let kib = u32::try_from(len.div_ceil(1024)).unwrap_or(u32::MAX);
-            // This cannot fail, as the semaphore is never closed.
-            let _on_the_way = lane.free_kib.acquire_many(kib.min(ON_THE_WAY_KIB)).await;
-            let bytes = self.store.blob_bytes(sha256, len).await?;
-            let bytes = bytes.ok_or_else(gone)?;
-            lane.member.link.put_blob(sha256, bytes).await?;
-        }
+        let missing = lane.member.link.which_missing(&question).await?.blobs;
+        let large = self.copy_small(lane, &missing).await?;
+        let copies = stream::iter(large).map(|sha256| self.copy_large(lane, sha256));
+        copies
+            .buffer_unordered(LARGE_AT_ONCE)
+            .try_collect::<()>()
+            .await?;
         Ok(Some(last))
+    }
+
+    /// Copies the small ones of these blobs, many in one request. Returns the others.
+    async fn copy_small(
+        &self,
+        lane: &Lane,
+        blobs: &[Digest],
+    ) -> Result<BTreeSet<Digest>, CopyError> {
+        let _on_the_way = lane.room_for(2 * BATCH_BYTES as u64).await;
+        let mut others: BTreeSet<Digest> = blobs.iter().copied().collect();
+        let (mut batch, mut bytes) = (Vec::new(), 0);
+        for blobs in blobs.chunks(BATCH_BYTES / INLINE_BYTES) {
+            for (sha256, blob) in self.store.blobs_small(blobs).await? {
+                others.remove(&sha256);
+                bytes += blob.len();
+                batch.push(blob);
+            }
+            if bytes >= BATCH_BYTES {
+                lane.member
+                    .link
+                    .put_blobs(std::mem::take(&mut batch))
+                    .await?;
+                bytes = 0;
+            }
+        }
+        if !batch.is_empty() {
+            lane.member.link.put_blobs(batch).await?;
+        }
+        Ok(others)
+    }
+
+    async fn copy_large(&self, lane: &Lane, sha256: Digest) -> Result<(), CopyError> {
+        let gone = || StoreError::BlobGone(sha256);
+        let len = self.store.blob_info(sha256).await?.ok_or_else(gone)?.len;
+        let _on_the_way = lane.room_for(len).await;
+        let bytes = self.store.blob_bytes(sha256, len).await?;
+        let bytes = bytes.ok_or_else(gone)?;
+        Ok(lane.member.link.put_blob(sha256, bytes).await?)
+    }
+}
+
+impl Lane {
+    async fn room_for(&self, bytes: u64) -> Option<SemaphorePermit<'_>> {
+        let kib = u32::try_from(bytes.div_ceil(1024)).unwrap_or(u32::MAX);
+        // This cannot fail, as the semaphore is never closed.
+        self.free_kib
+            .acquire_many(kib.min(ON_THE_WAY_KIB))
+            .await
+            .ok()
     }
 }
 

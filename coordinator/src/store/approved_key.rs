@@ -17,6 +17,8 @@ pub struct ApprovedKeyRecord {
 const APPROVE: &str = "INSERT INTO approved_keys (submitter_key, note, approved_at_ms) VALUES ($1, $2, $3) \
      ON CONFLICT (submitter_key) DO UPDATE SET note = excluded.note";
 const IS_APPROVED: &str = "SELECT 1 AS yes FROM approved_keys WHERE submitter_key = $1";
+const GET: &str =
+    "SELECT submitter_key, note, approved_at_ms FROM approved_keys WHERE submitter_key = $1";
 const PAGE: &str = "SELECT submitter_key, note, approved_at_ms FROM approved_keys \
      WHERE submitter_key > $1 ORDER BY submitter_key LIMIT $2";
 const REVOKE: &str = "DELETE FROM approved_keys WHERE submitter_key = $1";
@@ -37,6 +39,12 @@ impl Store {
         Ok(query.fetch_optional(&self.reader).await?.is_some())
     }
 
+    pub async fn key_approval(&self, key: SubmitterKey) -> Result<Option<ApprovedKeyRecord>> {
+        let query = sqlx::query(GET).bind(&key.0[..]);
+        let row = query.fetch_optional(&self.reader).await?;
+        row.as_ref().map(record).transpose()
+    }
+
     /// Approved keys in byte order.
     pub async fn keys_page(
         &self,
@@ -47,13 +55,6 @@ impl Store {
             .bind(after.map_or_else(Vec::new, |key| key.0.to_vec()))
             .bind(one_more(limit));
         let rows = query.fetch_all(&self.reader).await?;
-        let record = |row: &sqlx::any::AnyRow| {
-            Ok(ApprovedKeyRecord {
-                key: row.submitter_key("submitter_key")?,
-                note: row.string("note")?,
-                approved_at_ms: row.time("approved_at_ms")?,
-            })
-        };
         let keys = rows.iter().map(record).collect::<Result<_>>()?;
         Ok(Page::cut(keys, limit, |last: &ApprovedKeyRecord| last.key))
     }
@@ -63,4 +64,12 @@ impl Store {
         let revoke = sqlx::query(REVOKE).bind(&key.0[..]);
         Ok(revoke.execute(&self.writer).await?.rows_affected() == 1)
     }
+}
+
+fn record(row: &sqlx::any::AnyRow) -> Result<ApprovedKeyRecord> {
+    Ok(ApprovedKeyRecord {
+        key: row.submitter_key("submitter_key")?,
+        note: row.string("note")?,
+        approved_at_ms: row.time("approved_at_ms")?,
+    })
 }

@@ -1,4 +1,4 @@
-//! Blobs: inputs, modules, leaf lists and outputs, addressed by SHA-256 and read in pieces.
+//! Blobs: inputs, modules, leaf lists and outputs, addressed by SHA-256.
 //!
 //! Small outputs are in the rows of their decisions. These functions find them there too.
 //!
@@ -6,29 +6,38 @@
 //! the smallest blob that a job or version lacks. Uploads of other blobs cost it nothing, and over
 //! all uploads each blob is checked once or twice.
 
+pub(super) mod objects;
+mod read;
 pub(super) mod upload;
 
-use super::column::{Columns as _, at, big};
-use super::{Result, Store, StoreError, Tx};
+use super::batch::Batch;
+use super::column::{Columns as _, at, big, concat};
+use super::{INLINE_BYTES, Result, Store, Tx};
 use bytes::Bytes;
-use futures_util::stream::{self, Stream};
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+use upload::Purpose;
 
-/// Largest blob that is stored as one row. Larger ones are cut into pieces of
-/// [`PIECE_BYTES`](super::PIECE_BYTES).
-pub const INLINE_BYTES: usize = 64 * 1024;
+/// Size of the rows of a large blob that is in the database.
+const ROW_BYTES: usize = 256 << 10;
 
 /// Uploading known bytes again renews their age. A source uses an upload only if that is as long as
 /// the version says.
-const OWN: &str = "INSERT INTO blob_owners (owner, sha256, len, uploaded_at_ms, referenced) VALUES ($1, $2, $3, $4, \
-     CASE WHEN EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE b.sha256 = $2 AND j.submitter_key = $1) THEN 1 WHEN EXISTS (SELECT 1 FROM order_blobs k \
-     JOIN orders o ON o.num = k.order_num WHERE k.sha256 = $2 AND o.submitter_key = $1 AND o.state <> 'ended') THEN 1 \
-     WHEN EXISTS (SELECT 1 FROM source_chunks c \
-     JOIN sources s ON s.num = c.source WHERE c.sha256 = $2 AND c.len = $3 AND c.waiting = 1 AND s.owner_key = $1) \
-     THEN 2 ELSE 0 END) \
-     ON CONFLICT (owner, sha256) DO UPDATE SET uploaded_at_ms = excluded.uploaded_at_ms";
+static OWN: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "WITH sent (owner, sha256, len, at_ms) AS (",
+        4,
+        ") INSERT INTO blob_owners (owner, sha256, len, uploaded_at_ms, referenced) SELECT u.owner, u.sha256, u.len, u.at_ms, \
+         CASE WHEN EXISTS (SELECT 1 FROM job_blobs b CROSS JOIN jobs j \
+         WHERE b.sha256 = u.sha256 AND j.num = b.job AND j.submitter_key = u.owner) THEN 1 WHEN EXISTS (SELECT 1 FROM order_blobs k \
+         JOIN orders o ON o.num = k.order_num WHERE k.sha256 = u.sha256 AND o.submitter_key = u.owner AND o.state <> 'ended') THEN 1 \
+         WHEN EXISTS (SELECT 1 FROM source_chunks c JOIN sources s ON s.num = c.source \
+         WHERE c.sha256 = u.sha256 AND c.len = u.len AND c.waiting = 1 AND s.owner_key = u.owner) \
+         THEN 2 ELSE 0 END FROM sent u WHERE 1 = 1 \
+         ON CONFLICT (owner, sha256) DO UPDATE SET uploaded_at_ms = excluded.uploaded_at_ms",
+    )
+});
 /// Jobs do not say how long their inputs are. The number is the largest BIGINT.
 const AWAITED: &str = "SELECT 9223372036854775807 AS len FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = $2 AND j.submitter_key = $1 UNION ALL SELECT 9223372036854775807 AS len FROM order_blobs k \
@@ -50,23 +59,15 @@ pub struct BlobInfo {
     pub len: u64,
 }
 
-/// Location of a blob's bytes.
-enum BlobLocation {
-    Row(Vec<u8>),
-    /// Id of the upload that wrote the pieces, and the blob's length.
-    Pieces(Vec<u8>, u64),
-}
-
-const INFO: &str = "SELECT len FROM blobs WHERE sha256 = $1 \
-     UNION ALL SELECT output_len AS len FROM decisions WHERE output_sha256 = $1 AND output IS NOT NULL LIMIT 1";
-const PLACE: &str = "SELECT body, upload_id, len FROM blobs WHERE sha256 = $1 \
-     UNION ALL SELECT output AS body, NULL AS upload_id, output_len AS len FROM decisions \
-     WHERE output_sha256 = $1 AND output IS NOT NULL LIMIT 1";
-const PIECE: &str = "SELECT body FROM blob_pieces WHERE upload_id = $1 AND n = $2";
 /// Storing known bytes again renews their age. The UPDATE also locks the row, so that garbage
 /// collection does not delete it meanwhile.
-const PUT: &str = "INSERT INTO blobs (sha256, len, upload_id, stored_at_ms, body) VALUES ($1, $2, NULL, $3, $4) \
-     ON CONFLICT (sha256) DO UPDATE SET stored_at_ms = excluded.stored_at_ms";
+static PUT: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "INSERT INTO blobs (sha256, len, stored_at_ms, body)",
+        4,
+        "ON CONFLICT (sha256) DO UPDATE SET stored_at_ms = excluded.stored_at_ms",
+    )
+});
 const RENEW: &str = "UPDATE blobs SET stored_at_ms = $2 WHERE sha256 = $1";
 const READABLE: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 AND sha256 = $2 \
      UNION ALL SELECT 1 AS yes FROM job_blobs b JOIN jobs j ON j.num = b.job \
@@ -80,67 +81,46 @@ impl Store {
     pub async fn blob_put(&self, bytes: &[u8], now: UnixMs) -> Result<BlobInfo> {
         let sha256 = Digest::of(bytes);
         let len = bytes.len() as u64;
+        let blob = BlobInfo { sha256, len };
         if bytes.len() <= INLINE_BYTES {
             let mut tx = self.tx("blob_put").await?;
-            put_inline(&mut tx, sha256, bytes, now).await?;
+            put_inline(&mut tx, &[(sha256, bytes)], now).await?;
             tx.commit().await?;
-            return Ok(BlobInfo { sha256, len });
+            return Ok(blob);
         }
+        let is_suspect = self
+            .blob_store()
+            .is_some_and(|blobs| blobs.is_suspect(sha256));
         let renew = sqlx::query(RENEW).bind(&sha256.0[..]).bind(at(now));
-        if renew.execute(&self.writer).await?.rows_affected() == 1 {
-            return Ok(BlobInfo { sha256, len });
+        if is_suspect || renew.execute(&self.writer).await?.rows_affected() == 0 {
+            let bytes = Bytes::copy_from_slice(bytes);
+            self.write_large(blob, bytes, Purpose::Store(None), now)
+                .await?;
         }
-        let mut writer = self.blob_writer(u64::MAX, now);
-        let stored = match writer.push(bytes).await {
-            Ok(()) => writer.finish(sha256).await,
-            Err(error) => Err(error),
-        };
-        stored.map_err(|error| match error {
-            super::BlobError::Store(error) => error,
-            // Neither hash nor size can be wrong here.
-            _ => StoreError::UnfinishedBlobGone,
-        })
+        Ok(blob)
     }
 
-    /// A blob's length, or `None` if it is not stored. The empty blob always exists.
-    pub async fn blob_info(&self, sha256: Digest) -> Result<Option<BlobInfo>> {
-        if sha256 == Digest::of(&[]) {
-            return Ok(Some(BlobInfo { sha256, len: 0 }));
-        }
-        let query = sqlx::query(INFO).bind(&sha256.0[..]);
-        let row = query.fetch_optional(&self.reader).await?;
-        let info = |row: sqlx::any::AnyRow| {
-            let len = row.number("len")?;
-            Ok(BlobInfo { sha256, len })
+    /// Stores blobs of at most [`INLINE_BYTES`] by their hashes, as uploads of `owner`, in one
+    /// transaction.
+    pub async fn blobs_upload(
+        &self,
+        owner: SubmitterKey,
+        blobs: &BTreeMap<Digest, &[u8]>,
+        now: UnixMs,
+    ) -> Result<()> {
+        let blobs: Vec<(Digest, &[u8])> = blobs
+            .iter()
+            .map(|(sha256, bytes)| (*sha256, *bytes))
+            .collect();
+        let info = |&(sha256, bytes): &(Digest, &[u8])| BlobInfo {
+            sha256,
+            len: bytes.len() as u64,
         };
-        row.map(info).transpose()
-    }
-
-    /// Streams a blob piece by piece. No connection is held between two pieces.
-    ///
-    /// The stream fails if the blob is not stored or is deleted meanwhile, so call
-    /// [`Store::blob_info`] first.
-    pub fn blob_read(&self, sha256: Digest) -> impl Stream<Item = Result<Bytes>> + Send + use<> {
-        let store = self.clone();
-        let begin = Reading::Begin(sha256);
-        stream::try_unfold((store, begin), async |(store, reading)| {
-            let next = reading.next(&store).await?;
-            Ok(next.map(|(bytes, reading)| (bytes, (store, reading))))
-        })
-    }
-
-    /// Reads a whole blob. Returns `None` if it is not stored or longer than `max` bytes.
-    pub async fn blob_bytes(&self, sha256: Digest, max: u64) -> Result<Option<Vec<u8>>> {
-        let Some(info) = self.blob_info(sha256).await?.filter(|info| info.len <= max) else {
-            return Ok(None);
-        };
-        let mut bytes = Vec::with_capacity(usize::try_from(info.len).unwrap_or(0));
-        let mut reading = Reading::Begin(sha256);
-        while let Some((piece, next)) = reading.next(self).await? {
-            bytes.extend_from_slice(&piece);
-            reading = next;
-        }
-        Ok(Some(bytes))
+        let infos: Vec<BlobInfo> = blobs.iter().map(info).collect();
+        let mut tx = self.tx("blobs_upload").await?;
+        put_inline(&mut tx, &blobs, now).await?;
+        own(&mut tx, owner, &infos, now).await?;
+        tx.commit().await
     }
 
     /// Whether `key` may read the blob: it uploaded it, or the blob is the leaf list or an output
@@ -148,26 +128,6 @@ impl Store {
     pub async fn blob_is_readable(&self, key: SubmitterKey, sha256: Digest) -> Result<bool> {
         let query = sqlx::query(READABLE).bind(&key.0[..]).bind(&sha256.0[..]);
         Ok(query.fetch_optional(&self.reader).await?.is_some())
-    }
-
-    async fn place(&self, sha256: Digest) -> Result<BlobLocation> {
-        if sha256 == Digest::of(&[]) {
-            return Ok(BlobLocation::Row(Vec::new()));
-        }
-        let query = sqlx::query(PLACE).bind(&sha256.0[..]);
-        let row = query.fetch_optional(&self.reader).await?;
-        let row = row.ok_or(StoreError::BlobGone(sha256))?;
-        match (row.bytes_or_null("body")?, row.bytes_or_null("upload_id")?) {
-            (Some(body), _) => Ok(BlobLocation::Row(body)),
-            (None, Some(upload)) => Ok(BlobLocation::Pieces(upload, row.number("len")?)),
-            (None, None) => Err(StoreError::Corrupt("blobs.body")),
-        }
-    }
-
-    async fn piece(&self, upload: &[u8], n: u64) -> Result<Option<Vec<u8>>> {
-        let query = sqlx::query(PIECE).bind(upload).bind(big(n));
-        let row = query.fetch_optional(&self.reader).await?;
-        row.map(|row| row.bytes("body")).transpose()
     }
 
     /// Missing blobs in byte order, beginning with the digest `from`.
@@ -219,7 +179,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Ids of the jobs or versions of `owner` that waited for `sha256` and have everything now.
+    /// Ids of the jobs or versions of `owner` that waited for one of `uploaded` and have
+    /// everything now.
     ///
     /// An upload is committed before this looks for jobs and versions. These are committed before
     /// their uploads are looked for. The later of the two sees the other, so nothing waits for a
@@ -228,16 +189,23 @@ impl Store {
         &self,
         blobs: &MissingBlobs,
         owner: SubmitterKey,
-        sha256: Digest,
+        uploaded: &[Digest],
     ) -> Result<Vec<[u8; 32]>> {
+        if uploaded.is_empty() {
+            return Ok(Vec::new());
+        }
         let query = sqlx::query(blobs.waiting_for)
-            .bind(&owner.0[..])
-            .bind(&sha256.0[..]);
+            .bind(concat(uploaded))
+            .bind(big(uploaded.len() as u64))
+            .bind(&owner.0[..]);
         let mut complete = Vec::new();
         for row in query.fetch_all(&self.reader).await? {
             let id = row.array("id")?;
             // The upload may not count: a version says how long its chunks are.
-            if self.has_all_from(blobs, id, sha256.0.to_vec()).await? {
+            if self
+                .has_all_from(blobs, id, row.bytes("waits_for")?)
+                .await?
+            {
                 complete.push(id);
             }
         }
@@ -253,13 +221,10 @@ impl Store {
         len: u64,
         now: UnixMs,
     ) -> Result<Vec<JobId>> {
-        let own = sqlx::query(OWN)
-            .bind(&owner.0[..])
-            .bind(&sha256.0[..])
-            .bind(big(len))
-            .bind(at(now));
-        own.execute(&self.writer).await?;
-        self.jobs_completed_by(owner, sha256).await
+        let mut tx = self.tx("blob_own").await?;
+        own(&mut tx, owner, &[BlobInfo { sha256, len }], now).await?;
+        tx.commit().await?;
+        self.jobs_completed_by(owner, &[sha256]).await
     }
 
     pub async fn blob_is_owned(&self, owner: SubmitterKey, sha256: Digest) -> Result<bool> {
@@ -302,62 +267,30 @@ impl Store {
     }
 }
 
-/// Position of a read.
-enum Reading {
-    Begin(Digest),
-    Piece(Pieces),
-    End,
-}
-
-/// The part of a blob that is still to be read.
-struct Pieces {
-    sha256: Digest,
-    upload: Vec<u8>,
-    n: u64,
-    left: u64,
-}
-
-impl Reading {
-    async fn next(self, store: &Store) -> Result<Option<(Bytes, Self)>> {
-        let pieces = match self {
-            Self::End => return Ok(None),
-            Self::Piece(pieces) => pieces,
-            Self::Begin(sha256) => match store.place(sha256).await? {
-                BlobLocation::Row(body) => return Ok(Some((body.into(), Self::End))),
-                BlobLocation::Pieces(upload, left) => Pieces {
-                    sha256,
-                    upload,
-                    n: 0,
-                    left,
-                },
-            },
-        };
-        let piece = store.piece(&pieces.upload, pieces.n).await?;
-        let piece = piece.ok_or(StoreError::BlobGone(pieces.sha256))?;
-        let left = pieces.left.saturating_sub(piece.len() as u64);
-        let rest = if left == 0 {
-            Self::End
-        } else {
-            let n = pieces.n.saturating_add(1);
-            Self::Piece(Pieces { n, left, ..pieces })
-        };
-        Ok(Some((piece.into(), rest)))
+/// Stores blobs of at most [`INLINE_BYTES`] as one row each. They are in the order of their digests,
+/// for the reason that [`renew`] gives.
+pub(super) async fn put_inline(tx: &mut Tx, blobs: &[(Digest, &[u8])], now: UnixMs) -> Result<()> {
+    for (sql, blobs) in PUT.cut(tx.dialect, blobs) {
+        let mut put = sqlx::query(sql);
+        for (sha256, bytes) in blobs {
+            put = put.bind(&sha256.0[..]).bind(big(bytes.len() as u64));
+            put = put.bind(at(now)).bind(*bytes);
+        }
+        put.execute(tx.conn()).await?;
     }
+    Ok(())
 }
 
-/// Stores a blob of at most [`INLINE_BYTES`] as one row.
-pub(super) async fn put_inline(
-    tx: &mut Tx,
-    sha256: Digest,
-    bytes: &[u8],
-    now: UnixMs,
-) -> Result<()> {
-    let put = sqlx::query(PUT)
-        .bind(&sha256.0[..])
-        .bind(big(bytes.len() as u64))
-        .bind(at(now))
-        .bind(bytes);
-    put.execute(tx.conn()).await?;
+/// Records that `owner` has uploaded these blobs.
+async fn own(tx: &mut Tx, owner: SubmitterKey, blobs: &[BlobInfo], now: UnixMs) -> Result<()> {
+    for (sql, blobs) in OWN.cut(tx.dialect, blobs) {
+        let mut own = sqlx::query(sql);
+        for blob in blobs {
+            own = own.bind(&owner.0[..]).bind(&blob.sha256.0[..]);
+            own = own.bind(big(blob.len)).bind(at(now));
+        }
+        own.execute(tx.conn()).await?;
+    }
     Ok(())
 }
 
@@ -379,7 +312,7 @@ pub(in crate::store) struct MissingBlobs {
     pub(in crate::store) total: &'static str,
     /// Makes the one with the id `$1` wait for the blob `$2`.
     pub(in crate::store) wait_for: &'static str,
-    /// Ids of those of the key `$1` that wait for the blob `$2`.
+    /// `id` and `waits_for` of those of the key `$3` that wait for one of the digests.
     pub(in crate::store) waiting_for: &'static str,
 }
 

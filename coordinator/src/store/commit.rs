@@ -205,7 +205,7 @@ impl Store {
         for body in &commit.bans {
             ledger::queue::add(&mut tx, EntryKind::Ban, body).await?;
         }
-        locked_job::write_counts(&mut tx, &jobs).await?;
+        locked_job::write_counts(&mut tx, &jobs, now).await?;
         rows::insert_logs(&mut tx, &rows).await?;
         let disputes = rows.iter().filter_map(|row| {
             let dispute = row.new.dispute.as_deref()?;

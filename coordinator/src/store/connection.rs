@@ -16,6 +16,12 @@ use sqlx::{
 use std::io;
 use std::time::Duration;
 
+/// Settings of a session of PostgreSQL; each of its defaults makes cutting a block several times
+/// slower. It compiles a statement at each run if the estimated cost is high ("When to JIT?" in its
+/// manual). And it keeps a plan that it made while the tables were small ("PREPARE", Notes).
+const PLANNING: &str = "SELECT set_config('jit', 'off', false), \
+     set_config('plan_cache_mode', 'force_custom_plan', false)";
+
 /// Longest wait for a connection to PostgreSQL. A request waits this long for its 503 while the
 /// server is down, because a pool retries refused connections (`sqlx-core/src/pool/inner.rs`).
 const ACQUIRE: Duration = Duration::from_secs(5);
@@ -97,6 +103,9 @@ impl Pool {
         let pool = AnyPoolOptions::new()
             .max_connections(connections)
             .acquire_timeout(ACQUIRE)
+            .after_connect(|connection, _| {
+                Box::pin(async { sqlx::query(PLANNING).execute(connection).await.map(drop) })
+            })
             // sqlx's own test has no timeout.
             .test_before_acquire(false)
             .before_acquire(move |connection, _| {

@@ -14,6 +14,10 @@ pub struct StoreMetrics {
     /// [`shared::api::standing_jobs::StandingJobState`].
     pub standing_jobs: Vec<(String, u64)>,
     pub database_bytes: u64,
+    /// Number of the blobs that are too large for a row, and their size.
+    pub large_blobs: (u64, u64),
+    /// Deletions that the coordinator has not carried out yet.
+    pub deletions: u64,
     /// Nodes that were ever banned. Their reputation says until when.
     pub once_banned: Vec<NodeRow>,
 }
@@ -25,6 +29,8 @@ const STANDING_JOBS: &str = "SELECT s.state, COUNT(*) AS orders FROM (SELECT CAS
      WHEN EXISTS (SELECT 1 FROM jobs j WHERE j.order_id = o.id \
      AND j.state IN ('uploading', 'recording', 'running', 'closing')) THEN 'running' \
      WHEN o.problem IS NOT NULL THEN 'blocked' ELSE 'waiting' END AS state FROM orders o) s GROUP BY s.state ORDER BY s.state";
+const LARGE_BLOBS: &str = "SELECT COUNT(*) AS count, CAST(COALESCE(SUM(len), 0) AS BIGINT) AS bytes, \
+     (SELECT COUNT(*) FROM deletions WHERE erased IS NULL) AS deletions FROM blobs WHERE upload_id IS NOT NULL";
 const SQLITE_SIZE: &str = "SELECT CAST(page_count * page_size AS BIGINT) AS bytes \
      FROM pragma_page_count(), pragma_page_size()";
 const POSTGRES_SIZE: &str = "SELECT pg_database_size(current_database()) AS bytes";
@@ -45,7 +51,10 @@ impl Store {
         let standing_jobs = standing_jobs
             .iter()
             .map(|row| Ok((row.string("state")?, row.number("orders")?)));
+        let large = sqlx::query(LARGE_BLOBS).fetch_one(&self.reader).await?;
         Ok(StoreMetrics {
+            large_blobs: (large.number("count")?, large.number("bytes")?),
+            deletions: large.number("deletions")?,
             jobs: jobs.collect::<Result<_>>()?,
             taken_results: taken.number("taken")?,
             standing_jobs: standing_jobs.collect::<Result<_>>()?,

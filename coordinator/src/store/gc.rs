@@ -3,6 +3,7 @@
 //!
 //! Every DELETE repeats its whole condition, so a row that is referenced meanwhile stays.
 
+use super::blob::upload::RETIRE;
 use super::column::{Columns as _, at, big, concat, with_digests};
 use super::target::Dialect;
 use super::{Result, Store, commit_answer};
@@ -13,12 +14,10 @@ use shared::ids::{DAY_MS, Digest, UnixMs};
 const UNREFERENCED_MS: u64 = 3600 * 1000;
 /// Rows deleted in one transaction. Few, so that commits of certificates do not wait for long.
 const AT_ONCE: i64 = 500;
-/// Uploads deleted in one transaction: each may have hundreds of large pieces.
-const UPLOADS_AT_ONCE: i64 = 8;
 /// References to blobs deleted in one transaction. They are small, and a job may have a million.
 const BLOBS_AT_ONCE: i64 = 8192;
 
-type Query = sqlx::query::Query<'static, sqlx::Any, sqlx::any::AnyArguments>;
+pub(super) type Query = sqlx::query::Query<'static, sqlx::Any, sqlx::any::AnyArguments>;
 
 /// Numbers of what was deleted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -34,7 +33,7 @@ pub struct GcReport {
 
 const NONCES: &str = "DELETE FROM http_nonces WHERE (submitter_key, nonce) IN \
      (SELECT submitter_key, nonce FROM http_nonces WHERE used_at_ms < $1 LIMIT $2)";
-const UPLOADS: &str = "DELETE FROM uploads WHERE finished = 0 AND id IN \
+const UPLOADS: &str = "UPDATE uploads SET finished = 2 WHERE finished = 0 AND id IN \
      (SELECT id FROM uploads WHERE finished = 0 AND started_at_ms < $1 LIMIT $2)";
 const UNRECEIVED_BLOBS: &str = "DELETE FROM job_blobs \
      WHERE job IN (SELECT num FROM jobs WHERE state = 'receiving' AND created_at_ms < $1) \
@@ -98,7 +97,6 @@ const DELETE_BLOB: &str = "DELETE FROM blobs WHERE sha256 = $1 AND stored_at_ms 
      AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.original_sha256 = blobs.sha256) \
      AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = blobs.sha256) \
      AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.manifest_sha256 = blobs.sha256) RETURNING upload_id";
-const DELETE_PIECES: &str = "DELETE FROM uploads WHERE id = $1";
 /// Age at which events of sources and requests to read them are deleted, in ms.
 const EVENTS_MS: u64 = 30 * DAY_MS;
 const SOURCE_EVENTS: &str = "DELETE FROM source_events WHERE at_ms < $1 AND num IN \
@@ -120,7 +118,7 @@ impl Store {
         let hour = ago(UNREFERENCED_MS);
         let used = ago(NONCE_MEMORY_MS);
         let nonces = self.delete_before(NONCES, used, AT_ONCE).await?;
-        let uploads = self.delete_before(UPLOADS, hour, UPLOADS_AT_ONCE).await?;
+        let uploads = self.delete_before(UPLOADS, hour, AT_ONCE).await?;
         self.delete_before(UNRECEIVED_BLOBS, hour, BLOBS_AT_ONCE)
             .await?;
         self.delete_before(UNRECEIVED, hour, AT_ONCE).await?;
@@ -139,6 +137,7 @@ impl Store {
             self.repeat(|| sqlx::query(commit_answer::FORGET), AT_ONCE)
                 .await?;
         }
+        self.delete_retired().await?;
         Ok(GcReport {
             jobs,
             blobs,
@@ -179,7 +178,7 @@ impl Store {
         }
     }
 
-    async fn forget_blobs_of(&self, job: i64) -> Result<()> {
+    pub(super) async fn forget_blobs_of(&self, job: i64) -> Result<()> {
         for sql in [FORGET_OUTPUTS, FORGET_LOGS] {
             self.repeat(|| sqlx::query(sql).bind(job).bind(AT_ONCE), AT_ONCE)
                 .await?;
@@ -232,8 +231,7 @@ impl Store {
                 };
                 deleted += 1;
                 if let Some(upload) = gone.bytes_or_null("upload_id")? {
-                    let delete = sqlx::query(DELETE_PIECES).bind(upload);
-                    delete.execute(tx.conn()).await?;
+                    sqlx::query(RETIRE).bind(upload).execute(tx.conn()).await?;
                 }
             }
             tx.commit().await?;

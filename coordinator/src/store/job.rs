@@ -16,7 +16,7 @@ use super::{Lease, Result, Store, StoreError, Tx, event};
 use blobs::{BlobRole, BlobUse};
 pub use read::SubsetRecord;
 use shared::api::events::JobEvent;
-use shared::api::jobs::{JobState, ReuseView, TaskCounts};
+use shared::api::jobs::{Hold, JobState, ReuseView, TaskCounts};
 use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use shared::job::{read_job, standing_job_of};
 use shared::ledger::entry::done::DoneReason;
@@ -88,6 +88,10 @@ const END: &str = returning_job_state!(
      WHERE id = $1 AND state = 'uploading'"
 );
 
+/// Only an admin changes the pause of an admin.
+const PAUSE: &str = "UPDATE jobs SET paused = $2 WHERE id = $1 AND state IN ('uploading', 'recording', 'running') \
+     AND (paused <> 2 OR $3 = 1)";
+
 /// A job to be recorded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewJob {
@@ -138,6 +142,10 @@ pub struct JobRecord {
     pub last_seq: u64,
     /// Whether its blobs were deleted because it ended long ago.
     pub blobs_deleted: bool,
+    /// When they were deleted on request.
+    pub deleted_at_ms: Option<UnixMs>,
+    /// Who has paused it.
+    pub paused: Option<Hold>,
     /// Ledger index of its Job, once stored.
     pub index: Option<u64>,
     /// Ledger index of its Done, once stored.
@@ -320,6 +328,17 @@ impl Store {
         let seq = record_job_state(&mut tx, &row, now).await?;
         self.commit_queued(tx).await?;
         Ok(Some(seq))
+    }
+
+    /// Pauses or resumes a job. Returns `false` if it has ended, or only an admin may do that.
+    pub async fn job_pause(&self, id: JobId, paused: bool, is_admin: bool) -> Result<bool> {
+        let by = i64::from(paused) * (1 + i64::from(is_admin));
+        let pause = sqlx::query(PAUSE).bind(&id.0[..]).bind(by);
+        let done = pause
+            .bind(i64::from(is_admin))
+            .execute(&self.writer)
+            .await?;
+        Ok(done.rows_affected() == 1)
     }
 
     /// Queues the Done of a job. No decisions on its tasks are committed afterwards.

@@ -15,9 +15,12 @@ pub struct Lease {
 
 /// The condition is part of the UPDATE, so only one of several claimers wins.
 const TAKE: &str = "INSERT INTO leases (name, owner, epoch, until_ms) VALUES ($1, $2, 1, $3) \
-     ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = leases.epoch + 1, until_ms = excluded.until_ms \
+     ON CONFLICT (name) DO UPDATE SET owner = excluded.owner, epoch = leases.epoch + 1, until_ms = excluded.until_ms, url = NULL \
      WHERE leases.until_ms <= $4 OR leases.owner = excluded.owner RETURNING epoch";
 const RENEW: &str = "UPDATE leases SET until_ms = $4 WHERE name = $1 AND owner = $2 AND epoch = $3";
+const ANNOUNCE: &str = "UPDATE leases SET url = $4 WHERE name = $1 AND owner = $2 AND epoch = $3";
+const ADDRESS: &str =
+    "SELECT url, epoch FROM leases WHERE name = $1 AND until_ms > $2 AND url IS NOT NULL";
 /// Changes nothing but locks the row, so that the lease cannot be taken between check and commit.
 const FENCE: &str = "UPDATE leases SET epoch = epoch WHERE name = $1 AND owner = $2 AND epoch = $3";
 
@@ -49,6 +52,21 @@ impl Store {
     /// Extends the lease to `ttl_ms` from now. Returns `false` if it was taken since.
     pub async fn lease_renew(&self, lease: &Lease, now: UnixMs, ttl_ms: u64) -> Result<bool> {
         self.set_end(lease, now.plus(ttl_ms)).await
+    }
+
+    /// Records where followers reach the holder of the lease.
+    pub async fn lease_announce(&self, lease: &Lease, url: &str) -> Result<()> {
+        let announce = lease.bind(sqlx::query(ANNOUNCE)).bind(text(url));
+        announce.execute(&self.reserve.lease).await?;
+        Ok(())
+    }
+
+    /// The address that the holder of a lease has announced, and its epoch.
+    pub async fn lease_address(&self, name: &str, now: UnixMs) -> Result<Option<(String, u64)>> {
+        let query = sqlx::query(ADDRESS).bind(name).bind(at(now));
+        let row = query.fetch_optional(&self.reserve.lease).await?;
+        row.map(|row| Ok((row.string("url")?, row.number("epoch")?)))
+            .transpose()
     }
 
     /// Ends the lease. Returns `false` if it was taken since.

@@ -15,6 +15,7 @@ const PUT: &str = "INSERT INTO meta (key, value) VALUES ($1, $2) \
 const PROBE: &str = "probe";
 /// Key of the last [`TrustedTime::record`].
 const TIME: &str = "time";
+const KEEP_DAYS: &str = "keep days";
 
 impl Store {
     /// Sets `key` unless it is set, and returns its value. A caller that gets another value than
@@ -45,7 +46,7 @@ impl Store {
             return Err("does not take writes");
         }
         let value = to_hex(&random_bytes::<8>());
-        self.probe.ask(self.put(PROBE, &value)).await
+        self.probe.ask(self.meta_put(PROBE, &value)).await
     }
 
     /// The last saved [`TrustedTime::record`].
@@ -55,10 +56,20 @@ impl Store {
 
     /// Saves [`TrustedTime::record`] for the next start.
     pub async fn keep_time(&self, time: &TrustedTime) -> Result<()> {
-        self.put(TIME, &time.record()).await
+        self.meta_put(TIME, &time.record()).await
     }
 
-    async fn put(&self, key: &'static str, value: &str) -> Result<()> {
+    /// Days that results are kept, if the operator has `named` this many at the present start.
+    pub async fn keep_days(&self, named: Option<u32>) -> Result<u32> {
+        let before = self.meta_get(KEEP_DAYS).await?;
+        let (days, record) = server::retention::keep_days(named, before.as_deref());
+        if let Some(record) = record {
+            self.meta_put(KEEP_DAYS, &record).await?;
+        }
+        Ok(days)
+    }
+
+    pub(super) async fn meta_put(&self, key: &'static str, value: &str) -> Result<()> {
         let put = sqlx::query(PUT).bind(key).bind(value);
         put.execute(&self.writer).await?;
         Ok(())

@@ -123,7 +123,7 @@ impl Store {
             .bind(at(program.added_at_ms));
         if add.execute(tx.conn()).await?.rows_affected() == 1 {
             let (manifest, now) = (program.manifest.as_slice(), program.added_at_ms);
-            blob::put_inline(&mut tx, prog.manifest_sha256, manifest, now).await?;
+            blob::put_inline(&mut tx, &[(prog.manifest_sha256, manifest)], now).await?;
             ledger::queue::add_program(&mut tx, &prog.name, &prog.version).await?;
             self.commit_queued(tx).await?;
             self.program_status.send_replace(());

@@ -90,7 +90,8 @@ const COPY_LOGS: [&str; 2] = [
 ];
 const HOLD: &str = "UPDATE results SET holder = d.job, holder_task = d.task FROM decisions d \
      WHERE d.job = $1 AND d.seq >= $2 AND results.job = d.of_job AND results.task = d.of_task";
-const COUNT: &str = "UPDATE jobs SET accepted = accepted + $2 WHERE num = $1";
+const COUNT: &str = "UPDATE jobs SET accepted = accepted + $2, output_bytes = output_bytes \
+     + (SELECT COALESCE(SUM(d.output_len), 0) FROM decisions d WHERE d.job = $1 AND d.seq >= $3) WHERE num = $1";
 
 /// What is known about a computation for one input.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -438,7 +439,7 @@ impl Taker {
             query.execute(tx.conn()).await?;
         }
         let add = sqlx::query(COUNT).bind(self.num).bind(i64::from(count));
-        add.execute(tx.conn()).await?;
+        add.bind(big(self.first_seq)).execute(tx.conn()).await?;
         let reused = JobEvent::TaskReused { tasks: count };
         event::insert(tx, &[(self.num, self.last_seq, &reused)], now).await?;
         for reuse in Reuse::of_tasks(self.id, taken) {

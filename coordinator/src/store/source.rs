@@ -7,7 +7,7 @@ mod adding;
 mod chunks;
 mod copies;
 mod events;
-mod forgetting;
+pub(super) mod forgetting;
 pub(super) mod readers;
 mod reading;
 pub(super) mod recording;

@@ -32,6 +32,7 @@ macro_rules! select_standing_jobs {
 
 const GET: &str = select_standing_jobs!("o.id = $1");
 const OPEN: &str = select_standing_jobs!("o.state <> 'ended' ORDER BY o.num");
+const ALL: &str = select_standing_jobs!("o.num < $1 ORDER BY o.num DESC LIMIT $2");
 const OF: &str =
     select_standing_jobs!("o.submitter_key = $1 AND o.num < $2 ORDER BY o.num DESC LIMIT $3");
 const READING: &str =
@@ -320,6 +321,7 @@ impl Store {
         limit: u32,
     ) -> Result<Page<StandingJobRecord, i64>> {
         let query = match which {
+            WhichStandingJobs::All => sqlx::query(ALL),
             WhichStandingJobs::Of(key) => sqlx::query(OF).bind(key.0.to_vec()),
             WhichStandingJobs::Reading(name) => sqlx::query(READING).bind(text(name)),
             WhichStandingJobs::Publishing(name) => sqlx::query(PUBLISHING).bind(text(name)),
@@ -415,6 +417,7 @@ fn published(row: &AnyRow) -> Result<Option<PublishedRun>> {
 /// Which standing jobs a page has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WhichStandingJobs<'a> {
+    All,
     Of(SubmitterKey),
     /// Those that read the source with this name.
     Reading(&'a str),

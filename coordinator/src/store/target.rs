@@ -43,6 +43,7 @@ macro_rules! migrations_in {
                 "0011_listings.sql",
                 "0012_reader_limits.sql",
                 "0013_files.sql",
+"0014_operations.sql",
             ]
         })
     };
@@ -63,6 +64,7 @@ pub(super) const SQLITE_WRITER: &[&str] = &[
     "PRAGMA synchronous = FULL",
     "PRAGMA fullfsync = ON",
     "PRAGMA foreign_keys = ON",
+    "PRAGMA secure_delete = ON",
     "PRAGMA temp_store = MEMORY",
     "PRAGMA cache_size = -65536",
     "PRAGMA wal_autocheckpoint = 8192",

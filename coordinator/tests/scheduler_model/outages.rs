@@ -123,7 +123,10 @@ impl World {
                 let waiting = world.scheduler.waiting_reason(*job);
                 let wants_others = !matches!(
                     waiting,
-                    None | Some(WaitingReason::AllBusy | WaitingReason::OneMoreIfDisagree { .. })
+                    None | Some(
+                        WaitingReason::AllBusy { held: None }
+                            | WaitingReason::OneMoreIfDisagree { .. }
+                    )
                 );
                 assert!(!wants_others, "{waiting:?}, and enough are there");
             }

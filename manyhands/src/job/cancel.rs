@@ -6,10 +6,12 @@ use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use platform::clock::Clock;
-use shared::api::jobs::{CancelJob, JobState};
+use shared::api::jobs::{CancelJob, JobState, JobView};
 use shared::ids::JobId;
 use shared::job::Cancel;
 use shared::text::plural::counted_as;
+use submitter::connection::ApiClient;
+use submitter::error::ClientError;
 
 #[derive(Debug, Args)]
 pub(crate) struct CancelArgs {
@@ -23,15 +25,7 @@ impl CancelArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let job_id = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let client = &session.client;
-        let request = Cancel {
-            job_id,
-            time_ms: Clock::System.now(),
-        };
-        // A token means that an admin cancels another user's job, without a signature.
-        let key = client.key().filter(|_| !self.coordinator.has_token_file());
-        let cancel = key.map(|key| request.sign(client.chain(), key));
-        let job = client.cancel(job_id, &CancelJob { cancel }).await?;
+        let job = cancel(&session.client, job_id, &self.coordinator).await?;
         session.print.show(&job, || {
             let done = job.tasks.accepted.saturating_add(job.tasks.stored);
             let now = match job.state {
@@ -44,4 +38,19 @@ impl CancelArgs {
             )
         })
     }
+}
+
+pub(super) async fn cancel(
+    client: &ApiClient,
+    job_id: JobId,
+    coordinator: &CoordinatorArgs,
+) -> Result<JobView, ClientError> {
+    let request = Cancel {
+        job_id,
+        time_ms: Clock::System.now(),
+    };
+    // A token means that an admin cancels another user's job, without a signature.
+    let key = client.key().filter(|_| !coordinator.has_token_file());
+    let cancel = key.map(|key| request.sign(client.chain(), key));
+    client.cancel(job_id, &CancelJob { cancel }).await
 }

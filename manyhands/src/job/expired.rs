@@ -26,9 +26,14 @@ pub(super) async fn explain_expired(
 
 fn words(view: &JobView, url: &str) -> String {
     let id = view.job_id;
-    let outputs = deletion(view.kept_until_ms, Clock::System.now());
+    let fate = if let Some(at) = view.deleted_at_ms {
+        format!("were deleted on request on {} UTC", time(at))
+    } else {
+        let outputs = deletion(view.kept_until_ms, Clock::System.now());
+        format!("have expired: its outputs {outputs}")
+    };
     format!(
-        "the results of job {id} have expired: its outputs {outputs}.\n\
+        "the results of job {id} {fate}.\n\
          The accepted votes stay on the ledger and can still be verified, with the SHA-256 of every output:\n  \
          manyhands ledger verify --url {url}\n  \
          manyhands ledger show {id} --url {url}\n\

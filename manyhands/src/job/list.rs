@@ -4,12 +4,14 @@
 use super::program_notice::program_notice;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
+use crate::owners::Owners;
 use crate::print::{plain, table, time};
-use crate::short_id::IdColumn;
+use crate::short_id::{IdArg, IdColumn};
 use anyhow::Result;
 use clap::Args;
 use shared::api::jobs::{Headline, JobState, JobView};
 use shared::api::public::PublicJob;
+use shared::ids::SubmitterKey;
 use std::collections::BTreeSet;
 
 #[derive(Debug, Args)]
@@ -18,6 +20,9 @@ pub(crate) struct ListArgs {
     /// stopped; can be repeated
     #[arg(long = "state", value_name = "STATE", value_parser = state)]
     states: Vec<JobState>,
+    /// Only jobs of this key, or of the one with these first digits; for admins
+    #[arg(long, value_name = "KEY", conflicts_with = "public")]
+    owner: Option<IdArg<SubmitterKey>>,
     /// List the jobs that everybody may see instead of yours; needs no key
     #[arg(long)]
     public: bool,
@@ -42,7 +47,7 @@ impl ListArgs {
             return self.list_public(console).await;
         }
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let jobs = session.client.jobs(&self.states).await?;
+        let mut jobs = session.client.jobs(&self.states).await?;
         let has_posted_none = jobs.is_empty() && self.states.is_empty();
         match (session.client.key(), self.coordinator.admin_token()?) {
             (None, _) => console
@@ -55,6 +60,12 @@ impl ListArgs {
             }
             _ => {}
         }
+        if let Some(owner) = &self.owner {
+            let owners: BTreeSet<_> = jobs.iter().map(|job| job.submitter_key).collect();
+            let owner = owner.find_in(owners, "owner of a job", "manyhands key list --all")?;
+            jobs.retain(|job| job.submitter_key == owner);
+        }
+        let owners = Owners::of_others(&session, &self.coordinator).await;
         // Many jobs may have the same program.
         let notices: BTreeSet<String> = jobs.iter().filter_map(program_notice).collect();
         for one in notices {
@@ -62,21 +73,19 @@ impl ListArgs {
         }
         session.print.show(&jobs, || {
             let ids = IdColumn::of(jobs.iter().map(|job| job.job_id));
-            let rows: Vec<_> = jobs.iter().map(|job| row(job, ids)).collect();
-            table(
-                &[
-                    "JOB",
-                    "STATE",
-                    "DONE",
-                    "FAILED",
-                    "PROGRAM",
-                    "CREATED",
-                    "RERUN OF",
-                    "TITLE",
-                    "WHY IT WAITS",
-                ],
-                &rows,
-            )
+            let rows = jobs.iter().map(|job| (job.submitter_key, row(job, ids)));
+            let head = [
+                "JOB",
+                "STATE",
+                "DONE",
+                "FAILED",
+                "PROGRAM",
+                "CREATED",
+                "RERUN OF",
+                "TITLE",
+                "WHY IT WAITS",
+            ];
+            owners.table(&head, "RERUN OF", rows)
         })
     }
 
@@ -124,7 +133,10 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
         job.parent
             .map(|parent| ids.text(&parent))
             .unwrap_or_default(),
-        plain(&job.title),
+        match job.deleted_at_ms {
+            Some(_) => "(deleted)".to_owned(),
+            None => plain(&job.title),
+        },
         job.waiting
             .map(|reason| reason.to_string())
             .unwrap_or_default(),

@@ -74,6 +74,8 @@ pub(super) const EXAMPLES: &str = "Examples:
   \
     manyhands job submit --rerun JOB --tasks failed --limit memory=512MiB --wait --output all.tsv";
 
+const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, also after `job delete`. Put what is private into a file.";
+
 #[derive(Debug, Args)]
 pub(crate) struct SubmitArgs {
     /// Program: NAME, NAME@VERSION, or a .wasm file, which is first published under a generated
@@ -224,6 +226,9 @@ impl SubmitArgs {
         }
         let trial = try_job(&session, (&program, local), &mut submission, function, self).await?;
         session.console.say(&odds(submission.request.trust));
+        if self.tool.is_given() {
+            console.say(ARGUMENTS_ARE_PUBLIC);
+        }
         if self.standing.is_given() {
             let program = name(&program);
             return self.standing.post(&session, &program, &submission).await;

@@ -3,7 +3,8 @@
 use super::reader_keys::key;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
-use crate::print::{plain, size, table, time};
+use crate::owners::Owners;
+use crate::print::{plain, size, time};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
@@ -42,9 +43,11 @@ impl ListArgs {
             None => None,
         };
         let sources = client.sources(search, owner).await?;
+        let owners = Owners::of_all(&session).await;
         session.print.show(&sources, || {
-            let rows: Vec<_> = sources.iter().map(row).collect();
-            table(&["SOURCE", "SIZE", "PUBLISHED", "JOBS", "TITLE"], &rows)
+            let rows = sources.iter().map(|source| (source.owner_key, row(source)));
+            let head = ["SOURCE", "SIZE", "PUBLISHED", "JOBS", "TITLE"];
+            owners.table(&head, "TITLE", rows)
         })
     }
 }

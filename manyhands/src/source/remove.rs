@@ -41,7 +41,7 @@ impl RemoveArgs {
             client.until_published(taken_down.source_id, None).await?
         };
         console.say(&format!(
-            "Nobody can read {} any longer. Copies that others have made stay with them.",
+            "Nobody can read {0} any longer. Copies that others have made stay with them. To delete it from the servers now: manyhands source delete {0}",
             self.name
         ));
         show(session.print, &view, (0, 0))

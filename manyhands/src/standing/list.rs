@@ -1,8 +1,9 @@
-//! `standing list`: the submitter's standing jobs.
+//! `standing list`: the submitter's standing jobs, or all for a user with a token.
 
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
-use crate::print::{plain, table, time};
+use crate::owners::Owners;
+use crate::print::{plain, time};
 use crate::short_id::IdColumn;
 use anyhow::Result;
 use clap::Args;
@@ -42,12 +43,11 @@ impl ListArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let session = self.coordinator.connect_as_submitter(console).await?;
         let standing_jobs = session.client.standing_jobs(self.state).await?;
+        let owners = Owners::of_others(&session, &self.coordinator).await;
         session.print.show(&standing_jobs, || {
             let ids = IdColumn::of(standing_jobs.iter().map(|standing| standing.standing_id));
-            let rows: Vec<_> = standing_jobs
-                .iter()
-                .map(|standing| row(standing, ids))
-                .collect();
+            let rows = standing_jobs.iter();
+            let rows = rows.map(|standing| (standing.submitter_key, row(standing, ids)));
             let head = [
                 "ID",
                 "PROGRAM",
@@ -57,7 +57,7 @@ impl ListArgs {
                 "UNTIL",
                 "STATE",
             ];
-            table(&head, &rows)
+            owners.table(&head, "STATE", rows)
         })
     }
 }

@@ -54,7 +54,7 @@ impl CertificateEnd {
 }
 
 /// End of a certificate's validity, as Unix time (RFC 5280, section 4.1).
-fn end_of(certificate: &[u8]) -> der::Result<Duration> {
+pub fn end_of(certificate: &[u8]) -> der::Result<Duration> {
     let certificate = AnyRef::from_der(certificate)?;
     let contents = AnyRef::decode(&mut SliceReader::new(certificate.value())?)?;
     let mut fields = SliceReader::new(contents.value())?;

@@ -84,6 +84,10 @@ fn error_of(response: &mut Response) -> Option<ApiError> {
     {
         return None;
     }
+    // So is the answer to a range that a blob does not have.
+    if status == StatusCode::RANGE_NOT_SATISFIABLE {
+        return None;
+    }
     // An HTML page already says what is wrong.
     let media_type = response.headers().get(CONTENT_TYPE);
     if media_type.is_some_and(|found| found.as_bytes().starts_with(b"text/html")) {

@@ -1,12 +1,14 @@
 //! Jobs, their tasks and results: the `jobs` routes.
 
 mod headline;
+mod hold;
 mod lacking;
 mod reason;
 mod reuse;
 mod state;
 
 pub use headline::Headline;
+pub use hold::{Hold, PauseJob};
 pub use lacking::Lacking;
 pub use reason::JobReason;
 pub use reuse::{Computed, ReuseView};
@@ -138,8 +140,12 @@ pub enum WaitingReason {
         lacking: Option<Lacking>,
     },
     /// No eligible volunteer is free. Each is busy, or lost the open tasks without a vote and must
-    /// wait before it gets them again.
-    AllBusy,
+    /// wait before it gets them again. With `held`, the job itself begins no tasks.
+    AllBusy {
+        /// Why the job is held back. Releases up to 0.2.0 could not read a reason of its own.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        held: Option<Hold>,
+    },
     /// Volunteers disagree on some tasks, and the coordinator runs these itself.
     Referee {
         /// Number of these tasks.
@@ -182,9 +188,10 @@ impl WaitingReason {
             | Self::ProvenOnly { .. }
             | Self::PoolOnly { .. }
             | Self::StorageQuorum { late: true }
+            | Self::AllBusy { held: Some(_) }
             | Self::Draining => true,
             Self::OneMoreIfDisagree { .. }
-            | Self::AllBusy
+            | Self::AllBusy { held: None }
             | Self::Referee { .. }
             | Self::StorageQuorum { late: false } => false,
         }
@@ -232,7 +239,8 @@ impl std::fmt::Display for WaitingReason {
                 "volunteers disagree on {}, which the coordinator runs itself to find out who is right",
                 counted(*tasks, "task")
             ),
-            Self::AllBusy => f.write_str("waiting for a free volunteer"),
+            Self::AllBusy { held: Some(hold) } => hold.fmt(f),
+            Self::AllBusy { held: None } => f.write_str("waiting for a free volunteer"),
             Self::StorageQuorum { late: false } => f.write_str("being recorded"),
             Self::StorageQuorum { late: true } => f.write_str("waiting for storage quorum"),
             Self::Draining => {
@@ -301,6 +309,9 @@ pub struct JobView {
     pub kept_until_ms: Option<UnixMs>,
     /// Whether the outputs were deleted. Their hashes stay on the ledger, in the certificates.
     pub outputs_expired: bool,
+    /// When its data was deleted on request.
+    #[serde(default)]
+    pub deleted_at_ms: Option<UnixMs>,
     /// Estimated time left, seconds, lowest and highest. Absent while there is too little data, and
     /// while nobody can compute the job.
     pub seconds_left: Option<[u64; 2]>,

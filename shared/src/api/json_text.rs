@@ -66,7 +66,7 @@ mod tests {
                 needed,
                 lacking: None,
             },
-            WaitingReason::AllBusy,
+            WaitingReason::AllBusy { held: None },
             WaitingReason::Referee { tasks: 4 },
             WaitingReason::StorageQuorum { late: true },
             WaitingReason::Draining,

@@ -1,6 +1,7 @@
 //! Who may post: `posting`, and the approved submitter keys in `admin/keys`, for coordinators that
 //! run with `--submitters approved`.
 
+use super::quotas::KeyUsage;
 use crate::ids::{SubmitterKey, UnixMs};
 use serde::{Deserialize, Serialize};
 
@@ -25,8 +26,11 @@ pub struct ApprovedKey {
     pub key: SubmitterKey,
     /// Whose key it is.
     pub note: String,
-    /// When it was approved.
+    /// When it was approved; 0 for a key that is not, which only `all=true` lists.
     pub approved_at_ms: UnixMs,
+    /// What it uses, and its quota. Only in lists with `usage=true`.
+    #[serde(default)]
+    pub usage: Option<KeyUsage>,
 }
 
 /// Whether the caller may post jobs and programs.

@@ -94,7 +94,9 @@ codes! {
     ChangeWaits = 409, "Another change waits";
     /// The bytes do not match the hash in the path.
     HashMismatch = 422, "The bytes do not have this hash";
-    /// The key has too many unreferenced blobs, or they or its sources are too large.
+    /// The blob ends before the range that was asked for.
+    RangeNotSatisfiable = 416, "The blob does not have this range";
+    /// The key stores too much, has too many waiting tasks or unused blobs, or has no fuel left today.
     QuotaExceeded = 429, "A quota is used up";
     /// Too many requests.
     RateLimited = 429, "Too many requests";

@@ -140,6 +140,9 @@ pub struct ServerLimits {
     /// files.
     #[serde(default)]
     pub files_bytes: u64,
+    /// Whether the server takes small blobs in batches (`POST blobs`).
+    #[serde(default)]
+    pub takes_batches: bool,
 }
 
 /// A job or program asks for more than the operator allows.
@@ -268,6 +271,7 @@ impl Default for ServerLimits {
             source_bytes: source_bytes(),
             memory_pages: MAX_MEMORY_PAGES,
             files_bytes: MAX_FILES_BYTES,
+            takes_batches: true,
         }
     }
 }

@@ -275,13 +275,15 @@ pub fn limits(base: Limits, requested: &[LimitArg]) -> Limits {
 }
 
 /// Reads a whole number, which may be written as 2e9.
-fn count(text: &str) -> Result<u64, String> {
-    let form = || "fuel is a whole number of at least 1, such as 2000000000 or 2e9".to_owned();
+pub fn whole_number(text: &str) -> Option<u64> {
     let (digits, exponent) = text.split_once('e').unwrap_or((text, "0"));
-    let base: u64 = digits.parse().map_err(|_| form())?;
-    let exponent: u32 = exponent.parse().map_err(|_| form())?;
-    let power = 10_u64.checked_pow(exponent).ok_or_else(form)?;
-    let fuel = base.checked_mul(power).ok_or_else(form)?;
+    let power = 10_u64.checked_pow(exponent.parse().ok()?)?;
+    power.checked_mul(digits.parse().ok()?)
+}
+
+fn count(text: &str) -> Result<u64, String> {
+    let fuel = whole_number(text)
+        .ok_or("fuel is a whole number of at least 1, such as 2000000000 or 2e9")?;
     if fuel == 0 || fuel > MAX_FUEL {
         return Err("fuel must be 1 to 2^63 - 1".into());
     }
@@ -298,6 +300,7 @@ pub fn size(text: &str) -> Result<u64, String> {
         "K" | "KiB" => 1 << 10,
         "M" | "MiB" => 1 << 20,
         "G" | "GiB" => 1 << 30,
+        "T" | "TiB" => 1 << 40,
         _ => return Err(form()),
     };
     let number: u64 = digits.parse().map_err(|_| form())?;

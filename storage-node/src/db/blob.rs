@@ -1,13 +1,18 @@
 //! Blobs, found by their SHA-256 and read piece by piece.
 
 use super::batch::Batch;
-use super::{Columns as _, Db, INLINE_BYTES, PIECE_BYTES, Tx, big};
+use super::{Columns as _, Db, Tx, big};
 use crate::error::{Result, StorageError};
 use bytes::Bytes;
-use futures_util::stream::{self, Stream};
+use futures_util::{Stream, TryStreamExt as _, stream};
+use server::blob_store::{Object, Piece};
+use server::download;
 use shared::ids::{Digest, UnixMs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
+
+/// Size of the rows in which releases up to 0.2.0 kept large blobs.
+const ROW_BYTES: u64 = 256 << 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct BlobInfo {
@@ -17,7 +22,9 @@ pub(crate) struct BlobInfo {
     pub(crate) asked_at_ms: UnixMs,
 }
 
-const PLACE: &str = "SELECT num, len, body FROM blobs WHERE sha256 = ? AND gone = 0";
+const PLACE: &str = "SELECT num, len, sums, body FROM blobs WHERE sha256 = ? AND gone = 0";
+const SIZES: &str =
+    "SELECT COUNT(*) AS count, COALESCE(SUM(len), 0) AS bytes FROM blobs WHERE sums IS NOT NULL";
 const PIECE: &str = "SELECT body FROM blob_pieces WHERE blob = ? AND n = ?";
 static FIND: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
@@ -80,73 +87,96 @@ impl Db {
         &self,
         sha256: Digest,
     ) -> impl Stream<Item = Result<Bytes>> + Send + use<> {
-        let begin = Reading::Begin(sha256);
-        stream::try_unfold((self.clone(), begin), async |(db, reading)| {
-            let next = reading.next(&db).await?;
-            Ok(next.map(|(bytes, reading)| (bytes, (db, reading))))
-        })
+        let db = self.clone();
+        let opened = stream::once(async move {
+            let len = db.blob_len(sha256).await?;
+            let len = len.ok_or(StorageError::BlobGone(sha256))?;
+            Ok::<_, StorageError>(download::pieces(0..len, db.pieces_of(sha256)))
+        });
+        opened.try_flatten()
+    }
+
+    /// A function that reads the piece of this blob at an offset.
+    pub(crate) fn pieces_of(
+        &self,
+        sha256: Digest,
+    ) -> impl Fn(u64) -> futures_util::future::BoxFuture<'static, Result<Piece>> + Send + use<>
+    {
+        let db = self.clone();
+        move |offset| {
+            let db = db.clone();
+            Box::pin(async move { db.blob_piece(sha256, offset).await })
+        }
     }
 
     /// Reads a whole blob into memory. For large ones there is [`blob_read`](Self::blob_read).
     pub(crate) async fn blob_bytes(&self, sha256: Digest) -> Result<Vec<u8>> {
-        let mut bytes = Vec::new();
-        let mut reading = Reading::Begin(sha256);
-        while let Some((piece, next)) = reading.next(self).await? {
-            bytes.extend_from_slice(&piece);
-            reading = next;
-        }
-        Ok(bytes)
-    }
-
-    /// The piece of a blob that holds the byte at `offset`, and where that piece begins.
-    pub(crate) async fn blob_piece(&self, sha256: Digest, offset: u64) -> Result<(u64, Bytes)> {
         match self.place(sha256).await? {
-            BlobLocation::Row(body) => Ok((0, body.into())),
-            BlobLocation::Pieces { num, .. } => {
-                let n = offset / PIECE_BYTES as u64;
-                let piece = self.piece(num, n).await?;
-                let piece = piece.ok_or(StorageError::BlobGone(sha256))?;
-                Ok((n * PIECE_BYTES as u64, piece.into()))
+            Place::Row(body) => Ok(body),
+            Place::Object(object) => Ok(self.objects()?.store().read(&object).await?.into()),
+            Place::Rows { len, .. } => {
+                let pieces = download::pieces(0..len, self.pieces_of(sha256));
+                Ok(pieces.try_collect::<Vec<Bytes>>().await?.concat())
             }
         }
     }
 
-    async fn place(&self, sha256: Digest) -> Result<BlobLocation> {
+    /// The piece of a blob that holds the byte at `offset`. Empty behind the blob's end.
+    pub(crate) async fn blob_piece(&self, sha256: Digest, offset: u64) -> Result<Piece> {
+        // A blob may move to the blob store between the two queries, but only once.
+        for _ in 0..2 {
+            let (start, bytes) = match self.place(sha256).await? {
+                Place::Row(body) => (0, Some(body)),
+                Place::Object(Object { len, .. }) | Place::Rows { len, .. } if offset >= len => {
+                    (len, Some(Vec::new()))
+                }
+                Place::Object(object) => {
+                    return Ok(self.objects()?.store().piece(&object, offset).await?);
+                }
+                Place::Rows { num, .. } => {
+                    let n = offset / ROW_BYTES;
+                    let query = sqlx::query(PIECE).bind(num).bind(big(n));
+                    let row = query.fetch_optional(&self.reader).await?;
+                    (n * ROW_BYTES, row.map(|row| row.bytes("body")).transpose()?)
+                }
+            };
+            if let Some(bytes) = bytes.map(Bytes::from) {
+                return Ok(Piece { start, bytes });
+            }
+        }
+        Err(StorageError::BlobGone(sha256))
+    }
+
+    /// Number and size of the blobs that are in the blob store.
+    pub(crate) async fn object_sizes(&self) -> Result<(u64, u64)> {
+        let row = sqlx::query(SIZES).fetch_one(&self.reader).await?;
+        Ok((row.number("count")?, row.number("bytes")?))
+    }
+
+    async fn place(&self, sha256: Digest) -> Result<Place> {
         if sha256 == Digest::of(&[]) {
-            return Ok(BlobLocation::Row(Vec::new()));
+            return Ok(Place::Row(Vec::new()));
         }
         let query = sqlx::query(PLACE).bind(&sha256.0[..]);
         let row = query.fetch_optional(&self.reader).await?;
         let row = row.ok_or(StorageError::BlobGone(sha256))?;
-        match row.bytes_or_null("body")? {
-            Some(body) => Ok(BlobLocation::Row(body)),
-            None => Ok(BlobLocation::Pieces {
-                num: row.signed("num")?,
-                len: row.number("len")?,
-            }),
-        }
-    }
-
-    async fn piece(&self, blob: i64, n: u64) -> Result<Option<Vec<u8>>> {
-        let query = sqlx::query(PIECE).bind(blob).bind(big(n));
-        let row = query.fetch_optional(&self.reader).await?;
-        row.map(|row| row.bytes("body")).transpose()
+        let (num, len) = (row.signed("num")?, row.number("len")?);
+        Ok(
+            match (row.bytes_or_null("body")?, row.bytes_or_null("sums")?) {
+                (Some(body), _) => Place::Row(body),
+                (None, Some(sums)) => Place::Object(Object {
+                    name: sha256.to_string(),
+                    sha256,
+                    len,
+                    sums,
+                }),
+                (None, None) => Place::Rows { num, len },
+            },
+        )
     }
 }
 
 impl Tx {
-    /// Stores blobs that are whole in memory, each under its hash, unless they are stored already.
-    pub(crate) async fn put_blobs(&mut self, blobs: &[(Digest, &[u8])], now: UnixMs) -> Result<()> {
-        let there = blobs.iter().filter(|(_, bytes)| !bytes.is_empty());
-        let (small, large): (Vec<_>, Vec<_>) =
-            there.partition(|(_, bytes)| bytes.len() <= INLINE_BYTES);
-        self.put_inline(&small, now).await?;
-        for (sha256, bytes) in large {
-            self.put_pieces(*sha256, bytes, now).await?;
-        }
-        Ok(())
-    }
-
     /// Adds `uses` to the numbers of committed entries that name these blobs.
     pub(crate) async fn use_blobs(&mut self, uses: &BTreeMap<Digest, u64>) -> Result<()> {
         let uses: Vec<_> = uses.iter().collect();
@@ -162,51 +192,12 @@ impl Tx {
 }
 
 /// Where a blob's bytes are.
-enum BlobLocation {
+enum Place {
     Row(Vec<u8>),
-    Pieces { num: i64, len: u64 },
-}
-
-/// How far a blob has been read.
-enum Reading {
-    Begin(Digest),
-    Piece {
-        sha256: Digest,
+    Object(Object),
+    /// In `blob_pieces`, until they are moved.
+    Rows {
         num: i64,
-        n: u64,
-        left: u64,
+        len: u64,
     },
-    End,
-}
-
-impl Reading {
-    async fn next(self, db: &Db) -> Result<Option<(Bytes, Self)>> {
-        let (sha256, num, n, left) = match self {
-            Self::End => return Ok(None),
-            Self::Piece {
-                sha256,
-                num,
-                n,
-                left,
-            } => (sha256, num, n, left),
-            Self::Begin(sha256) => match db.place(sha256).await? {
-                BlobLocation::Row(body) => return Ok(Some((body.into(), Self::End))),
-                BlobLocation::Pieces { num, len } => (sha256, num, 0, len),
-            },
-        };
-        let piece = db.piece(num, n).await?;
-        let piece = piece.ok_or(StorageError::BlobGone(sha256))?;
-        let left = left.saturating_sub(piece.len() as u64);
-        let rest = if left == 0 {
-            Self::End
-        } else {
-            Self::Piece {
-                sha256,
-                num,
-                n: n.saturating_add(1),
-                left,
-            }
-        };
-        Ok(Some((piece.into(), rest)))
-    }
 }

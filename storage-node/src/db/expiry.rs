@@ -45,6 +45,15 @@ const DELETE_LEAF_LIST: &str = "DELETE FROM leaf_lists WHERE sha256 = ? \
 const GONE: &str = "SELECT sha256 FROM blobs WHERE gone = 1";
 const PUT_GONE: &str = "INSERT INTO blobs (sha256, len, stored_at_ms, gone) VALUES (?, 0, 0, 1) \
      ON CONFLICT (sha256) DO NOTHING";
+const STANDING_FILES: &str =
+    "SELECT common FROM orders WHERE common IS NOT NULL AND done_idx IS NULL AND until_ms > ?";
+const PROGRAMS: &str = "SELECT idx FROM programs";
+const IS_LEAF_LIST: &str = "SELECT 1 FROM leaf_lists WHERE sha256 = ?";
+/// The row stays until no entry names it.
+const DROP_BYTES: &str = "UPDATE blobs SET gone = 2, len = 0, body = NULL, sums = NULL \
+     WHERE sha256 = ? AND gone <> 2 RETURNING num";
+const DROP_PIECES: &str = "DELETE FROM blob_pieces WHERE blob = ?";
+const DROP_DAMAGED: &str = "DELETE FROM quarantine WHERE what = ?";
 static KEEP: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH asked (sha256) AS (",
@@ -116,6 +125,19 @@ impl Db {
         rows.iter().map(|row| row.digest("common")).collect()
     }
 
+    /// Common files and file lists of standing jobs that can still run.
+    pub(crate) async fn files_of_standing_jobs(&self, now: UnixMs) -> Result<Vec<Digest>> {
+        let query = sqlx::query(STANDING_FILES).bind(big(now.0));
+        let rows = query.fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.digest("common")).collect()
+    }
+
+    /// Indexes of the entries of all programs.
+    pub(crate) async fn program_indexes(&self) -> Result<Vec<u64>> {
+        let rows = sqlx::query(PROGRAMS).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.number("idx")).collect()
+    }
+
     /// Blobs that no committed entry names, and that came and were last asked for before this time.
     pub(crate) async fn unused_blobs(&self, asked_before: UnixMs) -> Result<Vec<Digest>> {
         let query = sqlx::query(UNUSED).bind(big(asked_before.0));
@@ -173,6 +195,23 @@ impl Tx {
             put.execute(self.conn()).await?;
         }
         Ok(())
+    }
+
+    /// Deletes the bytes of a blob, although entries may name it. Returns `false` for a leaf list,
+    /// which stays.
+    pub(crate) async fn drop_bytes(&mut self, sha256: Digest) -> Result<bool> {
+        let list = sqlx::query(IS_LEAF_LIST).bind(&sha256.0[..]);
+        if list.fetch_optional(self.conn()).await?.is_some() {
+            return Ok(false);
+        }
+        let drop = sqlx::query(DROP_BYTES).bind(&sha256.0[..]);
+        if let Some(row) = drop.fetch_optional(self.conn()).await? {
+            let pieces = sqlx::query(DROP_PIECES).bind(row.signed("num")?);
+            pieces.execute(self.conn()).await?;
+        }
+        let damaged = sqlx::query(DROP_DAMAGED).bind(format!("blob {sha256}"));
+        damaged.execute(self.conn()).await?;
+        Ok(true)
     }
 
     /// Deletes those of these blobs that no committed entry names, and that came and were last

@@ -3,7 +3,7 @@
 use super::facts::leaf_bytes;
 use super::{Columns as _, Db, Tx};
 use crate::error::{Result, StorageError};
-use bytes::Bytes;
+use server::blob_store::Piece;
 use shared::crypto::codec::Reader;
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{Leaf, decode_subset_list};
@@ -103,8 +103,8 @@ struct List {
     sha256: Digest,
     leaf_bytes: usize,
     is_subset: bool,
-    /// The piece that was read last, and where it begins.
-    piece: Option<(u64, Bytes)>,
+    /// The piece that was read last.
+    piece: Option<Piece>,
 }
 
 impl List {
@@ -140,7 +140,7 @@ impl List {
 
     /// What the current piece has from the byte `at` on. `None` when `at` is not in it.
     fn rest(&self, at: u64) -> Option<&[u8]> {
-        let (start, bytes) = self.piece.as_ref()?;
+        let Piece { start, bytes } = self.piece.as_ref()?;
         let from = usize::try_from(at.checked_sub(*start)?).ok()?;
         bytes.get(from..).filter(|rest| !rest.is_empty())
     }

@@ -1,17 +1,13 @@
 //! Replaces damaged records. The damaged bytes are kept in quarantine, where the cause can be
 //! investigated.
 
-use super::{Columns as _, Db, INLINE_BYTES, PIECE_BYTES, Tx, big};
+use super::{Columns as _, Db, Tx, big};
 use crate::error::Result;
 use shared::ids::{Digest, UnixMs};
 
 const KEEP: &str = "INSERT INTO quarantine (what, found_at_ms, body) VALUES (?, ?, ?)";
 const BODY: &str = "UPDATE block_bodies SET body = ? WHERE height = ?";
-const BLOBS: &str =
-    "SELECT num, sha256 FROM blobs WHERE sha256 IS NOT NULL AND num > ? ORDER BY num LIMIT ?";
-const BLOB: &str = "UPDATE blobs SET len = ?, body = ? WHERE sha256 = ? RETURNING num";
-const DROP_PIECES: &str = "DELETE FROM blob_pieces WHERE blob = ?";
-const PIECE: &str = "INSERT INTO blob_pieces (blob, n, body) VALUES (?, ?, ?)";
+const BLOBS: &str = "SELECT num, sha256 FROM blobs WHERE sha256 IS NOT NULL AND gone = 0 AND num > ? ORDER BY num LIMIT ?";
 
 impl Db {
     /// Some blobs after the row `after`, in the order in which they came.
@@ -35,29 +31,6 @@ impl Tx {
     pub(crate) async fn repair_body(&mut self, height: u64, body: &[u8]) -> Result<()> {
         let repair = sqlx::query(BODY).bind(body).bind(big(height));
         repair.execute(self.conn()).await?;
-        Ok(())
-    }
-
-    /// Replaces the bytes of a blob. The caller has checked their hash.
-    pub(crate) async fn repair_blob(&mut self, bytes: &[u8]) -> Result<()> {
-        let sha256 = Digest::of(bytes);
-        let inline = Some(bytes).filter(|bytes| bytes.len() <= INLINE_BYTES);
-        let repair = sqlx::query(BLOB)
-            .bind(big(bytes.len() as u64))
-            .bind(inline)
-            .bind(&sha256.0[..]);
-        let Some(row) = repair.fetch_optional(self.conn()).await? else {
-            return Ok(());
-        };
-        let blob = row.signed("num")?;
-        let pieces = sqlx::query(DROP_PIECES).bind(blob);
-        pieces.execute(self.conn()).await?;
-        if inline.is_none() {
-            for (n, piece) in (0..).zip(bytes.chunks(PIECE_BYTES)) {
-                let insert = sqlx::query(PIECE).bind(blob).bind(big(n)).bind(piece);
-                insert.execute(self.conn()).await?;
-            }
-        }
         Ok(())
     }
 }

@@ -10,6 +10,7 @@ use axum::extract::{Path, Request, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use futures_util::{StreamExt as _, stream};
+use server::download;
 use server::problem::ApiError;
 use shared::api::problem::ProblemCode;
 use shared::ids::Digest;
@@ -75,7 +76,7 @@ pub(super) async fn get(
         return signed::<()>(&api, &caller, Err(refusal.into()), |()| StatusCode::OK);
     }
     let len = api.node.db().blob_len(sha256).await;
-    if len.map_err(ApiError::internal)?.is_none() {
+    let Some(len) = len.map_err(ApiError::internal)? else {
         let (status, nothing) = (StatusCode::NOT_FOUND, Digest::of(&[]));
         return Ok(with_signature(
             &api,
@@ -84,7 +85,8 @@ pub(super) async fn get(
             nothing,
             Body::empty(),
         ));
-    }
-    let body = Body::from_stream(api.node.db().blob_read(sha256));
+    };
+    let body = download::body(0..len, api.node.db().pieces_of(sha256)).await;
+    let body = api.node.damage.report(body).map_err(ApiError::internal)?;
     Ok(with_signature(&api, &caller, StatusCode::OK, sha256, body))
 }

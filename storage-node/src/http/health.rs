@@ -9,10 +9,13 @@ use server::prometheus::{self, Text};
 use shared::api::problem::ProblemCode;
 use std::sync::Arc;
 
-/// Whether the node can acknowledge blocks: its database takes writes, and it is not wiped.
+/// Whether the node can acknowledge blocks: its database and its blob store take writes, and it is
+/// not wiped.
 pub(super) async fn readyz(State(api): State<Arc<StorageApi>>) -> Result<&'static str, ApiError> {
     let not_ready = |why: &str| ApiError::later(ProblemCode::Busy, 5, why);
     api.node.check_writable().await.map_err(not_ready)?;
+    let blobs = api.node.blob_store().check().await;
+    blobs.map_err(|why| not_ready(&format!("its blob store: {why}")))?;
     if api.node.identity().wiped {
         return Err(not_ready(
             "it has lost its database and recovers from the other storage nodes",
@@ -35,6 +38,18 @@ pub(super) async fn metrics(
     );
     let bytes = api.node.database_bytes().await?;
     text.gauge("manyhands_database_bytes", "Size of the database.", bytes);
+    let (count, bytes) = api.node.db().object_sizes().await?;
+    text.gauge("manyhands_blobs", "Blobs of more than 64 KiB.", count);
+    text.gauge(
+        "manyhands_blob_bytes",
+        "Size of the blobs of more than 64 KiB.",
+        bytes,
+    );
+    let store = api.node.blob_store();
+    store.write_metrics(&mut text).await;
+    let mut folders = vec![("database", api.node.directory())];
+    folders.extend(store.location().folder().map(|folder| ("blobs", folder)));
+    server::disk::write_metrics(&folders, &mut text);
     text.gauge(
         "manyhands_storage_wiped",
         "1 while the node recovers from the loss of its database.",

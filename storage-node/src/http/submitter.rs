@@ -4,7 +4,6 @@
 use super::super::node::StoredJob;
 use super::StorageApi;
 use axum::Json;
-use axum::body::Body;
 use axum::extract::{Path, Query, State};
 use axum::http::Uri;
 use axum::http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE};
@@ -117,6 +116,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
         dissent: 0,
         created_at_ms: stored.recorded_at,
         ended_at_ms: stored.done.as_ref().map(|(_, ended)| *ended),
+        deleted_at_ms: None,
         deadline_ms: stored.deadline_ms,
         kept_until_ms: stored
             .last_end
@@ -292,7 +292,8 @@ async fn stream(api: &StorageApi, sha256: Digest, caching: &str) -> Result<Respo
         (CONTENT_LENGTH, len.to_string()),
         (CACHE_CONTROL, caching.to_owned()),
     ];
-    let body = Body::from_stream(api.node.db().blob_read(sha256));
+    let body = server::download::body(0..len, api.node.db().pieces_of(sha256)).await;
+    let body = api.node.damage.report(body)?;
     Ok((headers, body).into_response())
 }
 

@@ -2,8 +2,8 @@
 
 use super::super::error::StorageError;
 use super::super::wire::{
-    Append, AppendAnswer, Approval, CommitProof, Committed, Heartbeat, HeartbeatAnswer, IsApproved,
-    Missing, Prepare, PrepareAnswer, ReadBlocks, Refusal, WhichMissing,
+    Append, AppendAnswer, Approval, CommitProof, Committed, Delete, Heartbeat, HeartbeatAnswer,
+    IsApproved, Missing, Prepare, PrepareAnswer, PutBlobs, ReadBlocks, Refusal, WhichMissing,
 };
 use super::StorageApi;
 use super::answer::{check_chain, question, signed};
@@ -135,6 +135,24 @@ pub(super) async fn missing(State(api): Api, request: Request) -> Answered {
     };
     let missing = missing.map(|blobs| Missing { blobs });
     signed(&api, &caller, missing, always_ok)
+}
+
+pub(super) async fn put(State(api): Api, request: Request) -> Answered {
+    let (caller, asked): (_, PutBlobs) = question(&api, request, AllowedCaller::Leader).await?;
+    let stored = match check_chain(&api, caller.chain) {
+        Ok(()) => api.node.blobs.put_all(&asked.blobs).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+    signed(&api, &caller, stored, always_ok)
+}
+
+pub(super) async fn delete(State(api): Api, request: Request) -> Answered {
+    let (caller, asked): (_, Delete) = question(&api, request, AllowedCaller::Leader).await?;
+    let deleted = match check_chain(&api, caller.chain) {
+        Ok(()) => api.node.delete(&asked).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+    signed(&api, &caller, deleted, always_ok)
 }
 
 pub(super) async fn blocks(State(api): Api, request: Request) -> Answered {

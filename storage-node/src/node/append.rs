@@ -259,10 +259,11 @@ impl StorageNode {
             Ballot::Leader(ballot) => (ballot.max(state.promised), ballot),
             Ballot::Others(ballot) => (state.promised, ballot),
         };
+        let blobs = inline.named_by(&checked.block.entries, &checked.leaf_lists);
+        let small = self.db.put_large(blobs, now).await?;
         let mut tx = self.db.tx("accept").await?;
         tx.promise(promised).await?;
-        let blobs = inline.named_by(&checked.block.entries, &checked.leaf_lists);
-        tx.put_blobs(&blobs, now).await?;
+        tx.put_small(&small, now).await?;
         tx.put_gone(&checked.gone).await?;
         let new = NewAccepted {
             height,

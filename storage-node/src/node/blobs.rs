@@ -11,6 +11,7 @@ use crate::wire::{AppendAnswer, LeafList, MAX_DIGESTS, Refusal};
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _};
 use platform::clock::Clock;
+use server::blob_store::Incoming;
 use shared::crypto::merkle::TreeHasher;
 use shared::guest::rewrite::{FIRST_REWRITER, REWRITER, RewriteError};
 use shared::ids::Digest;
@@ -19,6 +20,7 @@ use shared::ledger::entry::Entry;
 use shared::program::Prog;
 use shared::source::{Source, bytes_of};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::PathBuf;
 use std::pin::Pin;
 use std::sync::Arc;
 
@@ -85,19 +87,50 @@ pub struct Blobs {
     pub(super) checks: Arc<Checks>,
     pub(super) damage: Arc<Damage>,
     pub(super) max_bytes: u64,
+    /// Where uploads wait until they are complete.
+    pub(super) directory: PathBuf,
 }
 
 impl Blobs {
     /// Stores a blob once all of it has come and its hash is `sha256`.
     pub async fn put(&self, sha256: Digest, mut bytes: BlobStream) -> Result<()> {
-        let max = self.max_bytes;
-        let mut writer = self.db.blob_writer(max, self.clock.now());
+        let mut incoming = Incoming::new(self.directory.clone());
         while let Some(piece) = bytes.next().await {
-            writer
-                .push(&piece.map_err(StorageError::BrokenOff)?)
-                .await?;
+            let piece = piece.map_err(StorageError::BrokenOff)?;
+            self.check_len(incoming.received() + piece.len() as u64)?;
+            incoming.push(&piece).await.map_err(StorageError::Spool)?;
         }
-        writer.finish(sha256).await?;
+        check_hash(sha256, incoming.sha256())?;
+        let received = incoming.finish().await.map_err(StorageError::Spool)?;
+        let now = self.clock.now();
+        self.db.put_blob(sha256, received.bytes.clone(), now).await
+    }
+
+    /// Stores a blob that is in memory, if its hash is `sha256`.
+    pub async fn put_bytes(&self, sha256: Digest, bytes: Bytes) -> Result<()> {
+        self.check_len(bytes.len() as u64)?;
+        check_hash(sha256, Digest::of(&bytes))?;
+        self.db.put_blob(sha256, bytes, self.clock.now()).await
+    }
+
+    /// Stores blobs under their hashes, the small ones in one transaction.
+    pub async fn put_all(&self, blobs: &[Vec<u8>]) -> Result<()> {
+        for blob in blobs {
+            self.check_len(blob.len() as u64)?;
+        }
+        let blobs = blobs.iter().map(|blob| (Digest::of(blob), blob.as_slice()));
+        let now = self.clock.now();
+        let small = self.db.put_large(blobs.collect(), now).await?;
+        let mut tx = self.db.tx("put_blobs").await?;
+        tx.put_small(&small, now).await?;
+        tx.commit().await
+    }
+
+    fn check_len(&self, len: u64) -> Result<(), Refusal> {
+        let max = self.max_bytes;
+        if len > max {
+            return Err(Refusal::Limit(format!("a blob has at most {max} bytes")));
+        }
         Ok(())
     }
 
@@ -106,7 +139,7 @@ impl Blobs {
         if self.db.blob_len(sha256).await?.is_none() {
             return Ok(None);
         }
-        let bytes = self.db.blob_bytes(sha256).await?;
+        let bytes = self.damage.report(self.db.blob_bytes(sha256).await)?;
         if Digest::of(&bytes) == sha256 {
             return Ok(Some(bytes));
         }
@@ -215,10 +248,10 @@ impl Blobs {
             );
             return Ok(BlobCheck::Broken(Broken::new(0, words)));
         }
+        let (came, now) = (came.map(|bytes| (sha256, bytes)), self.clock.now());
+        let small = self.db.put_large(Vec::from_iter(came), now).await?;
         let mut tx = self.db.tx("note_leaf_list").await?;
-        if let Some(bytes) = came {
-            tx.put_blobs(&[(sha256, bytes)], self.clock.now()).await?;
-        }
+        tx.put_small(&small, now).await?;
         tx.put_leaf_list(root, sha256).await?;
         tx.commit().await?;
         Ok(BlobCheck::Fine(()))
@@ -348,9 +381,7 @@ impl Blobs {
         for other in others {
             match other.read_blob(sha256).await {
                 Ok(Some(bytes)) => {
-                    let bytes = bytes::Bytes::from(bytes);
-                    let bytes = Box::pin(futures_util::stream::once(async { Ok(bytes) }));
-                    self.put(sha256, bytes).await?;
+                    self.put_bytes(sha256, bytes.into()).await?;
                     return Ok(true);
                 }
                 Ok(None) => {}
@@ -376,6 +407,13 @@ impl Blobs {
         }
         Ok(())
     }
+}
+
+fn check_hash(expected: Digest, found: Digest) -> Result<(), Refusal> {
+    if found != expected {
+        return Err(Refusal::BlobHash { expected, found });
+    }
+    Ok(())
 }
 
 /// Leaves that an entry names by their root.

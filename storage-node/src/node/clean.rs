@@ -7,6 +7,7 @@ use super::append::LeafListMap;
 use crate::check::blobs_of;
 use crate::db::ExpiringJob;
 use crate::error::Result;
+use server::blob_store::INLINE_BYTES;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, DAY_MS, Digest, JobId, UnixMs};
 use shared::job::{Input, Job};
@@ -20,7 +21,7 @@ const UNUSED_MS: u64 = DAY_MS;
 /// Tasks whose outputs expire in one transaction.
 const TASKS: u32 = 512;
 /// Blobs that are deleted in one transaction.
-const BLOBS: usize = 256;
+pub(super) const BLOBS: usize = 256;
 
 /// What one cleaning has deleted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -50,13 +51,10 @@ impl Cleanup<'_> {
         if unused.is_empty() {
             return Ok(cleaned);
         }
-        let mut live = self.live_inputs(chain).await?;
+        let mut live = self.in_use(chain).await?;
         live.extend(self.node.db.common_files(now).await?);
         for list in self.node.db.file_lists(now).await? {
             live.extend(self.node.db.file_chunks(list).await?.unwrap_or_default());
-        }
-        for root in self.node.db.kept_lists().await? {
-            self.node.blobs.chunks_of(root, &mut live).await?;
         }
         let unused: Vec<Digest> = unused
             .into_iter()
@@ -137,12 +135,18 @@ impl Cleanup<'_> {
         Ok(outputs)
     }
 
-    /// Inputs and common files of jobs that have not ended.
-    async fn live_inputs(&self, chain: ChainId) -> Result<HashSet<Digest>> {
+    /// Inputs and files of jobs that have not ended, and chunks of the versions that are kept.
+    pub(super) async fn in_use(&self, chain: ChainId) -> Result<HashSet<Digest>> {
         let mut live = HashSet::new();
+        for root in self.node.db.kept_lists().await? {
+            self.node.blobs.chunks_of(root, &mut live).await?;
+        }
         for (id, index) in self.node.db.live_jobs().await? {
             let job = self.node.db.job(chain, id, index).await?;
             live.insert(job.common_sha256);
+            if let Some(list) = job.file_list_sha256() {
+                live.extend(self.node.db.file_chunks(list).await?.unwrap_or_default());
+            }
             self.inputs_of(&job, &mut live).await?;
             if let Input::Subset { parent } = job.input {
                 self.inputs_of_parent(chain, parent, &mut live).await?;
@@ -179,14 +183,20 @@ impl Cleanup<'_> {
         let named = self.named_by_accepted(chain).await?;
         let blobs = blobs.iter().filter(|blob| !named.contains(blob));
         let blobs: Vec<Digest> = blobs.copied().collect();
+        let stored = self.node.db.blobs(&blobs.iter().copied().collect()).await?;
+        let large = stored
+            .iter()
+            .filter(|(_, info)| info.len > INLINE_BYTES as u64);
+        let objects: Vec<Digest> = large.map(|(sha256, _)| *sha256).collect();
         let mut tx = self.node.db.tx("delete_unused").await?;
         let deleted = tx.delete_unused(&blobs, before).await?;
         tx.commit().await?;
         locked.done();
+        self.node.db.objects()?.release(&objects).await?;
         Ok(deleted)
     }
 
-    async fn named_by_accepted(&self, chain: ChainId) -> Result<BTreeSet<Digest>> {
+    pub(super) async fn named_by_accepted(&self, chain: ChainId) -> Result<BTreeSet<Digest>> {
         let Some(block) = self.node.accepted_block(chain).await? else {
             return Ok(BTreeSet::new());
         };

@@ -51,9 +51,10 @@ impl Damage {
 
     /// Returns `result` unchanged. A damaged record starts a scrub soon, as the node may need the
     /// record to accept blocks. A malformed database is marked as damaged.
-    pub(super) fn report<T>(&self, result: Result<T>) -> Result<T> {
+    pub(crate) fn report<T>(&self, result: Result<T>) -> Result<T> {
         match &result {
             Err(StorageError::Damaged { .. }) => self.found.notify_one(),
+            Err(StorageError::Blobs(error)) if error.is_damage() => self.found.notify_one(),
             Err(error) if error.is_malformed() => {
                 self.mark_database_damaged(&error.to_string(), None);
             }

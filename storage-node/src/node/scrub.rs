@@ -10,7 +10,7 @@ use crate::rebuild::{self, is_block};
 use crate::wire::ReadBlocks;
 use futures_util::StreamExt as _;
 use sha2::{Digest as _, Sha256};
-use shared::ids::{ChainId, Digest};
+use shared::ids::{ChainId, DAY_MS, Digest, UnixMs};
 use shared::ledger::log::tiles::{Tile, TileId};
 use std::time::Duration;
 
@@ -88,6 +88,11 @@ impl Scrub<'_> {
         // A node that was away when this one caught up may still have these outputs.
         for sha256 in self.node.db.gone_blobs().await? {
             self.node.blobs.fetch(sha256, self.others).await?;
+        }
+        // A wiped node will name its objects again.
+        if !self.node.view().wiped {
+            let old = UnixMs(self.node.time.now().0.saturating_sub(DAY_MS));
+            self.node.db.objects()?.sweep(old).await?;
         }
         Ok(scrubbed)
     }
@@ -199,25 +204,36 @@ impl Scrub<'_> {
                 return Ok(None);
             }
             Err(StorageError::BlobGone(_)) => Vec::new(),
+            Err(StorageError::Blobs(error)) if error.is_damage() => Vec::new(),
             Err(error) => return Err(error),
         };
         tracing::error!(%sha256, "a stored blob is damaged");
+        let Some(bytes) = self.good_copy(sha256).await? else {
+            return Ok(Some(false));
+        };
+        let mut tx = self.node.db.tx("quarantine_blob").await?;
+        let what = format!("blob {sha256}");
+        tx.quarantine(&what, &damaged, self.node.clock.now())
+            .await?;
+        tx.commit().await?;
+        self.node.db.replace_blob(sha256, bytes.into()).await?;
+        Ok(Some(true))
+    }
+
+    async fn good_copy(&self, sha256: Digest) -> Result<Option<Vec<u8>>> {
+        let is_good = |bytes: &Vec<u8>| Digest::of(bytes) == sha256;
+        let spare = self.node.db.objects()?.spare(sha256).await;
+        if let Some(bytes) = spare.filter(is_good) {
+            return Ok(Some(bytes));
+        }
         for other in self.others {
             match other.read_blob(sha256).await {
-                Ok(Some(bytes)) if Digest::of(&bytes) == sha256 => {
-                    let what = format!("blob {sha256}");
-                    let mut tx = self.node.db.tx("repair_blob").await?;
-                    tx.quarantine(&what, &damaged, self.node.clock.now())
-                        .await?;
-                    tx.repair_blob(&bytes).await?;
-                    tx.commit().await?;
-                    return Ok(Some(true));
-                }
+                Ok(Some(bytes)) if is_good(&bytes) => return Ok(Some(bytes)),
                 Ok(_) => {}
                 Err(error) => tracing::debug!(%error, "repairing a blob"),
             }
         }
-        Ok(Some(false))
+        Ok(None)
     }
 
     /// Hashes a blob piece by piece, so that a large one does not delay other work.

@@ -52,6 +52,7 @@ pub(super) fn settings(folder: &TempDir, number: usize) -> NodeSettings {
         approvals: Approvals::Automatic,
         max_blob_bytes: 1 << 20,
         goes_on_from_copies: false,
+        objects: None,
     }
 }
 

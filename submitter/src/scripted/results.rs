@@ -76,6 +76,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         dissent: 0,
         created_at_ms: UnixMs(0),
         ended_at_ms: None,
+        deleted_at_ms: None,
         deadline_ms: UnixMs(0),
         kept_until_ms: None,
         outputs_expired: false,

@@ -5,7 +5,7 @@ use crate::scripted::sources::{source_view, version_view};
 use crate::scripted::{Scripted, ScriptedAnswer, chain};
 use crate::upload::Chunk;
 use futures_util::{FutureExt as _, stream};
-use shared::api::blobs::BlobStored;
+use shared::api::blobs::BatchStored;
 use shared::api::sources::SourcePublished;
 use shared::ids::ChainId;
 use shared::job::leaf::encode_list;
@@ -123,7 +123,7 @@ fn only_the_chunks_that_are_missing_are_uploaded() {
     let texts = [0_u64, 1, 2].map(|number| number.to_be_bytes().to_vec());
     let sha256 = Digest::of(&texts[2]);
     let transport = Scripted::new([
-        ScriptedAnswer::json(&BlobStored { sha256, len: 8 }),
+        ScriptedAnswer::json(&BatchStored { blobs: 1 }),
         ScriptedAnswer::json(&published(&[])),
     ]);
     let uploading = async {
@@ -134,8 +134,11 @@ fn only_the_chunks_that_are_missing_are_uploaded() {
             let chunks = texts.iter().cloned().map(Chunk::new);
             Ok(stream::iter(chunks.map(Ok::<_, SubmitError>)))
         };
-        let sending = upload.upload(&client, published(&[sha256]), read, |_| {});
+        let reported = std::cell::RefCell::new(Vec::new());
+        let report = |len| reported.borrow_mut().push(len);
+        let sending = upload.upload(&client, published(&[sha256]), read, report);
         sending.await.unwrap();
+        assert_eq!(reported.take(), [8, 8, 8], "the batch has one chunk");
         let requests = client.transport().requests.borrow();
         requests.len()
     };

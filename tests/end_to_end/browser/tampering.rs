@@ -110,7 +110,7 @@ fn files_of_a_worker_that_do_not_come_at_first_are_asked_for_again() {
 fn an_upload_that_broke_off_goes_on_where_it_was() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
-    cluster.text_file_of_few_words(1_500_000);
+    cluster.text_file_of_few_words(1_900_000);
     let uploads = Arc::new(Mutex::new(Vec::new()));
     let seen = Arc::clone(&uploads);
     let url = between(&cluster, move |asked| {
@@ -129,7 +129,8 @@ fn an_upload_that_broke_off_goes_on_where_it_was() {
     let browser = Browser::start();
     browser.expect_on_console("ERR_EMPTY_RESPONSE");
     let input = cluster.user.home().join("input.txt");
-    let job = browser.posts_word_count(&url, &input, "lines:64KiB");
+    // Smaller chunks would be sent in batches.
+    let job = browser.posts_word_count(&url, &input, "lines:80KiB");
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         browser.result_of(&job) == expected,

@@ -123,6 +123,7 @@ impl SignedWork {
             dissent: 0,
             created_at_ms,
             ended_at_ms: None,
+            deleted_at_ms: None,
             deadline_ms: UnixMs(0),
             kept_until_ms: None,
             outputs_expired: false,

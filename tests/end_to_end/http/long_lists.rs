@@ -263,7 +263,7 @@ async fn a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite() {
     let name = "http::long_lists::a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite";
     let alone = ["--exact", name, "--nocapture"];
     if std::env::args().skip(1).eq(alone) {
-        return compare(TestServer::builder, ClockId::ProcessCPUTime).await;
+        return Box::pin(compare(TestServer::builder, ClockId::ProcessCPUTime)).await;
     }
     let mut tests = std::process::Command::new(std::env::current_exe().unwrap());
     let ran = tests.args(alone).output().unwrap();
@@ -275,7 +275,7 @@ async fn a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite() {
 async fn a_page_takes_no_longer_with_ten_thousand_rows_in_postgres() {
     // The server runs on the thread of the test.
     let builder = || TestServer::builder().on_postgres();
-    compare(builder, ClockId::ThreadCPUTime).await;
+    Box::pin(compare(builder, ClockId::ThreadCPUTime)).await;
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Naming the hash or the id of somebody else's data grants nothing, wherever it is named.
 
 use super::standing_jobs::{open_source, post, standing_job};
+use shared::api::deletions::{Deletion, Target};
 use shared::api::jobs::{CancelJob, JobState, JobView, ResultsPage};
 use shared::api::problem::ProblemCode;
 use shared::api::programs::PublishProgram;
@@ -121,6 +122,49 @@ async fn a_job_that_names_a_hash_gives_the_blob_to_no_key_link_or_visitor() {
             }
         }
     }
+}
+
+/// Deletes all data of a key. Returns the blobs that the storage nodes are asked to delete.
+async fn delete_key(server: &TestServer, user: &TestUser) -> Vec<Digest> {
+    let asked: Deletion = user.post("deletions", &Target::Key(user.key())).await.ok();
+    let num = i64::try_from(asked.id).unwrap();
+    let purged = async {
+        while server
+            .store
+            .deletion_get(num)
+            .await
+            .unwrap()
+            .unwrap()
+            .log_size
+            .is_none()
+        {
+            server.until_stored().await;
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::time::timeout(Duration::from_mins(2), purged)
+        .await
+        .unwrap();
+    server.store.deletion_blobs(num, None, 100).await.unwrap()
+}
+
+#[tokio::test]
+async fn naming_a_hash_neither_deletes_the_blob_nor_keeps_its_owner_from_deleting_it() {
+    let server = TestServer::start().await;
+    let private = Private::on(&server).await;
+    let blobs = [&LARGE[..], b"one", b"common", b"chunk"];
+    let [eve, mallory] = [(); 2].map(|()| server.submitter());
+    for (user, name) in [(&eve, "eves"), (&mallory, "mallorys")] {
+        for job in blobs.iter().flat_map(|blob| naming(&private.program, blob)) {
+            user.submit(&job).await;
+        }
+        let version = VersionBuilder::first(name, &blobs).body(user);
+        let _: SourcePublished = user.post("sources", &version).await.ok();
+    }
+    assert_eq!(delete_key(&server, &eve).await, []);
+    delete_key(&server, &private.ann).await;
+    let stored = server.store.blobs_stored(&blobs.map(Digest::of)).await;
+    assert_eq!(stored.unwrap(), []);
 }
 
 #[tokio::test]

@@ -196,7 +196,7 @@ async fn only_its_submitter_and_an_admin_end_a_standing_job() {
         (&ann, "orders/air", ProblemCode::InvalidRequest),
         (&ann, "orders?state=asleep", ProblemCode::InvalidRequest),
         (&ann, "orders?page_token=AA", ProblemCode::NotFound),
-        (&admin, "orders", ProblemCode::Unauthenticated),
+        (&server.anyone(), "orders", ProblemCode::Unauthenticated),
     ] {
         assert_eq!(user.get(path).await.code(), code, "{path}");
     }

@@ -17,14 +17,14 @@ use tests::command_line::CommandLine;
 use tests::postgres;
 
 /// Keeps the outputs of the released jobs for as long as possible.
-pub(super) const KEEP: [&str; 2] = ["--keep-days", "3650"];
+pub(crate) const KEEP: [&str; 2] = ["--keep-days", "3650"];
 /// The volunteer that an admin has banned, and the end of that ban.
 const BANNED: &str = "6db51d5a2b8c53d06fd8c7c269f0a0805dab45d8a756605bee271098dee6cd07";
 const BANNED_UNTIL: UnixMs = UnixMs(1_798_389_906_044);
 
 /// Unpacks released data into a new home: the coordinator's directory, and the submitter's where
 /// commands look for it.
-pub(super) fn unpack(name: &str) -> (CommandLine, PathBuf) {
+pub(crate) fn unpack(name: &str) -> (CommandLine, PathBuf) {
     let user = CommandLine::default();
     let released = tests::workspace().join("tests/released");
     let unpacked = Command::new("tar")
@@ -44,7 +44,7 @@ pub(super) fn unpack(name: &str) -> (CommandLine, PathBuf) {
     (user, home)
 }
 
-pub(super) fn jobs(cluster: &Cluster) -> Vec<JobView> {
+pub(crate) fn jobs(cluster: &Cluster) -> Vec<JobView> {
     let listed = cluster.run(&["job", "list"]).ended(0).json();
     serde_json::from_value(listed).expect("a list of jobs")
 }

@@ -1,9 +1,13 @@
 //! Blobs: they are read back unchanged, and cannot be read before their hash is checked.
 
 use crate::store::fixture::{ANN, BOB, NOW, on_both_databases};
-use coordinator::store::{BlobError, INLINE_BYTES, PIECE_BYTES, StoreError, Usage};
+use coordinator::store::{BlobError, INLINE_BYTES, StoreError, Usage};
 use futures_util::TryStreamExt as _;
-use shared::ids::Digest;
+use server::download;
+use shared::ids::{Digest, UnixMs};
+
+/// What a blob store reads at once. That is two rows of a blob in the database.
+const PIECE_BYTES: usize = 512 << 10;
 
 /// Deletes each upload as soon as it begins, as garbage collection does after an hour.
 const CLEAN_SQLITE: &[&str] = &["CREATE TRIGGER clean AFTER INSERT ON uploads \
@@ -31,7 +35,8 @@ on_both_databases! {
             let info = writer.finish(Digest::of(&body)).await.unwrap();
             assert_eq!(info.len, body.len() as u64);
             assert_eq!(db.store.blob_info(info.sha256).await.unwrap(), Some(info));
-            let pieces: Vec<_> = db.store.blob_read(info.sha256).try_collect().await.unwrap();
+            let pieces = download::pieces(0..info.len, db.store.blob_pieces(info.sha256));
+            let pieces: Vec<_> = pieces.try_collect().await.unwrap();
             assert!(pieces.iter().all(|piece| piece.len() <= PIECE_BYTES));
             assert!(pieces.concat() == body, "{} bytes", body.len());
             let whole = db.store.blob_bytes(info.sha256, body.len() as u64).await.unwrap();
@@ -56,10 +61,7 @@ on_both_databases! {
             assert_eq!(db.store.blob_info(Digest::of(&body)).await.unwrap(), None);
             assert_eq!(db.store.blob_info(Digest::of(b"promised")).await.unwrap(), None);
         }
-        // The next large upload deletes what the last one wrote.
-        db.store.blob_put(&bytes(PIECE_BYTES + 7), NOW).await.unwrap();
-        assert_eq!(db.count("SELECT COUNT(*) FROM uploads").await, 1);
-        assert_eq!(db.count("SELECT COUNT(*) FROM blob_pieces").await, 2);
+        assert_eq!(db.count("SELECT COUNT(*) FROM uploads").await, 0);
     }
 
     async fn an_upload_stops_at_its_limit(db) {
@@ -69,19 +71,22 @@ on_both_databases! {
         assert!(matches!(error, BlobError::TooLarge { max: 1000 }));
     }
 
-    async fn a_crash_in_the_middle_of_an_upload_leaves_nothing_visible(db) {
-        let body = bytes(3 * PIECE_BYTES);
+    async fn the_bytes_of_an_upload_that_failed_at_its_end_are_invisible_and_go(db) {
+        let body = bytes(PIECE_BYTES);
+        let kept = || db.count("SELECT COUNT(*) FROM uploads");
+        db.execute("ALTER TABLE blobs RENAME TO away").await;
         let mut writer = db.store.blob_writer(u64::MAX, NOW);
-        writer.push(&body[..2 * PIECE_BYTES]).await.unwrap();
-        db.store.close().await;
-        std::mem::forget(writer);
+        writer.push(&body).await.unwrap();
+        writer.finish(Digest::of(&body)).await.unwrap_err();
+        db.execute("ALTER TABLE away RENAME TO blobs").await;
+        assert_eq!(kept().await, 1);
 
         let after = db.open_again().await.unwrap();
         assert_eq!(after.blob_info(Digest::of(&body)).await.unwrap(), None);
-        assert_eq!(after.blob_info(Digest::of(&body[..2 * PIECE_BYTES])).await.unwrap(), None);
-        assert_eq!(db.count("SELECT COUNT(*) FROM blob_pieces").await, 2);
         assert_eq!(after.gc(NOW.plus(3_600_001), 30).await.unwrap().uploads, 1);
+        assert_eq!(kept().await, 0);
         assert_eq!(db.count("SELECT COUNT(*) FROM blob_pieces").await, 0);
+        assert_eq!(after.sweep_blob_store(UnixMs(u64::MAX)).await.unwrap(), 0, "no object is left");
     }
 
     async fn the_same_bytes_uploaded_at_once_are_stored_once(db) {
@@ -97,18 +102,6 @@ on_both_databases! {
         assert_eq!(db.count("SELECT COUNT(*) FROM uploads").await, 1);
     }
 
-    async fn an_upload_that_was_cleaned_away_must_be_sent_again(db) {
-        let body = bytes(PIECE_BYTES + 1);
-        let mut writer = db.store.blob_writer(u64::MAX, NOW);
-        writer.push(&body[..PIECE_BYTES]).await.unwrap();
-        db.store.gc(NOW.plus(3_600_001), 30).await.unwrap();
-        let pushed = writer.push(&body[PIECE_BYTES..]).await;
-        assert!(pushed.is_ok(), "the last byte is still in memory");
-        let finished = writer.finish(Digest::of(&body)).await;
-        assert!(matches!(finished, Err(BlobError::TooSlow)), "{finished:?}");
-        assert_eq!(db.store.blob_info(Digest::of(&body)).await.unwrap(), None);
-    }
-
     async fn a_blob_that_is_cleaned_away_while_it_is_written_is_not_called_damage(db) {
         let clean = if db.is_postgres() { CLEAN_POSTGRES } else { CLEAN_SQLITE };
         for sql in clean {
@@ -122,12 +115,13 @@ on_both_databases! {
     async fn a_blob_that_is_deleted_while_it_is_read_ends_with_an_error_not_early(db) {
         let body = bytes(3 * PIECE_BYTES);
         let sha256 = db.store.blob_put(&body, NOW).await.unwrap().sha256;
-        let mut pieces = std::pin::pin!(db.store.blob_read(sha256));
-        assert_eq!(pieces.try_next().await.unwrap().unwrap().len(), PIECE_BYTES);
+        let read = || download::pieces(0..body.len() as u64, db.store.blob_pieces(sha256));
+        let mut pieces = std::pin::pin!(read());
+        assert!(body.starts_with(&pieces.try_next().await.unwrap().unwrap()));
         db.store.gc(NOW.plus(3_600_001), 30).await.unwrap();
         let gone = pieces.try_next().await.unwrap_err();
         assert!(matches!(gone, StoreError::BlobGone(digest) if digest == sha256));
-        let never = db.store.blob_read(sha256).try_collect::<Vec<_>>().await.unwrap_err();
+        let never = read().try_collect::<Vec<_>>().await.unwrap_err();
         assert!(matches!(never, StoreError::BlobGone(_)));
     }
 

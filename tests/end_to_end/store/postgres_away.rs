@@ -1,7 +1,9 @@
 //! Failures of PostgreSQL: a lost answer, a server that vanishes, TLS, passwords.
 
 use crate::store::fixture::{ANN, Database, NOW, cert, decisions, node};
-use coordinator::store::{Committed, NodeDelta, Store, StoreError, StoreTarget, Timeouts};
+use coordinator::store::{
+    Committed, NodeDelta, Store, StoreError, StoreOptions, StoreTarget, Timeouts,
+};
 use shared::api::nodes::NodeRecord;
 use sqlx::{Connection as _, PgConnection};
 use std::path::PathBuf;
@@ -11,6 +13,13 @@ use tests::postgres::{self, TlsServer};
 use tests::temp_dir::{TempDir, temp_dir};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{UnixListener, UnixStream};
+
+fn with(timeouts: Timeouts) -> StoreOptions {
+    StoreOptions {
+        timeouts,
+        ..StoreOptions::default()
+    }
+}
 
 /// What happens to the connection when the client next sends a certain word.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,7 +68,9 @@ impl Between {
     }
 
     async fn open(&self, timeouts: Timeouts) -> Database {
-        let store = Store::open_with(&self.target, timeouts).await.unwrap();
+        let store = Store::open_with(&self.target, with(timeouts))
+            .await
+            .unwrap();
         Database::of(store, self.target.clone(), temp_dir())
     }
 
@@ -212,7 +223,7 @@ async fn a_server_that_never_answers_does_not_hold_up_the_start() {
         statement: Duration::from_millis(500),
         ping: Duration::from_millis(500),
     };
-    let opening = Store::open_with(&target, timeouts);
+    let opening = Store::open_with(&target, with(timeouts));
     let refused = tokio::time::timeout(Duration::from_mins(1), opening).await;
     let refused = refused.expect("it has a time limit").unwrap_err();
     let refused = refused.to_string();

@@ -190,13 +190,13 @@ on_both_databases! {
         assert!(!db.store.source_is_complete(air.id()).await.unwrap());
         assert_eq!(missing(&db, &air).await.len(), 2);
         let (one, _) = db.upload(ANN, b"one").await;
-        assert!(db.store.sources_completed_by(ANN, one).await.unwrap().is_empty());
+        assert!(db.store.sources_completed_by(ANN, &[one]).await.unwrap().is_empty());
         assert_eq!(missing(&db, &air).await, [Digest::of(b"two")]);
         let (two, _) = db.upload(BOB, b"two").await;
-        assert!(db.store.sources_completed_by(BOB, two).await.unwrap().is_empty(), "not Ann's");
+        assert!(db.store.sources_completed_by(BOB, &[two]).await.unwrap().is_empty(), "not Ann's");
         assert!(!db.store.source_is_complete(air.id()).await.unwrap());
         db.upload(ANN, b"two").await;
-        assert_eq!(db.store.sources_completed_by(ANN, two).await.unwrap(), [air.id()]);
+        assert_eq!(db.store.sources_completed_by(ANN, &[two]).await.unwrap(), [air.id()]);
         assert_eq!(db.store.blob_unreferenced_usage(ANN).await.unwrap().count, 0);
 
         assert!(db.store.source_begin(&lease, air.id()).await.unwrap());

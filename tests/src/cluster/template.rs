@@ -16,6 +16,9 @@ use std::sync::LazyLock;
 /// File by which a coordinator notices that its directory is a copy (`backup/mark.rs`).
 const COPY_MARK: &str = "storage/place";
 
+/// File that only holds disk space. Each start makes it.
+const RESERVE: &str = "reserve";
+
 /// Paths in the data directory, with their contents.
 static FILES: LazyLock<Vec<(PathBuf, Vec<u8>)>> = LazyLock::new(first_start);
 
@@ -51,7 +54,7 @@ fn first_start() -> Vec<(PathBuf, Vec<u8>)> {
     assert!(ended.success(), "{ended}: {}", cluster.log());
     let mut files = Vec::new();
     read_all(&cluster.coordinator.directory(), Path::new(""), &mut files);
-    files.retain(|(name, _)| name != Path::new(COPY_MARK));
+    files.retain(|(name, _)| name != Path::new(COPY_MARK) && name != Path::new(RESERVE));
     files
 }
 

@@ -56,6 +56,11 @@ common-waiting-referee =
        *[other] The volunteers disagree on { $tasks } tasks. The server runs them itself to settle them.
     }
 common-waiting-busy = Waiting for a free volunteer.
+common-held-paused = Its submitter has paused this job.
+common-held-admin = The operator has paused this job.
+common-held-fuel = Its submitter’s quota of computing for today is used up. The job goes on at midnight UTC.
+common-held-storage = Its submitter stores more than the quota allows. The job goes on when data is deleted.
+common-held-disk = The server’s disk is nearly full. The job goes on when the operator has made room.
 common-waiting-recording = The latest results are being recorded.
 common-waiting-quorum = Waiting for storage quorum: too few storage nodes have stored the latest results.
 common-waiting-draining = The server is shutting down. The job continues when it is back.

@@ -233,6 +233,7 @@ submit-face-purpose = What is it for?
 submit-face-purpose-what = Everybody can read this.
 submit-face-by = Who posts it? For example your name, or your class.
 submit-who-understood = I understand that volunteers and this server can read my data.
+submit-ledger-keeps = Settings and arguments stay on the public ledger for good, even if the job is deleted.
 submit-price = Free
 submit-price-time = Free, ready in { $time }
 submit-time-measuring = Your browser is measuring how long a task takes…

@@ -209,6 +209,7 @@ submit-face-purpose = 它有什么用？
 submit-face-purpose-what = 所有人都能读到。
 submit-face-by = 由谁发布？例如您的名字或班级。
 submit-who-understood = 我明白：志愿者和本服务器能读到我的数据。
+submit-ledger-keeps = 设置和参数会永久保存在公开账本中，即使删除作业也是如此。
 submit-price = 免费
 submit-price-time = 免费，所需时间：{ $time }
 submit-time-measuring = 浏览器正在测量一个任务需要多久…

@@ -1,7 +1,7 @@
 //! Why a job waits, in words.
 
 use crate::texts::Texts;
-use shared::api::jobs::{Lacking, WaitingReason};
+use shared::api::jobs::{Hold, Lacking, WaitingReason};
 
 pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String {
     let mut sentences = vec![reason_sentence(texts, reason)];
@@ -68,7 +68,14 @@ fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
         WaitingReason::Referee { tasks } => {
             texts.say_with("common-waiting-referee", [("tasks", tasks.into())])
         }
-        WaitingReason::AllBusy => texts.say("common-waiting-busy"),
+        WaitingReason::AllBusy { held: None } => texts.say("common-waiting-busy"),
+        WaitingReason::AllBusy { held: Some(hold) } => match hold {
+            Hold::Paused => texts.say("common-held-paused"),
+            Hold::PausedByAdmin => texts.say("common-held-admin"),
+            Hold::FuelQuota => texts.say("common-held-fuel"),
+            Hold::StorageQuota => texts.say("common-held-storage"),
+            Hold::FullDisk => texts.say("common-held-disk"),
+        },
         WaitingReason::StorageQuorum { late: false } => texts.say("common-waiting-recording"),
         WaitingReason::StorageQuorum { late: true } => texts.say("common-waiting-quorum"),
         WaitingReason::Draining => texts.say("common-waiting-draining"),

@@ -17,7 +17,7 @@ const COMPLETIONS: [(&str, &str); 5] = [
 ];
 
 /// What is copied from the workspace.
-const COPIES: [(&str, &str); 7] = [
+const COPIES: [(&str, &str); 9] = [
     (
         "packaging/manyhands.service",
         "lib/systemd/system/manyhands.service",
@@ -27,6 +27,11 @@ const COPIES: [(&str, &str); 7] = [
         "lib/systemd/system/manyhands-storage.service",
     ),
     ("packaging/sysusers.conf", "lib/sysusers.d/manyhands.conf"),
+    ("packaging/alerts.yml", "share/manyhands/alerts.yml"),
+    (
+        "packaging/nginx-cluster.conf",
+        "share/manyhands/nginx-cluster.conf",
+    ),
     ("docs/operations.md", "share/doc/manyhands/operations.md"),
     ("CHANGELOG.md", "share/doc/manyhands/CHANGELOG.md"),
     ("LICENSE-APACHE", "share/doc/manyhands/LICENSE-APACHE"),

@@ -2,9 +2,12 @@
 //! container lacks some.
 
 use super::needs::Need;
-use crate::tools::runs;
+use crate::step::step;
+use crate::tools::{runs, servers};
+use anyhow::Result;
 use std::fs;
 use std::path::Path;
+use std::sync::OnceLock;
 
 /// Whether a test with this reason in its `#[ignore]` can run. `target` is cargo's target directory.
 pub(super) fn can_run(reason: &str, target: &Path) -> bool {
@@ -22,10 +25,20 @@ pub(super) fn can_run(reason: &str, target: &Path) -> bool {
         }
         #[cfg(target_os = "linux")]
         "needs Landlock" => has_landlock(),
+        "needs micromamba, for MinIO and nginx" => {
+            static HAS: OnceLock<bool> = OnceLock::new();
+            *HAS.get_or_init(|| installs("MinIO and nginx", || servers::minio_and_nginx(target)))
+        }
+        "needs promtool, from Debian" => installs("promtool", || servers::promtool(target)),
         _ => Need::named_in(reason).is_some(),
     };
     let _ = fs::remove_dir(path).or_else(|_| fs::remove_file(path));
     is_possible
+}
+
+fn installs(name: &str, install: impl FnOnce() -> Result<()>) -> bool {
+    let tell = |error: &anyhow::Error| eprintln!("the tests with {name} are skipped: {error:#}");
+    step(name, install).inspect_err(tell).is_ok()
 }
 
 /// A hard requirement that the kernel does not meet is an error (`CompatLevel` of landlock).

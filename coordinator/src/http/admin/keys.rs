@@ -5,14 +5,18 @@ use super::super::auth::Admin;
 use super::super::cursor;
 use super::super::error::ApiError;
 use super::super::extract::{Json, Path, Query};
+use super::super::quotas::usage_of;
+use super::super::stopping::{stop_job, stop_standing_jobs};
 use crate::store::ApprovedKeyRecord;
 use axum::extract::State;
 use axum::http::StatusCode;
+use serde::Deserialize;
 use shared::api::keys::{ApproveKey, ApprovedKey};
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::quotas::CancelledJobs;
 use shared::api::{Page, PageQuery};
 use shared::crypto::PublicKey as _;
-use shared::ids::SubmitterKey;
+use shared::ids::{SubmitterKey, UnixMs};
 use shared::text::plain::hidden_in;
 use std::sync::Arc;
 
@@ -50,33 +54,98 @@ pub(in super::super) async fn approve(
         key: request.key,
         note: request.note,
         approved_at_ms: now,
+        usage: None,
     }))
 }
 
+/// Which keys are listed.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(in super::super) struct KeyFilter {
+    /// Also keys that are not approved, but have a job, a source or a quota.
+    #[serde(default)]
+    all: bool,
+    /// Also what each key uses. That takes longer the more it has stored.
+    #[serde(default)]
+    usage: bool,
+}
+
 /// Approved submitter keys.
-#[utoipa::path(get, path = "/api/v1/admin/keys", tag = "admin", params(PageQuery), security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/keys", tag = "admin", params(PageQuery, KeyFilter), security(("token" = ["admin"])),
     responses((status = 200, body = Page<ApprovedKey>), (status = 403, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
     Admin(_token): Admin,
     Query(query): Query<PageQuery>,
+    Query(filter): Query<KeyFilter>,
 ) -> Result<axum::Json<Page<ApprovedKey>>, ApiError> {
     let after = cursor::read(&query)?;
-    let page = api.store.keys_page(after, query.size()).await?;
-    let view = |record: ApprovedKeyRecord| ApprovedKey {
-        key: record.key,
-        note: record.note,
-        approved_at_ms: record.approved_at_ms,
+    let (records, next) = if filter.all {
+        let page = api.store.known_keys(after, query.size()).await?;
+        let mut records = Vec::new();
+        for key in page.items {
+            records.push(
+                api.store
+                    .key_approval(key)
+                    .await?
+                    .unwrap_or(ApprovedKeyRecord {
+                        key,
+                        note: String::new(),
+                        approved_at_ms: UnixMs(0),
+                    }),
+            );
+        }
+        (records, page.next)
+    } else {
+        let page = api.store.keys_page(after, query.size()).await?;
+        (page.items, page.next)
     };
+    let mut items = Vec::new();
+    for record in records {
+        let usage = if filter.usage {
+            Some(usage_of(&api, record.key).await?)
+        } else {
+            None
+        };
+        items.push(ApprovedKey {
+            usage,
+            key: record.key,
+            note: record.note,
+            approved_at_ms: record.approved_at_ms,
+        });
+    }
     Ok(axum::Json(Page {
-        items: page.items.into_iter().map(view).collect(),
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
+        items,
+        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+    }))
+}
+
+/// Stops all jobs and standing jobs of a key.
+#[utoipa::path(post, path = "/api/v1/admin/keys/{key}/cancel-jobs", tag = "admin", params(("key" = SubmitterKey, Path)),
+    security(("token" = ["admin"])), responses((status = 200, body = CancelledJobs), (status = 403, body = Problem)))]
+pub(in super::super) async fn cancel_jobs(
+    State(api): State<Arc<Api>>,
+    Admin(token): Admin,
+    Path(key): Path<SubmitterKey>,
+) -> Result<axum::Json<CancelledJobs>, ApiError> {
+    // Standing jobs come first, so that they begin no more runs.
+    let stopped = stop_standing_jobs(&api, |standing| standing.submitter_key == key);
+    let (standing_jobs, mut jobs) = (stopped.await?.0, 0);
+    for job in api.store.jobs_unfinished().await? {
+        if job.job.submitter_key == key {
+            jobs += u32::from(stop_job(&api, job.job.id, None).await?);
+        }
+    }
+    let detail = format!("{key}: {jobs} jobs, {standing_jobs} standing jobs");
+    api.audit(&token.id, "key.cancel_jobs", &detail).await?;
+    Ok(axum::Json(CancelledJobs {
+        jobs,
+        standing_jobs,
     }))
 }
 
 /// Revokes the approval of a key.
 ///
-/// Its running jobs continue.
+/// Its running jobs continue, until `cancel-jobs` stops them.
 #[utoipa::path(delete, path = "/api/v1/admin/keys/{key}", tag = "admin", params(("key" = SubmitterKey, Path)),
     security(("token" = ["admin"])), responses((status = 204), (status = 404, body = Problem)))]
 pub(in super::super) async fn revoke(

@@ -5,11 +5,8 @@ use super::super::Api;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::access::{BlobOf, may_read};
-use axum::body::Body;
 use axum::extract::State;
-use axum::http::header::{
-    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
-};
+use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::response::IntoResponse;
 use shared::api::problem::Problem;
@@ -24,10 +21,12 @@ const CACHING: &str = "private, max-age=3600, immutable";
 ///
 /// For the key that uploaded it or whose job produced it, for a token with `jobs:read`, and for a
 /// volunteer with an assignment that reads it. Others cannot even learn whether it exists. Data
-/// and results that everybody may read need no credentials.
+/// and results that everybody may read need no credentials. `Range` selects a part.
 #[utoipa::path(get, path = "/api/v1/blobs/{sha256}", tag = "blobs", params(("sha256" = Digest, Path), BlobOf),
     security((), ("signature" = []), ("token" = ["jobs:read"]), ("blob_token" = []), ("link" = [])), responses(
     (status = 200, content_type = "application/octet-stream", body = [u8]),
+    (status = 206, description = "The part that Range names", content_type = "application/octet-stream", body = [u8]),
+    (status = 416, body = Problem),
     (status = 401, body = Problem), (status = 404, body = Problem), (status = 410, body = Problem),
 ))]
 pub(in super::super) async fn get(
@@ -36,19 +35,17 @@ pub(in super::super) async fn get(
     Query(of): Query<BlobOf>,
     parts: Parts,
 ) -> Result<impl IntoResponse, ApiError> {
-    let info = if may_read(&api, parts, &of, sha256).await? {
+    let info = if may_read(&api, parts.clone(), &of, sha256).await? {
         api.store.blob_info(sha256).await?
     } else {
         None
     };
     let info = info.ok_or_else(|| ApiError::not_found("blob"))?;
     let headers = [
-        (CONTENT_TYPE, "application/octet-stream".to_owned()),
-        (CONTENT_LENGTH, info.len.to_string()),
-        (CONTENT_DISPOSITION, "attachment".to_owned()),
-        (CONTENT_SECURITY_POLICY, SANDBOX.to_owned()),
-        (CACHE_CONTROL, CACHING.to_owned()),
-        (ETAG, format!("\"{sha256}\"")),
+        (CONTENT_TYPE, "application/octet-stream"),
+        (CONTENT_DISPOSITION, "attachment"),
+        (CONTENT_SECURITY_POLICY, SANDBOX),
     ];
-    Ok((headers, Body::from_stream(api.store.blob_read(sha256))))
+    let answer = api.downloads.answer(&api.store, &parts, info, CACHING);
+    Ok((headers, answer.await?))
 }

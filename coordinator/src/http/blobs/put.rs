@@ -2,14 +2,14 @@
 //! whether the blob was known or not.
 
 use super::super::Api;
-use super::super::auth::{Bearer, Caller};
+use super::super::auth::Caller;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query, require_type};
 use super::super::posted::Claim;
+use super::super::quotas::reserve;
 use super::super::sources::publish::begin_versions;
 use super::super::start_job::start_jobs;
-use super::room::check_room;
-use crate::store::{BlobError, BlobInfo};
+use crate::store::{BlobError, BlobInfo, BlobWriter};
 use axum::Json;
 use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
@@ -21,6 +21,7 @@ use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
 use shared::guest::files::MAX_CHUNK_BYTES;
 use shared::ids::{Digest, SubmitterKey};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Owner of an upload that is made with a token.
@@ -49,17 +50,23 @@ pub(in super::super) async fn put(
 ) -> Result<Json<BlobStored>, ApiError> {
     let (parts, body) = request.into_parts();
     let (owner, max) = check(&api, &parts, sha256, &for_whom).await?;
-    let info = receive(&api, sha256, body, max).await?;
-    if info.len > max_input_bytes(&api)
-        && api.store.blob_awaited_bytes(owner, sha256).await?.is_some()
-    {
+    let stated = body.size_hint().lower();
+    check_length(&api, stated, max)?;
+    let mut reserved = reserve(&api, owner, &BTreeMap::from([(sha256, stated)])).await?;
+    let writer = receive(&api, body, max).await?;
+    let len = writer.received();
+    if len != stated {
+        reserved = reserve(&api, owner, &BTreeMap::from([(sha256, len)])).await?;
+    }
+    if len > max_input_bytes(&api) && api.store.blob_awaited_bytes(owner, sha256).await?.is_some() {
         return Err(ApiError::new(
             ProblemCode::BodyTooLarge,
             too_large_for_a_job(&api, sha256),
         ));
     }
-    own(&api, owner, &info).await?;
-    let len = info.len;
+    writer.finish_for(Some(owner), sha256).await?;
+    drop(reserved);
+    begin_waiting(&api, owner, &[sha256]).await?;
     Ok(Json(BlobStored { sha256, len }))
 }
 
@@ -72,7 +79,21 @@ pub(in super::super) async fn own(
     let now = api.clock.now();
     let complete = api.store.blob_own(owner, blob.sha256, blob.len, now);
     start_jobs(api, &complete.await?).await?;
-    let complete = api.store.sources_completed_by(owner, blob.sha256).await?;
+    let complete = api
+        .store
+        .sources_completed_by(owner, &[blob.sha256])
+        .await?;
+    begin_versions(api, &complete).await
+}
+
+/// Begins the jobs and versions that waited for one of these uploads, and need no more.
+pub(super) async fn begin_waiting(
+    api: &Api,
+    owner: SubmitterKey,
+    uploaded: &[Digest],
+) -> Result<(), ApiError> {
+    start_jobs(api, &api.store.jobs_completed_by(owner, uploaded).await?).await?;
+    let complete = api.store.sources_completed_by(owner, uploaded).await?;
     begin_versions(api, &complete).await
 }
 
@@ -88,18 +109,16 @@ async fn check(
     claim.check_may_post(parts, api).await?;
     let caller = claim.prove(parts, api, sha256)?;
     caller.change_once(api).await?;
-    let owner = match caller {
-        Caller::Key(signer) => signer.key,
-        Caller::Token(token) => owner_for(&token, for_whom)?,
-    };
-    if let Some(directory) = &api.config.disk {
-        check_room(directory)?;
-    }
-    let max = check_quota(api, owner, sha256).await?;
-    Ok((owner, max))
+    let owner = owner_of(&caller, for_whom)?;
+    let awaited = check_unused(api, owner, &BTreeMap::from([(sha256, 0)])).await?;
+    Ok((owner, awaited.min(max_bytes(api))))
 }
 
-fn owner_for(token: &Bearer, for_whom: &UploadOwner) -> Result<SubmitterKey, ApiError> {
+pub(super) fn owner_of(caller: &Caller, for_whom: &UploadOwner) -> Result<SubmitterKey, ApiError> {
+    let token = match caller {
+        Caller::Key(signer) => return Ok(signer.key),
+        Caller::Token(token) => token,
+    };
     for_whom.submitter_key.ok_or_else(|| {
         let id = &token.id;
         let detail = format!(
@@ -110,18 +129,26 @@ fn owner_for(token: &Bearer, for_whom: &UploadOwner) -> Result<SubmitterKey, Api
 }
 
 /// Limits the blobs of a key that neither a job nor shared data uses. A blob that one of these
-/// waits for is always accepted, if it is not longer than they say. Returns how many bytes the blob
-/// may have.
-async fn check_quota(api: &Api, owner: SubmitterKey, sha256: Digest) -> Result<u64, ApiError> {
+/// waits for is always accepted, if it is not longer than they say. Returns how many bytes they
+/// allow the last of `blobs`, which have at least these lengths.
+pub(super) async fn check_unused(
+    api: &Api,
+    owner: SubmitterKey,
+    blobs: &BTreeMap<Digest, u64>,
+) -> Result<u64, ApiError> {
     let limits = &api.config.limits;
     let used = api.store.blob_unreferenced_usage(owner).await?;
     let is_full =
         used.count >= limits.unreferenced_blobs || used.bytes >= limits.unreferenced_bytes;
-    if !is_full {
-        return Ok(max_bytes(api));
+    let mut allowed = Some(u64::MAX);
+    for (sha256, len) in blobs {
+        if is_full && allowed.is_some() {
+            let awaited = api.store.blob_awaited_bytes(owner, *sha256).await?;
+            allowed = awaited.filter(|awaited| len <= awaited);
+        }
     }
-    if let Some(awaited) = api.store.blob_awaited_bytes(owner, sha256).await? {
-        return Ok(awaited.min(max_bytes(api)));
+    if let Some(allowed) = allowed {
+        return Ok(allowed);
     }
     let detail = format!(
         "this key holds {} blobs of {} bytes that no job or shared data uses; post that first, or wait: unused blobs go after an hour",
@@ -164,17 +191,14 @@ fn check_length(api: &Api, len: u64, max: u64) -> Result<(), ApiError> {
 }
 
 /// Reads the whole body, which may have `max` bytes.
-async fn receive(api: &Api, sha256: Digest, body: Body, max: u64) -> Result<BlobInfo, ApiError> {
-    check_length(api, body.size_hint().lower(), max)?;
+async fn receive(api: &Api, body: Body, max: u64) -> Result<BlobWriter, ApiError> {
     let mut writer = api.store.blob_writer(max, api.clock.now());
     let mut pieces = body.into_data_stream();
-    let mut received = 0_u64;
     while let Some(piece) = next_piece(&mut pieces).await? {
-        received = received.saturating_add(piece.len() as u64);
-        check_length(api, received, max)?;
+        check_length(api, writer.received() + piece.len() as u64, max)?;
         writer.push(&piece).await?;
     }
-    Ok(writer.finish(sha256).await?)
+    Ok(writer)
 }
 
 impl From<BlobError> for ApiError {
@@ -184,7 +208,6 @@ impl From<BlobError> for ApiError {
                 Self::new(ProblemCode::HashMismatch, error.to_string())
             }
             BlobError::TooLarge { .. } => Self::new(ProblemCode::BodyTooLarge, error.to_string()),
-            BlobError::TooSlow => Self::new(ProblemCode::InvalidRequest, error.to_string()),
             BlobError::Store(error) => error.into(),
         }
     }

@@ -47,6 +47,7 @@ pub(in super::super) async fn cancel(
         return Err(ApiError::not_found("job"));
     }
     let end = ended_by(&api, &caller, submitter, id, &body)?;
+    api.make_room();
     caller.change_once(&api).await?;
     let proof = body.cancel.as_deref().map(to_hex).unwrap_or_default();
     let now = api.clock.now();

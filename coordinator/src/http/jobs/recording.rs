@@ -4,6 +4,7 @@
 use super::super::Api;
 use super::super::error::ApiError;
 use super::super::ledger_features::require;
+use super::super::quotas::{admit_job, check_chunks, lengths};
 use super::super::sources::reading::{chunk_list, for_job};
 use super::check::CheckedLeaves;
 use super::files::check_files;
@@ -49,6 +50,12 @@ pub(in super::super) async fn record_signed(
             "this key has {MAX_OPEN_JOBS} jobs that have not ended; wait for some, or cancel them"
         );
         return Err(ApiError::later(ProblemCode::RateLimited, 60, detail));
+    }
+    let _posting = admit_job(api, job.submitter_key, job.task_count).await?;
+    if matches!(leaves, CheckedLeaves::Chunks(_)) {
+        let mut chunks = lengths(decode_chunk_list(list).map_err(ApiError::internal)?);
+        chunks.insert(Digest::of(list), list.len() as u64);
+        check_chunks(api, job.submitter_key, &chunks).await?;
     }
     let now = api.clock.now();
     let mut leaves_sha256 = None;

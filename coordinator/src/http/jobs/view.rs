@@ -98,6 +98,7 @@ async fn view_with(
     let answers = answers(api, &record, program.own.as_deref()).await?;
     let reason = reason(&record);
     let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
+    let kept_until_ms = last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms));
     Ok(JobView {
         job_id: record.job.id,
         submitter_key: record.job.submitter_key,
@@ -120,7 +121,8 @@ async fn view_with(
         created_at_ms: record.job.created_at_ms,
         ended_at_ms: record.ended_at_ms,
         deadline_ms: record.job.deadline_ms,
-        kept_until_ms: last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms)),
+        kept_until_ms: record.deleted_at_ms.or(kept_until_ms),
+        deleted_at_ms: record.deleted_at_ms,
         outputs_expired: record.blobs_deleted,
         seconds_left: progress.seconds_left,
         standing: record.standing,

@@ -8,7 +8,7 @@ use utoipa::openapi::security::SecurityRequirement;
 use utoipa::openapi::{Content, Ref, RefOr, Response};
 
 /// Each error status, and when it is sent.
-pub(super) const ERRORS: [(u16, &str); 13] = [
+pub(super) const ERRORS: [(u16, &str); 14] = [
     (
         400,
         "A parameter or the body is not of the form that is described here",
@@ -36,6 +36,7 @@ pub(super) const ERRORS: [(u16, &str); 13] = [
         415,
         "The body has another media type than the one described here",
     ),
+    (416, "The blob does not have this range"),
     (422, "The contents break a rule; the detail names it"),
     (
         429,

@@ -7,10 +7,10 @@ use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::view;
 use axum::Json;
-use axum::body::Body;
 use axum::extract::State;
-use axum::http::header::{CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, ETAG};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::StatusCode;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG};
+use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
 use server::etag::has_etag;
 use shared::api::problem::{Problem, ProblemCode};
@@ -32,19 +32,21 @@ const IMMUTABLE: &str = "public, max-age=31536000, immutable";
             (ProgramView = "application/json"),
             (Vec<u8> = "application/wasm"),
         )),
+        (status = 206, description = "The part of a module that Range names", content_type = "application/wasm", body = Vec<u8>),
+        (status = 416, body = Problem),
         (status = 304, description = "The module with this ETag is the same as ever"),
         (status = 404, body = Problem),
     ))]
 pub(in super::super) async fn get(
     State(api): State<Arc<Api>>,
     Path(program): Path<String>,
-    headers: HeaderMap,
+    parts: Parts,
 ) -> Result<Response, ApiError> {
     if let Some((name, version)) = program.split_once('@') {
         return named(&api, name, Some(version)).await;
     }
     match program.strip_suffix(".wasm") {
-        Some(sha256) => module(&api, sha256, &headers).await,
+        Some(sha256) => module(&api, sha256, &parts).await,
         None => named(&api, &program, None).await,
     }
 }
@@ -59,7 +61,7 @@ async fn named(api: &Api, name: &str, version: Option<&str>) -> Result<Response,
     Ok(Json(view(api, record).await?).into_response())
 }
 
-async fn module(api: &Api, sha256: &str, headers: &HeaderMap) -> Result<Response, ApiError> {
+async fn module(api: &Api, sha256: &str, parts: &Parts) -> Result<Response, ApiError> {
     let sha256: Digest = sha256.parse().map_err(|error: shared::ids::ParseIdError| {
         ApiError::new(ProblemCode::InvalidRequest, error.to_string())
     })?;
@@ -75,14 +77,10 @@ async fn module(api: &Api, sha256: &str, headers: &HeaderMap) -> Result<Response
         )
     })?;
     let etag = format!("\"{sha256}\"");
-    let caching = [(CACHE_CONTROL, IMMUTABLE.to_owned()), (ETAG, etag.clone())];
-    if has_etag(headers, &etag) {
+    if has_etag(&parts.headers, &etag) {
+        let caching = [(CACHE_CONTROL, IMMUTABLE.to_owned()), (ETAG, etag)];
         return Ok((StatusCode::NOT_MODIFIED, caching).into_response());
     }
-    let content = [
-        (CONTENT_TYPE, "application/wasm".to_owned()),
-        (CONTENT_LENGTH, info.len.to_string()),
-    ];
-    let body = Body::from_stream(api.store.blob_read(sha256));
-    Ok((caching, content, body).into_response())
+    let answer = api.downloads.answer(&api.store, parts, info, IMMUTABLE);
+    Ok(([(CONTENT_TYPE, "application/wasm")], answer.await?).into_response())
 }

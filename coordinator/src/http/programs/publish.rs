@@ -7,6 +7,7 @@ use super::super::blobs::access::may_publish_module;
 use super::super::error::ApiError;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
+use super::super::quotas::reserve;
 use super::rewrite_queue::RewritePermit;
 use super::view;
 use crate::store::{ProgramAdded, ProgramRecord};
@@ -56,6 +57,8 @@ pub(in super::super) async fn publish(
     let original = own_module(&api, &prog, &turn).await?;
     let module = rewrite_on_blocking_thread(&api, prog.rewriter, original, turn).await?;
     check_rewritten(&prog, &module)?;
+    let rewritten = [(prog.module_sha256, module.len() as u64)].into();
+    let _reserved = reserve(&api, prog.publisher_key, &rewritten).await?;
     let now = api.clock.now();
     let record = ProgramRecord {
         prog,

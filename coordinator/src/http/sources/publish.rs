@@ -8,6 +8,7 @@ use super::super::Api;
 use super::super::error::ApiError;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::quotas::{check_chunks, lengths};
 use crate::store::{NewVersion, SourceAdded, WhichSource};
 use axum::Json;
 use axum::extract::State;
@@ -105,6 +106,15 @@ pub(in super::super) async fn record(
 ) -> Result<(), ApiError> {
     let contents = Contents::check(api, source, leaves).await?;
     origin::check(api, source, &contents.chunks).await?;
+    // The outputs of a job are stored already.
+    if source.made_by.is_none() {
+        check_chunks(
+            api,
+            source.owner_key,
+            &lengths(contents.chunks.iter().copied()),
+        )
+        .await?;
+    }
     if source.is_empty() {
         require(api, feature::EMPTY).await?;
         // Nobody needs to upload the empty chunk.

@@ -8,7 +8,7 @@ use super::super::extract::{Json, Path};
 use super::super::reason::check_reason;
 use super::publish::{add, begin, complete};
 use super::reading::by_name;
-use crate::store::NewVersion;
+use crate::store::{NewVersion, VersionRecord};
 use axum::extract::State;
 use shared::api::problem::Problem;
 use shared::api::sources::{SourcePublished, TakeDownSource};
@@ -36,13 +36,25 @@ pub(in super::super) async fn take_down(
     if newest.source.takes_down() {
         return Ok(axum::Json(complete(newest.id)));
     }
+    let detail = format!("{name}: {}", request.reason);
+    let published = take_down_as_leader(&api, newest, request.reason).await?;
+    api.audit(&token.id, "source.take_down", &detail).await?;
+    Ok(axum::Json(published))
+}
+
+/// Signs the version behind `newest`, which has no data, and queues it for the ledger.
+pub(in super::super) async fn take_down_as_leader(
+    api: &Api,
+    newest: VersionRecord,
+    reason: String,
+) -> Result<SourcePublished, ApiError> {
     let source = Source {
         version: newest.newest.saturating_add(1),
         before: Some(newest.id),
         owner_key: api.leader.submitter_key(),
         copy_of: None,
         made_by: None,
-        about: request.reason,
+        about: reason,
         chunk_count: 0,
         bytes: 0,
         root: empty_root(),
@@ -60,9 +72,6 @@ pub(in super::super) async fn take_down(
         added: (0, 0),
         is_by_leader: true,
     };
-    add(&api, &new).await?;
-    let published = begin(&api, new.id).await?;
-    let detail = format!("{name}: {}", source.about);
-    api.audit(&token.id, "source.take_down", &detail).await?;
-    Ok(axum::Json(published))
+    add(api, &new).await?;
+    begin(api, new.id).await
 }

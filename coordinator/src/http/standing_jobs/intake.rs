@@ -16,10 +16,9 @@ use shared::ids::{JobId, SourceId, SubmitterKey};
 use shared::job::SignedJob;
 use shared::job::leaf::{Leaf, encode_list};
 use shared::source::Source;
-use std::sync::Arc;
 
 /// Runs the engine of standing jobs. Never returns.
-pub async fn run_standing_jobs(api: Arc<Api>) {
+pub(in super::super) async fn run_standing_jobs(api: &Api) {
     let context = Context {
         store: &api.store,
         hub: &api.hub,
@@ -27,7 +26,7 @@ pub async fn run_standing_jobs(api: Arc<Api>) {
         clock: &api.clock,
         chain: api.chain,
         events: &api.standing_events,
-        intake: &*api,
+        intake: api,
     };
     engine::run(&context).await;
 }

@@ -10,7 +10,7 @@ use crate::store::WhichStandingJobs;
 use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
-use shared::api::problem::{Problem, ProblemCode};
+use shared::api::problem::Problem;
 use shared::api::standing_jobs::{StandingJobState, StandingJobView};
 use shared::api::{Page, PageQuery};
 use std::sync::Arc;
@@ -25,8 +25,10 @@ pub(in super::super) struct StandingJobFilter {
 }
 
 /// The caller's standing jobs, newest first.
+///
+/// A token gets those of all keys.
 #[utoipa::path(get, path = "/api/v1/orders", tag = "orders", params(PageQuery, StandingJobFilter),
-    security(("signature" = [])),
+    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = Page<StandingJobView>), (status = 401, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
@@ -34,15 +36,14 @@ pub(in super::super) async fn list(
     Query(query): Query<PageQuery>,
     Query(filter): Query<StandingJobFilter>,
 ) -> Result<Json<Page<StandingJobView>>, ApiError> {
-    let Caller::Key(signer) = &caller else {
-        let detail = "a token has no standing jobs of its own: sign the request";
-        return Err(ApiError::new(ProblemCode::Unauthenticated, detail));
+    let which = match &caller {
+        Caller::Key(signer) => WhichStandingJobs::Of(signer.key),
+        Caller::Token(_) => WhichStandingJobs::All,
     };
     let before = cursor::read(&query)?;
-    let own = WhichStandingJobs::Of(signer.key);
     let page = api
         .store
-        .standing_jobs_page(own, before, query.size())
+        .standing_jobs_page(which, before, query.size())
         .await?;
     if !page.items.is_empty() {
         caller.read_once(&api)?;

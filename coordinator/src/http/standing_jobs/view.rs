@@ -161,6 +161,8 @@ mod tests {
 
     fn run(stage: JobStage) -> JobRecord {
         JobRecord {
+            deleted_at_ms: None,
+            paused: None,
             job: job(1),
             num: 1,
             stage,

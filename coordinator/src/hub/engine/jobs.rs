@@ -120,6 +120,9 @@ impl Engine {
         let now = self.hub.clock.now();
         let plan = JobPlan::new(id, &context.job, decided).with_failed(failed);
         let needs = context.needs();
+        if let hold @ Some(_) = self.holds.of(id, context.job.submitter_key) {
+            self.event(Event::JobHeld { job: id, hold });
+        }
         self.jobs.insert(
             id,
             RunningJob {

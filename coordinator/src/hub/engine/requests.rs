@@ -5,11 +5,11 @@ use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
 use crate::scheduler::{Event, NodeId, Scheduler};
 use crate::store::{Dropped, NodeRow, Store, Stored};
-use shared::api::jobs::{TaskCounts, TaskView, WaitingReason};
+use shared::api::jobs::{Hold, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
 use shared::api::programs::ProgramSpeed;
 use shared::api::status::{JobWaits, NodeCounts};
-use shared::ids::{Digest, JobId, NodeKey};
+use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
 use shared::volunteer::protocol::SHORT_WALL_MS;
 use std::collections::{BTreeMap, HashMap};
@@ -55,6 +55,21 @@ impl Hub {
             engine.wake(job);
         })
         .await
+    }
+
+    /// Call this after a job was paused or resumed in the store.
+    pub async fn pause(&self, job: JobId, paused: Option<Hold>) -> Result<(), HubStopped> {
+        self.tell(move |engine| engine.on_pause(job, paused)).await
+    }
+
+    /// Holds the jobs of these keys back, or all jobs, in place of the last such call.
+    pub async fn hold(
+        &self,
+        keys: HashMap<SubmitterKey, Hold>,
+        is_disk_full: bool,
+    ) -> Result<(), HubStopped> {
+        self.tell(move |engine| engine.on_holds(keys, is_disk_full))
+            .await
     }
 
     /// Call this when a block is stored. Its new jobs start, ended jobs stop, voters learn the

@@ -94,6 +94,7 @@ impl Engine {
             touched.insert(*job);
         }
         for job in &stored.ended {
+            self.holds.forget(*job);
             self.drop_job(*job);
             touched.insert(*job);
         }

@@ -11,7 +11,7 @@ use crate::scheduler::draw::Draw;
 use crate::scheduler::nodes::{Runs, Speed};
 use crate::scheduler::seats::Leavers;
 use rustc_hash::FxHashMap;
-use shared::api::jobs::{TaskCounts, WaitingReason};
+use shared::api::jobs::{Hold, TaskCounts, WaitingReason};
 use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::Policy;
 use shared::vote::outcome::Status;
@@ -59,6 +59,7 @@ pub(crate) struct Job {
     pub(crate) waiting: Option<WaitingReason>,
     /// Whether it is in the round of [`super::turns::Turns`].
     pub(crate) enlisted: bool,
+    hold: Option<Hold>,
     accepted: u32,
     failed: u32,
     voted: u32,
@@ -124,6 +125,7 @@ impl Job {
             census: Census::default(),
             waiting: None,
             enlisted: false,
+            hold: None,
             accepted: plan.accepted,
             failed: plan.failed,
             voted: 0,
@@ -151,7 +153,24 @@ impl Job {
     pub(crate) fn has_work(&self) -> bool {
         !self.pool.is_empty()
             || !self.shadows.is_empty()
-            || (self.census.may_start && !self.unopened.is_empty())
+            || (self.census.may_start && self.hold.is_none() && !self.unopened.is_empty())
+    }
+
+    /// Why it begins no tasks.
+    pub(crate) const fn hold(&self) -> Option<Hold> {
+        self.hold
+    }
+
+    /// While it is held, open tasks that have not begun count as stuck, so that they hide no others.
+    pub(crate) fn set_hold(&mut self, hold: Option<Hold>) {
+        self.hold = hold;
+        for number in self.open_tasks() {
+            if hold.is_none() {
+                self.unstick(number);
+            } else if !self.has_begun(number) {
+                self.set_stuck(number);
+            }
+        }
     }
 
     /// Tasks without a verdict.
@@ -262,7 +281,7 @@ impl Job {
     }
 
     fn open_next(&mut self, depth: Depth) -> Option<u32> {
-        if !self.census.may_start || self.open.len() >= depth.open {
+        if !self.census.may_start || self.hold.is_some() || self.open.len() >= depth.open {
             return None;
         }
         let task = self.unopened.pop_first()?;

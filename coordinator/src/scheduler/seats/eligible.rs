@@ -95,6 +95,7 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
         rules
     };
     !task.is_held_by(&node.key)
+        && (job.hold().is_none() || task.holders().next().is_some())
         && task.former.admits(&node.key, rules.now)
         && (!keeps_networks_apart(rules.diversity, job, task.chosen)
             || task.holders().all(|other| other.network != node.network))

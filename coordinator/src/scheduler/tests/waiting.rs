@@ -4,7 +4,7 @@ use super::world::{JOB, World, job, key, lie, node, truth};
 use crate::scheduler::{
     Diversity, Effect, Event, JobPlan, NodeId, NodeInfo, Reputation, SchedulerConfig, TaskSet,
 };
-use shared::api::jobs::WaitingReason;
+use shared::api::jobs::{Hold, WaitingReason};
 use shared::ids::{JobId, SubmitterKey};
 use shared::volunteer::protocol::{IdleReason, UnableReason};
 
@@ -163,7 +163,7 @@ fn a_job_says_that_all_volunteers_are_busy_with_others() {
     });
     assert_eq!(
         world.scheduler.waiting_reason(other),
-        Some(WaitingReason::AllBusy)
+        Some(WaitingReason::AllBusy { held: None })
     );
     for _ in 0..2 {
         let at = world.running[0];
@@ -372,4 +372,28 @@ fn a_task_that_only_a_proven_node_may_take_goes_on_when_a_connected_one_is_prove
     assert_eq!(world.running.len(), 1);
     world.work(|_, _| truth());
     assert_eq!(world.decisions().len(), 1);
+}
+
+#[test]
+fn a_held_job_finishes_what_has_begun_and_begins_the_rest_when_it_is_let_go() {
+    let mut world = World::new();
+    world.join([node(1), node(2), node(3)], 1);
+    world.submit(job(20));
+    let begun: std::collections::BTreeSet<u32> =
+        world.running.iter().map(|(_, seat)| seat.task).collect();
+    let held = Some(Hold::Paused);
+    world.tell(Event::JobHeld {
+        job: JOB,
+        hold: held,
+    });
+    world.work(|_, _| truth());
+    assert_eq!(world.decisions().len(), begun.len());
+    let reason = Some(WaitingReason::AllBusy { held });
+    assert_eq!(said(&mut world).last(), Some(&reason));
+    world.tell(Event::JobHeld {
+        job: JOB,
+        hold: None,
+    });
+    world.work(|_, _| truth());
+    assert_eq!(world.decisions().len(), 20 - begun.len());
 }

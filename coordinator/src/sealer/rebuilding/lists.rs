@@ -2,7 +2,7 @@
 //! each one is compared with the root that its entry names.
 
 use super::{RebuildError, Rebuilding};
-use crate::store::{BlobRole, BlobUse};
+use crate::store::{BlobRole, BlobUse, StoreError};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, Digest, JobId, SourceId};
 use shared::job::leaf::{decode_chunk_list, decode_subset_list, input_root};
@@ -154,8 +154,29 @@ impl Rebuilding {
 
     /// Reads a leaf list from the store. Empty if it is not there.
     pub(super) async fn stored_list(&self, sha256: Digest) -> Result<Vec<u8>, RebuildError> {
-        let list = self.store.blob_bytes(sha256, MAX_LIST_BYTES).await?;
-        Ok(list.unwrap_or_default())
+        Ok(self
+            .stored(sha256, MAX_LIST_BYTES)
+            .await?
+            .unwrap_or_default())
+    }
+
+    /// Reads a blob from the store. If the blob store has lost it, the storage nodes replace it.
+    pub(super) async fn stored(
+        &self,
+        sha256: Digest,
+        max: u64,
+    ) -> Result<Option<Vec<u8>>, RebuildError> {
+        match self.store.blob_bytes(sha256, max).await {
+            Err(StoreError::Blobs(error)) if error.is_damage() => {
+                let bytes = self.sources.blob(sha256).await;
+                let bytes = bytes.ok_or(StoreError::Blobs(error))?;
+                self.store
+                    .blob_replace(bytes.clone(), self.clock.now())
+                    .await?;
+                Ok(Some(bytes))
+            }
+            read => Ok(read?),
+        }
     }
 }
 

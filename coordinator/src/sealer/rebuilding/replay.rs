@@ -301,7 +301,7 @@ impl Rebuilding {
 
     /// Reads a blob that storage nodes never delete, and keeps it in the store.
     async fn keep(&self, what: &'static str, sha256: Digest) -> Result<Vec<u8>, RebuildError> {
-        if let Some(bytes) = self.store.blob_bytes(sha256, u64::MAX).await? {
+        if let Some(bytes) = self.stored(sha256, u64::MAX).await? {
             return Ok(bytes);
         }
         let bytes = self.sources.blob(sha256).await;

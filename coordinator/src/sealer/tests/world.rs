@@ -231,6 +231,7 @@ pub(super) async fn open_node(folder: &TempDir, clock: &Clock, name: &str) -> Ar
         approvals: Approvals::Automatic,
         max_blob_bytes: storage_node::wire::MAX_BLOB_BYTES as u64,
         goes_on_from_copies: false,
+        objects: None,
     };
     let node = StorageNode::open(settings, clock.clone(), Arc::default());
     node.await.unwrap()

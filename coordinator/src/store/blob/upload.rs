@@ -1,15 +1,15 @@
-//! Uploads of blobs: hashed while they arrive, written in pieces, and visible only if the hash is
-//! right.
+//! Stores blobs. A large one is visible only once its bytes are durable and its hash is right.
+//!
+//! Each upload has an object of its own, so that deleting an old one cannot hit a new one. Its row
+//! in `uploads` is written before the object and deleted after it.
 
-use crate::store::blob::put_inline;
-use crate::store::column::{at, big};
+use super::{ROW_BYTES, own, put_inline};
+use crate::store::column::{Columns as _, at, big};
 use crate::store::{BlobInfo, INLINE_BYTES, Result, Store, StoreError};
+use bytes::Bytes;
 use platform::entropy::random_bytes;
-use sha2::{Digest as _, Sha256};
-use shared::ids::{Digest, UnixMs};
-
-/// Size of the pieces of a large blob. An upload holds no more than this in memory.
-pub const PIECE_BYTES: usize = 256 * 1024;
+use server::blob_store::{Incoming, Object, checksums};
+use shared::ids::{Digest, SubmitterKey, UnixMs, to_hex};
 
 pub(in crate::store) type UploadId = [u8; 16];
 
@@ -20,33 +20,33 @@ pub enum BlobError {
     HashMismatch { expected: Digest, found: Digest },
     #[error("more than {max} bytes")]
     TooLarge { max: u64 },
-    /// Garbage collection deleted the pieces, because the upload took longer than an hour.
-    #[error("the upload took longer than an hour; send it again")]
-    TooSlow,
     #[error(transparent)]
     Store(#[from] StoreError),
 }
 
-/// An upload. If it is dropped, nothing becomes visible. Its pieces are deleted when the next
-/// upload begins, or by [`Store::gc`] after a crash.
+/// An upload that still arrives. Nothing is stored if it is dropped.
 #[derive(Debug)]
 pub struct BlobWriter {
     store: Store,
     max: u64,
     now: UnixMs,
-    hasher: Sha256,
-    len: u64,
-    buffer: Vec<u8>,
-    /// Set once there are pieces in the database.
-    upload: Option<Upload>,
+    incoming: Incoming,
 }
 
-/// Pieces in the database. If this is dropped unfinished, they will be deleted.
+/// What the bytes of a large blob are written for.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Purpose {
+    /// The blob is new, or its age is renewed. The key is that of its uploader.
+    Store(Option<SubmitterKey>),
+    /// They only replace those of a stored blob, and are read back first.
+    Replace,
+}
+
+/// Bytes on their way to the store. If this is dropped unfinished, they will be deleted.
 #[derive(Debug)]
-struct Upload {
-    store: Store,
+struct Upload<'a> {
+    store: &'a Store,
     id: UploadId,
-    pieces: u64,
     finished: bool,
 }
 
@@ -54,13 +54,15 @@ const BEGIN: &str = "INSERT INTO uploads (id, started_at_ms, finished) VALUES ($
 const PIECE: &str = "INSERT INTO blob_pieces (upload_id, n, body) \
      SELECT $1, $2, $3 WHERE EXISTS (SELECT 1 FROM uploads WHERE id = $1)";
 const FINISH: &str = "UPDATE uploads SET finished = 1 WHERE id = $1 AND finished = 0";
-/// If the same bytes are stored already, only their age is renewed. The new pieces are not needed
-/// then.
-const PUBLISH: &str = "INSERT INTO blobs (sha256, len, upload_id, stored_at_ms, body) VALUES ($1, $2, $3, $4, NULL) \
-     ON CONFLICT (sha256) DO UPDATE SET stored_at_ms = excluded.stored_at_ms";
-const DELETE_UNUSED: &str = "DELETE FROM uploads WHERE id = $1 \
-     AND NOT EXISTS (SELECT 1 FROM blobs WHERE sha256 = $2 AND upload_id = $1)";
-const DELETE: &str = "DELETE FROM uploads WHERE id = $1 AND finished = 0";
+/// Both lock the row of a known blob and return the upload that has its bytes.
+const PUBLISH: &str = "INSERT INTO blobs (sha256, len, upload_id, stored_at_ms) VALUES ($1, $2, $3, $4) \
+     ON CONFLICT (sha256) DO UPDATE SET stored_at_ms = excluded.stored_at_ms RETURNING upload_id";
+const LOCK: &str = "UPDATE blobs SET len = len WHERE sha256 = $1 RETURNING upload_id";
+const POINT: &str = "UPDATE blobs SET upload_id = $2, sums = $3, body = NULL WHERE sha256 = $1";
+pub(in crate::store) const RETIRE: &str = "UPDATE uploads SET finished = 2 WHERE id = $1";
+const ABANDON: &str = "UPDATE uploads SET finished = 2 WHERE id = $1 AND finished = 0";
+const RETIRED: &str = "SELECT id FROM uploads WHERE finished = 2 LIMIT $1";
+const DELETE: &str = "DELETE FROM uploads WHERE id = $1";
 
 impl Store {
     /// Begins an upload of at most `max` bytes.
@@ -69,123 +71,184 @@ impl Store {
             store: self.clone(),
             max,
             now,
-            hasher: Sha256::new(),
-            len: 0,
-            buffer: Vec::new(),
-            upload: None,
+            incoming: Incoming::new(self.spool.to_path_buf()),
         }
     }
 
-    /// Deletes the pieces of uploads that were dropped.
-    async fn delete_abandoned(&self) -> Result<()> {
+    /// Writes a blob of more than [`INLINE_BYTES`], also one that is known: the time that an upload
+    /// takes must not tell that, and the old bytes may be damaged.
+    pub(super) async fn write_large(
+        &self,
+        blob: BlobInfo,
+        bytes: Bytes,
+        purpose: Purpose,
+        now: UnixMs,
+    ) -> Result<()> {
+        let mut upload = Upload::begin(self, now).await?;
+        let sums = upload.write(blob, bytes, purpose).await?;
+        let (id, sha256) = (&upload.id[..], &blob.sha256.0[..]);
+        let mut tx = self.tx("blob_finish").await?;
+        let finish = sqlx::query(FINISH).bind(id).execute(tx.conn()).await?;
+        if finish.rows_affected() != 1 {
+            return Err(StoreError::UnfinishedBlobGone);
+        }
+        let lock = match purpose {
+            Purpose::Replace => sqlx::query(LOCK).bind(sha256),
+            Purpose::Store(_) => {
+                let publish = sqlx::query(PUBLISH).bind(sha256).bind(big(blob.len));
+                publish.bind(id).bind(at(now))
+            }
+        };
+        let retired = match lock.fetch_optional(tx.conn()).await? {
+            Some(row) => row.bytes_or_null("upload_id")?.filter(|old| old != id),
+            None => Some(id.to_vec()),
+        };
+        let point = sqlx::query(POINT).bind(sha256).bind(id).bind(sums);
+        point.execute(tx.conn()).await?;
+        if let Some(retired) = &retired {
+            let retire = sqlx::query(RETIRE).bind(retired.as_slice());
+            retire.execute(tx.conn()).await?;
+        }
+        if let Purpose::Store(Some(owner)) = purpose {
+            own(&mut tx, owner, &[blob], now).await?;
+        }
+        tx.commit().await?;
+        upload.finished = true;
+        if let Some(blobs) = &self.blobs {
+            blobs.clear_suspicion(blob.sha256);
+        }
+        if retired.is_some()
+            && let Err(error) = self.delete_retired().await
+        {
+            tracing::debug!(%error, "replaced bytes are deleted later");
+        }
+        Ok(())
+    }
+
+    /// Deletes the bytes of uploads that no blob has any longer, or that were dropped.
+    pub(in crate::store) async fn delete_retired(&self) -> Result<()> {
+        while let Some(id) = self.abandoned.lock().ok().and_then(|mut ids| ids.pop()) {
+            let abandon = sqlx::query(ABANDON).bind(&id[..]);
+            abandon.execute(&self.writer).await?;
+        }
+        // An upload in the database may have hundreds of large rows.
+        let at_once: i64 = if self.blobs.is_some() { 64 } else { 8 };
         loop {
-            let next = self.abandoned.lock().ok().and_then(|mut ids| ids.pop());
-            let Some(id) = next else { return Ok(()) };
-            sqlx::query(DELETE)
-                .bind(&id[..])
-                .execute(&self.writer)
-                .await?;
+            let rows = sqlx::query(RETIRED).bind(at_once);
+            let rows = rows.fetch_all(&self.reader).await?;
+            let ids: Vec<Vec<u8>> = rows
+                .iter()
+                .map(|row| row.bytes("id"))
+                .collect::<Result<_>>()?;
+            if ids.is_empty() {
+                return Ok(());
+            }
+            if let Some(blobs) = &self.blobs {
+                let names: Vec<String> = ids.iter().map(|id| to_hex(id)).collect();
+                blobs.delete(&names).await?;
+            }
+            let mut tx = self.tx("delete_uploads").await?;
+            for id in ids {
+                sqlx::query(DELETE).bind(id).execute(tx.conn()).await?;
+            }
+            tx.commit().await?;
         }
     }
 }
 
 impl BlobWriter {
-    /// Adds the next bytes. Drop the writer after [`BlobError::TooLarge`].
-    pub async fn push(&mut self, mut bytes: &[u8]) -> Result<(), BlobError> {
-        self.len = self.len.saturating_add(bytes.len() as u64);
-        if self.len > self.max {
+    /// Adds the next bytes. Drop the writer after an error.
+    pub async fn push(&mut self, bytes: &[u8]) -> Result<(), BlobError> {
+        if self.received().saturating_add(bytes.len() as u64) > self.max {
             return Err(BlobError::TooLarge { max: self.max });
         }
-        self.hasher.update(bytes);
-        while !bytes.is_empty() {
-            let room = PIECE_BYTES.saturating_sub(self.buffer.len());
-            let (now, later) = bytes.split_at(room.min(bytes.len()));
-            self.buffer.extend_from_slice(now);
-            bytes = later;
-            if self.buffer.len() == PIECE_BYTES {
-                self.write_piece().await?;
-            }
-        }
-        Ok(())
+        Ok(self.incoming.push(bytes).await.map_err(StoreError::Spool)?)
+    }
+
+    /// Number of bytes so far.
+    pub const fn received(&self) -> u64 {
+        self.incoming.received()
     }
 
     /// Makes the blob visible if its hash is `expected`. Otherwise nothing is stored.
-    pub async fn finish(mut self, expected: Digest) -> Result<BlobInfo, BlobError> {
-        let found = Digest(self.hasher.finalize_reset().into());
+    pub async fn finish(self, expected: Digest) -> Result<BlobInfo, BlobError> {
+        self.finish_for(None, expected).await
+    }
+
+    /// The same, and records in the same transaction that `owner` has uploaded the blob.
+    pub async fn finish_for(
+        self,
+        owner: Option<SubmitterKey>,
+        expected: Digest,
+    ) -> Result<BlobInfo, BlobError> {
+        let (found, len) = (self.incoming.sha256(), self.received());
         if found != expected {
             return Err(BlobError::HashMismatch { expected, found });
         }
-        let (sha256, len) = (expected, self.len);
-        let fits_in_a_row = self.upload.is_none() && self.buffer.len() <= INLINE_BYTES;
-        if !fits_in_a_row && !self.buffer.is_empty() {
-            self.write_piece().await?;
-        }
-        let mut tx = self.store.tx("blob_finish").await?;
-        match &self.upload {
-            None => put_inline(&mut tx, sha256, &self.buffer, self.now).await?,
-            Some(upload) => {
-                let finish = sqlx::query(FINISH).bind(&upload.id[..]);
-                let done = finish.execute(tx.conn()).await.map_err(StoreError::from)?;
-                if done.rows_affected() != 1 {
-                    return Err(BlobError::TooSlow);
-                }
-                let publish = sqlx::query(PUBLISH)
-                    .bind(&sha256.0[..])
-                    .bind(big(len))
-                    .bind(&upload.id[..])
-                    .bind(at(self.now));
-                publish.execute(tx.conn()).await.map_err(StoreError::from)?;
-                let delete = sqlx::query(DELETE_UNUSED)
-                    .bind(&upload.id[..])
-                    .bind(&sha256.0[..]);
-                delete.execute(tx.conn()).await.map_err(StoreError::from)?;
+        let blob = BlobInfo { sha256: found, len };
+        let received = self.incoming.finish().await.map_err(StoreError::Spool)?;
+        let (store, bytes) = (&self.store, received.bytes.clone());
+        if bytes.len() > INLINE_BYTES {
+            let writing = store.write_large(blob, bytes, Purpose::Store(owner), self.now);
+            writing.await?;
+        } else {
+            let mut tx = store.tx("blob_finish").await?;
+            put_inline(&mut tx, &[(found, &bytes)], self.now).await?;
+            if let Some(owner) = owner {
+                own(&mut tx, owner, &[blob], self.now).await?;
             }
+            tx.commit().await?;
         }
-        tx.commit().await?;
-        if let Some(upload) = &mut self.upload {
-            upload.finished = true;
-        }
-        Ok(BlobInfo { sha256, len })
-    }
-
-    async fn write_piece(&mut self) -> Result<(), BlobError> {
-        let upload = match &mut self.upload {
-            Some(upload) => upload,
-            none => {
-                let store = self.store.clone();
-                none.insert(Upload::begin(store, self.now).await?)
-            }
-        };
-        let piece = sqlx::query(PIECE)
-            .bind(&upload.id[..])
-            .bind(big(upload.pieces))
-            .bind(self.buffer.as_slice());
-        let done = piece.execute(&self.store.writer).await;
-        if done.map_err(StoreError::from)?.rows_affected() != 1 {
-            return Err(BlobError::TooSlow);
-        }
-        upload.pieces += 1;
-        self.buffer.clear();
-        Ok(())
+        Ok(blob)
     }
 }
 
-impl Upload {
-    async fn begin(store: Store, now: UnixMs) -> Result<Self> {
-        store.delete_abandoned().await?;
+impl<'a> Upload<'a> {
+    async fn begin(store: &'a Store, now: UnixMs) -> Result<Self> {
+        if store.abandoned.lock().is_ok_and(|ids| !ids.is_empty())
+            && let Err(error) = store.delete_retired().await
+        {
+            tracing::debug!(%error, "dropped uploads are deleted later");
+        }
         let upload = Self {
             id: random_bytes(),
-            pieces: 0,
             finished: false,
             store,
         };
         let begin = sqlx::query(BEGIN).bind(&upload.id[..]).bind(at(now));
-        begin.execute(&upload.store.writer).await?;
+        begin.execute(&store.writer).await?;
         Ok(upload)
+    }
+
+    /// Writes the object and returns its checksums. Without a blob store, it writes rows.
+    async fn write(
+        &self,
+        blob: BlobInfo,
+        bytes: Bytes,
+        purpose: Purpose,
+    ) -> Result<Option<Vec<u8>>> {
+        let Some(blobs) = &self.store.blobs else {
+            for (n, piece) in (0_i64..).zip(bytes.chunks(ROW_BYTES)) {
+                let insert = sqlx::query(PIECE).bind(&self.id[..]).bind(n).bind(piece);
+                insert.execute(&self.store.writer).await?;
+            }
+            return Ok(None);
+        };
+        let object = Object {
+            name: to_hex(&self.id),
+            sha256: blob.sha256,
+            len: blob.len,
+            sums: checksums(&bytes),
+        };
+        blobs.put(&object.name, bytes).await?;
+        if matches!(purpose, Purpose::Replace) {
+            blobs.read(&object).await?;
+        }
+        Ok(Some(object.sums))
     }
 }
 
-impl Drop for Upload {
+impl Drop for Upload<'_> {
     fn drop(&mut self) {
         if !self.finished
             && let Ok(mut abandoned) = self.store.abandoned.lock()

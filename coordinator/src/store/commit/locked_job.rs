@@ -4,7 +4,7 @@ use super::super::column::{Columns as _, big};
 use super::super::{Result, Tx};
 use super::results::SharingJob;
 use super::{Commit, Decided, NewDecision};
-use shared::ids::{JobId, SubmitterKey};
+use shared::ids::{DAY_MS, JobId, SubmitterKey, UnixMs};
 use shared::vote::outcome::Status;
 use std::collections::BTreeMap;
 
@@ -25,13 +25,19 @@ struct Counts {
     failed: i64,
     votes: i64,
     dissent: i64,
+    output_bytes: u64,
+    /// Of all votes.
+    fuel: u64,
 }
 
 const LOCK: &str = "UPDATE jobs SET last_seq = last_seq + $2 WHERE id = $1 \
      RETURNING num, last_seq, state, submitter_key, computation, \
      CASE WHEN computation IS NULL THEN NULL ELSE signed END AS signed";
+/// The bound on the fuel keeps sums in range, whatever volunteers claim.
 const COUNT: &str = "UPDATE jobs SET accepted = accepted + $2, failed = failed + $3, votes = votes + $4, \
-     dissent = dissent + $5 WHERE num = $1";
+     dissent = dissent + $5, output_bytes = output_bytes + $6, fuel_day = $7, \
+     kilofuel = CASE WHEN fuel_day <> $7 THEN $8 WHEN kilofuel > 1000000000000000 THEN kilofuel ELSE kilofuel + $8 END \
+     WHERE num = $1";
 
 /// Locks all jobs of the commit and reserves event numbers for them.
 ///
@@ -63,14 +69,21 @@ pub(super) async fn lock(tx: &mut Tx, commit: &Commit) -> Result<BTreeMap<JobId,
     Ok(jobs)
 }
 
-pub(super) async fn write_counts(tx: &mut Tx, jobs: &BTreeMap<JobId, LockedJob>) -> Result<()> {
+pub(super) async fn write_counts(
+    tx: &mut Tx,
+    jobs: &BTreeMap<JobId, LockedJob>,
+    now: UnixMs,
+) -> Result<()> {
     for job in jobs.values().filter(|job| job.counts != Counts::default()) {
         let query = sqlx::query(COUNT)
             .bind(job.num)
             .bind(job.counts.accepted)
             .bind(job.counts.failed)
             .bind(job.counts.votes)
-            .bind(job.counts.dissent);
+            .bind(job.counts.dissent)
+            .bind(big(job.counts.output_bytes))
+            .bind(big(now.0 / DAY_MS))
+            .bind(big(job.counts.fuel.div_ceil(1000).min(1 << 50)));
         query.execute(tx.conn()).await?;
     }
     Ok(())
@@ -94,6 +107,11 @@ impl LockedJob {
             &mut counts.failed
         };
         *decided = decided.saturating_add(1);
+        if let Decided::Cert { outcome, .. } = &decision.decided {
+            counts.output_bytes = counts.output_bytes.saturating_add(outcome.output_len);
+            let fuel = outcome.fuel.saturating_mul(decision.votes.into());
+            counts.fuel = counts.fuel.saturating_add(fuel);
+        }
         counts.votes = counts.votes.saturating_add(i64::from(decision.votes));
         counts.dissent = counts.dissent.saturating_add(i64::from(decision.dissent));
     }

@@ -62,7 +62,10 @@ const MISSING: MissingBlobs = MissingBlobs {
      WHERE j.id = $1 AND b.role < 2 AND NOT EXISTS \
      (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256)",
     wait_for: "UPDATE jobs SET waits_for = $2 WHERE id = $1 AND state = 'uploading'",
-    waiting_for: "SELECT id FROM jobs WHERE submitter_key = $1 AND waits_for = $2 AND state = 'uploading'",
+    waiting_for: with_digests!(
+        "SELECT id, waits_for FROM jobs WHERE submitter_key = $3 AND state = 'uploading' \
+         AND waits_for IN (SELECT d.sha256 FROM digests d)"
+    ),
 };
 const MISSING_COMMON: &str = "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE j.id = $1 AND b.role = 1 AND NOT EXISTS \
@@ -128,13 +131,13 @@ impl Store {
         self.has_all_from(&MISSING, job.0, Vec::new()).await
     }
 
-    /// Uploading jobs of `owner` that waited for `sha256` and have all their inputs now.
-    pub(in crate::store) async fn jobs_completed_by(
+    /// Uploading jobs of `owner` that waited for one of `uploaded` and have all their inputs now.
+    pub async fn jobs_completed_by(
         &self,
         owner: SubmitterKey,
-        sha256: Digest,
+        uploaded: &[Digest],
     ) -> Result<Vec<JobId>> {
-        let complete = self.completed_by(&MISSING, owner, sha256).await?;
+        let complete = self.completed_by(&MISSING, owner, uploaded).await?;
         Ok(complete.into_iter().map(JobId).collect())
     }
 }

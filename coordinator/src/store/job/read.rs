@@ -4,7 +4,7 @@ use super::{JobRecord, JobStage, NewJob};
 use crate::store::column::{Columns as _, big, concat, with_digests};
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, StoreError};
-use shared::api::jobs::JobState;
+use shared::api::jobs::{Hold, JobState};
 use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
@@ -15,7 +15,7 @@ macro_rules! select_jobs {
         concat!(
             "SELECT num, id, submitter_key, signed, title, program, state, reason, task_count, leaves_sha256, parent, source, \
              created_at_ms, ended_at_ms, deadline_ms, lasts_ms, accepted, stored, failed, votes, dissent, last_seq, \
-             blobs_deleted, idx, done_idx, end_reason, helpers_seq, taken_back, reuse, order_id \
+             blobs_deleted, idx, done_idx, end_reason, helpers_seq, taken_back, reuse, order_id, deleted_at_ms, paused \
              FROM jobs WHERE state <> 'receiving' ",
             $tail
         )
@@ -178,6 +178,12 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
         dissent: row.number("dissent")?,
         last_seq: row.number("last_seq")?,
         blobs_deleted: row.flag("blobs_deleted")?,
+        deleted_at_ms: row.time_or_null("deleted_at_ms")?,
+        paused: match row.signed("paused")? {
+            0 => None,
+            1 => Some(Hold::Paused),
+            _ => Some(Hold::PausedByAdmin),
+        },
         index: row.number_or_null("idx")?,
         done_index: row.number_or_null("done_idx")?,
         end_reason: end_reason.map_err(|()| StoreError::Corrupt("jobs.end_reason"))?,

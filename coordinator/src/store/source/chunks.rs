@@ -1,7 +1,7 @@
 //! Chunks of sources: what a version waits for, what storage nodes must hold, and what readers get.
 
 use crate::store::blob::MissingBlobs;
-use crate::store::column::Columns as _;
+use crate::store::column::{Columns as _, with_digests};
 use crate::store::job::blobs::right_after;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store};
@@ -30,8 +30,11 @@ const MISSING: MissingBlobs = MissingBlobs {
     missing: missing!("c.sha256", " AND c.sha256 >= $2 ORDER BY c.sha256 LIMIT $3"),
     total: missing!("COUNT(*) AS total", ""),
     wait_for: "UPDATE source_versions SET waits_for = $2 WHERE id = $1 AND state = 0",
-    waiting_for: "SELECT v.id FROM source_versions v JOIN sources s ON s.num = v.source \
-     WHERE v.waits_for = $2 AND s.owner_key = $1 AND v.state = 0",
+    waiting_for: with_digests!(
+        "SELECT v.id, v.waits_for FROM source_versions v JOIN sources s ON s.num = v.source \
+         WHERE v.waits_for IS NOT NULL AND v.waits_for IN (SELECT d.sha256 FROM digests d) \
+         AND s.owner_key = $3 AND v.state = 0"
+    ),
 };
 /// One statement, because a version that another one has replaced misses nothing either. If that
 /// counted, its owner could post it again just before it is queued, and publish others' blobs.
@@ -79,15 +82,14 @@ impl Store {
         Ok(query.fetch_optional(&self.reader).await?.is_some())
     }
 
-    /// Versions of `owner` that waited for `sha256` and have all their chunks now. Call this after
-    /// [`Store::blob_own`].
+    /// Versions of `owner` that waited for one of `uploaded` and have all their chunks now.
     pub async fn sources_completed_by(
         &self,
         owner: SubmitterKey,
-        sha256: Digest,
+        uploaded: &[Digest],
     ) -> Result<Vec<SourceId>> {
         let mut complete = Vec::new();
-        for id in self.completed_by(&MISSING, owner, sha256).await? {
+        for id in self.completed_by(&MISSING, owner, uploaded).await? {
             if self.source_is_complete(SourceId(id)).await? {
                 complete.push(SourceId(id));
             }

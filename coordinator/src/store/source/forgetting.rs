@@ -56,7 +56,7 @@ impl Store {
 }
 
 /// Forgets the version that is not on the ledger yet. Other versions keep their chunks.
-pub(super) async fn abandon(tx: &mut Tx, source: i64) -> Result<()> {
+pub(in crate::store) async fn abandon(tx: &mut Tx, source: i64) -> Result<()> {
     for sql in ABANDON {
         sqlx::query(sql).bind(source).execute(tx.conn()).await?;
     }
@@ -64,7 +64,7 @@ pub(super) async fn abandon(tx: &mut Tx, source: i64) -> Result<()> {
 }
 
 /// Gives the name of a source free that has no version.
-pub(super) async fn release(tx: &mut Tx, source: i64) -> Result<()> {
+pub(in crate::store) async fn release(tx: &mut Tx, source: i64) -> Result<()> {
     let release = sqlx::query(RELEASE).bind(source);
     release.execute(tx.conn()).await?;
     Ok(())

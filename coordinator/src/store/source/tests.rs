@@ -26,7 +26,7 @@ async fn an_upload_that_is_longer_than_the_version_says_is_not_its_chunk() {
     let (id, is_complete) = add(1).await;
     assert!(!is_complete);
     let sha256 = db.upload(owner, text).await;
-    let completed = store.sources_completed_by(owner, sha256).await;
+    let completed = store.sources_completed_by(owner, &[sha256]).await;
     assert!(completed.unwrap().is_empty());
     assert_eq!(store.source_missing(id, 10).await.unwrap().items, [sha256]);
     assert_eq!(unused().await, 12, "the upload counts towards the quota");

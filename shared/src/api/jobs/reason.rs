@@ -20,10 +20,12 @@ pub enum JobReason {
     WithdrawnProgram,
     /// It runs again, because the referee has contradicted a certificate.
     Contradicted,
+    /// Its data, or the source that it reads, was deleted on request.
+    Deleted,
 }
 
 impl JobReason {
-    const ALL: [Self; 8] = [
+    const ALL: [Self; 9] = [
         Self::Cancelling,
         Self::Expiring,
         Self::Stopping,
@@ -32,6 +34,7 @@ impl JobReason {
         Self::UnreadableSource,
         Self::WithdrawnProgram,
         Self::Contradicted,
+        Self::Deleted,
     ];
 
     /// Words for the API. Databases have them too, so they never change.
@@ -45,6 +48,7 @@ impl JobReason {
             Self::UnreadableSource => "its submitter may not read its data any longer",
             Self::WithdrawnProgram => "its program was withdrawn before its inputs were there",
             Self::Contradicted => "the referee contradicts one of its certificates",
+            Self::Deleted => "its data was deleted",
         }
     }
 

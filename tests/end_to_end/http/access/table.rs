@@ -98,6 +98,7 @@ pub(super) fn rows(world: &World) -> Vec<Row> {
     table.public();
     table.submitters();
     table.admins();
+    table.deletions();
     table.rows
 }
 
@@ -256,7 +257,8 @@ impl Table<'_> {
             ..
         } = self.world;
         self.row("GET jobs", &[KEYS, OWN].concat());
-        self.row("GET orders", KEYS);
+        self.row("GET orders", &[KEYS, OWN].concat());
+        self.row("GET keys/{key}/usage", OWN).of(owner.key());
         self.row("GET posting", &[KEYS, WRITERS, &[Nobody]].concat());
         self.row("POST posting", &[Owner, OtherKey])
             .body(json!({"code": "wrong"}));
@@ -267,6 +269,9 @@ impl Table<'_> {
         upload
             .query(&format!("submitter_key={}", owner.key()))
             .body("new");
+        self.row("POST blobs", &[Owner, OtherKey, JobsWrite, Admin])
+            .query(&format!("submitter_key={}", owner.key()))
+            .body("\0\0\0\u{3}new");
 
         self.row("POST programs", &[Owner, ProgramsWrite, Admin])
             .signed(owner.publication(program));
@@ -312,6 +317,9 @@ impl Table<'_> {
         self.row("POST jobs/{id}/face", WRITERS)
             .of(id)
             .body(owner.listing(id, Shown::Progress));
+        self.row("POST jobs/{id}/pause", &[Owner, Admin])
+            .of(id)
+            .body(json!({"paused": true}));
         let cancel = signed_cancel(owner, StandingJobId(id.0));
         self.row("POST jobs/{id}/cancel", WRITERS)
             .of(id)
@@ -332,6 +340,17 @@ impl Table<'_> {
             .or(&[409]);
     }
 
+    fn deletions(&mut self) {
+        for target in [
+            json!({"job": self.world.jobs["shared"]}),
+            json!({"source": "outputs"}),
+            json!({"key": self.world.owner.key()}),
+        ] {
+            self.row("POST deletions", &[Owner, Admin]).body(target);
+        }
+        self.row("GET deletions/{id}", &[Owner, Admin]).of(1);
+    }
+
     fn admins(&mut self) {
         let world = self.world;
         self.row("GET /metrics", &[MetricsRead, Admin]);
@@ -350,7 +369,18 @@ impl Table<'_> {
         let reason = json!({"reason": "a test"});
         for (route, of, body) in [
             ("GET admin/audit", None, Value::Null),
+            ("GET admin/health", None, Value::Null),
             ("GET admin/keys", None, Value::Null),
+            (
+                "POST admin/keys/{key}/quota",
+                Some(key.to_string()),
+                json!({"waiting_tasks": "unlimited"}),
+            ),
+            (
+                "POST admin/keys/{key}/cancel-jobs",
+                Some(key.to_string()),
+                Value::Null,
+            ),
             ("POST admin/keys", None, json!({"key": key, "note": "new"})),
             (
                 "DELETE admin/keys/{key}",

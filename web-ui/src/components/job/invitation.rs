@@ -42,7 +42,7 @@ const fn wants_volunteers(waiting: &WaitingReason) -> bool {
     !matches!(
         waiting,
         WaitingReason::Inputs { .. }
-            | WaitingReason::AllBusy
+            | WaitingReason::AllBusy { .. }
             | WaitingReason::Referee { .. }
             | WaitingReason::StorageQuorum { .. }
             | WaitingReason::Draining

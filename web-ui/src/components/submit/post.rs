@@ -61,6 +61,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                         <span id="job-title-note" class="note">{ texts.say("submit-job-title-what") }</span>
                     </div>
                     <ListingFields {listing} {draws} {outputs} on_change={on_listing} />
+                    <p id="ledger-keeps" class="note">{ texts.say("submit-ledger-keeps") }</p>
                     <label class="choice">
                         <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
                         <span>{ texts.say("submit-who-understood") }</span>

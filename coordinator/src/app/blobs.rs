@@ -1,0 +1,152 @@
+//! Maintains the coordinator's blob store: moves blobs there, repairs damaged ones from the storage
+//! nodes, and deletes what nothing names. It also says where the blobs of this machine are.
+
+use super::ServeConfig;
+use crate::http::{Copies, Folder};
+use crate::store::{Store, StoreError};
+use futures_util::future::BoxFuture;
+use platform::clock::TrustedTime;
+use server::blob_store::{BlobStore, Location};
+use shared::ids::{DAY_MS, Digest, UnixMs};
+use std::path::Path;
+use std::time::Duration;
+use storage_node::{Links, Objects, Spare};
+use tokio::time::{sleep, timeout};
+
+const RETRY: Duration = Duration::from_mins(1);
+/// Time from the start until the first sweep, and between two.
+const SWEEP: (Duration, Duration) = (Duration::from_mins(10), Duration::from_hours(24));
+
+/// Never returns.
+pub(super) async fn maintain(store: &Store, links: &Links, time: &TrustedTime) {
+    let moving = async {
+        loop {
+            match store.move_blobs(|| time.now()).await {
+                Ok(0) => return,
+                Ok(moved) => return tracing::info!(moved, "blobs were moved to the blob store"),
+                Err(error) => tracing::warn!(%error, "blobs cannot be moved to the blob store yet"),
+            }
+            sleep(RETRY).await;
+        }
+    };
+    tokio::join!(moving, repair_all(store, links, time), sweep(store, time));
+}
+
+async fn sweep(store: &Store, time: &TrustedTime) {
+    sleep(SWEEP.0).await;
+    loop {
+        let old = UnixMs(time.now().0.saturating_sub(DAY_MS));
+        match store.sweep_blob_store(old).await {
+            Ok(0) => {}
+            Ok(deleted) => {
+                tracing::info!(deleted, "unknown objects were deleted from the blob store");
+            }
+            Err(error) => {
+                tracing::warn!(%error, "the blob store cannot be searched for unknown objects");
+            }
+        }
+        sleep(SWEEP.1).await;
+    }
+}
+
+async fn repair_all(store: &Store, links: &Links, time: &TrustedTime) {
+    let Some(blobs) = store.blob_store() else {
+        return;
+    };
+    loop {
+        // Both outcomes mean to look again.
+        let _ = timeout(RETRY, blobs.wait_for_suspect()).await;
+        for sha256 in blobs.suspects() {
+            if let Err(error) = repair(store, blobs, links, sha256, time.now()).await {
+                tracing::error!(%error, "a damaged blob cannot be repaired yet");
+            }
+        }
+        // A store that damages all it gets must not be written to without pause.
+        sleep(Duration::from_secs(1)).await;
+    }
+}
+
+async fn repair(
+    store: &Store,
+    blobs: &BlobStore,
+    links: &Links,
+    sha256: Digest,
+    now: UnixMs,
+) -> Result<(), StoreError> {
+    let damage = match store.blob_bytes(sha256, u64::MAX).await {
+        Err(StoreError::Blobs(error)) if error.is_damage() => error,
+        // It is right again, or was deleted.
+        read => return read.map(|_| blobs.clear_suspicion(sha256)),
+    };
+    for link in links.get().iter() {
+        if let Ok(Some(bytes)) = link.read_blob(sha256).await {
+            store.blob_replace(bytes, now).await?;
+            tracing::warn!(%sha256, storage.node = link.label(), "a damaged blob was fetched again");
+            return Ok(());
+        }
+    }
+    Err(damage.into())
+}
+
+/// The coordinator's own copy, from which its storage nodes repair theirs.
+#[derive(Debug)]
+struct OwnCopy(Store);
+
+impl Spare for OwnCopy {
+    fn read(&self, sha256: Digest) -> BoxFuture<'_, Option<Vec<u8>>> {
+        Box::pin(async move { self.0.blob_bytes(sha256, u64::MAX).await.ok()? })
+    }
+}
+
+/// Opens the objects that the storage nodes inside the coordinator share.
+pub(super) fn of_storage_nodes(
+    config: &ServeConfig,
+    store: &Store,
+    owner: String,
+) -> anyhow::Result<Objects> {
+    let (named, default) = nodes_location(config);
+    let objects = Objects::open(named.as_ref(), &default)?;
+    Ok(objects.shared(owner, Box::new(OwnCopy(store.clone()))))
+}
+
+/// The place that follows from `--blobs`, and the default.
+fn nodes_location(config: &ServeConfig) -> (Option<Location>, Location) {
+    let named = config.blobs.as_ref().map(|blobs| blobs.join("storage"));
+    (named, Location::beside(&config.data.join("storage")))
+}
+
+/// The folders that an upload ends up in, with `embedded` storage nodes inside the coordinator.
+pub(super) fn folders(config: &ServeConfig, store: &Store, embedded: usize) -> Vec<Folder> {
+    let (none, large) = (Copies::default(), Copies { large: 1, small: 0 });
+    let small = |small| Copies { large: 0, small };
+    let (named, default) = nodes_location(config);
+    let of_nodes = named.unwrap_or(default);
+    let own = store
+        .blob_store()
+        .and_then(|blobs| blobs.location().folder());
+    let inside = |folder| Option::<&Path>::filter(folder, |_| embedded > 0);
+    let database = config.database_folder();
+    let all = [
+        ("database", database.as_deref(), small(1), none),
+        ("blobs", own, large, none),
+        (
+            "storage_nodes",
+            inside(Some(&config.data)),
+            none,
+            small(embedded as u64),
+        ),
+        ("storage_blobs", inside(of_nodes.folder()), none, large),
+    ];
+    let folders = all
+        .into_iter()
+        .filter_map(|(holds, path, uploads, copies)| {
+            let path = path?.to_owned();
+            Some(Folder {
+                holds,
+                path,
+                uploads,
+                copies,
+            })
+        });
+    folders.collect()
+}

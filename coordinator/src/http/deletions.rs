@@ -1,0 +1,195 @@
+//! Deletes data on request (`POST deletions`), and reports where it still is
+//! (`GET deletions/{id}`). `coordinator` and `nodes` do the work.
+
+mod coordinator;
+mod nodes;
+
+use super::Api;
+use super::auth::{Caller, Reader};
+use super::error::ApiError;
+use super::extract::Path;
+use super::posted::{Posted, PostedBody};
+use crate::store::{DeletionRecord, NodeDeletion};
+use axum::Json;
+use axum::extract::State;
+use shared::api::deletions::{Deletion, Place, PlaceState, Target};
+use shared::api::problem::Problem;
+use shared::api::tokens::Scope;
+use shared::ids::{AckKey, SubmitterKey};
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use tokio::sync::{Notify, watch};
+
+/// Rewriting a database holds its other writers up. It may take one part of the time in this many.
+const SHARE: u32 = 10;
+
+impl PostedBody for Target {
+    const SCOPE: Scope = Scope::Admin;
+    const MAX_BYTES: usize = 4096;
+    /// Owners may delete their data also after their key was revoked.
+    const IS_POSTING: bool = false;
+}
+
+/// What the handlers and the workers share.
+#[derive(Debug, Default)]
+pub(super) struct Deleting {
+    asked: Notify,
+    /// Changes when there is work for the storage nodes.
+    purged: watch::Sender<()>,
+    /// Why the last attempt failed, by storage node. `None` stands for the coordinator.
+    troubles: Mutex<HashMap<Option<AckKey>, String>>,
+}
+
+impl Deleting {
+    fn set_trouble(&self, place: Option<AckKey>, trouble: Option<String>) {
+        let mut troubles = self.troubles.lock().unwrap_or_else(PoisonError::into_inner);
+        match trouble {
+            Some(trouble) => troubles.insert(place, trouble),
+            None => troubles.remove(&place),
+        };
+    }
+
+    fn trouble(&self, place: Option<AckKey>) -> Option<String> {
+        let troubles = self.troubles.lock().unwrap_or_else(PoisonError::into_inner);
+        troubles.get(&place).cloned()
+    }
+}
+
+/// Carries out deletions, also those that an earlier leader has left. Never returns.
+pub(super) async fn work(api: &Api) {
+    tokio::join!(coordinator::work(api), nodes::work(api));
+}
+
+/// Deletes the data of a job, a source or a key, on the coordinator and all storage nodes.
+///
+/// For its owner, and for admins. Jobs and standing jobs that use the data are stopped. The ledger
+/// keeps its entries, with hashes and arguments. Asking again gives the same deletion.
+#[utoipa::path(post, path = "/api/v1/deletions", tag = "jobs", request_body = Target,
+    security(("signature" = []), ("token" = ["admin"])),
+    responses((status = 200, body = Deletion), (status = 403, body = Problem), (status = 404, body = Problem)))]
+pub(super) async fn ask(
+    State(api): State<Arc<Api>>,
+    Posted {
+        caller,
+        body: target,
+    }: Posted<Target>,
+) -> Result<Json<Deletion>, ApiError> {
+    let earlier = api.store.deletion_of(&target).await?;
+    let has_work = !api.store.deletion_scope(&target).await?.is_empty();
+    let owner = owner_of(&api, &target).await?;
+    let owner = owner.or(earlier.as_ref().map(|earlier| earlier.owner));
+    let owner = owner.filter(|owner| {
+        caller.may_see(*owner)
+            && (has_work
+                || earlier.is_some()
+                || matches!(target, Target::Job(_) | Target::Source(_)))
+    });
+    let owner = owner.ok_or_else(|| ApiError::not_found("data"))?;
+    api.make_room();
+    caller.change_once(&api).await?;
+    let num = match earlier {
+        Some(earlier) if earlier.owner == owner && (!has_work || earlier.log_size.is_none()) => {
+            earlier.num
+        }
+        _ => {
+            let num = api
+                .store
+                .deletion_add(&target, owner, api.clock.now())
+                .await?;
+            api.deleting.asked.notify_one();
+            let detail = serde_json::to_string(&target).map_err(ApiError::internal)?;
+            api.audit(&caller.name(), "data.delete", &detail).await?;
+            num
+        }
+    };
+    let record = api.store.deletion_get(num).await?;
+    let record = record.ok_or_else(|| ApiError::not_found("deletion"))?;
+    view(&api, &caller, record).await.map(Json)
+}
+
+async fn owner_of(api: &Api, target: &Target) -> Result<Option<SubmitterKey>, ApiError> {
+    Ok(match target {
+        Target::Job(id) => api
+            .store
+            .job_get(*id)
+            .await?
+            .map(|job| job.job.submitter_key),
+        Target::Source(name) if name.contains('\0') => None,
+        Target::Source(name) => api.store.source_owner(name).await?,
+        Target::Key(key) => Some(*key),
+    })
+}
+
+/// How far a deletion is, and where its data still is.
+///
+/// For the owner of the data, and for admins.
+#[utoipa::path(get, path = "/api/v1/deletions/{id}", tag = "jobs", params(("id" = u32, Path)),
+    security(("signature" = []), ("token" = ["admin"])),
+    responses((status = 200, body = Deletion), (status = 403, body = Problem), (status = 404, body = Problem)))]
+pub(super) async fn one(
+    State(api): State<Arc<Api>>,
+    Reader(caller): Reader,
+    Path(id): Path<u32>,
+) -> Result<Json<Deletion>, ApiError> {
+    if let Caller::Token(token) = &caller {
+        token.require(Scope::Admin)?;
+    }
+    let record = api.store.deletion_get(id.into()).await?;
+    let record = record.filter(|record| caller.may_see(record.owner));
+    let record = record.ok_or_else(|| ApiError::not_found("deletion"))?;
+    caller.read_once(&api)?;
+    view(&api, &caller, record).await.map(Json)
+}
+
+async fn view(api: &Api, caller: &Caller, record: DeletionRecord) -> Result<Deletion, ApiError> {
+    let is_admin = matches!(caller, Caller::Token(_));
+    let own = record
+        .is_erased
+        .map(|is_erased| NodeDeletion { kept: 0, is_erased });
+    let mut places = vec![place(None, own, api.deleting.trouble(None))];
+    let answers = api.store.deletion_nodes(record.num).await?;
+    for (name, key, _) in api.policy.nodes().await? {
+        let trouble = api.deleting.trouble(Some(key));
+        let trouble = trouble.filter(|_| record.log_size.is_some());
+        places.push(place(Some(name), answers.get(&key).copied(), trouble));
+    }
+    Ok(Deletion {
+        id: record.num.unsigned_abs(),
+        places,
+        still_used_by: api.store.deletion_holders(&record, is_admin).await?,
+        results_of: api.store.deletion_results(&record.target).await?,
+        asked_at_ms: record.asked_at_ms,
+        target: record.target,
+    })
+}
+
+fn place(
+    storage_node: Option<String>,
+    done: Option<NodeDeletion>,
+    trouble: Option<String>,
+) -> Place {
+    let (state, detail) = match (done, trouble) {
+        (None, None) => (PlaceState::Deleting, None),
+        (None, Some(trouble)) => (PlaceState::Waiting, Some(trouble)),
+        (
+            Some(NodeDeletion {
+                kept: 0,
+                is_erased: true,
+            }),
+            _,
+        ) => (PlaceState::Erased, None),
+        (Some(NodeDeletion { kept: 0, .. }), _) => {
+            let detail = "fragments may remain in unused parts of its database's files";
+            (PlaceState::Deleted, Some(detail.to_owned()))
+        }
+        (Some(NodeDeletion { kept, .. }), _) => {
+            let detail = format!("it keeps {kept} blobs that programs, jobs or sources need too");
+            (PlaceState::Deleted, Some(detail))
+        }
+    };
+    Place {
+        storage_node,
+        state,
+        detail,
+    }
+}

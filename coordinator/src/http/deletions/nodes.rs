@@ -1,0 +1,171 @@
+//! Brings deletions to the storage nodes, each at its own pace. A node that is away gets them when
+//! it is back.
+
+use super::super::Api;
+use super::SHARE;
+use crate::store::{DeletionRecord, NodeDeletion, StoreError};
+use futures_util::future::join_all;
+use shared::ids::{AckKey, DAY_MS, Digest, UnixMs};
+use std::collections::BTreeSet;
+use std::time::Duration;
+use storage_node::wire::{Delete, Deleted};
+use storage_node::{Link, LinkError};
+use tokio::time::{Instant, sleep, timeout};
+
+/// Blobs in one request. A node must answer within a minute.
+const PAGE: u32 = 16_384;
+/// Pause after a node could not delete, at first and at most. It doubles.
+const RETRY: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(8));
+/// How often the list of storage nodes is read again.
+const LOOK_EVERY: Duration = Duration::from_mins(1);
+
+#[derive(Debug, thiserror::Error)]
+enum Trouble {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    #[error(transparent)]
+    Link(#[from] LinkError),
+    #[error("it must catch up with the ledger first")]
+    Behind,
+}
+
+impl Trouble {
+    /// Words for the owner of the data, without addresses and paths.
+    fn words(&self) -> String {
+        match self {
+            Self::Behind => return self.to_string(),
+            Self::Link(error) if error.is_unknown_request() => {
+                "it runs an earlier release, which deletes data only when that expires"
+            }
+            Self::Link(LinkError::Unreachable { .. }) => "it does not answer",
+            Self::Link(_) | Self::Store(_) => "it has failed; the coordinator's log says why",
+        }
+        .to_owned()
+    }
+}
+
+/// Never returns.
+pub(super) async fn work(api: &Api) {
+    loop {
+        let until = Instant::now() + LOOK_EVERY;
+        let Ok(nodes) = api.policy.nodes().await else {
+            sleep(RETRY.1).await;
+            continue;
+        };
+        let each = nodes
+            .iter()
+            .map(|(_, key, link)| serve(api, *key, link, until));
+        join_all(each).await;
+        let forgetting = api.store.forget_deleted_blobs(kept_since(api), nodes.len());
+        if let Err(error) = forgetting.await {
+            tracing::warn!(%error, "old deletions cannot be forgotten yet");
+        }
+    }
+}
+
+/// Until the data would have expired anyway, each deletion is repeated daily.
+fn kept_since(api: &Api) -> UnixMs {
+    let kept_ms = DAY_MS.saturating_mul(api.config.limits.keep_days.into());
+    UnixMs(api.hub.time().now().0.saturating_sub(kept_ms))
+}
+
+async fn serve(api: &Api, key: AckKey, link: &Link, until: Instant) {
+    let mut purged = api.deleting.purged.subscribe();
+    let mut pause = RETRY.0;
+    while Instant::now() < until {
+        let began = Instant::now();
+        let trouble = deliver_all(api, key, link).await.err();
+        // A node is often one block behind for a moment.
+        let is_brief = matches!(trouble, Some(Trouble::Behind)) && pause < RETRY.1 / 2;
+        let words = trouble.as_ref().filter(|_| !is_brief).map(Trouble::words);
+        if let Some(error) = trouble
+            .as_ref()
+            .filter(|_| words != api.deleting.trouble(Some(key)))
+        {
+            tracing::warn!(storage.node = link.label(), %error, "a storage node cannot delete data yet");
+        }
+        api.deleting.set_trouble(Some(key), words);
+        if trouble.is_some() {
+            sleep(pause).await;
+            pause = (pause * 2).min(RETRY.1);
+        } else {
+            pause = RETRY.0;
+            sleep(began.elapsed().saturating_mul(SHARE - 1).min(LOOK_EVERY)).await;
+            // Both outcomes mean to look again.
+            let _ = timeout(
+                until.saturating_duration_since(Instant::now()),
+                purged.changed(),
+            )
+            .await;
+        }
+    }
+}
+
+async fn deliver_all(api: &Api, key: AckKey, link: &Link) -> Result<(), Trouble> {
+    let now = api.clock.now();
+    let yesterday = UnixMs(now.0.saturating_sub(DAY_MS));
+    let due = api
+        .store
+        .deletions_due(key, yesterday, kept_since(api))
+        .await?;
+    let (mut answers, mut is_new) = (Vec::new(), false);
+    for deletion in &due {
+        is_new |= !api
+            .store
+            .deletion_nodes(deletion.num)
+            .await?
+            .contains_key(&key);
+        answers.push((deletion, deliver(api, link, deletion).await?));
+    }
+    let mut is_erased = false;
+    if is_new {
+        let erase = Delete {
+            log_size: 0,
+            blobs: Vec::new(),
+            is_last: true,
+        };
+        match link.delete(&erase).await? {
+            Deleted::Done {
+                is_erased: done, ..
+            } => is_erased = done,
+            Deleted::Behind => return Err(Trouble::Behind),
+        }
+    }
+    for (deletion, kept) in answers {
+        let answer = NodeDeletion { kept, is_erased };
+        api.store
+            .deletion_node_done(deletion, key, answer, now)
+            .await?;
+    }
+    Ok(())
+}
+
+/// Has the node delete those blobs of a deletion that the coordinator no longer has. Returns how
+/// many of them it keeps.
+async fn deliver(api: &Api, link: &Link, deletion: &DeletionRecord) -> Result<u64, Trouble> {
+    let (store, mut after, mut all_kept) = (&api.store, None, 0);
+    loop {
+        let mut blobs = store.deletion_blobs(deletion.num, after, PAGE).await?;
+        let Some(last) = blobs.last() else {
+            return Ok(all_kept);
+        };
+        after = Some(*last);
+        let stored: BTreeSet<Digest> = store.blobs_stored(&blobs).await?.into_iter().collect();
+        blobs.retain(|blob| !stored.contains(blob));
+        let request = Delete {
+            log_size: deletion.log_size.unwrap_or(u64::MAX),
+            blobs,
+            is_last: false,
+        };
+        match link.delete(&request).await? {
+            Deleted::Done { kept, .. } => all_kept += kept,
+            Deleted::Behind => return Err(Trouble::Behind),
+        }
+        // Another job may have brought the same bytes meanwhile, and found them at the node.
+        for sha256 in store.blobs_stored(&request.blobs).await? {
+            if let Some(bytes) = store.blob_bytes(sha256, u64::MAX).await? {
+                link.put_blob(sha256, bytes).await?;
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! Holds running jobs back while their key is over its quota or the disk is nearly full. Outputs
+//! and fuel are known only once tasks have run, so a job can exceed a quota by what has begun.
+
+use super::Api;
+use super::error::ApiError;
+use super::quotas::check_stored;
+use shared::api::jobs::Hold;
+use shared::api::quotas::Quota;
+use shared::ids::SubmitterKey;
+use std::collections::HashMap;
+use std::time::Duration;
+
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// Never returns.
+pub(super) async fn watch(api: &Api) {
+    let mut keys = HashMap::new();
+    loop {
+        if let Some(ballast) = &api.config.ballast {
+            ballast.fill();
+        }
+        match over_quota(api).await {
+            Ok(found) => keys = found,
+            // The holds stay as they are.
+            Err(error) => tracing::debug!(?error, "the quotas cannot be checked"),
+        }
+        // If the hub has stopped, this task is about to end too.
+        let _ = api.hub.hold(keys.clone(), api.room.is_nearly_full()).await;
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+async fn over_quota(api: &Api) -> Result<HashMap<SubmitterKey, Hold>, ApiError> {
+    let mut held = HashMap::new();
+    let default = api.config.quota;
+    for key in api.store.keys_running(default != Quota::default()).await? {
+        let quota = api.store.quota(key, default).await?;
+        if let Some(limit) = quota.fuel_per_day
+            && api
+                .store
+                .used_by_jobs(key, api.clock.now())
+                .await?
+                .fuel_today
+                >= limit
+        {
+            held.insert(key, Hold::FuelQuota);
+        } else if let Some(limit) = quota.stored_bytes {
+            match check_stored(api, key, limit).await {
+                Err(ApiError::Refused(refusal)) if refusal.retry_after_seconds.is_none() => {
+                    held.insert(key, Hold::StorageQuota);
+                }
+                checked => checked?,
+            }
+        }
+    }
+    Ok(held)
+}

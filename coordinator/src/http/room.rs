@@ -1,0 +1,179 @@
+//! Free disk space. Uploads are refused if they and all their copies would eat into a reserve, so
+//! that there is room left for the results of present jobs.
+
+mod ballast;
+
+pub use ballast::Ballast;
+
+use super::Api;
+use super::error::ApiError;
+use super::meter::{Meter, Reservation};
+use crate::store::BlobBytes;
+use server::disk::Space;
+use shared::api::health::DiskHealth;
+use shared::api::problem::ProblemCode;
+use shared::text::size_words::bytes as in_words;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// Free space to keep on a large disk, bytes. On a smaller disk it is a twentieth.
+const MOST_KEPT_FREE: u64 = 20 << 30;
+/// No task begins below this much free space, or below half the reserve if that is less.
+const MOST_FOR_RESULTS: u64 = 256 << 20;
+
+/// A folder of this machine that uploads end up in.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Folder {
+    /// What it holds, for the metrics.
+    pub holds: &'static str,
+    pub path: PathBuf,
+    /// How often it gets each large and each small blob at once.
+    pub uploads: Copies,
+    /// How often it gets them later, when storage nodes do.
+    pub copies: Copies,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Copies {
+    pub large: u64,
+    pub small: u64,
+}
+
+impl Copies {
+    const fn of(self, bytes: BlobBytes) -> u64 {
+        let large = bytes.large.saturating_mul(self.large);
+        large.saturating_add(bytes.small.saturating_mul(self.small))
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Room {
+    /// The folders of each disk.
+    disks: Vec<Vec<Folder>>,
+    /// Uploads that the storage nodes do not have yet.
+    uncopied: Arc<Meter>,
+}
+
+impl Room {
+    pub(super) fn new(folders: &[Folder]) -> Self {
+        let mut disks = std::collections::BTreeMap::<_, Vec<_>>::new();
+        for folder in folders {
+            let device = std::fs::metadata(&folder.path).map(|found| found.dev());
+            disks.entry(device.ok()).or_default().push(folder.clone());
+        }
+        Self {
+            disks: disks.into_values().collect(),
+            uncopied: Arc::default(),
+        }
+    }
+
+    /// Whether a disk is so full that the results of more tasks might not fit.
+    pub(super) fn is_nearly_full(&self) -> bool {
+        let is_low = |space: Space| space.free < MOST_FOR_RESULTS.min(reserve(space) / 2);
+        self.spaces().any(|(_, _, space)| is_low(space))
+    }
+
+    pub(super) fn health(&self) -> Vec<DiskHealth> {
+        let health = |(_, path, space): (_, &Path, Space)| DiskHealth {
+            folder: path.display().to_string(),
+            free_bytes: space.free,
+            size_bytes: space.total,
+            reserve_bytes: reserve(space),
+        };
+        self.spaces().map(health).collect()
+    }
+
+    /// If a file system does not tell its space, writing fails once it is full.
+    fn spaces(&self) -> impl Iterator<Item = (&[Folder], &Path, Space)> {
+        self.disks.iter().filter_map(|folders| {
+            let path = folders.first()?.path.as_path();
+            Some((folders.as_slice(), path, Space::of(path)?))
+        })
+    }
+
+    fn check(&self, uncopied: BlobBytes, pending: BlobBytes) -> Result<(), ApiError> {
+        for (folders, _, space) in self.spaces() {
+            let room = room(folders, space, uncopied);
+            let needed = needed(folders, pending);
+            if needed > room {
+                let detail = format!(
+                    "the coordinator's disk is nearly full: it has room for {}, and these inputs need {} with their copies; its operator must make room",
+                    in_words(room),
+                    in_words(needed)
+                );
+                return Err(ApiError::later(ProblemCode::Busy, 60, detail));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Keeps room for an upload until the result is dropped. Fails with `Busy` if there is none.
+pub(super) async fn reserve_room(api: &Api, bytes: BlobBytes) -> Result<Reservation, ApiError> {
+    let room = &api.room;
+    let measure = || async {
+        let has_copies = |folder: &Folder| folder.copies != Copies::default();
+        if room.disks.iter().flatten().any(has_copies) {
+            return api.store.uncopied_bytes().await;
+        }
+        Ok(BlobBytes::default())
+    };
+    let check = |uncopied, pending| room.check(uncopied, pending);
+    room.uncopied.reserve(bytes, measure, check).await
+}
+
+fn reserve(space: Space) -> u64 {
+    MOST_KEPT_FREE.min(space.total / 20)
+}
+
+/// What is free beyond the reserve, once the storage nodes have all uploads.
+fn room(folders: &[Folder], space: Space, uncopied: BlobBytes) -> u64 {
+    let owed = folders.iter().map(|folder| folder.copies.of(uncopied));
+    owed.fold(
+        space.free.saturating_sub(reserve(space)),
+        u64::saturating_sub,
+    )
+}
+
+fn needed(folders: &[Folder], bytes: BlobBytes) -> u64 {
+    let each = folders.iter();
+    let each = each.flat_map(|folder| [folder.uploads.of(bytes), folder.copies.of(bytes)]);
+    each.fold(0, u64::saturating_add)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_twentieth_of_a_small_disk_stays_free_and_20_gib_of_a_large_one() {
+        let of = |total: u64| {
+            reserve(Space {
+                free: 0,
+                total: total << 30,
+            }) >> 30
+        };
+        assert_eq!([100, 4_000].map(of), [5, 20]);
+    }
+
+    #[test]
+    fn copies_count_before_they_are_made() {
+        let folders = [Folder {
+            holds: "all",
+            path: PathBuf::new(),
+            uploads: Copies { large: 1, small: 1 },
+            copies: Copies { large: 1, small: 3 },
+        }];
+        let bytes = BlobBytes {
+            large: 100,
+            small: 10,
+        };
+        assert_eq!(needed(&folders, bytes), 240);
+        let space = Space {
+            free: 1000,
+            total: 2000,
+        };
+        assert_eq!(room(&folders, space, bytes), 1000 - 100 - 130);
+    }
+}

@@ -1,0 +1,141 @@
+//! Reads blobs, wherever their bytes are. No connection is held between two pieces.
+
+use super::ROW_BYTES;
+use crate::store::column::{Columns as _, big, concat, with_digests};
+use crate::store::{BlobInfo, Result, Store, StoreError};
+use bytes::Bytes;
+use futures_util::TryStreamExt as _;
+use futures_util::future::BoxFuture;
+use server::blob_store::{BlobStore, Object, Piece};
+use server::download;
+use shared::ids::{Digest, to_hex};
+
+/// Location of a blob's bytes.
+enum Place<'a> {
+    Row(Vec<u8>),
+    Object(&'a BlobStore, Object),
+    /// Id of the upload that wrote the rows of `blob_pieces`.
+    Rows(Vec<u8>),
+}
+
+const INFO: &str = "SELECT len FROM blobs WHERE sha256 = $1 \
+     UNION ALL SELECT output_len AS len FROM decisions WHERE output_sha256 = $1 AND output IS NOT NULL LIMIT 1";
+const PLACE: &str = "SELECT body, upload_id, sums, len FROM blobs WHERE sha256 = $1 \
+     UNION ALL SELECT output AS body, NULL AS upload_id, NULL AS sums, output_len AS len FROM decisions \
+     WHERE output_sha256 = $1 AND output IS NOT NULL LIMIT 1";
+const PIECE: &str = "SELECT body FROM blob_pieces WHERE upload_id = $1 AND n = $2";
+const SMALL: &str = with_digests!(
+    "SELECT sha256, body FROM blobs WHERE upload_id IS NULL AND sha256 IN (SELECT d.sha256 FROM digests d)"
+);
+
+impl Store {
+    /// A blob's length, or `None` if it is not stored. The empty blob always exists.
+    pub async fn blob_info(&self, sha256: Digest) -> Result<Option<BlobInfo>> {
+        if sha256 == Digest::of(&[]) {
+            return Ok(Some(BlobInfo { sha256, len: 0 }));
+        }
+        let query = sqlx::query(INFO).bind(&sha256.0[..]);
+        let row = query.fetch_optional(&self.reader).await?;
+        let info = |row: sqlx::any::AnyRow| {
+            let len = row.number("len")?;
+            Ok(BlobInfo { sha256, len })
+        };
+        row.map(info).transpose()
+    }
+
+    /// Reads a whole blob. Returns `None` if it is not stored or longer than `max` bytes.
+    pub async fn blob_bytes(&self, sha256: Digest, max: u64) -> Result<Option<Vec<u8>>> {
+        let place = self.place(sha256).await?;
+        let Some((place, len)) = place.filter(|(_, len)| *len <= max) else {
+            return Ok(None);
+        };
+        match place {
+            Place::Row(body) => return Ok(Some(body)),
+            Place::Object(blobs, object) => match blobs.read(&object).await {
+                // It may have been replaced just now.
+                Err(error) if error.is_damage() => {}
+                read => return Ok(Some(read?.into())),
+            },
+            Place::Rows(_) => {}
+        }
+        let pieces = download::pieces(0..len, self.blob_pieces(sha256));
+        Ok(Some(pieces.try_collect::<Vec<Bytes>>().await?.concat()))
+    }
+
+    /// Reads those of these blobs that were uploaded and have at most
+    /// [`INLINE_BYTES`](super::INLINE_BYTES), in one query.
+    pub async fn blobs_small(&self, digests: &[Digest]) -> Result<Vec<(Digest, Vec<u8>)>> {
+        if digests.is_empty() {
+            return Ok(Vec::new());
+        }
+        let query = sqlx::query(SMALL).bind(concat(digests));
+        let rows = query
+            .bind(big(digests.len() as u64))
+            .fetch_all(&self.reader);
+        let blob = |row: &sqlx::any::AnyRow| Ok((row.digest("sha256")?, row.bytes("body")?));
+        rows.await?.iter().map(blob).collect()
+    }
+
+    /// A function that reads the piece of this blob at an offset, for [`server::download`].
+    pub fn blob_pieces(
+        &self,
+        sha256: Digest,
+    ) -> impl Fn(u64) -> BoxFuture<'static, Result<Piece>> + Send + use<> {
+        let store = self.clone();
+        move |offset| {
+            let store = store.clone();
+            Box::pin(async move {
+                match store.piece(sha256, offset).await {
+                    // The blob may have moved between the query for its place and the read.
+                    Err(StoreError::BlobGone(_)) => store.piece(sha256, offset).await,
+                    Err(StoreError::Blobs(error)) if error.is_damage() => {
+                        store.piece(sha256, offset).await
+                    }
+                    read => read,
+                }
+            })
+        }
+    }
+
+    async fn piece(&self, sha256: Digest, offset: u64) -> Result<Piece> {
+        let gone = || StoreError::BlobGone(sha256);
+        let (start, bytes) = match self.place(sha256).await?.ok_or_else(gone)?.0 {
+            Place::Row(body) => (0, body),
+            Place::Object(blobs, object) => return Ok(blobs.piece(&object, offset).await?),
+            Place::Rows(upload) => {
+                let n = offset / ROW_BYTES as u64;
+                let query = sqlx::query(PIECE).bind(upload).bind(big(n));
+                let row = query.fetch_optional(&self.reader).await?;
+                (n * ROW_BYTES as u64, row.ok_or_else(gone)?.bytes("body")?)
+            }
+        };
+        let bytes = bytes.into();
+        Ok(Piece { start, bytes })
+    }
+
+    /// Where a blob is, and its length.
+    async fn place(&self, sha256: Digest) -> Result<Option<(Place<'_>, u64)>> {
+        if sha256 == Digest::of(&[]) {
+            return Ok(Some((Place::Row(Vec::new()), 0)));
+        }
+        let query = sqlx::query(PLACE).bind(&sha256.0[..]);
+        let Some(row) = query.fetch_optional(&self.reader).await? else {
+            return Ok(None);
+        };
+        let len = row.number("len")?;
+        let place = match (row.bytes_or_null("body")?, row.bytes_or_null("sums")?) {
+            (Some(body), _) => Place::Row(body),
+            (None, None) => Place::Rows(row.bytes("upload_id")?),
+            (None, Some(sums)) => {
+                let object = Object {
+                    name: to_hex(&row.bytes("upload_id")?),
+                    sha256,
+                    len,
+                    sums,
+                };
+                Place::Object(self.blobs.as_ref().ok_or(StoreError::NoBlobStore)?, object)
+            }
+        };
+        Ok(Some((place, len)))
+    }
+}

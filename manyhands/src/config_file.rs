@@ -1,0 +1,213 @@
+//! `--config FILE`: a TOML file with the options of `serve` and `storage`.
+//!
+//! Its keys are the names of the flags, and it is turned into flags. So every option is in it, with
+//! the same checks, and none is defined twice.
+
+use super::failure::{unreadable, usage};
+use anyhow::Result;
+use clap::builder::PossibleValue;
+use clap::parser::ValueSource;
+use clap::{Arg, ArgAction, ArgMatches, Args, Command};
+use std::ffi::OsString;
+use std::path::PathBuf;
+use toml::{Table, Value};
+
+/// The commands that have a section.
+const SECTIONS: [&str; 2] = ["serve", "storage"];
+
+#[derive(Debug, Args)]
+pub(super) struct ConfigArgs {
+    /// TOML file with options, such as keep-days = 90, in the section of this command; flags win
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+}
+
+/// The flags that the file adds to the command line `args`. None if that names no file.
+pub(super) fn flags(command: &Command, args: &[OsString]) -> Result<Vec<OsString>> {
+    let has_section = |name: &OsString| SECTIONS.iter().any(|section| name == section);
+    if !args.get(1).is_some_and(has_section) {
+        return Ok(Vec::new());
+    }
+    // The file may have options that are required. The caller reports all other errors.
+    let matches = command.clone().ignore_errors(true);
+    let matches = matches.try_get_matches_from(args).ok();
+    let Some((running, given)) = matches.as_ref().and_then(ArgMatches::subcommand) else {
+        return Ok(Vec::new());
+    };
+    let Some(path) = given.get_one::<PathBuf>("config") else {
+        return Ok(Vec::new());
+    };
+    let bytes = std::fs::read(path).map_err(|error| unreadable(path, &error))?;
+    let text = String::from_utf8(bytes).map_err(|_| "save it as UTF-8".to_owned());
+    let flags = text.and_then(|text| of_text(&text, command, running, given));
+    flags.map_err(|reason| usage(format!("{}: {reason}", path.display())))
+}
+
+/// Checks all sections, and returns the flags of the `running` command that are not `given`.
+fn of_text(
+    text: &str,
+    command: &Command,
+    running: &str,
+    given: &ArgMatches,
+) -> Result<Vec<OsString>, String> {
+    let file = text.parse::<Table>();
+    // The error's own text quotes the line, which may have a password.
+    let file = file.map_err(|error| {
+        let before = text.get(..error.span().map_or(0, |span| span.start));
+        let line = before.unwrap_or_default().split('\n').count();
+        format!("line {line}: {}", error.message())
+    })?;
+    let mut flags = Vec::new();
+    for (name, section) in &file {
+        let known = command.find_subcommand(name);
+        let known = known.filter(|_| SECTIONS.contains(&name.as_str()));
+        let (command, section) = known.zip(section.as_table()).ok_or_else(|| {
+            format!("{name:?} is no section: options stand below [serve] or [storage]")
+        })?;
+        for (key, value) in section {
+            let arg = option(command, key)?;
+            let own = flags_of(arg, key, value);
+            let own = own.map_err(|reason| format!("{key} in [{name}]: {reason}"))?;
+            if name == running && !is_overridden(command, arg, given) {
+                flags.extend(own.into_iter().map(OsString::from));
+            }
+        }
+    }
+    if !file.contains_key(running) {
+        return Err(format!("it has no section [{running}]"));
+    }
+    Ok(flags)
+}
+
+fn option<'a>(command: &'a Command, key: &str) -> Result<&'a Arg, String> {
+    let find = |key: &str| {
+        let mut options = command.get_arguments();
+        options.find(|arg| arg.get_long() == Some(key) && key != "config")
+    };
+    find(key).ok_or_else(|| {
+        let name = command.get_name();
+        let alike = key.trim_start_matches('-').replace('_', "-");
+        let tip = match find(&alike) {
+            Some(_) => format!("write {alike}"),
+            None => format!("the keys are the flags of `manyhands {name} --help`"),
+        };
+        format!("unknown key {key:?} in [{name}]; {tip}")
+    })
+}
+
+/// Whether a flag or a variable gives this option, or one that excludes it.
+fn is_overridden(command: &Command, arg: &Arg, given: &ArgMatches) -> bool {
+    let excludes = |one: &Arg, other: &Arg| command.get_arg_conflicts_with(one).contains(&other);
+    command.get_arguments().any(|other| {
+        let source = given.value_source(other.get_id().as_str());
+        source.is_some_and(|source| source != ValueSource::DefaultValue)
+            && (other == arg || excludes(other, arg) || excludes(arg, other))
+    })
+}
+
+fn flags_of(arg: &Arg, key: &str, value: &Value) -> Result<Vec<String>, String> {
+    match (arg.get_action(), value) {
+        (ArgAction::SetTrue, Value::Boolean(is_set)) => {
+            Ok(Vec::from_iter(is_set.then(|| format!("--{key}"))))
+        }
+        (ArgAction::SetTrue, _) => Err("write true or false".to_owned()),
+        (ArgAction::Append, Value::Array(values)) => {
+            values.iter().map(|value| flag(arg, key, value)).collect()
+        }
+        _ => Ok(vec![flag(arg, key, value)?]),
+    }
+}
+
+fn flag(arg: &Arg, key: &str, value: &Value) -> Result<String, String> {
+    let text = match value {
+        Value::String(text) => text.clone(),
+        Value::Integer(number) => number.to_string(),
+        // Such as fuel = 2e12, which is shown without an exponent.
+        Value::Float(number) => number.to_string(),
+        Value::Boolean(is_on) => if *is_on { "on" } else { "off" }.to_owned(),
+        _ => return Err("write one text or number".to_owned()),
+    };
+    let only = Arg::new("value").value_parser(arg.get_value_parser().clone());
+    let checking = Command::new("check").no_binary_name(true).arg(only);
+    match checking.try_get_matches_from(["--", &text]) {
+        Ok(_) => Ok(format!("--{key}={text}")),
+        Err(error) => Err(reason(arg, &error)),
+    }
+}
+
+/// Why a value is wrong, without the value: it may have a password.
+fn reason(arg: &Arg, error: &clap::Error) -> String {
+    let possible = arg.get_possible_values();
+    let possible: Vec<&str> = possible.iter().map(PossibleValue::get_name).collect();
+    match std::error::Error::source(error) {
+        Some(source) => source.to_string(),
+        None if possible.is_empty() => error.kind().to_string(),
+        None => format!("write one of {}", possible.join(", ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn added(text: &[u8], line: &str) -> Result<String, String> {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, text).unwrap();
+        let mut args: Vec<OsString> = line.split(' ').map(OsString::from).collect();
+        args.insert(0, "manyhands".into());
+        args.extend(["--config".into(), file.path().into()]);
+        let flags = flags(&crate::command(), &args).map_err(|error| error.to_string())?;
+        let whole = crate::command().try_get_matches_from([args, flags.clone()].concat());
+        whole.map_err(|error| error.to_string())?;
+        Ok(flags.join(" ".as_ref()).into_string().unwrap())
+    }
+
+    #[test]
+    fn each_kind_of_value_becomes_its_flag_unless_a_flag_wins() {
+        let file = "\u{feff}[serve]\r\nkeep-days = 90\r\nquota-fuel = 2e12\r\nreferee = false\r\n\
+             storage = ['http://a', 'http://b']\r\ntls-cert = 'c'\r\ntls-key = '-k'\r\n\
+             [storage]\r\nlisten = '127.0.0.1:1'\r\njson = true\r\ndeclare-restored = false\r\n";
+        let added = |line| added(file.as_bytes(), line).unwrap();
+        assert_eq!(
+            added("serve"),
+            "--keep-days=90 --quota-fuel=2000000000000 --referee=off --storage=http://a \
+             --storage=http://b --tls-cert=c --tls-key=-k"
+        );
+        assert_eq!(
+            added("serve --keep-days 30 --storage http://c --tls self-signed --referee on"),
+            "--quota-fuel=2000000000000"
+        );
+        assert_eq!(added("storage"), "--json --listen=127.0.0.1:1");
+    }
+
+    #[test]
+    fn a_fault_in_any_section_is_named() {
+        for (file, words) in [
+            (&b"[serve]\nkeep_days = 1"[..], "; write keep-days"),
+            (
+                b"[serve]\n[storage]\nlease = 9",
+                "key \"lease\" in [storage]",
+            ),
+            (b"[serve]\nconfig = 'other'", "unknown key \"config\""),
+            (b"keep-days = 1", "\"keep-days\" is no section"),
+            (b"[volunteer]", "\"volunteer\" is no section"),
+            (b"[storage]", "no section [serve]"),
+            (
+                b"[serve]\nkeep-days = 0",
+                "keep-days in [serve]: 0 is not in",
+            ),
+            (b"[serve]\nlease = [2, 3]", "write one text or number"),
+            (b"[serve]\ndiversity = 'x'", "one of strict, auto, off"),
+            (b"[serve]\n[storage]\njson = 1", "write true or false"),
+            (b"[serve]\ndatabase = postgres://u:secret@h/d", "line 2: "),
+            (b"[serve]\ndatabase = 'postgres://u:secret@h/d'", ".pgpass"),
+            (b"\xff\xfe[\0", "save it as UTF-8"),
+        ] {
+            let refusal = added(file, "serve").unwrap_err();
+            assert!(
+                refusal.contains(words) && !refusal.contains("secret"),
+                "{words}: {refusal}"
+            );
+        }
+    }
+}

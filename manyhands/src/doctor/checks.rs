@@ -1,0 +1,374 @@
+//! Judges the health of a coordinator: disk, clock, quorum, store and certificate.
+
+use super::probe::Probe;
+use crate::print::{size, time};
+use platform::remote::address::Address;
+use serde::Serialize;
+use shared::api::health::{DiskHealth, Health};
+use shared::api::storage::{StorageNodeView, StorageView};
+use shared::ids::{DAY_MS, UnixMs};
+
+/// Difference between two clocks from which on it is reported, well before signatures are refused.
+const MAX_SKEW_MS: u64 = 30_000;
+const CERTIFICATE_WARNING_DAYS: u64 = 14;
+/// A storage node may be so many blocks behind while the ledger grows.
+const MAX_BEHIND: u64 = 100;
+
+const RENEW: &str = "Renew it, then send SIGHUP to the coordinator or reload the proxy.";
+
+/// What the coordinator has said, and what this machine has seen of it.
+#[derive(Debug)]
+pub(super) struct Observed {
+    pub(super) health: Health,
+    pub(super) now: UnixMs,
+    /// Where other machines reach it.
+    pub(super) public: Option<Address>,
+    /// What clients find there.
+    pub(super) shown: Probe,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Verdict {
+    Ok,
+    Warning,
+    Failed,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct Finding {
+    pub(super) check: &'static str,
+    pub(super) verdict: Verdict,
+    pub(super) found: String,
+    /// What to do, unless all is well.
+    pub(super) advice: Option<&'static str>,
+}
+
+/// A verdict, what was found, and the advice if that is a fault.
+type Judged = (Verdict, String, &'static str);
+
+fn ok(found: impl Into<String>) -> Judged {
+    (Verdict::Ok, found.into(), "")
+}
+
+/// The only finding while the coordinator answers 503.
+pub(super) const fn unavailable(cause: String) -> Finding {
+    Finding {
+        check: "store",
+        verdict: Verdict::Failed,
+        found: cause,
+        advice: Some(
+            "Check the database and its disk, and that this coordinator leads or follows. Then run this again.",
+        ),
+    }
+}
+
+/// The only finding while no client accepts the certificate.
+pub(super) fn expired() -> Finding {
+    Finding {
+        check: "certificate",
+        verdict: Verdict::Failed,
+        found: "it has ended".to_owned(),
+        advice: Some(RENEW),
+    }
+}
+
+pub(super) fn all(observed: &Observed) -> Vec<Finding> {
+    let health = &observed.health;
+    let mut disks: Vec<Judged> = health.disks.iter().map(disk).collect();
+    if disks.is_empty() {
+        disks.push(ok("no data is on the coordinator's disks"));
+    }
+    let checks = [
+        ("disk", disks),
+        ("clock", clocks(observed)),
+        ("quorum", quorum(health.storage.as_ref())),
+        ("store", stores(health)),
+        ("certificate", vec![certificate(observed)]),
+    ];
+    let findings = checks.into_iter().flat_map(|(check, all)| {
+        all.into_iter()
+            .map(move |(verdict, found, advice)| Finding {
+                check,
+                verdict,
+                found,
+                advice: (verdict != Verdict::Ok).then_some(advice),
+            })
+    });
+    findings.collect()
+}
+
+fn disk(disk: &DiskHealth) -> Judged {
+    let verdict = match disk.free_bytes {
+        free if free <= disk.reserve_bytes => Verdict::Failed,
+        free if free / 2 <= disk.reserve_bytes => Verdict::Warning,
+        _ => Verdict::Ok,
+    };
+    let found = format!(
+        "{}: {} of {} are free; uploads stop at {}",
+        disk.folder,
+        size(disk.free_bytes),
+        size(disk.size_bytes),
+        size(disk.reserve_bytes)
+    );
+    let advice = "Enlarge the disk, or find what fills it with `manyhands key list --all` and use `job delete` and `key quota`.";
+    (verdict, found, advice)
+}
+
+fn clocks(Observed { health, now, .. }: &Observed) -> Vec<Judged> {
+    let own = health.clock_ms.0;
+    let nodes = health.clocks.iter().map(|node| {
+        let name = format!("storage node {}", node.name);
+        (name, node.ahead_ms.unsigned_abs())
+    });
+    let others = nodes.chain([("this machine".to_owned(), own.abs_diff(now.0))]);
+    let apart = others.filter(|(_, ms)| *ms > MAX_SKEW_MS);
+    let faults = apart.map(|(name, ms)| {
+        let found = format!("the coordinator and {name} are {} s apart", ms / 1000);
+        let advice =
+            "Set both clocks by NTP: servers refuse signatures with a time far from theirs.";
+        (Verdict::Failed, found, advice)
+    });
+    let mut faults: Vec<Judged> = faults.collect();
+    if own.abs_diff(health.trusted_time_ms.0) > MAX_SKEW_MS {
+        let found = format!(
+            "the coordinator's clock has jumped to {}; jobs expire as if it were {}",
+            time(health.clock_ms),
+            time(health.trusted_time_ms)
+        );
+        let advice =
+            "Correct its clock. If that is right, see \"The clock\" in the manual of operations.";
+        faults.push((Verdict::Warning, found, advice));
+    }
+    if faults.is_empty() {
+        faults.push(ok(format!("all agree on {} UTC", time(health.clock_ms))));
+    }
+    faults
+}
+
+fn quorum(storage: Option<&StorageView>) -> Vec<Judged> {
+    let Some(storage) = storage else {
+        let found = "the storage nodes are not known while the database is away".to_owned();
+        return vec![(Verdict::Failed, found, "Mend the database first.")];
+    };
+    let works = |node: &&StorageNodeView| node.blocks.is_some() && !node.wiped;
+    let working = storage.nodes.iter().filter(works).count();
+    let (all, needed) = (storage.nodes.len(), storage.policy.threshold);
+    let verdict = if working < needed as usize {
+        Verdict::Failed
+    } else {
+        Verdict::Ok
+    };
+    let found = format!("{working} of {all} storage nodes work; {needed} are needed");
+    let advice = "No result is recorded now. Bring the storage nodes below back.";
+    let nodes = storage.nodes.iter().filter_map(|node| {
+        let (fault, advice) = match node.blocks {
+            None => (
+                format!(
+                    "does not answer: {}",
+                    node.error.as_deref().unwrap_or("no reason")
+                ),
+                "Start it, and check its address, its disk and its log.",
+            ),
+            Some(_) if node.wiped => (
+                "has lost its database".to_owned(),
+                "Keep the others running: it recovers from them.",
+            ),
+            Some(blocks) if storage.blocks.saturating_sub(blocks) > MAX_BEHIND => (
+                format!("has {blocks} of {} blocks", storage.blocks),
+                "If it does not catch up, read its log.",
+            ),
+            Some(_) => return None,
+        };
+        let found = format!("storage node {} {fault}", node.name);
+        Some((Verdict::Warning, found, advice))
+    });
+    [(verdict, found, advice)]
+        .into_iter()
+        .chain(nodes)
+        .collect()
+}
+
+fn stores(health: &Health) -> Vec<Judged> {
+    let mut found = vec![match &health.database_error {
+        None => ok("the database takes writes"),
+        Some(error) => (
+            Verdict::Failed,
+            error.clone(),
+            "Check the database and its disk. The coordinator goes on by itself afterwards.",
+        ),
+    }];
+    found.push(match (&health.blob_store, &health.blob_store_error) {
+        (None, _) => ok("blobs are in the database"),
+        (Some(place), None) => ok(format!("the blob store {place} takes writes")),
+        (Some(place), Some(error)) => (
+            Verdict::Failed,
+            format!("{place}: {error}"),
+            "Check the store, --s3-endpoint and --s3-credentials. The coordinator's log has the store's answer.",
+        ),
+    });
+    if health.damaged_blobs > 0 {
+        found.push((
+            Verdict::Warning,
+            format!("damaged blobs that are not repaired yet: {}", health.damaged_blobs),
+            "The log names them. If no storage node has one, upload it again or copy it from a backup.",
+        ));
+    }
+    found
+}
+
+fn certificate(observed: &Observed) -> Judged {
+    let shown = match observed.shown {
+        Probe::Certificate(end) => Some(end),
+        Probe::Expired => return (Verdict::Failed, expired().found, RENEW),
+        Probe::Unavailable(_) | Probe::Nothing => None,
+    };
+    let ends = [shown, observed.health.certificate_end_ms];
+    let Some(end) = ends.into_iter().flatten().min() else {
+        return match &observed.public {
+            Some(public) if public.is_tls() => (
+                Verdict::Warning,
+                format!("that of {} cannot be read from here", public.text()),
+                "Check the proxy. Give --ca for a certificate of your own.",
+            ),
+            Some(public) if public.is_exposed() => (
+                Verdict::Warning,
+                format!("there is none, and other machines reach {}", public.text()),
+                "Serve https, with --tls-cert and --tls-key or behind a proxy.",
+            ),
+            _ => ok("none is needed on this machine"),
+        };
+    };
+    let verdict = match end.0.checked_sub(observed.now.0) {
+        None => Verdict::Failed,
+        Some(left) if left < CERTIFICATE_WARNING_DAYS * DAY_MS => Verdict::Warning,
+        Some(_) => Verdict::Ok,
+    };
+    (verdict, format!("valid until {} UTC", time(end)), RENEW)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::api::health::NodeClock;
+    use shared::api::storage::PolicyView;
+    use shared::ids::{AckKey, Digest};
+
+    const NOW: UnixMs = UnixMs(1_800_000_000_000);
+
+    fn healthy() -> Observed {
+        let node = |name: &str| StorageNodeView {
+            name: name.to_owned(),
+            ack_key: AckKey([0; 32]),
+            url: None,
+            blocks: Some(500),
+            wiped: false,
+            error: None,
+        };
+        let storage = StorageView {
+            policy: PolicyView {
+                version: 0,
+                sha256: Digest::NONE,
+                threshold: 2,
+            },
+            policy_zero_sha256: Digest::NONE,
+            blocks: 500,
+            nodes: ["s1", "s2", "s3"].map(node).into(),
+            proposal: None,
+        };
+        let health = Health {
+            disks: vec![DiskHealth {
+                folder: "/data".to_owned(),
+                free_bytes: 50,
+                size_bytes: 100,
+                reserve_bytes: 5,
+            }],
+            database_error: None,
+            blob_store: Some("s3://b/".to_owned()),
+            blob_store_error: None,
+            damaged_blobs: 0,
+            clock_ms: NOW,
+            trusted_time_ms: NOW,
+            clocks: Vec::new(),
+            storage: Some(storage),
+            public_url: None,
+            certificate_end_ms: Some(NOW.plus(90 * DAY_MS)),
+        };
+        Observed {
+            health,
+            now: NOW,
+            public: None,
+            shown: Probe::Nothing,
+        }
+    }
+
+    /// The faults that are found after `change`. Each has advice.
+    fn faults(change: impl FnOnce(&mut Observed)) -> String {
+        let mut observed = healthy();
+        change(&mut observed);
+        let findings = all(&observed).into_iter();
+        let faults = findings.filter(|one| one.advice.is_some_and(|advice| !advice.is_empty()));
+        let faults = faults.map(|one| format!("{} {:?}", one.check, one.verdict));
+        faults.collect::<Vec<_>>().join(", ")
+    }
+
+    #[test]
+    fn each_fault_is_found_by_its_check_alone() {
+        assert_eq!(faults(|_| ()), "");
+        assert_eq!(
+            faults(|it| it.health.disks[0].free_bytes = 10),
+            "disk Warning"
+        );
+        assert_eq!(
+            faults(|it| it.health.disks[0].free_bytes = 5),
+            "disk Failed"
+        );
+        assert_eq!(faults(|it| it.now = NOW.plus(60_000)), "clock Failed");
+        let name = "s1".to_owned();
+        let behind = NodeClock {
+            name,
+            ahead_ms: -60_000,
+        };
+        assert_eq!(faults(|it| it.health.clocks.push(behind)), "clock Failed");
+        assert_eq!(
+            faults(|it| it.health.trusted_time_ms = UnixMs(1)),
+            "clock Warning"
+        );
+        let away = || Some("away".to_owned());
+        assert_eq!(
+            faults(|it| it.health.database_error = away()),
+            "store Failed"
+        );
+        assert_eq!(
+            faults(|it| it.health.blob_store_error = away()),
+            "store Failed"
+        );
+        assert_eq!(faults(|it| it.health.damaged_blobs = 1), "store Warning");
+        for url in ["http://192.168.1.5", "https://hands.example.org"] {
+            let without = |it: &mut Observed| {
+                (it.public, it.health.certificate_end_ms) = (url.parse().ok(), None);
+            };
+            assert_eq!(faults(without), "certificate Warning");
+        }
+        let soon = Probe::Certificate(NOW.plus(DAY_MS));
+        assert_eq!(faults(|it| it.shown = soon), "certificate Warning");
+        let past = Some(UnixMs(1));
+        assert_eq!(
+            faults(|it| it.health.certificate_end_ms = past),
+            "certificate Failed"
+        );
+    }
+
+    #[test]
+    fn the_quorum_fails_only_when_too_few_storage_nodes_work() {
+        let with = |change: fn(&mut [StorageNodeView])| {
+            faults(|it| change(&mut it.health.storage.as_mut().unwrap().nodes))
+        };
+        assert_eq!(with(|nodes| nodes[0].blocks = None), "quorum Warning");
+        assert_eq!(with(|nodes| nodes[0].blocks = Some(9)), "quorum Warning");
+        assert_eq!(
+            with(|nodes| (nodes[0].blocks, nodes[1].wiped) = (None, true)),
+            "quorum Failed, quorum Warning, quorum Warning"
+        );
+    }
+}

@@ -1,0 +1,38 @@
+//! `job delete`: deletes the data of a job, as its submitter or with an admin token.
+
+use super::cancel::cancel;
+use crate::console::Console;
+use crate::coordinator_args::CoordinatorArgs;
+use crate::deletion::delete;
+use crate::short_id::IdArg;
+use anyhow::Result;
+use clap::Args;
+use shared::api::deletions::Target;
+use shared::api::problem::ProblemCode;
+use shared::ids::JobId;
+
+#[derive(Debug, Args)]
+pub(crate) struct DeleteArgs {
+    /// Id of the job
+    job: IdArg<JobId>,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+impl DeleteArgs {
+    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let job = self.job.resolve(&self.coordinator, console).await?;
+        let session = self.coordinator.connect_as_submitter(console).await?;
+        let client = &session.client;
+        // The ledger is to say that the submitter has ended the job, and not the operator.
+        let is_submitter = client.key().is_some() && !self.coordinator.has_token_file();
+        if is_submitter
+            && !client.job(job).await?.state.has_ended()
+            && let Err(error) = cancel(client, job, &self.coordinator).await
+            && error.code() != Some(ProblemCode::JobEnded)
+        {
+            return Err(error.into());
+        }
+        delete(&session, &Target::Job(job)).await
+    }
+}

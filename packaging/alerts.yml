@@ -1,0 +1,64 @@
+# Alert rules for Prometheus. They expect that the names of its scrape jobs begin with "manyhands".
+groups:
+  - name: manyhands
+    rules:
+      - alert: ManyhandsDown
+        expr: up{job=~"manyhands.*"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. Check its process and its log."
+      - alert: ManyhandsNoLeader
+        expr: (sum(manyhands_leading) or vector(0)) != 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Not exactly one coordinator leads. Check the coordinators and their database."
+      - alert: ManyhandsNoQuorum
+        expr: manyhands_storage_quorum == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Too few storage nodes work, so nothing finishes. Run manyhands doctor."
+      - alert: ManyhandsStorageNodeDown
+        expr: manyhands_storage_nodes{state="down"} > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A storage node is away, and one more may cost the quorum. Run manyhands doctor."
+      - alert: ManyhandsDatabaseNotWritable
+        expr: manyhands_database_writable == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The database of {{ $labels.instance }} is away, or its disk is full."
+      - alert: ManyhandsBlobStoreDown
+        expr: manyhands_blob_store_up == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The blob store of {{ $labels.instance }} does not work. The log has its answer."
+      - alert: ManyhandsBlobsDamaged
+        expr: manyhands_blobs_damaged > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot repair damaged blobs. The log names them."
+      - alert: ManyhandsDiskLow
+        # Twice the reserve at which uploads stop.
+        expr: manyhands_disk_free_bytes < clamp_max(manyhands_disk_size_bytes / 10, 40 * 2 ^ 30)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk for {{ $labels.holds }} of {{ $labels.instance }} is nearly full."
+      - alert: ManyhandsDeletionWaits
+        expr: manyhands_deletions_waiting > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "A deletion waits. The command that asked for it says why, if it is run again."
+      - alert: ManyhandsCertificateEnds
+        expr: manyhands_tls_certificate_end_timestamp_seconds < time() + 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} ends within a week. Renew it."

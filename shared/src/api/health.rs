@@ -1,0 +1,57 @@
+//! What only the coordinator can see of its own health: `admin/health`, for `manyhands doctor`.
+
+use super::storage::StorageView;
+use crate::ids::UnixMs;
+use serde::{Deserialize, Serialize};
+
+/// `GET admin/health`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Health {
+    /// Its disks. There is none with PostgreSQL and a bucket.
+    pub disks: Vec<DiskHealth>,
+    /// Why the database takes no writes.
+    pub database_error: Option<String>,
+    /// Where large blobs are; absent if they are in the database.
+    pub blob_store: Option<String>,
+    /// Why the blob store does not work.
+    pub blob_store_error: Option<String>,
+    /// Blobs that were found damaged and are not repaired yet.
+    pub damaged_blobs: u64,
+    /// The machine's clock.
+    pub clock_ms: UnixMs,
+    /// The time by which jobs expire. It does not follow a clock that jumps ahead.
+    pub trusted_time_ms: UnixMs,
+    /// How far the clocks of storage nodes elsewhere are ahead of the coordinator's.
+    pub clocks: Vec<NodeClock>,
+    /// The storage nodes. Absent while the database cannot be read.
+    pub storage: Option<StorageView>,
+    /// Address at which other machines reach it; absent if none does.
+    pub public_url: Option<String>,
+    /// When the coordinator's own TLS certificate ends.
+    pub certificate_end_ms: Option<UnixMs>,
+}
+
+/// A disk of the coordinator.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct DiskHealth {
+    /// A folder on it.
+    pub folder: String,
+    /// Its free space.
+    pub free_bytes: u64,
+    /// Its size.
+    pub size_bytes: u64,
+    /// No upload may leave less free space than this.
+    pub reserve_bytes: u64,
+}
+
+/// The clock of a storage node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct NodeClock {
+    /// Name of the node.
+    pub name: String,
+    /// Negative if it is behind.
+    pub ahead_ms: i64,
+}

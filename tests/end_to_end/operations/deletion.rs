@@ -1,0 +1,180 @@
+//! After a deletion no file of any server has the marked text, and the ledger still verifies.
+
+use super::words;
+use serde_json::Value;
+use std::path::PathBuf;
+use tests::cluster::Cluster;
+use tests::files::files_with;
+use tests::postgres;
+
+/// Writes a file whose words all have the mark.
+fn marked(cluster: &Cluster, mark: &str, lines: usize) {
+    let lines = (0..lines).map(|line| format!("{mark}{line}\n"));
+    cluster.user.file("input.txt", lines.collect::<String>());
+}
+
+/// Runs a job with large and small inputs and outputs, and a title, that all have the mark.
+fn marked_job(cluster: &Cluster, mark: &str) -> String {
+    marked(cluster, mark, 9000);
+    let job = cluster.count_words("lines:100KiB", &["--title", mark]);
+    cluster.assert_wordcount(&job);
+    job
+}
+
+/// The files of servers, logs included, that have the mark.
+fn traces(cluster: &Cluster, mark: &str) -> Vec<PathBuf> {
+    let home = cluster.user.home();
+    let is_of_server = |file: &PathBuf| {
+        let name = file.strip_prefix(home).unwrap().to_string_lossy();
+        let servers = ["coordinator", "blobs", "s1", "s2", "s3"];
+        servers.iter().any(|server| name.starts_with(server))
+    };
+    files_with(home, mark)
+        .into_iter()
+        .filter(is_of_server)
+        .collect()
+}
+
+fn states(deletion: &Value) -> Vec<&str> {
+    let places = deletion["places"].as_array().unwrap().iter();
+    places
+        .map(|place| place["state"].as_str().unwrap())
+        .collect()
+}
+
+#[test]
+fn a_job_is_deleted_on_all_nodes_also_on_one_that_is_away() {
+    let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let kept = marked_job(&cluster, "harmlessword");
+    let job = marked_job(&cluster, "secretphrase");
+    cluster.until("the third node has it", |_| {
+        files_with(&nodes.directory("s3"), "secretphrase8999").pop()
+    });
+    nodes.kill("s3");
+    let _ = cluster
+        .run(&["job", "delete", &job, "--key", "other.key"])
+        .ended(3);
+
+    let report = cluster.run(&["job", "delete", &job]).ended(6).json();
+    assert_eq!(states(&report), ["erased", "erased", "erased", "waiting"]);
+    let left = traces(&cluster, "secretphrase");
+    assert!(
+        !left.is_empty()
+            && left
+                .iter()
+                .all(|file| file.starts_with(nodes.directory("s3"))),
+        "{left:?}"
+    );
+    let told = cluster
+        .run(&["job", "results", &job, "--output", "late"])
+        .ended(3)
+        .stderr;
+    assert!(told.contains("deleted on request"), "{told}");
+
+    // Nobody has to ask again, and the leader may have changed.
+    cluster.kill_server();
+    cluster.start_server();
+    nodes.start_again(&cluster.user, "s3");
+    cluster.until("no file has it", |cluster| {
+        traces(cluster, "secretphrase").is_empty().then_some(())
+    });
+    let again = cluster.until("all is reported", |cluster| {
+        let ran = cluster.run(&["job", "delete", &job]);
+        (ran.code == 0).then(|| ran.json())
+    });
+    assert_eq!(
+        (&again["id"], states(&again)),
+        (&report["id"], vec!["erased"; 4])
+    );
+    for url in nodes
+        .names()
+        .map(|name| nodes.url(name))
+        .chain([cluster.url()])
+    {
+        let _ = cluster
+            .user
+            .run(&["ledger", "verify", "--url", &url])
+            .ended(0);
+    }
+    assert!(String::from_utf8_lossy(&cluster.result(&kept)).contains("harmlessword"));
+}
+
+#[test]
+fn a_source_and_a_key_are_deleted_and_what_uses_them_stops() {
+    let mut cluster = Cluster::start(&[]);
+    marked(&cluster, "patientname", 9000);
+    let publish = |cluster: &Cluster, name: &str| {
+        let line =
+            format!("source publish {name} --input input.txt --split lines:100KiB --everybody");
+        let _ = cluster.run(&words(&line)).ended(0);
+    };
+    publish(&cluster, "visits");
+    let reader = cluster.user.home().join("reader.key");
+    let reading = cluster.submit(&words(
+        "--program wordcount --source visits --key reader.key",
+    ));
+    let _ = cluster
+        .run(&words("source delete visits --key reader.key"))
+        .ended(3);
+    assert!(!traces(&cluster, "patientname").is_empty());
+    let _ = cluster
+        .run_as_admin(&words("source delete visits"))
+        .ended(0);
+    assert_eq!(traces(&cluster, "patientname"), [""; 0].map(PathBuf::from));
+    assert!(cluster.job_of(&reading, &reader).state.has_ended());
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    marked_job(&cluster, "privatenote");
+    publish(&cluster, "notes");
+    let standing = cluster.submit_standing(&words("--program wordcount --source notes"));
+    let key = cluster.user.run(&["key", "show"]).ended(0);
+    let delete = ["key", "delete", key.text().trim(), "--yes"];
+    let asked = cluster.run(&delete[..3]).ended(2).stderr;
+    assert!(asked.contains("KiB. To do it, add --yes"), "{asked}");
+    let _ = cluster
+        .run(&[&delete[..], &["--key", "reader.key"]].concat())
+        .ended(3);
+    let _ = cluster.run(&delete).ended(0);
+    assert_eq!(traces(&cluster, "privatenote"), [""; 0].map(PathBuf::from));
+    assert_eq!(
+        cluster.standing_job(&standing).unwrap().state.as_str(),
+        "ended"
+    );
+    let usage = cluster.run(&["key", "usage"]).ended(0).json();
+    assert_eq!(usage["used"]["stored_bytes"], 0);
+    let _ = cluster.run(&["ledger", "verify"]).ended(0);
+}
+
+#[test]
+fn bytes_that_another_job_needs_stay_and_postgres_forgets_the_rest() {
+    let database = postgres::new_database();
+    let mut cluster = Cluster::start(&["--database", &database, "--blobs", "blobs"]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let first = marked_job(&cluster, "twicepostedword");
+    let second = marked_job(&cluster, "twicepostedword");
+    let report = cluster.run(&["job", "delete", &first]).ended(0).json();
+    assert_eq!(report["still_used_by"][0]["name"], second);
+    cluster.assert_wordcount(&second);
+
+    let has_mark = || postgres::has_text(&database, "twicepostedword");
+    assert!(has_mark());
+    let report = cluster.run(&["job", "delete", &second]).ended(0).json();
+    // Rows stay in the files of PostgreSQL until it reuses their space.
+    assert_eq!(states(&report), ["deleted", "erased", "erased", "erased"]);
+    assert!(!has_mark());
+    assert_eq!(
+        traces(&cluster, "twicepostedword"),
+        [""; 0].map(PathBuf::from)
+    );
+}
+
+#[test]
+fn the_submitter_is_told_that_arguments_stay_public_before_the_job_is_posted() {
+    let cluster = Cluster::start(&[]);
+    cluster.text_file(100);
+    let line = "job submit --program grep --input input.txt --arg pattern=Wort";
+    let told = cluster.run(&words(line)).ended(0).stderr;
+    let (before, _) = told.split_once("Job ").unwrap();
+    assert!(before.contains("public ledger"), "{told}");
+}

@@ -1,0 +1,66 @@
+//! Followers send pages and blobs, and pass the rest to the leader.
+
+use super::{download_with, post_one_blob};
+use shared::ids::Digest;
+use tests::cluster::{Cluster, get, metric};
+use tests::postgres;
+
+const SENT: &str = "manyhands_blob_sent_bytes_total";
+
+#[test]
+fn a_follower_on_postgres_sends_what_the_leader_allows_and_takes_over() {
+    let database = format!("--database={}", postgres::new_database());
+    let args = [
+        &database,
+        "--blobs=blobs",
+        "--peer-url=http://{listen}",
+        "--trusted-proxy=127.0.0.1",
+        "--submitters=approved",
+        "--join-work=0",
+    ];
+    let (mut cluster, _nodes) = Cluster::start_with_storage(3, &args);
+    let mut follower = cluster.coordinator.another(&cluster.user, "second");
+    follower.start(&cluster.user);
+    let (leader, address) = (cluster.address(), follower.address());
+    cluster.reach_at(address);
+    cluster.until_ready();
+    assert_eq!(metric(address, "manyhands_following"), Some(1.0));
+
+    let key = cluster.user.run(&["key", "show"]).ended(0);
+    let _ = cluster
+        .run_as_admin(&["key", "approve", key.text().trim()])
+        .ended(0);
+    let (job, blob) = post_one_blob(&cluster, 1_200_000);
+    let download = |from, more: &[&str]| download_with(&cluster, from, &blob, more);
+    assert!(download(address, &[]) == (200, blob.clone()));
+    let across_pieces = download(address, &["Range: bytes=524000-524999"]);
+    assert_eq!(across_pieces, (206, blob[524_000..525_000].to_vec()));
+    assert_eq!(download(address, &["Range: bytes=9999999-"]).0, 416);
+    let only = ["Manyhands-Follower: only"];
+    assert_eq!(
+        [leader, address].map(|at| download(at, &only).0),
+        [503, 200]
+    );
+
+    // A hash grants nothing, and a request that was passed on is not one from this machine.
+    let path = format!("/api/v1/blobs/{}", Digest::of(&blob));
+    assert_eq!(get(address, &path).unwrap().0, 401);
+    let named = format!(
+        "Manyhands-Blob: {} {} no-store",
+        Digest::of(&blob),
+        blob.len()
+    );
+    let host = format!("Host: {address}");
+    let forged = tests::cluster::get_with(address, "/api/v1/status", &[&host, &named]);
+    assert!(forged.unwrap().1.starts_with(b"{"));
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.assert_wordcount(&job);
+    assert!(metric(address, SENT).unwrap() > 2_400_000.0);
+    assert_eq!(metric(leader, SENT), Some(0.0));
+
+    cluster.coordinator.terminate();
+    assert!(cluster.coordinator.until_ended().success());
+    let next = cluster.count_words("lines:500KiB", &[]);
+    cluster.assert_wordcount(&next);
+}

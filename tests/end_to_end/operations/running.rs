@@ -1,0 +1,124 @@
+//! The configuration file, the time for which results are kept, `doctor` and the alert rules.
+
+use super::words;
+use std::process::Command;
+use tests::cluster::Cluster;
+
+fn alert_rules() -> std::path::PathBuf {
+    tests::workspace().join("packaging/alerts.yml")
+}
+
+#[test]
+fn flags_win_over_the_file_and_a_start_without_either_keeps_the_promised_days() {
+    let mut cluster = Cluster::start(&[]);
+    let file = "[serve]\nkeep-days = 400\nmax-chunk = 2\nlisten = '127.0.0.1:9'\n";
+    cluster.user.file("hands.toml", file);
+    let mut limits = |flags: &[&str]| {
+        cluster.kill_server();
+        cluster.set_serve_args(flags);
+        cluster.start_server();
+        let limits = cluster.status().unwrap().limits;
+        (limits.keep_days, limits.chunk_bytes >> 20)
+    };
+    assert_eq!(
+        limits(&["--config", "hands.toml", "--max-chunk", "3"]),
+        (400, 3)
+    );
+    assert_eq!(limits(&[]), (400, 16));
+    assert_eq!(limits(&["--keep-days", "7"]), (7, 16));
+
+    cluster.user.file("hands.toml", "[serve]\nkeep-day = 400\n");
+    let refused = cluster
+        .user
+        .run(&words("serve --config hands.toml"))
+        .ended(2);
+    assert!(
+        refused
+            .stderr
+            .contains("hands.toml: unknown key \"keep-day\""),
+        "{refused:?}"
+    );
+    let _ = cluster
+        .user
+        .run(&words("storage --config missing.toml"))
+        .ended(3);
+}
+
+#[test]
+fn doctor_names_a_lost_quorum_and_the_alert_rules_use_metrics_that_exist() {
+    let (cluster, mut nodes) = Cluster::start_with_storage(3, &["--tls", "self-signed"]);
+    let doctor = || {
+        let line = format!("doctor --data coordinator --url {}", cluster.url());
+        cluster.user.run(&words(&line))
+    };
+    let healthy = doctor().text().to_owned();
+    for found in [
+        "ok       quorum       3 of 3",
+        "ok       clock",
+        "ok       certificate  valid until",
+    ] {
+        assert!(healthy.contains(found), "{healthy}");
+    }
+    let _ = cluster.run(&["doctor"]).ended(4);
+
+    let metrics = Command::new("curl")
+        .args([
+            "--silent",
+            "--noproxy",
+            "*",
+            "--cacert",
+            "coordinator/tls.pem",
+        ])
+        .arg(format!("{}/metrics", cluster.url()))
+        .current_dir(cluster.user.home())
+        .output();
+    let metrics = String::from_utf8(metrics.unwrap().stdout).unwrap();
+    let rules = std::fs::read_to_string(alert_rules()).unwrap();
+    let names = rules.split(|char: char| !char.is_ascii_lowercase() && char != '_');
+    for name in names.filter(|name| name.starts_with("manyhands_")) {
+        assert!(metrics.contains(&format!("\n{name}")), "{name}: {metrics}");
+    }
+
+    nodes.kill("s1");
+    nodes.kill("s3");
+    let failed = doctor().ended(1);
+    for found in [
+        "FAILED   quorum       1 of 3",
+        "storage node s3 does not answer",
+        "Start it",
+    ] {
+        assert!(failed.text().contains(found), "{}", failed.text());
+    }
+}
+
+#[test]
+fn doctor_does_not_wait_for_postgres_or_stumble_over_an_ended_certificate() {
+    let database = tests::postgres::OwnServer::start();
+    let cluster = Cluster::start(&["--database", &database.url]);
+    database.stop("immediate");
+    let found = cluster.run_as_admin(&["doctor"]).ended(1).json();
+    assert_eq!(
+        (&found[0]["check"], &found[0]["verdict"]),
+        (&"store".into(), &"failed".into())
+    );
+
+    let cluster = Cluster::start_tls();
+    cluster.renew_with_ended_certificate();
+    cluster.coordinator.hang_up();
+    cluster.until("it is named", |cluster| {
+        let found = cluster.run_as_admin(&["doctor"]);
+        found.text().contains("it has ended").then_some(())
+    });
+}
+
+#[test]
+#[ignore = "needs promtool, from Debian"]
+fn promtool_accepts_the_alert_rules() {
+    let mut check = Command::new("promtool");
+    let checked = check
+        .args(["check", "rules"])
+        .arg(alert_rules())
+        .output()
+        .unwrap();
+    assert!(checked.status.success(), "{checked:?}");
+}

@@ -1,0 +1,286 @@
+//! The set-up of `docs/operations/cluster.md` on one machine: three coordinators, PostgreSQL, an S3
+//! server and three storage nodes behind nginx. Jobs run while its parts are killed at random.
+
+use crate::cluster::{Cluster, metric};
+use crate::command_line::CommandLine;
+use crate::coordinator_process::Coordinator;
+use crate::other_servers::OtherServer;
+use crate::ports::free_address;
+use crate::postgres::OwnServer;
+use crate::storage_nodes::StorageNodes;
+use serde::Serialize;
+use shared::ids::Digest;
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
+use std::time::{Duration, Instant};
+
+/// Longest time for which a part stays away, and between two kills.
+const MOST_PAUSE_MS: u64 = 2000;
+/// Exit code of a command that cannot reach the coordinator. Scripts try again after it.
+const UNREACHABLE: i32 = 6;
+
+#[derive(Debug, Clone, Copy)]
+enum Part {
+    Leader,
+    Follower,
+    Database,
+    BlobStore,
+    StorageNode,
+    Proxy,
+}
+
+/// What has happened.
+#[derive(Debug, Default, Serialize)]
+pub struct Report {
+    /// The leader's part of the downloaded bytes, before the first kill.
+    pub leaders_share: f64,
+    pub kills: BTreeMap<String, u32>,
+    /// Jobs whose verified results were equal to those of a local run. There are no others.
+    pub jobs: u32,
+    /// Commands that gave up with exit code 6, and were run again.
+    pub repeated_commands: u32,
+}
+
+#[derive(Debug)]
+pub struct Chaos {
+    nginx: OtherServer,
+    others: [Coordinator; 2],
+    nodes: StorageNodes,
+    cluster: Cluster,
+    minio: OtherServer,
+    database: OwnServer,
+    /// State of the random numbers.
+    drawn: Digest,
+}
+
+/// A user who posts one job after the other, and checks each result.
+struct Submitter {
+    user: CommandLine,
+    url: String,
+    jobs: AtomicU32,
+    repeated: AtomicU32,
+    has_ended: AtomicBool,
+}
+
+/// Ends the submitter's work, also when the other thread panics.
+struct Ending<'a>(&'a AtomicBool);
+
+impl Drop for Ending<'_> {
+    fn drop(&mut self) {
+        self.0.store(true, SeqCst);
+    }
+}
+
+impl Chaos {
+    pub fn start(seed: u64) -> Self {
+        let (database, minio, front) = (OwnServer::start(), OtherServer::minio(), free_address());
+        let mut args = minio.blob_args("", &format!("http://{}", minio.address()));
+        args.extend([
+            format!("--database={}", database.url),
+            format!("--public-url=http://{front}"),
+        ]);
+        let fixed = [
+            "--peer-url=http://{listen}",
+            "--trusted-proxy=127.0.0.1",
+            "--join-work=0",
+        ];
+        let args: Vec<&str> = args.iter().map(String::as_str).chain(fixed).collect();
+        let (mut cluster, nodes) = Cluster::start_with_storage(3, &args);
+        let others = ["second", "third"].map(|name| {
+            let mut other = cluster.coordinator.another(&cluster.user, name);
+            other.start(&cluster.user);
+            other
+        });
+        for other in &others {
+            cluster.until("it follows", |_| {
+                metric(other.address(), "manyhands_following").filter(|follows| *follows > 0.0)
+            });
+        }
+        let [second, third] = others.each_ref().map(Coordinator::address);
+        let nginx = OtherServer::nginx(front, [cluster.address(), second, third]);
+        cluster.reach_at(front);
+        cluster.add_volunteers(&["ann", "bob", "eve"]);
+        Self {
+            nginx,
+            others,
+            nodes,
+            cluster,
+            minio,
+            database,
+            drawn: Digest::of(&seed.to_be_bytes()),
+        }
+    }
+
+    /// Kills each kind of part once in every round, until `lasts` has passed. Panics if a result is
+    /// wrong, a process ends by itself, or a copy of the ledger does not verify.
+    pub fn run(mut self, lasts: Duration) -> Report {
+        let submitter = Submitter::approved_by(&self.cluster);
+        submitter.check_one_job();
+        let sent = self.coordinators().map(|coordinator| {
+            metric(coordinator.address(), "manyhands_blob_sent_bytes_total").expect("it counts")
+        });
+        let mut report = Report {
+            leaders_share: sent[0] / sent.iter().sum::<f64>(),
+            ..Report::default()
+        };
+        let began = Instant::now();
+        std::thread::scope(|scope| {
+            let _ending = Ending(&submitter.has_ended);
+            scope.spawn(|| submitter.work());
+            while report.kills.is_empty() || began.elapsed() < lasts {
+                self.round(&submitter, &mut report);
+            }
+        });
+        submitter.check_one_job();
+        for coordinator in self.coordinators() {
+            assert_eq!(coordinator.ended(), None, "{}", coordinator.log());
+        }
+        let urls = self.nodes.names().map(|name| self.nodes.url(name));
+        for url in urls.chain([self.cluster.url()]) {
+            let verify = ["ledger", "verify", "--url", &url];
+            let _ = submitter.user.run(&verify).ended(0);
+        }
+        report.jobs = submitter.jobs.into_inner();
+        report.repeated_commands = submitter.repeated.into_inner();
+        report
+    }
+
+    fn round(&mut self, submitter: &Submitter, report: &mut Report) {
+        use Part::{BlobStore, Database, Follower, Leader, Proxy, StorageNode};
+        let mut parts = [Leader, Follower, Database, BlobStore, StorageNode, Proxy];
+        parts.sort_by_cached_key(|_| self.draw(u64::MAX));
+        for part in parts {
+            self.pause();
+            self.kill_and_start(part);
+            *report.kills.entry(format!("{part:?}")).or_default() += 1;
+            // Other kills come while the cluster still recovers.
+            if self.draw(2) == 0 {
+                let before = submitter.jobs.load(SeqCst);
+                self.cluster
+                    .until(&format!("a job ends after {part:?}"), |_| {
+                        assert!(
+                            !submitter.has_ended.load(SeqCst),
+                            "the submitter has failed"
+                        );
+                        (submitter.jobs.load(SeqCst) > before).then_some(())
+                    });
+            }
+        }
+    }
+
+    fn kill_and_start(&mut self, part: Part) {
+        match part {
+            Part::Leader => self.restart_coordinator(1.0),
+            Part::Follower => self.restart_coordinator(0.0),
+            Part::Database => {
+                self.database.stop("immediate");
+                self.pause();
+                self.database.start_again();
+            }
+            Part::BlobStore => {
+                self.minio.kill();
+                self.pause();
+                self.minio.start_again();
+            }
+            Part::StorageNode => {
+                let name = format!("s{}", self.draw(3) + 1);
+                self.nodes.kill(&name);
+                self.pause();
+                self.nodes.start_again(&self.cluster.user, &name);
+            }
+            Part::Proxy => {
+                self.nginx.kill();
+                self.pause();
+                self.nginx.start_again();
+            }
+        }
+    }
+
+    /// Restarts a coordinator whose metric `manyhands_leading` has this value.
+    fn restart_coordinator(&mut self, leading: f64) {
+        let mut addresses = self.coordinators().map(|coordinator| coordinator.address());
+        addresses.sort_by_cached_key(|_| self.draw(u64::MAX));
+        let address = self.cluster.until("such a coordinator runs", |_| {
+            let mut all = addresses.into_iter();
+            all.find(|address| metric(*address, "manyhands_leading") == Some(leading))
+        });
+        let pause = Duration::from_millis(self.draw(MOST_PAUSE_MS));
+        let Cluster {
+            coordinator, user, ..
+        } = &mut self.cluster;
+        for coordinator in self.others.iter_mut().chain([coordinator]) {
+            assert_eq!(coordinator.ended(), None, "{}", coordinator.log());
+            if coordinator.address() == address {
+                coordinator.kill();
+                std::thread::park_timeout(pause);
+                coordinator.start(user);
+            }
+        }
+    }
+
+    /// The first is the first leader.
+    const fn coordinators(&mut self) -> [&mut Coordinator; 3] {
+        let [second, third] = &mut self.others;
+        [&mut self.cluster.coordinator, second, third]
+    }
+
+    /// Lets a fault come, or last, for a random time.
+    fn pause(&mut self) {
+        std::thread::park_timeout(Duration::from_millis(self.draw(MOST_PAUSE_MS)));
+    }
+
+    fn draw(&mut self, below: u64) -> u64 {
+        self.drawn = Digest::of(&self.drawn.0);
+        let first = self.drawn.0.first_chunk().expect("a hash is longer");
+        u64::from_be_bytes(*first) % below
+    }
+}
+
+impl Submitter {
+    fn approved_by(cluster: &Cluster) -> Self {
+        let user = CommandLine::default();
+        let key = user.run(&["key", "show"]).ended(0);
+        let approve = ["key", "approve", key.text().trim()];
+        let _ = cluster.run_as_admin(&approve).ended(0);
+        Self {
+            user,
+            url: cluster.url(),
+            jobs: AtomicU32::new(0),
+            repeated: AtomicU32::new(0),
+            has_ended: AtomicBool::new(false),
+        }
+    }
+
+    fn work(&self) {
+        let _ending = Ending(&self.has_ended);
+        while !self.has_ended.load(SeqCst) {
+            self.check_one_job();
+        }
+    }
+
+    /// Its inputs and outputs are new, and too large for the database.
+    fn check_one_job(&self) {
+        let number = self.jobs.load(SeqCst);
+        let lines = (0..60_000).map(|line| format!("job{number}word{line}\n"));
+        self.user.file("input.txt", lines.collect::<String>());
+        let posted =
+            self.run("job submit --program wordcount --input input.txt --split lines:100KiB");
+        let job = String::from_utf8_lossy(&posted);
+        let result = self.run(&format!("job results {} --wait", job.trim()));
+        let local = ["program", "run", "wordcount", "--input", "input.txt"];
+        assert!(result == self.user.run(&local).ended(0).stdout, "job {job}");
+        self.jobs.fetch_add(1, SeqCst);
+    }
+
+    fn run(&self, line: &str) -> Vec<u8> {
+        let args: Vec<&str> = line.split(' ').chain(["--url", &self.url]).collect();
+        loop {
+            let ran = self.user.run(&args);
+            if ran.code != UNREACHABLE {
+                return ran.ended(0).stdout;
+            }
+            let repeated = self.repeated.fetch_add(1, SeqCst);
+            assert!(repeated < 200, "{line}: {}", ran.stderr);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! Searches and measures what servers have written.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// All files in a folder and below it. A running server may delete some of them at any time.
+pub fn files_below(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let below = |path: PathBuf| {
+        if path.is_dir() {
+            files_below(&path)
+        } else {
+            vec![path]
+        }
+    };
+    entries.flat_map(|entry| below(entry.path())).collect()
+}
+
+/// The size of those files together.
+pub fn bytes_below(folder: &Path) -> u64 {
+    let files = files_below(folder).into_iter();
+    files
+        .filter_map(|file| Some(file.metadata().ok()?.len()))
+        .sum()
+}
+
+/// Those of them that contain this text.
+pub fn files_with(folder: &Path, text: &str) -> Vec<PathBuf> {
+    let has_text = |file: &PathBuf| {
+        let bytes = fs::read(file).unwrap_or_default();
+        String::from_utf8_lossy(&bytes).contains(text)
+    };
+    files_below(folder).into_iter().filter(has_text).collect()
+}
