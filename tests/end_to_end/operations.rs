@@ -11,12 +11,22 @@ mod s3;
 
 use shared::ids::Digest;
 use tests::cluster::{Cluster, get_with};
+use tests::command_line::Ran;
 
 /// Splits `input.txt` into chunks that are too large for the database.
 const LARGE: &str = "lines:100KiB";
 
 fn words(line: &str) -> Vec<&str> {
     line.split(' ').collect()
+}
+
+/// Runs a deletion until it is done, and returns its report. On a busy machine a server may have to
+/// wait at first.
+fn deleted(cluster: &Cluster, delete: impl Fn() -> Ran) -> serde_json::Value {
+    let ended = cluster.until("it is deleted", |_| {
+        Some(delete()).filter(|ran| ran.code != 6)
+    });
+    ended.ended(0).json()
 }
 
 /// Asks for a blob with the admin's token.

@@ -1,6 +1,6 @@
 //! After a deletion no file of any server has the marked text, and the ledger still verifies.
 
-use super::words;
+use super::{deleted, words};
 use serde_json::Value;
 use std::path::PathBuf;
 use tests::cluster::Cluster;
@@ -56,8 +56,10 @@ fn a_job_is_deleted_on_all_nodes_also_on_one_that_is_away() {
         .run(&["job", "delete", &job, "--key", "other.key"])
         .ended(3);
 
-    let report = cluster.run(&["job", "delete", &job]).ended(6).json();
-    assert_eq!(states(&report), ["erased", "erased", "erased", "waiting"]);
+    let report = cluster.until("only the third node has it", |cluster| {
+        let report = cluster.run(&["job", "delete", &job]).ended(6).json();
+        (states(&report) == ["erased", "erased", "erased", "waiting"]).then_some(report)
+    });
     let left = traces(&cluster, "secretphrase");
     assert!(
         !left.is_empty()
@@ -79,10 +81,7 @@ fn a_job_is_deleted_on_all_nodes_also_on_one_that_is_away() {
     cluster.until("no file has it", |cluster| {
         traces(cluster, "secretphrase").is_empty().then_some(())
     });
-    let again = cluster.until("all is reported", |cluster| {
-        let ran = cluster.run(&["job", "delete", &job]);
-        (ran.code == 0).then(|| ran.json())
-    });
+    let again = deleted(&cluster, || cluster.run(&["job", "delete", &job]));
     assert_eq!(
         (&again["id"], states(&again)),
         (&report["id"], vec!["erased"; 4])
@@ -118,9 +117,9 @@ fn a_source_and_a_key_are_deleted_and_what_uses_them_stops() {
         .run(&words("source delete visits --key reader.key"))
         .ended(3);
     assert!(!traces(&cluster, "patientname").is_empty());
-    let _ = cluster
-        .run_as_admin(&words("source delete visits"))
-        .ended(0);
+    deleted(&cluster, || {
+        cluster.run_as_admin(&words("source delete visits"))
+    });
     assert_eq!(traces(&cluster, "patientname"), [""; 0].map(PathBuf::from));
     assert!(cluster.job_of(&reading, &reader).state.has_ended());
 
@@ -135,7 +134,7 @@ fn a_source_and_a_key_are_deleted_and_what_uses_them_stops() {
     let _ = cluster
         .run(&[&delete[..], &["--key", "reader.key"]].concat())
         .ended(3);
-    let _ = cluster.run(&delete).ended(0);
+    deleted(&cluster, || cluster.run(&delete));
     assert_eq!(traces(&cluster, "privatenote"), [""; 0].map(PathBuf::from));
     assert_eq!(
         cluster.standing_job(&standing).unwrap().state.as_str(),
@@ -153,13 +152,13 @@ fn bytes_that_another_job_needs_stay_and_postgres_forgets_the_rest() {
     cluster.add_volunteers(&["ann", "bob"]);
     let first = marked_job(&cluster, "twicepostedword");
     let second = marked_job(&cluster, "twicepostedword");
-    let report = cluster.run(&["job", "delete", &first]).ended(0).json();
+    let report = deleted(&cluster, || cluster.run(&["job", "delete", &first]));
     assert_eq!(report["still_used_by"][0]["name"], second);
     cluster.assert_wordcount(&second);
 
     let has_mark = || postgres::has_text(&database, "twicepostedword");
     assert!(has_mark());
-    let report = cluster.run(&["job", "delete", &second]).ended(0).json();
+    let report = deleted(&cluster, || cluster.run(&["job", "delete", &second]));
     // Rows stay in the files of PostgreSQL until it reuses their space.
     assert_eq!(states(&report), ["deleted", "erased", "erased", "erased"]);
     assert!(!has_mark());

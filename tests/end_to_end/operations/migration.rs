@@ -38,7 +38,9 @@ fn released_blobs_move_although_the_coordinator_is_killed_again_and_again() {
             let before = files_below(&data).len();
             killed.start(&user);
             // The file of an object appears before the database names it.
-            while files_below(&data).len() <= before && !killed.log().contains("were moved") {
+            let is_over =
+                |log: String| log.contains("Listening") && rows_of_large_blobs(&data) == 0;
+            while files_below(&data).len() <= before && !is_over(killed.log()) {
                 assert_eq!(killed.ended(), None, "{}", killed.log());
                 std::thread::yield_now();
             }
@@ -72,22 +74,21 @@ fn released_blobs_move_although_the_coordinator_is_killed_again_and_again() {
     assert_eq!(damaged, Some(0.0));
 }
 
-/// In the databases of the coordinator and its storage nodes.
+/// In the databases of the coordinator and its storage nodes. One that is busy counts as one row.
 fn rows_of_large_blobs(data: &Path) -> i64 {
     use sqlx::ConnectOptions as _;
     let count = async |file: std::path::PathBuf| {
         let options = sqlx::sqlite::SqliteConnectOptions::new().filename(file);
-        let mut database = options.read_only(true).connect().await.unwrap();
+        let mut database = options.read_only(true).connect().await?;
         let count = sqlx::query_scalar::<_, i64>("SELECT COUNT(*) FROM blob_pieces");
-        count
-            .fetch_one(&mut database)
-            .await
-            .unwrap_or(i64::from(u32::MAX))
+        count.fetch_one(&mut database).await
     };
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let files = files_below(data).into_iter();
     let databases = files.filter(|file| file.extension().is_some_and(|it| it == "sqlite"));
-    databases.map(|file| runtime.block_on(count(file))).sum()
+    databases
+        .map(|file| runtime.block_on(count(file)).unwrap_or(1))
+        .sum()
 }
 
 #[test]

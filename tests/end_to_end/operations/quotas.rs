@@ -1,6 +1,6 @@
 //! Fair use: quotas, pauses, revoked keys and a full disk.
 
-use super::{LARGE, words};
+use super::{LARGE, deleted, words};
 use serde_json::json;
 use shared::api::jobs::{Hold, JobState, WaitingReason};
 use tests::cluster::Cluster;
@@ -64,7 +64,7 @@ fn each_quota_refuses_with_what_is_used_and_an_admin_makes_exceptions() {
     assert!(table(&cluster, "key list --all").contains("KiB of 1.00 MiB"));
 
     // The bytes are free again after a deletion.
-    let _ = cluster.run(&["job", "delete", &first]).ended(0);
+    deleted(&cluster, || cluster.run(&["job", "delete", &first]));
     let second = cluster.count_words("lines:90KiB", &[]);
     set_quota(&cluster, "--bytes 1KiB");
     until_held(&cluster, &second, Hold::StorageQuota);
@@ -169,8 +169,6 @@ fn uploads_leave_a_reserve_and_an_admin_frees_a_disk_that_something_else_has_fil
         "{}",
         doctor.text()
     );
-    cluster.until("the job is deleted", |cluster| {
-        (cluster.run_as_admin(&["job", "delete", &job]).code == 0).then_some(())
-    });
+    deleted(&cluster, || cluster.run_as_admin(&["job", "delete", &job]));
     cluster.until_ready();
 }
