@@ -3,6 +3,7 @@
 use crate::build;
 use crate::cargo::{self, Metadata, workspace};
 use crate::step::step;
+use crate::tools::succeed;
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use std::path::{Path, PathBuf};
@@ -116,12 +117,4 @@ fn unpack(folder: &Path, release: &Release) -> Result<()> {
     let mut tar = Command::new("tar");
     tar.current_dir(folder).args(["--extract", "--file"]);
     succeed(tar.arg(&archive))
-}
-
-fn succeed(command: &mut Command) -> Result<()> {
-    let program = command.get_program().to_string_lossy().into_owned();
-    let status = command.stdin(Stdio::null()).status();
-    let status = status.with_context(|| format!("cannot start {program}"))?;
-    ensure!(status.success(), "{program} ended with {status}");
-    Ok(())
 }

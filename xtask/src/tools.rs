@@ -333,6 +333,15 @@ fn apt_get(args: &[&str]) -> Result<()> {
     Ok(())
 }
 
+/// Runs a command to its end, and fails unless it succeeds.
+pub(crate) fn succeed(command: &mut Command) -> Result<()> {
+    let program = command.get_program().to_string_lossy().into_owned();
+    let status = command.stdin(Stdio::null()).status();
+    let status = status.with_context(|| format!("cannot start {program}"))?;
+    ensure!(status.success(), "{program} ended with {status}");
+    Ok(())
+}
+
 /// Whether this command starts and succeeds.
 pub(crate) fn runs(program: &str, args: &[&str]) -> bool {
     let mut command = Command::new(program);

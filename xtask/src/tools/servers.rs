@@ -1,10 +1,10 @@
 //! Other people's servers that tests and measurements start on loopback, and promtool. They are
 //! installed below the target directory, so that no service starts on this machine.
 
-use super::{BIN, apt_get, is_root};
-use anyhow::{Context as _, Result, ensure};
+use super::{BIN, apt_get, is_root, succeed};
+use anyhow::{Context as _, Result};
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 /// Installs MinIO and nginx from conda-forge.
 pub(crate) fn minio_and_nginx(target: &Path) -> Result<()> {
@@ -46,13 +46,5 @@ fn link(target: &Path, program: &Path) -> Result<()> {
     if !link.exists() {
         std::os::unix::fs::symlink(program, link)?;
     }
-    Ok(())
-}
-
-fn succeed(command: &mut Command) -> Result<()> {
-    let program = command.get_program().to_string_lossy().into_owned();
-    let status = command.stdin(Stdio::null()).status();
-    let status = status.with_context(|| format!("cannot start {program}"))?;
-    ensure!(status.success(), "{program} ended with {status}");
     Ok(())
 }
