@@ -4,7 +4,10 @@
 //! its owner's only access to their results.
 
 mod sealed;
+mod unsaved;
 mod web_crypto;
+
+pub use unsaved::forget as forget_seed;
 
 use crate::clock;
 use crate::database::{Database, DatabaseError};
@@ -67,8 +70,8 @@ pub struct ProfileKey {
     pub public: [u8; 32],
     /// How the browser stores the key.
     pub storage: KeyStorage,
-    /// The secret key, while it can still be saved to a file. Only keys that were made or loaded in
-    /// this session have it.
+    /// The secret key, while it can still be saved to a file: until [`forget_seed`], and for the rest
+    /// of that session.
     pub unsaved: Option<SecretKey>,
     signer: Rc<dyn Signer>,
 }
@@ -105,6 +108,7 @@ pub async fn load_or_make(name: &str) -> Result<ProfileKey, KeyError> {
         return Ok(in_memory(secret));
     };
     if database.add(name, &keepable.record).await.is_ok() {
+        unsaved::keep(&database, &secret).await;
         return Ok(keepable.kept(secret));
     }
     // If another tab stored a key in the meantime, that one counts.
@@ -115,6 +119,7 @@ pub async fn load_or_make(name: &str) -> Result<ProfileKey, KeyError> {
 /// Stores a key that was read from a file and archives the previous one. If storing fails, the
 /// previous key stays, and the new one lasts until the window closes.
 pub async fn replace(name: &str, secret: SecretKey) -> ProfileKey {
+    forget_seed(secret.public_bytes()).await;
     match store_instead(name, &secret).await {
         Some(keepable) => keepable.kept(secret),
         None => in_memory(secret),
@@ -212,7 +217,7 @@ async fn read(database: &Database, name: &str) -> Result<Option<ProfileKey>, Key
     Ok(Some(ProfileKey {
         public,
         storage,
-        unsaved: None,
+        unsaved: unsaved::read(database, public).await,
         signer,
     }))
 }

@@ -1,6 +1,6 @@
 //! Prepares a program for running: checks and compiles its module.
 
-use crate::checker_worker::check;
+use crate::checker::check;
 use js_sys::{Uint8Array, WebAssembly};
 use shared::guest::rewrite::RunnableModule;
 use wasm_bindgen::JsValue;

@@ -7,6 +7,7 @@
 
 mod api;
 mod chunks;
+mod convert;
 mod draft;
 mod duplicate;
 mod files;
@@ -16,6 +17,7 @@ mod key;
 mod labels;
 mod likely_faults;
 mod listing;
+mod picture_preview;
 mod pieces;
 mod pinned;
 mod port;
@@ -32,6 +34,7 @@ mod rerun;
 mod result_error;
 mod session;
 mod sizing;
+mod source_content;
 mod split_cache;
 mod standing_job;
 mod stop;

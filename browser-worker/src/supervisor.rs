@@ -10,12 +10,12 @@ mod file_cache;
 mod file_index;
 mod input_cache;
 mod lock;
-mod name;
 mod offer;
 mod outputs;
 mod pieces;
 mod pool;
 mod port;
+mod profile;
 mod prove;
 mod shell;
 mod socket;
@@ -74,8 +74,8 @@ enum Fact {
     Piece(u32, Digest, Option<Vec<u8>>),
     /// A vote could not be signed.
     CannotSign(KeyError),
-    /// What became of this name for the node.
-    Named(String, NameState),
+    /// What became of this name or team for the node.
+    Answered(profile::Choice, NameState),
     /// A timer has fired.
     Tick,
     /// Heartbeat: every second, unless the browser freezes this worker.

@@ -1,7 +1,7 @@
 //! Verifier worker: verifies signatures by the rule of LEDGER.md section 1. They are most of the
 //! work of verifying a ledger, so there is one worker for each core.
 
-use crate::checker::READY;
+use crate::helper_worker::READY;
 use js_sys::Uint8Array;
 use shared::crypto::{Signatures as _, Signed, Strict, signature_name};
 use shared::ids::Signature;

@@ -1,7 +1,7 @@
 //! Starts verifier workers and distributes signatures among them.
 
-use crate::checker::READY;
 use crate::fetch::{self, FetchError};
+use crate::helper_worker::READY;
 use crate::verifier::batch;
 use crate::worker_files::address;
 use js_sys::{Array, Function, Promise, Uint8Array};

@@ -68,6 +68,12 @@ pub fn router(behind: Behind) -> Router {
         .route("/ledger/blocks/{height}", page())
         .route("/ledger/entries/{index}", page())
         .route("/status", page())
+        .route("/me", page())
+        .route("/volunteers/{key}", page())
+        .route("/teams/{id}", page())
+        .route("/programs", page())
+        .route("/help", page())
+        .route("/admin", page())
         .route("/assets/{name}", get(asset))
         .fallback(not_found)
 }

@@ -324,6 +324,8 @@ impl Leader {
             public_origin: public.map(|url| url.origin().ascii_serialization()),
             scheme: self.config.scheme(),
             approval_code: Digest::of(self.config.approval_code.as_bytes()),
+            operator: self.config.operator.clone(),
+            own_volunteers: self.config.own_volunteers,
         })
     }
 }

@@ -21,6 +21,7 @@ mod ledger_features;
 mod meter;
 mod metrics;
 mod nodes;
+mod note;
 mod openapi;
 mod origin;
 mod page;
@@ -41,6 +42,7 @@ mod standing_jobs;
 mod start_job;
 mod status;
 mod stopping;
+mod teams;
 mod token;
 
 use error::ApiError;
@@ -80,7 +82,7 @@ use shared::api::Page;
 use shared::api::problem::ProblemCode;
 use shared::api::public::PublicJob;
 use shared::api::quotas::Quota;
-use shared::api::status::{DayCounts, ServerLimits, Submitters};
+use shared::api::status::{DayCounts, Operator, ServerLimits, Submitters};
 use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, JobId};
 use std::sync::atomic::AtomicBool;
@@ -138,6 +140,10 @@ pub struct ApiConfig {
     /// Hash of the code with which one browser can have its key approved. The operator gets a link
     /// with the code.
     pub approval_code: Digest,
+    /// Who runs the coordinator.
+    pub operator: Operator,
+    /// Number of volunteers that run in this process.
+    pub own_volunteers: u16,
 }
 
 /// The ledger that this coordinator leads.
@@ -298,13 +304,14 @@ pub fn router(api: Arc<Api>, others: Router) -> Router {
         .layer(from_fn(follower::refuse_as_leader))
 }
 
-/// Does what no request waits for: runs standing jobs, enforces quotas and carries out deletions.
-/// Never returns.
+/// Does what no request waits for: runs standing jobs, enforces quotas, carries out deletions and
+/// records the load. Never returns.
 pub async fn work(api: Arc<Api>) {
     tokio::join!(
         standing_jobs::intake::run_standing_jobs(&api),
         holds::watch(&api),
         deletions::work(&api),
+        admin::history::record(&api),
     );
 }
 
@@ -318,6 +325,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::with_openapi(openapi::head())
         // Everyone
         .routes(routes!(status::status))
+        .routes(routes!(status::operator))
         .routes(routes!(programs::list::list, programs::publish::publish))
         .routes(routes!(programs::get::get))
         .routes(routes!(programs::withdraw::withdraw))
@@ -325,11 +333,15 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(nodes::list))
         .routes(routes!(nodes::one))
         .routes(routes!(nodes::name::set))
+        .routes(routes!(nodes::supply))
+        .routes(routes!(teams::one))
+        .routes(routes!(teams::join))
         .routes(routes!(health::livez))
         .routes(routes!(health::readyz))
         .routes(routes!(metrics::metrics))
         .routes(routes!(jobs::public::list))
         .routes(routes!(posting::right, posting::approve))
+        .routes(routes!(posting::ask))
         // Submitters, and those to whom they show a job
         .routes(routes!(blobs::get::get, blobs::put::put))
         .routes(routes!(jobs::one::one))
@@ -384,6 +396,9 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::keys::cancel_jobs))
         .routes(routes!(quotas::set))
         .routes(routes!(admin::health::health))
+        .routes(routes!(admin::history::history))
+        .routes(routes!(admin::requests::list))
+        .routes(routes!(admin::requests::decline))
         .routes(routes!(admin::nodes::trust))
         .routes(routes!(admin::nodes::ban))
         .routes(routes!(admin::nodes::pools))

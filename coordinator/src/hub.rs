@@ -53,7 +53,7 @@ use shared::api::nodes::NodeState;
 use shared::api::status::{JobWaits, NodeCounts, ServerLimits};
 use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, UnixMs};
-use shared::volunteer::protocol::RefuseReason;
+use shared::volunteer::protocol::{Pause, RefuseReason};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -193,6 +193,8 @@ pub struct NodeLive {
     pub slots: u16,
     /// Maximum number of tasks that it may hold, if that is fewer than it could take.
     pub quota: Option<u16>,
+    /// Why it takes no tasks, if it is paused.
+    pub pause: Option<Pause>,
 }
 
 /// An admin's decision about a node.

@@ -1,6 +1,7 @@
 //! `key` commands: the user's submitter key, and the keys that may post jobs.
 
 mod delete;
+mod requests;
 pub(super) mod usage;
 
 use super::console::Console;
@@ -32,6 +33,17 @@ pub(super) enum KeyCommand {
     /// Export your key to a new file, as a backup or for the web page
     #[command(before_help = "Examples:\n  manyhands key export backup.json")]
     Export(ExportArgs),
+    /// Ask the operator to let your key post jobs
+    #[command(
+        before_help = "Examples:\n  manyhands key ask --note \"Ann, lab 3: protein searches\""
+    )]
+    Ask(requests::AskArgs),
+    /// List the keys that ask to post
+    #[command(before_help = "Examples:\n  manyhands key requests")]
+    Requests(requests::RequestsArgs),
+    /// Decline a request to post
+    #[command(before_help = "Examples:\n  manyhands key decline 1f2e…64 hex digits")]
+    Decline(requests::DeclineArgs),
     /// Allow a submitter key to post jobs on a coordinator with --submitters approved
     #[command(
         before_help = "Examples:\n  manyhands key approve 1f2e…64 hex digits --note \"Ann, lab 3\""
@@ -108,6 +120,9 @@ impl KeyCommand {
             Self::Show(args) => show(args),
             Self::Import(args) => import(args),
             Self::Export(args) => export(args),
+            Self::Ask(args) => args.run(console).await,
+            Self::Requests(args) => args.run(console).await,
+            Self::Decline(args) => args.run(console).await,
             Self::Approve(args) => approve(args, console).await,
             Self::Revoke(args) => revoke(args, console).await,
             Self::List(args) => args.run(console).await,

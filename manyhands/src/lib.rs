@@ -39,6 +39,7 @@ mod python;
 mod reduce_warnings;
 mod referee;
 mod restore;
+mod result_format;
 mod serve;
 mod short_id;
 mod signals;

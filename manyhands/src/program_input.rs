@@ -20,7 +20,7 @@ use shared::submitter::job_request::{NamedArg, RangeArg};
 use std::fs::File;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
-use submitter::input_files::{InputFiles, STANDARD_INPUT};
+use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT};
 
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Input")]
@@ -33,6 +33,14 @@ pub(super) struct InputArgs {
     /// fasta:SIZE[:overlap=N] or files [default: the program's, with fewer lines for heavy work]
     #[arg(long, value_name = "SPLIT", conflicts_with = "range")]
     split: Option<SplitSpec>,
+    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis
+    #[arg(
+        long,
+        value_name = "NAME",
+        requires = "input",
+        conflicts_with = "range"
+    )]
+    encoding: Option<InputEncoding>,
     /// Range of numbers to compute instead of an input; END is not included
     #[arg(long, value_name = "START..END", allow_hyphen_values = true)]
     range: Option<RangeArg>,
@@ -81,6 +89,7 @@ impl InputArgs {
         Self {
             input: vec![STANDARD_INPUT.into()],
             split: None,
+            encoding: None,
             range: None,
             chunk: None,
             files: Vec::new(),
@@ -144,7 +153,7 @@ impl InputArgs {
             DefaultSplit::Range { .. } => SplitSpec::Files,
         };
         let files = InputFiles::open(&self.input, split, u64::MAX)?;
-        Ok(ProgramInput::Files(files))
+        Ok(ProgramInput::Files(files.in_encoding(self.encoding)?))
     }
 
     /// Opens files for a job of one task, if they fit into a chunk. They are split in the program's
@@ -162,7 +171,7 @@ impl InputArgs {
         };
         let split = split.clone().with_size(chunk_bytes);
         let files = InputFiles::open(&self.input, split, chunk_bytes)?;
-        Ok(ProgramInput::Files(files))
+        Ok(ProgramInput::Files(files.in_encoding(self.encoding)?))
     }
 
     pub(super) fn open(
@@ -214,11 +223,8 @@ impl InputArgs {
                 takes()
             )));
         }
-        Ok(ProgramInput::Files(InputFiles::open(
-            &self.input,
-            split,
-            chunk_bytes,
-        )?))
+        let files = InputFiles::open(&self.input, split, chunk_bytes)?;
+        Ok(ProgramInput::Files(files.in_encoding(self.encoding)?))
     }
 
     fn open_range(

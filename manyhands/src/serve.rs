@@ -2,12 +2,13 @@
 //! is embedded.
 
 mod joining;
+mod operator;
+mod own_volunteers;
 
 use super::blob_args::BlobArgs;
 use super::config_file::ConfigArgs;
 use super::data_args::DataArgs;
 use super::failure::usage;
-use super::key::usage::count;
 use super::listen;
 use super::log::LogArgs;
 use super::print::line_of_server;
@@ -20,8 +21,11 @@ use coordinator::app::{
 use coordinator::scheduler::{Defences, Diversity};
 use coordinator::store::StoreTarget;
 use joining::joining;
+use operator::OperatorArgs;
+use own_volunteers::OwnVolunteers;
 use platform::clock::Clock;
 use platform::remote::address::{Address, AddressError};
+use shared::api::quotas::Limit;
 use shared::api::quotas::Quota;
 use shared::api::status::{ServerLimits, Submitters};
 use shared::guest::files::MAX_FILES_BYTES;
@@ -32,6 +36,7 @@ use shared::job::{MAX_MEMORY_PAGES, MAX_WALL_MS};
 use shared::ledger::log::restore_notice::MAX_REASON_BYTES;
 use shared::submitter::job_request;
 use shared::text::plain::is_plain;
+use shared::text::plural::counted_as;
 use std::io::{IsTerminal as _, stderr};
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -41,6 +46,7 @@ use url::Url;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands serve\n  \
+    manyhands serve --volunteers 3\n  \
     manyhands serve --data ./data --listen 127.0.0.1:8080\n  \
     manyhands serve --listen 0.0.0.0:8443 --tls self-signed\n  \
     manyhands serve --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem\n  \
@@ -57,6 +63,10 @@ pub(super) struct ServeArgs {
     /// Address to listen on; port 0 picks a free port
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8080", value_parser = listen::address)]
     listen: SocketAddr,
+    /// Also run so many volunteers on this machine. Jobs then end without other people, but these
+    /// votes are not independent
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
+    volunteers: Option<u16>,
     /// Name of the ledger, which can never change [default: made from the leader key]
     #[arg(long, value_name = "NAME")]
     origin: Option<String>,
@@ -113,11 +123,11 @@ pub(super) struct ServeArgs {
     #[arg(long, help_heading = "Quotas", value_name = "SIZE", value_parser = job_request::size)]
     quota_bytes: Option<u64>,
     /// Undecided tasks that each key may have [default: no limit]
-    #[arg(long, help_heading = "Quotas", value_name = "N", value_parser = count)]
+    #[arg(long, help_heading = "Quotas", value_name = "N", value_parser = Limit::count)]
     quota_tasks: Option<u64>,
     /// WebAssembly instructions that each key may use in a day, on all volunteers together, such as
     /// 5e14 [default: no limit]
-    #[arg(long, help_heading = "Quotas", value_name = "N", value_parser = count)]
+    #[arg(long, help_heading = "Quotas", value_name = "N", value_parser = Limit::count)]
     quota_fuel: Option<u64>,
     /// How strictly the rules about networks and new volunteers apply
     #[arg(long, value_name = "HOW", default_value = "auto")]
@@ -182,6 +192,8 @@ pub(super) struct ServeArgs {
     /// Seconds that a copy of shared data may differ from its original before readers are told
     #[arg(long, value_name = "SECONDS", default_value = "3600", value_parser = clap::value_parser!(u64).range(1..=2_592_000))]
     copy_grace: u64,
+    #[command(flatten)]
+    operator: OperatorArgs,
     #[command(flatten)]
     log: LogArgs,
     /// For tests: seed of the random choice of volunteers
@@ -293,13 +305,22 @@ impl ServeArgs {
         let (listening, told) = oneshot::channel();
         let stop = stop_on_signal()?;
         config.reload = reload_on_signal(stop.clone())?;
-        let serving = coordinator::app::run(config, Clock::System, listening, stop);
+        let (own, own_count) = (OwnVolunteers::of(&config)?, config.own_volunteers);
+        // The volunteers also end if the coordinator fails.
+        let (stop_own, stop_all) = (stop.child_token(), stop.clone());
+        let serving = async {
+            let _stop_own = stop_own.drop_guard_ref();
+            coordinator::app::run(config, Clock::System, listening, stop).await
+        };
         let telling = async {
-            match told.await {
-                Ok(listening) => tell(&listening, is_plain),
-                // The coordinator failed before it listened. `served` has the error.
-                Err(_) => Ok(()),
-            }
+            // Otherwise the coordinator failed before it listened. `served` has the error.
+            let Ok(listening) = told.await else {
+                return Ok(());
+            };
+            tell(&listening, is_plain, own_count)?;
+            own.run(&listening, &stop_own)
+                .await
+                .inspect_err(|_| stop_all.cancel())
         };
         let (served, told) = tokio::join!(serving, telling);
         served?;
@@ -310,6 +331,8 @@ impl ServeArgs {
         let mut config = ServeConfig::new(self.data.directory()?);
         config.listen = self.listen;
         config.origin = self.origin;
+        config.operator = self.operator.read()?;
+        config.own_volunteers = self.volunteers.unwrap_or_default();
         if self.peer_url.is_some() && !matches!(self.database, Some(StoreTarget::Postgres(_))) {
             return Err(usage(
                 "--peer-url is for several coordinators, which need --database postgres://…",
@@ -378,13 +401,22 @@ impl ServeArgs {
     }
 }
 
-fn tell(listening: &Listening, is_plain: bool) -> Result<()> {
+fn tell(listening: &Listening, is_plain: bool, own_volunteers: u16) -> Result<()> {
     line_of_server(&listening.url).context("cannot print the coordinator's address")?;
     eprintln!(
         "Listening on {}. The admin token is in {}. Press Ctrl-C to stop.",
         listening.url,
         listening.admin_token_file.display()
     );
+    match own_volunteers {
+        0 => eprintln!(
+            "A job needs two volunteers besides its submitter. To try it alone, start with --volunteers 3."
+        ),
+        count => eprintln!(
+            "{} on this machine: votes from one machine do not check each other.",
+            counted_as(count, "volunteer runs", "volunteers run")
+        ),
+    }
     let joining = joining(listening, is_plain, stderr().is_terminal());
     if !joining.is_empty() {
         eprintln!("{}", joining.trim_end());

@@ -8,15 +8,15 @@ use clap::Args;
 use platform::remote::address::Address;
 use shared::guest::files::MAX_FILES_BYTES;
 use shared::guest::module_check::MAX_REWRITTEN_BYTES;
-use shared::ids::{NodeKey, UnixMs};
+
 use shared::job::MAX_WALL_MS;
-use shared::volunteer::name::NodeName;
+use shared::volunteer::name::check_name;
 use shared::volunteer::protocol::Capacity;
 use std::net::IpAddr;
 use std::path::PathBuf;
 use submitter::connection::check_is_coordinator;
 use submitter::key_store;
-use volunteer::{MAX_SLOTS, Misbehaviour, Offer, VolunteerConfig, machine_bytes};
+use volunteer::{MAX_SLOTS, Misbehaviour, Offer, Printing, VolunteerConfig, machine_bytes};
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands volunteer --url https://hands.example.org --slots 4 --name Ana\n  \
@@ -67,6 +67,9 @@ pub(super) struct VolunteerArgs {
     /// Take only jobs that ask for at most this time for each task, in seconds; most ask for 120
     #[arg(long, value_name = "SECONDS", default_value = "21600", value_parser = clap::value_parser!(u32).range(1..=i64::from(MAX_WALL_MS / 1000)))]
     max_wall: u32,
+    /// Take only jobs that are in the public list
+    #[arg(long)]
+    only_public: bool,
     /// Pause until midnight UTC after downloading this much in a day, in MiB [default: no limit]
     #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..))]
     max_download: Option<u32>,
@@ -85,15 +88,9 @@ pub(super) struct VolunteerArgs {
     json: bool,
 }
 
-/// Checks a name. The node's key does not matter for that.
 fn name(text: &str) -> Result<String, String> {
-    let name = NodeName {
-        node_key: NodeKey([0; 32]),
-        time_ms: UnixMs(0),
-        name: text.to_owned(),
-    };
-    name.check().map_err(|error| error.to_string())?;
-    Ok(name.name)
+    check_name(text).map_err(|error| error.to_string())?;
+    Ok(text.to_owned())
 }
 
 impl VolunteerArgs {
@@ -121,11 +118,17 @@ impl VolunteerArgs {
                 module_bytes: self.max_module << 20,
                 files_bytes: self.max_files << 20,
                 wall_ms: self.max_wall * 1000,
+                only_public: self.only_public,
+                pause: None,
             },
             disk_bytes: self.disk.map(|mib| u64::from(mib) << 20),
             daily_download_bytes: self.max_download.map(|mib| u64::from(mib) << 20),
             engine: self.engine.for_tasks(offer.slots.into())?,
-            json: self.json,
+            printing: if self.json {
+                Printing::Json
+            } else {
+                Printing::Text
+            },
         };
         check_is_coordinator(&config.url, config.ca.as_deref()).await?;
         volunteer::run(config, stop_on_signal()?).await

@@ -208,6 +208,10 @@ byte_id!(
     SeatNonce, 16
 );
 byte_id!(
+    /// Id of a team of volunteers. It is random, and only the team's link has it.
+    TeamId, 16
+);
+byte_id!(
     /// Nonce that a joining node must sign.
     ChallengeNonce, 32
 );

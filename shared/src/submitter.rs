@@ -6,6 +6,7 @@ pub mod job_files;
 pub mod job_request;
 pub mod job_results;
 pub mod output_tree;
+pub mod rows;
 pub mod sizing;
 pub mod subset;
 pub mod time_estimate;

@@ -18,6 +18,7 @@ mod record;
 pub mod refusal;
 mod resume;
 mod speed;
+pub mod team;
 #[cfg(test)]
 mod tests;
 mod votes;
@@ -69,6 +70,7 @@ pub struct Volunteer {
     speed: Speed,
     votes: Votes,
     intake: Intake,
+    is_on_battery: bool,
     record: Record,
     /// Activity that was last reported to the user.
     shown: Option<ReportedActivity>,
@@ -100,6 +102,7 @@ impl Volunteer {
             server_clock: ServerClock::default(),
             votes: Votes::default(),
             intake: Intake::Open,
+            is_on_battery: false,
             record: Record::default(),
             shown: None,
             effects: Vec::new(),
@@ -146,6 +149,7 @@ impl Volunteer {
             Event::Start => self.start(now),
             Event::Stop => self.stop(),
             Event::Take(intake) => self.take(intake),
+            Event::OnBattery(is_on_battery) => self.set_on_battery(is_on_battery),
             Event::Capacity(capacity) => self.set_capacity(capacity),
             Event::FileLists(lists) => self.set_file_lists(lists),
             Event::Retry => self.retry(now),

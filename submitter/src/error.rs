@@ -153,8 +153,9 @@ impl From<ClientError> for PageError {
         let code = match error {
             ClientError::Browser(error) => return *error,
             ClientError::Refused(problem) => return Self::of_problem(&problem),
-            ClientError::Unreachable { reason, .. } => {
-                return Self::new(ErrorCode::Unreachable, reason);
+            // Its reason is that of a browser, such as "Failed to fetch", and tells users nothing.
+            ClientError::Unreachable { .. } => {
+                return Self::new(ErrorCode::Unreachable, "");
             }
             ClientError::NotUnderstood { reason, .. } => {
                 return Self::new(ErrorCode::NotUnderstood, reason);

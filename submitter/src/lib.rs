@@ -28,6 +28,7 @@ pub mod routes;
 #[cfg(test)]
 mod scripted;
 pub mod sources;
+pub mod spreadsheet;
 pub mod standing_jobs;
 pub mod transport;
 pub mod upload;

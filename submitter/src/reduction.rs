@@ -11,6 +11,7 @@ use shared::program::manifest::Reduce;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::folding::{Folding, Piece};
 use shared::submitter::job_results::{Incomplete, incomplete};
+use shared::submitter::output_tree::StoredOutput;
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReduceError {
@@ -164,7 +165,10 @@ impl<P: Piece, R> Reduction<P, R> {
         R: Reducer<H>,
     {
         if collection.is_sweep() {
-            return Ok(vec![sweep_table(collection, self.table_format).await?]);
+            let outputs = collection.outputs();
+            return Ok(vec![
+                sweep_table(collection.host(), outputs, self.table_format).await?,
+            ]);
         }
         let pieces = self.folding.rest(collection.tasks());
         self.reduce_all(collection.host(), pieces).await
@@ -198,13 +202,14 @@ impl<P: Piece, R> Reduction<P, R> {
 }
 
 /// Stores the table with the parameters of each task beside its standard output.
-async fn sweep_table<H: Host>(
-    collection: &mut Collection<H>,
+pub async fn sweep_table<H: Host>(
+    host: &mut H,
+    outputs: Vec<StoredOutput<H::Piece>>,
     format: TableFormat,
 ) -> Result<H::Piece, ClientError> {
     let mut table = SweepTable::default();
-    for output in collection.outputs() {
-        let stdout = collection.host().load(&output.stdout).await?;
+    for output in outputs {
+        let stdout = host.load(&output.stdout).await?;
         table.push(&TaskOutput {
             label: output.label,
             stdout: &stdout,
@@ -215,5 +220,5 @@ async fn sweep_table<H: Host>(
     table
         .write(format, &mut bytes)
         .expect("writing to memory does not fail");
-    collection.host().store(&bytes, Digest::of(&bytes))
+    host.store(&bytes, Digest::of(&bytes))
 }

@@ -14,7 +14,9 @@ use shared::api::jobs::{
     CancelJob, JobState, JobSubmitted, JobView, JobWarnings, ResultsPage, SubmitJob, TaskLog,
     TaskView,
 };
-use shared::api::keys::{ApproveKey, ApproveOwnKey, ApprovedKey, PostingRight};
+use shared::api::keys::{
+    ApproveKey, ApproveOwnKey, ApprovedKey, AskToPost, PostingRequest, PostingRight,
+};
 use shared::api::nodes::{
     BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode,
 };
@@ -404,10 +406,38 @@ impl<T: Transport> Client<T> {
 
     /// Whether the submitter's key may post here. Without a key: whether any key may.
     pub async fn may_post(&self) -> Result<bool, ClientError> {
-        let key = self.submitter_key();
-        let caller = key.map_or(Caller::Anyone, |_| Caller::Key);
-        let right: PostingRight = self.json(&Call::get(caller, "posting")).await?;
-        Ok(right.may_post)
+        Ok(self.posting_right().await?.may_post)
+    }
+
+    /// Whether the submitter's key may post, and whether it has asked to.
+    pub async fn posting_right(&self) -> Result<PostingRight, ClientError> {
+        let caller = self.submitter_key().map_or(Caller::Anyone, |_| Caller::Key);
+        self.json(&Call::get(caller, "posting")).await
+    }
+
+    /// Asks the operator to approve the submitter's key.
+    pub async fn ask_to_post(&self, note: String) -> Result<PostingRight, ClientError> {
+        let body = AskToPost { note };
+        self.json(&Call::with_json(
+            Method::POST,
+            Caller::Key,
+            "posting/requests",
+            &body,
+        ))
+        .await
+    }
+
+    /// The keys that ask to post.
+    pub async fn posting_requests(&self) -> Result<Vec<PostingRequest>, ClientError> {
+        self.list(Caller::Admin, "admin/requests").await
+    }
+
+    pub async fn decline_posting(&self, key: SubmitterKey) -> Result<(), ClientError> {
+        let call = Call {
+            method: Method::DELETE,
+            ..Call::get(Caller::Admin, &format!("admin/requests/{key}"))
+        };
+        self.bytes(&call, MAX_IGNORED_BYTES).await.map(drop)
     }
 
     /// Has the submitter's own key approved, with the code of the operator's link.

@@ -179,5 +179,6 @@ fn status() -> Status {
         ledger_features: Vec::new(),
         addresses: Vec::new(),
         last_day: DayCounts::default(),
+        own_volunteers: 0,
     }
 }

@@ -21,6 +21,7 @@ use form_urlencoded::{Serializer, byte_serialize};
 use http::Method;
 pub(crate) use public_versions::PublicVersions;
 pub use publishing::SourceUpload;
+use shared::api::Page;
 use shared::api::problem::ProblemCode;
 use shared::api::sources::{
     AccessRequestView, AllowReaders, AskToRead, Readers, SourceAccess, SourceJob, SourcePublished,
@@ -297,6 +298,16 @@ impl<T: Transport> Client<T> {
     pub async fn access_requests(&self, name: &str) -> Result<Vec<AccessRequestView>, ClientError> {
         let path = format!("{}/wishes", path_of(name));
         self.list(Caller::Key, &path).await
+    }
+
+    /// The requests to read a source that its owner has granted.
+    pub async fn granted_requests(
+        &self,
+        name: &str,
+    ) -> Result<Vec<AccessRequestView>, ClientError> {
+        let path = format!("{}/wishes?granted=true", path_of(name));
+        let page: Page<AccessRequestView> = self.json(&Call::get(Caller::Key, &path)).await?;
+        Ok(page.items)
     }
 
     /// The version that `wanted` names: `NAME` for the newest one, `NAME@VERSION`, or the id of a

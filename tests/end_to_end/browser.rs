@@ -31,6 +31,7 @@ mod publishing;
 mod quiet;
 mod rerun;
 mod results;
+mod roles;
 mod secure;
 mod sharing;
 mod shell;

@@ -1,6 +1,7 @@
 //! Tests of the command line as a user meets it: the real binary, its messages, files and exit
 //! codes.
 
+mod alone;
 mod backup;
 mod bad_input;
 mod call;
@@ -9,6 +10,7 @@ mod coordinators;
 mod failures;
 mod fake;
 mod following;
+mod formats;
 mod help;
 mod ids;
 mod input_files;

@@ -64,3 +64,4 @@ mod standing_writers;
 mod submit;
 mod subset;
 mod table_lock;
+mod teams;

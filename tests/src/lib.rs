@@ -29,6 +29,7 @@ pub mod server;
 pub mod shown_ledger;
 mod signal;
 pub mod small_disk;
+pub mod spreadsheet;
 pub mod storage_nodes;
 pub mod temp_dir;
 pub mod trace;

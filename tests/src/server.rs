@@ -17,7 +17,7 @@ use platform::clock::Clock;
 use platform::entropy::random_bytes;
 use server::listener::{self, ConnectionLimits, IdleLimits, Server};
 use shared::api::quotas::Quota;
-use shared::api::status::{ServerLimits, Submitters};
+use shared::api::status::{Operator, ServerLimits, Submitters};
 use shared::api::tokens::{CreateToken, Scope};
 use shared::crypto::SecretKey;
 use shared::crypto::http_auth::token_key;
@@ -366,6 +366,8 @@ impl TestServerBuilder {
             })),
             ballast: None,
             own_token: Some(OwnToken::new(own_token)),
+            operator: Operator::default(),
+            own_volunteers: 0,
             addresses: self.addresses.clone(),
             public_origin: None,
             scheme: "http",

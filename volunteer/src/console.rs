@@ -14,14 +14,14 @@ const MAX_FOREIGN_CHARS: usize = 200;
 /// Writes lines to stderr, or JSON objects to stdout.
 #[derive(Debug, Clone)]
 pub(super) struct Console {
-    json: bool,
+    printing: Printing,
     /// Prefix for each line of a misbehaving volunteer.
     warning: Option<String>,
 }
 
 impl Console {
-    pub(super) const fn new(json: bool, warning: Option<String>) -> Self {
-        Self { json, warning }
+    pub(super) const fn new(printing: Printing, warning: Option<String>) -> Self {
+        Self { printing, warning }
     }
 
     /// Prints the first line.
@@ -186,7 +186,13 @@ impl Console {
     }
 
     fn line(&self, event: &str, text: &str, fields: &[(&str, serde_json::Value)]) {
-        if self.json {
+        if self.printing == Printing::Problems {
+            if matches!(event, "warning" | "offline" | "notice") {
+                eprintln!("A volunteer on this machine: {text}");
+            }
+            return;
+        }
+        if self.printing == Printing::Json {
             let mut object = serde_json::Map::new();
             object.insert("event".into(), event.into());
             if let Some(warning) = &self.warning {
@@ -254,6 +260,17 @@ const fn reject_sentence(reason: RejectReason) -> &'static str {
         RejectReason::BadOutput => "the output that it names was missing or another one",
         RejectReason::TaskFailed => "the task found no majority",
     }
+}
+
+/// What a volunteer prints.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Printing {
+    /// A line of text for each change.
+    Text,
+    /// A JSON object for each change.
+    Json,
+    /// Only problems, on stderr. For a volunteer inside another command.
+    Problems,
 }
 
 #[cfg(test)]

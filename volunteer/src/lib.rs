@@ -40,6 +40,7 @@ mod socket;
 #[cfg(test)]
 mod tests;
 
+pub use console::Printing;
 pub use misbehaviour::{Kind, Misbehaviour};
 pub use offer::{Offer, machine_bytes};
 
@@ -96,8 +97,7 @@ pub struct VolunteerConfig {
     pub daily_download_bytes: Option<u64>,
     /// What runs the guests.
     pub engine: Engine,
-    /// Write JSON objects to stdout instead of sentences to stderr.
-    pub json: bool,
+    pub printing: Printing,
 }
 
 /// Runs a volunteer until `shutdown` is cancelled. It then says goodbye, returns its assignments
@@ -133,7 +133,10 @@ async fn run_with(
     let fetcher = Fetcher::new(route.clone(), limit)?;
     let capacity = offered_capacity(&config);
     let input_cache = open_input_cache(&config, &fetcher, &clock)?;
-    let console = Console::new(config.json, config.misbehave.map(|liar| liar.to_string()));
+    let console = Console::new(
+        config.printing,
+        config.misbehave.map(|liar| liar.to_string()),
+    );
     console.starts(key.node_key(), &config.url.to_string(), config.slots);
     if let Some(warning) = config.engine.sandbox_warning() {
         console.warn(warning);

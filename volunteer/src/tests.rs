@@ -73,7 +73,7 @@ fn config(coordinator: &Coordinator) -> VolunteerConfig {
         disk_bytes: None,
         daily_download_bytes: None,
         engine: Engine::new(),
-        json: false,
+        printing: crate::Printing::Text,
     }
 }
 

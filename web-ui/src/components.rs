@@ -1,7 +1,9 @@
 //! Components draw what pages have fetched.
 
+pub(crate) mod address;
 pub(crate) mod bytes;
 pub(crate) mod canvas;
+pub(crate) mod chart;
 pub(crate) mod command;
 pub(crate) mod compute;
 pub(crate) mod copy;
@@ -18,6 +20,8 @@ pub(crate) mod icon;
 pub(crate) mod job;
 pub(crate) mod key_file;
 pub(crate) mod ledger;
+pub(crate) mod object_url;
+pub(crate) mod one_machine;
 pub(crate) mod outcome;
 pub(crate) mod segments;
 pub(crate) mod shared_outputs;

@@ -2,9 +2,10 @@
 //!
 //! `node` starts the worker and talks to it and to the other tabs. `signals` watches battery, CPU
 //! pressure and visibility. `settings` are the user's limits; `schedule` has the hours and the
-//! daily data cap.
+//! daily data cap. `memory` keeps history and team between visits.
 
 mod favicon;
+mod memory;
 mod node;
 mod schedule;
 mod settings;
@@ -14,9 +15,11 @@ pub(crate) use schedule::{Hours, format_minute, parse_minute};
 pub(crate) use settings::{DATA_MIB, Settings, cores, memory_choices};
 
 use crate::browser;
+use crate::wake_lock::use_wake_lock;
 use favicon::show_in_favicon;
 use node::Node;
-use shared::page::volunteer::{Phase, Reason, Snapshot};
+use shared::page::volunteer::{History, Phase, Reason, Snapshot};
+use shared::volunteer::team::TeamChoice;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -44,6 +47,12 @@ pub(crate) struct View {
     pub(crate) key_waits: bool,
     /// The key file was downloaded, so the user may have a copy of it.
     pub(crate) key_handed_out: bool,
+    /// The jobs and receipts of this and earlier visits.
+    pub(crate) history: Rc<History>,
+    /// The team that the user chose last. Its name is empty if they left it.
+    pub(crate) team: Option<TeamChoice>,
+    /// A name that the node gets at the next start.
+    pub(crate) name_waits: Option<String>,
 }
 
 impl View {
@@ -62,6 +71,9 @@ impl View {
             key_refused: None,
             key_waits: false,
             key_handed_out: false,
+            history: Rc::new(memory::history()),
+            team: memory::team(),
+            name_waits: memory::name(),
         }
     }
 
@@ -119,8 +131,12 @@ pub(crate) enum NodeCommand {
     KeyIsSafe,
     /// Use the key in this key file, now or from the next start on.
     LoadKey(String),
-    /// Have this name at public jobs. An empty one takes it back.
+    /// Have this name at public jobs, now or from the next start on. An empty one takes it back.
     Name(String),
+    /// Be in this team, now or from the next start on.
+    Team(TeamChoice),
+    /// Compute on battery until the node stops.
+    BatteryThisTime,
     /// Change the limits.
     Set(Settings),
 }
@@ -170,6 +186,11 @@ pub(crate) fn ComputeProvider(ComputeProviderProps { children }: &ComputeProvide
     use_effect_with((view.location, view.snapshot.phase), |(location, phase)| {
         show_in_favicon(*location, *phase);
     });
+    let is_active = !matches!(
+        view.snapshot.phase,
+        Phase::Off | Phase::Paused | Phase::Blocked | Phase::Distributing
+    );
+    use_wake_lock(view.location == NodeLocation::ThisTab && is_active);
     let compute = Compute {
         view: (*view).clone(),
         settings: *settings,

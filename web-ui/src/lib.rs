@@ -14,6 +14,7 @@ mod followed;
 mod ledger;
 mod pages;
 mod parts;
+mod polling;
 mod public_jobs;
 mod route;
 mod shell;
@@ -23,6 +24,7 @@ mod source_rules;
 mod submitter;
 mod texts;
 mod theme;
+mod wake_lock;
 mod worker;
 
 use wasm_bindgen::prelude::wasm_bindgen;

@@ -1,12 +1,18 @@
 //! Pages fetch data; components draw it.
 
+pub(crate) mod admin;
+pub(crate) mod certificate;
 pub(crate) mod data;
+pub(crate) mod help;
 pub(crate) mod home;
 pub(crate) mod job;
 pub(crate) mod jobs;
 pub(crate) mod ledger;
+pub(crate) mod me;
 pub(crate) mod not_found;
+pub(crate) mod programs;
 pub(crate) mod source;
 pub(crate) mod status;
 pub(crate) mod storage;
 pub(crate) mod submit;
+pub(crate) mod team;

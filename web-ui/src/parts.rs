@@ -17,9 +17,10 @@ pub(crate) use preload::Preload;
 
 use crate::browser;
 use crate::pages::{
-    data::DataPage, job::JobPage, jobs::JobsPage, ledger::LedgerPage, ledger::block::BlockPage,
-    ledger::entry::EntryPage, source::SourcePage, status::StatusPage, storage::StoragePage,
-    submit::SubmitPage,
+    admin::AdminPage, certificate::CertificatePage, data::DataPage, help::HelpPage, job::JobPage,
+    jobs::JobsPage, ledger::LedgerPage, ledger::block::BlockPage, ledger::entry::EntryPage,
+    me::MePage, programs::ProgramsPage, source::SourcePage, status::StatusPage,
+    storage::StoragePage, submit::SubmitPage, team::TeamPage,
 };
 use crate::route::Route;
 use crate::texts::LaterTexts;
@@ -47,6 +48,12 @@ pub(crate) enum Part {
     Entry,
     /// The state of a coordinator or of a storage node.
     Status,
+    /// A volunteer's own page, a certificate, and a team.
+    People,
+    /// The programs, and help.
+    Guide,
+    /// Running the server.
+    Admin,
 }
 
 /// Draws the page of a route that belongs to the part.
@@ -68,6 +75,9 @@ impl Part {
             Route::Data => Some(Self::Data),
             Route::Source { .. } => Some(Self::Source),
             Route::Status => Some(Self::Status),
+            Route::Me | Route::Certificate { .. } | Route::Team { .. } => Some(Self::People),
+            Route::Programs | Route::Help => Some(Self::Guide),
+            Route::Admin => Some(Self::Admin),
         }
     }
 
@@ -76,7 +86,10 @@ impl Part {
     const fn after(shown: Option<Self>) -> Self {
         match shown {
             // A storage node shows its status, and has no list of jobs.
-            Some(Self::Submit | Self::Jobs | Self::Status) => Self::Job,
+            Some(Self::Submit | Self::Jobs | Self::Status | Self::People | Self::Admin) => {
+                Self::Job
+            }
+            Some(Self::Guide) => Self::Submit,
             Some(Self::Job | Self::Entry) => Self::Ledger,
             Some(Self::Ledger) => Self::Entry,
             Some(Self::Data) => Self::Source,
@@ -95,6 +108,9 @@ impl Part {
             Self::Ledger => ledger().await,
             Self::Entry => entry().await,
             Self::Status => status().await,
+            Self::People => people().await,
+            Self::Guide => guide().await,
+            Self::Admin => admin().await,
         }
     }
 }
@@ -186,6 +202,45 @@ fn status_page(_: &Route) -> Html {
         html! { <StatusPage /> }
     };
     html! { <LaterTexts>{ page }</LaterTexts> }
+}
+
+#[wasm_split(people, fallible)]
+fn people() -> Result<Draw, SplitLoaderError> {
+    Ok(people_page)
+}
+
+fn people_page(route: &Route) -> Html {
+    let page = match *route {
+        Route::Certificate { key } => {
+            html! { <CertificatePage key={key.to_string()} node_key={key} /> }
+        }
+        Route::Team { id } => html! { <TeamPage key={id.to_string()} {id} /> },
+        _ => html! { <MePage /> },
+    };
+    html! { <LaterTexts>{ page }</LaterTexts> }
+}
+
+#[wasm_split(guide, fallible)]
+fn guide() -> Result<Draw, SplitLoaderError> {
+    Ok(guide_page)
+}
+
+fn guide_page(route: &Route) -> Html {
+    let page = if *route == Route::Help {
+        html! { <HelpPage /> }
+    } else {
+        html! { <ProgramsPage /> }
+    };
+    html! { <LaterTexts>{ page }</LaterTexts> }
+}
+
+#[wasm_split(admin, fallible)]
+fn admin() -> Result<Draw, SplitLoaderError> {
+    Ok(admin_page)
+}
+
+fn admin_page(_: &Route) -> Html {
+    html! { <LaterTexts><AdminPage /></LaterTexts> }
 }
 
 /// The parts that are there. Cheap to clone.

@@ -4,6 +4,7 @@ mod feed;
 mod picture;
 
 pub(crate) use feed::{PublicFeed, ShownJob, use_public_feed};
+pub(crate) use picture::PublicPicture;
 
 use crate::api::{self, NotRead};
 use shared::api::Page;

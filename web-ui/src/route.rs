@@ -1,6 +1,6 @@
 //! Routes of the pages. The servers answer each of them with the same HTML (`bundle/src/web.rs`).
 
-use shared::ids::JobId;
+use shared::ids::{JobId, NodeKey, TeamId};
 use std::collections::HashMap;
 use yew::prelude::*;
 use yew_router::Routable;
@@ -32,6 +32,20 @@ pub(crate) enum Route {
     Entry { index: u64 },
     #[at("/status")]
     Status,
+    /// The volunteer of this browser.
+    #[at("/me")]
+    Me,
+    /// What the ledger says that a volunteer has contributed.
+    #[at("/volunteers/:key")]
+    Certificate { key: NodeKey },
+    #[at("/teams/:id")]
+    Team { id: TeamId },
+    #[at("/programs")]
+    Programs,
+    #[at("/help")]
+    Help,
+    #[at("/admin")]
+    Admin,
     #[not_found]
     #[at("/404")]
     NotFound,

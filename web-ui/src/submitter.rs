@@ -10,6 +10,7 @@ pub(crate) mod function;
 pub(crate) mod output_preview;
 mod worker;
 
+use crate::browser;
 use crate::ledger::{AlarmState, answer_head_check, use_alarm};
 use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::{Cell, RefCell};
@@ -86,6 +87,7 @@ impl Submitter {
                     let alarm = inner.alarm.clone();
                     answer_head_check(Self(inner), alarm, number, certificate);
                 } else {
+                    handle_key(message.as_ref());
                     notify_listeners(&inner, message, attached);
                 }
             });
@@ -139,10 +141,41 @@ fn notify_listeners(inner: &Inner, message: Option<FromSubmitter>, attached: &Js
     }
 }
 
+/// Key in localStorage.
+const HAS_KEY: &str = "manyhands.has-submitter-key";
+
+/// What is done once, however many components show the key.
+fn handle_key(message: Option<&FromSubmitter>) {
+    match message {
+        Some(FromSubmitter::Key(Some(_))) => browser::save(HAS_KEY, "yes"),
+        Some(FromSubmitter::KeyFile { text }) => browser::download("manyhands-submitter.key", text),
+        _ => {}
+    }
+}
+
+/// Whether this browser has had a submitter's key. Does not start the worker, which is large.
+pub(crate) fn may_have_key() -> bool {
+    browser::saved(HAS_KEY).is_some()
+}
+
 #[hook]
 pub(crate) fn use_submitter() -> Submitter {
     let submitter = use_context::<Submitter>();
     submitter.expect("every page is drawn inside SubmitterProvider")
+}
+
+/// Calls `listener` with each message of the worker while the component is shown. It is the
+/// listener of the first drawing.
+#[hook]
+pub(crate) fn use_messages<F>(listener: F)
+where
+    F: Fn(&FromSubmitter, &JsValue) + 'static,
+{
+    let submitter = use_submitter();
+    use_effect_with((), move |()| {
+        let subscription = submitter.subscribe(listener);
+        move || drop(subscription)
+    });
 }
 
 #[derive(Properties, PartialEq)]

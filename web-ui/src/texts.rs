@@ -3,6 +3,8 @@
 //! Components call `texts.say("shell-skip")`, or with arguments `texts.say_with("job-votes",
 //! [("count", votes.into())])`. Write out every key: a test searches the code for keys to find
 //! texts that are missing or unused.
+//!
+//! Every text may use `{ $who }`: the name and contact of the operator in brackets, or nothing.
 
 mod fetched;
 mod format;
@@ -17,6 +19,7 @@ pub(crate) use later::LaterTexts;
 
 use language::Files;
 use messages::{Argument, Messages};
+use shared::api::status::Operator;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
@@ -30,11 +33,12 @@ pub(crate) struct Texts {
     /// English texts that came with a later part of the module, whatever the language is.
     later: Rc<Cell<Files>>,
     choose: Callback<Language>,
+    operator: Rc<Operator>,
 }
 
 impl PartialEq for Texts {
     fn eq(&self, other: &Self) -> bool {
-        self.language == other.language
+        self.language == other.language && self.operator == other.operator
     }
 }
 
@@ -63,6 +67,7 @@ impl Texts {
             messages: Rc::new(RefCell::new(messages)),
             later,
             choose,
+            operator: Rc::default(),
         }
     }
 
@@ -89,6 +94,21 @@ impl Texts {
         self.language
     }
 
+    /// Who runs the server. Its texts are empty until the server has said it.
+    pub(crate) fn operator(&self) -> &Operator {
+        &self.operator
+    }
+
+    /// Name and contact of the operator; empty if they are unknown.
+    pub(crate) fn operator_line(&self) -> String {
+        let parts = [self.operator.name.as_str(), self.operator.contact.as_str()];
+        let parts: Vec<_> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+        parts.join(match self.language {
+            Language::English => ", ",
+            Language::Chinese => "，",
+        })
+    }
+
     /// Switches all pages to another language and saves the choice.
     pub(crate) fn choose(&self, language: Language) {
         self.choose.emit(language);
@@ -113,7 +133,13 @@ impl Texts {
     }
 
     fn fill(&self, key: &str, args: &[(&'static str, Argument<'_>)]) -> String {
-        let text = self.messages.borrow().fill(key, args);
+        let who = match (self.operator_line(), self.language) {
+            (line, _) if line.is_empty() => line,
+            (line, Language::English) => format!(" ({line})"),
+            (line, Language::Chinese) => format!("（{line}）"),
+        };
+        let args = [args, &[("who", who.into())]].concat();
+        let text = self.messages.borrow().fill(key, &args);
         // Tests find missing keys. If one slips through, its name is better than a dead page.
         text.unwrap_or_else(|| key.to_owned())
     }
@@ -158,12 +184,34 @@ pub(crate) fn TextsProvider(TextsProviderProps { children }: &TextsProviderProps
             crate::browser::set_root_attribute("lang", Some(language.tag()));
         }
     });
+    let operator = use_operator();
     let Some(texts) = &*texts else {
         return Html::default();
     };
+    let texts = Texts {
+        operator,
+        ..texts.clone()
+    };
     html! {
-        <ContextProvider<Texts> context={texts.clone()}>{ children.clone() }</ContextProvider<Texts>>
+        <ContextProvider<Texts> context={texts}>{ children.clone() }</ContextProvider<Texts>>
     }
+}
+
+#[hook]
+fn use_operator() -> Rc<Operator> {
+    let operator = use_state_eq(Rc::<Operator>::default);
+    let setter = operator.setter();
+    use_effect_with((), move |()| {
+        // A storage node knows no operator.
+        if !crate::browser::is_at_storage_node() {
+            spawn_local(async move {
+                if let Ok(operator) = crate::api::json("operator").await {
+                    setter.set(Rc::new(operator));
+                }
+            });
+        }
+    });
+    Rc::clone(&operator)
 }
 
 /// Switches the language once its texts are loaded. Without them, switches to English.

@@ -67,8 +67,8 @@ impl Size {
 
 /// The languages whose texts are no part of the pages' module.
 const FETCHED_LANGUAGES: [&str; 1] = ["zh-CN"];
-/// The workers that check programs and signatures; the other workers start them, too.
-const HELPERS: [&str; 2] = ["checker", "verifier"];
+/// The workers that only other workers start.
+const HELPERS: [&str; 3] = ["checker", "spreadsheet", "verifier"];
 
 /// Fails if the pages of a release are too large. Those of a quick build are larger.
 pub(crate) fn check_size(folder: &Path) -> Result<()> {

@@ -9,13 +9,15 @@ use futures_util::future::{Either, select};
 use futures_util::{StreamExt as _, stream};
 use shared::crypto::{Signatures, Strict, signature_name};
 use shared::ids::{ChainId, Digest, Signature, UnixMs};
+use shared::ledger::entry::statement::Statement;
 use shared::ledger::entry::votes::votes_in;
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::verify::{LedgerFault, LedgerVerifier};
 use shared::page::ledger::{
-    CheckError, NotFetched, PinnedLedger, VerificationProgress, VerificationState,
+    CheckError, ContributionCounter, Contributor, NotFetched, PinnedLedger, VerificationProgress,
+    VerificationState,
 };
 use shared::page::submit::Fault;
 use std::cell::RefCell;
@@ -30,9 +32,10 @@ const TELL_EVERY_MS: u64 = 250;
 const KEEP_EVERY_MS: u64 = 20_000;
 
 /// Verifies up to the stored head, starting where the last verification ended. Ends early when
-/// `stopped` resolves.
+/// `stopped` resolves. With `count` it starts at block 0, and counts the votes of that volunteer.
 pub async fn verify(
     kept: &PinnedLedger,
+    count: Option<Contributor>,
     stopped: impl Future + Unpin,
     tell: impl Fn(VerificationProgress),
 ) {
@@ -40,6 +43,7 @@ pub async fn verify(
         verified: None,
         size: 0,
         state,
+        contribution: None,
     };
     let Some((note, checkpoint)) = kept.checkpoint() else {
         let fault = Fault::new("checkpoint", "what this browser keeps is no checkpoint");
@@ -50,7 +54,7 @@ pub async fn verify(
         VerifiersError::Browser => Fault::new("", error).into(),
     });
     let began = match verifiers {
-        Ok(verifiers) => Run::begin(kept, note, checkpoint, &tell)
+        Ok(verifiers) => Run::begin(kept, count, note, checkpoint, &tell)
             .await
             .map(|run| (run, verifiers)),
         Err(error) => Err(error),
@@ -109,6 +113,7 @@ impl Signatures for Good {
 struct Run<'a, T> {
     log: WholeLog<'static, Routes>,
     good: Good,
+    counter: Option<ContributionCounter>,
     note: Note,
     checkpoint: Checkpoint,
     /// The text of the pinned policy.
@@ -121,6 +126,7 @@ struct Run<'a, T> {
 impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
     async fn begin(
         kept: &'a PinnedLedger,
+        count: Option<Contributor>,
         note: Note,
         checkpoint: Checkpoint,
         tell: &'a T,
@@ -131,11 +137,15 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
         let policy = policy.map_err(|error| Fault::new("policy_text", error))?;
         let mut reader = LogReader::new(&Routes, checkpoint.size);
         let new = LedgerVerifier::new(ChainId::of_origin(&checkpoint.origin));
-        let (verifier, met) = verified::restore(&mut reader, checkpoint.root, new).await?;
+        let (verifier, met) = match count {
+            Some(_) => (new, None),
+            None => verified::restore(&mut reader, checkpoint.root, new).await?,
+        };
         let sought = (met.as_deref() != Some(pinned)).then_some(policy);
         Ok(Self {
             log: WholeLog::new(&Routes, checkpoint.size, verifier, sought),
             good: Good::default(),
+            counter: count.map(ContributionCounter::new),
             note,
             checkpoint,
             pinned,
@@ -172,6 +182,9 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
             let (entries, good) = next?;
             self.good.0.borrow_mut().extend(good);
             for entry in entries {
+                if let Some(counter) = &mut self.counter {
+                    counter.push(Statement::read(chain, &entry).as_ref());
+                }
                 self.log.push(entry, &self.good).await?;
             }
             self.report_and_save().await;
@@ -208,7 +221,14 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
     }
 
     fn tell(&self, state: VerificationState) {
+        let is_whole =
+            state == VerificationState::Ended && self.log.verifier().size() == self.checkpoint.size;
         (self.tell)(VerificationProgress {
+            contribution: self
+                .counter
+                .as_ref()
+                .filter(|_| is_whole)
+                .map(ContributionCounter::contribution),
             verified: verified::extent_of(self.log.verifier()),
             size: self.checkpoint.size,
             state,
@@ -217,6 +237,9 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
 
     /// Saves the progress. If that fails, the next verification begins at block 0.
     async fn keep(&self) {
+        if self.counter.is_some() {
+            return; // an earlier verification may have come further
+        }
         let pinned = self.log.has_met_pinned().then(|| self.pinned.to_owned());
         let _ = verified::keep(self.log.verifier(), pinned).await;
     }

@@ -10,6 +10,7 @@ use shared::guest::halt::{Counters, Halt, outcome_of};
 use shared::guest::wasi::{Stdin, Wasi, WasiConfig, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::{Outcome, Status};
+use std::cell::RefCell;
 use wasm_bindgen::{JsCast as _, JsValue};
 
 /// Resources that a run has used.
@@ -131,14 +132,25 @@ fn export(exports: &Object, name: &str) -> Option<JsValue> {
     Reflect::get(exports, &name.into()).ok()
 }
 
+thread_local! {
+/// What every guest imports. The bridge has no state, so one instance serves all runs.
+static IMPORTS: RefCell<Option<Object>> = const { RefCell::new(None) };
+}
+
 /// Makes a new instance. Programs have no start function, so no guest code runs yet.
 fn instantiate(bridge: &JsValue, guest: &JsValue) -> Result<WebAssembly::Instance, JsValue> {
+    let imports = IMPORTS.take().map_or_else(|| imports(bridge), Ok)?;
+    IMPORTS.set(Some(imports.clone()));
+    WebAssembly::Instance::new(guest.dyn_ref().ok_or("no guest")?, &imports)
+}
+
+fn imports(bridge: &JsValue) -> Result<Object, JsValue> {
     let sandbox = Object::new();
     Reflect::set(&sandbox, &SANDBOX.into(), &wasm_bindgen::exports())?;
     let bridge = WebAssembly::Instance::new(bridge.dyn_ref().ok_or("no bridge")?, &sandbox)?;
     let imports = Object::new();
     Reflect::set(&imports, &WasiFunction::MODULE.into(), &bridge.exports())?;
-    WebAssembly::Instance::new(guest.dyn_ref().ok_or("no guest")?, &imports)
+    Ok(imports)
 }
 
 /// A segment that does not fit is the guest's fault: a trap that used no fuel. Missing memory is

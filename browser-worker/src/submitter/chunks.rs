@@ -3,7 +3,7 @@
 use crate::fetch::words;
 use js_sys::{Array, Uint8Array};
 use shared::job::input::{
-    ChunkPlace, InputCutter, InputNote, InputProblem, PASTED_TEXT, is_system_file,
+    ChunkPlace, InputCutter, InputNote, InputProblem, NewDecoder, PASTED_TEXT, is_system_file,
 };
 use shared::job::split::{SplitError, SplitSpec};
 use shared::page::submit::{Cause, ErrorCode, PageError, TEXT_FILE};
@@ -72,6 +72,13 @@ impl Chunks {
             bytes_read: Rc::default(),
             notes: Vec::new(),
             places: Vec::new(),
+        }
+    }
+
+    /// Converts files in a legacy encoding. Call this before the first chunk is read.
+    pub(super) fn convert_with(&mut self, legacy: NewDecoder<'static>) {
+        if let Some(cutter) = &mut self.cutter {
+            cutter.convert_with(legacy);
         }
     }
 

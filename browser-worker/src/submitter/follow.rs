@@ -1,6 +1,7 @@
 //! Follows the open job: asks how far it is, and fetches and verifies its new results.
 
 mod followed_job;
+mod local_run;
 mod logs;
 mod open_job;
 mod page_log;
@@ -121,6 +122,10 @@ impl Follower {
         }
         match self.api.job(self.open.id).await {
             Ok(JobView {
+                deleted_at_ms: Some(_),
+                ..
+            }) => PageError::new(ErrorCode::Deleted, "").into(),
+            Ok(JobView {
                 outputs_expired: true,
                 kept_until_ms,
                 ..
@@ -169,30 +174,70 @@ impl Follower {
         if self.open.is_fold_wanted.take() && matches!(known.result, ResultState::Failed(_)) {
             known.result = ResultState::Waiting;
         }
-        if matches!(
-            known.result,
-            ResultState::Failed(_) | ResultState::Ready { .. } | ResultState::PartOf { .. }
-        ) {
-            return Ok(());
-        }
-        // A result is final only when all of its entries were found on the ledger.
-        let is_wanted = known.jobs.has_ended() || self.open.is_partial_wanted.get();
-        let is_whole = is_wanted && known.collection.used().open() == 0;
+        self.update_result(known).await
+    }
+
+    /// Makes the result, or what there is of it.
+    async fn update_result(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
         let builder = ResultBuilder {
             api: &self.api,
             polling: &self.polling,
             open: &self.open,
         };
-        match builder.fold(known, is_whole).await {
-            Ok(()) => Ok(()),
-            Err(error) if error.is_temporary() || error.code == ErrorCode::Tampered => {
-                Err(error.into())
-            }
-            Err(error) => {
-                known.result = ResultState::Failed(error);
-                Ok(())
-            }
+        if self.open.is_computing_wanted.take() {
+            builder.compute_here(known).await;
         }
+        // A result is final only when all of its entries were found on the ledger.
+        let is_on_ledger = known.collection.used().open() == 0;
+        let (has_ended, good) = (known.jobs.has_ended(), known.collection.checked().good);
+        let waiting = self
+            .polling
+            .progress()
+            .and_then(|progress| progress.waiting);
+        let shows_standstill = is_on_ledger
+            && !has_ended
+            && known.picture.is_none()
+            && good > known.good_at_standstill
+            && waiting.is_some_and(|reason| reason.is_standstill());
+        let is_outdated = match known.result {
+            ResultState::Ready { unvoted: 1.., .. } => {
+                has_ended && good == known.jobs.view.task_count
+            }
+            ResultState::Ready { .. } => {
+                known.good_at_standstill > 0 && (has_ended || shows_standstill)
+            }
+            ResultState::Failed(_) | ResultState::PartOf { .. } => false,
+            _ => true,
+        };
+        if !is_outdated {
+            return Ok(());
+        }
+        if matches!(known.result, ResultState::Ready { .. }) {
+            (known.result, known.good_at_standstill) = (ResultState::Waiting, 0);
+        }
+        let is_partial = shows_standstill || self.open.is_partial_wanted.get();
+        let is_whole = is_on_ledger && (has_ended || is_partial);
+        let folded = builder.fold(known, is_whole, is_partial).await;
+        if matches!(&folded, Err(error) if error.is_temporary() || error.code == ErrorCode::Tampered)
+        {
+            return Ok(folded?);
+        }
+        known.good_at_standstill = if shows_standstill {
+            good
+        } else if has_ended {
+            0
+        } else {
+            known.good_at_standstill
+        };
+        if let Err(error) = folded {
+            // Nobody has asked for a partial result, and the program may need all outputs.
+            known.result = if shows_standstill {
+                ResultState::Waiting
+            } else {
+                ResultState::Failed(error)
+            };
+        }
+        Ok(())
     }
 
     /// Resumes an upload that was interrupted, for example by a reload.

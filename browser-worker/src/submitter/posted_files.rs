@@ -7,6 +7,7 @@ use super::task_files::{TaskFiles, refused};
 use shared::guest::files::{COMMON_PATH, FileList, MAX_LIST_BYTES};
 use shared::ids::{Digest, JobId};
 use shared::page::submit::{Cause, ErrorCode, PageError};
+use shared::submitter::verified_job::VerifiedJob;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -27,15 +28,7 @@ impl PostedFiles {
 
     /// Only the common file can be read. Most reduce stages need no other.
     pub(super) async fn common(&self, stop: &Stop) -> Result<TaskFiles, PageError> {
-        let files = || self.list.files().iter();
-        let start = files()
-            .filter(|file| file.path.as_str() < COMMON_PATH)
-            .map(|file| file.len)
-            .sum();
-        let len = files()
-            .find(|file| file.path == COMMON_PATH)
-            .map_or(0, |file| file.len);
-        self.fetch(start..start + len, stop).await
+        self.fetch(common_range(&self.list), stop).await
     }
 
     pub(super) async fn all(&self, stop: &Stop) -> Result<TaskFiles, PageError> {
@@ -67,4 +60,43 @@ impl PostedFiles {
             chunks,
         })
     }
+}
+
+/// Downloads the common file of a job. `None` if it has none, or if this reader does not get it.
+pub(super) async fn common_file(api: &Api, verified: &VerifiedJob) -> Option<Vec<u8>> {
+    let (id, job) = (verified.id(), verified.job());
+    let sha256 = Some(job.common_sha256).filter(|sha256| !sha256.is_none())?;
+    let bytes = api
+        .blob(id, sha256, api.status().limits.chunk_bytes)
+        .await
+        .ok()?;
+    if !job.files {
+        return Some(bytes.to_vec());
+    }
+    let list = FileList::decode(&bytes).ok()?;
+    let (wanted, mut start, mut common) = (common_range(&list), 0, Vec::new());
+    for chunk in list.chunks() {
+        if wanted.contains(&start) {
+            common.extend_from_slice(
+                &api.blob(id, Digest(chunk.sha256), chunk.len.into())
+                    .await
+                    .ok()?,
+            );
+        }
+        start += u64::from(chunk.len);
+    }
+    Some(common).filter(|common| !common.is_empty())
+}
+
+/// Where the common file is in the joined files.
+fn common_range(list: &FileList) -> Range<u64> {
+    let files = || list.files().iter();
+    let start = files()
+        .filter(|file| file.path.as_str() < COMMON_PATH)
+        .map(|file| file.len)
+        .sum();
+    let len = files()
+        .find(|file| file.path == COMMON_PATH)
+        .map_or(0, |file| file.len);
+    start..start + len
 }

@@ -151,6 +151,7 @@ impl Prepared {
             return Err(error);
         }
         prepared.facts.pace = prepared.pace(api.status(), None);
+        prepared.facts.limits = job.limits;
         prepared.facts.notes.extend(notes.list());
         Ok(prepared)
     }

@@ -19,6 +19,7 @@ use shared::program::caveat::Caveat;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{ArgKind, ArgSpec, DefaultSplit, ExampleInput, Manifest, Reduce};
 use shared::program::notes::Notes;
+use shared::program::notes::PictureNotes;
 use shared::program::picture::PictureShape;
 use shared::submitter::job_files::{Unsupported, check_server};
 use std::cell::OnceCell;
@@ -112,6 +113,10 @@ impl ChosenProgram {
             return Err(Unsupported::Program(self.name.clone()));
         }
         Ok(())
+    }
+
+    pub(super) const fn picture_notes(&self) -> Option<&PictureNotes> {
+        self.notes.picture.as_ref()
     }
 
     pub(super) fn success_codes(&self) -> SuccessCodes {

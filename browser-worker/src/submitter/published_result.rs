@@ -50,11 +50,7 @@ impl PublishedResult {
     /// Finds a version by `NAME@VERSION`, and the program of its job.
     pub(super) async fn find(api: &Api, pinned: &Pinned, wanted: &str) -> Result<Self, PageError> {
         let missing = |what: &str| PageError::new(ErrorCode::NotFound, what);
-        let (view, version) = api.find_version(wanted).await?;
-        let signed = &view.version.source;
-        if api.signed_source(signed)?.publication().is_some() {
-            check_on_ledger(pinned, signed, view.version.index).await?;
-        }
+        let (view, version) = trusted_version(api, pinned, wanted).await?;
         let job = api.made_with(&view)?;
         let job = job.ok_or_else(|| missing("no job has made this version"))?;
         let program = api.program_of_source(&version.source.name, &job).await?;
@@ -148,6 +144,20 @@ impl PublishedResult {
             with_all_files: OnceCell::new(),
         })
     }
+}
+
+/// Finds a version by `NAME@VERSION`. Its owner has signed it, or it is on the ledger.
+pub(super) async fn trusted_version(
+    api: &Api,
+    pinned: &Pinned,
+    wanted: &str,
+) -> Result<(SourceView, VerifiedSource), PageError> {
+    let (view, version) = api.find_version(wanted).await?;
+    let signed = &view.version.source;
+    if api.signed_source(signed)?.publication().is_some() {
+        check_on_ledger(pinned, signed, view.version.index).await?;
+    }
+    Ok((view, version))
 }
 
 /// The exit codes that the program's notes list. The publisher of the program signs the notes, and

@@ -70,6 +70,7 @@ impl Session {
             ToSubmitter::CloseJob => self.job.close(),
             ToSubmitter::RetryNow => self.job.with_open(|open| open.notifier.notify()),
             ToSubmitter::FoldPartial => self.job.with_open(OpenJob::fold_partial),
+            ToSubmitter::ComputeHere => self.job.with_open(OpenJob::compute_here),
             ToSubmitter::SaveProof => self.job.with_open(OpenJob::save_proof),
             ToSubmitter::Head { number, check } => self.pinned.handle_message(number, check),
             ToSubmitter::StopVerifying => self.ledger.stop(),
@@ -115,6 +116,10 @@ impl Session {
                 self.account.use_key(key).await;
             }
             ToSubmitter::ExportKey => self.account.export_key()?,
+            ToSubmitter::AskToPost { note } => self.account.ask_to_post(note).await?,
+            ToSubmitter::ConvertInput { encoding } => self.form.convert_input(encoding).await?,
+            ToSubmitter::PreviewPicture => self.form.preview_picture().await?,
+            ToSubmitter::Spreadsheet { columns } => self.job.save_spreadsheet(columns).await?,
             ToSubmitter::CheckPosting { code } => self.account.check_posting(code).await?,
             ToSubmitter::Programs => self.form.list_programs().await?,
             ToSubmitter::ChooseProgram { name } => self.form.choose_program(&name).await?,
@@ -157,7 +162,9 @@ impl Session {
                 let answer = Box::new(answer(question, kept.map(|kept| *kept)).await);
                 self.port.post(&FromSubmitter::Ledger { number, answer });
             }
-            ToSubmitter::VerifyLedger { kept } => self.ledger.run(&self.port, &kept).await,
+            ToSubmitter::VerifyLedger { kept, count } => {
+                self.ledger.run(&self.port, &kept, count).await;
+            }
             ToSubmitter::Source(request) => self.data.share(request, files, &self.stop).await?,
             ToSubmitter::StandingJob(request) => self.data.standing_job(request).await?,
             ToSubmitter::Qr { text } => self.draw_qr(text)?,
@@ -166,6 +173,7 @@ impl Session {
             | ToSubmitter::CloseJob
             | ToSubmitter::RetryNow
             | ToSubmitter::FoldPartial
+            | ToSubmitter::ComputeHere
             | ToSubmitter::SaveProof
             | ToSubmitter::Head { .. }
             | ToSubmitter::StopVerifying
@@ -193,6 +201,7 @@ const fn is_about_job(kind: RequestKind) -> bool {
         kind,
         RequestKind::Rows
             | RequestKind::Zip
+            | RequestKind::Spreadsheet
             | RequestKind::Listing
             | RequestKind::Link
             | RequestKind::Tasks
@@ -211,7 +220,13 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::UseEarlierKey { .. }
         | ToSubmitter::ExportKey
         | ToSubmitter::ForgetSeed => RequestKind::Key,
-        ToSubmitter::CheckPosting { .. } => RequestKind::Posting,
+        ToSubmitter::CheckPosting { .. } | ToSubmitter::AskToPost { .. } => RequestKind::Posting,
+        ToSubmitter::ConvertInput { .. } => RequestKind::Convert,
+        ToSubmitter::PreviewPicture => RequestKind::PicturePreview,
+        ToSubmitter::Spreadsheet { .. } => RequestKind::Spreadsheet,
+        ToSubmitter::Source(SourceRequest::Preview { .. } | SourceRequest::Download { .. }) => {
+            RequestKind::Content
+        }
         ToSubmitter::Programs => RequestKind::Programs,
         ToSubmitter::ChooseProgram { .. }
         | ToSubmitter::CheckModule
@@ -220,9 +235,10 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::TaskFiles { .. }
         | ToSubmitter::SweepFile
         | ToSubmitter::CommonFile => RequestKind::Program,
-        ToSubmitter::TryFirst | ToSubmitter::StopRun | ToSubmitter::Prepare { .. } => {
-            RequestKind::Try
-        }
+        ToSubmitter::TryFirst
+        | ToSubmitter::ComputeHere
+        | ToSubmitter::StopRun
+        | ToSubmitter::Prepare { .. } => RequestKind::Try,
         ToSubmitter::Submit => RequestKind::Submit,
         ToSubmitter::Jobs => RequestKind::Jobs,
         ToSubmitter::Tasks { .. } | ToSubmitter::Task { .. } => RequestKind::Tasks,

@@ -12,6 +12,7 @@ use js_sys::Array;
 use shared::api::status::ServerLimits;
 use shared::guest::files::TaskLabel;
 use shared::ids::Digest;
+use shared::job::Limits;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::page::submit::{Cause, ErrorCode, PageError, SplitFacts, TaskEstimate};
@@ -98,6 +99,7 @@ async fn cut(
         source: None,
         notes: Vec::new(),
         pace: TaskEstimate::default(),
+        limits: Limits::default(),
     };
     let (mut leaves, mut first, mut second) = (Vec::new(), Vec::new(), None);
     let mut labels = Vec::new();

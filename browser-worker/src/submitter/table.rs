@@ -1,25 +1,28 @@
 //! Rows of the open job's result.
 
 use super::chunks::whole;
+use crate::spreadsheet;
+use js_sys::Uint8Array;
 use shared::page::submit::{MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery};
 use shared::program::notes::ChartNotes;
+use shared::submitter::rows::Layout;
 use std::cell::OnceCell;
 use web_sys::Blob;
 
-/// A tab-separated result. It is read when the page first asks for rows.
+/// A result in text. It is read when the page first asks for rows.
 #[derive(Debug)]
 pub(super) struct ResultRows {
     result: Blob,
-    has_header: bool,
+    layout: Layout,
     chart: Option<ChartNotes>,
     table: OnceCell<ResultTable>,
 }
 
 impl ResultRows {
-    pub(super) const fn new(result: Blob, has_header: bool, chart: Option<ChartNotes>) -> Self {
+    pub(super) const fn new(result: Blob, layout: Layout, chart: Option<ChartNotes>) -> Self {
         Self {
             result,
-            has_header,
+            layout,
             chart,
             table: OnceCell::new(),
         }
@@ -31,10 +34,19 @@ impl ResultRows {
             table
         } else {
             let bytes = whole(&self.result, MAX_TABLE_BYTES).await?;
-            let read = || ResultTable::new(text(bytes), self.has_header);
+            let read = || ResultTable::new(text(bytes), &self.layout, self.chart.map(Into::into));
             self.table.get_or_init(read)
         };
-        Ok(table.page(query, self.chart))
+        Ok(table.page(query))
+    }
+
+    /// The result as a workbook. `columns` replace the names that the program's notes have.
+    pub(super) async fn workbook(&self, columns: Vec<String>) -> Result<Uint8Array, PageError> {
+        let layout = match &self.layout {
+            Layout::Named(_) if !columns.is_empty() => Layout::Named(columns),
+            layout => layout.clone(),
+        };
+        spreadsheet::make(&layout, &whole(&self.result, MAX_TABLE_BYTES).await?).await
     }
 }
 

@@ -5,6 +5,7 @@ use super::prepare::preview;
 use super::trial_input::TrialInput;
 use shared::api::problem::ProblemCode;
 use shared::ids::SourceId;
+use shared::job::Limits;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::page::submit::{Cause, ErrorCode, PageError, SplitFacts, TaskEstimate};
@@ -89,6 +90,7 @@ impl VersionCache {
             source: Some(name),
             notes: Vec::new(),
             pace: TaskEstimate::default(),
+            limits: Limits::default(),
         };
         let version = Version {
             id,

@@ -20,6 +20,7 @@ impl Offer {
             module_bytes: SMALL_MODULE_BYTES as u64,
             files_bytes: 16 << 20,
             wall_ms: SHORT_WALL_MS,
+            ..Capacity::UNLIMITED
         },
         program_cache_bytes: 64 << 20,
         file_cache_bytes: 64 << 20,
@@ -30,6 +31,7 @@ impl Offer {
             module_bytes: MAX_REWRITTEN_BYTES as u64,
             files_bytes: MAX_FILES_BYTES,
             wall_ms: MAX_WALL_MS,
+            ..Capacity::UNLIMITED
         },
         program_cache_bytes: MAX_REWRITTEN_BYTES as u64,
         file_cache_bytes: 2 * MAX_FILES_BYTES,

@@ -4,11 +4,11 @@ use super::browser_name;
 use super::display::Display;
 use super::input_cache::{BlobAccess, Download, InputCache};
 use super::lock::{LockEvent, NodeLock, look_at_jobs};
-use super::name::Name;
 use super::offer::Offer;
 use super::outputs::Outputs;
 use super::pieces::Pieces;
 use super::port::{Channel, Port};
+use super::profile::{Choice, Profile};
 use super::prove::prove;
 use super::socket::{Socket, SocketEvent};
 use super::status::{Connection, Load, Stage, Status};
@@ -76,7 +76,7 @@ pub(super) struct Shell {
     work: Work,
     origin: Option<String>,
     notice: Option<String>,
-    name: Name,
+    profile: Profile,
     bytes_in: u64,
     bytes_out: u64,
     /// Most bytes that this session may transfer.
@@ -114,7 +114,7 @@ impl Shell {
             work: Work::default(),
             origin: None,
             notice: None,
-            name: Name::default(),
+            profile: Profile::default(),
             bytes_in: 0,
             bytes_out: 0,
             traffic_limit: None,
@@ -160,7 +160,7 @@ impl Shell {
                 self.send_piece(supervisor, number, sha256, piece);
             }
             Fact::CannotSign(error) => self.end(no_signature(&error)),
-            Fact::Named(name, state) => self.name.answered(&name, state),
+            Fact::Answered(choice, state) => self.profile.answered(&choice, state),
             Fact::Tick => self.give_machine(Event::Tick),
             Fact::Beat => self.take_beat(supervisor),
         }
@@ -175,6 +175,8 @@ impl Shell {
     /// Runs the state machine: gives it the queued events and carries out its effects, until none
     /// are left.
     fn run_machine(&mut self, supervisor: &Supervisor) {
+        let on_battery = self.status.paused.contains(&PauseCause::Battery);
+        self.give_machine(Event::OnBattery(on_battery));
         let wanted = self.wanted();
         if wanted != self.intake && self.volunteer.is_some() {
             self.intake = wanted;
@@ -194,7 +196,11 @@ impl Shell {
             if effects.is_empty() {
                 return;
             }
-            for effect in effects {
+            // The next guest begins before the vote on the last one is signed.
+            let (signing, others): (Vec<_>, Vec<_>) = effects
+                .into_iter()
+                .partition(|effect| matches!(effect, Effect::Sign { .. }));
+            for effect in others.into_iter().chain(signing) {
                 self.perform(supervisor, effect);
             }
         }
@@ -219,7 +225,7 @@ impl Shell {
         }
         let is_joined = self.status.ended.is_none() && self.status.connection == Connection::Joined;
         let (key, origin) = (self.key.as_ref(), self.origin.as_deref());
-        self.name.send(supervisor, is_joined, key, origin);
+        self.profile.send(supervisor, is_joined, key, origin);
         self.set_alarm(supervisor);
         self.show(supervisor);
     }
@@ -239,6 +245,7 @@ impl Shell {
         let (phase, reason) = self.status.shown(now);
         let record = self.volunteer.as_ref().map(Volunteer::record);
         let record = record.unwrap_or_default();
+        let [name, team] = self.profile.states();
         let start = self.start.as_ref();
         let receipts = self.work.receipts.iter().map(|(_, receipt)| receipt);
         Snapshot {
@@ -271,7 +278,8 @@ impl Shell {
             engine: self.engine.clone(),
             origin: self.origin.clone(),
             notice: self.notice.clone(),
-            name: self.name.state().cloned(),
+            name,
+            team,
             started_at_ms: self.started_at,
         }
     }
@@ -343,7 +351,7 @@ impl Shell {
                 match decode(&frame) {
                     Ok(message) => {
                         if let ToNode::Challenge { server_time_ms, .. } = &message {
-                            self.name.set_time(*server_time_ms, clock::now());
+                            self.profile.set_time(*server_time_ms, clock::now());
                         }
                         Event::Received(message)
                     }
@@ -400,10 +408,15 @@ impl Shell {
             ToSupervisor::ForgetSeed => {
                 if let Some(key) = &mut self.key {
                     key.unsaved = None;
+                    spawn_local(keys::forget_seed(key.public));
                 }
             }
-            ToSupervisor::ImportKey { text } => self.fetch_key(supervisor, Some(&text)),
-            ToSupervisor::Name { name } => self.name.set(&name),
+            ToSupervisor::ImportKey { text } => {
+                self.profile.forget();
+                self.fetch_key(supervisor, Some(&text));
+            }
+            ToSupervisor::Name { name } => self.profile.set(Choice::Name(name)),
+            ToSupervisor::Team(team) => self.profile.set(Choice::Team(team)),
         }
     }
 
@@ -550,7 +563,10 @@ impl Shell {
     fn capacity(&self) -> Capacity {
         let traffic = self.bytes_in.saturating_add(self.bytes_out);
         let limit = self.traffic_limit.unwrap_or(u64::MAX);
-        self.input_cache.capacity(limit.saturating_sub(traffic))
+        Capacity {
+            only_public: self.start.as_ref().is_some_and(|start| start.only_public),
+            ..self.input_cache.capacity(limit.saturating_sub(traffic))
+        }
     }
 
     /// Stores the ledger's origin for the next session.

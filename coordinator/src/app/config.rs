@@ -15,7 +15,7 @@ use server::listener::{
     Certificate, ConnectionLimits, IdleLimits, MAX_CONNECTIONS_PER_ADDRESS, SelfSigned,
 };
 use shared::api::quotas::Quota;
-use shared::api::status::{ServerLimits, Submitters};
+use shared::api::status::{Operator, ServerLimits, Submitters};
 use shared::volunteer::protocol::LEASE_MS;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -73,6 +73,10 @@ pub struct ServeConfig {
     pub quota: Quota,
     /// How long a copy of a source may differ from it before readers of both are told.
     pub copy_grace: Duration,
+    /// Who runs the coordinator.
+    pub operator: Operator,
+    /// Number of volunteers that the caller runs in this process.
+    pub own_volunteers: u16,
     /// How strict the network and newcomer rules are.
     pub diversity: Diversity,
     /// Leading zero bits of the Work puzzle for unknown nodes. By default 0 while only this machine
@@ -138,6 +142,8 @@ impl ServeConfig {
             keep_days: None,
             quota: Quota::default(),
             copy_grace: Duration::from_hours(1),
+            operator: Operator::default(),
+            own_volunteers: 0,
             diversity: Diversity::Auto,
             join_work: None,
             lease: Duration::from_millis(LEASE_MS),

@@ -32,6 +32,7 @@ const PAGES: &[(&str, &str)] = pages![
     "ledger-rules.md",
     "operations.md",
     "operations/access.md",
+    "operations/admin-page.md",
     "operations/backup.md",
     "operations/blobs.md",
     "operations/cluster.md",

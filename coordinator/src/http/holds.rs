@@ -1,5 +1,7 @@
 //! Holds running jobs back while their key is over its quota or the disk is nearly full. Outputs
 //! and fuel are known only once tasks have run, so a job can exceed a quota by what has begun.
+//!
+//! Also keeps jobs that are not public from volunteers who take only public ones.
 
 use super::Api;
 use super::error::ApiError;
@@ -26,6 +28,10 @@ pub(super) async fn watch(api: &Api) {
         }
         // If the hub has stopped, this task is about to end too.
         let _ = api.hub.hold(keys.clone(), api.room.is_nearly_full()).await;
+        match api.store.running_public_jobs().await {
+            Ok(jobs) => drop(api.hub.set_public(jobs).await),
+            Err(error) => tracing::debug!(?error, "the public jobs cannot be read"),
+        }
         tokio::time::sleep(LOOK_EVERY).await;
     }
 }

@@ -6,25 +6,52 @@ use super::Api;
 use super::cursor;
 use super::error::ApiError;
 use super::extract::{Path, Query};
+use super::jobs::public::MAX_SEARCH_CHARS;
+use super::shares::Network;
 use crate::hub::{self, NodeLive};
 use crate::store::NodeRow;
 use axum::Json;
 use axum::extract::State;
-use shared::api::nodes::{NodeState, NodeView};
+use serde::Deserialize;
+use shared::api::nodes::{NodeState, NodeView, Supply, SupplyQuery};
 use shared::api::problem::Problem;
+use shared::api::problem::ProblemCode;
 use shared::api::{Page, PageQuery};
 use shared::ids::{NodeKey, UnixMs};
 use std::sync::Arc;
 
+/// Which volunteers are listed.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(super) struct NodeFilter {
+    /// Only those whose name has this text.
+    #[serde(default)]
+    name: String,
+    /// Only those that were ever banned.
+    #[serde(default)]
+    once_banned: bool,
+}
+
 /// Volunteers, in the order of their keys.
-#[utoipa::path(get, path = "/api/v1/nodes", tag = "nodes", params(PageQuery),
+#[utoipa::path(get, path = "/api/v1/nodes", tag = "nodes", params(PageQuery, NodeFilter),
     responses((status = 200, body = Page<NodeView>)))]
 pub(super) async fn list(
     State(api): State<Arc<Api>>,
     Query(query): Query<PageQuery>,
+    Query(filter): Query<NodeFilter>,
+    network: Network,
 ) -> Result<Json<Page<NodeView>>, ApiError> {
     let after = cursor::read(&query)?;
-    let page = api.store.nodes_page(after, query.size()).await?;
+    if filter.name.chars().count() > MAX_SEARCH_CHARS {
+        let detail = format!("name must have at most {MAX_SEARCH_CHARS} characters");
+        return Err(ApiError::new(ProblemCode::InvalidRequest, detail));
+    }
+    let page = if filter.name.is_empty() && !filter.once_banned {
+        api.store.nodes_page(after, query.size()).await?
+    } else {
+        let _turn = api.shares.turn(network).await?;
+        let wanted = (filter.name.as_str(), filter.once_banned);
+        api.store.nodes_found(wanted, after, query.size()).await?
+    };
     let keys = page.items.iter().map(|row| row.node_key).collect();
     let live = api.hub.nodes_live(keys).await?;
     let now = api.clock.now();
@@ -49,6 +76,36 @@ pub(super) async fn one(
     find(&api, key).await.map(Json)
 }
 
+/// How many connected volunteers could take a job with these needs, and what the others lack.
+#[utoipa::path(get, path = "/api/v1/supply", tag = "nodes", params(SupplyQuery),
+    responses((status = 200, body = Supply)))]
+pub(super) async fn supply(
+    State(api): State<Arc<Api>>,
+    Query(query): Query<SupplyQuery>,
+) -> Result<Json<Supply>, ApiError> {
+    Ok(Json(api.hub.supply(query).await?))
+}
+
+/// Leaves out what belongs to nodes that are banned now. Lists of helpers do not name them.
+pub(super) async fn without_banned<T>(
+    api: &Api,
+    items: Vec<(NodeKey, T)>,
+) -> Result<Vec<T>, ApiError> {
+    let keys: Vec<NodeKey> = items.iter().map(|(key, _)| *key).collect();
+    let mut banned = api.store.nodes_once_banned(&keys).await?;
+    let now = api.clock.now();
+    banned.retain(|row| {
+        hub::node_reputation(row, now)
+            .1
+            .banned_until_ms
+            .is_some_and(|until| until > now)
+    });
+    let kept = items
+        .into_iter()
+        .filter(|(key, _)| banned.iter().all(|row| row.node_key != *key));
+    Ok(kept.map(|(_, item)| item).collect())
+}
+
 /// The node's record and current state. Fails with `NotFound` if it has never joined.
 pub(super) async fn find(api: &Api, key: NodeKey) -> Result<NodeView, ApiError> {
     let row = api.store.node_get(key).await?;
@@ -64,6 +121,7 @@ fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeView {
         node_key: row.node_key,
         name: row.name,
         state: live.map_or(NodeState::Offline, |live| live.state),
+        pause: live.and_then(|live| live.pause),
         running: live.map_or(0, |live| live.running),
         slots: live.map_or(0, |live| live.slots),
         engine: row.engine,

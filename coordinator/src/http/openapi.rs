@@ -10,6 +10,8 @@ use utoipa::{Modify, OpenApi};
 
 #[derive(OpenApi)]
 #[openapi(
+    // Only a path has it, and utoipa collects the types of bodies.
+    components(schemas(shared::ids::TeamId)),
     info(title = "Manyhands", description = "Jobs on untrusted volunteers: submit, watch, verify.\n\n\
         **Begin with [how to write a client](/docs/api.md)**: it has a whole one in Python. \
         [Writing programs](/docs/writing-programs.md) is about what volunteers run. Three things differ from other APIs:\n\n\

@@ -162,7 +162,7 @@ pub(super) async fn check_may_post(
     refusal.map_or(Ok(()), Err)
 }
 
-async fn posting_refusal(
+pub(super) async fn posting_refusal(
     api: &Api,
     parts: &Parts,
     key: SubmitterKey,

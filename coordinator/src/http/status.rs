@@ -1,4 +1,4 @@
-//! Public status of the coordinator (`GET status`).
+//! Public status of the coordinator (`GET status`), and who runs it (`GET operator`).
 
 use super::Api;
 use super::auth::{Bearer, is_from_this_machine};
@@ -11,7 +11,7 @@ use axum::http::header::CACHE_CONTROL;
 use axum::http::request::Parts;
 use axum::response::IntoResponse;
 use shared::api::jobs::TaskCounts;
-use shared::api::status::{DayCounts, Status};
+use shared::api::status::{DayCounts, Operator, Status};
 use shared::api::tokens::Scope;
 use shared::guest::rewrite::REWRITER;
 use std::sync::Arc;
@@ -48,6 +48,7 @@ pub(super) async fn status(
             Vec::new()
         },
         last_day: last_day(&api).await?,
+        own_volunteers: api.config.own_volunteers,
     };
     let caching = if is_for_operator {
         "private, max-age=1"
@@ -55,6 +56,15 @@ pub(super) async fn status(
         "public, max-age=1"
     };
     Ok(([(CACHE_CONTROL, caching)], Json(status)))
+}
+
+/// Who runs the coordinator, and their statement on privacy.
+#[utoipa::path(get, path = "/api/v1/operator", tag = "status", responses((status = 200, body = Operator)))]
+pub(super) async fn operator(State(api): State<Arc<Api>>) -> impl IntoResponse {
+    (
+        [(CACHE_CONTROL, "public, max-age=60")],
+        Json(api.config.operator.clone()),
+    )
 }
 
 /// Counted at most once a second: every home page asks for it.

@@ -152,6 +152,8 @@ impl JobContext {
                 bytes: files.bytes(),
             }),
             wall_ms: self.job.limits.wall_ms,
+            // The engine learns of listings later, because they can change.
+            is_private: true,
         }
     }
 

@@ -134,6 +134,8 @@ pub enum Event {
     /// Why a job begins no tasks from now on; `None` lets it go on. Tasks that have begun go on. A
     /// hold for an unknown job applies to the next job that is added, if that is the one.
     JobHeld { job: JobId, hold: Option<Hold> },
+    /// A job has left the public list, or has come into it.
+    JobListed { job: JobId, is_private: bool },
 }
 
 /// A seat that is assigned to a node.

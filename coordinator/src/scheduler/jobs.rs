@@ -11,6 +11,8 @@ mod task;
 mod turns;
 mod waiting;
 
+pub(super) use census::ASKED_WHY;
+
 pub(super) use census::Recounts;
 pub(super) use job::{Depth, Job, SearchOrder, SearchResult};
 pub use needs::{NeededFiles, Needs};
@@ -78,6 +80,24 @@ impl Scheduler {
             self.assign_job(at);
             self.say_waiting(at);
         }
+    }
+
+    /// Changes whether nodes that take only public jobs may have new seats of a job.
+    pub(super) fn list_job(&mut self, id: JobId, is_private: bool) {
+        let Some(at) = self.jobs.find(id) else { return };
+        let Some(job) = self.jobs.get_mut(at) else {
+            return;
+        };
+        self.roster.forget_takers(job);
+        job.needs.is_private = is_private;
+        job.takers = self.roster.watch_takers(job.needs);
+        for task in job.stuck().clone() {
+            job.unstick(task);
+        }
+        self.take_census(at, Effort::Some);
+        self.jobs.enlist(at);
+        self.assign_job(at);
+        self.say_waiting(at);
     }
 
     pub(super) fn job_ended(&mut self, id: JobId) {

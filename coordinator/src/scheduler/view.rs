@@ -2,10 +2,12 @@
 
 use super::Scheduler;
 use super::event::NodeId;
-use super::jobs::{Phase, Seat, SeatState, Task};
+use super::jobs::{ASKED_WHY, Needs, Phase, Seat, SeatState, Task};
 use super::votes::SeatedVote;
 use shared::api::jobs::{SeatView, TaskCounts, TaskState, TaskView, WaitingReason};
-use shared::ids::JobId;
+use shared::api::nodes::Supply;
+use shared::ids::{JobId, NodeKey};
+use shared::volunteer::protocol::Pause;
 use shared::vote::cert::Relaxed;
 use shared::vote::outcome::Outcome;
 
@@ -117,6 +119,29 @@ impl Scheduler {
     /// window.
     pub fn quota(&self, node: NodeId) -> Option<u16> {
         self.roster.by_id(node)?.quota()
+    }
+
+    /// Why a node takes no tasks, if it is paused.
+    pub fn pause(&self, node: NodeId) -> Option<Pause> {
+        self.roster.by_id(node)?.capacity?.pause
+    }
+
+    /// Whether a scheduled job is missing from the public list.
+    pub fn is_private(&self, job: JobId) -> bool {
+        self.jobs.by_id(job).is_some_and(|job| job.needs.is_private)
+    }
+
+    /// Which of the first few nodes could take a job with these needs.
+    pub fn supply(&self, needs: &Needs, without: Option<NodeKey>) -> Supply {
+        let nodes = (0..self.roster.places()).filter_map(|at| self.roster.get(at));
+        let nodes = nodes
+            .take(ASKED_WHY)
+            .filter(|node| node.has_reported && node.may_work() && Some(node.key) != without);
+        let able = nodes.clone().filter(|node| needs.are_met_by(node)).count();
+        Supply {
+            able: u32::try_from(able).unwrap_or(u32::MAX),
+            lacking: needs.lacking(nodes),
+        }
     }
 
     /// What has happened since the scheduler started.

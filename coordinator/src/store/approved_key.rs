@@ -31,6 +31,7 @@ impl Store {
             .bind(text(note))
             .bind(at(now));
         approve.execute(&self.writer).await?;
+        self.posting_request_end(key).await?;
         Ok(())
     }
 

@@ -101,6 +101,8 @@ const DELETE_BLOB: &str = "DELETE FROM blobs WHERE sha256 = $1 AND stored_at_ms 
 const EVENTS_MS: u64 = 30 * DAY_MS;
 const SOURCE_EVENTS: &str = "DELETE FROM source_events WHERE at_ms < $1 AND num IN \
      (SELECT num FROM source_events WHERE at_ms < $1 LIMIT $2)";
+const POSTING_REQUESTS: &str = "DELETE FROM posting_requests WHERE submitter_key IN \
+     (SELECT submitter_key FROM posting_requests WHERE asked_at_ms < $1 LIMIT $2)";
 const ACCESS_REQUESTS: &str = "DELETE FROM source_wishes WHERE asked_at_ms < $1 AND (source, reader_key) IN \
      (SELECT source, reader_key FROM source_wishes WHERE asked_at_ms < $1 LIMIT $2)";
 
@@ -126,7 +128,7 @@ impl Store {
         let jobs = self.forget_blobs_of_jobs_ended_before(kept).await?;
         self.forget_results(now, keep_days).await?;
         self.forget_waiting_sources(ago(DAY_MS)).await?;
-        for sql in [SOURCE_EVENTS, ACCESS_REQUESTS] {
+        for sql in [SOURCE_EVENTS, ACCESS_REQUESTS, POSTING_REQUESTS] {
             self.delete_before(sql, ago(EVENTS_MS), AT_ONCE).await?;
         }
         for sql in [DISOWN_PUBLISHED, DISOWN] {

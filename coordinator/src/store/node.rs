@@ -4,7 +4,7 @@
 //! one that joins gets a row.
 
 use super::batch::Batch;
-use super::column::{Columns as _, at, big, text};
+use super::column::{Columns as _, at, big, containing, text};
 use super::connection::Pool;
 use super::hour::hour_of;
 use super::page::{Page, one_more};
@@ -102,6 +102,22 @@ macro_rules! select_nodes {
 }
 const GET: &str = select_nodes!("WHERE node_key = $1");
 const PAGE: &str = select_nodes!("WHERE node_key > $1 ORDER BY node_key LIMIT $2");
+/// `lower` of SQLite knows only A to Z, so a name is also compared as it was typed.
+const FOUND: &str = select_nodes!(
+    "WHERE node_key > $1 AND ($5 = 0 OR ban_reason IS NOT NULL) AND ($4 = '%%' OR node_key IN \
+     (SELECT n.node_key FROM node_names n WHERE n.hidden = 0 \
+     AND (lower(n.name) LIKE $4 ESCAPE '!' OR replace(n.name, $3, '') <> n.name))) ORDER BY node_key LIMIT $2"
+);
+static BANNED_AMONG: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "WITH wanted (wanted_key) AS (",
+        1,
+        concat!(
+            ") ",
+            select_nodes!("JOIN wanted ON wanted_key = node_key WHERE ban_reason IS NOT NULL")
+        ),
+    )
+});
 const ONCE_BANNED: &str = select_nodes!("WHERE ban_reason IS NOT NULL");
 
 impl Store {
@@ -151,6 +167,38 @@ impl Store {
         let rows = query.fetch_all(&self.reader).await?;
         let nodes = rows.iter().map(record).collect::<Result<_>>()?;
         Ok(Page::cut(nodes, limit, |last: &NodeRow| last.node_key))
+    }
+
+    /// Nodes whose name has this text, and with `once_banned` only those that were ever banned.
+    pub async fn nodes_found(
+        &self,
+        (name, once_banned): (&str, bool),
+        after: Option<NodeKey>,
+        limit: u32,
+    ) -> Result<Page<NodeRow, NodeKey>> {
+        let query = sqlx::query(FOUND)
+            .bind(after.map_or_else(Vec::new, |node| node.0.to_vec()))
+            .bind(one_more(limit))
+            .bind(text(name))
+            .bind(containing(name))
+            .bind(i64::from(once_banned));
+        let rows = query.fetch_all(&self.reader).await?;
+        let nodes = rows.iter().map(record).collect::<Result<_>>()?;
+        Ok(Page::cut(nodes, limit, |last: &NodeRow| last.node_key))
+    }
+
+    /// Those of these nodes that were ever banned.
+    pub async fn nodes_once_banned(&self, keys: &[NodeKey]) -> Result<Vec<NodeRow>> {
+        let mut nodes = Vec::new();
+        for (sql, keys) in BANNED_AMONG.cut(self.dialect, keys) {
+            let query = keys
+                .iter()
+                .fold(sqlx::query(sql), |query, key| query.bind(key.0.to_vec()));
+            for row in query.fetch_all(&self.reader).await? {
+                nodes.push(record(&row)?);
+            }
+        }
+        Ok(nodes)
     }
 
     /// Deletes nodes that never had a vote accepted and were not seen for 30 days, and their names.

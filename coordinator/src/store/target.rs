@@ -44,6 +44,7 @@ macro_rules! migrations_in {
                 "0012_reader_limits.sql",
                 "0013_files.sql",
 "0014_operations.sql",
+                "0015_people.sql",
             ]
         })
     };

@@ -43,6 +43,7 @@ impl World {
             bytes: self.chance.pick(&[0, 50 * MIB]).unwrap(),
         };
         let needs = Needs {
+            is_private: false,
             memory_pages: plan.memory_pages,
             module_bytes: self.chance.pick(&[MIB, 16 * MIB, 20 * MIB]).unwrap(),
             files: self.chance.percent(50).then_some(files),
@@ -60,6 +61,7 @@ impl World {
             module_bytes: self.chance.pick(&[MIB, 20 * MIB, u64::MAX]).unwrap(),
             files_bytes: self.chance.pick(&[0, 50 * MIB]).unwrap(),
             wall_ms: self.chance.pick(&[60_000, 600_000, u32::MAX]).unwrap(),
+            ..Capacity::UNLIMITED
         };
         let lists = LISTS
             .into_iter()

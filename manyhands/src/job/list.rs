@@ -109,7 +109,9 @@ fn public_row(job: &PublicJob, ids: IdColumn) -> Vec<String> {
     let count = job.task_count;
     vec![
         ids.text(&job.job_id),
-        Headline::of(job.state, job.tasks.failed, count).words(),
+        Headline::of(job.state, job.tasks.failed, count)
+            .with_reason(job.waiting)
+            .words(),
         format!("{}/{count}", job.tasks.stored),
         job.helpers.to_string(),
         plain(&job.program),
@@ -125,7 +127,9 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
     let failed = job.tasks.failed.saturating_sub(job.answers);
     vec![
         ids.text(&job.job_id),
-        Headline::of(job.state, failed, job.task_count).words(),
+        Headline::of(job.state, failed, job.task_count)
+            .with_reason(job.waiting)
+            .words(),
         format!("{done}/{}", job.task_count),
         failed.to_string(),
         plain(&job.program),

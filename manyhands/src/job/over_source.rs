@@ -19,7 +19,7 @@ pub(super) struct SourceArgs {
     #[arg(
         long,
         value_name = "SOURCE",
-        conflicts_with_all = ["input", "split", "range", "chunk", "sweep"]
+        conflicts_with_all = ["input", "encoding", "split", "range", "chunk", "sweep"]
     )]
     source: Option<String>,
     /// Take only data that N different keys have signed: the newest such version, unless SOURCE

@@ -107,7 +107,9 @@ fn text(progress: &JobProgress) -> String {
         add("purpose", &lines.replace('\n', "\n             "));
     }
     let (tasks, count) = (&job.tasks, job.task_count);
-    let state = Headline::of(job.state, tasks.failed, count).words();
+    let state = Headline::of(job.state, tasks.failed, count)
+        .with_reason(job.waiting)
+        .words();
     add(
         "state",
         &format!(

@@ -27,13 +27,13 @@ pub(crate) struct QuotaArgs {
     /// Public key, or its first digits, as listed by `key list --all`
     public_key: IdArg<SubmitterKey>,
     /// Uploads, sources and outputs that are kept, such as 50GiB
-    #[arg(long, group = "limit", value_name = "SIZE|default|none", value_parser = |text: &str| limit(text, job_request::size))]
+    #[arg(long, group = "limit", value_name = "SIZE|default|none", value_parser = |text: &str| Limit::parse(text, job_request::size))]
     bytes: Option<Limit>,
     /// Undecided tasks of all its jobs
-    #[arg(long, group = "limit", value_name = "N|default|none", value_parser = |text: &str| limit(text, count))]
+    #[arg(long, group = "limit", value_name = "N|default|none", value_parser = |text: &str| Limit::parse(text, Limit::count))]
     tasks: Option<Limit>,
     /// WebAssembly instructions a day, on all volunteers together, such as 5e14
-    #[arg(long, group = "limit", value_name = "N|default|none", value_parser = |text: &str| limit(text, count))]
+    #[arg(long, group = "limit", value_name = "N|default|none", value_parser = |text: &str| Limit::parse(text, Limit::count))]
     fuel: Option<Limit>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
@@ -46,20 +46,6 @@ pub(crate) struct ListArgs {
     all: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
-}
-
-/// Reads the number of a quota.
-pub(crate) fn count(text: &str) -> Result<u64, String> {
-    let number = job_request::whole_number(text).filter(|number| i64::try_from(*number).is_ok());
-    number.ok_or_else(|| "write a whole number below 9e18, such as 100000 or 5e14".to_owned())
-}
-
-fn limit(text: &str, number: fn(&str) -> Result<u64, String>) -> Result<Limit, String> {
-    match text {
-        "default" => Ok(Limit::Default),
-        "none" => Ok(Limit::Unlimited),
-        _ => number(text).map(Limit::AtMost),
-    }
 }
 
 impl UsageArgs {

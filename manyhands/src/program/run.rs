@@ -15,6 +15,7 @@ use crate::program_input::{
     FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
 };
 use crate::python::{self, Python};
+use crate::result_format::ResultFormat;
 use crate::task_size::{TaskSizer, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
 use bundle::builtin;
@@ -35,6 +36,7 @@ use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_request::{self, LimitArg};
 use shared::submitter::output_tree::label_text;
+use shared::submitter::rows::Layout;
 use shared::submitter::sizing::TaskSize;
 use shared::vote::outcome::Status;
 use std::cell::Cell;
@@ -95,6 +97,14 @@ pub(crate) struct RunArgs {
     /// input or parameters; the result is then written only with --output
     #[arg(long, help_heading = "Result", value_name = "DIR")]
     output_dir: Option<PathBuf>,
+    /// How to write the result: its exact bytes, or its rows as a spreadsheet with numbers and text
+    #[arg(
+        long,
+        help_heading = "Result",
+        value_name = "FORMAT",
+        default_value = "exact"
+    )]
+    format: ResultFormat,
     /// Exit codes that count as success besides 0: a list such as 10,20, or any
     #[arg(long, help_heading = "Result", value_name = "CODES")]
     success_exit_codes: Option<SuccessCodes>,
@@ -137,20 +147,24 @@ impl RunArgs {
         }
         let mut kept = TaskOutputs::new(is_sweep && wants_result, self.output_dir.as_deref())?;
         let output = Output::of(self.output.as_deref(), self.json || !wants_result);
+        self.format.check(&output, wants_result)?;
+        let layout = Layout::of(&notes(name)?, is_sweep, "en");
         let ran = write_result(&output, |out| {
-            let mut nowhere = io::sink();
-            let joined: &mut dyn Write = if is_sweep { &mut nowhere } else { &mut *out };
-            let tasks = self.perform(
-                &job,
-                &input,
-                (joined, &mut kept),
-                function.as_ref(),
-                console,
-            )?;
-            if let Some(table) = &kept.table {
-                table.write(output.table_format(), out)?;
-            }
-            Ok(tasks)
+            self.format.convert(&layout, out, |out| {
+                let mut nowhere = io::sink();
+                let joined: &mut dyn Write = if is_sweep { &mut nowhere } else { &mut *out };
+                let tasks = self.perform(
+                    &job,
+                    &input,
+                    (joined, &mut kept),
+                    function.as_ref(),
+                    console,
+                )?;
+                if let Some(table) = &kept.table {
+                    table.write(self.format.table_format(&output), out)?;
+                }
+                Ok(tasks)
+            })
         });
         if let ProgramInput::Files(files) = &input {
             // Also after a failure: these notes may explain it.

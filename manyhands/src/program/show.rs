@@ -84,7 +84,9 @@ fn text(Shown { program, jobs }: &Shown) -> String {
 fn row(job: &PublicJob, ids: IdColumn) -> Vec<String> {
     vec![
         ids.text(&job.job_id),
-        Headline::of(job.state, job.tasks.failed, job.task_count).words(),
+        Headline::of(job.state, job.tasks.failed, job.task_count)
+            .with_reason(job.waiting)
+            .words(),
         plain(&job.program),
         time(job.created_at_ms),
         plain(&job.by),

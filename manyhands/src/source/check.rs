@@ -19,7 +19,7 @@ use std::io::Read as _;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::input_chunks::{hash_leaves, or_empty};
-use submitter::input_files::InputFiles;
+use submitter::input_files::{InputEncoding, InputFiles};
 use submitter::source_data::{CutFile, JoinedFile, repair};
 use submitter::submission::Progress;
 
@@ -37,6 +37,14 @@ pub(crate) struct CheckArgs {
     /// File, directory (all files below it) or - for standard input; can be repeated
     #[arg(long, value_name = "FILE", required = true)]
     input: Vec<PathBuf>,
+    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis
+    #[arg(
+        long,
+        value_name = "NAME",
+        requires = "input",
+        conflicts_with = "repair"
+    )]
+    encoding: Option<InputEncoding>,
     /// Replace what differs in the file by the published data; only that is downloaded
     #[arg(long)]
     repair: bool,
@@ -56,14 +64,17 @@ impl CheckArgs {
             self.check_repairable(&split)?;
         }
         let joined = match self.input.as_slice() {
-            [path] if path.is_file() => Some(path).zip(Assembly::new(&split)),
+            [path] if path.is_file() && self.encoding.is_none() => {
+                Some(path).zip(Assembly::new(&split))
+            }
             _ => None,
         };
         let chunks = chunks_of(&session, &view.version).await?;
         // The limit may have been higher when the data was published.
         let most = client.status().limits.chunk_bytes;
         let most = most.max(split.size().unwrap_or_default());
-        let files = Arc::new(InputFiles::open(&self.input, split, most)?);
+        let files =
+            Arc::new(InputFiles::open(&self.input, split, most)?.in_encoding(self.encoding)?);
         let bars = Arc::new(UploadBars::new(console, files.total_bytes()));
         let progress = Arc::clone(&bars) as Arc<dyn Progress>;
         // The places of the chunks are only needed to repair the file.

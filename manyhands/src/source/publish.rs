@@ -24,7 +24,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
 use submitter::input_chunks::{hash_leaves, or_empty};
-use submitter::input_files::InputFiles;
+use submitter::input_files::{InputEncoding, InputFiles};
 use submitter::source_data::JoinedFile;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{Progress, SubmitError};
@@ -51,6 +51,9 @@ pub(crate) struct PublishArgs {
         conflicts_with = "outputs_of"
     )]
     input: Vec<PathBuf>,
+    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis
+    #[arg(long, value_name = "NAME", conflicts_with = "outputs_of")]
+    encoding: Option<InputEncoding>,
     /// Publish the outputs of this job of yours, each as a file
     #[arg(long, value_name = "JOB", conflicts_with = "split")]
     outputs_of: Option<IdArg<JobId>>,
@@ -183,7 +186,7 @@ impl PublishArgs {
             );
         }
         let files = InputFiles::open(&self.input, split.clone(), limits.chunk_bytes)?;
-        let files = Arc::new(files);
+        let files = Arc::new(files.in_encoding(self.encoding)?);
         let bars = Arc::new(UploadBars::new(&session.console, files.total_bytes()));
         let progress = Arc::clone(&bars) as Arc<dyn Progress>;
         let chunks = or_empty(hash_leaves(Arc::clone(&files), progress).await)?;
@@ -217,7 +220,9 @@ impl PublishArgs {
         let split = original.split.parse::<SplitSpec>().ok();
         let assembly = split.as_ref().and_then(Assembly::new);
         let path = match self.input.as_slice() {
-            [path] if path.is_file() && self.split.is_none() => Some(path),
+            [path] if path.is_file() && self.split.is_none() && self.encoding.is_none() => {
+                Some(path)
+            }
             _ => None,
         };
         if let (Some(path), Some(split), Some(assembly)) = (path, split, assembly) {

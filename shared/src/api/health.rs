@@ -55,3 +55,27 @@ pub struct NodeClock {
     /// Negative if it is behind.
     pub ahead_ms: i64,
 }
+
+/// `GET admin/history`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct History {
+    /// One for each minute of the last day in which a coordinator led, and the last one for now.
+    pub samples: Vec<Sample>,
+}
+
+/// The load of the coordinator at one time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Sample {
+    /// The time.
+    pub at_ms: UnixMs,
+    /// Connected volunteers.
+    pub volunteers: u32,
+    /// Tasks that wait or run.
+    pub tasks: u32,
+    /// Results that volunteers have computed so far.
+    pub results: u64,
+    /// Used space on its disks.
+    pub disk_bytes: u64,
+}

@@ -177,6 +177,36 @@ impl WaitingReason {
         }
     }
 
+    /// How many more suitable volunteers it takes to end a standstill; `None` if they would not.
+    pub const fn missing_volunteers(&self) -> Option<u32> {
+        match *self {
+            Self::TooFewVolunteers {
+                eligible: there,
+                needed,
+                ..
+            }
+            | Self::TooFewNetworks {
+                networks: there,
+                needed,
+            }
+            | Self::TooFewProven {
+                proven: there,
+                needed,
+            }
+            | Self::ProvenOnly {
+                proven: there,
+                needed,
+                ..
+            }
+            | Self::PoolOnly {
+                members: there,
+                needed,
+                ..
+            } => Some(needed.saturating_sub(there)),
+            _ => None,
+        }
+    }
+
     /// Whether no task can be finished until this changes. Nobody can say then when the job will
     /// be done.
     pub const fn is_standstill(&self) -> bool {

@@ -39,6 +39,9 @@ pub struct ApprovedKey {
 pub struct PostingRight {
     /// Whether it may.
     pub may_post: bool,
+    /// When its key asked to post, if that request waits for an answer.
+    #[serde(default)]
+    pub asked_at_ms: Option<UnixMs>,
 }
 
 /// Request to approve the key that signs it.
@@ -48,4 +51,26 @@ pub struct PostingRight {
 pub struct ApproveOwnKey {
     /// The code at the end of the link that `manyhands serve` prints: `mha_` and 32 hex digits.
     pub code: String,
+}
+
+/// Request for the right to post, by the key that signs it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct AskToPost {
+    /// Who asks and why: plain text of at most 200 characters.
+    #[cfg_attr(feature = "openapi", schema(max_length = 200))]
+    pub note: String,
+}
+
+/// A key that asks to post.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct PostingRequest {
+    /// The key.
+    pub key: SubmitterKey,
+    /// What its owner has written. Nobody has checked it.
+    pub note: String,
+    /// When it asked.
+    pub asked_at_ms: UnixMs,
 }

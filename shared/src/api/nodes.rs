@@ -1,7 +1,9 @@
 //! Volunteer nodes: `GET nodes` and `admin/nodes`.
 
+use super::jobs::Lacking;
 use super::whole_number;
 use crate::ids::{NodeKey, UnixMs};
+use crate::volunteer::protocol::Pause;
 use serde::{Deserialize, Serialize};
 
 /// State of a node (DESIGN.md section 2).
@@ -28,6 +30,9 @@ pub struct NodeView {
     pub name: Option<String>,
     /// State of the node.
     pub state: NodeState,
+    /// Why it takes no tasks, if it is connected and paused.
+    #[serde(default)]
+    pub pause: Option<Pause>,
     /// Number of assignments it holds.
     pub running: u32,
     /// Number of tasks it runs at once; 0 while offline.
@@ -184,4 +189,33 @@ pub struct NodePair {
 pub struct TrustNode {
     /// Whether the node is proven from now on.
     pub proven: bool,
+}
+
+/// What each task of a planned job needs: the query of `GET supply`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::IntoParams))]
+#[serde(deny_unknown_fields)]
+pub struct SupplyQuery {
+    /// Memory, in pages of 64 KiB.
+    pub memory_pages: Option<u32>,
+    /// Size of the rewritten module, bytes.
+    pub module_bytes: Option<u64>,
+    /// Size of the files, bytes. Absent for a job without files.
+    pub files_bytes: Option<u64>,
+    /// Wall-clock limit, ms.
+    pub wall_ms: Option<u32>,
+    /// Whether the job will be in the public list.
+    pub public: Option<bool>,
+    /// A volunteer that does not count, such as the submitter's own.
+    pub without: Option<NodeKey>,
+}
+
+/// Connected volunteers that could take a planned job. At most 256 are examined.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Supply {
+    /// Number of those that could take it now.
+    pub able: u32,
+    /// What keeps the others from it.
+    pub lacking: Option<Lacking>,
 }

@@ -33,6 +33,9 @@ pub struct PublicJob {
     pub shown: Shown,
     /// State of the job.
     pub state: JobState,
+    /// Why the job is waiting.
+    #[serde(with = "json_text", default)]
+    pub waiting: Option<WaitingReason>,
     /// Number of tasks in each state. Tasks whose exit code is an answer, by the program's notes,
     /// count as stored.
     pub tasks: TaskCounts,

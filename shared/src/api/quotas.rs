@@ -1,5 +1,6 @@
 //! What a submitter key uses, and how much it may: `keys/{key}/usage` and `admin/keys/{key}/quota`.
 
+use crate::submitter::job_request::whole_number;
 use serde::{Deserialize, Serialize};
 
 /// What a key uses now.
@@ -70,4 +71,21 @@ pub struct CancelledJobs {
     pub jobs: u32,
     /// Number of standing jobs.
     pub standing_jobs: u32,
+}
+
+impl Limit {
+    /// Reads `default`, `none`, or what `number` reads.
+    pub fn parse(text: &str, number: fn(&str) -> Result<u64, String>) -> Result<Self, String> {
+        match text {
+            "default" => Ok(Self::Default),
+            "none" => Ok(Self::Unlimited),
+            _ => number(text).map(Self::AtMost),
+        }
+    }
+
+    /// Reads the number of a quota.
+    pub fn count(text: &str) -> Result<u64, String> {
+        let number = whole_number(text).filter(|number| i64::try_from(*number).is_ok());
+        number.ok_or_else(|| "write a whole number below 9e18, such as 100000 or 5e14".to_owned())
+    }
 }

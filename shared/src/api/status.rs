@@ -55,6 +55,10 @@ pub struct Status {
     /// What volunteers have done in the last 24 hours.
     #[serde(default)]
     pub last_day: DayCounts,
+    /// Number of volunteers that run inside the coordinator (`serve --volunteers`). Their votes are
+    /// not independent of each other, or of the coordinator.
+    #[serde(default)]
+    pub own_volunteers: u16,
 }
 
 const fn first_rewriter() -> u16 {
@@ -79,8 +83,26 @@ pub struct NodeCounts {
     pub connected: u32,
     /// Volunteers with assignments.
     pub computing: u32,
+    /// Volunteers that are paused. Those older than version 0.3.0 do not say it.
+    #[serde(default)]
+    pub paused: u32,
+    /// How many of these pause because they run on battery.
+    #[serde(default)]
+    pub on_battery: u32,
     /// Number of tasks they can run at once.
     pub slots: u64,
+}
+
+/// Who runs a coordinator: `GET operator`. A text is empty if the operator has not set it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Operator {
+    /// Name of the person or organisation, plain text.
+    pub name: String,
+    /// How to reach them, plain text.
+    pub contact: String,
+    /// Their statement on privacy: plain text and line feeds.
+    pub privacy: String,
 }
 
 /// What volunteers have done in the last 24 hours, of which the present one has just begun.

@@ -20,7 +20,7 @@ mod tests;
 mod utf8;
 
 pub use encoding::Encoding;
-pub use legacy::LegacyEncoding;
+pub use legacy::{LegacyDecoder, LegacyEncoding, NewDecoder};
 pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};
 pub use open_file::note_unchanged;
 pub use packing::Packing;
@@ -104,6 +104,7 @@ impl Rules {
 pub struct InputCutter<'a> {
     splitter: Splitter,
     rules: Rules,
+    legacy: Option<NewDecoder<'a>>,
     notes: InputNotes,
     file: Option<OpenFile<'a>>,
     /// Whether each file is a chunk.
@@ -117,6 +118,7 @@ impl<'a> InputCutter<'a> {
         Ok(Self {
             splitter: Splitter::new(split, chunk_limit)?,
             rules: Rules::of(split),
+            legacy: None,
             notes: InputNotes::default(),
             file: None,
             is_by_file: *split == SplitSpec::Files,
@@ -144,6 +146,11 @@ impl<'a> InputCutter<'a> {
         matches!(self.rules, Rules::Text(_))
     }
 
+    /// Converts the texts that are opened from now on, except those that are in Unicode already.
+    pub fn convert_with(&mut self, legacy: NewDecoder<'a>) {
+        self.legacy = Some(legacy);
+    }
+
     /// Notes that a system file in a folder was left out.
     pub fn leave_out(&mut self, name: &str) {
         self.notes.add(Remark::SystemFile, name);
@@ -151,7 +158,8 @@ impl<'a> InputCutter<'a> {
 
     /// Starts the next file. `name` is used in notes.
     pub fn open(&mut self, name: &str, source: impl Read + 'a) -> Result<(), InputProblem> {
-        let file = OpenFile::new(name, Box::new(source), self.rules, &mut self.notes)?;
+        let legacy = self.legacy.as_ref();
+        let file = OpenFile::new(name, Box::new(source), self.rules, legacy, &mut self.notes)?;
         self.file = Some(file);
         Ok(())
     }

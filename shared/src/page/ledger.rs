@@ -1,9 +1,11 @@
 //! Ledger messages between a page and its submitter worker. The worker reads and checks the ledger.
 //! The page stores what this browser has pinned, and sends it with each question.
 
+mod contribution;
 mod ledger_verification;
 
 pub use crate::ledger::log::pinned::{EarlierHead, PinnedLedger, PinnedPolicy};
+pub use contribution::{Contribution, ContributionCounter, Contributor};
 pub use ledger_verification::{VerificationProgress, VerificationState, VerifiedRange};
 
 use super::submit::Fault;

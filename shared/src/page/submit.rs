@@ -5,6 +5,7 @@
 //! the files or bytes that belong to it. Messages that cannot be read are dropped.
 
 mod cause;
+mod chart;
 mod command;
 mod draft;
 mod error;
@@ -19,6 +20,7 @@ mod tests;
 mod trial;
 
 pub use cause::Cause;
+pub use chart::{Chart, ChartChoice, ChartKind};
 pub use command::{command_line, quoted};
 pub use draft::{
     ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, FileFacts, InputDraft, LimitsDraft, POOL_POLICY,
@@ -31,7 +33,7 @@ pub use job_updates::{
 };
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
 pub use listing::ListingDraft;
-pub use source::{Permission, SourceRequest, SourceRights, SourceUpdate, VersionDraft};
+pub use source::{Beginning, Permission, SourceRequest, SourceRights, SourceUpdate, VersionDraft};
 pub use standing_job::{
     OutputsDraft, StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest,
 };
@@ -41,6 +43,7 @@ pub use trial::{FunctionReport, LikelyFault, TryReport};
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
 use crate::api::jobs::{JobView, TaskLog, TaskView};
+use crate::api::keys::PostingRight;
 use crate::api::public::JobProgress;
 use crate::ids::{JobId, SubmitterKey};
 use serde::{Deserialize, Serialize};
@@ -73,6 +76,8 @@ pub enum ToSubmitter {
         /// and made if there is none.
         code: Option<String>,
     },
+    /// Ask the operator to approve the key, which is made if there is none.
+    AskToPost { note: String },
     /// List the published programs.
     Programs,
     /// Use a published program.
@@ -84,6 +89,10 @@ pub enum ToSubmitter {
     CheckModule,
     /// Use the files that come with this message as the input.
     InputFiles,
+    /// Convert the input files to UTF-8 from the encoding with this label.
+    ConvertInput { encoding: String },
+    /// Draw the picture of the prepared draft in a small size.
+    PreviewPicture,
     /// Use the file that comes with this message as the common file. Without a file, the job has
     /// none.
     CommonFile,
@@ -127,7 +136,14 @@ pub enum ToSubmitter {
     Hidden { hidden: bool },
     /// Reduce the outputs that the open job has, although tasks are missing.
     FoldPartial,
-    /// Return rows of the open job's tab-separated result.
+    /// Run the open job's tasks that have no output in this browser, without a vote.
+    ComputeHere,
+    /// Make a spreadsheet of the open job's result.
+    Spreadsheet {
+        /// Names of the columns in the user's language, if the program's notes have some.
+        columns: Vec<String>,
+    },
+    /// Return rows of the open job's result.
     Rows(RowsQuery),
     /// Make a zip of the open job's output files.
     SaveFiles,
@@ -186,6 +202,8 @@ pub enum ToSubmitter {
     VerifyLedger {
         /// Pinned state of the ledger.
         kept: Box<PinnedLedger>,
+        /// Also count the votes of this volunteer. That begins at block 0, and keeps no progress.
+        count: Option<super::ledger::Contributor>,
     },
     /// Stop the verification. Its progress is kept.
     StopVerifying,
@@ -208,7 +226,16 @@ pub enum FromSubmitter {
     /// The key file to save.
     KeyFile { text: String },
     /// Whether the key may post here. Without a key: whether any key may.
-    Posting { may_post: bool },
+    Posting(PostingRight),
+    /// The input files are replaced by these, which were converted from this encoding.
+    Converted {
+        encoding: String,
+        files: Vec<FileFacts>,
+    },
+    /// A small picture comes with this message.
+    PicturePreview,
+    /// The spreadsheet comes with this message.
+    Spreadsheet,
     /// The published programs.
     Programs(Vec<ProgramLine>),
     /// The program that is used from now on.
@@ -372,6 +399,14 @@ pub enum RequestKind {
     Rows,
     /// The zip of output files.
     Zip,
+    /// The spreadsheet of a result.
+    Spreadsheet,
+    /// A conversion of the input.
+    Convert,
+    /// A small picture of a draft.
+    PicturePreview,
+    /// The content of a source.
+    Content,
     /// What everybody may see of a job.
     Listing,
     /// The link of a job.
@@ -413,7 +448,7 @@ pub struct KeyFacts {
     pub key: SubmitterKey,
     /// How the browser stores it.
     pub storage: KeyStorage,
-    /// Whether its key file can still be saved, because the key is new.
+    /// Whether its key file can still be saved, because it never was.
     pub can_save: bool,
     /// Whether its key file was given out.
     pub is_saved: bool,

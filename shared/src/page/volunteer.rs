@@ -5,13 +5,16 @@
 
 use crate::ids::{Digest, JobId, NodeKey, UnixMs};
 use crate::volunteer::protocol::{RefuseReason, Settlement, UnableReason};
+use crate::volunteer::team::TeamChoice;
 use serde::{Deserialize, Serialize};
 
+mod history;
 mod reason;
 mod session;
 #[cfg(test)]
 mod tests;
 
+pub use history::History;
 pub use reason::{PauseCause, Reason};
 pub use session::{HelpedJob, Session};
 
@@ -45,8 +48,7 @@ pub enum ToSupervisor {
     RetryNow,
     /// Check again whether a page with an unfinished job is open.
     LookAtJobs,
-    /// Return the key file of a new key. Possible until [`ToSupervisor::ForgetSeed`] or until this
-    /// worker ends.
+    /// Return the key file. Possible until [`ToSupervisor::ForgetSeed`].
     ExportKey,
     /// Forget the seed of the new key: the user has saved the key file.
     ForgetSeed,
@@ -57,6 +59,8 @@ pub enum ToSupervisor {
     },
     /// Give the node this name, once it has joined. An empty one takes the name back.
     Name { name: String },
+    /// Put the node into this team, once it has joined.
+    Team(TeamChoice),
     /// The user's data limit is reached when the traffic of this session has so many bytes.
     TrafficLimit(Option<u64>),
 }
@@ -71,6 +75,9 @@ pub struct Start {
     /// Whether to take large modules, large files and long tasks.
     #[serde(default)]
     pub large_tasks: bool,
+    /// Whether to take only tasks of jobs in the public list.
+    #[serde(default)]
+    pub only_public: bool,
     /// A key file to use instead of the stored key.
     pub key_file: Option<String>,
     /// Pause causes that exist already.
@@ -176,7 +183,7 @@ pub struct Snapshot {
     pub node_key: Option<NodeKey>,
     /// How the browser stores the key.
     pub key_storage: Option<KeyStorage>,
-    /// Whether the key file can still be saved, because the key is new.
+    /// Whether the key file can still be saved, because it has not been yet.
     pub can_save_key: bool,
     /// Time that guests have run since Start, in all sandboxes together, microseconds.
     pub guest_us: u64,
@@ -192,11 +199,14 @@ pub struct Snapshot {
     pub notice: Option<String>,
     /// What became of the name that the user gave the node. `None` if there was none since Start.
     pub name: Option<NameState>,
+    /// The same for the team that the user chose.
+    #[serde(default)]
+    pub team: Option<NameState>,
     /// When Start was pressed.
     pub started_at_ms: Option<UnixMs>,
 }
 
-/// What became of a name for the node.
+/// What became of a name for the node, or of its choice of a team.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NameState {
@@ -307,6 +317,7 @@ impl Snapshot {
             origin: None,
             notice: None,
             name: None,
+            team: None,
             started_at_ms: None,
         }
     }

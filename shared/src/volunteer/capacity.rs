@@ -1,7 +1,7 @@
 //! Capacity of a volunteer: which tasks it takes, and when it tells the coordinator.
 
-use super::protocol::{Assignment, Capacity, MAX_FILE_LISTS, ToCoordinator};
-use super::{Effect, Volunteer};
+use super::protocol::{Assignment, Capacity, MAX_FILE_LISTS, Pause, ToCoordinator};
+use super::{Effect, Intake, Volunteer};
 use crate::ids::Digest;
 
 impl Volunteer {
@@ -22,7 +22,18 @@ impl Volunteer {
         }
     }
 
-    fn capacity_changed(&mut self) {
+    pub(super) fn set_on_battery(&mut self, is_on_battery: bool) {
+        if std::mem::replace(&mut self.is_on_battery, is_on_battery) != is_on_battery {
+            self.capacity_changed();
+        }
+    }
+
+    /// Whether the coordinator is too old to learn that the node takes only public jobs.
+    pub(super) const fn cannot_choose_jobs(&self) -> bool {
+        self.settings.capacity.only_public && !self.is_extended
+    }
+
+    pub(super) fn capacity_changed(&mut self) {
         if let Some(joined) = self.link.joined() {
             joined.knows_capacity = false;
         }
@@ -42,8 +53,16 @@ impl Volunteer {
             && !joined.knows_capacity
         {
             joined.knows_capacity = true;
+            let pause = match (self.intake, self.is_on_battery) {
+                (Intake::Open, _) => None,
+                (_, true) => Some(Pause::Battery),
+                (_, false) => Some(Pause::Other),
+            };
             self.effects.push(Effect::Send(ToCoordinator::Capacity {
-                capacity: self.settings.capacity,
+                capacity: Capacity {
+                    pause,
+                    ..self.settings.capacity
+                },
                 file_lists: self.file_lists.clone(),
             }));
         }

@@ -256,5 +256,9 @@ impl Volunteer {
             let origin = ledger.origin.clone();
             self.report(Report::Joined { origin });
         }
+        if self.cannot_choose_jobs() {
+            let notice = "this coordinator is older than 0.3.0 and cannot give a volunteer only public jobs, so this one takes none";
+            self.report(Report::Notice(notice.into()));
+        }
     }
 }

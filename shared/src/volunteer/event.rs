@@ -18,6 +18,8 @@ pub enum Event {
     Stop,
     /// How much work to take from now on, connected or not.
     Take(Intake),
+    /// Whether the node pauses because its machine runs on battery. Submitters are told.
+    OnBattery(bool),
     /// Which tasks to take from now on, connected or not. Assignments that are held go on.
     Capacity(Capacity),
     /// Hashes of all file lists whose files the shell holds, most recently used first. The

@@ -43,13 +43,7 @@ impl NodeName {
     /// Checks the name. Decoding does this too. Code that encodes a name must call it, because a
     /// longer one cannot be encoded.
     pub fn check(&self) -> Result<(), DecodeError> {
-        if self.name.is_empty() || is_name(&self.name) {
-            return Ok(());
-        }
-        let found: String = self.name.chars().take(80).collect();
-        let rule = "must be 1 to 24 letters, digits, spaces and -_.', with a letter or digit at \
-                    both ends";
-        Err(DecodeError::value("name", format!("{found:?}"), rule))
+        check_name(&self.name)
     }
 
     /// Checks the name and returns the bytes of the statement and the signature.
@@ -69,6 +63,17 @@ impl NodeName {
         }
         Ok(name)
     }
+}
+
+/// Checks the name of a volunteer or a team. It may be empty.
+pub fn check_name(name: &str) -> Result<(), DecodeError> {
+    if name.is_empty() || is_name(name) {
+        return Ok(());
+    }
+    let found: String = name.chars().take(80).collect();
+    let rule = "must be 1 to 24 letters, digits, spaces and -_.', with a letter or digit at \
+                    both ends";
+    Err(DecodeError::value("name", format!("{found:?}"), rule))
 }
 
 /// Whether a text is a name: letters and digits of any script, and a few marks between them.

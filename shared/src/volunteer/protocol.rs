@@ -338,8 +338,8 @@ pub enum ToCoordinator {
     },
 }
 
-/// The largest tasks that a node takes, apart from [`Capabilities::memory_pages`]. A node that does
-/// not say this gets only what version 0.2.0 can run.
+/// Which tasks a node takes, apart from [`Capabilities::memory_pages`]. A node that does not say
+/// this gets only what version 0.2.0 can run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Capacity {
     /// Largest module, bytes.
@@ -348,6 +348,10 @@ pub struct Capacity {
     pub files_bytes: u64,
     /// Highest wall-clock limit of a job, ms. A slow node runs a task for longer than that limit.
     pub wall_ms: u32,
+    /// Whether it takes only jobs that are in the public list.
+    pub only_public: bool,
+    /// Why it takes no task for now. The volunteer's state machine sets this.
+    pub pause: Option<Pause>,
 }
 
 impl Capacity {
@@ -356,7 +360,20 @@ impl Capacity {
         module_bytes: u64::MAX,
         files_bytes: u64::MAX,
         wall_ms: u32::MAX,
+        only_public: false,
+        pause: None,
     };
+}
+
+/// Why a connected node takes no tasks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub enum Pause {
+    /// Its machine runs on battery.
+    Battery,
+    /// Its user has paused it, or a limit that its user has set.
+    Other,
 }
 
 /// Proof that a submitter key owns the node: its signature over OwnerAuth.

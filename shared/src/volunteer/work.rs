@@ -39,6 +39,9 @@ impl Volunteer {
 
     /// Changes how much work is taken, and gives back assignments that are not wanted now.
     pub(super) fn take(&mut self, intake: Intake) {
+        if (self.intake == Intake::Open) != (intake == Intake::Open) {
+            self.capacity_changed();
+        }
         self.intake = intake;
         for nonce in self.queue.nonces() {
             let is_kept = self.stage_is(nonce, |stage| match intake {
@@ -273,7 +276,8 @@ impl Volunteer {
     /// sent for a while.
     pub(super) fn send_slots(&mut self) {
         let unfinished = self.queue.unfinished();
-        let is_full = self.votes.is_full() || self.intake != Intake::Open;
+        let is_full =
+            self.votes.is_full() || self.intake != Intake::Open || self.cannot_choose_jobs();
         let Link::Joined(joined) = &mut self.link else {
             return;
         };

@@ -60,6 +60,7 @@ pub(super) async fn status(State(api): State<Arc<StorageApi>>) -> Result<Json<St
         ledger_features: feature::known(),
         addresses: Vec::new(),
         last_day: DayCounts::default(),
+        own_volunteers: 0,
     }))
 }
 

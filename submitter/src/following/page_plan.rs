@@ -45,6 +45,11 @@ impl FollowedJobs {
         collection: &Collection<H>,
         progress: Option<&JobProgress>,
     ) -> Vec<Fetch> {
+        // No more results come for now, so the last few must not wait for others.
+        let waiting = progress.map_or(self.view.waiting, |progress| progress.waiting);
+        if waiting.is_some_and(|reason| reason.is_standstill()) {
+            return self.whole_fetches(collection, |_| 1);
+        }
         let is_running_alone = !self.has_ended() && self.subsets.is_empty();
         let len = section_len(self.view.task_count).filter(|_| is_running_alone);
         let Some((len, progress)) = len.zip(progress) else {

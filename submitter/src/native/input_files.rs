@@ -1,12 +1,14 @@
 //! Input files of a job. They are read as a stream and cut into chunks.
 
 mod collecting;
+mod encoding;
 mod labels;
 mod local_files;
 mod pipe;
 #[cfg(test)]
 mod tests;
 
+pub use encoding::InputEncoding;
 pub use local_files::LocalFiles;
 
 use collecting::FoundFiles;
@@ -36,6 +38,7 @@ pub struct InputFiles {
     has_data: bool,
     split: SplitSpec,
     chunk_limit: usize,
+    encoding: Option<InputEncoding>,
     left_out: InputNotes,
     /// Notes about the last read, and about files that were left out.
     notes: Arc<Mutex<InputNotes>>,
@@ -106,6 +109,7 @@ impl InputFiles {
             has_data: !paths.is_empty(),
             split,
             chunk_limit,
+            encoding: None,
             notes: Arc::new(Mutex::new(left_out.clone())),
             left_out,
             overlaps: Vec::new(),
@@ -116,6 +120,19 @@ impl InputFiles {
             input.leave_out_repeats();
         }
         Ok(input)
+    }
+
+    /// Converts the files from this encoding. Fails if the split leaves bytes as they are.
+    pub fn in_encoding(self, encoding: Option<InputEncoding>) -> Result<Self, InputError> {
+        if encoding.is_some()
+            && !InputCutter::whole(&self.split).is_ok_and(|cutter| cutter.is_for_text())
+        {
+            return Err(InputError::Refused(format!(
+                "--encoding needs a split by lines, csv or fasta; {} leaves the bytes as they are",
+                self.split
+            )));
+        }
+        Ok(Self { encoding, ..self })
     }
 
     pub const fn split(&self) -> &SplitSpec {
@@ -251,6 +268,9 @@ impl InputFiles {
         mut read: impl FnMut(u64),
         mut on_chunk: impl FnMut(&InputFile, Vec<u8>) -> ControlFlow<()>,
     ) -> Result<u32, InputError> {
+        if let Some(encoding) = self.encoding {
+            cutter.convert_with(encoding.decoders());
+        }
         let mut chunks = Vec::new();
         self.places().clear();
         for file in &self.files {

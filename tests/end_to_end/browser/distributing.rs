@@ -32,9 +32,12 @@ fn a_volunteer_takes_no_tasks_while_its_owner_waits_for_a_job_in_the_same_browse
     // Not earlier: the job could start before the node has joined again with its owner's new key.
     cluster.volunteer("ann", &[]);
     let others = cluster.count_words("lines:16KiB", &[]);
-    cluster.until("ann has voted on all tasks of another's job", |cluster| {
-        let ann = cluster.node("ann")?;
-        (ann.record.assigned >= 4 && ann.running == 0).then_some(())
+    cluster.until("another's job waits for the paused browser", |cluster| {
+        cluster
+            .job(&others)
+            .waiting?
+            .lacking()
+            .filter(|lacking| lacking.paused == 1)
     });
     assert_eq!(
         (record(&cluster).assigned, cluster.decided(&others)),

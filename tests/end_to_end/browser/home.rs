@@ -11,7 +11,7 @@ use tests::cluster::{Cluster, get};
 const PARTS: u32 = 8;
 
 /// Posts a job that draws a picture, and shows its progress to everybody.
-fn public_picture(cluster: &Cluster) -> String {
+pub(super) fn public_picture(cluster: &Cluster) -> String {
     cluster.submit(&[
         "--program",
         "mandelbrot",

@@ -47,8 +47,7 @@ fn a_file_in_a_legacy_encoding_gets_a_warning_in_the_language_of_the_page() {
     browser.drafts(&cluster.url(), &Draft::word_count(&input, "lines:16KiB"));
     browser.until_text(
         ".input-note",
-        "Warning: not UTF-8: old.txt (line 2); its bytes stay as they are. It may be Windows-1252: \
-         save it as UTF-8, or convert it with: iconv -f WINDOWS-1252 -t UTF-8",
+        "Warning: not UTF-8: old.txt (line 2); its bytes stay as they are. It may be Windows-1252.",
     );
     browser.press("中文");
     browser.until_text(

@@ -58,8 +58,10 @@ fn a_browser_that_may_not_post_says_so_first_and_the_operator_lets_it_in() {
     let browser = Browser::start();
     browser.open(&page);
     browser.until_text("#approval", "You can’t post jobs here yet");
+    browser.fill("#approval-note", "Ann");
     browser.click("#ask-approval");
     let line = browser.until("there is a line for the operator", |browser| {
+        browser.opens_all_details();
         browser.text("#approve-line")
     });
     browser.assert_is_in_order_in_both_languages("submit-not-approved");

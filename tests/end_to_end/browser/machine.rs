@@ -10,13 +10,13 @@ use tests::cluster::Cluster;
 const FREEZE: Duration = Duration::from_secs(7);
 
 /// A battery that the test can plug in.
-const BATTERY: &str =
+pub(super) const BATTERY: &str =
     "const battery = Object.assign(new EventTarget(), {charging: false, onchargingchange: null});
     navigator.getBattery = () => Promise.resolve(battery);
     window.plug = is => { battery.charging = is; battery.onchargingchange?.(); }";
 
 /// Makes the browser a phone on pages that are loaded with `?phone`.
-const PHONE: &str =
+pub(super) const PHONE: &str =
     "if (location.search === '?phone') Object.defineProperty(navigator, 'userAgent',
     {value: navigator.userAgent.replace('Safari', 'Mobile Safari')})";
 

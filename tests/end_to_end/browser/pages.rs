@@ -9,7 +9,7 @@ use tests::cluster::Cluster;
 const NO_JOB: &str = "5b1e2f3a4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f7";
 
 /// Pages: the name of the screenshot and the address.
-fn pages() -> [(&'static str, String); 7] {
+fn pages() -> [(&'static str, String); 11] {
     [
         ("home", "/".to_owned()),
         ("submit", "/jobs/new".to_owned()),
@@ -17,6 +17,10 @@ fn pages() -> [(&'static str, String); 7] {
         ("job", format!("/jobs/{NO_JOB}")),
         ("no-data", "/data".to_owned()),
         ("status", "/status".to_owned()),
+        ("programs", "/programs".to_owned()),
+        ("help", "/help".to_owned()),
+        ("me-new", "/me".to_owned()),
+        ("admin-sign-in", "/admin".to_owned()),
         ("not-found", "/nothing".to_owned()),
     ]
 }
@@ -104,6 +108,9 @@ fn the_keyboard_reaches_every_control_of_every_page() {
             browser.until("public jobs were looked for", |browser| {
                 browser.has("#none-public").then_some(())
             });
+        }
+        if path == "/programs" {
+            browser.until_text("#programs", "wordcount");
         }
         for width in [375, 1280] {
             browser.set_width(width);

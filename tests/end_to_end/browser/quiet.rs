@@ -7,7 +7,11 @@ use tests::cluster::Cluster;
 /// The pages; the part of the pages' module that each needs besides the first one; and the workers
 /// that may serve it without a press of a button: those that sign what the submitter asks for with
 /// the submitter's key, and check proofs. None of them runs a guest.
-const PAGES: [(&str, Option<&str>, &[&str]); 6] = [
+const PAGES: [(&str, Option<&str>, &[&str]); 10] = [
+    ("/me", Some("web-ui-people"), &[]),
+    ("/help", Some("web-ui-guide"), &[]),
+    ("/programs", Some("web-ui-guide"), &["submitter"]),
+    ("/admin", Some("web-ui-admin"), &[]),
     ("/", None, &[]),
     ("/status", Some("web-ui-status"), &[]),
     ("/data", Some("web-ui-data"), &[]),

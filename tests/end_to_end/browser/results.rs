@@ -157,15 +157,18 @@ fn outputs_are_reduced_while_others_are_still_computed() {
     cluster.until("all other tasks are stored", |cluster| {
         (cluster.job(&job).tasks.stored == 65).then_some(())
     });
-    // The last task stays open without them too, and then takes no core.
-    for name in ["ann", "bob"] {
-        cluster.kill_volunteer(name);
-    }
     let browser = owner_of(&cluster, &job);
     browser.until_text("#result-so-far", "64 of 66 tasks put together so far");
     browser.until_text("#verified", "65 of 66 tasks verified");
     browser.until_text("#job-done", "65");
     assert!(browser.has("#job-state .is-doing"), "it still runs");
+    // The last task stays open without them too, and then takes no core.
+    for name in ["ann", "bob"] {
+        cluster.kill_volunteer(name);
+    }
+    browser.until_text("#job-state", "Waiting");
+    browser.until_text("#result-ready-so-far", "Incomplete");
+    browser.until_text("#preview", "line 064");
     browser.until("the tab says how far it is", |browser| {
         browser.title().contains("98%").then_some(())
     });

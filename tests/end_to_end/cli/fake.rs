@@ -187,6 +187,7 @@ pub(crate) fn status_with(origin: &str, ledger_features: &[&str]) -> String {
         ledger_features: features.map(|name| (*name).to_owned()).collect(),
         addresses: Vec::new(),
         last_day: DayCounts::default(),
+        own_volunteers: 0,
     };
     serde_json::to_string(&status).unwrap()
 }

@@ -32,8 +32,7 @@ fn a_job_over_a_legacy_encoding_works_on_its_bytes_after_a_warning() {
         .run(&[&submit[..], &["--input", "old.txt"]].concat())
         .ended(0);
     let warning = "Warning: not UTF-8: old.txt (line 2); its bytes stay as they are. It may be \
-                   Windows-1252: save it as UTF-8, or convert it with: \
-                   iconv -f WINDOWS-1252 -t UTF-8\n";
+                   Windows-1252: to convert it, add --encoding windows-1252\n";
     let (said, told) = (posted.stderr.find(warning), posted.stderr.find("Job "));
     assert!(said.is_some() && said < told, "{}", posted.stderr);
     let job = posted.json()["job_id"].as_str().unwrap().to_owned();

@@ -22,7 +22,7 @@ fn signed(chain: ChainId, node: &SecretKey, time_ms: UnixMs, name: &str) -> Name
     }
 }
 
-async fn joined(server: &TestServer, seed: u8) -> SecretKey {
+pub(super) async fn joined(server: &TestServer, seed: u8) -> SecretKey {
     let node = SecretKey::from_seed(&[seed; 32]);
     let (store, now) = (&server.store, server.clock.now());
     let joined = store.node_joined(node.node_key(), "wasmi", "test/1", now);
@@ -67,8 +67,11 @@ on_both_databases! {
             ask.json(&Hide { hidden }).send().await.ok::<NodeView>().name
         };
         assert_eq!(set(0, "rude").await.as_deref(), Some("rude"));
+        let found = async |name: &str| anyone.get(&format!("nodes?name={name}")).await.ok::<Page<NodeView>>().items.len();
+        assert_eq!((found("RUD").await, found("%25").await, found("kind").await), (1, 0, 0));
         assert_eq!(hide(true).await, None);
         assert_eq!(set(1, "ruder").await, None);
+        assert_eq!(found("rud").await, 0, "a search does not tell a hidden name");
         assert_eq!(hide(false).await.as_deref(), Some("ruder"));
         let audit = server.store.audit_page(None, 1).await.unwrap().items;
         assert_eq!(audit[0].detail, format!("{key} hidden=false"));

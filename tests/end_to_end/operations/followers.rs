@@ -26,6 +26,14 @@ fn a_follower_on_postgres_sends_what_the_leader_allows_and_takes_over() {
     cluster.until_ready();
     assert_eq!(metric(address, "manyhands_following"), Some(1.0));
 
+    cluster.coordinator.pause();
+    let page = get(address, "/jobs/new");
+    cluster.coordinator.resume();
+    assert!(
+        page.is_some_and(|(status, page)| status == 200 && page.starts_with(b"<!doctype html>")),
+        "it has the pages itself"
+    );
+
     let key = cluster.user.run(&["key", "show"]).ended(0);
     let _ = cluster
         .run_as_admin(&["key", "approve", key.text().trim()])

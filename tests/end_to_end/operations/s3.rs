@@ -91,3 +91,26 @@ fn a_storage_node_uses_only_the_keys_and_the_bucket_that_it_is_given() {
         assert!(!ended.status.success() && said.contains(told), "{said}");
     }
 }
+
+#[test]
+#[ignore = "needs micromamba, for MinIO and nginx"]
+fn a_storage_node_of_its_own_keeps_large_chunks_in_its_bucket() {
+    let minio = OtherServer::minio();
+    let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
+    let flags = minio.blob_args("node", &format!("http://{}", minio.address()));
+    nodes.stop("s1");
+    nodes.start_with(
+        &cluster.user,
+        "s1",
+        &flags.iter().map(String::as_str).collect::<Vec<_>>(),
+    );
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file(300_000);
+    let _ = cluster
+        .run(&["source", "publish", "book", "--input", "input.txt"])
+        .ended(0);
+    // Every quorum needs it now.
+    nodes.stop("s2");
+    cluster.assert_wordcount(&cluster.submit(&["--program", "wordcount", "--source", "book"]));
+    assert!(bytes_below(&minio.folder().join("data/hands/node")) > 300_000);
+}

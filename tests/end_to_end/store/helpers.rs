@@ -2,6 +2,7 @@
 
 use crate::store::fixture::{Database, NOW, decisions, fail, node, on_both_databases};
 use coordinator::store::{Committed, Helpers, JobRecord, NewDecision, OutputPlace};
+use shared::api::public::Helper;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, Digest, JobId, SeatNonce, Signature};
 use shared::vote::cert::{Cert, Relaxed, SeatVote};
@@ -60,8 +61,8 @@ on_both_databases! {
         assert_eq!(counted().await, Helpers::default(), "it is not stored yet");
         let before = record(&db, job).await;
         db.store_all().await;
-        let named = |ann, bob| vec![("Bob".to_owned(), bob), ("Ann".to_owned(), ann)];
-        let first = Helpers { total: 2, named: vec![("Ann".to_owned(), 1), ("Bob".to_owned(), 1)] };
+        let helper = |number, name: &str, results| (node(number), Helper { name: name.to_owned(), results });
+        let first = Helpers { total: 2, named: vec![helper(1, "Ann", 1), helper(2, "Bob", 1)] };
         assert_eq!(counted().await, first);
         assert_eq!(counted().await, first);
         // Another request that has read the job before.
@@ -73,7 +74,7 @@ on_both_databases! {
         let restarted = db.open_again().await.unwrap();
         let again = record(&db, job).await;
         restarted.count_helpers(&lease, &[&again]).await.unwrap();
-        let all = Helpers { total: 3, named: named(1, 2) };
+        let all = Helpers { total: 3, named: vec![helper(2, "Bob", 2), helper(1, "Ann", 1)] };
         assert_eq!(restarted.helpers(job).await.unwrap(), all);
         assert_eq!(restarted.helper_count(job).await.unwrap(), 3);
         restarted.close().await;

@@ -347,7 +347,7 @@ on_both_databases! {
         assert_eq!(read(&db, "before", &air).await, JobStage::Stopped);
         assert!(db.store.source_ask("air", BOB, "I am Bob", 0, NOW).await.unwrap());
         assert!(!db.store.source_ask("air", BOB, "please", 0, NOW).await.unwrap());
-        assert_eq!(db.store.access_requests("air").await.unwrap()[0].note, "I am Bob");
+        assert_eq!(db.store.access_requests("air", false).await.unwrap()[0].note, "I am Bob");
         let heard = async |by_owner: bool| {
             let events = db.store.source_events_after("air", 1, by_owner, 10).await;
             events.unwrap().events.len()
@@ -355,7 +355,8 @@ on_both_databases! {
         assert_eq!((heard(false).await, heard(true).await), (0, 1));
 
         assert_eq!(grant(&db, 1, to_bob()).await, GrantAdded::New);
-        assert!(db.store.access_requests("air").await.unwrap().is_empty());
+        assert!(db.store.access_requests("air", false).await.unwrap().is_empty());
+        assert_eq!(db.store.access_requests("air", true).await.unwrap()[0].note, "I am Bob");
         assert!(bob_may_read(&db).await, "at once");
         assert_eq!(read(&db, "while", &air).await, JobStage::Recording);
         let (last, readers) = db.store.source_readers("air", NOW).await.unwrap();

@@ -17,7 +17,7 @@ common-job-some-failed =
 common-job-failed = Failed
 common-job-cancelled = Cancelled
 common-job-expired = Expired
-common-job-stopped = Stopped by the operator
+common-job-stopped = Stopped by an admin
 
 ## Tasks of a job
 
@@ -57,10 +57,10 @@ common-waiting-referee =
     }
 common-waiting-busy = Waiting for a free volunteer.
 common-held-paused = Its submitter has paused this job.
-common-held-admin = The operator has paused this job.
+common-held-admin = The operator{ $who } has paused this job.
 common-held-fuel = Its submitter’s quota of computing for today is used up. The job goes on at midnight UTC.
 common-held-storage = Its submitter stores more than the quota allows. The job goes on when data is deleted.
-common-held-disk = The server’s disk is nearly full. The job goes on when the operator has made room.
+common-held-disk = The server’s disk is nearly full. The job goes on when the operator{ $who } has made room.
 common-waiting-recording = The latest results are being recorded.
 common-waiting-quorum = Waiting for storage quorum: too few storage nodes have stored the latest results.
 common-waiting-draining = The server is shutting down. The job continues when it is back.
@@ -90,3 +90,22 @@ common-fuel-small =
     }
 common-fuel-medium = { $count } million instructions
 common-fuel-large = { $count } billion instructions
+common-job-waiting = Waiting
+common-job-paused = Paused
+common-paused =
+    { $count ->
+        [one] { $count } volunteer is paused.
+       *[other] { $count } volunteers are paused.
+    }
+common-paused-battery =
+    { $count ->
+        [one] { $count } volunteer is paused, on battery.
+       *[other] { $count } volunteers are paused, { $battery } of them on battery.
+    }
+common-lacking-public = Some volunteers help only public jobs.
+common-tasks-not-run = { $count } not computed
+common-one-machine =
+    { $count ->
+        [one] This server runs { $count } volunteer on its own machine. Its votes are not independent of the server.
+       *[other] This server runs { $count } volunteers on its own machine. Their votes all come from that one machine, so they don’t check each other.
+    }

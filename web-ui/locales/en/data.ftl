@@ -145,3 +145,13 @@ data-copy-which = The first missing ones: { $chunks }.
 
 data-chart = { $column }, the newest { $rows } rows
 data-chart-range = { $column }: from { $lowest } to { $highest }
+data-content = First rows
+data-content-bytes = This data is not text, so there is nothing to show here.
+data-download = Download ({ $size })
+data-download-stop = Stop the download
+data-decline = Decline
+data-requests-wait =
+    { $count ->
+        [one] { $count } person asks to read { $name }
+       *[other] { $count } people ask to read { $name }
+    }

@@ -69,7 +69,7 @@ entry-fail-unable = too many volunteers could not run it
 entry-done-complete = all tasks were decided
 entry-done-cancelled = cancelled by its submitter
 entry-done-expired = its deadline passed
-entry-done-stopped = ended by the operator
+entry-done-stopped = ended by an admin
 entry-void-referee = The server ran the task itself, because volunteers disagreed.
 entry-void-audit = The task was run again to check it.
 
@@ -155,3 +155,37 @@ entry-epoch = Server’s epoch
 entry-prev = Header before
 entry-body-root = Root of its entries
 entry-log-root = Root of the log before it
+entry-story = What happened
+entry-story-job = Job { $job }
+entry-story-posted =
+    { $count ->
+        [one] It was posted with { $count } task.
+       *[other] It was posted with { $count } tasks.
+    }
+entry-story-results =
+    { $count ->
+        [one] { $volunteers } volunteers agreed on { $count } result.
+       *[other] { $volunteers } volunteers agreed on { $count } results.
+    }
+entry-story-disputed = Somebody was outvoted on { $count } of them.
+entry-story-reused =
+    { $count ->
+        [one] { $count } result was taken from an earlier job.
+       *[other] { $count } results were taken from earlier jobs.
+    }
+entry-story-failed =
+    { $count ->
+        [one] { $count } task got no result.
+       *[other] { $count } tasks got no result.
+    }
+entry-story-complete = It is done.
+entry-story-cancelled = Its owner cancelled it.
+entry-story-expired = Its time ran out.
+entry-story-stopped = The server stopped it.
+entry-story-more =
+    { $count ->
+        [one] { $count } earlier event is left out.
+       *[other] { $count } earlier events are left out.
+    }
+entry-story-blocks = This is what blocks { $from } to { $to } say. Your browser has checked that they are in the ledger.
+entry-story-earlier = It began in earlier blocks, so this is only its latest part.

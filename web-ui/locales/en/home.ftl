@@ -96,7 +96,7 @@ home-computing =
        *[other] Working on { $count } tasks
     }
 home-elsewhere = Another tab is computing. This page shows its progress.
-home-no-socket = The server answers, but the connection for tasks (a WebSocket) does not open. Did your browser warn about this site’s certificate? Then an iPhone or iPad may refuse that connection: use another device, or ask the operator for a trusted certificate. Otherwise a proxy or firewall probably blocks it: try another network.
+home-no-socket = The server answers, but the connection for tasks (a WebSocket) does not open. Did your browser warn about this site’s certificate? Then an iPhone or iPad may refuse that connection: use another device, or ask the operator{ $who } for a trusted certificate. Otherwise a proxy or firewall probably blocks it: try another network.
 home-retry-now = Try now
 home-notice = Message:
 
@@ -118,11 +118,7 @@ home-reason-draining = The server is shutting down and gives out no new work.
 home-reason-fetching = Downloading the next task
 home-reason-finishing = Finishing the current tasks, then stopping
 home-reason-distributing = Paused while your own job is open in this browser.
-home-reason-frozen =
-    { $seconds ->
-        [one] Your browser suspended this page for { $seconds } second. Its tasks were passed on.
-       *[other] Your browser suspended this page for { $seconds } seconds. Its tasks were passed on.
-    }
+home-reason-frozen = Your browser suspended this page for { $seconds } s. Its tasks were passed on. To prevent that, keep the tab visible, or add this site to those that your browser’s settings keep active.
 home-reason-offline =
     { $seconds ->
         [one] Can’t reach the server. Trying again in { $seconds } second. Your finished work is safe.
@@ -134,14 +130,14 @@ home-reason-extension = Something in your browser blocked a file of this site, o
 home-reason-unsupported = Your browser lacks something that is needed: { $feature }. Current versions of Chrome, Edge, Firefox and Safari have it.
 home-reason-key-unreadable = Your browser cannot read its storage now, where your volunteer key is kept. The key was not changed, and no new one was made. Restart the browser and press Start again, or load the key file.
 home-reason-insecure = This page can compute only at an https:// address. Ask the person who sent you the link for such an address. If this is your own server, start it with --tls self-signed.
-home-reason-banned = You are blocked on this server. Contact its operator.
+home-reason-banned = You are blocked on this server. Contact its operator{ $who }.
 home-reason-outdated = There is a new version. Reload this page.
 home-reason-taken-over = This key is in use somewhere else. Only one program can use it at a time.
 home-reason-invalid-votes = Disconnected: the server got three invalid results from this browser.
 home-reason-refused = The server does not accept this key.
 home-reason-false-ledger = This server is not the one it claims to be. Computing has stopped.
 home-reason-paused = Paused. Press Continue to go on.
-home-reason-battery = Paused: your computer runs on battery. You can allow that under Limits.
+home-reason-battery = Paused: this device runs on battery.
 home-reason-pressure = Paused: your computer is busy.
 home-reason-hours = Paused: outside the times that you chose.
 home-reason-data-cap = Paused: today’s data limit is reached.
@@ -170,7 +166,7 @@ home-yields = Pause when my computer is busy
 home-at-hours = Only at certain times
 home-hours-from = From
 home-hours-to = to
-home-limits-later = Changes to cores, memory and large tasks apply the next time you press Start.
+home-limits-later = Changes to cores, memory and the kinds of jobs apply the next time you press Start.
 home-consent-what = Uses only the cores, memory and data that you allow.
 home-consent-whom = Runs jobs from this site in a sealed sandbox that can’t reach your files or the internet.
 home-consent-stop = Press Stop or close the page, and it ends within a second. It never starts on its own.
@@ -232,10 +228,10 @@ home-record-votes =
 home-record-proven = You are a proven volunteer. Jobs that ask for proven volunteers come to you, too.
 home-record-missing =
     { $missing ->
-        [one] { $missing } more accepted result and you are a proven volunteer. Each person’s jobs count for at most 3 a day.
-       *[other] { $missing } more accepted results and you are a proven volunteer. Each person’s jobs count for at most 3 a day.
+        [one] { $missing } more accepted result and you are a proven volunteer. Of the results for one person’s jobs, 3 a day count towards that.
+       *[other] { $missing } more accepted results and you are a proven volunteer. Of the results for one person’s jobs, 3 a day count towards that.
     }
-home-record-another = At least one must be for somebody new.
+home-record-another = One of them must be for a person whom you have not helped yet.
 home-record-known = That takes at least until { $from }, ten minutes after your first accepted result.
 home-record-rests = One of your results was wrong. New tasks from { $until } on. Next time the wait doubles.
 home-record-quota =
@@ -252,7 +248,7 @@ home-name-is = Public jobs list you as { $name }.
 home-name-save = Show this name
 home-name-sending = Saving…
 home-name-saved = Saved.
-home-name-refused = You can’t have this name. Use up to 24 letters, digits, spaces and - _ . ' with a letter or digit at both ends.
+home-name-refused = The server did not accept this.
 home-name-not-sent = The server does not answer, so the name is not saved. Try again.
 home-name-what = Anybody can read it on the pages of jobs that you helped with. Leave it empty to take it back.
 
@@ -262,10 +258,10 @@ home-key = Your volunteer key
 home-key-what = This key is your account: your credit belongs to it. It is made when you first press Start, and stays in this browser.
 home-key-name = Public key
 home-key-kept = Kept
-home-key-pool = To join the private group { $pool }, press Start once. Then send this line to the operator, who runs it:
+home-key-pool = To join the private group { $pool }, press Start once. Then send this line to the operator{ $who }, who runs it:
 home-key-save = Save the key file
 home-key-safe = I’ve saved it
-home-key-save-now = Save it now if you want to use it elsewhere. After you close this page it can’t be exported.
+home-key-save-now = Save it if you want to use it elsewhere. Once you say that you have saved it, it can’t be exported again.
 home-key-load = Load a key file
 home-key-waits = The key file is good. It is used the next time you press Start.
 home-key-refused = This key file can’t be used.
@@ -279,3 +275,16 @@ home-key-evictable = Your browser may remove it when space is short or after a l
 
 home-server = Lend a server
 home-server-how = Run this command on a machine without a screen. Ctrl-C stops it.
+home-only-public = Help only jobs in the public list
+home-consent-screen = Keeps the screen on while this page is shown and computes.
+home-battery-this-time = Compute on battery this time
+home-reason-missing =
+    { $count ->
+        [one] This job starts when one more person joins.
+       *[other] This job starts when { $count } more people join.
+    }
+home-pass-on = Pass this link on
+home-keep-visible = Keep this tab visible, for example in a window of its own. To save energy, browsers may suspend a hidden tab after five minutes.
+home-name-invalid = You can’t have this name. Use up to 24 letters, digits, spaces and - _ . ' with a letter or digit at both ends.
+home-name-waits = This is saved when you press Start.
+home-to-me = Your page: pictures, team and certificate

@@ -21,7 +21,7 @@ job-stale =
 job-retry = Try now
 job-reason-cancelling = being cancelled
 job-reason-expired = its deadline has passed
-job-reason-stopping = being stopped by the operator
+job-reason-stopping = being stopped by the operator{ $who }
 job-reason-inputs = its data was not uploaded in time
 job-reason-source = its data may no longer be read
 job-reason-program = its program was withdrawn before it began
@@ -90,7 +90,7 @@ job-helpers-ended =
     }
 job-helpers-more = { $count } more
 job-invite = Need more volunteers? Share this link:
-job-invite-nobody = Other phones and laptops can’t help at this address: browsers compute only over https. The operator can start the server like this:
+job-invite-nobody = Other phones and laptops can’t help at this address. They need one that they can reach, with https. The operator{ $who } can start the server like this:
 
 ## Full screen
 
@@ -159,7 +159,7 @@ job-rows-next = Next rows
 
 job-key = Your key
 job-key-save-now = Save your key file.
-job-key-why = You need it to open this job in another browser. It can’t be saved after you close this page.
+job-key-why = You need it to open this job in another browser, or at another address of this server.
 job-key-save = Save the key file
 job-key-saved = Saved. With this file you can open your jobs in any browser.
 job-key-safe = I’ve saved it
@@ -219,7 +219,7 @@ job-checked-unproven =
 job-checked-here = The final result is put together in this browser, not on the server.
 job-checked-not = This doesn’t prove that the answer is correct, or that different keys are different people.
 job-broken = Not verified: a rule is broken
-job-broken-what = This server sent something that was not signed, or that is not in the ledger. Don’t trust anything about this job. Tell the operator, and keep this:
+job-broken-what = This server sent something that was not signed, or that is not in the ledger. Don’t trust anything about this job. Tell the operator{ $who }, and keep this:
 
 ## Proof
 
@@ -365,3 +365,33 @@ job-ended-at = Ended
 job-kept-until = Results kept until
 job-line = Get the result on the command line
 job-id = Job id
+job-helpers-begun = Volunteers are computing the first tasks
+job-invite-alone = Alone? The server can run volunteers itself:
+job-invite-save-key = Save your key file first: at another address, this browser has another key.
+job-here = Compute it here
+job-here-what = Your browser runs the missing tasks itself, one after the other. Nobody votes on them.
+job-here-progress = Computing here: { $done } of { $count }
+job-result-unvoted = Not voted on
+job-result-unvoted-what =
+    { $count ->
+        [one] { $count } task was computed only in this browser. Nobody checked it, and it is not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
+       *[other] { $count } tasks were computed only in this browser. Nobody checked them, and they are not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
+    }
+job-result-xlsx = Download for Excel
+job-result-xlsx-making = Making the spreadsheet…
+job-function = Function
+job-chart-draw = Draw a chart
+job-chart-by = { $value } by { $x }
+job-chart-by-two = { $value } by { $x } (across) and { $y }
+job-chart-mean = Where several rows fall on one place, the chart shows their mean.
+job-chart-cut = The chart has no room for all rows. Search to choose some.
+job-chart-change = Change the chart
+job-chart-kind = Kind
+job-chart-bars = Bars
+job-chart-lines = Lines
+job-chart-heat = Heat map
+job-chart-value = Values
+job-chart-x = By
+job-chart-y = And by
+job-chart-none = Nothing else
+job-result-incomplete-so-far = Incomplete: the verified results so far

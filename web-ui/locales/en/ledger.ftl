@@ -62,7 +62,7 @@ ledger-other-kept = Until now
 ledger-other-found = Now
 ledger-other-follow = Use the new ledger
 ledger-broken = Not accepted
-ledger-broken-what = The server sent something that breaks a rule of the ledger. Nothing of it is used. Reload this page. If that does not help, tell the operator, or read the ledger from another storage node.
+ledger-broken-what = The server sent something that breaks a rule of the ledger. Nothing of it is used. Reload this page. If that does not help, tell the operator{ $who }, or read the ledger from another storage node.
 
 ## Blocks
 
@@ -203,12 +203,12 @@ ledger-alarm-seen = Noticed on { $at }.
 ledger-alarm-forget-summary = Accept what the server shows now
 ledger-alarm-forget-what = Your browser forgets the old state and has to believe the server, as on a first visit. Save the evidence first.
 ledger-alarm-forget = Forget the old state
-ledger-loss-heading = The operator says that this ledger was restored from a backup
+ledger-loss-heading = The operator{ $who } says that this ledger was restored from a backup
 ledger-loss-reason = Reason given on { $at }: “{ $reason }”
 ledger-loss-what = { $lost ->
     [one] One entry that this browser knew of is lost
    *[other] { $lost } entries that this browser knew of are lost
 }, and everything that was recorded after them. The ledger continues from its first { $size } entries. Later results can no longer be proven with it.
-ledger-loss-trust = The notice is signed with the ledger’s key. That shows who says it, not that it is true. Ask the operator in another way before you accept it, and save the evidence first.
+ledger-loss-trust = The notice is signed with the ledger’s key. That shows who says it, not that it is true. Ask the operator{ $who } in another way before you accept it, and save the evidence first.
 ledger-loss-accept = Accept the loss and continue
 ledger-loss-failed = That did not work. Try again in a moment.

@@ -42,3 +42,8 @@ shell-bytes =
         [one] { $bytes } byte
        *[other] { $bytes } bytes
     }
+shell-nav-programs = Programs
+shell-nav-me = My page
+shell-footer-help = Help and privacy
+shell-footer-admin = Admin
+shell-run-by = Run by { $operator }.

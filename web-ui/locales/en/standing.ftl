@@ -23,7 +23,7 @@ standing-ended = ended
 standing-end-runs = ended after all of its runs
 standing-end-until = ended, its time is over
 standing-end-cancelled = ended by its owner
-standing-end-stopped = ended by the operator
+standing-end-stopped = ended by an admin
 
 ## What is wrong
 

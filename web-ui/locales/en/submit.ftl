@@ -10,12 +10,12 @@ submit-kept = Your browser saves this form until you post it. To see your result
 ## Approval
 
 submit-approval = You can’t post jobs here yet
-submit-approval-what = This server takes jobs only from browsers that its operator has approved. You can fill in the form all the same: your browser keeps it.
+submit-approval-what = This server takes jobs only from browsers that its operator{ $who } has approved. You can fill in the form all the same: your browser keeps it.
 submit-approval-ask = Ask for approval
-submit-approval-line = Send this line to the operator, who runs it on the server. This page notices when it is done.
+submit-approval-line = The operator{ $who } can also approve you with this line, on the server.
 submit-approval-own = Is this your own server? Run the line there yourself, or open the link that the server printed when it started.
-submit-approval-done = The operator has approved this browser. You can post jobs.
-submit-lacks-approval = The operator must approve your browser first: see the top of this page.
+submit-approval-done = The operator{ $who } has approved this browser. You can post jobs.
+submit-lacks-approval = The operator{ $who } must approve your browser first: see the top of this page.
 
 ## Program
 
@@ -181,8 +181,8 @@ submit-input-nul = has NUL bytes, so it is no text and its bytes stay as they ar
 submit-input-damaged = has parts that are no characters; they are read as U+FFFD: { $files }
 submit-input-rtf = rich text (RTF), whose codes are read as text too: { $files }; save it as plain text
 submit-input-residues = sequences have characters other than letters, *, - and .: { $files } (line { $line })
-submit-input-not-utf8 = not UTF-8: { $files } (line { $line }); its bytes stay as they are. It may be { $encoding }: save it as UTF-8, or convert it with: { $command }
-submit-input-not-utf8-unknown = not UTF-8: { $files } (line { $line }); its bytes stay as they are. If it is text in an older encoding, save it as UTF-8, or convert it with iconv
+submit-input-not-utf8 = not UTF-8: { $files } (line { $line }); its bytes stay as they are. It may be { $encoding }.
+submit-input-not-utf8-unknown = not UTF-8: { $files } (line { $line }); its bytes stay as they are. It may be text in an older encoding.
 submit-parts-short = A task takes about { $seconds } s. Tasks this short waste time. Make the parts bigger.
 submit-parts-long = A task takes about { $seconds } s. If a volunteer leaves, much work is lost. Make the parts smaller.
 submit-parts-use = Use { $split }
@@ -242,11 +242,10 @@ submit-time-faster = This computer alone is faster: { $time } with
 submit-time-limits = Volunteers need longer if some of them do not take tasks with your limits.
 submit-time-longer = The test did not reach its end, so the job may take much longer.
 submit-post = Post the job
-submit-no-volunteers = Nobody is connected now. The job waits until volunteers come.
 submit-volunteers =
     { $count ->
-        [one] { $count } volunteer is connected now.
-       *[other] { $count } volunteers are connected now.
+        [one] { $count } volunteer can take this job now.
+       *[other] { $count } volunteers can take this job now.
     }
 submit-lacks-program = Choose a program first.
 submit-lacks-data = Choose your data first.
@@ -327,10 +326,34 @@ submit-key-kept = Stored
 submit-key-in-webcrypto = safely in this browser
 submit-key-wrapped = encrypted, in this browser
 submit-key-in-memory = nowhere: it is lost when you close this page
-submit-key-save-now = Save the key file now. You can’t export it later. With the file you can use your jobs and your data in any browser and on the command line.
+submit-key-save-now = Save the key file now. With it you can use your jobs and your data in any browser and on the command line.
 submit-key-save = Save the key file
 submit-key-saved = The key file is saved. You can save it again until you close this page.
 submit-key-earlier = Earlier keys of this browser
 submit-key-use-earlier = Use it again
 submit-key-safe = I’ve saved it
 submit-key-load = Load a key file
+submit-will-wait = This job will wait.
+submit-too-few = It needs { $needed } volunteers besides you, and { $count } can take it now.
+submit-too-few-ways = After posting you can invite others, or compute it in this browser without a vote.
+submit-drawn-anew = A public picture is computed anew, even if you posted it before, so that people can help. You can change that under Advanced.
+submit-input-converted = made into UTF-8 as asked: { $files }
+submit-input-not-converted = in Unicode already, so not converted: { $files }
+submit-encoding = Encoding of the files
+submit-convert = Convert to UTF-8
+submit-converting = Converting…
+submit-converted = Converted from { $encoding }. Check the letters above. If they are wrong, choose the files again.
+submit-encoding-western = Western European
+submit-encoding-central = Central European
+submit-encoding-cyrillic = Cyrillic
+submit-encoding-simplified = Simplified Chinese
+submit-encoding-traditional = Traditional Chinese
+submit-encoding-japanese = Japanese
+submit-encoding-korean = Korean
+submit-encoding-mac = Western European, older Macs
+submit-picture-preview = Preview of the picture
+submit-picture-preview-what = A small preview, drawn in your browser. If it shows nothing, change the settings before you post.
+submit-approval-note = Who are you, and what do you want to compute?
+submit-approval-asked = You asked on { $at }. The operator{ $who } sees your request, and this page notices the answer.
+submit-approval-declined = Your request was declined. You may ask again.
+submit-volunteers-some = { $count } volunteers are connected. The job waits if too few of them are of the kind that you chose.

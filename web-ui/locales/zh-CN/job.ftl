@@ -17,7 +17,7 @@ job-stale = 本页显示的是 { $at } 的数据。{ $seconds } 秒后重试。
 job-retry = 立即重试
 job-reason-cancelling = 正在取消
 job-reason-expired = 已过截止时间
-job-reason-stopping = 管理员正在停止它
+job-reason-stopping = 管理员{ $who }正在停止它
 job-reason-inputs = 数据未及时上传
 job-reason-source = 已无权读取其数据
 job-reason-program = 开始之前程序已被撤回
@@ -64,7 +64,7 @@ job-helpers-ended =
     }
 job-helpers-more = 另外 { $count } 名
 job-invite = 需要更多志愿者？请分享此链接：
-job-invite-nobody = 其他手机和电脑无法通过此地址帮忙：浏览器只有通过 https 才能计算。管理员可以这样启动服务器：
+job-invite-nobody = 其他手机和电脑无法通过这个地址帮忙：它们需要一个能访问到的 https 地址。管理员{ $who }可以这样启动服务器：
 
 ## 全屏
 
@@ -109,7 +109,7 @@ job-rows-next = 后面的行
 
 job-key = 您的密钥
 job-key-save-now = 请保存密钥文件。
-job-key-why = 在其他浏览器中打开此作业时需要它。关闭本页后就无法再保存。
+job-key-why = 在另一个浏览器或通过这台服务器的另一个地址打开此作业时，您需要它。
 job-key-save = 保存密钥文件
 job-key-saved = 已保存。有了此文件，就能在任何浏览器中打开您的作业。
 job-key-safe = 我已保存
@@ -133,7 +133,7 @@ job-checked-unproven = { $count } 个任务由新志愿者决定（由服务器�
 job-checked-here = 最终结果在本浏览器中合并，而不是在服务器上。
 job-checked-not = 这并不证明答案正确，也不证明不同的密钥就是不同的人。
 job-broken = 未通过验证：规则被违反
-job-broken-what = 服务器发来的内容未经签署，或不在账本中。请不要相信此作业的任何内容。请告知管理员，并保留以下内容：
+job-broken-what = 服务器发来的内容未经签署，或不在账本中。请不要相信此作业的任何内容。请告知管理员{ $who }，并保留以下内容：
 
 ## 证明
 
@@ -259,3 +259,29 @@ job-ended-at = 结束时间
 job-kept-until = 结果保留至
 job-line = 用命令行取回结果
 job-id = 作业 ID
+job-helpers-begun = 志愿者正在计算第一批任务
+job-invite-alone = 只有您一个人？服务器可以自己运行志愿者：
+job-invite-save-key = 请先保存密钥文件：换一个地址后，这个浏览器会使用另一把密钥。
+job-here = 在这里计算
+job-here-what = 您的浏览器会自己逐个运行缺少的任务。没有人对它们投票。
+job-here-progress = 正在这里计算：{ $done } / { $count }
+job-result-unvoted = 未经投票
+job-result-unvoted-what = 有 { $count } 个任务只在这个浏览器中计算过。没有人检验过它们，账本里也没有记录。请下载结果：本页面不会保留它。在这里计算不会取消作业。
+job-result-xlsx = 下载 Excel 表格
+job-result-xlsx-making = 正在生成表格……
+job-function = 函数
+job-chart-draw = 绘制图表
+job-chart-by = { $value }，按 { $x }
+job-chart-by-two = { $value }，按 { $x }（横向）和 { $y }
+job-chart-mean = 多行落在同一位置时，图表显示它们的平均值。
+job-chart-cut = 图表容纳不下所有行。请用搜索选出一部分。
+job-chart-change = 更改图表
+job-chart-kind = 类型
+job-chart-bars = 条形图
+job-chart-lines = 折线图
+job-chart-heat = 热力图
+job-chart-value = 数值
+job-chart-x = 分组依据
+job-chart-y = 第二分组依据
+job-chart-none = 无
+job-result-incomplete-so-far = 尚不完整：目前已验证的结果

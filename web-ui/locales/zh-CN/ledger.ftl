@@ -50,7 +50,7 @@ ledger-other-kept = 此前
 ledger-other-found = 现在
 ledger-other-follow = 改用新账本
 ledger-broken = 未被接受
-ledger-broken-what = 服务器发来的内容违反了账本的规则，一概不采用。请重新加载页面。如果仍然如此，请告知管理员，或从另一个存储节点读取账本。
+ledger-broken-what = 服务器发来的内容违反了账本的规则，一概不采用。请重新加载页面。如果仍然如此，请告知管理员{ $who }，或从另一个存储节点读取账本。
 
 ## 区块
 
@@ -184,9 +184,9 @@ ledger-alarm-seen = 发现于 { $at }。
 ledger-alarm-forget-summary = 接受服务器现在显示的内容
 ledger-alarm-forget-what = 您的浏览器会忘掉旧状态，并像首次访问那样相信服务器。请先保存证据。
 ledger-alarm-forget = 忘掉旧状态
-ledger-loss-heading = 管理员声明：这份账本是从备份恢复的
+ledger-loss-heading = 管理员{ $who }声明：这份账本是从备份恢复的
 ledger-loss-reason = { $at } 给出的原因：“{ $reason }”
 ledger-loss-what = 本浏览器所知的 { $lost } 个条目已经丢失，在它们之后记入的内容也一并丢失。账本从最初的 { $size } 个条目继续。之后的结果无法再用它证明。
-ledger-loss-trust = 这份声明由账本的密钥签署。它只表明是谁这么说，并不证明内容属实。接受之前，请通过其他途径询问管理员，并先保存证据。
+ledger-loss-trust = 这份声明由账本的密钥签署。它只表明是谁这么说，并不证明内容属实。接受之前，请通过其他途径询问管理员{ $who }，并先保存证据。
 ledger-loss-accept = 接受损失并继续
 ledger-loss-failed = 没有成功，请稍后再试。

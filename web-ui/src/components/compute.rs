@@ -5,7 +5,7 @@ pub(crate) mod counts;
 pub(crate) mod helped;
 pub(crate) mod key;
 pub(crate) mod limits;
-mod name;
+pub(crate) mod name;
 mod no_socket;
 pub(crate) mod reason;
 pub(crate) mod receipts;

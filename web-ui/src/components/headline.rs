@@ -9,6 +9,8 @@ pub(crate) fn headline(texts: &Texts, found: Headline) -> Html {
     let (icon, words) = match found {
         Headline::Uploading => (IconName::Waiting, texts.say("common-job-uploading")),
         Headline::Running => (IconName::Doing, texts.say("common-job-running")),
+        Headline::Waiting => (IconName::Waiting, texts.say("common-job-waiting")),
+        Headline::Paused => (IconName::Pause, texts.say("common-job-paused")),
         Headline::Done => (IconName::Done, texts.say("common-job-done")),
         Headline::SomeFailed { failed } => (
             IconName::Failed,

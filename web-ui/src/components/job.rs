@@ -2,7 +2,9 @@
 
 pub(crate) mod actions;
 mod cancel;
+mod chart;
 pub(crate) mod checked;
+pub(crate) mod compute_here;
 pub(crate) mod details;
 mod dispute;
 pub(crate) mod dissent;
@@ -22,6 +24,7 @@ pub(crate) mod rerun;
 pub(crate) mod result;
 mod reused;
 mod share;
+mod spreadsheet;
 pub(crate) mod state;
 mod table;
 pub(crate) mod tasks;

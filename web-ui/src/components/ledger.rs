@@ -10,6 +10,7 @@ pub(crate) mod limits;
 mod loss;
 pub(crate) mod search;
 pub(crate) mod steps;
+mod story;
 mod subjects;
 pub(crate) mod titles;
 pub(crate) mod votes;

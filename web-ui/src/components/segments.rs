@@ -51,11 +51,14 @@ pub(crate) fn Progress(ProgressProps { tasks, label }: &ProgressProps) -> Html {
 #[derive(Properties, PartialEq)]
 pub(crate) struct SegmentsProps {
     pub(crate) tasks: TaskCounts,
+    /// Whether the job has ended, so that no task waits any longer.
+    #[prop_or_default]
+    pub(crate) has_ended: bool,
 }
 
 /// The bar with its legend. States without tasks are left out.
 #[component]
-pub(crate) fn Segments(SegmentsProps { tasks }: &SegmentsProps) -> Html {
+pub(crate) fn Segments(SegmentsProps { tasks, has_ended }: &SegmentsProps) -> Html {
     let texts = use_texts();
     let parts = Parts::of(tasks);
     let legend = [
@@ -77,7 +80,11 @@ pub(crate) fn Segments(SegmentsProps { tasks }: &SegmentsProps) -> Html {
         (
             IconName::Waiting,
             parts.waiting,
-            texts.say_with("common-tasks-waiting", [("count", parts.waiting.into())]),
+            if *has_ended {
+                texts.say_with("common-tasks-not-run", [("count", parts.waiting.into())])
+            } else {
+                texts.say_with("common-tasks-waiting", [("count", parts.waiting.into())])
+            },
         ),
     ];
     let entries = legend.iter().filter(|(_, count, _)| *count > 0);

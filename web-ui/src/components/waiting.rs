@@ -6,15 +6,32 @@ use shared::api::jobs::{Hold, Lacking, WaitingReason};
 pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String {
     let mut sentences = vec![reason_sentence(texts, reason)];
     if let Some(lacking) = reason.lacking() {
-        sentences.extend(lacking_sentences(texts, &lacking).into_iter().flatten());
+        sentences.push(lacking_sentence(texts, &lacking));
     }
     sentences.join(" ")
 }
 
-fn lacking_sentences(texts: &Texts, lacking: &Lacking) -> [Option<String>; 6] {
+/// How many volunteers are paused, and why. `None` if none is.
+pub(crate) fn paused_sentence(texts: &Texts, count: u32, on_battery: u32) -> Option<String> {
+    match (count, on_battery) {
+        (0, _) => None,
+        (_, 0) => Some(texts.say_with("common-paused", [("count", count.into())])),
+        _ => Some(texts.say_with(
+            "common-paused-battery",
+            [("count", count.into()), ("battery", on_battery.into())],
+        )),
+    }
+}
+
+/// What keeps connected volunteers from a job.
+pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
     let advise =
         |command: String| texts.say_with("common-lacking-command", [("command", command.into())]);
-    [
+    let sentences = [
+        paused_sentence(texts, lacking.paused, lacking.on_battery),
+        lacking
+            .only_public
+            .then(|| texts.say("common-lacking-public")),
         lacking.version.then(|| texts.say("common-lacking-version")),
         lacking
             .memory_mib
@@ -29,7 +46,12 @@ fn lacking_sentences(texts: &Texts, lacking: &Lacking) -> [Option<String>; 6] {
             .wall_seconds
             .map(|amount| texts.say_with("common-lacking-wall", [("amount", amount.into())])),
         lacking.command().map(advise),
-    ]
+    ];
+    sentences
+        .into_iter()
+        .flatten()
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {

@@ -5,10 +5,11 @@ mod worker;
 
 use super::schedule::DailyTraffic;
 use super::signals::{watch_battery, watch_hidden, watch_leaving, watch_pressure};
-use super::{NodeCommand, NodeLocation, Settings, View};
+use super::{NodeCommand, NodeLocation, Settings, View, memory};
 use crate::browser;
 use gloo_timers::callback::{Interval, Timeout};
 use js_sys::Date;
+use shared::page::volunteer::NameState;
 use shared::page::volunteer::{
     CHANNEL, ChannelMessage, FromSupervisor, PauseCause, Phase, Reason, Snapshot, Start,
     TabCommand, ToSupervisor,
@@ -51,6 +52,8 @@ struct Inner {
     is_watching: bool,
     /// Whether the CPU is at its limit. `None` while that is not watched.
     at_limit: Option<bool>,
+    /// The user allows computing on battery until the node stops.
+    battery_this_time: bool,
     traffic: DailyTraffic,
     view: View,
     changed: Rc<dyn Fn(View)>,
@@ -71,6 +74,7 @@ impl Node {
             key_file: None,
             is_watching: false,
             at_limit: None,
+            battery_this_time: false,
             traffic: load_traffic(),
             view: View::initial(),
             changed: Rc::new(changed),
@@ -148,7 +152,24 @@ impl Node {
             NodeCommand::RetryNow => (ToSupervisor::RetryNow, None),
             NodeCommand::SaveKey => (ToSupervisor::ExportKey, None),
             NodeCommand::KeyIsSafe => (ToSupervisor::ForgetSeed, None),
-            NodeCommand::Name(name) => (ToSupervisor::Name { name }, None),
+            NodeCommand::Name(name) if location == NodeLocation::ThisTab => {
+                (ToSupervisor::Name { name }, None)
+            }
+            NodeCommand::Name(name) => {
+                memory::save_name(Some(&name));
+                self.0.borrow_mut().view.name_waits = Some(name);
+                return self.report();
+            }
+            NodeCommand::Team(team) => {
+                memory::save_team(&team);
+                self.0.borrow_mut().view.team = Some(team.clone());
+                self.report();
+                (ToSupervisor::Team(team), None)
+            }
+            NodeCommand::BatteryThisTime => {
+                self.0.borrow_mut().battery_this_time = true;
+                return self.send_battery();
+            }
             NodeCommand::LoadKey(text) => return self.load_key(text),
             NodeCommand::Set(settings) => return self.set(settings),
         };
@@ -191,6 +212,7 @@ impl Node {
             let mut inner = self.0.borrow_mut();
             inner.view.key_refused = None;
             inner.view.key_waits = false;
+            inner.battery_this_time = false;
             inner.traffic.start_session();
             inner.traffic.start_day(&today());
             let paused = inner.pause_causes();
@@ -198,6 +220,7 @@ impl Node {
                 slots: inner.settings.slots,
                 memory_pages: inner.settings.memory_pages(),
                 large_tasks: inner.settings.large_tasks,
+                only_public: inner.settings.only_public,
                 key_file: inner.key_file.take(),
                 paused,
             }
@@ -207,9 +230,22 @@ impl Node {
             Some(supervisor) => {
                 self.0.borrow_mut().supervisor = Some(supervisor);
                 self.send_traffic_limit();
+                self.send_profile();
                 self.watch_machine();
             }
             None => self.fail(),
+        }
+    }
+
+    /// Tells a new worker the name that waited for it, and the team.
+    fn send_profile(&self) {
+        let name = self.0.borrow().view.name_waits.clone();
+        if let Some(name) = name {
+            self.send(&ToSupervisor::Name { name });
+        }
+        let team = memory::team().or_else(|| self.0.borrow().view.team.clone());
+        if let Some(team) = team {
+            self.send(&ToSupervisor::Team(team));
         }
     }
 
@@ -233,6 +269,11 @@ impl Node {
     }
 
     fn load_key(&self, text: String) {
+        if shared::crypto::key_file::role(&text).is_ok() {
+            memory::forget_choices();
+            let view = &mut self.0.borrow_mut().view;
+            (view.team, view.name_waits) = (None, None);
+        }
         self.0.borrow_mut().view.key_refused = None;
         if self.0.borrow().supervisor.is_some() {
             self.send(&ToSupervisor::ImportKey { text });
@@ -261,7 +302,7 @@ impl Node {
             FromSupervisor::Snapshot(snapshot) => {
                 self.count_traffic(&snapshot);
                 let is_second = snapshot.reason == Some(Reason::OtherTab);
-                self.0.borrow_mut().own = Some(Rc::from(snapshot));
+                self.0.borrow_mut().set_own(*snapshot);
                 if is_second && std::mem::take(&mut self.0.borrow_mut().takes_over) {
                     self.send(&ToSupervisor::TakeOver);
                 }
@@ -276,7 +317,7 @@ impl Node {
             FromSupervisor::Ended(snapshot) => {
                 self.count_traffic(&snapshot);
                 let mut inner = self.0.borrow_mut();
-                inner.own = Some(Rc::from(snapshot));
+                inner.set_own(*snapshot);
                 let supervisor = inner.supervisor.take();
                 // Dropped later: the worker owns the closure that may be running now.
                 Timeout::new(0, move || drop(supervisor)).forget();
@@ -294,6 +335,7 @@ impl Node {
             if inner.is_node() {
                 return;
             }
+            inner.view.history = Rc::new(memory::history());
             let computes = !matches!(snapshot.phase, Phase::Off | Phase::Blocked);
             inner.other = computes.then(|| (Rc::new(snapshot), Date::now()));
             let node = self.clone();
@@ -350,6 +392,23 @@ impl Node {
 }
 
 impl Inner {
+    /// Takes a state of this tab's worker.
+    fn set_own(&mut self, snapshot: Snapshot) {
+        let is_answered = matches!(
+            snapshot.name,
+            Some(NameState::Saved(_) | NameState::Refused(_))
+        );
+        if is_answered && self.view.name_waits.take().is_some() {
+            memory::save_name(None);
+        }
+        if let Some(history) =
+            memory::add_to_history(&self.view.history, self.own.as_deref(), &snapshot)
+        {
+            self.view.history = Rc::new(history);
+        }
+        self.own = Some(Rc::new(snapshot));
+    }
+
     /// Whether the worker of this tab is the node.
     fn is_node(&self) -> bool {
         let is_second = |own: &Rc<Snapshot>| own.reason == Some(Reason::OtherTab);
@@ -369,7 +428,7 @@ impl Inner {
     /// Reasons to pause that are known even before the node runs.
     fn pause_causes(&self) -> Vec<PauseCause> {
         let (settings, mut causes) = (self.settings, Vec::new());
-        if self.view.on_battery == Some(true) && !settings.on_battery {
+        if self.view.on_battery == Some(true) && !settings.on_battery && !self.battery_this_time {
             causes.push(PauseCause::Battery);
         }
         let minute = minute_of_day();

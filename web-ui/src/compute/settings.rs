@@ -8,6 +8,7 @@ const MEMORY: &str = "manyhands.memory-mib";
 const ON_BATTERY: &str = "manyhands.on-battery";
 const YIELDS: &str = "manyhands.yields";
 const LARGE_TASKS: &str = "manyhands.large-tasks";
+const ONLY_PUBLIC: &str = "manyhands.only-public";
 const HOURS: &str = "manyhands.hours";
 const DATA: &str = "manyhands.data-mib";
 
@@ -19,6 +20,10 @@ const DEFAULT_MEMORY_MIB: u32 = 512;
 const MAX_SLOTS: u16 = 128;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is a checkbox of its own"
+)]
 pub(crate) struct Settings {
     /// Tasks that run at once, each on a core.
     pub(crate) slots: u16,
@@ -26,6 +31,8 @@ pub(crate) struct Settings {
     pub(crate) memory_mib: u32,
     /// Whether to take large modules, large files and long tasks. Never on a phone.
     pub(crate) large_tasks: bool,
+    /// Whether to help only jobs in the public list.
+    pub(crate) only_public: bool,
     /// Whether to compute on battery, too.
     pub(crate) on_battery: bool,
     /// Whether to pause while the CPU is at its limit. The node itself is part of that load, so the
@@ -51,6 +58,7 @@ impl Settings {
                 .unwrap_or(DEFAULT_MEMORY_MIB),
             large_tasks: !browser::is_phone()
                 && browser::saved(LARGE_TASKS).as_deref() != Some("no"),
+            only_public: is_yes(ONLY_PUBLIC),
             on_battery: is_yes(ON_BATTERY),
             yields: is_yes(YIELDS),
             hours: browser::saved(HOURS).and_then(|text| text.parse().ok()),
@@ -66,6 +74,7 @@ impl Settings {
         for (name, is_on) in [
             (ON_BATTERY, self.on_battery),
             (YIELDS, self.yields),
+            (ONLY_PUBLIC, self.only_public),
             (LARGE_TASKS, self.large_tasks),
         ] {
             browser::save(name, if is_on { "yes" } else { "no" });

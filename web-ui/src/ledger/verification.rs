@@ -4,7 +4,9 @@
 use super::ask::read_verified_range;
 use super::pinned;
 use crate::submitter::use_submitter;
-use shared::page::ledger::{Head, VerificationProgress, VerificationState, VerifiedRange};
+use shared::page::ledger::{
+    Contribution, Contributor, Head, VerificationProgress, VerificationState, VerifiedRange,
+};
 use shared::page::submit::{FromSubmitter, ToSubmitter};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -17,8 +19,10 @@ pub(crate) struct LedgerVerification {
     pub(crate) verified: Option<VerifiedRange>,
     /// `None` if it was not started since the page was opened.
     pub(crate) state: Option<VerificationState>,
-    /// Starts, or goes on.
-    pub(crate) begin: Callback<()>,
+    /// The votes that were to be counted, once all of the ledger is verified.
+    pub(crate) contribution: Option<Contribution>,
+    /// Starts, or goes on. With a volunteer it starts at block 0, and counts their votes.
+    pub(crate) begin: Callback<Option<Contributor>>,
     pub(crate) stop: Callback<()>,
 }
 
@@ -53,22 +57,24 @@ pub(crate) fn use_ledger_verification(head: &Head) -> LedgerVerification {
     }
     let begin = {
         let (submitter, progress, verified) = (submitter.clone(), progress.setter(), *range);
-        Callback::from(move |()| {
+        Callback::from(move |count: Option<Contributor>| {
             let Some(kept) = pinned::load().map(Box::new) else {
                 return; // a head is pinned before it is shown
             };
             progress.set(Some(VerificationProgress {
-                verified,
+                verified: verified.filter(|_| count.is_none()),
+                contribution: None,
                 size: 0,
                 state: VerificationState::Running,
             }));
-            submitter.send(&ToSubmitter::VerifyLedger { kept });
+            submitter.send(&ToSubmitter::VerifyLedger { kept, count });
         })
     };
     let stop = Callback::from(move |()| submitter.send(&ToSubmitter::StopVerifying));
     let verified = progress.as_ref().and_then(|latest| latest.verified);
     LedgerVerification {
         verified: verified.or(*range),
+        contribution: progress.as_ref().and_then(|latest| latest.contribution),
         state: progress.as_ref().map(|latest| latest.state.clone()),
         begin,
         stop,

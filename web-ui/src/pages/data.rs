@@ -8,6 +8,7 @@ use crate::components::command::Command;
 use crate::components::data::followed::FollowedList;
 use crate::components::data::publish::Publish;
 use crate::components::data::sources::SourceTable;
+use crate::components::data::waiting_requests::WaitingRequests;
 use crate::components::icon::{IconName, state_mark};
 use crate::followed::use_followed;
 use crate::pages::jobs::search::{SearchField, use_query_text};
@@ -66,6 +67,7 @@ pub(crate) fn DataPage() -> Html {
                     <button type="button" id="open-publish" onclick={open}>{ texts.say("data-publish") }</button>
                 }
             </header>
+            <WaitingRequests />
             if *is_publishing {
                 <section class="panel" aria-labelledby="publish-heading">
                     <h2 id="publish-heading">{ texts.say("data-publish") }</h2>

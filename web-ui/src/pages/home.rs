@@ -5,16 +5,21 @@ use crate::browser;
 use crate::components::command::Command;
 use crate::components::compute::counts::Counts;
 use crate::components::compute::helped::Helped;
-use crate::components::compute::{key::Key, receipts::Receipts, record::Record};
+use crate::components::compute::record::{record_lines, use_own_record};
+use crate::components::compute::{key::Key, name::Name, receipts::Receipts};
 use crate::components::home::cards::JobCards;
 use crate::components::home::hero::Hero;
 use crate::components::home::how::{How, Invitation};
 use crate::components::home::numbers::ServerNumbers;
 use crate::compute::{NodeLocation, use_compute};
 use crate::public_jobs::use_public_feed;
-use crate::route::use_query_value;
+use crate::route::{Route, use_query_value};
+use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use yew::prelude::*;
+
+/// Receipts that are shown. The volunteer's own page has more.
+const RECEIPTS: usize = 5;
 
 /// `?job=NUMBER` says which public job is drawn. QR codes of jobs lead there.
 #[component]
@@ -25,7 +30,22 @@ pub(crate) fn HomePage() -> Html {
     let computing = view.snapshot.running.iter().map(|task| task.job_id);
     let feed = use_public_feed(number, computing.collect());
     let runs = view.location != NodeLocation::NotRunning;
-    let has_begun = view.snapshot.started_at_ms.is_some();
+    let record = use_own_record();
+    let has_begun = view.snapshot.started_at_ms.is_some() || !view.history.receipts.is_empty();
+    // Who joins a public job is asked for a name beside Start. The field stays where it is.
+    let joins = use_mut_ref(|| false);
+    *joins.borrow_mut() |=
+        number.is_some() || (!runs && feed.running.as_ref().is_some_and(|jobs| !jobs.is_empty()));
+    let name = record
+        .as_ref()
+        .and_then(|node| node.name.clone())
+        .unwrap_or_default();
+    let name = html! { <Name {name} /> };
+    let (name_above, name_below) = if *joins.borrow() {
+        (name, Html::default())
+    } else {
+        (Html::default(), name)
+    };
     let shown = feed.shown.as_ref().map(|shown| shown.progress.job.job_id);
     let is_idle = feed.running.as_ref().is_some_and(|jobs| jobs.is_empty());
     let (cards, title) = if is_idle {
@@ -35,16 +55,23 @@ pub(crate) fn HomePage() -> Html {
     };
     html! {
         <>
-            <Hero feed={feed.clone()} />
+            <Hero feed={feed.clone()} name={name_above} />
             <Counts />
             // Both also say how it ended.
             if has_begun {
                 <div class="two">
                     <div class="stack">
                         <Helped />
-                        <Receipts />
+                        <Receipts shown={RECEIPTS} />
                     </div>
-                    <Record />
+                    if let Some(node) = &record {
+                        <section class="stack" aria-labelledby="record">
+                            <h2 id="record">{ texts.say("home-record") }</h2>
+                            { record_lines(&texts, node) }
+                            { name_below }
+                            <p><PageLink to={Route::Me}>{ texts.say("home-to-me") }</PageLink></p>
+                        </section>
+                    }
                 </div>
             } else if let Some(status) = feed.status {
                 <ServerNumbers {status} />

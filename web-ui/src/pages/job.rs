@@ -1,12 +1,12 @@
 //! One job: followed, verified and reduced in this browser. Visitors see what its submitter shows.
 
-mod address;
 mod drawing;
 mod following;
 mod link;
 mod screen;
 
 use crate::browser;
+use crate::components::address::use_address;
 use crate::components::bytes::bytes;
 use crate::components::command::Command;
 use crate::components::error::ErrorBox;
@@ -36,7 +36,6 @@ use crate::site::SiteAddress;
 use crate::submitter::distributing::use_distributing;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
-use address::use_address;
 use following::{JobPageState, use_job};
 use link::use_link;
 use screen::Screen;
@@ -180,7 +179,10 @@ fn job(
     let result =
         html! { <JobResult update={update.clone()} result={state.result.clone()} {is_drawn} /> };
     let progress = html! { <ProgressSoFar job={state.job.clone()} address={address.clone()} /> };
-    let [first, second] = if is_ready && !is_drawn {
+    // A partial result stays below the reason for which the job waits.
+    let is_whole = matches!(update.result, ResultState::Ready { missing: 0, .. })
+        || (is_ready && state.job.has_ended());
+    let [first, second] = if is_whole && !is_drawn {
         [result, progress]
     } else {
         [progress, result]

@@ -9,6 +9,7 @@ mod table;
 
 use crate::browser;
 use crate::components::command::Command;
+use crate::components::data::waiting_requests::WaitingRequests;
 use crate::components::standing_job::list::StandingJobs;
 use crate::components::submit::input_value;
 use crate::components::submit::key::use_key;
@@ -69,6 +70,9 @@ pub(crate) fn JobsPage() -> Html {
                 <PageTitle text={texts.say("jobs-heading")} />
                 <PageLink to={Route::Submit} class="button primary">{ texts.say("jobs-post") }</PageLink>
             </header>
+            if !browser::is_at_storage_node() {
+                <WaitingRequests />
+            }
             <div class="stack">
                 { controls(&texts, whose, &filter, &show) }
                 { match whose {

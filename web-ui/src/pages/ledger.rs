@@ -50,10 +50,7 @@ pub(crate) fn LedgerPage() -> Html {
             }
             { match (now.head.clone(), listed) {
                 (Some(head), Some(Ok(block_page))) => html! {
-                    <section class="stack" aria-labelledby="blocks-heading">
-                        <h2 id="blocks-heading">{ texts.say("ledger-blocks") }</h2>
-                        <BlockList {head} {block_page} is_older={before.is_some()} {titles} />
-                    </section>
+                    <BlockList {head} {block_page} is_older={before.is_some()} {titles} />
                 },
                 (_, Some(Err(error))) => html! { <CheckErrorBox {error} retry={now.retry.clone()} /> },
                 _ => Html::default(),

@@ -13,6 +13,7 @@ use crate::components::data::{
     chain::Chain,
     chart::Chart,
     combine::Combine,
+    content::Content,
     copies::Copies,
     facts::{SourceFacts, is_for_everybody},
     publish::Publish,
@@ -157,6 +158,11 @@ fn Shown(props: &ShownProps) -> Html {
     let is_own = records.belongs_to(own_key);
     let needs_permission = records.needs_permission();
     let rights = answers.rights.as_ref();
+    let is_let_in = rights
+        .and_then(|rights| rights.access)
+        .is_some_and(|access| access.may_read);
+    let may_read =
+        version.kept && !records.is_taken_down() && (is_own || is_let_in || !needs_permission);
     let draft = VersionDraft {
         name: name.clone(),
         title: version.title.clone(),
@@ -196,6 +202,9 @@ fn Shown(props: &ShownProps) -> Html {
                 <AccessRequests name={name.clone()} requests={rights.map(|rights| rights.requests.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             }
             { behind_warning(&texts, &records.source) }
+            if may_read {
+                <Content version={format!("{name}@{}", version.version)} size={version.bytes} />
+            }
             <Chart version={version.clone()} />
             <Combine source={records.source.clone()} />
             <Chain name={name.clone()} />
@@ -204,7 +213,8 @@ fn Shown(props: &ShownProps) -> Html {
             <Uses page={records.jobs.clone()} token={records.pages.jobs.clone()} {own_key}
                 on_turn={turn(|pages, token| pages.jobs = token)} />
             <Copies source={records.source.clone()} />
-            <Readers name={name.clone()} readers={records.readers.readers.clone()} {is_own} {needs_permission} on_decide={on_act.clone()} />
+            <Readers name={name.clone()} readers={records.readers.readers.clone()} {is_own} {needs_permission}
+                granted={rights.map(|rights| rights.granted.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             if is_own {
                 <section class="panel" aria-labelledby="publish-heading">
                     <h2 id="publish-heading">{ texts.say("data-publish-next") }</h2>

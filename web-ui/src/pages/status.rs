@@ -5,8 +5,9 @@ use crate::browser;
 use crate::components::facts::Facts;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::ledger::titles::{JobTitles, use_job_titles};
+use crate::components::one_machine::OneMachine;
 use crate::components::segments::Segments;
-use crate::components::waiting::waiting_sentence;
+use crate::components::waiting::{paused_sentence, waiting_sentence};
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::future::TimeoutFuture;
@@ -48,6 +49,12 @@ pub(crate) fn StatusPage() -> Html {
             } }
             if let Some(newest) = status.newest() {
                 <Facts status={newest.clone()} />
+                <div class="tight">
+                    if let Some(paused) = paused_sentence(&texts, newest.nodes.paused, newest.nodes.on_battery) {
+                        <p id="paused-volunteers">{ paused }</p>
+                    }
+                    <OneMachine />
+                </div>
                 { tasks(&texts, &titles, newest) }
                 { about(&texts, newest) }
             }

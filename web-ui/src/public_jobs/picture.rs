@@ -18,7 +18,7 @@ pub(crate) struct PublicPicture {
 impl PublicPicture {
     /// The newest picture of a job. `known` stays if there is no newer one, or no answer. `None` if
     /// the job shows no picture.
-    pub(super) async fn newest(job: JobId, known: Option<Rc<Self>>) -> Option<Rc<Self>> {
+    pub(crate) async fn newest(job: JobId, known: Option<Rc<Self>>) -> Option<Rc<Self>> {
         let version = known.as_ref().map(|known| known.version.clone());
         let answer = api::file(&format!("jobs/{job}/picture"), version).await;
         match answer {

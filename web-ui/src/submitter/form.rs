@@ -5,7 +5,8 @@ mod tests;
 
 use super::function::{Example, FunctionLanguage, TypedFunctions};
 use shared::api::status::Status;
-use shared::ids::JobId;
+use shared::ids::{JobId, UnixMs};
+use shared::job::Shown;
 use shared::page::submit::{
     Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError, ProgramChoice,
     ProgramFacts, ProgramLine, RequestKind, SplitFacts, TryReport,
@@ -41,6 +42,8 @@ pub(crate) struct Form {
     pub(crate) program_error: Option<PageError>,
     /// Whether to fill in the example of the chosen program once it is loaded.
     awaits_example: bool,
+    /// What [`Self::is_public_picture`] said after the last change.
+    was_public_picture: bool,
     pub(crate) files: Vec<FileFacts>,
     /// Name of the folder that the files are from. Unknown once the page was loaded again.
     pub(crate) folder: Option<String>,
@@ -68,6 +71,8 @@ pub(crate) struct Form {
     pub(crate) status: Option<Rc<Status>>,
     /// Whether this browser may post jobs here. `None` until the server has said it.
     pub(crate) may_post: Option<bool>,
+    /// When it asked the operator, if that request waits.
+    pub(crate) asked_at_ms: Option<UnixMs>,
 }
 
 /// An event that changes the form.
@@ -118,6 +123,7 @@ impl Reducible for Form {
             Change::Files { files, folder } => {
                 form.files = files;
                 form.folder = folder;
+                form.draft.encoding.clear();
                 form.draft_changed();
             }
             Change::Common(common) => {
@@ -153,13 +159,7 @@ impl Form {
 
     /// The newest version of a published program.
     pub(crate) fn newest(&self, name: &str) -> Option<&ProgramLine> {
-        let is_named = |line: &&ProgramLine| line.name.split('@').next() == Some(name);
-        let version = |line: &&ProgramLine| -> Vec<u32> {
-            let parts = line.name.split(['@', '.']);
-            parts.filter_map(|part| part.parse().ok()).collect()
-        };
-        let programs = self.programs.iter().flatten();
-        programs.filter(is_named).max_by_key(version)
+        newest_program(self.programs.as_deref().unwrap_or_default(), name)
     }
 
     /// Whether the worker checks the draft. It does once a usable program is chosen.
@@ -240,6 +240,12 @@ impl Form {
         number == self.version && self.draft.program != ProgramChoice::None
     }
 
+    /// Whether people will watch a picture grow. Results of a rehearsal would leave them nothing to do.
+    pub(crate) fn is_public_picture(&self) -> bool {
+        self.draft.listing.shown != Shown::Nothing
+            && self.program.as_ref().is_some_and(|program| program.draws)
+    }
+
     /// Whether published data is the input and cannot be read.
     fn lacks_source(&self) -> bool {
         self.error.is_some() && matches!(self.draft.input, InputDraft::Source { .. })
@@ -264,6 +270,11 @@ impl Form {
 
     /// Discards everything that was reported about the old draft.
     fn draft_changed(&mut self) {
+        // A class would have nothing to do if the results of a rehearsal were taken.
+        let is_public_picture = self.is_public_picture();
+        if std::mem::replace(&mut self.was_public_picture, is_public_picture) != is_public_picture {
+            self.draft.fresh = is_public_picture;
+        }
         self.version = self.version.wrapping_add(1);
         self.stage = DraftStage::Begun;
         self.split = None;
@@ -330,7 +341,13 @@ impl Form {
                 self.draft_changed();
             }
             FromSubmitter::NoDraft => self.loaded(),
-            FromSubmitter::Posting { may_post } => self.may_post = Some(may_post),
+            FromSubmitter::Posting(right) => {
+                (self.may_post, self.asked_at_ms) = (Some(right.may_post), right.asked_at_ms);
+            }
+            FromSubmitter::Converted { encoding, files } => {
+                (self.draft.encoding, self.files) = (encoding, files);
+                self.draft_changed();
+            }
             FromSubmitter::Preparing {
                 number,
                 done_bytes,
@@ -432,6 +449,10 @@ impl Form {
             | RequestKind::Job
             | RequestKind::Rows
             | RequestKind::Zip
+            | RequestKind::Spreadsheet
+            | RequestKind::Convert
+            | RequestKind::PicturePreview
+            | RequestKind::Content
             | RequestKind::Listing
             | RequestKind::Link
             | RequestKind::Qr
@@ -493,4 +514,18 @@ impl KeyCard {
         let key = self.key.as_ref();
         key.is_some_and(|key| !key.can_save || key.is_saved)
     }
+}
+
+/// The highest version of the program with this name.
+pub(crate) fn newest_program<'a>(
+    programs: &'a [ProgramLine],
+    name: &str,
+) -> Option<&'a ProgramLine> {
+    let is_named = |line: &&ProgramLine| line.name.split('@').next() == Some(name);
+    let version = |line: &&ProgramLine| -> Vec<u32> {
+        let parts = line.name.split(['@', '.']);
+        parts.filter_map(|part| part.parse().ok()).collect()
+    };
+
+    programs.iter().filter(is_named).max_by_key(version)
 }

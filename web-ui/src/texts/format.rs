@@ -1,7 +1,8 @@
 //! Numbers and times in the format of the browser's locale, by its `Intl`.
 
 use super::{Language, Texts};
-use js_sys::{Date, Number, Object, Reflect};
+use js_sys::Intl::NumberFormat;
+use js_sys::{Array, Date, Number, Object, Reflect};
 use shared::ids::UnixMs;
 use wasm_bindgen::JsValue;
 
@@ -57,6 +58,25 @@ impl Texts {
     /// A number outside a text.
     pub(crate) fn number(&self, value: impl Into<f64>) -> String {
         written(self.language(), value.into())
+    }
+
+    /// A measured value, with four significant digits or all of its whole part.
+    pub(crate) fn significant(&self, value: f64) -> String {
+        let options = Object::new();
+        let (name, digits) = if value.abs() < 1000.0 {
+            ("maximumSignificantDigits", 4)
+        } else {
+            ("maximumFractionDigits", 0)
+        };
+        // Cannot fail for a new object.
+        let _ = Reflect::set(&options, &name.into(), &digits.into());
+        let format =
+            NumberFormat::new(&Array::of1(&self.language().locale().into()), &options).format();
+        let written = format.call1(&JsValue::UNDEFINED, &value.into());
+        written
+            .ok()
+            .and_then(|text| text.as_string())
+            .unwrap_or_default()
     }
 
     /// A number that comes as text, such as a cell of a table, with all of its digits. Other texts

@@ -38,7 +38,7 @@ macro_rules! later_files {
     ($folder:literal) => {
         files!(
             $folder, "submit", "job", "again", "jobs", "data", "standing", "entry", "status",
-            "storage"
+            "storage", "me", "help", "admin"
         )
     };
 }

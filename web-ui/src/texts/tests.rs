@@ -7,7 +7,13 @@ use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
-const LATER: [&str; 14] = [
+const LATER: [&str; 20] = [
+    "pages/admin",
+    "pages/certificate",
+    "pages/help",
+    "pages/me",
+    "pages/programs",
+    "pages/team",
     "components/data",
     "components/facts",
     "components/job",
@@ -54,6 +60,17 @@ fn keys_in<'a>(
             let mut arguments = BTreeSet::new();
             let value = message.value.as_ref().expect("a message has a value");
             arguments_of(value, &mut arguments);
+            // `Texts` gives this to every text.
+            let names_operator = arguments.remove("who");
+            let speaks_of_operator = value.elements.iter().any(|element| {
+matches!(element, PatternElement::TextElement { value } if value.replace("operators", "").contains("operator"))
+});
+            assert!(
+                names_operator || !speaks_of_operator,
+                "{} must say who the operator is",
+                message.id.name
+            );
+
             let key = message.id.name.to_owned();
             let before = keys.insert(key.clone(), arguments);
             assert!(before.is_none(), "{language:?} has {key} twice");

@@ -7,6 +7,7 @@ use crate::submitter::api::Api;
 use crate::submitter::chunks;
 use crate::submitter::listing;
 use crate::submitter::pieces::{Outputs, Piece};
+use crate::submitter::posted_files::common_file;
 use crate::submitter::reduce::SandboxReducer;
 use crate::submitter::result_error::ResultError;
 use crate::submitter::version::name_of;
@@ -17,6 +18,7 @@ use shared::guest::exit_codes::{ExitCodes, SuccessCodes};
 use shared::ids::{Digest, SubmitterKey, UnixMs};
 use shared::job::{Input, Listing};
 use shared::page::submit::{ErrorCode, JobReader, OnLedger, PageError, ResultState};
+use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use shared::program::notes::{ChartNotes, ColumnNames, Notes};
 use shared::program::picture::PictureShape;
@@ -58,11 +60,15 @@ pub(super) struct FollowedJob {
     pub(super) proving: Proving,
     pub(super) reduction: Reduction<Piece, SandboxReducer>,
     pub(super) result: ResultState,
+    /// Number of verified outputs when the job last stood still and a partial result was made.
+    pub(super) good_at_standstill: u32,
     /// Number of files in the zip.
     pub(super) output_files: usize,
     pub(super) logs: Logs,
     /// The beginning of the first verified output that is not empty.
     pub(super) first_output: Vec<u8>,
+    /// The beginning of its function, if it has one that this reader gets.
+    pub(super) function: Option<String>,
 }
 
 impl FollowedJob {
@@ -106,6 +112,11 @@ impl FollowedJob {
         };
         let picture = picture.and_then(|notes| PictureShape::of(&notes, job.job()));
         let reader = Self::reader(api, job.job().submitter_key);
+        let function = if runs_functions(&manifest) {
+            function_of(api, &job).await
+        } else {
+            None
+        };
         let joining = Joining::of_job(job.job(), &manifest);
         let mut collection = Collection::on(Outputs::default(), Arc::new(job));
         collection.accept(success);
@@ -130,6 +141,8 @@ impl FollowedJob {
             collection,
             proving: Proving::default(),
             reduction: Reduction::new(manifest.reduce, joining, None),
+            good_at_standstill: 0,
+            function,
             result,
             output_files: 0,
             logs: Logs::default(),
@@ -214,4 +227,15 @@ fn success_codes(listed: ExitCodes, program: &ProgramView) -> (SuccessCodes, Opt
         index: program.index,
     };
     (SuccessCodes::Listed(listed), Some(publication))
+}
+
+/// The beginning of the job's common file. Not every reader may have it.
+async fn function_of(api: &Api, job: &VerifiedJob) -> Option<String> {
+    const SHOWN_BYTES: usize = 32 * 1024;
+    let mut bytes = common_file(api, job).await?;
+    if bytes.len() > SHOWN_BYTES {
+        bytes.truncate(SHOWN_BYTES);
+        bytes.extend_from_slice("\n…".as_bytes());
+    }
+    Some(String::from_utf8_lossy(&bytes).into_owned())
 }

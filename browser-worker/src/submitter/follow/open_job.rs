@@ -35,6 +35,8 @@ pub(in crate::submitter) struct OpenJob {
     pub(in crate::submitter) is_partial_wanted: Cell<bool>,
     /// Whether the user has just asked for a result, also if the last reduction was stopped.
     pub(super) is_fold_wanted: Cell<bool>,
+    /// Whether the user has just asked to run the tasks in this browser.
+    pub(super) is_computing_wanted: Cell<bool>,
     pub(in crate::submitter) is_proof_wanted: Cell<bool>,
     verified: RefCell<Option<Verified>>,
     rows: RefCell<Option<Rc<ResultRows>>>,
@@ -61,6 +63,7 @@ impl OpenJob {
             progress: RefCell::default(),
             is_partial_wanted: Cell::new(false),
             is_fold_wanted: Cell::new(false),
+            is_computing_wanted: Cell::new(false),
             is_proof_wanted: Cell::new(false),
             verified: RefCell::default(),
             rows: RefCell::default(),
@@ -122,6 +125,13 @@ impl OpenJob {
     /// Asks for the proof bundle. It is made when all results were found on the ledger.
     pub(in crate::submitter) fn save_proof(&self) {
         self.is_proof_wanted.set(true);
+        self.notifier.notify();
+    }
+
+    /// Asks to run the tasks without an output in this browser.
+    pub(in crate::submitter) fn compute_here(&self) {
+        self.is_computing_wanted.set(true);
+        self.stop.clear();
         self.notifier.notify();
     }
 

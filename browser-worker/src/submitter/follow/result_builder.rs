@@ -6,19 +6,23 @@ use super::updates::{tell, tell_with};
 use crate::submitter::api::Api;
 use crate::submitter::chunks;
 use crate::submitter::guest::Runner;
-use crate::submitter::pieces::joined;
+use crate::submitter::pieces::{Piece, joined};
 use crate::submitter::posted_files::PostedFiles;
 use crate::submitter::reduce::SandboxReducer;
 use crate::submitter::table::ResultRows;
 use crate::submitter::zip::OutputFiles;
 use shared::ids::Digest;
 use shared::page::submit::{JobReader, PageError, ResultState};
+use shared::program::notes::column_names;
 use shared::submitter::job_results::incomplete;
-use shared::submitter::output_tree::lay_out;
+use shared::submitter::output_tree::{StoredOutput, lay_out};
+use shared::submitter::rows::{Layout, Rows};
 use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
 use submitter::following::Polling;
+
+const TABLE: &str = "text/tab-separated-values";
 
 pub(super) struct ResultBuilder<'a> {
     pub(super) api: &'a Rc<Api>,
@@ -28,22 +32,21 @@ pub(super) struct ResultBuilder<'a> {
 
 impl ResultBuilder<'_> {
     /// Reduces what has arrived. With `is_whole`, nothing more will come, and the page gets the
-    /// result.
+    /// result. With `is_partial` it gets one even if outputs are missing.
     pub(super) async fn fold(
         &self,
         known: &mut FollowedJob,
         is_whole: bool,
+        is_partial: bool,
     ) -> Result<(), PageError> {
         if known.collection.is_sweep() {
-            // The result is the table of the sweep, whatever the program writes.
-            "text/tab-separated-values".clone_into(&mut known.media_type);
-            known.columns.clear();
-            (known.has_header, known.chart) = (true, None);
+            describe_sweep(known);
         } else if known.reduction.lacks_reducer() && known.collection.checked().good > 0 {
             if !self.may_reduce(known) {
                 return Ok(());
             }
-            self.get_ready(known).await?;
+            let reducer = self.reducer(known).await?;
+            known.reduction.set_reducer(reducer);
         }
         known.reduction.advance(&mut known.collection).await?;
         if !is_whole {
@@ -51,7 +54,7 @@ impl ResultBuilder<'_> {
         }
         let without = incomplete(known.collection.tasks());
         if let Some(without) = &without
-            && (!self.open.is_partial_wanted.get() || known.collection.checked().good == 0)
+            && (!is_partial || known.collection.checked().good == 0)
         {
             known.result = ResultState::Incomplete {
                 missing: without.missing,
@@ -60,29 +63,53 @@ impl ResultBuilder<'_> {
             };
             return Ok(());
         }
-        self.offer_files(known);
+        let outputs = known.collection.outputs();
+        self.offer_files(known, &outputs);
         known.result = ResultState::Folding;
         tell(self.open, known);
         let pieces = known.reduction.finish(&mut known.collection, true).await?;
-        let result = joined(known.reduction.joining(), &pieces)?;
+        let missing = without.map_or(0, |without| without.missing);
+        let is_sweep = known.collection.is_sweep();
+        self.show(known, &pieces, is_sweep, (missing, 0)).await
+    }
+
+    /// Gives the page the result that consists of these pieces.
+    pub(super) async fn show(
+        &self,
+        known: &mut FollowedJob,
+        pieces: &[Piece],
+        is_sweep: bool,
+        (missing, unvoted): (u32, u32),
+    ) -> Result<(), PageError> {
+        let result = joined(known.reduction.joining(), pieces)?;
         let bytes = chunks::len(&result);
+        let whole = chunks::whole(&result, bytes).await?;
+        let layout = match column_names(&known.columns, "en") {
+            _ if is_sweep => Layout::Sweep,
+            _ if known.has_header => Layout::HeaderLine,
+            [] => Layout::Unknown,
+            names => Layout::Named(names.to_vec()),
+        };
+        let is_table = known.media_type == TABLE
+            || (known.media_type == "text/plain" && Rows::is_table(&whole));
         known.result = ResultState::Ready {
             bytes,
-            sha256: Digest::of(&chunks::whole(&result, bytes).await?),
-            missing: without.map_or(0, |without| without.missing),
+            sha256: Digest::of(&whole),
+            missing,
+            unvoted,
+            is_table,
         };
-        let rows = ResultRows::new(result.clone(), known.has_header, known.chart);
-        self.open.set_rows(rows);
+        self.open
+            .set_rows(ResultRows::new(result.clone(), layout, known.chart));
         tell_with(self.open, known, &result);
         Ok(())
     }
 
     /// Lists the files of the zip.
-    fn offer_files(&self, known: &mut FollowedJob) {
-        let collection = &known.collection;
-        let job = collection.job().job();
+    pub(super) fn offer_files(&self, known: &mut FollowedJob, outputs: &[StoredOutput<Piece>]) {
+        let job = known.collection.job().job();
         if job.files {
-            let files = lay_out(&collection.outputs(), job.task_count);
+            let files = lay_out(outputs, job.task_count);
             known.output_files = files.len();
             let joining = known.reduction.joining();
             self.open
@@ -98,8 +125,8 @@ impl ResultBuilder<'_> {
         common.is_none() || known.reader != JobReader::Anyone || self.polling.shows_result()
     }
 
-    /// Fetches the module and the common file for the reduce stage.
-    async fn get_ready(&self, known: &mut FollowedJob) -> Result<(), PageError> {
+    /// Fetches the module and the common file.
+    pub(super) async fn reducer(&self, known: &FollowedJob) -> Result<SandboxReducer, PageError> {
         let verified = Arc::clone(known.collection.job());
         let job = verified.job();
         let module = self.api.module_of(job.module_sha256).await?;
@@ -118,13 +145,19 @@ impl ResultBuilder<'_> {
             runner.files = Some(files.common(&self.open.stop).await?);
             posted = Some(files);
         }
-        known.reduction.set_reducer(SandboxReducer {
+        Ok(SandboxReducer {
             runner,
             posted,
             with_all_files: OnceCell::new(),
             success: known.collection.success().clone(),
             stop: self.open.stop.clone(),
-        });
-        Ok(())
+        })
     }
+}
+
+/// The result of a sweep is its table, whatever the program writes.
+pub(super) fn describe_sweep(known: &mut FollowedJob) {
+    TABLE.clone_into(&mut known.media_type);
+    known.columns.clear();
+    (known.has_header, known.chart) = (true, None);
 }

@@ -132,5 +132,6 @@ fn update(
         warnings: known.logs.warnings.clone().unwrap_or_default(),
         failures: known.logs.failures.clone(),
         first_output: known.first_output.clone(),
+        function: known.function.clone(),
     }))
 }

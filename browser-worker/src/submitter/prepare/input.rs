@@ -9,6 +9,7 @@ use crate::submitter::trial_input::TrialInput;
 use crate::submitter::version::{Version, VersionCache};
 use shared::api::status::ServerLimits;
 use shared::job::ArgvMode;
+use shared::job::Limits;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::job::split::SplitSpec;
 use shared::page::submit::{
@@ -215,6 +216,7 @@ fn range_facts(range: RangeInput) -> (SplitFacts, TrialInput) {
         source: None,
         notes: Vec::new(),
         pace: TaskEstimate::default(),
+        limits: Limits::default(),
     };
     (facts, first)
 }

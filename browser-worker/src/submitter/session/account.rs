@@ -1,6 +1,6 @@
 //! The submitter's key, and the client that signs with it.
 
-use crate::keys::ProfileKey;
+use crate::keys::{self, ProfileKey};
 use crate::submitter::api::{Api, connect};
 use crate::submitter::key;
 use crate::submitter::port::Port;
@@ -10,6 +10,7 @@ use shared::ids::SubmitterKey;
 use shared::page::submit::{ErrorCode, FromSubmitter, KeyFacts, PageError};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use wasm_bindgen_futures::spawn_local;
 
 /// The current key.
 #[derive(Debug)]
@@ -119,9 +120,16 @@ impl Account {
             Some(code) => self.approve_key(code).await,
             None => Ok(()),
         };
-        let may_post = self.api().await?.may_post().await?;
-        self.port.post(&FromSubmitter::Posting { may_post });
+        let right = self.api().await?.posting_right().await?;
+        self.port.post(&FromSubmitter::Posting(right));
         approved
+    }
+
+    pub(super) async fn ask_to_post(&self, note: String) -> Result<(), PageError> {
+        self.make_key().await?;
+        let right = self.api().await?.ask_to_post(note).await?;
+        self.port.post(&FromSubmitter::Posting(right));
+        Ok(())
     }
 
     async fn approve_key(&self, code: String) -> Result<(), PageError> {
@@ -144,10 +152,11 @@ impl Account {
         Ok(())
     }
 
-    /// Removes the seed from memory. The key can no longer be saved to a file.
+    /// Removes the seed: the user has saved the key file. The key can no longer be saved to a file.
     pub(super) fn forget_seed(&self) {
         if let Some(key) = &mut *self.key.borrow_mut() {
             key.current.unsaved = None;
+            spawn_local(keys::forget_seed(key.current.public));
         }
         self.tell_key();
     }

@@ -6,6 +6,7 @@ use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
 use crate::submitter::publish::publish;
 use crate::submitter::published_result::PublishedResult;
+use crate::submitter::source_content::SourceContent;
 use crate::submitter::split_cache::SplitCache;
 use crate::submitter::standing_job::{begin, renew};
 use crate::submitter::stop::Stop;
@@ -47,22 +48,39 @@ impl DataPage {
         let api = self.account.api().await?;
         let update = match request {
             SourceRequest::Look { name, is_own } => {
-                let (access, requests) = if is_own {
-                    (None, api.access_requests(&name).await?)
-                } else {
-                    (Some(api.source_access(&name).await?), Vec::new())
-                };
-                SourceUpdate::Rights(SourceRights {
+                let mut rights = SourceRights {
                     name,
-                    access,
-                    requests,
-                })
+                    access: None,
+                    requests: Vec::new(),
+                    granted: Vec::new(),
+                };
+                if is_own {
+                    rights.requests = api.access_requests(&rights.name).await?;
+                    rights.granted = api.granted_requests(&rights.name).await?;
+                } else {
+                    rights.access = Some(api.source_access(&rights.name).await?);
+                }
+                SourceUpdate::Rights(rights)
             }
             SourceRequest::Ask { name, note } => SourceUpdate::Rights(SourceRights {
                 access: Some(api.ask_to_read(&name, note.trim()).await?),
                 name,
                 requests: Vec::new(),
+                granted: Vec::new(),
             }),
+            SourceRequest::Decline { name, reader } => {
+                api.decline_requests(&name, Some(reader)).await?;
+                SourceUpdate::Decided
+            }
+            SourceRequest::CountRequests => SourceUpdate::Requests(count_requests(&api).await?),
+            SourceRequest::Preview { version } => {
+                let content = SourceContent::find(&api, &self.pinned, &version).await?;
+                let beginning = content.beginning(&api).await?;
+                SourceUpdate::Beginning { version, beginning }
+            }
+            SourceRequest::Download { version } => {
+                return self.download(&api, &version, running).await;
+            }
             SourceRequest::Allow {
                 name,
                 reader,
@@ -106,6 +124,30 @@ impl DataPage {
             name: draft.name.clone(),
             error,
         })
+    }
+
+    async fn download(
+        &self,
+        api: &Api,
+        version: &str,
+        running: &RefCell<Stop>,
+    ) -> Result<(), PageError> {
+        let stop = Stop::default();
+        running.replace(stop.clone());
+        let on_progress = |done_bytes, total_bytes| {
+            let update = SourceUpdate::Downloading {
+                done_bytes,
+                total_bytes,
+            };
+            self.port.post(&FromSubmitter::Source(update));
+        };
+        let content = SourceContent::find(api, &self.pinned, version).await?;
+        let (file, file_name) = content.download(api, &stop, on_progress).await?;
+        self.port.post_with(
+            &FromSubmitter::Source(SourceUpdate::Downloaded { file_name }),
+            &file,
+        );
+        Ok(())
     }
 
     /// Reduces a version that has the outputs of a job, and gives the page the result.
@@ -158,4 +200,18 @@ impl DataPage {
             .post(&FromSubmitter::StandingJob(StandingJobEvent::Recorded));
         Ok(())
     }
+}
+
+/// The key's sources that others ask to read, with the numbers of requests.
+async fn count_requests(api: &Api) -> Result<Vec<(String, usize)>, PageError> {
+    let Some(key) = api.submitter_key() else {
+        return Ok(Vec::new());
+    };
+    let mut counts = Vec::new();
+    for source in api.sources(None, Some(key)).await? {
+        let name = source.version.name;
+        let count = api.access_requests(&name).await?.len();
+        counts.extend((count > 0).then_some((name, count)));
+    }
+    Ok(counts)
 }

@@ -13,9 +13,11 @@ use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::Trial;
+use crate::submitter::{convert, picture_preview};
 use futures_util::future::{Either, select};
 use gloo_timers::future::TimeoutFuture;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
+use shared::job::input::is_system_file;
 use shared::page::submit::{
     Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, TaskSizing, TryReport,
 };
@@ -41,6 +43,8 @@ pub(super) struct JobForm {
     newest: Cell<u32>,
     prepared: RefCell<Option<Rc<Prepared>>>,
     sizing: SizingCache,
+    /// Stops the preview of an earlier draft.
+    previewing: RefCell<Stop>,
 }
 
 impl JobForm {
@@ -54,6 +58,7 @@ impl JobForm {
             newest: Cell::new(0),
             prepared: RefCell::default(),
             sizing: SizingCache::default(),
+            previewing: RefCell::default(),
         }
     }
 
@@ -110,6 +115,37 @@ impl JobForm {
         chunks::sort_by_name(&mut files);
         self.material.borrow_mut().files.clone_from(&files);
         draft::keep_files(Kind::Input, &files).await;
+    }
+
+    /// Replaces the input files by copies in UTF-8.
+    pub(super) async fn convert_input(&self, encoding: String) -> Result<(), PageError> {
+        let files = self.material.borrow().files.clone();
+        let stays = |file: &Blob| chunks::len(file) == 0 || is_system_file(&chunks::name(file));
+        let converted = files.iter().map(|file| {
+            if stays(file) {
+                Ok(file.clone())
+            } else {
+                convert::to_utf8(file, &encoding)
+            }
+        });
+        let converted = converted.collect::<Result<Vec<_>, _>>()?;
+        let files = converted.iter().map(draft::facts).collect();
+        self.take_files(converted).await;
+        self.port
+            .post(&FromSubmitter::Converted { encoding, files });
+        Ok(())
+    }
+
+    pub(super) async fn preview_picture(&self) -> Result<(), PageError> {
+        let stop = Stop::default();
+        self.previewing.replace(stop.clone()).set();
+        let prepared = self.ready().await?;
+        let api = self.account.api().await?;
+        if let Some(picture) = picture_preview::draw(&api, &prepared, &stop).await? {
+            self.port
+                .post_with(&FromSubmitter::PicturePreview, &picture);
+        }
+        Ok(())
     }
 
     pub(super) async fn take_common(&self, files: Vec<Blob>) {

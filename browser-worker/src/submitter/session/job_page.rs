@@ -6,6 +6,7 @@ use crate::submitter::draft;
 use crate::submitter::duplicate::draft_of;
 use crate::submitter::follow::{OpenJob, follow};
 use crate::submitter::listing;
+use crate::submitter::pieces::Piece;
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
 use crate::submitter::rerun::rerun_tasks;
@@ -161,6 +162,16 @@ impl JobPage {
             .ok_or_else(|| PageError::new(ErrorCode::NotFound, "there is no result yet"))?;
         let page = Box::new(rows.page(query).await?);
         open.post(&FromSubmitter::Rows(page));
+        Ok(())
+    }
+
+    pub(super) async fn save_spreadsheet(&self, columns: Vec<String>) -> Result<(), PageError> {
+        let open = self.open_job()?;
+        let rows = open
+            .rows()
+            .ok_or_else(|| PageError::new(ErrorCode::NotFound, "there is no result yet"))?;
+        let workbook = Piece::of_array(&rows.workbook(columns).await?)?;
+        open.post_with(&FromSubmitter::Spreadsheet, &workbook.to_blob()?.into());
         Ok(())
     }
 

@@ -3,6 +3,7 @@
 use crate::ledger::whole;
 use crate::submitter::port::Port;
 use crate::submitter::stop::Stop;
+use shared::page::ledger::Contributor;
 use shared::page::ledger::PinnedLedger;
 use shared::page::submit::FromSubmitter;
 use std::cell::RefCell;
@@ -13,7 +14,7 @@ pub(super) struct LedgerCheck(RefCell<Option<Stop>>);
 
 impl LedgerCheck {
     /// Verifies the whole ledger, unless a verification is already running.
-    pub(super) async fn run(&self, port: &Port, kept: &PinnedLedger) {
+    pub(super) async fn run(&self, port: &Port, kept: &PinnedLedger, count: Option<Contributor>) {
         if self.0.borrow().is_some() {
             return;
         }
@@ -21,7 +22,7 @@ impl LedgerCheck {
         let stopped = stop.stopped();
         self.0.replace(Some(stop));
         let tell = |state| port.post(&FromSubmitter::Whole(Box::new(state)));
-        whole::verify(kept, stopped, tell).await;
+        whole::verify(kept, count, stopped, tell).await;
         self.0.replace(None);
     }
 

@@ -7,6 +7,7 @@ use super::super::Api;
 use super::super::auth::Viewer;
 use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::nodes::without_banned;
 use super::super::recent::Slot;
 use super::super::shares::{JSON, Network};
 use super::program_notes::{notes_of, picture};
@@ -17,7 +18,7 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::Response;
 use shared::api::problem::Problem;
-use shared::api::public::{Helper, JobProgress, MAX_SQUARES, PublicJob};
+use shared::api::public::{JobProgress, MAX_SQUARES, PublicJob};
 use shared::ids::JobId;
 use shared::job::{Listing, Shown};
 use shared::program::notes::Notes;
@@ -156,7 +157,7 @@ async fn read(
     progress.tasks = task_ends.correct(progress.tasks);
     let waiting = progress.waiting;
     let (squares, tasks_per_square) = task_ends.squares(&begun_tasks(api, record).await?);
-    let named = helpers.named.into_iter();
+
     Ok(JobProgress {
         job: public_job(record, listing.as_ref(), &notes, &progress, helpers.total)?,
         reason: reason(record),
@@ -164,9 +165,7 @@ async fn read(
         reruns: u32::try_from(reruns.len()).unwrap_or(u32::MAX),
         squares,
         tasks_per_square,
-        helpers: named
-            .map(|(name, results)| Helper { name, results })
-            .collect(),
+        helpers: without_banned(api, helpers.named).await?,
         listing: listing.map(|listing| listing.signed),
     })
 }
@@ -213,6 +212,7 @@ pub(super) fn public_job(
         program: record.job.program.clone(),
         shown,
         state: record.stage.state(),
+        waiting: progress.waiting,
         tasks: progress.tasks,
         task_count: record.job.task_count,
         helpers,

@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Longest text to search for, characters. SQLite refuses very long ones.
-const MAX_SEARCH_CHARS: usize = 200;
+pub(in crate::http) const MAX_SEARCH_CHARS: usize = 200;
 
 /// Maximum number of jobs in a page. Each needs a few queries.
 const MAX_PAGE: u32 = 100;

@@ -4,6 +4,7 @@ use super::super::Api;
 use super::super::auth::{Caller, Reader};
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
+use super::super::note::{ASK_AGAIN_SECONDS, check_note};
 use super::super::posted::{Claim, Posted, PostedBody};
 use super::super::shares::Network;
 use super::reading::{access, by_name, check_not_taken_down};
@@ -14,14 +15,11 @@ use axum::http::request::Parts;
 use serde::Deserialize;
 use shared::api::Page;
 use shared::api::problem::{Problem, ProblemCode};
-use shared::api::sources::{AccessRequestView, AskToRead, MAX_NOTE_CHARS, SourceAccess};
+use shared::api::sources::{AccessRequestView, AskToRead, SourceAccess};
 use shared::api::tokens::Scope;
 use shared::ids::{Digest, SubmitterKey};
-use shared::text::plain::hidden_in;
-use std::sync::Arc;
 
-/// When to ask again if too many keys wait for the owner's answer, seconds.
-const ASK_AGAIN_SECONDS: u64 = 3600;
+use std::sync::Arc;
 
 impl PostedBody for AskToRead {
     const SCOPE: Scope = Scope::JobsWrite;
@@ -75,38 +73,25 @@ pub(in super::super) async fn ask(
     ))
 }
 
-fn check_note(note: &str) -> Result<(), ApiError> {
-    let refused = |detail: String| {
-        Err(ApiError::field(
-            ProblemCode::InvalidRequest,
-            "/note",
-            detail,
-        ))
-    };
-    let chars = note.chars().count();
-    if chars > MAX_NOTE_CHARS {
-        return refused(format!(
-            "the note has {chars} characters: at most {MAX_NOTE_CHARS}"
-        ));
-    }
-    if let Some(hidden) = hidden_in(note) {
-        return refused(format!(
-            "the note has {hidden}, which cannot be seen: plain text only"
-        ));
-    }
-    Ok(())
+/// Which requests are listed.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(in super::super) struct RequestFilter {
+    /// Those that were granted, in place of those that wait: the 1,000 newest.
+    #[serde(default)]
+    granted: bool,
 }
 
 /// Who asks to read a source, newest first. For its owner.
 ///
 /// All are on one page.
 #[utoipa::path(get, path = "/api/v1/sources/{name}/wishes", tag = "sources",
-    params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$")),
+    params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$"), RequestFilter),
     security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = Page<AccessRequestView>), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
     Reader(caller): Reader,
+    Query(filter): Query<RequestFilter>,
     Path(name): Path<String>,
 ) -> Result<Json<Page<AccessRequestView>>, ApiError> {
     let owner = by_name(&api, &name).await?.owner_key;
@@ -116,7 +101,7 @@ pub(in super::super) async fn list(
     }
     caller.read_once(&api)?;
     Ok(Json(Page {
-        items: api.store.access_requests(&name).await?,
+        items: api.store.access_requests(&name, filter.granted).await?,
         next_page_token: String::new(),
     }))
 }

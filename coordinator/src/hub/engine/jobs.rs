@@ -182,6 +182,16 @@ impl Engine {
         }
     }
 
+    /// Tells the scheduler which jobs have come into the public list, or have left it.
+    pub(super) fn on_public(&mut self, public: &HashSet<JobId>) {
+        let jobs = self.jobs.keys().map(|job| (*job, !public.contains(job)));
+        let changed =
+            jobs.filter(|(job, is_private)| self.scheduler.is_private(*job) != *is_private);
+        for (job, is_private) in changed.collect::<Vec<_>>() {
+            self.event(Event::JobListed { job, is_private });
+        }
+    }
+
     /// Measures how long volunteers have computed each job.
     pub(super) fn note_pace(&mut self) {
         let now = self.hub.clock.now();

@@ -4,14 +4,18 @@ use super::referee_questions::MAX_WAITING as MAX_CONTRADICTIONS;
 use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
 use crate::scheduler::{Event, NodeId, Scheduler};
+use crate::scheduler::{NeededFiles, Needs};
 use crate::store::{Dropped, NodeRow, Store, Stored};
 use shared::api::jobs::{Hold, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
+use shared::api::nodes::{Supply, SupplyQuery};
 use shared::api::programs::ProgramSpeed;
 use shared::api::status::{JobWaits, NodeCounts};
 use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
+use shared::volunteer::protocol::Pause;
 use shared::volunteer::protocol::SHORT_WALL_MS;
+use std::collections::HashSet;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -130,6 +134,27 @@ impl Hub {
     /// Current state of the coordinator, at most one second old.
     pub async fn totals(&self) -> Result<Totals, HubStopped> {
         self.ask(Engine::totals).await
+    }
+
+    /// Says which running jobs are in the public list.
+    pub async fn set_public(&self, jobs: HashSet<JobId>) -> Result<(), HubStopped> {
+        self.tell(move |engine| engine.on_public(&jobs)).await
+    }
+
+    /// The volunteers that could take a planned job.
+    pub async fn supply(&self, query: SupplyQuery) -> Result<Supply, HubStopped> {
+        let needs = Needs {
+            memory_pages: query.memory_pages.unwrap_or_default(),
+            module_bytes: query.module_bytes.unwrap_or_default(),
+            files: query.files_bytes.map(|bytes| NeededFiles {
+                list: Digest::NONE,
+                bytes,
+            }),
+            wall_ms: query.wall_ms.unwrap_or_default(),
+            is_private: query.public != Some(true),
+        };
+        self.ask(move |engine| engine.scheduler.supply(&needs, query.without))
+            .await
     }
 
     /// State of those of these nodes that are connected.
@@ -262,9 +287,14 @@ impl Engine {
             let NodeCounts {
                 connected,
                 computing,
+                paused,
+                on_battery,
                 slots,
             } = &mut totals.nodes;
             *connected += 1;
+            let pause = self.scheduler.pause(*node);
+            *paused += u32::from(pause.is_some());
+            *on_battery += u32::from(pause == Some(Pause::Battery));
             *computing += u32::from(self.scheduler.in_flight(*node) > 0);
             *slots += u64::from(entry.slots);
         }
@@ -321,6 +351,7 @@ fn nodes_live(
             running,
             slots: entry.slots,
             quota: scheduler.quota(node),
+            pause: scheduler.pause(node),
         };
         Some((*key, live))
     });

@@ -21,7 +21,7 @@ pub(super) const FEW_JOBS: usize = 64;
 /// Nodes examined for one count, unless a tick examines all.
 const LOOKED_AT: usize = 1024;
 /// Nodes examined to say what keeps them from a job.
-const ASKED_WHY: usize = 64;
+pub(crate) const ASKED_WHY: usize = 256;
 /// No rule needs more nodes, networks or proven nodes than a task has seats.
 const ENOUGH: usize = MAX_TRUST as usize;
 

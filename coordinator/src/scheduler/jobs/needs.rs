@@ -6,7 +6,7 @@ use shared::api::jobs::Lacking;
 use shared::guest::module_check::runs_on_every_release;
 use shared::ids::Digest;
 use shared::job::BASE_MEMORY_PAGES;
-use shared::volunteer::protocol::{RESUME_MS, SHORT_WALL_MS};
+use shared::volunteer::protocol::{Pause, RESUME_MS, SHORT_WALL_MS};
 
 const MIB: u64 = 1 << 20;
 const PAGES_PER_MIB: u32 = 16;
@@ -17,7 +17,7 @@ const SLOW_BYTES_PER_MS: u64 = 125;
 /// Smaller files are fetched so fast that it does not matter who holds them.
 const WORTH_HOLDING_BYTES: u64 = MIB;
 
-/// What each task of a job needs from a node. Every node meets the default.
+/// What each task of a job needs from a node. Every node that is not paused meets the default.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Needs {
     /// In pages of 64 KiB.
@@ -27,6 +27,8 @@ pub struct Needs {
     /// `None` unless it is a job with files.
     pub files: Option<NeededFiles>,
     pub wall_ms: u32,
+    /// Whether the job is missing from the public list.
+    pub is_private: bool,
 }
 
 /// The read-only files of a job.
@@ -54,6 +56,9 @@ impl Needs {
                 lacking.version |= !self.suit_every_release();
                 continue;
             };
+            lacking.only_public |= capacity.only_public && self.is_private;
+            lacking.paused += u32::from(capacity.pause.is_some());
+            lacking.on_battery += u32::from(capacity.pause == Some(Pause::Battery));
             if capacity.module_bytes < self.module_bytes {
                 lacking.module_mib = Some(mib(self.module_bytes));
             }

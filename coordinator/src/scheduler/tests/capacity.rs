@@ -7,7 +7,7 @@ use crate::scheduler::{
 };
 use shared::api::jobs::{Lacking, WaitingReason};
 use shared::ids::{Digest, JobId};
-use shared::volunteer::protocol::{Capacity, SHORT_WALL_MS};
+use shared::volunteer::protocol::{Capacity, Pause, SHORT_WALL_MS};
 use std::collections::BTreeSet;
 
 const LIST: Digest = Digest([3; 32]);
@@ -15,6 +15,7 @@ const PHONE: Capacity = Capacity {
     module_bytes: 16 << 20,
     files_bytes: 8 << 20,
     wall_ms: SHORT_WALL_MS,
+    ..Capacity::UNLIMITED
 };
 
 fn files(mib: u64) -> Needs {
@@ -39,6 +40,7 @@ fn a_released_node_gets_only_what_its_version_runs() {
         module_bytes: 16 << 20,
         files: None,
         wall_ms: 120_000,
+        is_private: false,
     };
     for (needs, seats) in [
         (most, 2),
@@ -101,6 +103,7 @@ fn a_job_that_nobody_can_take_says_why_and_holds_up_no_other() {
         module_mib: Some(20),
         files_mib: Some(48),
         wall_seconds: Some(600),
+        ..Lacking::default()
     });
     let reason = WaitingReason::TooFewVolunteers {
         eligible: 0,
@@ -219,4 +222,67 @@ fn a_seat_with_large_files_is_held_while_a_slow_link_fetches_them() {
     assert_eq!(world.running, seats);
     world.compute_for(2);
     assert!(world.running.is_empty());
+}
+
+#[test]
+fn paused_nodes_are_not_enough_and_the_job_says_how_many_are_on_battery() {
+    let mut world = World::new();
+    world.join_capable((1..=3).map(node), 0);
+    for (number, pause) in [
+        (1, None),
+        (2, Some(Pause::Other)),
+        (3, Some(Pause::Battery)),
+    ] {
+        world.capacity(NodeId(number), Capacity { pause, ..PHONE }, &[]);
+    }
+    world.submit_with(job(1), Needs::default());
+    let lacking = Some(Lacking {
+        paused: 2,
+        on_battery: 1,
+        ..Lacking::default()
+    });
+    let reason = WaitingReason::TooFewVolunteers {
+        eligible: 1,
+        needed: 2,
+        lacking,
+    };
+    assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
+    world.capacity(NodeId(3), PHONE, &[]);
+    assert_eq!(
+        world
+            .scheduler
+            .waiting_reason(JOB)
+            .and_then(|reason| reason.missing_volunteers()),
+        None
+    );
+}
+
+#[test]
+fn a_node_that_helps_only_public_jobs_gets_no_task_of_another() {
+    for (is_private, seats) in [(false, 2), (true, 0)] {
+        let mut world = World::new();
+        world.join_capable((1..=2).map(node), 1);
+        for number in 1..=2 {
+            world.capacity(
+                NodeId(number),
+                Capacity {
+                    only_public: true,
+                    ..PHONE
+                },
+                &[],
+            );
+        }
+        world.submit_with(
+            job(1),
+            Needs {
+                is_private,
+                ..Needs::default()
+            },
+        );
+        assert_eq!(world.running.len(), seats);
+        assert_eq!(
+            lacking(&world).is_some_and(|lacking| lacking.only_public),
+            is_private
+        );
+    }
 }

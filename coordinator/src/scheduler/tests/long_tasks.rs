@@ -12,6 +12,7 @@ const SIX_HOURS: Needs = Needs {
     module_bytes: 0,
     files: None,
     wall_ms: 6 * 3_600_000,
+    is_private: false,
 };
 const OTHER: JobId = JobId([2; 32]);
 

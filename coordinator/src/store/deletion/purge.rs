@@ -23,6 +23,9 @@ const SOURCE: &str = "SELECT name FROM sources s WHERE name = $1 AND (deleted_ve
 const SOURCES_OF: &str = "SELECT name FROM sources s WHERE owner_key = $1 AND (deleted_version < version \
      OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < 2))";
 const HAS_MORE: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 \
+     UNION ALL SELECT 1 AS yes FROM posting_requests WHERE submitter_key = $1 \
+     UNION ALL SELECT 1 AS yes FROM source_wishes WHERE reader_key = $1 \
+     UNION ALL SELECT 1 AS yes FROM granted_requests WHERE reader_key = $1 \
      UNION ALL SELECT 1 AS yes FROM orders WHERE submitter_key = $1 AND (state <> 'ended' OR title <> '') LIMIT 1";
 const SOURCE_OWNER: &str = "SELECT owner_key FROM sources WHERE name = $1";
 const OPEN_READERS: &str = "SELECT j.id FROM sources s JOIN source_versions v ON v.source = s.num \
@@ -68,6 +71,12 @@ const FORGET_READS: &str = "DELETE FROM job_blobs WHERE (job, sha256) IN (SELECT
      JOIN jobs j ON j.source = v.id JOIN job_blobs b ON b.job = j.num WHERE v.source = $1 AND b.role = 4 \
      AND j.ended_at_ms IS NOT NULL LIMIT 8192)";
 const FORGET_REQUESTS: &str = "DELETE FROM source_wishes WHERE source = $1";
+const FORGET_NOTES: [&str; 3] = [
+    "DELETE FROM posting_requests WHERE submitter_key = $1",
+    "DELETE FROM source_wishes WHERE reader_key = $1",
+    "DELETE FROM granted_requests WHERE reader_key = $1",
+];
+const FORGET_GRANTED: &str = "DELETE FROM granted_requests WHERE source = $1";
 const SOURCE_DELETED: &str = "UPDATE sources SET deleted_version = version WHERE num = $1";
 
 const DISOWN: &str = with_digests!(
@@ -230,7 +239,7 @@ impl Store {
             return Ok(false);
         }
         abandon(&mut tx, source).await?;
-        for sql in [FORGET_REQUESTS, SOURCE_DELETED] {
+        for sql in [FORGET_REQUESTS, FORGET_GRANTED, SOURCE_DELETED] {
             sqlx::query(sql).bind(source).execute(tx.conn()).await?;
         }
         release(&mut tx, source).await?;
@@ -238,12 +247,16 @@ impl Store {
         Ok(true)
     }
 
-    /// Lists all uploads of a key, and forgets the titles of its standing jobs.
+    /// Lists all uploads of a key, and forgets the titles of its standing jobs and its requests.
     pub async fn purge_key(&self, deletion: i64, key: SubmitterKey) -> Result<()> {
         let page = |after| sqlx::query(UPLOADS).bind(key.0.to_vec()).bind(after);
         self.list_pages(deletion, page).await?;
-        let titles = sqlx::query(FORGET_TITLES).bind(&key.0[..]);
-        titles.execute(&self.writer).await?;
+        for sql in [FORGET_TITLES].into_iter().chain(FORGET_NOTES) {
+            sqlx::query(sql)
+                .bind(&key.0[..])
+                .execute(&self.writer)
+                .await?;
+        }
         Ok(())
     }
 

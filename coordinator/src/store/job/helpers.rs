@@ -6,6 +6,7 @@ use crate::store::column::{Columns as _, big};
 use crate::store::job::JobRecord;
 use crate::store::{Lease, Result, Store, StoreError, Tx};
 use futures_util::TryStreamExt as _;
+use shared::api::public::Helper;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, NodeKey};
 use shared::vote::cert::Cert;
@@ -23,7 +24,7 @@ pub struct Helpers {
     /// Number of volunteers, with and without a name.
     pub total: u32,
     /// Names and numbers of results, most results first; at most 100.
-    pub named: Vec<(String, u32)>,
+    pub named: Vec<(NodeKey, Helper)>,
 }
 
 /// Results of decisions that are not counted yet.
@@ -61,7 +62,7 @@ const TOTAL: &str = concat!(
     of_job_and_reruns!()
 );
 const BY_NAME: &str = concat!(
-    "SELECT n.name, CAST(SUM(h.results) AS BIGINT) AS total FROM job_helpers h JOIN node_names n ON n.node_key = h.node_key \
+    "SELECT n.node_key, n.name, CAST(SUM(h.results) AS BIGINT) AS total FROM job_helpers h JOIN node_names n ON n.node_key = h.node_key \
      WHERE n.hidden = 0 AND n.name <> '' AND ",
     of_job_and_reruns!(),
     " GROUP BY n.node_key, n.name ORDER BY total DESC, n.name LIMIT $2"
@@ -144,9 +145,10 @@ impl Store {
     pub async fn helpers(&self, job: JobId) -> Result<Helpers> {
         let query = sqlx::query(BY_NAME).bind(&job.0[..]).bind(NAMED);
         let rows = query.fetch_all(&self.reader).await?;
-        let named = rows
-            .iter()
-            .map(|row| Ok((row.string("name")?, row.number("total")?)));
+        let named = rows.iter().map(|row| {
+            let (name, results) = (row.string("name")?, row.number("total")?);
+            Ok((row.node_key("node_key")?, Helper { name, results }))
+        });
         let named = named.collect::<Result<_>>()?;
         let total = self.helper_count(job).await?;
         Ok(Helpers { total, named })

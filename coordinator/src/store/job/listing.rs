@@ -10,6 +10,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::Listing;
 use sqlx::any::AnyRow;
+use std::collections::HashSet;
 
 /// The latest listing of a job.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,6 +46,11 @@ const GET: &str =
 const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id FROM job_faces f JOIN jobs j ON j.num = f.job \
      WHERE f.shown > 0 AND f.hidden = 0 AND f.job < $1 AND f.text LIKE $2 ESCAPE '!' AND ($3 < 0 OR j.idx = $3) \
      AND (j.state || '') IN ($4, $5, $6, $7, $8, $9, $10, $11) AND j.failed >= $13 ORDER BY f.job DESC LIMIT $12";
+
+/// A rerun has the listing of the job whose tasks it runs again.
+const RUNNING: &str = "SELECT j.id FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+     JOIN job_faces f ON f.job = COALESCE(p.num, j.num) \
+     WHERE j.state = 'running' AND f.shown > 0 AND f.hidden = 0";
 
 impl Store {
     /// Sets the listing of a job. Returns `false` if the job has a later one.
@@ -82,6 +88,12 @@ impl Store {
         let query = sqlx::query(GET).bind(&job.0[..]);
         let row = query.fetch_optional(&self.reader).await?;
         row.as_ref().map(record).transpose()
+    }
+
+    /// Running jobs that show something to everybody.
+    pub async fn running_public_jobs(&self) -> Result<HashSet<JobId>> {
+        let rows = sqlx::query(RUNNING).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.job_id("id")).collect()
     }
 
     /// Jobs that show something to everybody, newest first. The cursor is their `num`.

@@ -29,6 +29,10 @@ const FORGET_REPLACED: &str = "DELETE FROM source_grants WHERE source = $1 \
 const COUNT_GRANTED: &str = "UPDATE sources SET granted_day = $2, \
      granted_keys = CASE WHEN granted_day = $2 THEN granted_keys + $3 ELSE $3 END \
      WHERE name = $1 AND (granted_day <> $2 OR granted_keys + $3 <= $4)";
+/// The owner still wants to know who a reader is.
+const KEEP_REQUEST: &str = "INSERT INTO granted_requests (source, reader_key, note, asked_at_ms) \
+     SELECT source, reader_key, note, asked_at_ms FROM source_wishes WHERE source = $1 AND reader_key = $2 \
+     ON CONFLICT (source, reader_key) DO UPDATE SET note = excluded.note, asked_at_ms = excluded.asked_at_ms";
 const ANSWERED: &str = "DELETE FROM source_wishes WHERE source = $1 AND reader_key = $2";
 /// Joins the Grant (`g`) that counts for a key to a source (`s`): the newest one.
 macro_rules! join_grant {
@@ -104,8 +108,10 @@ impl Store {
                 .bind(big(grant.number))
                 .bind(grant.until_ms.map(at));
             add.execute(tx.conn()).await?;
-            let answered = sqlx::query(ANSWERED).bind(source).bind(&key.0[..]);
-            answered.execute(tx.conn()).await?;
+            for sql in [KEEP_REQUEST, ANSWERED] {
+                let answered = sqlx::query(sql).bind(source).bind(&key.0[..]);
+                answered.execute(tx.conn()).await?;
+            }
         }
         ledger::queue::add_grant(&mut tx, name, grant.number, signed).await?;
         self.commit_queued(tx).await?;

@@ -19,6 +19,8 @@ const ADD_REQUEST: &str = "INSERT INTO source_wishes (source, reader_key, note, 
      ON CONFLICT (source, reader_key) DO NOTHING RETURNING source";
 const REQUESTS: &str = "SELECT w.reader_key, w.note, w.asked_at_ms FROM sources s JOIN source_wishes w ON w.source = s.num \
      WHERE s.name = $1 ORDER BY w.asked_at_ms DESC, w.reader_key";
+const GRANTED: &str = "SELECT w.reader_key, w.note, w.asked_at_ms FROM sources s JOIN granted_requests w ON w.source = s.num \
+     WHERE s.name = $1 ORDER BY w.asked_at_ms DESC, w.reader_key LIMIT 1000";
 const DECLINE: &str = "DELETE FROM source_wishes WHERE source = (SELECT num FROM sources WHERE name = $1) \
      AND (length($2) = 0 OR reader_key = $2)";
 
@@ -75,8 +77,14 @@ impl Store {
     }
 
     /// Who asks to read a source, newest first.
-    pub async fn access_requests(&self, name: &str) -> Result<Vec<AccessRequestView>> {
-        let rows = sqlx::query(REQUESTS).bind(name).fetch_all(&self.reader);
+    pub async fn access_requests(
+        &self,
+        name: &str,
+        granted: bool,
+    ) -> Result<Vec<AccessRequestView>> {
+        let rows = sqlx::query(if granted { GRANTED } else { REQUESTS })
+            .bind(name)
+            .fetch_all(&self.reader);
         let rows = rows.await?;
         let requests = rows.iter().map(|row| {
             Ok(AccessRequestView {

@@ -4,11 +4,13 @@ use crate::engine_args::EngineArgs;
 use crate::failure::usage;
 use crate::output_check::check_writable;
 use crate::output_dir::check_output_dir;
+use crate::result_format::ResultFormat;
 use anyhow::Result;
 use clap::Args;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::program::notes::{Notes, column_names, header_line};
 use std::path::PathBuf;
+use submitter::output_file::Output;
 
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Result")]
@@ -21,6 +23,9 @@ pub(crate) struct OutputArgs {
     /// input or parameters; the result is then written only with --output
     #[arg(long, value_name = "DIR")]
     pub(in crate::job) output_dir: Option<PathBuf>,
+    /// How to write the result: its exact bytes, or its rows as a spreadsheet with numbers and text
+    #[arg(long, value_name = "FORMAT", default_value = "exact")]
+    pub(super) format: ResultFormat,
     /// Write a partial result if some tasks have failed or are not done
     #[arg(long)]
     pub(super) partial: bool,
@@ -46,6 +51,7 @@ impl OutputArgs {
             || self.output_dir.is_some()
             || self.partial
             || self.header
+            || matches!(self.format, ResultFormat::Xlsx)
             || self.proof.is_some()
     }
 
@@ -76,6 +82,10 @@ impl OutputArgs {
         if self.header && !self.wants_result() {
             return Err(usage("--header is for the result: add --output FILE"));
         }
+        self.format.check(
+            &Output::of(self.output.as_deref(), false),
+            self.wants_result(),
+        )?;
         self.output_dir
             .as_deref()
             .map_or(Ok(()), check_output_dir)?;

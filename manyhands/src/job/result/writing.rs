@@ -6,7 +6,9 @@ use crate::coordinator_args::Session;
 use crate::job::progress::byte_bar;
 use crate::output_check::write_error;
 use crate::output_dir::{check_spares_possible_input, write_output_dir};
+use crate::result_format::ResultFormat;
 use anyhow::Result;
+use shared::submitter::rows::Layout;
 use submitter::job_files::FilesSource;
 use submitter::output_file::{Output, Written};
 
@@ -45,18 +47,23 @@ impl ResultCollector {
         output: &Output,
         again: &str,
     ) -> Result<Written> {
-        let header = if self.collection.is_sweep() {
+        let layout = Layout::of(&self.about, self.collection.is_sweep(), "en");
+        // A spreadsheet always has the names of its columns.
+        let header = if self.collection.is_sweep() || args.format == ResultFormat::Xlsx {
             String::new()
         } else {
             args.header_line(&self.about)?
         };
-        self.reduction.set_table_format(output.table_format());
+        self.reduction
+            .set_table_format(args.format.table_format(output));
         let reducing = self.reduction.finish(&mut self.collection, args.partial);
         let pieces = reducing.await?;
         let (spool, joining) = (self.collection.host(), self.reduction.joining());
-        let written = output.write(|mut out| {
-            out.write_all(header.as_bytes())?;
-            spool.copy(joining, &pieces, &mut out)
+        let written = output.write(|out| {
+            args.format.convert(&layout, out, |mut out| {
+                out.write_all(header.as_bytes())?;
+                spool.copy(joining, &pieces, &mut out)
+            })
         });
         written.map_err(|error| write_error("the result", output, &error, again))
     }

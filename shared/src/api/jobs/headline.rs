@@ -1,7 +1,7 @@
 //! Headline of a job: its status for lists, pages and the command line. The state alone would show
 //! a job as complete even if all its tasks have failed.
 
-use super::JobState;
+use super::{Hold, JobState, WaitingReason};
 use serde::{Deserialize, Serialize};
 
 /// State of a job in the words of people.
@@ -10,8 +10,12 @@ use serde::{Deserialize, Serialize};
 pub enum Headline {
     /// Some inputs are not uploaded yet.
     Uploading,
-    /// Tasks are waiting or running.
+    /// Tasks are running, or about to.
     Running,
+    /// No task can be finished until something changes.
+    Waiting,
+    /// Its submitter or an admin has paused it.
+    Paused,
     /// Every task has a result.
     Done,
     /// Some tasks failed, and the others have a result.
@@ -44,12 +48,29 @@ impl Headline {
         }
     }
 
+    /// What a job is called that has this reason to wait.
+    #[must_use]
+    pub const fn with_reason(self, waiting: Option<WaitingReason>) -> Self {
+        match (self, waiting) {
+            (
+                Self::Running,
+                Some(WaitingReason::AllBusy {
+                    held: Some(Hold::Paused | Hold::PausedByAdmin),
+                }),
+            ) => Self::Paused,
+            (Self::Running, Some(reason)) if reason.is_standstill() => Self::Waiting,
+            _ => self,
+        }
+    }
+
     /// Text for the command line.
     pub fn words(self) -> String {
         let words = match self {
             Self::SomeFailed { failed } => return format!("done, {failed} failed"),
             Self::Uploading => "uploading",
             Self::Running => "running",
+            Self::Waiting => "waiting",
+            Self::Paused => "paused",
             Self::Done => "done",
             Self::Failed => "failed",
             Self::Cancelled => "cancelled",
@@ -78,5 +99,16 @@ mod tests {
         for state in others.filter(|state| *state != JobState::Complete) {
             assert_eq!(Headline::of(state, 1, 3).words(), state.as_str());
         }
+    }
+
+    #[test]
+    fn a_job_that_stands_still_is_not_called_running() {
+        let words = |reason| Headline::Running.with_reason(Some(reason)).words();
+        let busy = |held| WaitingReason::AllBusy { held };
+        assert_eq!(words(busy(None)), "running");
+        assert_eq!(words(busy(Some(Hold::Paused))), "paused");
+        assert_eq!(words(busy(Some(Hold::FuelQuota))), "waiting");
+        let ended = Headline::Cancelled.with_reason(Some(WaitingReason::Draining));
+        assert_eq!(ended, Headline::Cancelled);
     }
 }

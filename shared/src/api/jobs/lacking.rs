@@ -1,5 +1,6 @@
 //! What connected volunteers lack for a job that waits.
 
+use crate::text::plural::counted_as;
 use serde::{Deserialize, Serialize};
 
 /// What a job needs and some connected volunteers do not offer.
@@ -17,6 +18,12 @@ pub struct Lacking {
     pub files_mib: Option<u32>,
     /// Wall-clock limit of a task, seconds, if some allow less (`volunteer --max-wall`).
     pub wall_seconds: Option<u32>,
+    /// Whether some take only public jobs (`volunteer --only-public`).
+    pub only_public: bool,
+    /// Number of those that are paused, among at most 256.
+    pub paused: u32,
+    /// How many of these pause because they run on battery.
+    pub on_battery: u32,
 }
 
 impl Lacking {
@@ -47,8 +54,24 @@ impl std::fmt::Display for Lacking {
                 .map(|mib| format!("room for {mib} MiB of files")),
             self.wall_seconds
                 .map(|seconds| format!("{seconds} s for a task")),
+            self.only_public
+                .then(|| "consent to jobs that are not public".to_owned()),
         ];
         let needs: Vec<String> = needs.into_iter().flatten().collect();
+        if self.paused > 0 {
+            write!(
+                f,
+                "{} paused",
+                counted_as(self.paused, "other is", "others are")
+            )?;
+            if self.on_battery > 0 {
+                write!(f, ", {} on battery", self.on_battery)?;
+            }
+            if needs.is_empty() {
+                return Ok(());
+            }
+            f.write_str("; ")?;
+        }
         write!(f, "others lack what it needs: {}", needs.join(", "))?;
         match self.command() {
             Some(command) => write!(f, " (`{command}`)"),

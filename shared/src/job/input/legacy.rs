@@ -1,8 +1,18 @@
-//! Guesses the legacy encoding of a text for a warning. The same bytes can be text in several
-//! encodings, so nothing is converted because of a guess.
+//! Encodings from before Unicode. The same bytes can be text in several of them, so a guess leads
+//! only to a warning, and a text is converted only on request.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
+
+/// Converts one file from the encoding that the user has named to UTF-8. Browsers have their own
+/// decoders, so the tables are not part of this crate.
+pub trait LegacyDecoder {
+    /// Converts the next piece. Invalid bytes become U+FFFD.
+    fn decode(&mut self, piece: &[u8], is_last: bool) -> String;
+}
+
+/// Makes a decoder for each file.
+pub type NewDecoder<'a> = Box<dyn Fn() -> Box<dyn LegacyDecoder> + 'a>;
 
 /// An encoding from before Unicode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -55,6 +65,15 @@ impl LegacyEncoding {
             Some(Self::Gbk)
         } else {
             None
+        }
+    }
+
+    /// Its label in the WHATWG Encoding Standard, section 4.2.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Windows1252 => "windows-1252",
+            Self::Gbk => "gbk",
+            Self::ShiftJis => "shift_jis",
         }
     }
 

@@ -55,6 +55,10 @@ pub enum Remark {
     EmptyFile,
     /// It probably holds passwords or keys.
     Secret,
+    /// It was converted from the legacy encoding that the user has named.
+    Converted,
+    /// The user has named a legacy encoding, but this file is in Unicode.
+    NotConverted,
 }
 
 impl Remark {
@@ -68,6 +72,8 @@ impl Remark {
         Some(match self {
             Self::Unpacked(packing) => format!("unpacked ({packing})"),
             Self::Decoded(encoding) => format!("{encoding} made into UTF-8"),
+            Self::Converted => "made into UTF-8 as asked".into(),
+            Self::NotConverted => "in Unicode already, so not converted".into(),
             Self::MarkRemoved => "byte-order mark removed".into(),
             Self::CrLfReplaced => "line ends CR LF made into LF".into(),
             Self::CrReplaced => "line ends CR made into LF".into(),
@@ -99,12 +105,12 @@ impl Remark {
             Self::NotUtf8(encoding) => {
                 let way_out = match encoding {
                     Some(encoding) => format!(
-                        "It may be {encoding}: save it as UTF-8, or convert it with: {}",
-                        encoding.command()
+                        "It may be {encoding}: to convert it, add --encoding {}",
+                        encoding.label()
                     ),
-                    None => "If it is text in an older encoding, save it as UTF-8, or convert it \
-                             with iconv"
-                        .to_owned(),
+                    None => {
+                        "If it is text in an older encoding, name that with --encoding".to_owned()
+                    }
                 };
                 format!("not UTF-8: {files}{line}; its bytes stay as they are. {way_out}")
             }

@@ -2,6 +2,7 @@
 //! line ends.
 
 use super::encoding::{Encoding, WideDecoder};
+use super::legacy::{LegacyDecoder, NewDecoder};
 use super::line_ends::LineEnds;
 use super::non_text;
 use super::notes::{InputNotes, Remark};
@@ -28,8 +29,19 @@ pub(super) struct OpenFile<'a> {
 }
 
 /// Converts the text of a file to UTF-8 with known line ends.
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent findings"
+)]
 struct Text {
     wide: Option<WideDecoder>,
+    legacy: Option<Box<dyn LegacyDecoder>>,
+    /// Whether the user has named a legacy encoding.
+    is_asked_to_convert: bool,
+    /// Whether it cannot be told yet that the text is not UTF-8.
+    has_only_ascii: bool,
+    /// Whether the legacy decoder has met invalid bytes.
+    is_damaged: bool,
     line_ends: LineEnds,
     /// Whether the CSV header is still to come.
     looks_for_header: bool,
@@ -42,6 +54,7 @@ impl<'a> OpenFile<'a> {
         name: &str,
         mut source: Box<dyn Read + 'a>,
         rules: Rules,
+        legacy: Option<&NewDecoder<'_>>,
         notes: &mut InputNotes,
     ) -> Result<Self, InputProblem> {
         let mut head = Vec::new();
@@ -87,10 +100,15 @@ impl<'a> OpenFile<'a> {
         } else if mark > 0 {
             notes.add(Remark::MarkRemoved, name);
         }
+        let is_unicode = encoding != Encoding::Utf8 || mark > 0;
         head.drain(..mark);
         file.head = Some(head);
         file.text = Some(Text {
             wide: WideDecoder::new(encoding),
+            legacy: legacy.filter(|_| !is_unicode).map(|new| new()),
+            is_asked_to_convert: legacy.is_some(),
+            has_only_ascii: true,
+            is_damaged: false,
             line_ends: LineEnds::new(kind == TextKind::Lines),
             looks_for_header: kind == TextKind::Csv,
             has_rows_above: false,
@@ -117,6 +135,15 @@ impl<'a> OpenFile<'a> {
             if let Some(wide) = &mut text.wide {
                 wide.decode(&mut self.piece, !has_more);
             }
+            if text.legacy.is_some() && text.has_only_ascii && !self.piece.is_ascii() {
+                text.has_only_ascii = false;
+                text.legacy.take_if(|_| is_utf8_beyond_ascii(&self.piece));
+            }
+            if let Some(legacy) = &mut text.legacy {
+                let decoded = legacy.decode(&self.piece, !has_more);
+                text.is_damaged |= decoded.contains(char::REPLACEMENT_CHARACTER);
+                self.piece = decoded.into_bytes();
+            }
             text.line_ends.convert(&mut self.piece, !has_more);
             text.utf8.look_at(&self.piece, !has_more);
             if std::mem::take(&mut text.looks_for_header) {
@@ -132,13 +159,18 @@ impl<'a> OpenFile<'a> {
     /// Adds notes about what was found while reading.
     pub(super) fn tell(&self, notes: &mut InputNotes) {
         let Some(text) = &self.text else { return };
+        if text.legacy.is_some() {
+            notes.add(Remark::Converted, &self.name);
+        } else if text.is_asked_to_convert {
+            notes.add(Remark::NotConverted, &self.name);
+        }
         if let Some(remark) = text.line_ends.changed() {
             notes.add(remark, &self.name);
         }
         if text.has_rows_above {
             notes.add(Remark::RowsAboveHeader, &self.name);
         }
-        if text.wide.as_ref().is_some_and(WideDecoder::is_damaged) {
+        if text.is_damaged || text.wide.as_ref().is_some_and(WideDecoder::is_damaged) {
             notes.add(Remark::DamagedCharacters, &self.name);
         }
         if let Some(line) = text.utf8.bad_line() {
@@ -160,6 +192,20 @@ pub fn note_unchanged(name: &str, head: &[u8], notes: &mut InputNotes) {
         Some((encoding, _)) => notes.add(Remark::StaysEncoded(encoding), name),
         None => {}
     }
+}
+
+/// Whether a piece of a text is UTF-8 that is not all ASCII. Text in a legacy encoding is
+/// hardly ever valid UTF-8, and a folder may have files of both kinds.
+fn is_utf8_beyond_ascii(head: &[u8]) -> bool {
+    let valid = match str::from_utf8(head) {
+        Ok(_) => head,
+        // The piece may end inside a character.
+        Err(error) if error.error_len().is_none() && head.len() == PIECE_BYTES => {
+            head.get(..error.valid_up_to()).unwrap_or_default()
+        }
+        Err(_) => return false,
+    };
+    !valid.is_ascii()
 }
 
 /// Reads until the piece is full or the source has ended.

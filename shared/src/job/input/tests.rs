@@ -235,7 +235,7 @@ fn text_in_a_legacy_encoding_and_binary_data_are_never_converted() {
     assert_eq!(
         notes[1],
         "Warning: not UTF-8: a (line 2); its bytes stay as they are. It may be Windows-1252: \
-         save it as UTF-8, or convert it with: iconv -f WINDOWS-1252 -t UTF-8"
+         to convert it, add --encoding windows-1252"
     );
     let data = b"\0\x01\r\n\xff\0\r\nx";
     let mut cutter = InputCutter::new(&"lines:99".parse().unwrap(), 99).unwrap();

@@ -5,7 +5,7 @@ use crate::job::MAX_TASKS;
 use crate::job::input::{InputCutter, InputProblem};
 use crate::job::split::SplitError;
 use crate::program::function::TABLE_SPLIT;
-use csv_core::{ReadFieldResult, ReaderBuilder};
+use crate::text::csv::{records, separator_of};
 use std::io::Read;
 
 /// Largest file of parameters, unpacked, bytes.
@@ -48,13 +48,7 @@ fn read_text(file: &str, source: impl Read) -> Result<String, String> {
 }
 
 fn read_table(text: &str) -> Result<Axis, String> {
-    let width = |separator: &u8| {
-        records(text, *separator)
-            .next()
-            .map(|(cells, _)| cells.len())
-    };
-    // Of equal ones `max_by_key` takes the last. So a single column is cut only at tabs.
-    let separator = b";,\t".iter().copied().max_by_key(width).unwrap_or(b',');
+    let separator = separator_of(text);
     let mut rows =
         records(text, separator).filter(|(cells, _)| cells.iter().any(|cell| !cell.is_empty()));
     let (header, _) = rows.next().ok_or(NO_ROWS)?;
@@ -104,38 +98,6 @@ fn read_table(text: &str) -> Result<Axis, String> {
     use_decimal_points(others.map(|(value, _)| value).collect(), separator)?;
     let values = values.into_iter().map(|(value, _)| value).collect();
     Ok(Axis { names, values })
-}
-
-/// The cells of each record, without quotes and the white space around them, and whether the first
-/// one had quotes.
-fn records(text: &str, separator: u8) -> impl Iterator<Item = (Vec<String>, bool)> {
-    let mut reader = ReaderBuilder::new().delimiter(separator).build();
-    let mut rest = text.as_bytes();
-    std::iter::from_fn(move || {
-        let (mut cells, mut cell, mut buffer) = (Vec::new(), Vec::new(), [0; 256]);
-        let is_quoted = rest.trim_ascii_start().starts_with(b"\"");
-        loop {
-            // An empty input tells the reader that the file ends (csv_core::Reader::read_field).
-            let (result, read, written) = reader.read_field(rest, &mut buffer);
-            rest = rest.get(read..)?;
-            cell.extend_from_slice(buffer.get(..written)?);
-            match result {
-                ReadFieldResult::InputEmpty | ReadFieldResult::OutputFull => {}
-                ReadFieldResult::Field { record_end } => {
-                    cells.push(String::from_utf8_lossy(&cell).trim().to_owned());
-                    cell.clear();
-                    // The reader would take a quote after a space as text.
-                    while let [b' ', after @ ..] = rest {
-                        rest = after;
-                    }
-                    if record_end {
-                        return Some((cells, is_quoted));
-                    }
-                }
-                ReadFieldResult::End => return None,
-            }
-        }
-    })
 }
 
 /// Makes `0.5` of `0,5`. Refuses a number such as `1.200` unless it has the table's decimal mark.

@@ -2,8 +2,8 @@
 
 use super::number;
 use crate::guest::files::TaskOutput;
+use crate::text::json;
 use crate::text::plain::plain_lines;
-use serde::de::IgnoredAny;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
@@ -169,10 +169,19 @@ fn repeats((field, text): &(String, String), (name, value): &(String, String)) -
 /// A cell that neither a terminal nor a spreadsheet executes. An apostrophe goes before what could
 /// be a formula, also behind a quote, which a spreadsheet removes.
 fn as_text(cell: &str) -> String {
-    let start = cell.trim_start_matches(|char: char| char.is_whitespace() || char == '"');
-    let is_formula = start.starts_with(['=', '+', '-', '@']) && cell.trim().parse::<f64>().is_err();
-    let mark = if is_formula { "'" } else { "" };
+    let mark = if is_formula(cell) { "'" } else { "" };
     format!("{mark}{}", plain_lines(cell))
+}
+
+/// A cell of a written table without the apostrophe that keeps it from being a formula.
+pub fn without_mark(cell: &str) -> &str {
+    let marked = cell.strip_prefix('\'').filter(|rest| is_formula(rest));
+    marked.unwrap_or(cell)
+}
+
+fn is_formula(cell: &str) -> bool {
+    let start = cell.trim_start_matches(|char: char| char.is_whitespace() || char == '"');
+    start.starts_with(['=', '+', '-', '@']) && cell.trim().parse::<f64>().is_err()
 }
 
 fn tab_fields(line: &str) -> Vec<(String, String)> {
@@ -187,36 +196,11 @@ fn tab_fields(line: &str) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The fields of a JSON object, in their order. Numbers keep all their digits, which they would not
-/// as a `serde_json::Value`.
 fn object_fields(text: &str) -> Option<Vec<(String, String)>> {
-    let mut rest = text.trim().strip_prefix('{')?.strip_suffix('}')?;
-    let mut fields = Vec::new();
-    loop {
-        let (name, after) = split_value(rest)?;
-        let (value, after) = split_value(after.strip_prefix(':')?)?;
-        let cell = serde_json::from_str::<Option<String>>(value);
-        let cell = cell.map_or_else(|_| value.to_owned(), Option::unwrap_or_default);
-        fields.push((serde_json::from_str(name).ok()?, cell));
-        if after.is_empty() {
-            return Some(fields);
-        }
-        rest = after.strip_prefix(',')?;
-    }
-}
-
-/// The JSON value with which a text begins, and what follows it.
-fn split_value(text: &str) -> Option<(&str, &str)> {
-    /// Python's `json.dumps` writes these too.
-    const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
-    let text = text.trim_start();
-    let len = if let Some(word) = NOT_FINITE.into_iter().find(|word| text.starts_with(word)) {
-        word.len()
-    } else {
-        let mut values = serde_json::Deserializer::from_str(text).into_iter::<IgnoredAny>();
-        values.next()?.ok()?;
-        values.byte_offset()
-    };
-    let (value, rest) = text.split_at_checked(len)?;
-    Some((value, rest.trim_start()))
+    let fields = json::object_fields(text)?.into_iter();
+    Some(
+        fields
+            .map(|(name, value)| (name, json::text_of(value)))
+            .collect(),
+    )
 }

@@ -1,6 +1,6 @@
 //! Progress messages while a browser verifies the whole ledger.
 
-use super::CheckError;
+use super::{CheckError, Contribution};
 use crate::ids::UnixMs;
 use crate::page::submit::Fault;
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,8 @@ pub struct VerificationProgress {
     /// Number of entries in the log.
     pub size: u64,
     pub state: VerificationState,
+    /// What was to be counted, once all of the log is verified.
+    pub contribution: Option<Contribution>,
 }
 
 /// State of a verification.

@@ -20,6 +20,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     match &draft.input {
         InputDraft::Files { split } => {
             words.extend(files.iter().map(|name| option("input", &path(name))));
+            words.extend(given("encoding", &draft.encoding));
             words.extend(given("split", split));
         }
         InputDraft::Text { split, .. } => {

@@ -23,6 +23,9 @@ pub struct Draft {
     #[serde(default)]
     pub function: String,
     pub input: InputDraft,
+    /// The encoding from which the input files were converted; empty if they were not.
+    #[serde(default)]
+    pub encoding: String,
     /// Parameters of a sweep, `NAME=VALUES` on each line.
     #[serde(default)]
     pub sweep: String,
@@ -422,6 +425,8 @@ pub struct SplitFacts {
     pub source: Option<String>,
     /// Changes, omissions and warnings about the files.
     pub notes: Vec<InputNote>,
+    /// Limits of each task.
+    pub limits: Limits,
     /// Estimated time for a task.
     pub pace: TaskEstimate,
 }

@@ -23,6 +23,10 @@ pub struct PageError {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ErrorCode {
+    /// The data of the job was deleted on request.
+    Deleted,
+    /// A file is not in the encoding that the user has named.
+    Encoding,
     /// The coordinator does not answer.
     Unreachable,
     /// The coordinator is busy. Try again later.

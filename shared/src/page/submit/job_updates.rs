@@ -76,6 +76,8 @@ pub struct JobUpdate {
     pub failures: Vec<FailureGroup>,
     /// The beginning of a task's output, to show its submitter what readers get. Empty for others.
     pub first_output: Vec<u8>,
+    /// The beginning of the function that the job runs, for those who may read it.
+    pub function: Option<String>,
 }
 
 impl JobUpdate {
@@ -177,6 +179,11 @@ pub enum ResultState {
     Waiting,
     /// The last reduction is running.
     Folding,
+    /// This browser runs the tasks itself.
+    Computing {
+        /// Tasks that have an output.
+        done: u32,
+    },
     /// The result is ready. Its bytes came with the first message that said so.
     Ready {
         /// Length in bytes.
@@ -184,6 +191,10 @@ pub enum ResultState {
         sha256: Digest,
         /// Tasks that are missing in it.
         missing: u32,
+        /// Tasks that only this browser has run. Nobody has voted on them.
+        unvoted: u32,
+        /// Whether its lines are rows of a table.
+        is_table: bool,
     },
     /// The job has ended, and some tasks have no output.
     Incomplete {

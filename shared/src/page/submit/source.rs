@@ -7,6 +7,7 @@ use crate::api::chain::ChainView;
 use crate::api::sources::{AccessRequestView, SourceAccess};
 use crate::ids::{DAY_MS, SourceId, SubmitterKey, UnixMs};
 use crate::source::Grant;
+use crate::text::csv::{records, separator_of};
 use serde::{Deserialize, Serialize};
 
 /// A request about a source. The submitter's key signs it.
@@ -31,6 +32,14 @@ pub enum SourceRequest {
         reader: SubmitterKey,
         permission: Permission,
     },
+    /// Decline the request of a key to read a source of this key.
+    Decline { name: String, reader: SubmitterKey },
+    /// Report which sources of this key have requests that wait.
+    CountRequests,
+    /// Return the first rows of a version, `NAME@VERSION`.
+    Preview { version: String },
+    /// Return all of a version as one file. [`ToSubmitter::StopRun`](super::ToSubmitter) ends that.
+    Download { version: String },
     /// Publish the files that come with this message as the next version of a source.
     Publish(Box<VersionDraft>),
     /// Take a source of this key down.
@@ -94,6 +103,17 @@ pub struct VersionDraft {
 pub enum SourceUpdate {
     /// What the key may do with a source.
     Rights(SourceRights),
+    /// Names of the key's sources that others ask to read, with the numbers of requests.
+    Requests(Vec<(String, usize)>),
+    /// The first rows of a version.
+    Beginning {
+        version: String,
+        beginning: Beginning,
+    },
+    /// Progress of downloading a version.
+    Downloading { done_bytes: u64, total_bytes: u64 },
+    /// A version comes with this message as a `Blob`.
+    Downloaded { file_name: String },
     /// The owner's decision about a reader, or to take the source down, was recorded.
     Decided,
     /// Progress of a publication. Once all bytes are uploaded, the version waits for the ledger.
@@ -153,6 +173,50 @@ pub struct SourceRights {
     pub access: Option<SourceAccess>,
     /// Who asks to read it. Empty unless the source belongs to the key.
     pub requests: Vec<AccessRequestView>,
+    /// The requests that were granted. Empty unless the source belongs to the key.
+    pub granted: Vec<AccessRequestView>,
+}
+
+/// How shared data begins.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Beginning {
+    /// The header of a table, and its first rows.
+    Table(Vec<Vec<String>>),
+    Lines(String),
+    /// It is no text in UTF-8.
+    Bytes,
+}
+
+impl Beginning {
+    const ROWS: usize = 10;
+    const BYTES: usize = 64 * 1024;
+    const LINE_CHARS: usize = 300;
+    const COLUMNS: usize = 64;
+
+    pub fn of(first_chunk: &[u8], is_table: bool) -> Self {
+        let bytes = first_chunk.get(..Self::BYTES).unwrap_or(first_chunk);
+        let is_control =
+            |byte: &u8| byte.is_ascii_control() && !byte.is_ascii_whitespace() && *byte != 0x1b;
+        if bytes.iter().any(is_control) {
+            return Self::Bytes;
+        }
+        // Text in an older encoding is still readable, apart from some letters.
+        let text = &*String::from_utf8_lossy(bytes);
+        let cut = |text: &str| text.chars().take(Self::LINE_CHARS).collect::<String>();
+        if !is_table {
+            let lines: Vec<_> = text.lines().take(Self::ROWS).map(cut).collect();
+            return Self::Lines(lines.join("\n"));
+        }
+        let rows = records(text, separator_of(text)).take(Self::ROWS + 1);
+        let row = |(cells, _): (Vec<String>, bool)| {
+            cells
+                .iter()
+                .take(Self::COLUMNS)
+                .map(|cell| cut(cell))
+                .collect()
+        };
+        Self::Table(rows.map(row).collect())
+    }
 }
 
 #[cfg(test)]
@@ -166,5 +230,23 @@ mod tests {
         assert_eq!(until(Permission::Days(2)), Some(UnixMs(1_700_172_800_000)));
         assert_eq!(until(Permission::WithoutEnd), None);
         assert!(until(Permission::TakenBack).is_some_and(|until| until < now));
+    }
+
+    #[test]
+    fn data_begins_with_rows_lines_or_bytes() {
+        let rows = [["town", "n"], ["Ulm; Donau", "3,5"]].map(|row| row.map(String::from).to_vec());
+        assert_eq!(
+            Beginning::of(b"town;n\n\"Ulm; Donau\";3,5\n", true),
+            Beginning::Table(rows.into())
+        );
+        assert_eq!(
+            Beginning::of(&b"a\n".repeat(99), false),
+            Beginning::Lines(["a"; 10].join("\n"))
+        );
+        assert_eq!(
+            Beginning::of(b"K\xf6ln\n", false),
+            Beginning::Lines("K\u{fffd}ln".into())
+        );
+        assert_eq!(Beginning::of(b"\x89PNG\r\n\x1a\n", false), Beginning::Bytes);
     }
 }

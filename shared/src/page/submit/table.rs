@@ -1,6 +1,7 @@
-//! Tab-separated result as a table: sorted, searched and read one page at a time.
+//! A result as a table: sorted, searched and read one page at a time.
 
-use crate::program::notes::ChartNotes;
+use super::chart::{Chart, ChartChoice};
+use crate::submitter::rows::{Cell, Layout, Rows};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::ops::RangeInclusive;
@@ -8,11 +9,9 @@ use std::ops::RangeInclusive;
 /// Rows of a page.
 const ROWS: usize = 100;
 /// Maximum number of columns that are shown.
-const COLUMNS: usize = 20;
+const COLUMNS: usize = 64;
 /// Longest cell that is shown, characters.
 const CELL_CHARS: usize = 500;
-/// Bars of a chart.
-const BARS: usize = 14;
 /// Whole numbers that are taken for years if a column has no others.
 const YEARS: RangeInclusive<u32> = 1000..=2100;
 
@@ -26,6 +25,8 @@ pub struct RowsQuery {
     pub search: String,
     /// Number of rows before the page.
     pub first: u32,
+    /// `None` for the chart that suits the rows.
+    pub chart: Option<ChartChoice>,
 }
 
 /// What the cells of a column are. A column with several kinds has the last of them.
@@ -41,7 +42,7 @@ pub enum ColumnKind {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct RowsPage {
     pub query: RowsQuery,
-    /// Names of the columns, from the first line. Empty if the result has none.
+    /// Names of the columns. Empty if the result has none.
     pub header: Vec<String>,
     /// What each column has, apart from empty cells.
     pub kinds: Vec<ColumnKind>,
@@ -51,17 +52,16 @@ pub struct RowsPage {
     pub found: u32,
     /// Number of rows.
     pub total: u32,
-    /// Label and value of the 14 highest values in the rows that were found, the highest first.
-    /// Empty if there is no chart.
-    pub bars: Vec<(String, f64)>,
+    /// Chart of the rows that were found.
+    pub chart: Option<Chart>,
 }
 
 impl ColumnKind {
     /// What a cell is that is not empty.
-    fn of(cell: &str) -> Self {
-        match cell.parse::<u32>() {
+    fn of(cell: &Cell<'_>) -> Self {
+        match cell.text.parse::<u32>() {
             Ok(year) if YEARS.contains(&year) => Self::Years,
-            _ if number(cell).is_some() => Self::Numbers,
+            _ if cell.value().is_some() => Self::Numbers,
             _ => Self::Texts,
         }
     }
@@ -71,136 +71,124 @@ impl ColumnKind {
     }
 }
 
-/// A result whose lines are rows and whose cells end at tabs.
+/// The rows of a result, and what their columns are.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ResultTable {
-    text: String,
-    header: Vec<String>,
-    /// Where the lines of the rows begin.
-    starts: Vec<usize>,
+    rows: Rows,
     kinds: Vec<ColumnKind>,
+    /// The chart until the user chooses one.
+    chart: Option<ChartChoice>,
 }
 
 impl ResultTable {
-    /// Reads the lines of `text`. With `has_header`, the first one names the columns.
-    pub fn new(text: String, has_header: bool) -> Self {
-        let mut starts = Vec::new();
-        let mut start = 0;
-        for line in text.split_inclusive('\n') {
-            starts.push(start);
-            start += line.len();
-        }
-        let mut table = Self {
-            text,
-            header: Vec::new(),
-            starts,
-            kinds: Vec::new(),
-        };
-        if has_header && !table.starts.is_empty() {
-            let first = table.starts.remove(0);
-            table.header = cells(table.line(first)).map(shown).collect();
-        }
-        table.kinds = table.column_kinds();
-        table
-    }
-
-    fn column_kinds(&self) -> Vec<ColumnKind> {
-        // `None` while all cells are empty.
-        let mut found = vec![None; self.header.len()];
-        for start in &self.starts {
-            for (column, cell) in cells(self.line(*start)).enumerate() {
-                if column == found.len() {
-                    found.push(None);
-                }
-                if let Some(known) = found.get_mut(column)
-                    && !cell.is_empty()
-                    && *known != Some(ColumnKind::Texts)
-                {
-                    *known = (*known).max(Some(ColumnKind::of(cell)));
-                }
-            }
-        }
-        let kinds = found.into_iter();
-        kinds
-            .map(|known| known.unwrap_or(ColumnKind::Texts))
-            .collect()
+    /// Reads the lines of `text`. `chart` is the one that the program's notes ask for.
+    pub fn new(text: String, layout: &Layout, chart: Option<ChartChoice>) -> Self {
+        let rows = Rows::new(text, layout);
+        let kinds = column_kinds(&rows);
+        // The author of a program with notes has decided whether a chart helps.
+        let may_guess = matches!(layout, Layout::Unknown | Layout::Sweep);
+        let chart = chart.or_else(|| {
+            may_guess
+                .then(|| ChartChoice::guess(&rows, &kinds))
+                .flatten()
+        });
+        Self { rows, kinds, chart }
     }
 
     /// The rows that a page asks for, and the chart of all that were found.
-    pub fn page(&self, query: &RowsQuery, chart: Option<ChartNotes>) -> RowsPage {
+    pub fn page(&self, query: &RowsQuery) -> RowsPage {
         let mut found = self.search(&query.search);
-        let bars = chart.map_or_else(Vec::new, |chart| self.bars(&found, chart));
+        let chart = query
+            .chart
+            .or(self.chart)
+            .map(|choice| Chart::of(&self.rows, &found, choice));
         if let Some((column, is_descending)) = query.sort {
             found = self.sorted(&found, column as usize, is_descending);
         }
         let rows = found.iter().skip(query.first as usize).take(ROWS);
-        let row = |start: &usize| cells(self.line(*start)).map(shown).collect();
+        let row = |row: &usize| {
+            self.rows
+                .cells(*row)
+                .iter()
+                .take(COLUMNS)
+                .map(|cell| shown(&cell.text))
+                .collect()
+        };
         RowsPage {
             query: query.clone(),
-            header: self.header.clone(),
+            header: self
+                .rows
+                .header()
+                .iter()
+                .take(COLUMNS)
+                .map(|name| shown(name))
+                .collect(),
             kinds: self.kinds.clone(),
             rows: rows.map(row).collect(),
-            found: count(&found),
-            total: count(&self.starts),
-            bars,
+            found: count(found.len()),
+            total: count(self.rows.len()),
+            chart,
         }
     }
 
-    /// The line that begins at `start`, without its end.
-    fn line(&self, start: usize) -> &str {
-        let rest = self.text.get(start..).unwrap_or_default();
-        rest.lines().next().unwrap_or_default()
-    }
-
-    /// A cell of the line that begins at `start`.
-    fn cell(&self, start: usize, column: usize) -> &str {
-        cells(self.line(start)).nth(column).unwrap_or_default()
-    }
-
-    /// Where the lines with this text begin.
+    /// The rows with this text in a cell.
     fn search(&self, text: &str) -> Vec<usize> {
         let text = text.trim().to_lowercase();
-        let has_text = |start: &usize| self.line(*start).to_lowercase().contains(&text);
-        let starts = self.starts.iter().copied();
-        if text.is_empty() {
-            starts.collect()
-        } else {
-            starts.filter(has_text).collect()
-        }
+        let has_text = |row: &usize| {
+            text.is_empty()
+                || self
+                    .rows
+                    .cells(*row)
+                    .iter()
+                    .any(|cell| cell.text.to_lowercase().contains(&text))
+        };
+        (0..self.rows.len()).filter(has_text).collect()
     }
 
     /// Sorts rows by a column. Equal ones keep their order.
     fn sorted(&self, rows: &[usize], column: usize, is_descending: bool) -> Vec<usize> {
-        let cell = |start: usize| self.cell(start, column);
+        let cell = |row: usize| self.rows.cell(row, column);
         if self.kinds.get(column).is_some_and(|kind| kind.is_number()) {
             let sign = if is_descending { -1.0 } else { 1.0 };
             // Empty cells come last in both directions.
-            let key = |start| number(cell(start)).map_or(f64::INFINITY, |number| number * sign);
+            let key = |row| {
+                cell(row)
+                    .value()
+                    .map_or(f64::INFINITY, |number| number * sign)
+            };
             sorted_by(rows, key, f64::total_cmp)
         } else if is_descending {
-            sorted_by(rows, cell, |one, other| compare_letters(other, one))
+            sorted_by(rows, cell, |one, other| {
+                compare_letters(&other.text, &one.text)
+            })
         } else {
-            sorted_by(rows, cell, |one, other| compare_letters(one, other))
+            sorted_by(rows, cell, |one, other| {
+                compare_letters(&one.text, &other.text)
+            })
         }
     }
+}
 
-    /// The highest values of these rows.
-    fn bars(&self, rows: &[usize], chart: ChartNotes) -> Vec<(String, f64)> {
-        let mut highest: Vec<(f64, usize)> = Vec::new();
-        for start in rows {
-            let Some(value) = number(self.cell(*start, chart.value as usize)) else {
-                continue;
-            };
-            let at = highest.partition_point(|(known, _)| *known >= value);
-            if at < BARS {
-                highest.insert(at, (value, *start));
-                highest.truncate(BARS);
+fn column_kinds(rows: &Rows) -> Vec<ColumnKind> {
+    // `None` while all cells are empty.
+    let mut found = vec![None; rows.header().len().min(COLUMNS)];
+    for row in 0..rows.len() {
+        for (column, cell) in rows.cells(row).iter().take(COLUMNS).enumerate() {
+            if column == found.len() {
+                found.push(None);
+            }
+            if let Some(known) = found.get_mut(column)
+                && !cell.text.is_empty()
+                && *known != Some(ColumnKind::Texts)
+            {
+                *known = (*known).max(Some(ColumnKind::of(cell)));
             }
         }
-        let label = |start| shown(self.cell(start, chart.label as usize));
-        let bars = highest.into_iter();
-        bars.map(|(value, start)| (label(start), value)).collect()
     }
+    found
+        .into_iter()
+        .map(|known| known.unwrap_or(ColumnKind::Texts))
+        .collect()
 }
 
 /// Sorts rows by a key, which is computed once for each.
@@ -220,40 +208,32 @@ fn compare_letters(one: &str, other: &str) -> Ordering {
     one.bytes().map(|byte| byte.to_ascii_lowercase()).cmp(other)
 }
 
-fn cells(line: &str) -> impl Iterator<Item = &str> {
-    line.split('\t').take(COLUMNS)
-}
-
 /// The cell, or the beginning of a long one.
-fn shown(cell: &str) -> String {
+pub(super) fn shown(cell: &str) -> String {
     let end = cell.char_indices().nth(CELL_CHARS);
     let beginning = end.and_then(|(end, _)| cell.get(..end));
     beginning.map_or_else(|| cell.to_owned(), |beginning| format!("{beginning}…"))
 }
 
-/// Reads a finite number. Words such as `inf` and `nan` are none.
-fn number(cell: &str) -> Option<f64> {
-    cell.parse().ok().filter(|number: &f64| number.is_finite())
-}
-
 /// Number of rows. A text that fits into memory has fewer than `u32::MAX`.
-fn count(rows: &[usize]) -> u32 {
-    u32::try_from(rows.len()).unwrap_or(u32::MAX)
+fn count(rows: usize) -> u32 {
+    u32::try_from(rows).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::program::notes::ChartNotes;
 
     const WORDS: &str = "the\t12\nApe\t3\nzoo\t\nape\t100\n";
 
     fn words() -> ResultTable {
-        ResultTable::new(WORDS.into(), false)
+        ResultTable::new(WORDS.into(), &Layout::Named(Vec::new()), None)
     }
 
     /// First cells of the rows that come back.
     fn first_cells(table: &ResultTable, query: &RowsQuery) -> Vec<String> {
-        let rows = table.page(query, None).rows;
+        let rows = table.page(query).rows;
         rows.into_iter().map(|row| row[0].clone()).collect()
     }
 
@@ -267,7 +247,7 @@ mod tests {
     #[test]
     fn numbers_are_sorted_by_value_and_words_by_letter() {
         let table = words();
-        let kinds = table.page(&by(0, false), None).kinds;
+        let kinds = table.page(&by(0, false)).kinds;
         assert_eq!(kinds, [ColumnKind::Texts, ColumnKind::Numbers]);
         for (query, expected) in [
             (RowsQuery::default(), ["the", "Ape", "zoo", "ape"]),
@@ -288,7 +268,7 @@ mod tests {
             first: 1,
             ..RowsQuery::default()
         };
-        let page = words().page(&query, None);
+        let page = words().page(&query);
         assert_eq!(page.rows, [["ape", "100"]]);
         assert_eq!((page.found, page.total), (2, 4));
         assert_eq!(page.query, query);
@@ -296,57 +276,65 @@ mod tests {
 
     #[test]
     fn a_header_names_the_columns_and_is_no_row() {
-        let table = ResultTable::new("word\tcount\r\na\t1\r\n".into(), true);
-        let page = table.page(&RowsQuery::default(), None);
+        let table = ResultTable::new("word\tcount\r\na\t1\r\n".into(), &Layout::HeaderLine, None);
+        let page = table.page(&RowsQuery::default());
         assert_eq!(page.header, ["word", "count"]);
         assert_eq!(page.rows, [["a", "1"]]);
         assert_eq!(page.kinds, [ColumnKind::Texts, ColumnKind::Numbers]);
-        let empty = ResultTable::new(String::new(), true);
-        assert_eq!(empty.page(&by(0, true), None).total, 0);
+        let empty = ResultTable::new(String::new(), &Layout::HeaderLine, None);
+        assert_eq!(empty.page(&by(0, true)).total, 0);
     }
 
     #[test]
     fn a_chart_has_the_highest_values_of_what_was_found() {
-        let chart = Some(ChartNotes { label: 0, value: 1 });
-        let bars = words().page(&by(0, false), chart).bars;
-        let expected = [("ape", 100.0), ("the", 12.0), ("Ape", 3.0)];
-        assert_eq!(
-            bars,
-            expected.map(|(label, value)| (label.to_owned(), value))
-        );
-        let lines = (0..50).map(|n| format!("w{n}\t{n}\n"));
-        let many = ResultTable::new(lines.collect(), false);
-        let bars = many.page(&RowsQuery::default(), chart).bars;
-        let values: Vec<f64> = bars.iter().map(|(_, value)| *value).collect();
-        assert_eq!(values.len(), BARS);
-        assert_eq!((values[0], values[BARS - 1]), (49.0, 36.0));
+        let chart = Some(ChartNotes { label: 0, value: 1 }.into());
+        let bars = |text: String, search: &str| {
+            let query = RowsQuery {
+                search: search.into(),
+                ..by(0, false)
+            };
+            ResultTable::new(text, &Layout::Named(Vec::new()), chart)
+                .page(&query)
+                .chart
+                .unwrap()
+        };
+        assert_eq!(bars(WORDS.into(), "").xs, ["ape", "the", "Ape"]);
+        assert_eq!(bars(WORDS.into(), "ape").xs, ["ape", "Ape"]);
+        let lines: Vec<_> = (0..50).map(|n| format!("w{n}\t{n}\n")).collect();
+        let many = bars(lines.concat(), "");
+        let expected: Vec<_> = (36..50).rev().map(|n| Some(f64::from(n))).collect();
+        assert_eq!((&many.series[0].1, many.is_cut), (&expected, true));
     }
 
     #[test]
     fn pages_have_100_rows_and_cells_an_end() {
         let long = format!("{}\n", "ä".repeat(600)).repeat(150);
-        let table = ResultTable::new(long, false);
-        let page = table.page(&RowsQuery::default(), None);
+        let table = ResultTable::new(long, &Layout::Named(Vec::new()), None);
+        let page = table.page(&RowsQuery::default());
         assert_eq!(page.rows.len(), 100);
         assert_eq!(page.rows[0][0].chars().count(), CELL_CHARS + 1);
         let rest = RowsQuery {
             first: 100,
             ..RowsQuery::default()
         };
-        assert_eq!(table.page(&rest, None).rows.len(), 50);
+        assert_eq!(table.page(&rest).rows.len(), 50);
     }
 
     #[test]
     fn words_that_rust_reads_as_numbers_are_words() {
-        let table = ResultTable::new("inf\nnan\ninfinity\n".into(), false);
-        let page = table.page(&RowsQuery::default(), None);
+        let table = ResultTable::new(
+            "inf\nnan\ninfinity\n".into(),
+            &Layout::Named(Vec::new()),
+            None,
+        );
+        let page = table.page(&RowsQuery::default());
         assert_eq!(page.kinds, [ColumnKind::Texts]);
     }
 
     #[test]
     fn a_column_has_years_if_all_of_its_numbers_look_like_some() {
         let table = "1850\t1200\t1999\n1920\t7\t\n\t1400.5\tlater\n";
-        let kinds = ResultTable::new(table.into(), false).kinds;
+        let kinds = ResultTable::new(table.into(), &Layout::Named(Vec::new()), None).kinds;
         let expected = [ColumnKind::Years, ColumnKind::Numbers, ColumnKind::Texts];
         assert_eq!(kinds, expected);
     }

@@ -16,7 +16,7 @@ pub struct HelpedJob {
     pub job_id: JobId,
     /// Title of the job. Untrusted text.
     pub title: String,
-    /// Number of these results since Start.
+    /// Number of these results.
     pub results: u64,
 }
 

@@ -31,6 +31,7 @@ fn every_message_reads_back_from_its_json() {
         slots: 2,
         memory_pages: 1024,
         large_tasks: true,
+        only_public: true,
         key_file: None,
         paused: vec![PauseCause::Battery],
     });

@@ -19,7 +19,7 @@ use crate::page::ledger::{
     Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question,
 };
 use crate::page::submit::{
-    Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
+    Chart, Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
     LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine,
     ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts, StandingJobBounds,
     StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate, TaskSizing, ToSubmitter,
@@ -102,6 +102,7 @@ fn what_a_page_asks_is_read_back() {
             sort: Some((1, true)),
             search: "a".into(),
             first: 100,
+            chart: Some(ChartNotes { label: 0, value: 1 }.into()),
         }),
     ];
     messages.iter().for_each(assert_read_back);
@@ -152,6 +153,7 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
 #[test]
 fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
     let job = PublicJob {
+        waiting: None,
         job_id: JobId([1; 32]),
         number: Some(7),
         title: "Words".into(),
@@ -263,6 +265,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
     let split = SplitFacts {
         task_count: 1,
         total_bytes: u64::MAX,
+        limits: crate::job::Limits::default(),
         longest_bytes: 7,
         first: Vec::new(),
         split: "lines:64KiB".into(),
@@ -349,6 +352,7 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
             ..job()
         },
         reader: JobReader::Link,
+        function: Some("function map() {}".into()),
         output_files: 2,
         listing: Some(Listing {
             job_id: JobId([0x11; 32]),
@@ -444,6 +448,7 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
 #[test]
 fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
     let job = PublicJob {
+        waiting: None,
         job_id: JobId([1; 32]),
         number: Some(7),
         title: "Words".into(),
@@ -487,7 +492,14 @@ fn rows_and_programs_are_read_back() {
         rows: vec![vec!["a".into()]],
         found: 1,
         total: 2,
-        bars: vec![("a".into(), 0.5)],
+        chart: Some(Chart {
+            choice: ChartNotes { label: 0, value: 1 }.into(),
+            xs: vec!["a".into()],
+            positions: vec![0.5],
+            series: vec![("b".into(), vec![Some(0.5), None])],
+            is_cut: true,
+            is_mean: false,
+        }),
     };
     assert_read_back(&FromSubmitter::Rows(Box::new(page)));
     let titles = ("Count words".into(), "Counts words.".into());

@@ -1,12 +1,13 @@
 //! Tests of what released coordinators do not know: capacity, files, and resumed connections.
 
 use super::*;
-use crate::volunteer::protocol::{LEASE_MS, RESUME_MS, RefuseReason, SHORT_WALL_MS};
+use crate::volunteer::protocol::{LEASE_MS, Pause, RESUME_MS, RefuseReason, SHORT_WALL_MS};
 
 const SMALL: Capacity = Capacity {
     module_bytes: 1,
     files_bytes: 2,
     wall_ms: SHORT_WALL_MS,
+    ..Capacity::UNLIMITED
 };
 
 fn told(capacity: Capacity, file_lists: &[Digest]) -> Effect {
@@ -130,4 +131,53 @@ fn a_long_task_outlasts_a_short_sleep_of_the_machine() {
     let effects = shell.give(Event::Pinged);
     assert!(effects.contains(&unable(2, UnableReason::Frozen)));
     assert!(effects.contains(&alive(vec![nonce(1)])));
+}
+
+#[test]
+fn the_coordinator_learns_that_a_node_pauses_and_whether_it_is_on_battery() {
+    let mut shell = Shell::new(settings());
+    shell.join_extended("first");
+    let paused = |pause| {
+        told(
+            Capacity {
+                pause,
+                ..Capacity::UNLIMITED
+            },
+            &[],
+        )
+    };
+    assert!(
+        shell
+            .give(Event::Take(Intake::Closed))
+            .contains(&paused(Some(Pause::Other)))
+    );
+    assert_eq!(
+        shell.give(Event::OnBattery(true)),
+        [paused(Some(Pause::Battery))]
+    );
+    assert_eq!(shell.give(Event::OnBattery(true)), []);
+    assert!(
+        shell
+            .give(Event::Take(Intake::Open))
+            .contains(&paused(None))
+    );
+}
+
+#[test]
+fn a_node_for_public_jobs_asks_a_released_coordinator_for_no_tasks() {
+    let mut shell = Shell::new(Settings {
+        capacity: Capacity {
+            only_public: true,
+            ..SMALL
+        },
+        ..settings()
+    });
+    shell.give(Event::Start);
+    shell.give(Event::Opened);
+    shell.give(Event::Received(challenge(ORIGIN)));
+    let mut effects = shell.give(Event::Proved(proof()));
+    effects.extend(shell.give(Event::Received(welcome(4))));
+    effects.extend(shell.give(Event::Tick));
+    let asks = |effect: &Effect| matches!(effect, Effect::Send(ToCoordinator::Slots { free: 1.. }));
+    assert!(!effects.iter().any(asks), "{effects:?}");
 }

@@ -121,7 +121,7 @@ fn shows_growing_picture(teacher: &Browser) {
         let is_partial = drawn > 0 && drawn < all && teacher.has("#verified");
         (is_partial && teacher.has(".tile-running")).then_some(())
     });
-    assert!(teacher.has("#job-state .is-doing"), "it still runs");
+    assert!(!teacher.has("#job-state .is-done"), "it has not ended");
     teacher.assert_is_in_order_in_both_languages("job-running-picture");
     teacher.press("中文");
     teacher.click("a[href$='/screen']");

@@ -208,6 +208,8 @@ impl Table<'_> {
         let world = self.world;
         for path in [
             "status",
+            "operator",
+            "supply",
             "jobs/public",
             "nodes",
             "programs",
@@ -224,10 +226,14 @@ impl Table<'_> {
         self.open("GET nodes/{key}").of(node);
         // Only the volunteer's signature in the body counts.
         let unsigned = json!({"statement": "AAAA"});
-        self.open("POST nodes/{key}/name")
-            .of(node)
-            .body(unsigned)
-            .or(&[400]);
+        for part in ["name", "team"] {
+            self.open(&format!("POST nodes/{{key}}/{part}"))
+                .of(node)
+                .body(&unsigned)
+                .or(&[400]);
+        }
+        // The id is what lets somebody in.
+        self.open("GET teams/{id}").of("00".repeat(16)).or(&[404]);
         // `cluster::sources` searches the ledger of real storage nodes for private data.
         for part in ["blocks", "checkpoint", "evidence", "policy", "restored"] {
             self.open(&format!("GET ledger/{part}")).or(&[404]);
@@ -262,6 +268,8 @@ impl Table<'_> {
         self.row("GET posting", &[KEYS, WRITERS, &[Nobody]].concat());
         self.row("POST posting", &[Owner, OtherKey])
             .body(json!({"code": "wrong"}));
+        self.row("POST posting/requests", KEYS)
+            .body(json!({"note": "me"}));
         let posters = [Owner, OtherKey, JobsWrite, ProgramsWrite, Admin];
         let upload = self
             .row("PUT blobs/{sha256}", &posters)
@@ -370,6 +378,13 @@ impl Table<'_> {
         for (route, of, body) in [
             ("GET admin/audit", None, Value::Null),
             ("GET admin/health", None, Value::Null),
+            ("GET admin/history", None, Value::Null),
+            ("GET admin/requests", None, Value::Null),
+            (
+                "DELETE admin/requests/{key}",
+                Some(world.callers[&Reader].key().to_string()),
+                Value::Null,
+            ),
             ("GET admin/keys", None, Value::Null),
             (
                 "POST admin/keys/{key}/quota",

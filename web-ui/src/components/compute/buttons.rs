@@ -14,9 +14,14 @@ pub(crate) fn Buttons() -> Html {
     let view = &compute.view;
     let runs = view.location != NodeLocation::NotRunning;
     let is_paused = view.snapshot.reason == Some(Reason::Paused(PauseCause::User));
+    let is_on_battery = view.location == NodeLocation::ThisTab
+        && view.snapshot.reason == Some(Reason::Paused(PauseCause::Battery));
     let ends = view.snapshot.phase == Phase::Finishing;
     let group = use_node_ref();
-    let pressed = use_focus_after_press(group.clone(), (view.location, is_paused, ends));
+    let pressed = use_focus_after_press(
+        group.clone(),
+        (view.location, is_paused || is_on_battery, ends),
+    );
     let on_click = |command: NodeCommand| {
         let (on_command, pressed) = (compute.on_command.clone(), pressed.clone());
         Callback::from(move |event: MouseEvent| {
@@ -41,7 +46,11 @@ pub(crate) fn Buttons() -> Html {
                         <Icon name={IconName::Play} />{ start_word(&texts, view) }
                     </button>
                 }
-                if runs && !is_paused && !ends {
+                if is_on_battery {
+                    <button type="button" id="battery-this-time" class="primary large" onclick={on_click(NodeCommand::BatteryThisTime)}>
+                        <Icon name={IconName::Play} />{ texts.say("home-battery-this-time") }
+                    </button>
+                } else if runs && !is_paused && !ends {
                     <button type="button" id="pause" class="large" onclick={on_click(NodeCommand::Pause)}>
                         <Icon name={IconName::Pause} />{ texts.say("home-pause") }
                     </button>

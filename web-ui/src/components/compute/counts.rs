@@ -97,6 +97,6 @@ fn unable_sentence(texts: &Texts, reason: UnableReason) -> String {
     clippy::cast_precision_loss,
     reason = "nobody counts 2^53 tasks or bytes in one session"
 )]
-pub(super) const fn as_number(value: u64) -> f64 {
+pub(crate) const fn as_number(value: u64) -> f64 {
     value as f64
 }

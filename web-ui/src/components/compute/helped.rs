@@ -1,4 +1,4 @@
-//! The jobs that this browser has helped with since Start.
+//! The jobs that this browser has helped with.
 
 use super::counts::as_number;
 use crate::components::short::short_id;
@@ -17,8 +17,8 @@ const SHOWN: usize = 8;
 #[component]
 pub(crate) fn Helped() -> Html {
     let texts = use_texts();
-    let snapshot = use_compute().view.snapshot;
-    if snapshot.helped.is_empty() {
+    let history = use_compute().view.history;
+    if history.jobs.is_empty() {
         return Html::default();
     }
     let results = texts.say("home-helped-results");
@@ -39,7 +39,7 @@ pub(crate) fn Helped() -> Html {
                     <th scope="col">{ texts.say("home-helped-job") }</th>
                     <th scope="col" class="num">{ &results }</th>
                 </tr></thead>
-                <tbody>{ snapshot.helped.iter().take(SHOWN).map(row).collect::<Html>() }</tbody>
+                <tbody>{ history.jobs.iter().take(SHOWN).map(row).collect::<Html>() }</tbody>
             </table>
         </section>
     }

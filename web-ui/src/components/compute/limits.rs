@@ -20,18 +20,13 @@ pub(crate) fn Limits() -> Html {
         let select: HtmlSelectElement = event.target_unchecked_into();
         settings.memory_mib = select.value().parse().unwrap_or(settings.memory_mib);
     });
-    let choose_battery = on_setting(&compute, |settings, event| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        settings.on_battery = input.checked();
-    });
-    let choose_yielding = on_setting(&compute, |settings, event| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        settings.yields = input.checked();
-    });
-    let choose_large = on_setting(&compute, |settings, event| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        settings.large_tasks = input.checked();
-    });
+    let switch = |id: &'static str, label: String, checked: bool, set: fn(&mut Settings, bool)| {
+        let onchange = on_setting(&compute, move |settings, event| {
+            let input: HtmlInputElement = event.target_unchecked_into();
+            set(settings, input.checked());
+        });
+        html! { <label class="choice"><input {id} type="checkbox" {checked} {onchange} /><span>{ label }</span></label> }
+    };
     let memory = |mib: u32| {
         let name = texts.say_with("home-mib", [("mib", mib.into())]);
         html! { <option value={mib.to_string()} selected={settings.memory_mib == mib}>{ name }</option> }
@@ -58,20 +53,12 @@ pub(crate) fn Limits() -> Html {
                     <DataCap />
                 </div>
                 <div>
+                    { switch("only-public", texts.say("home-only-public"), settings.only_public, |settings, is_on| settings.only_public = is_on) }
                     if !browser::is_phone() {
-                        <label class="choice">
-                            <input id="large-tasks" type="checkbox" checked={settings.large_tasks} onchange={choose_large} />
-                            <span>{ texts.say("home-large-tasks") }</span>
-                        </label>
+                        { switch("large-tasks", texts.say("home-large-tasks"), settings.large_tasks, |settings, is_on| settings.large_tasks = is_on) }
                     }
-                    <label class="choice">
-                        <input id="on-battery" type="checkbox" checked={settings.on_battery} onchange={choose_battery} />
-                        <span>{ texts.say("home-on-battery") }</span>
-                    </label>
-                    <label class="choice">
-                        <input id="yields" type="checkbox" checked={settings.yields} onchange={choose_yielding} />
-                        <span>{ texts.say("home-yields") }</span>
-                    </label>
+                    { switch("on-battery", texts.say("home-on-battery"), settings.on_battery, |settings, is_on| settings.on_battery = is_on) }
+                    { switch("yields", texts.say("home-yields"), settings.yields, |settings, is_on| settings.yields = is_on) }
                     <ScheduleSwitch />
                     <ScheduleHours />
                 </div>
@@ -82,6 +69,7 @@ pub(crate) fn Limits() -> Html {
                     <li>{ texts.say("home-consent-what") }</li>
                     <li>{ texts.say("home-consent-whom") }</li>
                     <li>{ texts.say("home-consent-stop") }</li>
+                    <li>{ texts.say("home-consent-screen") }</li>
                 </ul>
             </div>
         </details>

@@ -4,7 +4,7 @@ use crate::components::error::english_details;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::texts::{Texts, use_texts};
 use shared::page::volunteer::NameState;
-use shared::volunteer::name::MAX_NAME_CHARS;
+use shared::volunteer::name::{MAX_NAME_CHARS, check_name};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -19,14 +19,32 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let field = use_node_ref();
+    let is_invalid = use_state(|| false);
     let save = {
-        let (field, on_command) = (field.clone(), compute.on_command.clone());
+        let (field, on_command, is_invalid) = (
+            field.clone(),
+            compute.on_command.clone(),
+            is_invalid.setter(),
+        );
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if let Some(field) = field.cast::<HtmlInputElement>() {
-                on_command.emit(NodeCommand::Name(field.value().trim().to_owned()));
+                let name = field.value().trim().to_owned();
+                let is_valid = check_name(&name).is_ok();
+                is_invalid.set(!is_valid);
+                if is_valid {
+                    on_command.emit(NodeCommand::Name(name));
+                }
             }
         })
+    };
+    let state = if *is_invalid {
+        html! { <p class="problem">{ texts.say("home-name-invalid") }</p> }
+    } else if compute.view.name_waits.is_some() && compute.view.location == NodeLocation::NotRunning
+    {
+        html! { <p class="note">{ texts.say("home-name-waits") }</p> }
+    } else {
+        answer(&texts, compute.view.snapshot.name.as_ref())
     };
     let shown = if name.is_empty() {
         texts.say("home-name-none")
@@ -36,8 +54,8 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
     html! {
         <>
             <p id="own-name">{ shown }</p>
-            // Only the worker of this tab can sign a name.
-            if compute.view.location == NodeLocation::ThisTab {
+            // This page cannot have the worker of another tab sign a name.
+            if compute.view.location != NodeLocation::OtherTab {
                 <form class="field" onsubmit={save}>
                     <label for="node-name">{ texts.say("home-name") }</label>
                     <div class="copy">
@@ -45,7 +63,7 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
                             spellcheck="false" aria-describedby="node-name-note" />
                         <button id="save-name">{ texts.say("home-name-save") }</button>
                     </div>
-                    <div id="name-state" role="status">{ state(&texts, compute.view.snapshot.name.as_ref()) }</div>
+                    <div id="name-state" role="status">{ state }</div>
                     <p class="note" id="node-name-note">{ texts.say("home-name-what") }</p>
                 </form>
             }
@@ -53,8 +71,8 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
     }
 }
 
-/// What became of the name that was typed last.
-fn state(texts: &Texts, state: Option<&NameState>) -> Html {
+/// What became of the name or the team that was sent last.
+pub(crate) fn answer(texts: &Texts, state: Option<&NameState>) -> Html {
     match state {
         None => Html::default(),
         Some(NameState::Sending) => {

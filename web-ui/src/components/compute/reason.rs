@@ -8,8 +8,15 @@ use gloo_timers::callback::Interval;
 use shared::page::volunteer::{PauseCause, Phase, Reason, Snapshot};
 use yew::prelude::*;
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct ReasonLineProps {
+    /// Number of volunteers that the job on this page lacks.
+    #[prop_or_default]
+    pub(crate) missing: Option<u32>,
+}
+
 #[component]
-pub(crate) fn ReasonLine() -> Html {
+pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let (view, snapshot) = (&compute.view, &compute.view.snapshot);
@@ -29,8 +36,15 @@ pub(crate) fn ReasonLine() -> Html {
         snapshot.reason.clone(),
         snapshot.running.len(),
         texts.clone(),
+        missing,
     );
-    let announced = use_memo(state, |_| state_sentence(&texts, snapshot));
+    let words = match (&snapshot.reason, missing) {
+        (Some(Reason::NoWork), Some(count)) => {
+            texts.say_with("home-reason-missing", [("count", count.into())])
+        }
+        _ => state_sentence(&texts, snapshot),
+    };
+    let announced = use_memo(state, |_| words.clone());
     let retry = {
         let on_command = compute.on_command.clone();
         Callback::from(move |_: MouseEvent| on_command.emit(NodeCommand::RetryNow))
@@ -47,7 +61,7 @@ pub(crate) fn ReasonLine() -> Html {
     html! {
         <div class="node-state">
             <p id="node-status" {class} data-phase={phase_name(snapshot.phase)} data-reason={code} aria-hidden="true">
-                { state_sentence(&texts, snapshot) }
+                { words }
             </p>
             <p role="status" class="unseen">{ &*announced }</p>
             if view.location == NodeLocation::OtherTab {

@@ -10,18 +10,21 @@ use shared::page::volunteer::Receipt;
 use shared::volunteer::protocol::Settlement;
 use yew::prelude::*;
 
-/// Maximum number of rows. Older receipts are on the pages of their jobs.
-const SHOWN: usize = 5;
+#[derive(Properties, PartialEq)]
+pub(crate) struct ReceiptsProps {
+    /// Maximum number of rows.
+    pub(crate) shown: usize,
+}
 
 /// Shows nothing while there are no receipts.
 #[component]
-pub(crate) fn Receipts() -> Html {
+pub(crate) fn Receipts(props: &ReceiptsProps) -> Html {
     let texts = use_texts();
-    let snapshot = use_compute().view.snapshot;
-    if snapshot.receipts.is_empty() {
+    let history = use_compute().view.history;
+    if history.receipts.is_empty() {
         return Html::default();
     }
-    let rows = snapshot.receipts.iter().take(SHOWN);
+    let rows = history.receipts.iter().take(props.shown);
     html! {
         <section class="stack" aria-labelledby="receipts">
             <h2 id="receipts">{ texts.say("home-receipts") }</h2>

@@ -1,36 +1,37 @@
 //! The coordinator's record of this browser's key: its name, its votes, and what limits it.
 
-use super::name::Name;
 use crate::api;
 use crate::compute::use_compute;
-use crate::texts::{Texts, use_texts};
+use crate::texts::Texts;
 use gloo_timers::callback::Interval;
 use shared::api::nodes::NodeView;
-use shared::page::volunteer::{Phase, Reason};
+use shared::page::volunteer::Reason;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
 const REFRESH_MS: u32 = 10_000;
 /// Latest time that a JavaScript date can have, ms. A ban beyond it never ends.
-const LAST_DAY_MS: u64 = 8_640_000_000_000_000;
+pub(crate) const LAST_DAY_MS: u64 = 8_640_000_000_000_000;
 
-/// Shows nothing before the key has joined for the first time.
-#[component]
-pub(crate) fn Record() -> Html {
-    let texts = use_texts();
-    let snapshot = use_compute().view.snapshot;
+/// The coordinator's record of this browser's key, with the votes of this session that it lacks.
+/// `None` before the key has joined for the first time.
+#[hook]
+pub(crate) fn use_own_record() -> Option<NodeView> {
+    let view = use_compute().view;
+    let snapshot = view.snapshot;
     // The coordinator's answer, and how many votes of this session were verified by then.
     let node = use_state(|| None::<(NodeView, u64)>);
     let setter = node.setter();
     let verified = use_mut_ref(|| 0);
     *verified.borrow_mut() = snapshot.counts.verified;
     // The coordinator does not know a key that has never joined.
-    let has_joined = matches!(
-        (snapshot.phase, &snapshot.reason),
-        (Phase::Idle | Phase::Computing | Phase::Distributing, _) | (_, Some(Reason::Banned))
-    );
+    let has_joined = snapshot.origin.is_some() || snapshot.reason == Some(Reason::Banned);
+    let history = &view.history;
     let key = snapshot.node_key.filter(|_| has_joined);
+    let key = key.or(history
+        .node_key
+        .filter(|_| snapshot.node_key.is_none() || !history.receipts.is_empty()));
     // Once a name is saved, the server's answer has it.
     let name = snapshot.name.clone();
     use_effect_with((key, snapshot.phase, name), move |(key, ..)| {
@@ -48,19 +49,18 @@ pub(crate) fn Record() -> Html {
         });
         move || drop(polling)
     });
-    let Some((node, verified_then)) = &*node else {
-        return Html::default();
-    };
-    let recorded = node.record.accepted;
-    let accepted = accepted_now(recorded, *verified_then, snapshot.counts.verified);
-    let lines = sentences(&texts, node, accepted).into_iter();
-    html! {
-        <section class="stack" aria-labelledby="record">
-            <h2 id="record">{ texts.say("home-record") }</h2>
-            <ul id="own-record">{ lines.map(|line| html! { <li>{ line }</li> }).collect::<Html>() }</ul>
-            <Name name={node.name.clone().unwrap_or_default()} />
-        </section>
-    }
+    let (mut node, verified_then) = (*node)
+        .clone()
+        .filter(|(node, _)| Some(node.node_key) == history.node_key)?;
+    let accepted = &mut node.record.accepted;
+    *accepted = accepted_now(*accepted, verified_then, snapshot.counts.verified);
+    Some(node)
+}
+
+/// What the record means for the volunteer.
+pub(crate) fn record_lines(texts: &Texts, node: &NodeView) -> Html {
+    let lines = sentences(texts, node, node.record.accepted).into_iter();
+    html! { <ul id="own-record">{ lines.map(|line| html! { <li>{ line }</li> }).collect::<Html>() }</ul> }
 }
 
 /// Accepted votes of this key. The coordinator's count is some seconds old. Later votes of this

@@ -8,7 +8,10 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 /// Callback that changes the settings by an event.
-pub(super) fn on_setting(compute: &Compute, change: fn(&mut Settings, &Event)) -> Callback<Event> {
+pub(super) fn on_setting(
+    compute: &Compute,
+    change: impl Fn(&mut Settings, &Event) + 'static,
+) -> Callback<Event> {
     let (on_command, settings) = (compute.on_command.clone(), compute.settings);
     Callback::from(move |event: Event| {
         let mut changed = settings;

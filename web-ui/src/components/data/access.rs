@@ -8,6 +8,7 @@ use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use shared::api::sources::{MAX_NOTE_CHARS, SourceAccess};
 use shared::page::submit::{PageError, SourceRequest};
+use std::cell::Cell;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -27,6 +28,13 @@ pub(crate) struct AccessProps {
 pub(crate) fn Access(props: &AccessProps) -> Html {
     let texts = use_texts();
     let card = &props.card;
+    let has_asked = use_memo(card.key.as_ref().map(|key| key.key), |_| Cell::new(false));
+    let is_open = props
+        .access
+        .is_some_and(|access| !access.may_read && access.asked_at_ms.is_none());
+    if let Some(access) = props.access.filter(|_| !is_open) {
+        has_asked.set(!access.may_read);
+    }
     html! {
         <section class="panel" id="access" aria-labelledby="access-heading">
             <h2 id="access-heading">{ texts.say("data-access") }</h2>
@@ -36,6 +44,9 @@ pub(crate) fn Access(props: &AccessProps) -> Html {
             if card.needs_key() {
                 <h3>{ texts.say("data-key") }</h3>
                 <Key card={card.clone()} />
+            }
+            if is_open && has_asked.get() {
+                <p role="status" id="declined">{ texts.say("submit-approval-declined") }</p>
             }
             if let Some(access) = props.access {
                 { rights(&texts, props, access) }

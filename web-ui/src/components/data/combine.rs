@@ -105,7 +105,7 @@ fn result(texts: &Texts, version: &str, media_type: &str, file: &Blob) -> Html {
                 </button>
             </div>
             if file.size() > 0.0 {
-                <ResultPreview blob={file.clone()} media_type={shown_as.to_owned()} len={0_u64} sha256={Digest::NONE}
+                <ResultPreview blob={file.clone()} media_type={shown_as.to_owned()} is_table=false sha256={Digest::NONE}
                     columns={Vec::<String>::new()} chart={None::<ChartNotes>} />
             } else {
                 <p id="combined-empty">{ texts.say("data-combined-empty") }</p>

@@ -14,6 +14,8 @@ pub(crate) struct ReadersProps {
     /// Name of the source.
     pub(crate) name: String,
     pub(crate) readers: Vec<ReaderView>,
+    /// What readers wrote when they asked. Only the owner has this.
+    pub(crate) granted: Vec<AccessRequestView>,
     /// Whether the source belongs to this browser's key.
     pub(crate) is_own: bool,
     /// Whether others may read the source only if its owner lets them in.
@@ -41,6 +43,9 @@ pub(crate) fn Readers(props: &ReadersProps) -> Html {
         let key = reader.key;
         html! {
             <li key={name.as_str()} class="row">
+                if let Some(request) = props.granted.iter().find(|request| request.key == key && !request.note.is_empty()) {
+                    <strong>{ &request.note }</strong>
+                }
                 <code title={name.clone()}>{ short(&name) }</code><span>{ until }</span>
                 if props.is_own {
                     <button type="button" class="quiet" onclick={allow.reform(move |_: MouseEvent| (key, Permission::TakenBack))}>
@@ -76,8 +81,8 @@ pub(crate) struct AccessRequestsProps {
     pub(crate) on_decide: Callback<SourceRequest>,
 }
 
-/// Who asks to read a source of this browser's key, with a button to let them in. Shows nothing if
-/// nobody asks.
+/// Who asks to read a source of this browser's key, with buttons to let them in or to decline.
+/// Shows nothing if nobody asks.
 #[component]
 pub(crate) fn AccessRequests(props: &AccessRequestsProps) -> Html {
     let texts = use_texts();
@@ -93,12 +98,22 @@ pub(crate) fn AccessRequests(props: &AccessRequestsProps) -> Html {
                 allow.emit((key, permission));
             }
         });
+        let name = props.name.clone();
+        let decline = props
+            .on_decide
+            .reform(move |_: MouseEvent| SourceRequest::Decline {
+                name: name.clone(),
+                reader: key,
+            });
         let key = key.to_string();
         html! {
             <li key={key.as_str()} class="panel">
                 <p>{ &request.note }</p>
                 <p class="note"><code title={key.clone()}>{ short(&key) }</code>{ " · " }{ texts.time(request.asked_at_ms) }</p>
-                <button type="button" class="let-in" disabled={permission.is_none()} onclick={let_in}>{ texts.say("data-let-in") }</button>
+                <div class="row">
+                    <button type="button" class="let-in" disabled={permission.is_none()} onclick={let_in}>{ texts.say("data-let-in") }</button>
+                    <button type="button" class="decline quiet" onclick={decline}>{ texts.say("data-decline") }</button>
+                </div>
             </li>
         }
     };

@@ -3,9 +3,12 @@
 
 use super::now::Now;
 use crate::browser;
+use crate::components::address::use_address;
 use crate::components::compute::{buttons::Buttons, limits::Limits, reason::ReasonLine};
+use crate::components::copy::CopyField;
 use crate::components::grid::TaskGrid;
 use crate::components::icon::{Icon, IconName};
+use crate::components::one_machine::OneMachine;
 use crate::components::tiles::{Tiles, own_tasks};
 use crate::compute::{NodeLocation, use_compute};
 use crate::public_jobs::{PublicFeed, ShownJob};
@@ -19,10 +22,12 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct HeroProps {
     pub(crate) feed: PublicFeed,
+    /// The form for a name, if it belongs here.
+    pub(crate) name: Html,
 }
 
 #[component]
-pub(crate) fn Hero(HeroProps { feed }: &HeroProps) -> Html {
+pub(crate) fn Hero(HeroProps { feed, name }: &HeroProps) -> Html {
     let texts = use_texts();
     let view = use_compute().view;
     let runs = view.location != NodeLocation::NotRunning;
@@ -34,10 +39,15 @@ pub(crate) fn Hero(HeroProps { feed }: &HeroProps) -> Html {
     };
     let is_idle = feed.running.as_ref().is_some_and(|jobs| jobs.is_empty());
     let idle = is_idle.then(|| no_job_words(&texts, runs));
+    let job = feed.shown.as_ref().map(|shown| &shown.progress);
+    let missing = job.and_then(|job| job.waiting?.missing_volunteers());
+    let number = job
+        .and_then(|job| job.job.number)
+        .filter(|_| runs && missing.is_some());
     html! {
         <section class="hero">
             <div class="hero-text">
-                <ReasonLine />
+                <ReasonLine {missing} />
                 <PageTitle class="display" text={heading} title={texts.say("home-title")} />
                 if runs {
                     <Now jobs={feed.running.clone()} />
@@ -48,6 +58,14 @@ pub(crate) fn Hero(HeroProps { feed }: &HeroProps) -> Html {
                 if !runs {
                     <p class="safety"><Icon name={IconName::Shield} /><span>{ texts.say("home-safety") }</span></p>
                 }
+                if let Some(number) = number {
+                    <PassOn {number} />
+                }
+                { name.clone() }
+                if view.location == NodeLocation::ThisTab && !browser::is_phone() {
+                    <p class="note" id="keep-visible">{ texts.say("home-keep-visible") }</p>
+                }
+                <OneMachine />
                 <Limits />
             </div>
             if let Some(shown) = &feed.shown {
@@ -56,6 +74,24 @@ pub(crate) fn Hero(HeroProps { feed }: &HeroProps) -> Html {
                 { no_job(&texts, idle) }
             }
         </section>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct PassOnProps {
+    /// Number of the public job.
+    number: u64,
+}
+
+/// The link with which others join a job. Shows nothing if their browsers cannot compute there.
+#[component]
+fn PassOn(&PassOnProps { number }: &PassOnProps) -> Html {
+    let texts = use_texts();
+    let address = use_address();
+    html! {
+        if address.lets_others_compute() == Some(true) {
+            <CopyField id="pass-on" label={texts.say("home-pass-on")} value={format!("{}/?job={number}", address.url)} />
+        }
     }
 }
 

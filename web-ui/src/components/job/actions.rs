@@ -33,7 +33,7 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
         <section class="stack" aria-labelledby="acts">
             <h2 id="acts">{ texts.say("job-acts") }</h2>
             <ul class="actions" role="list">
-                if is_whole {
+                if is_whole && props.update.view.deleted_at_ms.is_none() {
                     <Share id={props.update.view.job_id} address={props.address.clone()}
                         outputs={preview_output(&props.update.first_output)} />
                 }

@@ -6,6 +6,7 @@ use crate::browser;
 use crate::components::icon::{Icon, IconName};
 use crate::components::ledger::joined;
 use crate::components::ledger::steps::fault_line;
+use crate::components::one_machine::OneMachine;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
@@ -47,6 +48,7 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                 <h2 id="checked" class="unseen">{ texts.say("job-checked") }</h2>
                 if is_verified {
                     <p id="verified"><strong>{ texts.say_with("job-checked-tasks", [("good", ledger.good.into()), ("count", update.view.task_count.into())]) }</strong></p>
+                    <OneMachine />
                 } else {
                     <p>{ texts.say("job-checked-nothing") }</p>
                 }

@@ -17,14 +17,21 @@ pub(crate) fn Details(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let view = &update.view;
     let pair = |name: String, value: Html| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
     let time = |at| html! { texts.time(at) };
+    // The function itself is the job's common file. Its argument is empty then.
+    let args: Vec<String> = view
+        .args
+        .iter()
+        .filter(|arg| *arg != "code=")
+        .cloned()
+        .collect();
     html! {
         <details>
             <summary>{ texts.say("job-details") }{ " " }<small>{ texts.say("job-details-what") }</small></summary>
             <div class="stack">
                 <dl class="pairs" id="job-numbers">
                     { pair(texts.say("job-program"), html! { &view.program }) }
-                    if !view.args.is_empty() {
-                        { pair(texts.say("job-args"), html! { <code id="job-args">{ arguments(&view.args) }</code> }) }
+                    if !args.is_empty() {
+                        { pair(texts.say("job-args"), html! { <code id="job-args">{ arguments(&args) }</code> }) }
                     }
                     if let Some(source) = &update.source {
                         { pair(texts.say("job-data"), source_link(source)) }
@@ -41,6 +48,10 @@ pub(crate) fn Details(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                     { pair(texts.say("job-id"), html! { <code id="job-id">{ view.job_id.to_string() }</code> }) }
                 </dl>
                 { program_notice(&texts, view) }
+                if let Some(function) = &update.function {
+                    <h3>{ texts.say("job-function") }</h3>
+                    <pre tabindex="0" class="job-text" id="job-function"><code>{ function }</code></pre>
+                }
             </div>
         </details>
     }

@@ -14,10 +14,14 @@ pub(crate) fn Help(KnownJobProps { job }: &KnownJobProps) -> Html {
     let texts = use_texts();
     let view = use_compute().view;
     let can_start = view.location == NodeLocation::NotRunning && !view.is_blocked();
-    // Newcomers get no tasks of such a job.
+    // A newcomer would get no tasks of such a job.
     let is_closed = matches!(
         job.waiting(),
-        Some(WaitingReason::ProvenOnly { .. } | WaitingReason::PoolOnly { .. })
+        Some(
+            WaitingReason::ProvenOnly { .. }
+                | WaitingReason::PoolOnly { .. }
+                | WaitingReason::AllBusy { held: Some(_) }
+        )
     );
     // A storage node knows no progress, and has no volunteers.
     let is_running = job.progress.is_some() && job.state() == Some(JobState::Running);

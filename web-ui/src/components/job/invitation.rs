@@ -25,7 +25,15 @@ pub(crate) fn Invitation(InvitationProps { job, address }: &InvitationProps) -> 
                 <p class="note" id="invitation">{ texts.say("job-invite") }{ " " }<a href={url.clone()} target="_blank" rel="noopener">{ url }</a></p>
             }
         }
-        Some(false) => nobody_can_join(&texts),
+        Some(false) => html! {
+            <>
+                { nobody_can_join(&texts) }
+                if job.is_own() {
+                    <p class="note" id="own-volunteers">{ texts.say("job-invite-alone") }{ " " }<code>{ "manyhands serve --volunteers 3" }</code></p>
+                    <p class="note">{ texts.say("job-invite-save-key") }</p>
+                }
+            </>
+        },
         None => Html::default(),
     }
 }
@@ -33,7 +41,10 @@ pub(crate) fn Invitation(InvitationProps { job, address }: &InvitationProps) -> 
 /// Why nobody is invited, and how the operator changes that.
 pub(crate) fn nobody_can_join(texts: &Texts) -> Html {
     html! {
-        <p id="nobody-can-join">{ texts.say("job-invite-nobody") }{ " " }<code>{ SERVE_LINE }</code></p>
+        <div id="nobody-can-join" class="tight">
+            <p>{ texts.say("job-invite-nobody") }</p>
+            <p><code class="words">{ for SERVE_LINE.split_inclusive(' ').map(|word| html! { <span>{ word }</span> }) }</code></p>
+        </div>
     }
 }
 

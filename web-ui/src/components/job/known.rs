@@ -74,7 +74,7 @@ impl KnownJob {
 
     pub(crate) fn headline(&self) -> Option<Headline> {
         let (tasks, count) = self.tasks()?;
-        Some(Headline::of(self.state()?, tasks.failed, count))
+        Some(Headline::of(self.state()?, tasks.failed, count).with_reason(self.waiting()))
     }
 
     /// Why the job waits. `None` once it has ended.
@@ -87,6 +87,12 @@ impl KnownJob {
             (None, Some(update)) => update.view.waiting,
             (None, None) => None,
         }
+    }
+
+    /// Whether it stands still because volunteers are missing.
+    pub(crate) fn lacks_volunteers(&self) -> bool {
+        self.waiting()
+            .is_some_and(|reason| reason.missing_volunteers().is_some())
     }
 
     /// Estimated time left, seconds.
@@ -130,7 +136,10 @@ impl KnownJob {
     /// Title for the tab, with the progress before it.
     pub(crate) fn tab_title(&self, title: &str) -> String {
         match (self.headline(), self.tasks()) {
-            (Some(Headline::Running), Some((tasks, count))) => {
+            (
+                Some(Headline::Running | Headline::Waiting | Headline::Paused),
+                Some((tasks, count)),
+            ) => {
                 let percent = percent(decided(&tasks), count);
                 format!("{percent}% · {title}")
             }
@@ -175,6 +184,7 @@ mod tests {
             ..TaskCounts::default()
         };
         let job = PublicJob {
+            waiting: None,
             job_id: JobId([7; 32]),
             number: Some(38_080),
             title: "A fractal".into(),

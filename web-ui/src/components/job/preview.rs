@@ -1,12 +1,13 @@
 //! Preview of a result as text, table or image. Never as HTML or SVG, which may contain scripts.
 
 use super::table::Table;
+use crate::components::object_url::use_image_url;
 use crate::texts::use_texts;
 use shared::ids::Digest;
-use shared::page::submit::MAX_TABLE_BYTES;
+
 use shared::program::notes::ChartNotes;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Blob, Url};
+use web_sys::Blob;
 use yew::prelude::*;
 
 /// Length of the preview of a text, bytes.
@@ -16,8 +17,8 @@ const TEXT_BYTES: f64 = 65_536.0;
 pub(crate) struct ResultPreviewProps {
     pub(crate) blob: Blob,
     pub(crate) media_type: String,
-    /// Length of the result in bytes.
-    pub(crate) len: u64,
+    /// Whether the worker gives its rows.
+    pub(crate) is_table: bool,
     /// SHA-256 of the result.
     pub(crate) sha256: Digest,
     /// Names of the columns of a table without a header.
@@ -32,23 +33,13 @@ pub(crate) fn ResultPreview(props: &ResultPreviewProps) -> Html {
     let (blob, media_type) = (props.blob.clone(), props.media_type.clone());
     match props.media_type.as_str() {
         "image/png" | "image/jpeg" => html! { <Image {blob} {media_type} /> },
-        "text/tab-separated-values" if props.len <= MAX_TABLE_BYTES => {
+        _ if props.is_table => {
             html! { <Table sha256={props.sha256} columns={props.columns.clone()} chart={props.chart} /> }
         }
         "text/plain" | "text/tab-separated-values" | "application/json" => {
             html! { <Text {blob} /> }
         }
         _ => html! { <p class="note">{ texts.say("job-preview-none") }</p> },
-    }
-}
-
-/// Object URL of an image. Dropping it frees the image.
-struct ObjectUrl(String);
-
-impl Drop for ObjectUrl {
-    fn drop(&mut self) {
-        // Fails only for invalid URLs.
-        let _ = Url::revoke_object_url(&self.0);
     }
 }
 
@@ -61,16 +52,9 @@ struct ImageProps {
 #[component]
 fn Image(ImageProps { blob, media_type }: &ImageProps) -> Html {
     let texts = use_texts();
-    let key = (blob.clone(), media_type.clone());
-    let url = use_memo(key, |(blob, media_type)| {
-        // Sets the type whatever the bytes are: the browser decodes an image or shows nothing.
-        let typed = blob.slice_with_f64_and_f64_and_content_type(0.0, blob.size(), media_type);
-        let url = Url::create_object_url_with_blob(&typed.ok()?).ok()?;
-        Some(ObjectUrl(url))
-    });
-    match &*url {
+    match use_image_url(Some(blob), media_type) {
         Some(url) => {
-            html! { <img class="result-image" src={url.0.clone()} alt={texts.say("job-preview-image")} /> }
+            html! { <img class="result-image" src={url} alt={texts.say("job-preview-image")} /> }
         }
         None => html! { <p class="note">{ texts.say("job-preview-none") }</p> },
     }

@@ -1,5 +1,6 @@
 //! How far a job is: its picture or its tasks, in numbers too, and who helps.
 
+use super::compute_here::ComputeHere;
 use super::helpers::Helpers;
 use super::invitation::Invitation;
 use super::known::{KnownJob, decided};
@@ -38,7 +39,7 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
             <figure>
                 { drawing(&texts, job) }
                 <figcaption class="tight">
-                    <Segments {tasks} />
+                    <Segments {tasks} has_ended={job.has_ended()} />
                     if let Some((id, _)) = picture(job) {
                         <OwnParts job={id} />
                     }
@@ -53,9 +54,10 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
                     <p id="waiting">{ waiting_sentence(&texts, waiting) }</p>
                 }
                 if let Some(progress) = &job.progress {
-                    <Helpers count={progress.job.helpers} named={progress.helpers.clone()} has_ended={job.has_ended()} />
+                    <Helpers count={progress.job.helpers} named={progress.helpers.clone()} has_ended={job.has_ended()} is_running={tasks.running > 0} />
                 }
                 <Invitation job={job.clone()} address={address.clone()} />
+                <ComputeHere job={job.clone()} />
             </div>
         </section>
     }

@@ -1,6 +1,7 @@
 //! Result of a job: put together in this browser, shown, and offered as a download.
 
 use super::preview::ResultPreview;
+use super::spreadsheet::SaveSpreadsheet;
 use super::zip::SaveFiles;
 use crate::browser;
 use crate::components::bytes::bytes;
@@ -12,7 +13,7 @@ use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use js_sys::Array;
 use shared::api::jobs::Warning;
-use shared::page::submit::{ErrorCode, JobUpdate, ResultState, ToSubmitter};
+use shared::page::submit::{ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, ToSubmitter};
 use shared::program::notes::header_line;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
@@ -72,6 +73,13 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
                 <button type="button" id="stop-result" onclick={on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
             </div>
         },
+        ResultState::Computing { done } => html! {
+            <div class="row">
+                <label for="computing-here">{ texts.say_with("job-here-progress", [("done", (*done).into()), ("count", update.view.task_count.into())]) }</label>
+                <progress id="computing-here" max={update.view.task_count.to_string()} value={done.to_string()} />
+                <button type="button" id="stop-result" onclick={on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
+            </div>
+        },
         ResultState::Incomplete {
             missing,
             first,
@@ -94,31 +102,7 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
                 }
             </div>
         },
-        ResultState::Ready {
-            bytes: len,
-            sha256,
-            missing,
-        } => html! {
-            <div class="stack">
-                <div class="row">
-                    <span role="status" id="result-ready">
-                        { state_mark(IconName::Done, &texts.say("job-result-verified")) }{ " " }
-                        if result.is_some() { <span class="note">{ bytes(&texts, *len) }</span> }
-                    </span>
-                    if let Some(blob) = result {
-                        { download(&texts, update, blob) }
-                        { download_named(&texts, update, blob) }
-                    }
-                </div>
-                if *missing > 0 {
-                    <p class="notice">{ texts.say_with("job-result-missing", [("missing", (*missing).into())]) }</p>
-                }
-                if let Some(blob) = result.filter(|_| !props.is_drawn) {
-                    <ResultPreview blob={blob.clone()} media_type={update.media_type.clone()} len={*len} sha256={*sha256}
-                        columns={update.columns_in(texts.language().tag()).to_vec()} chart={update.chart} />
-                }
-            </div>
-        },
+        ResultState::Ready { .. } => ready(&texts, update, result, props.is_drawn),
     };
     html! {
         <section class="stack" aria-labelledby="result">
@@ -129,6 +113,58 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
             { body }
             { warnings(&texts, update) }
         </section>
+    }
+}
+
+/// A result with its downloads. `result` is `None` if there is nothing to show.
+fn ready(texts: &Texts, update: &JobUpdate, result: Option<&Blob>, is_drawn: bool) -> Html {
+    let ResultState::Ready {
+        bytes: len,
+        sha256,
+        missing,
+        unvoted,
+        is_table,
+    } = update.result
+    else {
+        return Html::default();
+    };
+    let columns = update.columns_in(texts.language().tag()).to_vec();
+    // The job may go on at any moment, and this result with it.
+    let is_so_far = missing > 0 && !update.view.state.has_ended();
+    let has_rows = (is_table || update.media_type == "text/plain") && len <= MAX_TABLE_BYTES;
+    html! {
+        <div class="stack">
+            <div class="row">
+                <span role="status" id={if is_so_far { "result-ready-so-far" } else { "result-ready" }}>
+                    if unvoted > 0 {
+                        { state_mark(IconName::Disputed, &texts.say("job-result-unvoted")) }
+                    } else if is_so_far {
+                        { state_mark(IconName::Waiting, &texts.say("job-result-incomplete-so-far")) }
+                    } else {
+                        { state_mark(IconName::Done, &texts.say("job-result-verified")) }
+                    }
+                    { " " }
+                    if result.is_some() { <span class="note">{ bytes(texts, len) }</span> }
+                </span>
+                if let Some(blob) = result {
+                    { download(texts, update, blob) }
+                    { download_named(texts, update, blob) }
+                    if has_rows {
+                        <SaveSpreadsheet id={update.view.job_id} columns={columns.clone()} />
+                    }
+                }
+            </div>
+            if missing > 0 {
+                <p class="notice" id="result-missing">{ texts.say_with("job-result-missing", [("missing", missing.into())]) }</p>
+            }
+            if unvoted > 0 {
+                <p class="notice" id="unvoted">{ texts.say_with("job-result-unvoted-what", [("count", unvoted.into())]) }</p>
+            }
+            if let Some(blob) = result.filter(|_| !is_drawn || unvoted > 0) {
+                <ResultPreview blob={blob.clone()} media_type={update.media_type.clone()} is_table={is_table && has_rows} {sha256}
+                    {columns} chart={update.chart} />
+            }
+        </div>
     }
 }
 

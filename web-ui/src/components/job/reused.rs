@@ -31,7 +31,9 @@ pub(super) fn Reused(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     };
     html! {
         <div id="reused">
-            <p>{ taken }</p>
+            if reuse.taken > 0 {
+                <p>{ taken }</p>
+            }
             if !reuse.computed.is_empty() {
                 <details>
                     <summary>{ texts.say("job-reuse-why") }</summary>

@@ -1,5 +1,6 @@
 //! Result with rows and columns. The worker sorts and searches it, and returns a page of rows.
 
+use super::chart::ResultChart;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::input_value;
@@ -66,12 +67,16 @@ pub(crate) fn Table(
     };
     let names = column_names(&texts, columns, &page);
     let find = texts.say_with("job-rows-search", [("count", page.total.into())]);
-    let value = chart.and_then(|chart| names.get(chart.value as usize));
+    let on_choose = {
+        let before = (*query).clone();
+        ask.reform(move |choice| RowsQuery {
+            chart: Some(choice),
+            ..before.clone()
+        })
+    };
     html! {
-        <div id="preview" class={if page.bars.is_empty() { "stack" } else { "two" }}>
-            if !page.bars.is_empty() {
-                { bars(&texts, &page.bars, value) }
-            }
+        <div id="preview" class={if page.chart.is_some() { "two" } else { "stack" }}>
+            <ResultChart page={Rc::clone(&page)} names={names.clone()} {on_choose} />
             <div class="stack">
                 <div class="find wide">
                     <Icon name={IconName::Find} />
@@ -194,11 +199,15 @@ fn head(
 fn line(texts: &Texts, page: &RowsPage, row: &[String]) -> Html {
     let cell = |(at, text): (usize, &String)| {
         let class = classes!(is_number(page, at).then_some("num"));
-        let written = match page.kinds.get(at) {
-            Some(ColumnKind::Numbers) => texts.number_text(text),
-            _ => text.clone(),
-        };
-        html! { <td {class}>{ written }</td> }
+        if page.kinds.get(at) != Some(&ColumnKind::Numbers) {
+            return html! { <td {class}>{ text }</td> };
+        }
+        match shortened(text) {
+            Some(short) => {
+                html! { <td {class} title={text.clone()}>{ texts.number_text(short) }{ "…" }</td> }
+            }
+            None => html! { <td {class}>{ texts.number_text(text) }</td> },
+        }
     };
     html! { <tr>{ for row.iter().enumerate().map(cell) }</tr> }
 }
@@ -236,29 +245,30 @@ fn turning(texts: &Texts, page: &RowsPage, ask: &Callback<RowsQuery>) -> Html {
     }
 }
 
-/// The highest values as bars, with the name of their column.
-fn bars(texts: &Texts, bars: &[(String, f64)], name: Option<&String>) -> Html {
-    let highest = bars.first().map_or(0.0, |(_, value)| *value);
-    let bar = |(label, value): &(String, f64)| {
-        // In thousandths of the highest one. Negative numbers have no bar.
-        let width = if highest > 0.0 {
-            (value / highest * 1000.0).max(0.0)
-        } else {
-            0.0
-        };
-        html! {
-            <li>
-                <span>{ label }</span>
-                <svg class="in-cell" viewBox="0 0 1000 10" preserveAspectRatio="none" aria-hidden="true"><rect width={width.to_string()} height="10" /></svg>
-                <span class="num">{ texts.number(*value) }</span>
-            </li>
-        }
+/// The beginning of a number whose fraction has more than six digits that are not leading zeros.
+fn shortened(number: &str) -> Option<&str> {
+    let (whole, fraction) = number.split_once('.')?;
+    let is_small = whole.trim_start_matches('-') == "0";
+    let zeros = if is_small {
+        fraction.len() - fraction.trim_start_matches('0').len()
+    } else {
+        0
     };
-    let name = name.map_or("", String::as_str);
-    html! {
-        <figure class="picture chart-panel" id="chart">
-            <figcaption>{ texts.say_with("job-chart", [("column", name.into())]) }</figcaption>
-            <ol class="bars" role="list">{ for bars.iter().map(bar) }</ol>
-        </figure>
+    let end = whole.len() + 1 + zeros + 6;
+    let is_plain = fraction.bytes().all(|byte| byte.is_ascii_digit());
+    number.get(..end).filter(|_| is_plain && end < number.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_long_fractions_are_shortened() {
+        assert_eq!(shortened("3.166666666666666666"), Some("3.166666"));
+        assert_eq!(shortened("-0.000012345678"), Some("-0.0000123456"));
+        for number in ["3.166666", "12345678901", "1.23456789e-7"] {
+            assert_eq!(shortened(number), None);
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! List of ledger blocks.
 
-use super::subjects::{Subject, use_subjects};
+use super::story::story;
+use super::subjects::{Subject, use_blocks};
 use super::titles::JobTitles;
 use crate::components::icon::{IconName, state_mark};
 use crate::route::Route;
@@ -32,35 +33,41 @@ pub(crate) fn BlockList(props: &BlockListProps) -> Html {
         titles,
     } = props;
     let texts = use_texts();
-    let subjects = use_subjects(head, &block_page.blocks);
+    let read = use_blocks(head, &block_page.blocks);
     let next = block_page
         .next
         .map(|next| ("before".into(), next.to_string().into()));
     let line = |block: &ListedBlock| {
-        let subjects = subjects.get(&block.view.height);
-        let about = subjects.map(|subjects| about(&texts, titles, subjects));
+        let subjects = read
+            .get(&block.view.height)
+            .map(|entries| Subject::all(entries));
+        let about = subjects.map(|subjects| about(&texts, titles, &subjects));
         row(&texts, block, about.unwrap_or_default())
     };
     html! {
         <>
-            <table class="dense" id="blocks">
-                <thead><tr>
-                    <th scope="col">{ texts.say("ledger-height") }</th>
-                    <th scope="col">{ texts.say("ledger-time") }</th>
-                    <th scope="col" class="num">{ texts.say("ledger-entries") }</th>
-                    <th scope="col">{ texts.say("ledger-about") }</th>
-                    <th scope="col">{ texts.say("ledger-here") }</th>
-                </tr></thead>
-                <tbody>{ for block_page.blocks.iter().map(line) }</tbody>
-            </table>
-            <nav class="row" aria-label={texts.say("ledger-pages")}>
-                if *is_older {
-                    <PageLink to={Route::Ledger} class="button">{ texts.say("ledger-newest") }</PageLink>
-                }
-                if let Some(next) = next {
-                    <PageLink to={Route::Ledger} class="button" query={Some(next)}>{ texts.say("ledger-older") }</PageLink>
-                }
-            </nav>
+            { story(&texts, titles, &block_page.blocks, &read) }
+            <section class="stack" aria-labelledby="blocks-heading">
+                <h2 id="blocks-heading">{ texts.say("ledger-blocks") }</h2>
+                <table class="dense" id="blocks">
+                    <thead><tr>
+                        <th scope="col">{ texts.say("ledger-height") }</th>
+                        <th scope="col">{ texts.say("ledger-time") }</th>
+                        <th scope="col" class="num">{ texts.say("ledger-entries") }</th>
+                        <th scope="col">{ texts.say("ledger-about") }</th>
+                        <th scope="col">{ texts.say("ledger-here") }</th>
+                    </tr></thead>
+                    <tbody>{ for block_page.blocks.iter().map(line) }</tbody>
+                </table>
+                <nav class="row" aria-label={texts.say("ledger-pages")}>
+                    if *is_older {
+                        <PageLink to={Route::Ledger} class="button">{ texts.say("ledger-newest") }</PageLink>
+                    }
+                    if let Some(next) = next {
+                        <PageLink to={Route::Ledger} class="button" query={Some(next)}>{ texts.say("ledger-older") }</PageLink>
+                    }
+                </nav>
+            </section>
         </>
     }
 }

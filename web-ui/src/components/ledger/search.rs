@@ -131,6 +131,7 @@ fn named_line(texts: &Texts, named: &Named) -> Html {
         NamedKind::Job => texts.say("entry-job"),
         NamedKind::Program => texts.say("entry-prog"),
         NamedKind::Data => texts.say("entry-source"),
+        NamedKind::Volunteer => texts.say("entry-node"),
     };
     let name = match named.page.clone() {
         Some(to) => html! { <PageLink {to}>{ &named.name }</PageLink> },

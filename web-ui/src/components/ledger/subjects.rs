@@ -5,7 +5,7 @@ use crate::components::short::short;
 use crate::ledger::read_block;
 use crate::submitter::use_submitter;
 use crate::texts::Texts;
-use shared::ids::{ChainId, JobId, NodeKey};
+use shared::ids::{JobId, NodeKey};
 use shared::ledger::entry::statement::Statement;
 use shared::page::ledger::{Head, ListedBlock, RawEntry};
 use std::cell::Cell;
@@ -14,9 +14,12 @@ use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-/// Maximum number of entries of a block that is read for the list. Larger ones would cost much
+/// No more blocks are read for one page once they have so many entries. They would cost much
 /// traffic.
-const MAX_ENTRIES: u32 = 100;
+const MAX_ENTRIES: u32 = 2_000;
+
+/// The entries of verified blocks, by height.
+pub(super) type Blocks = BTreeMap<u64, Rc<[Statement]>>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Subject {
@@ -55,12 +58,9 @@ impl Subject {
     }
 
     /// The subjects of a block, each once, in the order of its entries.
-    fn all(chain: ChainId, entries: &[RawEntry]) -> Vec<Self> {
+    pub(super) fn all(statements: &[Statement]) -> Vec<Self> {
         let mut subjects = Vec::new();
-        let statements = entries
-            .iter()
-            .filter_map(|entry| Statement::read(chain, &entry.0));
-        for subject in statements.filter_map(|statement| Self::of(&statement)) {
+        for subject in statements.iter().filter_map(Self::of) {
             if !subjects.contains(&subject) {
                 subjects.push(subject);
             }
@@ -80,15 +80,21 @@ impl Subject {
     }
 }
 
-/// Subjects of these blocks by height. Blocks are verified with all of their entries, one after the
+/// The entries of the newest of these blocks. Blocks are verified with all of their entries, one after the
 /// other, so they appear one by one.
 #[hook]
-pub(super) fn use_subjects(head: &Rc<Head>, blocks: &[ListedBlock]) -> BTreeMap<u64, Vec<Subject>> {
+pub(super) fn use_blocks(head: &Rc<Head>, blocks: &[ListedBlock]) -> Blocks {
     let submitter = use_submitter();
-    let subjects = use_state(BTreeMap::<u64, Vec<Subject>>::new);
-    let is_readable =
-        |block: &&ListedBlock| block.checked == Some(Ok(())) && block.view.count <= MAX_ENTRIES;
-    let readable = blocks.iter().filter(is_readable);
+    let subjects = use_state(Blocks::new);
+    let mut room = MAX_ENTRIES;
+    let readable = blocks
+        .iter()
+        .filter(|block| block.checked == Some(Ok(())))
+        .take_while(|block| {
+            let has_room = room > 0;
+            room = room.saturating_sub(block.view.count);
+            has_room
+        });
     let heights: Vec<u64> = readable.map(|block| block.view.height).collect();
     let (head, setter, before) = (Rc::clone(head), subjects.setter(), (*subjects).clone());
     use_effect_with(heights, move |heights| {
@@ -96,6 +102,8 @@ pub(super) fn use_subjects(head: &Rc<Head>, blocks: &[ListedBlock]) -> BTreeMap<
         let (heights, shown) = (heights.clone(), Rc::clone(&is_shown));
         spawn_local(async move {
             let mut known = before;
+            known.retain(|height, _| heights.contains(height));
+            setter.set(known.clone());
             for height in heights {
                 if known.contains_key(&height) {
                     continue;
@@ -106,7 +114,8 @@ pub(super) fn use_subjects(head: &Rc<Head>, blocks: &[ListedBlock]) -> BTreeMap<
                 let Some(entries) = entries.filter(|_| shown.get()) else {
                     return;
                 };
-                known.insert(height, Subject::all(head.chain(), &entries));
+                let read = |entry: &RawEntry| Statement::read(head.chain(), &entry.0);
+                known.insert(height, entries.iter().filter_map(read).collect());
                 setter.set(known.clone());
             }
         });
@@ -127,9 +136,9 @@ mod tests {
             cert(&job(), 0, &[0, 0, 1]).encode(chain()),
             policy(1).encode(chain()),
             fail(&job(), 1).encode(chain()),
-            b"no entry".to_vec(),
         ];
-        let subjects = Subject::all(chain(), &entries.map(RawEntry));
+        let subjects =
+            Subject::all(&entries.map(|entry| Statement::read(chain(), &entry).unwrap()));
         assert_eq!(subjects, [Subject::Job(id_of(&job())), Subject::Policy(1)]);
     }
 }

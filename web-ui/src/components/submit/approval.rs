@@ -1,7 +1,7 @@
 //! Says before the form is filled in that this browser may not post jobs here yet, and what to do.
 
-use super::PartProps;
 use super::key::use_key;
+use super::{PartProps, input_value};
 use crate::browser;
 use crate::components::command::Command;
 use crate::components::error::ErrorBox;
@@ -10,6 +10,7 @@ use crate::site::url_on_its_machine;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use gloo_timers::callback::Interval;
+use shared::api::sources::MAX_NOTE_CHARS;
 use shared::ids::SubmitterKey;
 use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::Cell;
@@ -34,6 +35,9 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     let has_waited = use_memo((), |()| Cell::new(false));
     use_operators_link(&has_waited);
     let link_error = use_link_error();
+    let note = use_state(String::new);
+    // Whether a request of this browser has waited.
+    let has_asked = use_memo(key, |_| Cell::new(false));
     // The answer about the link comes first.
     let can_ask = card.is_looked_up() && (form.may_post.is_some() || !has_waited.get());
     use_checks(can_ask, key, is_refused);
@@ -44,24 +48,45 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
         return Html::default();
     }
     has_waited.set(true);
-    let ask = Callback::from(move |_: MouseEvent| {
-        submitter.send(&ToSubmitter::MakeKey);
+    has_asked.set(has_asked.get() || form.asked_at_ms.is_some());
+    let oninput = {
+        let note = note.setter();
+        Callback::from(move |event: InputEvent| note.set(input_value(&event)))
+    };
+    let value = (*note).clone();
+    let onsubmit = Callback::from(move |event: SubmitEvent| {
+        event.prevent_default();
+        submitter.send(&ToSubmitter::AskToPost {
+            note: note.trim().to_owned(),
+        });
         // The operator approves this key and no other. The browser's answer changes nothing here.
         browser::ask_to_persist(|_| {});
     });
     html! {
         <section class="panel" id="approval" aria-labelledby="approval-heading">
             <h2 id="approval-heading">{ texts.say("submit-approval") }</h2>
-            if let Some(error) = link_error {
+            if let Some(error) = link_error.filter(|_| form.asked_at_ms.is_none()) {
                 <ErrorBox {error} />
             }
             <p>{ texts.say("submit-approval-what") }</p>
+            if let Some(at) = form.asked_at_ms {
+                <p role="status" id="asked">{ texts.say_with("submit-approval-asked", [("at", texts.time(at).into())]) }</p>
+            } else {
+                if has_asked.get() {
+                    <p role="status" id="declined">{ texts.say("submit-approval-declined") }</p>
+                }
+                <form class="stack" {onsubmit}>
+                    <div class="field">
+                        <label for="approval-note">{ texts.say("submit-approval-note") }</label>
+                        <input id="approval-note" type="text" maxlength={MAX_NOTE_CHARS.to_string()} {value} {oninput} autocomplete="off" />
+                    </div>
+                    <button class="primary" id="ask-approval">{ texts.say("submit-approval-ask") }</button>
+                </form>
+            }
             if let Some(key) = key {
                 <p>{ texts.say("submit-approval-line") }</p>
                 <Command id="approve-line" line={approve_line(key, &browser::origin())} />
                 <p class="note">{ texts.say("submit-approval-own") }</p>
-            } else {
-                <button type="button" class="primary" id="ask-approval" onclick={ask}>{ texts.say("submit-approval-ask") }</button>
             }
         </section>
     }
@@ -100,7 +125,7 @@ fn use_operators_link(has_waited: &Rc<Cell<bool>>) {
     });
 }
 
-/// Why the operator's link was refused.
+/// Why the operator's link or a request was refused.
 #[hook]
 fn use_link_error() -> Option<PageError> {
     let submitter = use_submitter();
@@ -112,7 +137,7 @@ fn use_link_error() -> Option<PageError> {
                 what: RequestKind::Posting,
                 error,
             } = message
-                && error.code == ErrorCode::NotApproved
+                && error.code != ErrorCode::Unreachable
             {
                 setter.set(Some(error.clone()));
             }

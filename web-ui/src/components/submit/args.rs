@@ -73,21 +73,25 @@ fn field(props: &PartProps, texts: &Texts, program: &ProgramFacts, arg: &ArgFact
     // Values, and what the user reads.
     let choices = |offered: Vec<(&str, String)>| {
         let default = arg.default.as_deref();
-        let default = default.and_then(|default| {
-            let known = offered.iter().find(|(value, _)| *value == default);
-            known.map(|(_, text)| text.clone())
-        });
-        let unset = match default {
+        let is_default = |value: &str| default == Some(value);
+        let unset = match offered.iter().find(|(value, _)| is_default(value)) {
             None => texts.say("submit-args-choose"),
-            Some(default) => texts.say_with("submit-args-default", [("value", default.into())]),
+            Some((_, name)) => {
+                texts.say_with("submit-args-default", [("value", name.as_str().into())])
+            }
         };
-        let offered = offered.into_iter();
+        let others = offered.into_iter().filter(|(value, _)| !is_default(value));
         let mut options: Vec<(AttrValue, AttrValue)> = vec![("".into(), unset.into())];
-        options.extend(offered.map(|(value, text)| -> (AttrValue, AttrValue) {
+        options.extend(others.map(|(value, text)| -> (AttrValue, AttrValue) {
             (value.to_owned().into(), text.into())
         }));
+        let value = if is_default(&value) {
+            String::new()
+        } else {
+            value.clone()
+        };
         html! {
-            <Select id={id.clone()} value={value.clone()} {options} on_choose={on_change.clone()} note={help.clone()} />
+            <Select id={id.clone()} {value} {options} on_choose={on_change.clone()} note={help.clone()} />
         }
     };
     let control = match &arg.kind {

@@ -4,11 +4,12 @@ use crate::components::ledger::joined;
 use crate::texts::{Language, Texts};
 use shared::job::input::{InputNote, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};
 
-/// A warning about secrets stands out, because nobody can take back what was sent.
+/// A warning stands out from the notes about harmless changes.
 pub(super) fn note_class(note: &InputNote) -> &'static str {
-    match note.remarks.as_slice() {
-        [(Remark::Secret, _)] => "notice input-note",
-        _ => "note input-note",
+    if note.remarks.iter().any(|(remark, _)| remark.is_change()) {
+        "note input-note"
+    } else {
+        "notice input-note"
     }
 }
 
@@ -73,13 +74,16 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         ),
         Remark::KeepsMark => texts.say_with("submit-input-keeps-mark", [("files", files.into())]),
         Remark::HasNul => texts.say_with("submit-input-nul", [("files", files.into())]),
+        Remark::Converted => texts.say_with("submit-input-converted", [("files", files.into())]),
+        Remark::NotConverted => {
+            texts.say_with("submit-input-not-converted", [("files", files.into())])
+        }
         Remark::NotUtf8(Some(encoding)) => texts.say_with(
             "submit-input-not-utf8",
             [
                 ("files", files.into()),
                 ("line", line.into()),
                 ("encoding", encoding.to_string().into()),
-                ("command", encoding.command().into()),
             ],
         ),
         Remark::NotUtf8(None) => texts.say_with(
@@ -154,7 +158,9 @@ mod tests {
         assert_eq!(notes.len(), 10, "all changes are one note");
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
-            assert_eq!(note_words(&english, note), note.text);
+            // The page has a button where the command line names its option.
+            let same = |text: &str| text.split("stay as they are").next().map(str::to_owned);
+            assert_eq!(same(&note_words(&english, note)), same(&note.text));
             let words = note_words(&chinese, note);
             let kind = if note.text.starts_with("Input") {
                 "输入："

@@ -28,10 +28,7 @@ pub(crate) fn use_key() -> KeyCard {
                         latest.is_known = true;
                         latest.error = None;
                     }
-                    FromSubmitter::KeyFile { text } => {
-                        browser::download("manyhands-submitter.key", text);
-                        return;
-                    }
+
                     FromSubmitter::Failed {
                         what: RequestKind::Key | RequestKind::Worker,
                         error,

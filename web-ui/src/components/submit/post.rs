@@ -5,6 +5,7 @@ use super::preview::missing_input;
 use super::time::local_time;
 use super::trust::{odds_of, price_of};
 use super::try_here::{TryButton, TryResult};
+use super::volunteers::Volunteers;
 use super::{PartProps, input_value};
 use crate::browser;
 use crate::components::bytes::bytes;
@@ -61,6 +62,9 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                         <span id="job-title-note" class="note">{ texts.say("submit-job-title-what") }</span>
                     </div>
                     <ListingFields {listing} {draws} {outputs} on_change={on_listing} />
+                    if form.is_public_picture() && form.draft.fresh {
+                        <p id="drawn-anew" class="note">{ texts.say("submit-drawn-anew") }</p>
+                    }
                     <p id="ledger-keeps" class="note">{ texts.say("submit-ledger-keeps") }</p>
                     <label class="choice">
                         <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
@@ -71,7 +75,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                     <div class="tight">
                         <p class="price">{ price_of(&texts, form) }</p>
                         <p>{ odds_of(&texts, form.draft.trust) }</p>
-                        { volunteers(&texts, form) }
+                        <Volunteers form={form.clone()} />
                     </div>
                     <button type="button" class="primary large" id="submit-job" disabled={!is_ready} onclick={submit} aria-describedby="submit-lacks">
                         { texts.say("submit-post") }
@@ -136,19 +140,4 @@ fn missing_step(texts: &Texts, form: &Form, is_understood: bool) -> String {
     } else {
         String::new()
     }
-}
-
-fn volunteers(texts: &Texts, form: &Form) -> Html {
-    let Some(status) = &form.status else {
-        return Html::default();
-    };
-    let said = if status.nodes.connected == 0 {
-        texts.say("submit-no-volunteers")
-    } else {
-        texts.say_with(
-            "submit-volunteers",
-            [("count", status.nodes.connected.into())],
-        )
-    };
-    html! { <p class="note">{ said }</p> }
 }

@@ -1,7 +1,9 @@
 //! Preview of the split: the number of tasks, and how the first one begins.
 
 use super::PartProps;
+use super::convert::Convert;
 use super::input_notes::{note_class, note_words};
+use super::picture_preview::PicturePreview;
 use super::time::sizing_note;
 use crate::components::bytes::bytes;
 use crate::components::error::{ErrorBox, error_sentence};
@@ -41,7 +43,15 @@ pub(super) fn Preview(props: &PartProps) -> Html {
     } else {
         html! { <p class="note" role="status">{ missing_input(&texts, form) }</p> }
     };
-    html! { <div id="tasks" class="stack">{ body }</div> }
+    html! {
+        <div id="tasks" class="stack">
+            { body }
+            <Convert form={form.clone()} />
+            if form.program.as_ref().is_some_and(|program| program.draws) {
+                <PicturePreview form={form.clone()} />
+            }
+        </div>
+    }
 }
 
 /// Why there are no tasks yet.

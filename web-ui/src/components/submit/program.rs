@@ -141,7 +141,7 @@ fn programs(texts: &Texts, form: &Form, choose: &Callback<String>) -> Html {
 }
 
 /// Title and summary of a program, in the language of the page if there is a translation.
-fn words<'a>(texts: &Texts, line: &'a ProgramLine) -> (&'a str, &'a str) {
+pub(crate) fn words<'a>(texts: &Texts, line: &'a ProgramLine) -> (&'a str, &'a str) {
     match line.titles.get(texts.language().tag()) {
         Some((title, summary)) => (title, summary),
         None => (&line.name, &line.summary),

@@ -7,12 +7,15 @@ use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
 use crate::components::job::known::KnownJob;
 use crate::components::job::progress::drawing;
+use crate::components::waiting::waiting_sentence;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::site::SiteAddress;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use crate::wake_lock::use_wake_lock;
+use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, UnixMs};
 use shared::page::submit::{ErrorCode, FromSubmitter, RequestKind, ToSubmitter};
 use std::collections::BTreeMap;
@@ -36,6 +39,7 @@ pub(super) struct ScreenProps {
 #[component]
 pub(super) fn Screen(props: &ScreenProps) -> Html {
     let texts = use_texts();
+    use_wake_lock(true);
     let ScreenProps { id, job, title, .. } = props;
     let (tasks, count) = job.tasks().unwrap_or_default();
     let tab = job.tab_title(title);
@@ -51,6 +55,9 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                 // Nobody at the projector would notice that the picture stands still.
                 if let Some(code) = props.error {
                     <p role="alert" id="screen-trouble">{ error_sentence(&texts, code) }</p>
+                }
+                if let Some(reason) = job.waiting().filter(WaitingReason::is_standstill) {
+                    <p role="status" id="waiting">{ waiting_sentence(&texts, &reason) }</p>
                 }
                 <Names job={job.clone()} />
                 <div class="join tight">
@@ -106,7 +113,7 @@ fn Names(NamesProps { job }: &NamesProps) -> Html {
     let all = names().map(|name| name_line(&texts, name, arrivals.is_new(name, now)));
     html! {
         <div class="tight">
-            <h2>{ helpers_sentence(&texts, progress.job.helpers, job.has_ended()) }</h2>
+            <h2>{ helpers_sentence(&texts, progress.job.helpers, job.has_ended(), progress.job.tasks.running > 0) }</h2>
             if !progress.helpers.is_empty() {
                 <ul class="names" role="list" id="screen-names">{ for all }</ul>
             }

@@ -64,7 +64,7 @@ pub(crate) fn SearchField(props: &SearchFieldProps) -> Html {
         wanted.clone()
     });
     html! {
-        <form role="search" class="find wide" {onsubmit}>
+        <form role="search" aria-label={label.clone()} class="find wide" {onsubmit}>
             <Icon name={IconName::Find} />
             <input id={*id} type="search" aria-label={label.clone()} placeholder={label.clone()}
                 value={(*typed).clone()} {oninput} maxlength="200" autocomplete="off" />

@@ -34,7 +34,8 @@ impl Row {
             id: job.job_id,
             title: job.title.clone(),
             note: job.by.clone(),
-            headline: Headline::of(job.state, job.tasks.failed, job.task_count),
+            headline: Headline::of(job.state, job.tasks.failed, job.task_count)
+                .with_reason(job.waiting),
             tasks: job.tasks,
             task_count: job.task_count,
             volunteers: Some(job.helpers),
@@ -52,7 +53,8 @@ impl Row {
             id: job.job_id,
             title: job.title.clone(),
             note: job.program.clone(),
-            headline: Headline::of(job.state, tasks.failed, job.task_count),
+            headline: Headline::of(job.state, tasks.failed, job.task_count)
+                .with_reason(job.waiting),
             tasks,
             task_count: job.task_count,
             volunteers: None,

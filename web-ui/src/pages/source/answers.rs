@@ -143,6 +143,7 @@ mod tests {
     fn rights(asked_at_ms: Option<UnixMs>) -> FromSubmitter {
         FromSubmitter::Source(SourceUpdate::Rights(SourceRights {
             name: "logs".to_owned(),
+            granted: Vec::new(),
             access: Some(SourceAccess {
                 may_read: false,
                 until_ms: None,

@@ -80,6 +80,7 @@ fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
             split: Box::new(SplitFacts {
                 task_count: 1,
                 total_bytes: 1,
+                limits: shared::job::Limits::default(),
                 longest_bytes: 1,
                 first: Vec::new(),
                 split: "lines:1MiB".to_owned(),

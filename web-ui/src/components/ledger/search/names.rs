@@ -1,10 +1,11 @@
-//! Finds jobs, programs and data by what people call them. The ledger has only hashes of most
+//! Finds jobs, programs, data and volunteers by what people call them. The ledger has only hashes of most
 //! things, so the server says which entries are about them.
 
 use crate::api::{self, NotRead};
 use crate::public_jobs::public_jobs;
 use crate::route::Route;
 use shared::api::Page;
+use shared::api::nodes::NodeView;
 use shared::api::programs::ProgramView;
 use shared::api::sources::SourceView;
 
@@ -18,6 +19,7 @@ pub(super) enum NamedKind {
     Job,
     Program,
     Data,
+    Volunteer,
 }
 
 /// Something with a name.
@@ -60,5 +62,13 @@ pub(super) async fn find_by_name(wanted: &str) -> Result<Vec<Named>, NotRead> {
         page: Some(Route::Source { name: version.name }),
         index: version.index,
     });
-    Ok(jobs.chain(programs).chain(sources).collect())
+    let nodes: Page<NodeView> =
+        api::json(&format!("nodes?page_size={LISTED}&name={search}")).await?;
+    let nodes = nodes.items.into_iter().map(|node| Named {
+        kind: NamedKind::Volunteer,
+        name: node.name.unwrap_or_default(),
+        page: Some(Route::Certificate { key: node.node_key }),
+        index: None,
+    });
+    Ok(jobs.chain(programs).chain(sources).chain(nodes).collect())
 }

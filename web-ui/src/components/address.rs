@@ -9,7 +9,7 @@ use yew::prelude::*;
 /// The address in the browser, if others can open it. Otherwise the best one that the server knows,
 /// once it has answered.
 #[hook]
-pub(super) fn use_address() -> SiteAddress {
+pub(crate) fn use_address() -> SiteAddress {
     let address = use_state(|| SiteAddress {
         url: browser::origin().into(),
         is_pending: is_only_here(&browser::origin()) && !browser::is_at_storage_node(),

@@ -1,0 +1,70 @@
+//! Teams of volunteers (`GET teams/{id}`, `POST nodes/{key}/team`). No route lists teams or says
+//! which one a volunteer is in: only those who have a team's link see it.
+
+use super::Api;
+use super::error::ApiError;
+use super::extract::{Json, Path};
+use super::nodes::{find, without_banned};
+use super::shares::Network;
+use crate::store::TeamJoined;
+use axum::extract::State;
+use axum::http::StatusCode;
+use shared::api::problem::{Problem, ProblemCode};
+use shared::api::teams::{JoinTeam, TeamView};
+use shared::crypto::http_auth::MAX_SKEW_MS;
+use shared::ids::{NodeKey, TeamId};
+use shared::volunteer::team::Membership;
+use std::sync::Arc;
+
+/// A team and its ranking, for everybody who knows its id.
+#[utoipa::path(get, path = "/api/v1/teams/{id}", tag = "nodes", params(("id" = TeamId, Path)),
+    responses((status = 200, body = TeamView), (status = 404, body = Problem)))]
+pub(super) async fn one(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(id): Path<TeamId>,
+) -> Result<axum::Json<TeamView>, ApiError> {
+    let _turn = api.shares.turn(network).await?;
+    let team = api.store.team(id).await?;
+    let team = team.ok_or_else(|| ApiError::not_found("team"))?;
+    let ranking = without_banned(&api, api.store.team_ranking(id).await?).await?;
+    Ok(axum::Json(TeamView { ranking, ..team }))
+}
+
+/// Puts a volunteer into a team, or into none.
+///
+/// The volunteer signs this itself. Its latest statement counts. The first member founds a team.
+#[utoipa::path(post, path = "/api/v1/nodes/{key}/team", tag = "nodes", params(("key" = NodeKey, Path)),
+    request_body = JoinTeam,
+    responses((status = 204, description = "It is in this team"), (status = 400, body = Problem), (status = 404, body = Problem)))]
+pub(super) async fn join(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(key): Path<NodeKey>,
+    Json(request): Json<JoinTeam>,
+) -> Result<StatusCode, ApiError> {
+    let membership = Membership::decode_signed(api.chain, &request.statement);
+    let membership = membership.map_err(|error| refused(format!("the signed team: {error}")))?;
+    if membership.node_key != key {
+        return Err(refused("the signed team is that of another volunteer"));
+    }
+    // A statement from the future would block all others until that time.
+    if membership.time_ms.since(api.clock.now()) > MAX_SKEW_MS {
+        return Err(refused(
+            "the team is signed in the future; check this machine's clock",
+        ));
+    }
+    find(&api, key).await?;
+    let _turn = api.shares.turn(network).await?;
+    match api.store.team_join(&membership).await? {
+        TeamJoined::Joined => Ok(StatusCode::NO_CONTENT),
+        TeamJoined::Outdated => Err(refused(
+            "the volunteer has chosen a team later; sign this one again",
+        )),
+        TeamJoined::OtherName => Err(refused("the team with this id has another name")),
+    }
+}
+
+fn refused(detail: impl Into<String>) -> ApiError {
+    ApiError::field(ProblemCode::InvalidRequest, "/statement", detail)
+}

@@ -1,0 +1,175 @@
+//! What the ledger says that one volunteer has contributed. A certificate shows this.
+
+use crate::ids::{JobId, NodeKey, UnixMs};
+use crate::ledger::entry::statement::Statement;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Whose votes are counted, and in how many entries from the first one on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contributor {
+    pub node_key: NodeKey,
+    pub entries: u64,
+}
+
+/// The agreeing votes of a volunteer in Certs that are not void.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contribution {
+    pub of: Contributor,
+    /// Number of these votes.
+    pub results: u64,
+    /// Number of their jobs.
+    pub jobs: u64,
+    /// Their fuel.
+    pub fuel: u64,
+    /// Number of further votes that counted then, but are void now.
+    pub revoked_since: u64,
+    /// Times of the first and the last block with such a vote.
+    pub period: Option<[UnixMs; 2]>,
+}
+
+/// Counts a [`Contribution`]. It must get all entries in order.
+#[derive(Debug)]
+pub struct ContributionCounter {
+    of: Contributor,
+    /// Index of the next entry.
+    next: u64,
+    /// Job and fuel of each Cert with the volunteer's vote, by index.
+    certs: BTreeMap<u64, (JobId, u64)>,
+    /// Time of each block with such a Cert, by the index of its header.
+    times: BTreeMap<u64, UnixMs>,
+    revoked_since: u64,
+}
+
+impl ContributionCounter {
+    pub const fn new(of: Contributor) -> Self {
+        Self {
+            of,
+            next: 0,
+            certs: BTreeMap::new(),
+            times: BTreeMap::new(),
+            revoked_since: 0,
+        }
+    }
+
+    /// Takes the next entry; `None` if it cannot be read. A Void counts also after the last entry
+    /// that was asked for, so a certificate shows no result that was revoked since.
+    pub fn push(&mut self, statement: Option<&Statement>) {
+        let index = self.next;
+        self.next = index.saturating_add(1);
+        match statement {
+            Some(Statement::Cert(cert))
+                if index < self.of.entries
+                    && cert
+                        .agree
+                        .iter()
+                        .any(|vote| vote.node_key == self.of.node_key) =>
+            {
+                self.certs.insert(index, (cert.job_id, cert.outcome.fuel));
+            }
+            Some(Statement::Void(void)) => {
+                let is_own = self.certs.remove(&void.cert_index).is_some();
+                self.revoked_since += u64::from(is_own && index >= self.of.entries);
+            }
+            // A header ends its block.
+            Some(Statement::Header(header))
+                if self.certs.keys().next_back() > self.times.keys().next_back() =>
+            {
+                self.times.insert(index, header.time_ms);
+            }
+            _ => {}
+        }
+    }
+
+    /// The contribution so far. It names no more entries than there were.
+    pub fn contribution(&self) -> Contribution {
+        let time_of = |cert: Option<&u64>| self.times.range(cert?..).next().map(|(_, time)| *time);
+        let jobs: BTreeSet<JobId> = self.certs.values().map(|(job, _)| *job).collect();
+        Contribution {
+            of: Contributor {
+                entries: self.of.entries.min(self.next),
+                ..self.of
+            },
+            results: self.certs.len() as u64,
+            jobs: jobs.len() as u64,
+            fuel: self
+                .certs
+                .values()
+                .fold(0, |sum, (_, fuel)| sum.saturating_add(*fuel)),
+            revoked_since: self.revoked_since,
+            period: time_of(self.certs.keys().next())
+                .zip(time_of(self.certs.keys().next_back()))
+                .map(Into::into),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::{Digest, SeatNonce, Signature};
+    use crate::ledger::entry::void::{Void, VoidReason};
+    use crate::vote::cert::{Cert, Relaxed};
+    use crate::vote::counted::SeatVote;
+    use crate::vote::outcome::Outcome;
+
+    fn cert(job: u8, fuel: u64, voters: [u8; 2]) -> Statement {
+        let vote = |key| SeatVote {
+            node_key: NodeKey([key; 32]),
+            attempt: 0,
+            seat: 0,
+            nonce: SeatNonce([0; 16]),
+            signature: Signature([0; 64]),
+        };
+        Statement::Cert(Box::new(Cert {
+            job_id: JobId([job; 32]),
+            task: 0,
+            attempt: 0,
+            chosen: 3,
+            relaxed: Relaxed::default(),
+            input_sha256: Digest::NONE,
+            module_sha256: Digest::NONE,
+            outcome: Outcome::ok(b"", fuel),
+            agree: voters.map(vote).into(),
+            dissent: Vec::new(),
+            referee: None,
+        }))
+    }
+
+    #[test]
+    fn only_own_votes_count_that_are_early_enough_and_not_void() {
+        let void = Void {
+            cert_index: 3,
+            reason: VoidReason::Audit,
+            votes: Vec::new(),
+            referee: None,
+        };
+        let entries = [
+            cert(1, 5, [1, 2]),
+            cert(1, 60, [2, 3]),
+            cert(2, 700, [1, 3]),
+            cert(3, 8000, [1, 2]),
+            cert(2, 90_000, [1, 2]),
+            Statement::Void(Box::new(void)),
+        ];
+        let count = |entries_asked| {
+            let mut counter = ContributionCounter::new(Contributor {
+                node_key: NodeKey([1; 32]),
+                entries: entries_asked,
+            });
+            for entry in &entries {
+                counter.push(Some(entry));
+            }
+            let found = counter.contribution();
+            (
+                found.of.entries,
+                found.results,
+                found.jobs,
+                found.fuel,
+                found.revoked_since,
+            )
+        };
+        assert_eq!(count(4), (4, 2, 2, 705, 1));
+        assert_eq!(count(u64::MAX), (6, 3, 2, 90_705, 0));
+    }
+}

@@ -1,0 +1,360 @@
+//! A result as rows of cells, for tables on pages and for spreadsheets.
+
+use crate::job::sweep::without_mark;
+use crate::program::notes::{Notes, column_names};
+use crate::text::json;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// Objects with more different keys stay lines of text. Otherwise the table could grow with the
+/// square of its rows.
+const MAX_KEYS: usize = 256;
+const BEGINNING_BYTES: usize = 64 * 1024;
+/// Spreadsheets keep so many digits of a number (Microsoft, "Excel specifications and limits").
+const EXACT_DIGITS: usize = 15;
+
+/// What is known about a result before it is read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Layout {
+    /// Nothing. Its lines may be JSON objects, JSON arrays, or cells between tabs.
+    Unknown,
+    /// Cells between tabs, in columns with these names.
+    Named(Vec<String>),
+    /// Cells between tabs, below a line with the names of the columns.
+    HeaderLine,
+    /// The table of a sweep.
+    Sweep,
+}
+
+impl Layout {
+    /// The layout of a job's result. `language` chooses the names of the columns.
+    pub fn of(notes: &Notes, is_sweep: bool, language: &str) -> Self {
+        match column_names(&notes.columns, language) {
+            _ if is_sweep => Self::Sweep,
+            _ if notes.has_header => Self::HeaderLine,
+            [] => Self::Unknown,
+            names => Self::Named(names.to_vec()),
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Format {
+    Tabs,
+    Sweep,
+    /// With the column of each key.
+    Objects(BTreeMap<String, usize>),
+    Arrays,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Cell<'a> {
+    pub text: Cow<'a, str>,
+    /// Whether the result says that it is text, as JSON does with quotes.
+    is_quoted: bool,
+}
+
+impl<'a> Cell<'a> {
+    fn plain(text: &'a str) -> Self {
+        Self {
+            text: text.into(),
+            is_quoted: false,
+        }
+    }
+
+    fn json(value: &'a str) -> Self {
+        if value.starts_with('"') || value == "null" {
+            return Self {
+                text: json::text_of(value).into(),
+                is_quoted: true,
+            };
+        }
+        Self::plain(value)
+    }
+
+    /// Its value, if it reads as a finite number. Words such as `inf` and `nan` are none.
+    pub fn value(&self) -> Option<f64> {
+        self.text
+            .parse()
+            .ok()
+            .filter(|number: &f64| number.is_finite())
+    }
+
+    /// Its value, if a spreadsheet loses nothing by taking it for a number. That excludes `007`,
+    /// `+49`, ids such as `2310009E13`, and whole numbers of more than 15 digits.
+    pub fn exact_value(&self) -> Option<f64> {
+        let text = self.text.strip_prefix('-').unwrap_or(&self.text);
+        let (whole, rest) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
+        let is_usual = match rest.as_bytes() {
+            [] => whole.len() <= EXACT_DIGITS,
+            [b'.', digit, ..] => digit.is_ascii_digit(),
+            [b'e' | b'E', b'+' | b'-', ..] => true,
+            _ => false,
+        };
+        let has_no_padding = whole == "0" || !(whole.is_empty() || whole.starts_with('0'));
+        self.value()
+            .filter(|_| is_usual && has_no_padding && !self.is_quoted)
+    }
+}
+
+/// A result whose lines are rows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Rows {
+    text: String,
+    format: Format,
+    header: Vec<String>,
+    /// Where the lines of the rows begin.
+    starts: Vec<usize>,
+}
+
+impl Rows {
+    pub fn new(text: String, layout: &Layout) -> Self {
+        let (mut starts, mut start) = (Vec::new(), 0);
+        for line in text.split_inclusive('\n') {
+            starts.push(start);
+            start += line.len();
+        }
+        let mut rows = Self {
+            text,
+            format: Format::Tabs,
+            header: Vec::new(),
+            starts,
+        };
+        match layout {
+            Layout::Named(names) => rows.header.clone_from(names),
+            Layout::HeaderLine => rows.take_header(),
+            Layout::Sweep => {
+                rows.format = Format::Sweep;
+                rows.take_header();
+            }
+            Layout::Unknown => rows.recognise(),
+        }
+        rows
+    }
+
+    fn recognise(&mut self) {
+        if let Some((header, columns)) = object_keys(&self.text) {
+            (self.header, self.format) = (header, Format::Objects(columns));
+            return;
+        }
+        if self
+            .text
+            .lines()
+            .all(|line| json::array_items(line).is_some())
+        {
+            self.format = Format::Arrays;
+        }
+        if self.begins_with_header() {
+            self.take_header();
+        }
+    }
+
+    /// Whether the first row has only words, and one of them stands above nothing but numbers.
+    fn begins_with_header(&self) -> bool {
+        let first = self.cells(0);
+        if self.len() < 2
+            || first
+                .iter()
+                .any(|cell| cell.text.is_empty() || cell.value().is_some())
+        {
+            return false;
+        }
+        // `None` while the column is empty.
+        let mut is_numbers = vec![None; first.len()];
+        for row in 1..self.len() {
+            for (known, cell) in is_numbers.iter_mut().zip(self.cells(row)) {
+                if !cell.text.is_empty() {
+                    *known = Some(*known != Some(false) && cell.value().is_some());
+                }
+            }
+        }
+        is_numbers.contains(&Some(true))
+    }
+
+    fn take_header(&mut self) {
+        if !self.is_empty() {
+            self.header = self
+                .cells(0)
+                .into_iter()
+                .map(|cell| cell.text.into_owned())
+                .collect();
+            self.starts.remove(0);
+        }
+    }
+
+    /// Whether a result of unknown layout is better shown as a table. Looks at its beginning.
+    pub fn is_table(result: &[u8]) -> bool {
+        let beginning = result.get(..BEGINNING_BYTES).map_or(result, |cut| {
+            let end = cut.iter().rposition(|byte| *byte == b'\n');
+            cut.get(..end.unwrap_or_default()).unwrap_or_default()
+        });
+        let beginning = str::from_utf8(beginning).unwrap_or_default();
+        let all = |is_row: fn(&str) -> bool| beginning.lines().all(is_row);
+        !beginning.is_empty()
+            && (all(|line| line.contains('\t'))
+                || object_keys(beginning).is_some()
+                || all(|line| json::array_items(line).is_some()))
+    }
+
+    /// Names of the columns. Empty if the result has none.
+    pub fn header(&self) -> &[String] {
+        &self.header
+    }
+
+    pub const fn len(&self) -> usize {
+        self.starts.len()
+    }
+
+    pub const fn is_empty(&self) -> bool {
+        self.starts.is_empty()
+    }
+
+    /// The cells of a row, from 0. Rows can have different lengths.
+    pub fn cells(&self, row: usize) -> Vec<Cell<'_>> {
+        let rest = self
+            .starts
+            .get(row)
+            .and_then(|start| self.text.get(*start..));
+        let line = rest
+            .and_then(|rest| rest.lines().next())
+            .unwrap_or_default();
+        match &self.format {
+            Format::Tabs => line.split('\t').map(Cell::plain).collect(),
+            Format::Sweep => line
+                .split('\t')
+                .map(without_mark)
+                .map(Cell::plain)
+                .collect(),
+            Format::Arrays => json::array_items(line)
+                .into_iter()
+                .flatten()
+                .map(Cell::json)
+                .collect(),
+            Format::Objects(columns) => {
+                let mut cells = vec![Cell::default(); columns.len()];
+                for (key, value) in json::object_fields(line).into_iter().flatten() {
+                    if let Some(cell) = columns.get(&key).and_then(|at| cells.get_mut(*at)) {
+                        *cell = Cell::json(value);
+                    }
+                }
+                cells
+            }
+        }
+    }
+
+    /// One cell; empty if the row is shorter.
+    pub fn cell(&self, row: usize, column: usize) -> Cell<'_> {
+        self.cells(row).into_iter().nth(column).unwrap_or_default()
+    }
+}
+
+/// The keys of all lines in the order in which they come, and the place of each. `None` unless
+/// every line is a JSON object.
+fn object_keys(text: &str) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
+    let (mut keys, mut places) = (Vec::new(), BTreeMap::new());
+    for line in text.lines() {
+        for (key, _) in json::object_fields(line)? {
+            if !places.contains_key(&key) {
+                places.insert(key.clone(), keys.len());
+                keys.push(key);
+            }
+        }
+        if keys.len() > MAX_KEYS {
+            return None;
+        }
+    }
+    (!keys.is_empty()).then_some((keys, places))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The header and the rows, with `|` between cells.
+    fn read(text: &str, layout: &Layout) -> (String, Vec<String>) {
+        let rows = Rows::new(text.into(), layout);
+        let line = |row| {
+            rows.cells(row)
+                .iter()
+                .map(|cell| &*cell.text)
+                .collect::<Vec<_>>()
+                .join("|")
+        };
+        (rows.header().join("|"), (0..rows.len()).map(line).collect())
+    }
+
+    #[test]
+    fn what_functions_return_becomes_rows() {
+        for (text, header, rows) in [
+            (
+                "{\"a\":\"x\\ty\"}\n{\"b\":2,\"a\":null}\n",
+                "a|b",
+                vec!["x\ty|", "|2"],
+            ),
+            ("[\"town\",\"n\"]\n[\"Ulm\",2]\n", "town|n", vec!["Ulm|2"]),
+            (
+                "town\tn\r\nUlm\t2\r\nRom\t\r\n",
+                "town|n",
+                vec!["Ulm|2", "Rom|"],
+            ),
+            ("Ulm\t2\nRom\t3", "", vec!["Ulm|2", "Rom|3"]),
+            (
+                "Ulm\tsouth\nKiel\tnorth\n",
+                "",
+                vec!["Ulm|south", "Kiel|north"],
+            ),
+            ("{\"a\":1}\nplain\n", "", vec!["{\"a\":1}", "plain"]),
+        ] {
+            let found = read(text, &Layout::Unknown);
+            assert_eq!(
+                (found.0.as_str(), &found.1),
+                (header, &rows.into_iter().map(String::from).collect()),
+                "{text}"
+            );
+        }
+        assert!(Rows::is_table(b"a\t1\n") && !Rows::is_table(b"a\t1\nb\n") && !Rows::is_table(b""));
+    }
+
+    #[test]
+    fn only_a_sweep_loses_the_apostrophe_before_a_formula() {
+        let text = "x\ty\n'=1+1\t'tis\n";
+        assert_eq!(read(text, &Layout::Sweep).1, ["=1+1|'tis"]);
+        assert_eq!(read(text, &Layout::HeaderLine).1, ["'=1+1|'tis"]);
+    }
+
+    #[test]
+    fn a_cell_is_a_number_only_if_that_loses_nothing() {
+        for number in [
+            "0",
+            "-12",
+            "0.5",
+            "3.166666666666666666",
+            "1e-07",
+            "1.5E3",
+            "999999999999999",
+        ] {
+            assert_eq!(
+                Cell::plain(number).exact_value(),
+                number.parse().ok(),
+                "{number}"
+            );
+        }
+        for text in [
+            "007",
+            "+49",
+            "=1+1",
+            "2310009E13",
+            "1234567890123456",
+            "1.",
+            ".5",
+            "NaN",
+            "1.0e999",
+            " 1",
+            "",
+        ] {
+            assert_eq!(Cell::plain(text).exact_value(), None, "{text}");
+        }
+        assert_eq!(Cell::json("\"12\"").exact_value(), None);
+    }
+}

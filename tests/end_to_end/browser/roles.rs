@@ -1,0 +1,37 @@
+//! Each role's whole way, with nothing but the address of the server. `standing` has that of a
+//! publisher's standing job.
+
+mod alone;
+mod analyst;
+mod operator;
+mod phone;
+mod publisher;
+mod reader;
+mod sceptic;
+mod teacher;
+
+use tests::browser::Browser;
+
+/// Counts the wake locks that a page holds, in `window.awake`.
+const WAKE_LOCKS: &str = "window.awake = 0;
+    Object.defineProperty(navigator, 'wakeLock', {value: {request: async kind => {
+        if (kind === 'screen') awake += 1;
+        return {released: false, release: async () => { awake -= 1; }};
+    }}})";
+
+fn until_wake_locks(browser: &Browser, count: u32) {
+    browser.until(&format!("it holds {count} wake locks"), |browser| {
+        (browser.string("return String(awake)") == count.to_string()).then_some(())
+    });
+}
+
+fn until_has(browser: &Browser, css: &str) {
+    browser.until(&format!("{css} is there"), |browser| {
+        browser.has(css).then_some(())
+    });
+}
+
+fn value(browser: &Browser, css: &str) -> String {
+    until_has(browser, css);
+    browser.string(&format!("return document.querySelector('{css}').value"))
+}

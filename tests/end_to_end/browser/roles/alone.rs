@@ -1,0 +1,56 @@
+//! A curious person with one machine.
+
+use super::until_has;
+use tests::browser::{Browser, Draft};
+use tests::cluster::Cluster;
+
+#[test]
+fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
+    let cluster = Cluster::start(&[]);
+    cluster.text_file(5_000);
+    let input = cluster.user.home().join("input.txt");
+    let browser = Browser::start();
+    browser.drafts(&cluster.url(), &Draft::word_count(&input, "lines:2KiB"));
+    browser.until_text(
+        "#supply",
+        "It needs 2 volunteers besides you, and 0 can take it",
+    );
+    let job = browser.agrees_and_submits();
+    browser.until_text("#job-state", "Waiting");
+    browser.until_text("#own-volunteers", "serve --volunteers 3");
+    browser.reload();
+    until_has(&browser, "#compute-here");
+    browser.assert_is_in_order_in_both_languages("alone-waiting");
+    let key = browser.key_file();
+    browser.click("#submitter-key-is-safe");
+
+    browser.click("#compute-here");
+    browser.until_text("#unvoted", "computed only in this browser");
+    assert!(!browser.text("#result").unwrap().contains("Verified"));
+    browser.assert_state_is_in_order("alone-computed-en");
+    assert!(browser.result_of(&job) == cluster.local("wordcount", "input.txt"));
+    assert_eq!(cluster.job_of(&job, &key).votes, 0);
+    browser.reload();
+    until_has(&browser, "#compute-here");
+    assert!(!browser.has("#save-submitter-key"), "it has been saved");
+}
+
+#[test]
+fn the_volunteers_of_the_server_compute_an_example_from_the_list_of_programs() {
+    let cluster = Cluster::start(&["--volunteers", "3"]);
+    let browser = Browser::start();
+    browser.open(&cluster.url());
+    browser.until_text("#one-machine", "all come from that one machine");
+    browser.press("Programs");
+    browser.fill("#find-program", "words");
+    browser.until("other programs are left out", |browser| {
+        (browser.has("[data-program=wordcount]") && !browser.has("[data-program=primes]"))
+            .then_some(())
+    });
+    browser.click("[data-program=wordcount] a");
+    browser.until_text("#supply", "3 volunteers can take this job");
+    let job = browser.agrees_and_submits();
+    assert!(!browser.result_of(&job).is_empty());
+    browser.until_text("#one-machine", "don’t check each other");
+    assert!(!browser.has("#unvoted"));
+}

@@ -1,0 +1,62 @@
+//! An analyst with a table from an old spreadsheet, who wants a chart and a new spreadsheet.
+
+use super::until_has;
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+use tests::spreadsheet;
+
+const SALES: &[u8] = b"Ort;Jahr;Umsatz\r\nM\xfcnchen;2025;3,5\r\n=1+1;2025;2\r\n007;2026;4\r\nM\xfcnchen;2026;1,5\r\n";
+const ROWS: &str =
+    "const mapRow = row => ({ place: row.Ort, year: number(row.Jahr), sold: number(row.Umsatz) })";
+
+#[test]
+fn a_table_in_an_old_encoding_becomes_a_chart_and_a_spreadsheet() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    let browser = Browser::start();
+    browser.open(&format!("{}/jobs/new", cluster.url()));
+    browser.press("Your own function");
+    browser.until_text("#task-count", "task");
+    browser.fill("#function", ROWS);
+    browser.press("Files");
+    browser.upload("#files", &cluster.user.file("sales.csv", SALES));
+    until_has(&browser, "#convert");
+    browser.assert_state_is_in_order("analyst-encoding-en");
+    browser.click("#convert");
+    browser.opens_until_text(".first-tasks", "München");
+    browser.opens_until_text("#submit-line", "--encoding windows-1252");
+    let job = browser.agrees_and_submits();
+
+    browser.until_text("#preview thead", "sold");
+    browser.click("#preview th:last-child button");
+    browser.until_text("#preview tbody tr", "007");
+    for (kind, drawn) in [
+        ("Bars", ".bars li"),
+        ("Lines", "polyline"),
+        ("Heat map", ".heat rect"),
+    ] {
+        until_has(&browser, "#chart-kind");
+        browser.opens_all_details();
+        browser.choose("#chart-kind", kind);
+        browser.choose("#chart-value", "sold");
+        if kind == "Heat map" {
+            browser.choose("#chart-y", "year");
+        }
+        until_has(&browser, &format!("#chart {drawn}"));
+        browser.assert_state_is_in_order(&format!("analyst-{}-en", kind.replace(' ', "-")));
+    }
+    browser.fill("#search-rows", "münch");
+    browser.until_text("#rows-shown", "of 2");
+
+    browser.click("#download-xlsx");
+    assert_eq!(
+        spreadsheet::rows(&browser.downloaded_result(&job, "xlsx")),
+        [
+            "'place'|'year'|'sold'",
+            "'München'|2025|3.5",
+            "'=1+1'|2025|2",
+            "'007'|2026|4",
+            "'München'|2026|1.5"
+        ]
+    );
+}

@@ -1,0 +1,94 @@
+//! A volunteer on an unplugged phone, who joins a team and comes back the next day.
+
+use super::super::home::public_picture;
+use super::super::machine::{BATTERY, PHONE};
+use super::{WAKE_LOCKS, until_has, until_wake_locks, value};
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+
+#[test]
+fn a_phone_computes_on_battery_and_finds_its_work_again() {
+    let mut cluster = Cluster::start(&[]);
+    let url = cluster.url();
+    cluster.text_file(1_000);
+    let private = cluster.count_words("lines:2KiB", &[]);
+    let picture = public_picture(&cluster);
+    let browser = Browser::start();
+    for script in [PHONE, BATTERY, WAKE_LOCKS] {
+        browser.before_every_page(script);
+    }
+    // A team is unknown until it has a member.
+    browser.expect_on_console("/api/v1/teams/");
+    browser.open(&format!("{url}/me"));
+    browser.fill("#team-name", "Class 8b");
+    browser.click("#found-team");
+    browser.click("#join-team");
+    browser.click("#ranked");
+    let team = value(&browser, "#team-link");
+
+    browser.set_width(375);
+    browser.open(&format!("{url}/?phone"));
+    until_has(&browser, ".hero #node-name");
+    browser.fill("#node-name", "Theo");
+    browser.click("#save-name");
+    browser.until_text("#name-state", "when you press Start");
+    browser.click("#only-public");
+    until_wake_locks(&browser, 0);
+    browser.click("#start");
+    browser.until_reason("paused.battery");
+    cluster.until("the server knows why", |cluster| {
+        cluster
+            .status()
+            .filter(|status| status.nodes.on_battery == 1)
+    });
+    browser.assert_state_is_in_order("phone-on-battery-en");
+    browser.click("#battery-this-time");
+    browser.until_text("#node-status", "This job starts when one more person joins");
+    until_wake_locks(&browser, 1);
+    browser.until_text("#name-state", "Saved");
+    cluster.add_volunteers(&["ann"]);
+    let _ = cluster.result(&picture);
+    browser.until("all its votes are verified", |browser| {
+        (browser.verified() == 8).then_some(())
+    });
+    assert_eq!(cluster.decided(&private), 0, "it helps only public jobs");
+    let credit = browser.credit();
+    browser.click("#stop");
+    until_wake_locks(&browser, 0);
+    browser.click("#start");
+    browser.until_reason("paused.battery");
+
+    browser.set_width(1280);
+    browser.open(&format!("{url}/me"));
+    browser.until_text("h1", "Theo");
+    browser.until_text("#own-results", "8");
+    until_has(&browser, &format!("#own-credit[data-fuel='{credit}']"));
+    browser.until_text("#helped-jobs", "You computed 8 results");
+    until_has(&browser, "#helped-jobs .own-picture");
+    assert_eq!(browser.count("#receipt-list tbody tr"), 8);
+    browser.until("nothing computes", |browser| {
+        browser.workers().is_empty().then_some(())
+    });
+    browser.assert_is_in_order_in_both_languages("me");
+    browser.click("#to-certificate a");
+    browser.click("#count-votes");
+    browser.until_text("#certified-results", "8");
+    browser.until_text("#certificate", "Theo");
+    browser.assert_is_in_order_in_both_languages("certificate");
+
+    browser.open(&team);
+    browser.until_text("#ranking", "1. Theo");
+    assert_eq!(
+        (
+            browser.number("#team-members"),
+            browser.number("#team-results")
+        ),
+        (1, 8)
+    );
+    browser.assert_is_in_order_in_both_languages("team");
+    browser.click("#join-team");
+    browser.click("#start");
+    browser.until("it has left", |browser| {
+        (browser.text("#team-members")? == "0").then_some(())
+    });
+}

@@ -1,0 +1,157 @@
+//! Chart of a result's rows, with the choice of its kind and its columns.
+
+use crate::components::chart::{Lines, bounds, heat_map};
+use crate::components::submit::select::Select;
+use crate::texts::{Texts, use_texts};
+use shared::page::submit::{Chart, ChartChoice, ChartKind, RowsPage};
+use std::rc::Rc;
+use yew::prelude::*;
+
+const KINDS: [ChartKind; 3] = [ChartKind::Bars, ChartKind::Lines, ChartKind::HeatMap];
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ResultChartProps {
+    pub(super) page: Rc<RowsPage>,
+    /// Names of the columns.
+    pub(super) names: Vec<String>,
+    pub(super) on_choose: Callback<ChartChoice>,
+}
+
+/// Without a chart, offers one if a column has numbers.
+#[component]
+pub(super) fn ResultChart(props: &ResultChartProps) -> Html {
+    let texts = use_texts();
+    let Some(chart) = &props.page.chart else {
+        let kinds = (0..).zip(&props.page.kinds).skip(1);
+        let Some((value, _)) = kinds.filter(|(_, kind)| kind.is_number()).last() else {
+            return Html::default();
+        };
+        let onclick = props.on_choose.reform(move |_: MouseEvent| ChartChoice {
+            kind: ChartKind::Bars,
+            x: 0,
+            y: None,
+            value,
+        });
+        return html! { <p><button type="button" id="draw-chart" {onclick}>{ texts.say("job-chart-draw") }</button></p> };
+    };
+    let choice = chart.choice;
+    let name = |column: u32| props.names.get(column as usize).map_or("", String::as_str);
+    let (value, x) = (name(choice.value), name(choice.x));
+    let caption = match (choice.kind, choice.y) {
+        (ChartKind::Bars, _) => texts.say_with("job-chart", [("column", value.into())]),
+        (_, None) => texts.say_with("job-chart-by", [("value", value.into()), ("x", x.into())]),
+        (_, Some(y)) => texts.say_with(
+            "job-chart-by-two",
+            [
+                ("value", value.into()),
+                ("x", x.into()),
+                ("y", name(y).into()),
+            ],
+        ),
+    };
+    html! {
+        <div class="tight">
+            <figure class="picture chart-panel" id="chart">
+                <figcaption>{ &caption }</figcaption>
+                { marks(&texts, chart, caption.clone()) }
+            </figure>
+            if chart.is_mean {
+                <p class="note">{ texts.say("job-chart-mean") }</p>
+            }
+            if chart.is_cut && choice.kind != ChartKind::Bars {
+                <p class="note">{ texts.say("job-chart-cut") }</p>
+            }
+            <details id="chart-choice">
+                <summary>{ texts.say("job-chart-change") }</summary>
+                { choices(&texts, props, choice) }
+            </details>
+        </div>
+    }
+}
+
+fn marks(texts: &Texts, chart: &Chart, label: String) -> Html {
+    let bounds = bounds(&chart.series);
+    match chart.choice.kind {
+        ChartKind::Bars => bars(texts, chart, bounds),
+        ChartKind::HeatMap => heat_map(texts, &chart.xs, &chart.series, label),
+        ChartKind::Lines => Lines {
+            positions: &chart.positions,
+            series: &chart.series,
+            bounds,
+            values: [texts.significant(bounds.0), texts.significant(bounds.1)],
+            ends: [chart.xs.first(), chart.xs.last()].map(|end| end.cloned().unwrap_or_default()),
+            label,
+        }
+        .draw(),
+    }
+}
+
+/// Bars that begin at zero. Those of negative values go to the left.
+fn bars(texts: &Texts, chart: &Chart, (low, high): (f64, f64)) -> Html {
+    let (left, width) = (
+        low.min(0.0),
+        (high.max(0.0) - low.min(0.0)).max(f64::MIN_POSITIVE),
+    );
+    let thousandths = |length: f64| (length / width * 1000.0).to_string();
+    let values = chart
+        .series
+        .iter()
+        .flat_map(|(_, values)| values.iter().flatten());
+    let bar = |(label, value): (&String, &f64)| {
+        html! {
+            <li>
+                <span>{ label }</span>
+                <svg class="in-cell" viewBox="0 0 1000 10" preserveAspectRatio="none" aria-hidden="true">
+                    <rect x={thousandths(value.min(0.0) - left)} width={thousandths(value.abs())} height="10" />
+                </svg>
+                <span class="num">{ texts.significant(*value) }</span>
+            </li>
+        }
+    };
+    html! { <ol class="bars" role="list">{ for chart.xs.iter().zip(values).map(bar) }</ol> }
+}
+
+fn choices(texts: &Texts, props: &ResultChartProps, choice: ChartChoice) -> Html {
+    let option =
+        |(number, name): (usize, &String)| (number.to_string().into(), name.clone().into());
+    let field = |id: &'static str,
+                 label: String,
+                 chosen: Option<usize>,
+                 options: Vec<(AttrValue, AttrValue)>,
+                 set: fn(&mut ChartChoice, Option<u32>)| {
+        let on_choose = props.on_choose.reform(move |value: String| {
+            let mut choice = choice;
+            set(&mut choice, value.parse().ok());
+            choice
+        });
+        let value = chosen.map(|number| number.to_string()).unwrap_or_default();
+        html! { <div class="field"><label for={id}>{ label }</label><Select {id} {value} {options} {on_choose} /></div> }
+    };
+    let columns = || props.names.iter().enumerate();
+    let is_number = |(at, _): &(usize, &String)| {
+        props
+            .page
+            .kinds
+            .get(*at)
+            .is_some_and(|kind| kind.is_number())
+    };
+    let kinds = [
+        texts.say("job-chart-bars"),
+        texts.say("job-chart-lines"),
+        texts.say("job-chart-heat"),
+    ];
+    let nothing = ("".into(), texts.say("job-chart-none").into());
+    html! {
+        <div class="fields">
+            { field("chart-kind", texts.say("job-chart-kind"), KINDS.iter().position(|kind| *kind == choice.kind),
+                kinds.iter().enumerate().map(option).collect(),
+                |choice, at| choice.kind = at.and_then(|at| KINDS.get(at as usize).copied()).unwrap_or(ChartKind::Bars)) }
+            { field("chart-value", texts.say("job-chart-value"), Some(choice.value as usize),
+                columns().filter(is_number).map(option).collect(), |choice, at| choice.value = at.unwrap_or_default()) }
+            { field("chart-x", texts.say("job-chart-x"), Some(choice.x as usize),
+                columns().map(option).collect(), |choice, at| choice.x = at.unwrap_or_default()) }
+            { field("chart-y", texts.say("job-chart-y"), choice.y.map(|at| at as usize),
+                [nothing].into_iter().chain(columns().map(option)).collect(), |choice, at| choice.y = at) }
+        </div>
+    }
+}

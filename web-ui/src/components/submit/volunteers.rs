@@ -1,0 +1,77 @@
+//! Says before a job is posted whether enough volunteers could take it, and what the others lack.
+
+use super::PartProps;
+use crate::api;
+use crate::components::one_machine::OneMachine;
+use crate::components::waiting::lacking_sentence;
+use crate::compute::use_compute;
+use crate::polling::use_polled;
+use crate::submitter::form::Form;
+use crate::texts::use_texts;
+use shared::api::nodes::Supply;
+use shared::ids::NodeKey;
+use shared::job::Policy;
+use shared::job::Shown;
+use shared::vote::tally::majority;
+use yew::prelude::*;
+
+#[component]
+pub(super) fn Volunteers(PartProps { form }: &PartProps) -> Html {
+    let texts = use_texts();
+    // Nobody votes on their own job.
+    let own = use_compute().view.snapshot.node_key;
+    let supply = use_polled(path(form, own), async |path| {
+        api::json::<Supply>(&path).await.ok()
+    });
+    let Some(Supply { able, lacking }) = supply else {
+        return Html::default();
+    };
+    // The server has counted all volunteers, and such a job takes only some.
+    let is_for_some = matches!(
+        form.draft.policy.parse(),
+        Ok(Policy::Proven | Policy::Pool(_))
+    );
+    let needed = u32::from(majority(form.draft.trust));
+    html! {
+        <div id="supply" class="tight">
+            if able >= needed && is_for_some {
+                <p class="note">{ texts.say_with("submit-volunteers-some", [("count", able.into())]) }</p>
+            } else if able >= needed {
+                <p class="note">{ texts.say_with("submit-volunteers", [("count", able.into())]) }</p>
+            } else {
+                <p>
+                    <strong>{ texts.say("submit-will-wait") }</strong>{ " " }
+                    { texts.say_with("submit-too-few", [("count", able.into()), ("needed", needed.into())]) }{ " " }
+                    { lacking.map(|lacking| lacking_sentence(&texts, &lacking)) }
+                </p>
+                <p class="note">{ texts.say("submit-too-few-ways") }</p>
+            }
+            <OneMachine />
+        </div>
+    }
+}
+
+/// The question for what each task of the draft needs, as far as that is known.
+fn path(form: &Form, own: Option<NodeKey>) -> String {
+    let mut query = vec![format!(
+        "public={}",
+        form.draft.listing.shown != Shown::Nothing
+    )];
+    query.extend(own.map(|key| format!("without={key}")));
+    query.extend(
+        form.program
+            .as_ref()
+            .map(|program| format!("module_bytes={}", program.module_bytes)),
+    );
+    if let Some(split) = &form.split {
+        query.push(format!(
+            "memory_pages={}&wall_ms={}",
+            split.limits.memory_pages, split.limits.wall_ms
+        ));
+    }
+    if form.draft.has_files() {
+        let bytes: u64 = form.draft.task_files.iter().map(|file| file.bytes).sum();
+        query.push(format!("files_bytes={bytes}"));
+    }
+    format!("supply?{}", query.join("&"))
+}

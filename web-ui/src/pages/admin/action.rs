@@ -1,0 +1,337 @@
+//! Changes that an admin makes. Those that destroy something, or need values, ask in a dialog.
+
+use super::client::{Client, Failure};
+use crate::browser::{self, property};
+use crate::texts::{Texts, use_texts};
+use js_sys::Function;
+use serde::Serialize;
+use std::rc::Rc;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+/// Makes the JSON of a request from the values of the fields. The error is for the admin.
+type Body = dyn Fn(&[String]) -> Result<Option<String>, String>;
+
+/// One request that changes something.
+#[derive(Clone)]
+pub(super) struct Action {
+    /// Class of its button, for tests.
+    name: &'static str,
+    /// Words of its button.
+    verb: String,
+    method: &'static str,
+    path: String,
+    body: Rc<Body>,
+    /// What it is about, and what it does to that. Without this it is sent at once.
+    question: Option<(String, String)>,
+    fields: Vec<Field>,
+    destroys: bool,
+    /// Shows the answer.
+    report: Option<fn(&Texts, &str) -> Html>,
+}
+
+#[derive(Clone, PartialEq)]
+pub(super) enum Field {
+    /// With its label and its first value.
+    Text(String, String),
+    /// Its value is empty unless it is checked.
+    Check(String, bool),
+}
+
+pub(super) fn json(value: &impl Serialize) -> Option<String> {
+    serde_json::to_string(value).ok()
+}
+
+impl Action {
+    pub(super) fn new(
+        name: &'static str,
+        verb: String,
+        method: &'static str,
+        path: String,
+    ) -> Self {
+        Self {
+            name,
+            verb,
+            method,
+            path,
+            body: Rc::new(|_| Ok(None)),
+            question: None,
+            fields: Vec::new(),
+            destroys: false,
+            report: None,
+        }
+    }
+
+    pub(super) fn body(self, json: Option<String>) -> Self {
+        Self {
+            body: Rc::new(move |_| Ok(json.clone())),
+            ..self
+        }
+    }
+
+    /// Asks first.
+    pub(super) fn asks(self, subject: String, effect: String) -> Self {
+        Self {
+            question: Some((subject, effect)),
+            ..self
+        }
+    }
+
+    /// Asks first, with a warning.
+    pub(super) fn destroys(self, subject: String, effect: String) -> Self {
+        Self {
+            destroys: true,
+            ..self.asks(subject, effect)
+        }
+    }
+
+    pub(super) fn fields<const N: usize>(
+        self,
+        fields: [Field; N],
+        body: impl Fn(&[String; N]) -> Result<Option<String>, String> + 'static,
+    ) -> Self {
+        let body = move |values: &[String]| {
+            body(
+                values
+                    .try_into()
+                    .expect("the dialog gives one value for each field"),
+            )
+        };
+        Self {
+            fields: fields.into(),
+            body: Rc::new(body),
+            ..self
+        }
+    }
+
+    pub(super) fn report(self, report: fn(&Texts, &str) -> Html) -> Self {
+        Self {
+            report: Some(report),
+            ..self
+        }
+    }
+}
+
+/// What the views of the page share.
+#[derive(Clone, PartialEq)]
+pub(super) struct Admin {
+    pub(super) client: Client,
+    /// Number of changes so far. Views read again when it grows.
+    pub(super) changes: u32,
+    on_action: Callback<Action>,
+}
+
+#[hook]
+pub(super) fn use_admin() -> Admin {
+    use_context().expect("every view is drawn inside ActionProvider")
+}
+
+impl Admin {
+    pub(super) fn button(&self, action: Action) -> Html {
+        let class = classes!(action.name, action.destroys.then_some("danger"));
+        let dots = if action.question.is_some() { "…" } else { "" };
+        let words = format!("{}{dots}", action.verb);
+        // The second click of a double click would hit the button that took this one's place.
+        let on_action = self.on_action.clone();
+        let onclick = move |event: MouseEvent| {
+            if event.detail() <= 1 {
+                on_action.emit(action.clone());
+            }
+        };
+        html! { <button type="button" {class} {onclick}>{ words }</button> }
+    }
+
+    pub(super) fn buttons(&self, actions: impl IntoIterator<Item = Option<Action>>) -> Html {
+        html! { <div class="row">{ for actions.into_iter().flatten().map(|action| self.button(action)) }</div> }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ActionProviderProps {
+    pub(super) client: Client,
+    /// The view that is shown. Another one removes the last answer.
+    pub(super) tab: String,
+    pub(super) children: Html,
+}
+
+/// Carries out the actions of its children, and shows what became of the last one.
+#[component]
+pub(super) fn ActionProvider(props: &ActionProviderProps) -> Html {
+    let texts = use_texts();
+    let asking = use_state(|| None::<Action>);
+    let last = use_state(|| None::<(Action, Result<String, Failure>)>);
+    let (changes, is_sending) = (use_mut_ref(|| 0), use_mut_ref(|| false));
+    let (dialog, outcome) = (use_node_ref(), use_node_ref());
+    let forget = last.setter();
+    use_effect_with(props.tab.clone(), move |_| forget.set(None));
+    let shown = dialog.clone();
+    use_effect_with(asking.is_some(), move |is_asking| {
+        call(&shown, if *is_asking { "showModal" } else { "close" });
+    });
+    // The answer may be far above the button, and the button may be gone.
+    let answered = outcome.clone();
+    use_effect_with(*changes.borrow(), move |changes| {
+        if *changes > 0 {
+            call(&answered, "focus");
+        }
+    });
+    let held = (
+        props.client.clone(),
+        asking.setter(),
+        last.setter(),
+        Rc::clone(&changes),
+    );
+    let send = use_callback((), move |(action, values): (Action, Vec<String>), ()| {
+        let ((client, asking, last, changes), is_sending) = (held.clone(), Rc::clone(&is_sending));
+        let is_dialog = action.question.is_some();
+        if is_dialog && is_sending.replace(true) {
+            return; // a double click
+        }
+        spawn_local(async move {
+            let answer = match (action.body)(&values) {
+                Ok(json) => {
+                    client
+                        .send(action.method, &action.path, json.as_deref())
+                        .await
+                }
+                Err(why) => Err(Failure::Refused(why)),
+            };
+            if is_dialog {
+                is_sending.replace(false);
+            }
+            if answer.is_ok() {
+                if is_dialog {
+                    asking.set(None);
+                }
+                *changes.borrow_mut() += 1;
+            }
+            last.set(Some((action, answer)));
+        });
+    });
+    let (ask, forget, at_once) = (asking.setter(), last.setter(), send.clone());
+    let on_action = use_callback((), move |action: Action, ()| {
+        forget.set(None);
+        if action.question.is_some() {
+            ask.set(Some(action));
+        } else {
+            at_once.emit((action, Vec::new()));
+        }
+    });
+    let (ask, closed) = (asking.setter(), dialog.clone());
+    let close = Callback::from(move |()| {
+        // Closing it before it is empty returns the focus to the button.
+        call(&closed, "close");
+        ask.set(None);
+    });
+    let answer = match &*last {
+        None => Html::default(),
+        Some((_, Err(failure))) => failure.show(&texts),
+        Some((
+            Action {
+                report: Some(report),
+                ..
+            },
+            Ok(answer),
+        )) => report(&texts, answer),
+        Some((action, Ok(_))) => {
+            html! { <p class="notice">{ texts.say_with("admin-done", [("action", action.verb.as_str().into())]) }</p> }
+        }
+    };
+    let (inside, outside) = if asking.is_some() {
+        (answer, Html::default())
+    } else {
+        (Html::default(), answer)
+    };
+    let context = Admin {
+        client: props.client.clone(),
+        changes: *changes.borrow(),
+        on_action,
+    };
+    html! {
+        <ContextProvider<Admin> {context}>
+            <div id="admin-outcome" role="status" tabindex="-1" ref={outcome}>{ outside }</div>
+            { props.children.clone() }
+            <dialog id="admin-dialog" aria-labelledby="admin-question" aria-describedby="admin-effect" ref={dialog} oncancel={close.reform(|_| ())}>
+                if let Some(action) = &*asking {
+                    { form(&texts, action, inside, &send, &close) }
+                }
+            </dialog>
+        </ContextProvider<Admin>>
+    }
+}
+
+/// Calls a method of an element, if it is there.
+fn call(element: &NodeRef, method: &str) {
+    if let Some(element) = element.get()
+        && let Ok(method) = property(&element, method).dyn_into::<Function>()
+    {
+        // Fails only for a dialog that is open already.
+        let _ = method.call0(&element);
+    }
+}
+
+fn field_id(at: usize) -> String {
+    format!("admin-field-{at}")
+}
+
+fn form(
+    texts: &Texts,
+    action: &Action,
+    failure: Html,
+    send: &Callback<(Action, Vec<String>)>,
+    close: &Callback<()>,
+) -> Html {
+    let (subject, effect) = action.question.clone().unwrap_or_default();
+    let asked = action.clone();
+    let onsubmit = send.reform(move |event: SubmitEvent| {
+        event.prevent_default();
+        let value = |(at, field): (usize, &Field)| {
+            let input: HtmlInputElement = browser::document()
+                .get_element_by_id(&field_id(at))?
+                .unchecked_into();
+            (matches!(field, Field::Text(..)) || input.checked())
+                .then(|| input.value().trim().to_owned())
+        };
+        let values = asked
+            .fields
+            .iter()
+            .enumerate()
+            .map(|field| value(field).unwrap_or_default());
+        (asked.clone(), values.collect())
+    });
+    let field = |(at, field): (usize, &Field)| html! { <FieldInput id={field_id(at)} field={field.clone()} /> };
+    html! {
+        <form class="stack" {onsubmit}>
+            <h2 id="admin-question">{ format!("{}: {subject}", action.verb) }</h2>
+            <p id="admin-effect">{ effect }</p>
+            { for action.fields.iter().enumerate().map(field) }
+            { failure }
+            // The harmless answer comes first, because a dialog gives it the focus.
+            <div class="row">
+                <button type="button" id="admin-no" onclick={close.reform(|_| ())}>{ texts.say("admin-no") }</button>
+                <button id="admin-yes" class={if action.destroys { "danger" } else { "primary" }}>{ &action.verb }</button>
+            </div>
+        </form>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FieldInputProps {
+    id: String,
+    field: Field,
+}
+
+/// A component of its own, so that a failure beside it does not undo what was typed.
+#[component]
+fn FieldInput(FieldInputProps { id, field }: &FieldInputProps) -> Html {
+    match field.clone() {
+        Field::Text(label, value) => {
+            html! { <div class="field"><label for={id.clone()}>{ label }</label><input id={id.clone()} {value} autocomplete="off" /></div> }
+        }
+        Field::Check(label, checked) => {
+            html! { <label class="choice"><input id={id.clone()} type="checkbox" value="yes" {checked} /><span>{ label }</span></label> }
+        }
+    }
+}

@@ -1,0 +1,206 @@
+//! Submitters: their requests to post, what they use, and their quotas.
+
+use super::action::{Action, Field, json, use_admin};
+use super::deletion::delete;
+use super::list::{OFTEN_MS, section, show, table, two_lines, use_list, use_read};
+use crate::components::bytes::bytes;
+use crate::components::compute::counts::as_number;
+use crate::components::fuel::instructions;
+use crate::components::short::short;
+use crate::texts::{Texts, use_texts};
+use shared::api::Page;
+use shared::api::deletions::Target;
+use shared::api::keys::{ApproveKey, ApprovedKey, PostingRequest};
+use shared::api::quotas::{Limit, SetQuota, Used};
+use shared::ids::SubmitterKey;
+use shared::submitter::job_request;
+use yew::prelude::*;
+
+#[component]
+pub(super) fn Requests() -> Html {
+    let (texts, admin) = (use_texts(), use_admin());
+    let read = use_read::<Page<PostingRequest>>("admin/requests".into(), OFTEN_MS);
+    let columns = [
+        texts.say("admin-request-note"),
+        texts.say("admin-when"),
+        texts.say("admin-actions"),
+    ];
+    let row = |request: &PostingRequest| {
+        let PostingRequest {
+            key,
+            note,
+            asked_at_ms,
+        } = request.clone();
+        let decline = Action::new(
+            "decline",
+            texts.say("admin-decline"),
+            "DELETE",
+            format!("admin/requests/{key}"),
+        );
+        let actions = admin.buttons([Some(approve(&texts, key, note.clone())), Some(decline)]);
+        (
+            key.to_string(),
+            vec![
+                two_lines(note, short(&key.to_string())),
+                texts.time(asked_at_ms).into(),
+                actions,
+            ],
+        )
+    };
+    let content = show(&texts, read, |page| {
+        table(
+            "requests",
+            &columns,
+            texts.say("admin-no-requests"),
+            page.items.iter().map(row).collect(),
+        )
+    });
+    section("requests-heading", texts.say("admin-requests"), content)
+}
+
+fn approve(texts: &Texts, key: SubmitterKey, note: String) -> Action {
+    Action::new(
+        "approve",
+        texts.say("admin-approve"),
+        "POST",
+        "admin/keys".into(),
+    )
+    .body(json(&ApproveKey { key, note }))
+}
+
+#[component]
+pub(super) fn Keys() -> Html {
+    let (texts, admin) = (use_texts(), use_admin());
+    let list = use_list::<ApprovedKey>("admin/keys", "&all=true&usage=true".into());
+    let columns = [
+        texts.say("admin-key"),
+        texts.say("admin-stored"),
+        texts.say("admin-waiting-tasks"),
+        texts.say("admin-fuel"),
+        texts.say("admin-actions"),
+    ];
+    let table = list.table("keys", &columns, texts.say("admin-no-keys"), |key| {
+        let (used, quota) = key
+            .usage
+            .map(|usage| (usage.used, usage.quota))
+            .unwrap_or_default();
+        let cell = |used: u64, most: Option<u64>, words: fn(&Texts, u64) -> String| {
+            let most = most.map_or_else(
+                || texts.say("admin-no-limit"),
+                |most| texts.say_with("admin-at-most", [("most", words(&texts, most).into())]),
+            );
+            two_lines(words(&texts, used), most)
+        };
+        let note = if is_approved(key) {
+            key.note.clone()
+        } else {
+            texts.say("admin-not-approved")
+        };
+        let cells = vec![
+            two_lines(short(&key.key.to_string()), note),
+            cell(used.stored_bytes, quota.stored_bytes, bytes),
+            cell(used.waiting_tasks, quota.waiting_tasks, |texts, count| {
+                texts.number(as_number(count))
+            }),
+            cell(used.fuel_today, quota.fuel_per_day, instructions),
+            admin.buttons(actions(&texts, key, used)),
+        ];
+        (key.key.to_string(), cells)
+    });
+    let fields = [
+        Field::Text(texts.say("admin-key"), String::new()),
+        Field::Text(texts.say("admin-key-note"), String::new()),
+    ];
+    let add = Action::new(
+        "add-key",
+        texts.say("admin-approve-key"),
+        "POST",
+        "admin/keys".into(),
+    )
+    .asks(texts.say("admin-key"), texts.say("admin-approve-effect"))
+    .fields(fields, |[key, note]| {
+        let key = key.parse().map_err(|_| "a key has 64 hex digits")?;
+        Ok(json(&ApproveKey {
+            key,
+            note: note.clone(),
+        }))
+    });
+    html! {
+        <>
+            <Requests />
+            { section("keys-heading", texts.say("admin-use"), html! { <>{ table }{ admin.buttons([Some(add)]) }</> }) }
+        </>
+    }
+}
+
+const fn is_approved(key: &ApprovedKey) -> bool {
+    key.approved_at_ms.0 > 0
+}
+
+fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 4] {
+    let key = view.key;
+    let subject = || format!("{} {}", short(&key.to_string()), view.note);
+    let field = |label| Field::Text(label, String::new());
+    let fields = [
+        field(texts.say("admin-stored")),
+        field(texts.say("admin-waiting-tasks")),
+        field(texts.say("admin-fuel")),
+    ];
+    let quota = Action::new(
+        "quota",
+        texts.say("admin-quota"),
+        "POST",
+        format!("admin/keys/{key}/quota"),
+    )
+    .asks(subject(), texts.say("admin-quota-effect"))
+    .fields(fields, |[stored, tasks, fuel]| {
+        let read = |text: &String, number| {
+            (!text.is_empty())
+                .then(|| Limit::parse(text, number))
+                .transpose()
+        };
+        Ok(json(&SetQuota {
+            stored_bytes: read(stored, job_request::size)?,
+            waiting_tasks: read(tasks, Limit::count)?,
+            fuel_per_day: read(fuel, Limit::count)?,
+        }))
+    });
+    let right = if is_approved(view) {
+        Action::new(
+            "revoke",
+            texts.say("admin-revoke"),
+            "DELETE",
+            format!("admin/keys/{key}"),
+        )
+        .destroys(subject(), texts.say("admin-revoke-key-effect"))
+    } else {
+        approve(texts, key, String::new())
+    };
+    let stop = Action::new(
+        "stop-jobs",
+        texts.say("admin-stop-jobs"),
+        "POST",
+        format!("admin/keys/{key}/cancel-jobs"),
+    )
+    .destroys(
+        subject(),
+        texts.say_with(
+            "admin-stop-jobs-effect",
+            [("count", used.waiting_tasks.into())],
+        ),
+    );
+    let effect = texts.say_with(
+        "admin-delete-key-effect",
+        [
+            ("bytes", bytes(texts, used.stored_bytes).into()),
+            ("count", used.waiting_tasks.into()),
+        ],
+    );
+    [
+        quota,
+        right,
+        stop,
+        delete(texts, &Target::Key(key), subject(), &effect),
+    ]
+    .map(Some)
+}

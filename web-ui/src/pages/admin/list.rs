@@ -1,0 +1,145 @@
+//! Answers of the admin API that stay up to date, and its lists as tables with pages.
+
+use super::action::use_admin;
+use super::client::Failure;
+use crate::polling::use_polled_every;
+use crate::texts::{Texts, use_texts};
+use serde::de::DeserializeOwned;
+use shared::api::Page;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Time between two requests for what changes often, ms.
+pub(super) const OFTEN_MS: u32 = 5_000;
+/// Rows of one page.
+const ROWS: u32 = 25;
+
+/// The latest answer for a path; `None` before the first one.
+pub(super) type Read<T> = Option<Result<Rc<T>, Failure>>;
+
+/// Asks again after each change, and every `every_ms`.
+#[hook]
+pub(super) fn use_read<T>(path: String, every_ms: u32) -> Read<T>
+where
+    T: DeserializeOwned + PartialEq + 'static,
+{
+    let admin = use_admin();
+    let question = (admin.client, path, admin.changes);
+    use_polled_every(every_ms, question, async |(client, path, _)| {
+        Some(client.get(&path).await.map(Rc::new))
+    })
+}
+
+/// Shows an answer, or why there is none.
+pub(super) fn show<T>(texts: &Texts, read: Read<T>, view: impl FnOnce(&T) -> Html) -> Html {
+    match read {
+        None => html! { <p class="note soon">{ texts.say("shell-loading") }</p> },
+        Some(Err(failure)) => failure.show(texts),
+        Some(Ok(answer)) => view(&answer),
+    }
+}
+
+/// A row of a table: what tells it from the others, and its cells.
+pub(super) type Row = (String, Vec<Html>);
+
+/// One page of a list.
+pub(super) struct List<T> {
+    texts: Texts,
+    read: Read<Page<T>>,
+    /// Tokens of the pages after the first one, up to this one.
+    tokens: Vec<String>,
+    on_tokens: Callback<Vec<String>>,
+}
+
+/// `query` is empty, or begins with `&`. Another one goes back to the first page.
+#[hook]
+pub(super) fn use_list<T>(path: &'static str, query: String) -> List<T>
+where
+    T: DeserializeOwned + PartialEq + 'static,
+{
+    let texts = use_texts();
+    let state = use_state(|| (String::new(), Vec::<String>::new()));
+    let tokens = if state.0 == query {
+        state.1.clone()
+    } else {
+        Vec::new()
+    };
+    let token = tokens
+        .last()
+        .map(|token| format!("&page_token={}", super::client::encoded(token)));
+    let read = use_read(
+        format!(
+            "{path}?page_size={ROWS}{query}{}",
+            token.unwrap_or_default()
+        ),
+        OFTEN_MS,
+    );
+    let on_tokens = Callback::from(move |tokens| state.set((query.clone(), tokens)));
+    List {
+        texts,
+        read,
+        tokens,
+        on_tokens,
+    }
+}
+
+impl<T> List<T> {
+    pub(super) fn table(
+        self,
+        id: &'static str,
+        columns: &[String],
+        empty: String,
+        row: impl Fn(&T) -> Row,
+    ) -> Html {
+        show(&self.texts, self.read, |page| {
+            let table = table(id, columns, empty, page.items.iter().map(row).collect());
+            html! { <>{ table }{ pages(&self.texts, &self.tokens, &page.next_page_token, &self.on_tokens) }</> }
+        })
+    }
+}
+
+fn pages(texts: &Texts, tokens: &[String], next: &str, on_tokens: &Callback<Vec<String>>) -> Html {
+    if tokens.is_empty() && next.is_empty() {
+        return Html::default();
+    }
+    let button = |class: &'static str, words: String, to: Option<Vec<String>>| {
+        let disabled = to.is_none();
+        html! { <button type="button" {class} {disabled} onclick={on_tokens.reform(move |_| to.clone().unwrap_or_default())}>{ words }</button> }
+    };
+    html! {
+        <div class="row">
+            { button("previous", texts.say("admin-previous"), tokens.split_last().map(|(_, before)| before.to_vec())) }
+            { button("next", texts.say("admin-next"), (!next.is_empty()).then(|| [tokens, &[next.to_owned()]].concat())) }
+        </div>
+    }
+}
+
+/// The first cell of a row is its header. `empty` is shown in place of a table without rows.
+pub(super) fn table(id: &'static str, columns: &[String], empty: String, rows: Vec<Row>) -> Html {
+    if rows.is_empty() {
+        return html! { <p {id} class="note">{ empty }</p> };
+    }
+    let row = |(key, cells): Row| {
+        let cell = |(at, (cell, column)): (usize, (Html, &String))| match at {
+            0 => html! { <th scope="row">{ cell }</th> },
+            _ => html! { <td data-label={column.clone()}>{ cell }</td> },
+        };
+        html! { <tr key={key.as_str()} data-key={key.clone()}>{ for cells.into_iter().zip(columns).enumerate().map(cell) }</tr> }
+    };
+    html! {
+        <table {id} class="dense">
+            <thead><tr>{ for columns.iter().map(|column| html! { <th scope="col">{ column }</th> }) }</tr></thead>
+            <tbody>{ for rows.into_iter().map(row) }</tbody>
+        </table>
+    }
+}
+
+/// A cell with a smaller second line.
+pub(super) fn two_lines(first: impl Into<Html>, second: impl Into<Html>) -> Html {
+    html! { <span>{ first.into() }<br /><span class="note">{ second.into() }</span></span> }
+}
+
+/// A section of a view.
+pub(super) fn section(id: &'static str, heading: String, content: Html) -> Html {
+    html! { <section class="stack" aria-labelledby={id}><h2 {id}>{ heading }</h2>{ content }</section> }
+}

@@ -1,0 +1,158 @@
+//! Volunteers, and their bans.
+
+use super::action::{Action, Field, json, use_admin};
+use super::client::encoded;
+use super::jobs::hide;
+use super::list::{section, two_lines, use_list};
+use crate::components::compute::counts::as_number;
+use crate::components::compute::record::LAST_DAY_MS;
+use crate::components::short::short;
+use crate::components::tabs::Tabs;
+use crate::pages::jobs::search::SearchField;
+use crate::texts::{Texts, use_texts};
+use shared::api::nodes::{BanNode, NodeState, NodeView, TrustNode};
+use shared::volunteer::protocol::Pause;
+use yew::prelude::*;
+
+#[component]
+pub(super) fn Volunteers() -> Html {
+    let (texts, admin) = (use_texts(), use_admin());
+    let (chosen, name) = (use_state(|| "all".to_owned()), use_state(String::new));
+    let query = format!(
+        "&once_banned={}&name={}",
+        *chosen == "banned",
+        encoded(&name)
+    );
+    let list = use_list::<NodeView>("nodes", query);
+    let columns = [
+        texts.say("admin-volunteer"),
+        texts.say("admin-state"),
+        texts.say("admin-accepted"),
+        texts.say("admin-outvoted"),
+        texts.say("admin-actions"),
+    ];
+    let table = list.table(
+        "volunteers",
+        &columns,
+        texts.say("admin-no-volunteers"),
+        |node| {
+            let cells = vec![
+                two_lines(subject(node), node.engine.clone()),
+                state(&texts, node),
+                texts.number(as_number(node.record.accepted)).into(),
+                texts.number(as_number(node.record.outvoted)).into(),
+                admin.buttons(actions(&texts, node)),
+            ];
+            (node.node_key.to_string(), cells)
+        },
+    );
+    let (choose, search) = (chosen.setter(), name.setter());
+    let on_search = use_callback((), move |name, ()| search.set(name));
+    let tabs = vec![
+        ("all", texts.say("admin-all").into()),
+        ("banned", texts.say("admin-once-banned").into()),
+    ];
+    let content = html! {
+        <>
+            <div class="row">
+                <Tabs name="which" label={texts.say("admin-state")} {tabs} chosen={(*chosen).clone()} on_choose={move |which| choose.set(which)} />
+                <SearchField id="find-volunteer" label={texts.say("me-name")} value={(*name).clone()} {on_search} />
+            </div>
+            { table }
+        </>
+    };
+    section("volunteers-heading", texts.say("admin-volunteers"), content)
+}
+
+fn subject(node: &NodeView) -> String {
+    let key = short(&node.node_key.to_string());
+    node.name
+        .as_ref()
+        .map_or_else(|| key.clone(), |name| format!("{name} ({key})"))
+}
+
+fn state(texts: &Texts, node: &NodeView) -> Html {
+    if let Some(until) = node.reputation.banned_until_ms {
+        let words = if until.0 > LAST_DAY_MS {
+            texts.say("admin-banned")
+        } else {
+            texts.say_with("admin-banned-until", [("time", texts.time(until).into())])
+        };
+        return two_lines(
+            words,
+            node.reputation.ban_reason.clone().unwrap_or_default(),
+        );
+    }
+    let words = match (node.state, node.pause) {
+        (NodeState::Offline, _) => texts.say_with(
+            "admin-offline",
+            [("time", texts.time(node.last_seen_ms).into())],
+        ),
+        (_, Some(Pause::Battery)) => texts.say("admin-on-battery"),
+        (_, Some(_)) => texts.say("common-job-paused"),
+        (NodeState::Idle, None) => texts.say("admin-idle"),
+        (NodeState::Computing, None) => texts.say("admin-computing"),
+    };
+    two_lines(
+        words,
+        if node.proven {
+            texts.say("admin-proven")
+        } else {
+            String::new()
+        },
+    )
+}
+
+fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 3] {
+    let path = |what: &str| format!("admin/nodes/{}/{what}", node.node_key);
+    let ban = if node.reputation.banned_until_ms.is_some() {
+        Action::new("unban", texts.say("admin-unban"), "PUT", path("ban")).body(json(&BanNode {
+            banned: false,
+            days: None,
+            reason: String::new(),
+        }))
+    } else {
+        let fields = [
+            Field::Text(texts.say("admin-ban-reason"), String::new()),
+            Field::Text(texts.say("admin-days"), "7".into()),
+        ];
+        Action::new("ban", texts.say("admin-ban"), "PUT", path("ban"))
+            .destroys(
+                subject(node),
+                texts.say_with("admin-ban-effect", [("count", node.running.into())]),
+            )
+            .fields(fields, |[reason, text]| {
+                Ok(json(&BanNode {
+                    banned: true,
+                    days: days(text)?,
+                    reason: reason.clone(),
+                }))
+            })
+    };
+    let proven = !node.reputation.trusted;
+    let verb = if proven {
+        texts.say("admin-trust")
+    } else {
+        texts.say("admin-distrust")
+    };
+    let trust = Action::new("trust", verb, "PUT", path("trust"))
+        .body(json(&TrustNode { proven }))
+        .asks(subject(node), texts.say("admin-trust-effect"));
+    [
+        ban,
+        trust,
+        hide(
+            texts,
+            path("name"),
+            subject(node),
+            texts.say("admin-hide-name-effect"),
+        ),
+    ]
+    .map(Some)
+}
+
+/// A number of days; `None` for an empty field.
+pub(super) fn days(text: &str) -> Result<Option<u32>, String> {
+    let days = (!text.is_empty()).then(|| text.parse()).transpose();
+    days.map_err(|_| "write the days as a whole number".into())
+}

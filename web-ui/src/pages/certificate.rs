@@ -1,0 +1,132 @@
+//! A certificate to print. Its figures do not come from the server: this browser verifies the whole
+//! ledger, and counts the volunteer's votes. Whoever opens its address does the same.
+
+use crate::api;
+use crate::browser;
+use crate::components::address::use_address;
+use crate::components::compute::counts::as_number;
+use crate::components::fuel::instructions;
+use crate::components::ledger::{error::CheckErrorBox, whole::failure};
+use crate::components::one_machine::OneMachine;
+use crate::ledger::{use_head, use_ledger_verification};
+use crate::polling::use_polled_every;
+use crate::route::use_query_value;
+use crate::shell::page_title::PageTitle;
+use crate::texts::{Texts, use_texts};
+use shared::ids::NodeKey;
+use shared::page::ledger::{Contribution, Contributor, Head, VerificationState};
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// Time between two requests for the volunteer's name, ms.
+const NAME_EVERY_MS: u32 = 60_000;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct CertificatePageProps {
+    pub(crate) node_key: NodeKey,
+}
+
+/// `?entries=` says in how many entries a printed certificate was counted.
+#[component]
+pub(crate) fn CertificatePage(&CertificatePageProps { node_key }: &CertificatePageProps) -> Html {
+    let texts = use_texts();
+    let now = use_head();
+    let entries = use_query_value("entries").map_or(Ok(u64::MAX), |entries| entries.parse());
+    html! {
+        <>
+            <header class="page-head tight no-print">
+                <PageTitle text={texts.say("me-certificate")} />
+                <p class="lead">{ texts.say("me-certificate-lead") }</p>
+            </header>
+            if let Some(error) = now.error.clone() {
+                <CheckErrorBox {error} retry={now.retry.clone()} />
+            }
+            { match (entries, now.head.clone()) {
+                (Err(_), _) => html! { <p role="alert" class="problem">{ texts.say("me-certificate-wrong-address") }</p> },
+                (Ok(entries), Some(head)) => html! { <Count {head} of={Contributor { node_key, entries }} /> },
+                (Ok(_), None) => html! { <p role="status" class="note">{ texts.say("ledger-loading") }</p> },
+            } }
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CountProps {
+    head: Rc<Head>,
+    of: Contributor,
+}
+
+#[component]
+fn Count(CountProps { head, of }: &CountProps) -> Html {
+    let texts = use_texts();
+    let of = *of;
+    let verification = use_ledger_verification(head);
+    let address = use_address();
+    let name = use_polled_every(NAME_EVERY_MS, of.node_key, async |key| {
+        Some(api::node(&key).await?.name)
+    })
+    .flatten();
+    let counted = verification
+        .contribution
+        .filter(|found| found.of.node_key == of.node_key);
+    let print = Callback::from(|_: MouseEvent| {
+        // Fails only in frames, which the policy forbids.
+        let _ = browser::window().print();
+    });
+    let done = verification.verified.map_or(0, |range| range.size);
+    html! {
+        <div class="stack">
+            { failure(&texts, verification.state.as_ref()) }
+            if verification.state == Some(VerificationState::Running) {
+                <progress aria-labelledby="counting" max={head.size.to_string()} value={done.to_string()} />
+                <p class="note" id="counting">{ texts.say_with("ledger-whole-running", [("done", done.into()), ("size", head.size.into())]) }</p>
+                <p><button type="button" onclick={verification.stop.reform(|_| ())}>{ texts.say("ledger-whole-stop") }</button></p>
+            } else if let Some(counted) = counted {
+                if of.entries != u64::MAX && of.entries != counted.of.entries {
+                    <p role="alert" class="problem">{ texts.say("me-certificate-too-short") }</p>
+                }
+                { certificate(&texts, head, &counted, name, &address.url) }
+                <p class="no-print"><button type="button" id="print" class="primary" onclick={print}>{ texts.say("me-certificate-print") }</button></p>
+            } else {
+                <p>{ texts.say_with("me-certificate-cost", [("count", head.size.into())]) }</p>
+                <p><button type="button" id="count-votes" class="primary" onclick={verification.begin.reform(move |_| Some(of))}>{ texts.say("me-certificate-count") }</button></p>
+            }
+        </div>
+    }
+}
+
+fn certificate(
+    texts: &Texts,
+    head: &Head,
+    counted: &Contribution,
+    name: Option<String>,
+    site: &str,
+) -> Html {
+    let Contributor { node_key, entries } = counted.of;
+    let Some([from, to]) = counted.period.filter(|_| counted.results > 0) else {
+        return html! { <p role="status" id="no-contribution">{ texts.say("me-certificate-nothing") }</p> };
+    };
+    let address = format!("{site}/volunteers/{node_key}?entries={entries}");
+    html! {
+        <article class="certificate stack" id="certificate" aria-labelledby="certificate-heading">
+            <h2 id="certificate-heading">{ texts.say("me-certificate-heading") }</h2>
+            <p class="display">{ name.unwrap_or_else(|| texts.say("me-certificate-nameless")) }</p>
+            <p>{ texts.say_with("me-certificate-period", [("from", texts.time(from).into()), ("to", texts.time(to).into())]) }</p>
+            <dl class="numbers">
+                <div><dt>{ texts.say("me-results") }</dt><dd id="certified-results">{ texts.number(as_number(counted.results)) }</dd></div>
+                <div><dt>{ texts.say("me-certificate-jobs") }</dt><dd id="certified-jobs">{ texts.number(as_number(counted.jobs)) }</dd></div>
+                <div><dt>{ texts.say("me-credit") }</dt><dd class="words">{ instructions(texts, counted.fuel) }</dd></div>
+            </dl>
+            <dl class="pairs">
+                <dt>{ texts.say("me-certificate-key") }</dt><dd><code>{ node_key.to_string() }</code></dd>
+                <dt>{ texts.say("status-ledger") }</dt><dd><code>{ &head.origin }</code></dd>
+                <dt>{ texts.say("me-certificate-check") }</dt><dd><code id="certificate-address">{ address }</code></dd>
+            </dl>
+            <p class="note">{ texts.say_with("me-certificate-limits", [("count", entries.into())]) }</p>
+            if counted.revoked_since > 0 {
+                <p class="notice">{ texts.say_with("me-certificate-revoked", [("count", counted.revoked_since.into())]) }</p>
+            }
+            <OneMachine />
+        </article>
+    }
+}

@@ -1,0 +1,189 @@
+//! A team: its sums and its ranking, its link, and joining and leaving it.
+
+use crate::api::{self, NotRead};
+use crate::components::address::use_address;
+use crate::components::compute::{
+    buttons::Buttons,
+    counts::as_number,
+    name::{Name, answer},
+    reason::ReasonLine,
+    record::use_own_record,
+};
+use crate::components::copy::CopyField;
+use crate::components::fuel::instructions;
+use crate::compute::{NodeCommand, NodeLocation, use_compute};
+use crate::pages::jobs::search::use_query_text;
+use crate::polling::use_polled;
+use crate::shell::page_title::PageTitle;
+use crate::texts::{Texts, use_texts};
+use shared::api::teams::{RankedMember, TeamView};
+use shared::ids::TeamId;
+use shared::volunteer::name::check_name;
+use shared::volunteer::team::TeamChoice;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct TeamPageProps {
+    pub(crate) id: TeamId,
+}
+
+/// `?name=` has the name of a team that has no members yet.
+#[component]
+pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
+    let texts = use_texts();
+    let address = use_address();
+    let own = use_compute().view.team.filter(|team| team.id == id);
+    let linked = use_query_text("name").filter(|name| check_name(name).is_ok());
+    let found = use_polled(id, async |id| {
+        match api::json::<TeamView>(&format!("teams/{id}")).await {
+            Ok(team) => Some(Some(team)),
+            Err(NotRead::NotFound) => Some(None),
+            Err(NotRead::Unreachable) => None,
+        }
+    });
+    let Some(team) = found else {
+        return html! { <p class="note soon" role="status">{ texts.say("shell-loading") }</p> };
+    };
+    let name = team
+        .as_ref()
+        .map(|team| team.name.clone())
+        .or(linked)
+        .or(own.map(|team| team.name));
+    let Some(name) = name.filter(|name| !name.is_empty()) else {
+        return html! {
+            <header class="page-head tight">
+                <PageTitle text={texts.say("me-team")} />
+                <p class="lead">{ texts.say("me-team-unknown") }</p>
+            </header>
+        };
+    };
+    let link = format!(
+        "{}/teams/{id}?name={}",
+        address.url,
+        String::from(js_sys::encode_uri_component(&name))
+    );
+    html! {
+        <>
+            <header class="page-head tight">
+                <PageTitle text={texts.say_with("me-team-heading", [("name", name.as_str().into())])} />
+                <p class="lead">{ texts.say("me-team-lead") }</p>
+            </header>
+            <div class="two">
+                <Membership {id} {name} />
+                <div class="stack">
+                    { sums(&texts, team.as_ref()) }
+                    <CopyField id="team-link" label={texts.say("me-team-link")} value={link} />
+                </div>
+            </div>
+            { ranking(&texts, team.as_ref().map_or(&[], |team| &team.ranking)) }
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct MembershipProps {
+    id: TeamId,
+    name: String,
+}
+
+#[component]
+fn Membership(MembershipProps { id, name }: &MembershipProps) -> Html {
+    let texts = use_texts();
+    let compute = use_compute();
+    let record = use_own_record();
+    let (id, view) = (*id, &compute.view);
+    let present = view.team.as_ref().filter(|team| !team.name.is_empty());
+    let own = present.filter(|team| team.id == id);
+    let choose = |name: String| {
+        compute.on_command.reform(move |is_ranked| {
+            NodeCommand::Team(TeamChoice {
+                id,
+                name: name.clone(),
+                is_ranked,
+            })
+        })
+    };
+    let rank = choose(name.clone())
+        .reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().checked());
+    // The same button joins and leaves, so it keeps the focus.
+    let (words, onclick) = match own {
+        Some(_) => (texts.say("me-team-leave"), choose(String::new())),
+        None => (texts.say("me-team-join"), choose(name.clone())),
+    };
+    let is_chosen_here = view.team.as_ref().is_some_and(|team| team.id == id);
+    html! {
+        <section class="stack" aria-label={texts.say("me-team-join")}>
+            if own.is_some() {
+                <p id="is-member"><strong>{ texts.say("me-team-member") }</strong></p>
+            } else if let Some(other) = present {
+                <p>{ texts.say_with("me-team-other", [("name", other.name.as_str().into())]) }</p>
+            }
+            <p><button type="button" id="join-team" class={own.is_none().then_some("primary")} onclick={onclick.reform(|_| false)}>{ words }</button></p>
+            <div id="team-state" role="status">
+                if is_chosen_here && view.location == NodeLocation::ThisTab {
+                    { answer(&texts, view.snapshot.team.as_ref()) }
+                } else if is_chosen_here {
+                    <p class="note">{ texts.say("me-team-waits") }</p>
+                }
+            </div>
+            if let Some(own) = own {
+                <label class="choice">
+                    <input id="ranked" type="checkbox" checked={own.is_ranked} onchange={rank} />
+                    <span>{ texts.say("me-team-ranked") }</span>
+                </label>
+                if own.is_ranked {
+                    <Name name={record.and_then(|node| node.name).unwrap_or_default()} />
+                }
+            }
+            if is_chosen_here {
+                <ReasonLine />
+                <Buttons />
+                <p class="note">{ texts.say("home-safety") }</p>
+            }
+        </section>
+    }
+}
+
+fn sums(texts: &Texts, team: Option<&TeamView>) -> Html {
+    let (members, results, credit) =
+        team.map_or((0, 0, 0), |team| (team.members, team.results, team.credit));
+    html! {
+        <dl class="numbers">
+            <div><dt>{ texts.say("me-team-members") }</dt><dd id="team-members">{ texts.number(members) }</dd></div>
+            <div><dt>{ texts.say("me-results") }</dt><dd id="team-results">{ texts.number(as_number(results)) }</dd></div>
+            <div><dt>{ texts.say("me-credit") }</dt><dd class="words">{ instructions(texts, credit) }</dd></div>
+        </dl>
+    }
+}
+
+fn ranking(texts: &Texts, members: &[RankedMember]) -> Html {
+    let (results, credit) = (
+        texts.say("me-ranking-results"),
+        texts.say("me-ranking-credit"),
+    );
+    html! {
+        <section class="stack" aria-labelledby="ranking-heading">
+            <h2 id="ranking-heading">{ texts.say("me-ranking") }</h2>
+            if !members.is_empty() {
+                <table class="dense" id="ranking">
+                    <thead><tr>
+                        <th scope="col">{ texts.say("me-name") }</th>
+                        <th scope="col" class="num">{ &results }</th>
+                        <th scope="col" class="num">{ &credit }</th>
+                    </tr></thead>
+                    <tbody>
+                        for (place, member) in (1_u32..).zip(members) {
+                            <tr>
+                                <th scope="row">{ format!("{place}. {}", member.name) }</th>
+                                <td class="num" data-label={results.clone()}>{ texts.number(as_number(member.results)) }</td>
+                                <td class="num" data-label={credit.clone()}>{ instructions(texts, member.credit) }</td>
+                            </tr>
+                        }
+                    </tbody>
+                </table>
+            }
+            <p class="note">{ texts.say("me-ranking-what") }</p>
+        </section>
+    }
+}
