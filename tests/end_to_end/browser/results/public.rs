@@ -121,7 +121,13 @@ fn shows_growing_picture(teacher: &Browser) {
         let is_partial = drawn > 0 && drawn < all && teacher.has("#verified");
         (is_partial && teacher.has(".tile-running")).then_some(())
     });
-    assert!(!teacher.has("#job-state .is-done"), "it has not ended");
+    assert!(
+        teacher.has("#job-state .is-doing")
+            || teacher
+                .text("#job-state")
+                .is_some_and(|state| state.contains("Waiting")),
+        "it runs, or waits for a third volunteer"
+    );
     teacher.assert_is_in_order_in_both_languages("job-running-picture");
     teacher.press("中文");
     teacher.click("a[href$='/screen']");

@@ -159,8 +159,15 @@ mod tests {
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
             // The page has a button where the command line names its option.
-            let same = |text: &str| text.split("stay as they are").next().map(str::to_owned);
-            assert_eq!(same(&note_words(&english, note)), same(&note.text));
+            let expected = note.text.replace(
+                "If it is text in an older encoding, name that with --encoding",
+                "It may be text in an older encoding.",
+            );
+            let expected = match expected.split_once(": to convert it, add --encoding ") {
+                Some((advice, _)) => format!("{advice}."),
+                None => expected,
+            };
+            assert_eq!(note_words(&english, note), expected);
             let words = note_words(&chinese, note);
             let kind = if note.text.starts_with("Input") {
                 "输入："
