@@ -17,7 +17,7 @@ use std::{env, fs, io};
 const AS_IT_IS: &str = "MANYHANDS_EMBED_AS_IT_IS";
 
 /// What pages and programs are made of, as paths in the workspace.
-const SOURCES: [&str; 9] = [
+const SOURCES: [&str; 10] = [
     "Cargo.lock",
     "Cargo.toml",
     "browser-worker",
@@ -25,6 +25,7 @@ const SOURCES: [&str; 9] = [
     "programs",
     "shared",
     "submitter",
+    "private-sums",
     "web-ui",
     "xtask",
 ];

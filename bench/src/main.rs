@@ -17,6 +17,7 @@ mod scale;
 mod scheduler;
 mod sources;
 mod storage;
+mod sums;
 mod table;
 mod throughput;
 mod trust;
@@ -69,6 +70,8 @@ enum Measurement {
     Watching(Measured<watching::Options>),
     /// A new version of shared data: what a job over it computes, and what it adds to the ledger
     Sources(Measured<sources::Options>),
+    /// A private sum: a report's time natively and in Chromium, and the aggregators' CPU and memory
+    Sums(Measured<sums::Options>),
     /// Other people's tools, unchanged: how many volunteer cores equal one core of your own
     Workloads(Measured<workloads::Options>),
     /// The scheduler alone: time for each kind of event, memory for nodes and tasks
@@ -133,6 +136,9 @@ fn main() -> Result<()> {
         }
         Measurement::Sources(measured) => {
             measured.show(|options| runtime.block_on(sources::run(options)))
+        }
+        Measurement::Sums(measured) => {
+            measured.show(|options| runtime.block_on(sums::run(options)))
         }
         Measurement::Workloads(measured) => measured.show(workloads::run),
         Measurement::Scheduler => {

@@ -44,6 +44,13 @@ impl Server {
         Self::start(command, data, "/livez").await
     }
 
+    /// Like [`store`](Self::store), as the second aggregator of private sums.
+    pub(super) async fn aggregate(data: &Path) -> Result<Self> {
+        let mut command = Command::new(manyhands());
+        command.args(["storage", "--aggregator"]);
+        Self::start(command, data, "/livez").await
+    }
+
     /// Listens on a free port of 127.0.0.1.
     async fn start(mut command: Command, data: &Path, ready: &str) -> Result<Self> {
         let address = free_address();

@@ -38,6 +38,7 @@ mod source_content;
 mod split_cache;
 mod standing_job;
 mod stop;
+mod study_function;
 mod table;
 mod task_files;
 mod trial;

@@ -71,6 +71,8 @@ pub fn router(behind: Behind) -> Router {
         .route("/me", page())
         .route("/volunteers/{key}", page())
         .route("/teams/{id}", page())
+        .route("/studies", page())
+        .route("/studies/{name}", page())
         .route("/programs", page())
         .route("/help", page())
         .route("/admin", page())
@@ -241,6 +243,8 @@ mod tests {
             "/jobs/12ab/screen",
             "/data",
             "/data/logs",
+            "/studies",
+            "/studies/wards",
             "/status",
         ] {
             let response = ask(Method::GET, path).await;

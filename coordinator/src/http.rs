@@ -42,6 +42,7 @@ mod standing_jobs;
 mod start_job;
 mod status;
 mod stopping;
+mod sums;
 mod teams;
 mod token;
 
@@ -196,6 +197,7 @@ pub struct Api {
     accounts: quotas::Accounts,
     deleting: deletions::Deleting,
     downloads: download::Downloads,
+    sums: sums::SumsState,
     /// Locked while a job is paused or resumed.
     pausing: tokio::sync::Mutex<()>,
 }
@@ -242,6 +244,7 @@ impl Api {
             accounts: quotas::Accounts::default(),
             deleting: deletions::Deleting::default(),
             downloads: download::Downloads::default(),
+            sums: sums::SumsState::default(),
             pausing: tokio::sync::Mutex::default(),
         })
     }
@@ -304,13 +307,14 @@ pub fn router(api: Arc<Api>, others: Router) -> Router {
         .layer(from_fn(follower::refuse_as_leader))
 }
 
-/// Does what no request waits for: runs standing jobs, enforces quotas, carries out deletions and
-/// records the load. Never returns.
+/// Does what no request waits for: runs standing jobs, enforces quotas, carries out deletions,
+/// aggregates reports and records the load. Never returns.
 pub async fn work(api: Arc<Api>) {
     tokio::join!(
         standing_jobs::intake::run_standing_jobs(&api),
         holds::watch(&api),
         deletions::work(&api),
+        sums::aggregating::work(&api),
         admin::history::record(&api),
     );
 }
@@ -388,6 +392,19 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         ))
         .routes(routes!(standing_jobs::one::one))
         .routes(routes!(standing_jobs::cancel::cancel))
+        // Private sums: everyone, owners, collectors and contributors
+        .routes(routes!(sums::helpers::list))
+        .routes(routes!(sums::studies::list, sums::studies::post))
+        .routes(routes!(sums::studies::one))
+        .routes(routes!(
+            sums::contributors::list,
+            sums::contributors::change
+        ))
+        .routes(routes!(sums::questions::list, sums::questions::ask))
+        .routes(routes!(sums::questions::one))
+        .routes(routes!(sums::questions::close))
+        .routes(routes!(sums::questions::shares))
+        .routes(routes!(sums::reports::own, sums::reports::put))
         // Admins
         .routes(routes!(admin::tokens::list, admin::tokens::create))
         .routes(routes!(admin::tokens::revoke))

@@ -39,6 +39,7 @@ mod reuse;
 mod sample;
 mod source;
 mod standing_job;
+mod sum;
 mod target;
 mod team;
 mod token;
@@ -89,6 +90,7 @@ pub use standing_job::{
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
+pub use sum::{Closing, QuestionRecord, ReportAdded, StudyRecord};
 use target::Dialect;
 pub use target::StoreTarget;
 pub use team::TeamJoined;

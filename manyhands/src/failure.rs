@@ -234,10 +234,11 @@ fn of_input(error: &InputError) -> Exit {
 
 fn of_client(error: &ClientError) -> Exit {
     match error {
-        ClientError::BadUrl(_) => Exit::Usage,
+        ClientError::BadUrl(_) | ClientError::Rules(_) => Exit::Usage,
         ClientError::Unreachable { .. } => Exit::Unreachable,
         ClientError::OtherLedger(_)
         | ClientError::WrongBytes { .. }
+        | ClientError::ForgedSum(_)
         | ClientError::BadOutput { .. } => Exit::VerificationFailed,
         ClientError::NoToken { .. }
         | ClientError::ProofUnknown { .. }

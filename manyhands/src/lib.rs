@@ -46,6 +46,7 @@ mod signals;
 mod source;
 mod standing;
 mod storage;
+mod sum;
 mod task_size;
 mod token;
 mod usage_error;
@@ -153,6 +154,9 @@ enum InterruptibleCommand {
         before_help = "Examples:\n  manyhands standing list\n  manyhands standing renew ID --until 2027-06-30"
     )]
     Standing(standing::StandingCommand),
+    /// Add up data that stays with its owners: private sums
+    #[command(subcommand, before_help = sum::EXAMPLES)]
+    Sum(sum::SumCommand),
     /// Verify and read the ledger
     #[command(
         subcommand,
@@ -263,6 +267,7 @@ async fn perform(command: Command) -> Result<()> {
         InterruptibleCommand::Program(command) => command.run(&console).await,
         InterruptibleCommand::Source(command) => command.run(&console).await,
         InterruptibleCommand::Standing(command) => command.run(&console).await,
+        InterruptibleCommand::Sum(command) => Box::pin(command.run(&console)).await,
         InterruptibleCommand::Ledger(command) => command.run(&console).await,
         InterruptibleCommand::Token(command) => command.run(&console).await,
         InterruptibleCommand::Key(command) => command.run(&console).await,

@@ -188,7 +188,7 @@ pub(super) fn program_name<'a>(
 
 /// Reads a script, which must be text. It is converted like an input of lines, because editors also
 /// save UTF-16 and byte-order marks.
-fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
+pub(super) fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
     let name = path.display().to_string();
     let unfit = |problem: InputProblem| InputError::Unfit {
         place: name.clone(),
@@ -223,9 +223,7 @@ fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
         )));
     }
     if script.is_empty() || script.contains(&0) {
-        return Err(usage(format!(
-            "{name} has no function: it is empty or no text"
-        )));
+        return Err(usage(format!("{name} is empty or no text")));
     }
     Ok((script, notes))
 }

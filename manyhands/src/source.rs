@@ -11,7 +11,7 @@ mod follow;
 mod history;
 mod list;
 pub(super) mod name;
-mod on_ledger;
+pub(super) mod on_ledger;
 mod publication;
 pub(super) mod publish;
 mod reader_keys;

@@ -71,6 +71,10 @@ pub(super) struct StorageArgs {
     /// have newer data; give it to each of them until they take part again
     #[arg(long)]
     declare_restored: bool,
+    /// Serve as the second aggregator of private sums. They are private only if the coordinator has
+    /// another operator than this storage node
+    #[arg(long)]
+    aggregator: bool,
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -111,6 +115,7 @@ impl StorageArgs {
             ca: self.ca,
             keep_days: self.keep_days,
             declare_restored: self.declare_restored,
+            is_aggregator: self.aggregator,
         };
         let print = Printer::new(self.json);
         let (listening, told) = oneshot::channel();

@@ -24,6 +24,7 @@ pub mod sources;
 pub mod standing_jobs;
 pub mod status;
 pub mod storage;
+pub mod sums;
 pub mod teams;
 pub mod tokens;
 mod whole_number;

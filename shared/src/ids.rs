@@ -183,6 +183,18 @@ byte_id!(
     StandingJobId as OrderId, 32
 );
 byte_id!(
+    /// SHA-256 of a Study without its signature (LEDGER.md section 2).
+    StudyId, 32
+);
+byte_id!(
+    /// SHA-256 of a Question without its signature (LEDGER.md section 2).
+    QuestionId, 32
+);
+byte_id!(
+    /// X25519 public key to which shares of a private sum are encrypted.
+    HpkeKey, 32
+);
+byte_id!(
     /// Ed25519 public key of a volunteer node.
     NodeKey, 32
 );

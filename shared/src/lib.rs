@@ -16,6 +16,7 @@ pub mod program;
 pub mod source;
 pub mod standing_job;
 pub mod submitter;
+pub mod sum;
 pub mod text;
 pub mod volunteer;
 pub mod vote;

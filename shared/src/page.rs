@@ -4,5 +4,6 @@ pub mod curve;
 pub mod ledger;
 pub mod pixels;
 pub mod submit;
+pub mod sum;
 pub mod volunteer;
 pub mod wire;

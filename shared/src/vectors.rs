@@ -7,6 +7,7 @@ mod notes;
 mod requests;
 mod reuse;
 mod sources;
+mod sums;
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;

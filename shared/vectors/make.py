@@ -661,6 +661,28 @@ bundle += "\nleaves %s\n%s\n" % (RUN.hex(), base64_of(b"".join(chunk_leaves)))
 records = [0, 6, 7, 8, 9, 10, 11, 13, 14, 15]
 put("bundle.reused", bundle + "".join(proven("record", index, log) for index in records))
 
+# ---------------------------------------------------------------- private sums, as another log with the same block 0
+
+PROGRAM = sha256(b"manyhands/stat/1")
+study = b"manyhands/stdy/1" + CHAIN + var8(b"wards") + DATA_OWNER.public + var8("Gr\u00fc\u00dfe".encode())
+study += var8(b"s3") + var8(b"https://s3.example/") + ACKS[2].public + u8(1) + u32(3) + u32(60) + u32(500) + u32(2000)
+study += u8(1) + SUBMITTER.public + u8(2) + PROGRAM + sha256(b"script") + var16(b"{}")
+question = b"manyhands/ques/1" + CHAIN + sha256(study) + bytes([0x4A]) * 16 + SUBMITTER.public + bytes([9]) * 32
+question += PROGRAM + var16(b"[]") + var16(b"Beds") + u64(BEGAN + 10**6)
+opening = b"manyhands/open/1" + CHAIN + sha256(question) + bytes([7]) * 32 + bytes([8]) * 32 + ACKS[2].public
+report = b"manyhands/rprt/1" + CHAIN + sha256(opening) + NODES[0].public + bytes([0xA5]) * 16 + var8(b"public")
+report += sha256(b"leader") + var8(b"helper")
+total = b"manyhands/totl/1" + CHAIN + sha256(question) + u32(3) + sha256(report) + sha256(b"leader") + sha256(b"helper")
+put("admission", signed(DATA_OWNER, b"manyhands/admt/1" + CHAIN + sha256(study) + NODES[0].public + DATA_OWNER.public))
+put("report", signed(NODES[0], report))
+entries = [
+    put("study", signed(DATA_OWNER, study)),
+    put("question", signed(SUBMITTER, question) + signed(ACKS[2], opening)),
+    put("total", signed(ACKS[2], total + ACKS[2].public)),
+]
+log = [vectors_bytes("policy.zero"), vectors_bytes("header.0")] + entries
+put("header.of_sums", signed(LEADER, header_of(1, 1, 2, entries, log, vectors_bytes("header_hash.0"), BEGAN + 1000)))
+
 # ---------------------------------------------------------------- signatures that must be refused (section 1)
 
 refused = {}

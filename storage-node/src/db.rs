@@ -1,5 +1,6 @@
 //! SQLite database of a storage node: connections, transactions, and values of columns.
 
+mod aggregations;
 mod batch;
 mod blob;
 mod block;
@@ -18,9 +19,11 @@ mod record;
 mod repair;
 mod sources;
 mod standing_jobs;
+mod sums;
 mod tile;
 mod upload;
 
+pub(super) use aggregations::{Aggregation, Stage};
 pub(super) use block::{BlockRow, NewAccepted, NewCommitted};
 pub(super) use expiry::ExpiringJob;
 pub(super) use facts::leaf_bytes;
@@ -55,6 +58,7 @@ static MIGRATIONS: LazyLock<Migrator> = LazyLock::new(|| {
         "0007_reuse.sql",
         "0008_files.sql",
         "0009_objects.sql",
+        "0010_sums.sql",
     ]
 });
 

@@ -6,6 +6,7 @@ mod blobs;
 mod caller;
 mod health;
 mod submitter;
+mod sums;
 mod verbs;
 
 use super::node::StorageNode;
@@ -40,6 +41,8 @@ pub struct ServerSettings {
     pub hosts: Hosts,
     /// Proxies whose `X-Forwarded-For` is believed.
     pub trusted_proxies: Vec<TrustedProxy>,
+    /// Whether it serves as the second aggregator of private sums.
+    pub is_aggregator: bool,
 }
 
 impl Default for ServerSettings {
@@ -48,6 +51,7 @@ impl Default for ServerSettings {
             keep_days: 30,
             hosts: Hosts::Any,
             trusted_proxies: Vec::new(),
+            is_aggregator: false,
         }
     }
 }
@@ -95,6 +99,10 @@ pub fn router(node: Arc<StorageNode>, pages: Router, settings: ServerSettings) -
         .route("/api/v1/storage/delete", post(verbs::delete))
         .route("/api/v1/storage/blocks", post(verbs::blocks))
         .route("/api/v1/storage/restored", post(verbs::restored))
+        .route("/api/v1/storage/sums/offered", post(sums::offered))
+        .route("/api/v1/storage/sums/open", post(sums::open))
+        .route("/api/v1/storage/sums/verify", post(sums::verify))
+        .route("/api/v1/storage/sums/total", post(sums::total))
         .route(
             "/api/v1/storage/blobs/{sha256}",
             get(blobs::get).put(blobs::put),

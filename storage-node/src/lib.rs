@@ -10,6 +10,7 @@ mod error;
 pub mod fixture;
 mod follow;
 mod gone;
+mod helper;
 pub mod http;
 mod keys;
 mod link;

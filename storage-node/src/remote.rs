@@ -6,6 +6,7 @@ use super::wire::{
     self, BLOBS, CHAIN_HEADER, Identity, MAX_BLOB_BYTES, MAX_MESSAGE_BYTES, MEDIA_TYPE, PROTOCOL,
     Refusal,
 };
+use super::wire::{HelperTotal, MakeTotal, OpenSum, SumOpened, Verdict, VerifyReports};
 use bytes::{Bytes, BytesMut};
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
@@ -128,6 +129,23 @@ impl RemoteNode {
         let (answer, signature, body) = self.send(&Call::ask(verb, question)).await?;
         self.check(&answer, key, &signature)?;
         self.decode(&body)
+    }
+
+    /// Fails unless the node serves as the helper of private sums.
+    pub async fn check_is_helper(&self) -> Result<()> {
+        self.ask("sums/offered", &()).await
+    }
+
+    pub async fn open_sum(&self, request: &OpenSum) -> Result<SumOpened> {
+        self.ask("sums/open", request).await
+    }
+
+    pub async fn verify_reports(&self, request: &VerifyReports) -> Result<Vec<Verdict>> {
+        self.ask("sums/verify", request).await
+    }
+
+    pub async fn make_total(&self, request: &MakeTotal) -> Result<HelperTotal> {
+        self.ask("sums/total", request).await
     }
 
     pub(super) async fn put_blob(&self, sha256: Digest, bytes: Bytes) -> Result<()> {

@@ -51,6 +51,8 @@ pub struct StorageConfig {
     /// Whether the operator declares that the ledger continues from copies. This node then has one
     /// of them.
     pub declare_restored: bool,
+    /// Whether it serves as the second aggregator of private sums.
+    pub is_aggregator: bool,
 }
 
 /// Address and identity of a storage node. Sent once it listens.
@@ -106,6 +108,7 @@ pub async fn run_storage(
         keep_days,
         hosts: hosts(config.listen, &config.trusted_proxies),
         trusted_proxies: config.trusted_proxies.clone(),
+        is_aggregator: config.is_aggregator,
     };
     let router = http::router(node.clone(), pages, settings);
     file_limit::raise();

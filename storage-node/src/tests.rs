@@ -14,6 +14,7 @@ mod follow;
 mod gone;
 mod guards;
 mod hanging;
+mod helper;
 mod maintenance;
 mod newest;
 mod over_http;

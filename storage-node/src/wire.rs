@@ -4,6 +4,11 @@
 //! their canonical bytes, as signatures and hashes cover those.
 
 mod raw;
+mod sums;
+
+pub use sums::{
+    CLOSING_MS, HelperTotal, MakeTotal, OpenSum, SentReport, SumOpened, Verdict, VerifyReports,
+};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -343,6 +348,16 @@ pub enum Refusal {
     /// The bytes of a blob do not match its hash.
     #[error("the bytes have SHA-256 {found}, not {expected}")]
     BlobHash { expected: Digest, found: Digest },
+    #[error(
+        "the storage node does not serve as an aggregator; its operator can start it with --aggregator"
+    )]
+    NoAggregator,
+    /// The study or the question is not on its ledger, at least not yet.
+    #[error("the storage node must catch up with the ledger first")]
+    Behind,
+    /// The request breaks a rule of private sums. Asking again does not help.
+    #[error("{0}")]
+    Sum(String),
 }
 
 /// Why a message cannot be read.

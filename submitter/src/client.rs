@@ -43,6 +43,16 @@ impl<T: Transport> Client<T> {
         })
     }
 
+    /// A client for the same coordinator that sends its requests in another way.
+    pub(crate) fn with_transport<U>(&self, transport: U) -> Client<U> {
+        Client {
+            transport,
+            chain: self.chain,
+            status: self.status.clone(),
+            public_versions: PublicVersions::default(),
+        }
+    }
+
     pub const fn chain(&self) -> ChainId {
         self.chain
     }

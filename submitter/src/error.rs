@@ -55,6 +55,12 @@ pub enum ClientError {
     /// A majority has signed an output that no program can have made.
     #[error("the volunteers of task {task} signed an output that is not valid: {reason}")]
     BadOutput { task: u32, reason: FilesError },
+    /// The rules of a private sum, or a question, cannot be used.
+    #[error(transparent)]
+    Rules(#[from] private_sums::RulesError),
+    /// What the coordinator says of a private sum does not verify.
+    #[error("the coordinator's answer about the private sum is wrong: {0}")]
+    ForgedSum(String),
     /// A local file cannot be read or written.
     #[error("{path}: {reason}")]
     File { path: PathBuf, reason: String },
@@ -160,8 +166,11 @@ impl From<ClientError> for PageError {
             ClientError::NotUnderstood { reason, .. } => {
                 return Self::new(ErrorCode::NotUnderstood, reason);
             }
-            ClientError::WrongBytes { .. } | ClientError::BadOutput { .. } => ErrorCode::Tampered,
+            ClientError::WrongBytes { .. }
+            | ClientError::BadOutput { .. }
+            | ClientError::ForgedSum(_) => ErrorCode::Tampered,
             ClientError::OtherLedger(_) => ErrorCode::OtherLedger,
+            ClientError::Rules(_) => ErrorCode::Rules,
             _ => ErrorCode::Refused,
         };
         Self::new(code, error.to_string())

@@ -30,6 +30,7 @@ mod scripted;
 pub mod sources;
 pub mod spreadsheet;
 pub mod standing_jobs;
+pub mod sums;
 pub mod transport;
 pub mod upload;
 

@@ -39,6 +39,7 @@ mod standing;
 mod states;
 mod stopping;
 mod strangers;
+mod studies;
 mod submitting;
 mod sweeps_and_files;
 mod tabs;

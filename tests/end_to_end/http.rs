@@ -63,5 +63,6 @@ mod standing_runs;
 mod standing_writers;
 mod submit;
 mod subset;
+mod sums;
 mod table_lock;
 mod teams;

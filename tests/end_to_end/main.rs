@@ -32,4 +32,6 @@ mod released;
 #[cfg(test)]
 mod store;
 #[cfg(test)]
+mod sums;
+#[cfg(test)]
 mod writing_programs;

@@ -6,6 +6,7 @@ import struct
 import ed25519
 from reuse import Reuse
 from sources import Sources
+from sums import Sums
 from verify import Tree, begin, need, parse_policy, read_outcome, read_votes, sha256, signed, split
 from verify import tree_hash, utf8, vote_bytes
 
@@ -14,10 +15,11 @@ THIRTY_DAYS = 30 * 24 * 3600 * 1000
 ZERO = bytes(32)
 
 
-class Ledger(Sources, Reuse):
+class Ledger(Sources, Reuse, Sums):
     def __init__(self, chain):
         Sources.__init__(self)
         Reuse.__init__(self)
+        Sums.__init__(self)
         self.chain, self.tree, self.pending = chain, Tree(), []
         self.height, self.time, self.header_hash = -1, None, ZERO
         self.policy, self.policy_changed = None, False
@@ -70,6 +72,7 @@ class Ledger(Sources, Reuse):
             b"prog": self.prog, b"wdrw": self.withdraw, b"srce": self.source, b"grnt": self.grant,
             b"bans": self.ban, b"evid": self.evidence,
             b"same": self.same, b"ordr": self.order, b"runs": self.run, b"publ": self.publication,
+            b"stdy": self.study, b"ques": self.question, b"totl": self.total,
         }
         label = entry[:16]
         if label == b"manyhands/poli/1":
@@ -95,6 +98,7 @@ class Ledger(Sources, Reuse):
         reader = begin(b"manyhands/poli/1", self.chain, data)
         policy = {"version": reader.u32(), "leader": reader.hash(), "referee": reader.hash(), "sha256": sha256(data)}
         acks = [(reader.text8(), reader.hash()) for _ in range(reader.u8())]
+        policy["acks"] = acks
         policy["text"] = utf8(reader.var16())
         reader.end()
         need(len(policy["text"].encode()) <= 32_768, "canonical", "the policy's text is too long")

@@ -9,21 +9,36 @@ use tests::workspace as root;
 const CRATES: &[(&str, &[&str])] = &[
     ("guest-abi", &[]),
     ("shared", &["guest-abi"]),
+    ("private-sums", &["shared"]),
     ("platform", &["shared"]),
     ("server", &["platform", "shared"]),
     ("bundle", &["server", "shared", "guest-abi"]),
     ("guest-runner", &["platform", "shared"]),
     ("volunteer", &["guest-runner", "platform", "shared"]),
-    ("submitter", &["guest-runner", "platform", "shared"]),
-    ("storage-node", &["bundle", "server", "platform", "shared"]),
+    (
+        "submitter",
+        &["private-sums", "guest-runner", "platform", "shared"],
+    ),
+    (
+        "storage-node",
+        &["private-sums", "bundle", "server", "platform", "shared"],
+    ),
     // Nothing that serves runs guests: the submitter's side computes the final result.
     (
         "coordinator",
-        &["storage-node", "bundle", "server", "platform", "shared"],
+        &[
+            "private-sums",
+            "storage-node",
+            "bundle",
+            "server",
+            "platform",
+            "shared",
+        ],
     ),
     (
         "manyhands",
         &[
+            "private-sums",
             "coordinator",
             "storage-node",
             "submitter",
@@ -36,7 +51,7 @@ const CRATES: &[(&str, &[&str])] = &[
             "tests",
         ],
     ),
-    ("browser-worker", &["submitter", "shared"]),
+    ("browser-worker", &["private-sums", "submitter", "shared"]),
     ("web-ui", &["shared"]),
     // What the end-to-end tests share. They are tests of the package `manyhands`.
     (
@@ -54,6 +69,7 @@ const CRATES: &[(&str, &[&str])] = &[
     (
         "bench",
         &[
+            "private-sums",
             "tests",
             "coordinator",
             "storage-node",

@@ -4,6 +4,7 @@
 use crate::cluster::Cluster;
 use std::io::{BufRead as _, BufReader, ErrorKind, Read as _, Write as _};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex};
 
 /// A coordinator's answer to a request for something that it does not have.
@@ -41,6 +42,21 @@ pub fn between(cluster: &Cluster, deed: impl Fn(&str) -> Deed + Send + Sync + 's
 
 /// Like [`between`], for any server.
 pub fn before(server: SocketAddr, deed: impl Fn(&str) -> Deed + Send + Sync + 'static) -> String {
+    proxy(server, move |asked| deed(&asked.what()))
+}
+
+/// Starts an honest proxy. Returns its address, and all requests that it gets.
+pub fn recording(cluster: &Cluster) -> (String, Receiver<Asked>) {
+    let (record, recorded) = channel();
+    let url = proxy(cluster.address(), move |asked| {
+        // The test may have ended.
+        let _ = record.send(asked.clone());
+        Deed::Honest
+    });
+    (url, recorded)
+}
+
+fn proxy(server: SocketAddr, deed: impl Fn(&Asked) -> Deed + Send + Sync + 'static) -> String {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
     let address = listener
         .local_addr()
@@ -72,15 +88,19 @@ pub fn tamper_with(cluster: &Cluster, part: &'static str) -> (Arc<Mutex<Deed>>, 
 }
 
 /// A request as it came, except that its connection is closed afterwards.
-pub(crate) struct Asked {
-    pub(crate) head: Vec<u8>,
-    pub(crate) body: Vec<u8>,
-    is_socket: bool,
+#[derive(Debug, Clone)]
+pub struct Asked {
+    /// Request line and header.
+    pub head: Vec<u8>,
+    /// Its body.
+    pub body: Vec<u8>,
+    /// Whether it opens a WebSocket.
+    pub is_socket: bool,
 }
 
 impl Asked {
     /// Method and path.
-    pub(crate) fn what(&self) -> String {
+    pub fn what(&self) -> String {
         let text = String::from_utf8_lossy(&self.head);
         text.split(" HTTP/").next().unwrap_or_default().to_owned()
     }
@@ -122,10 +142,10 @@ pub(crate) fn read_request(from: &TcpStream) -> std::io::Result<Asked> {
 fn serve(
     mut browser: TcpStream,
     server: SocketAddr,
-    deed: &dyn Fn(&str) -> Deed,
+    deed: &dyn Fn(&Asked) -> Deed,
 ) -> std::io::Result<()> {
     let asked = read_request(&browser)?;
-    let deed = deed(&asked.what());
+    let deed = deed(&asked);
     let Asked {
         head,
         body,

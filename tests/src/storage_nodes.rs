@@ -123,6 +123,12 @@ impl StorageNodes {
         }
     }
 
+    /// Kills a storage node, and starts it again as the second aggregator of private sums.
+    pub fn restart_as_aggregator(&mut self, user: &CommandLine, name: &str) {
+        self.kill(name);
+        self.start_with(user, name, &["--aggregator"]);
+    }
+
     /// Kills a storage node with signal 9.
     pub fn kill(&mut self, name: &str) {
         let mut process = self.node_mut(name).process.take().expect("it runs");

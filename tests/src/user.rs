@@ -49,6 +49,19 @@ impl TestUser {
         }
     }
 
+    /// A submitter at a coordinator in another process.
+    pub fn at(url: &str, chain: ChainId, key: SecretKey) -> Self {
+        // Another test of this process may have done it already.
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        Self {
+            http: reqwest::Client::new(),
+            url: url.to_owned(),
+            chain,
+            clock: platform::clock::Clock::System,
+            who: Who::Key(key),
+        }
+    }
+
     /// The submitter's secret key.
     pub fn secret(&self) -> &SecretKey {
         match &self.who {

@@ -27,6 +27,7 @@ pub(crate) mod segments;
 pub(crate) mod shared_outputs;
 pub(crate) mod short;
 pub(crate) mod standing_job;
+pub(crate) mod study;
 pub(crate) mod submit;
 pub(crate) mod tabs;
 pub(crate) mod tiles;

@@ -14,5 +14,7 @@ pub(crate) mod programs;
 pub(crate) mod source;
 pub(crate) mod status;
 pub(crate) mod storage;
+pub(crate) mod studies;
+pub(crate) mod study;
 pub(crate) mod submit;
 pub(crate) mod team;

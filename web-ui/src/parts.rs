@@ -20,7 +20,8 @@ use crate::pages::{
     admin::AdminPage, certificate::CertificatePage, data::DataPage, help::HelpPage, job::JobPage,
     jobs::JobsPage, ledger::LedgerPage, ledger::block::BlockPage, ledger::entry::EntryPage,
     me::MePage, programs::ProgramsPage, source::SourcePage, status::StatusPage,
-    storage::StoragePage, submit::SubmitPage, team::TeamPage,
+    storage::StoragePage, studies::StudiesPage, study::StudyPage, submit::SubmitPage,
+    team::TeamPage,
 };
 use crate::route::Route;
 use crate::texts::LaterTexts;
@@ -54,6 +55,8 @@ pub(crate) enum Part {
     Guide,
     /// Running the server.
     Admin,
+    /// Private sums.
+    Studies,
 }
 
 /// Draws the page of a route that belongs to the part.
@@ -78,6 +81,7 @@ impl Part {
             Route::Me | Route::Certificate { .. } | Route::Team { .. } => Some(Self::People),
             Route::Programs | Route::Help => Some(Self::Guide),
             Route::Admin => Some(Self::Admin),
+            Route::Studies | Route::Study { .. } => Some(Self::Studies),
         }
     }
 
@@ -91,7 +95,7 @@ impl Part {
             }
             Some(Self::Guide) => Self::Submit,
             Some(Self::Job | Self::Entry) => Self::Ledger,
-            Some(Self::Ledger) => Self::Entry,
+            Some(Self::Ledger | Self::Studies) => Self::Entry,
             Some(Self::Data) => Self::Source,
             None | Some(Self::Source) => Self::Jobs,
         }
@@ -111,6 +115,7 @@ impl Part {
             Self::People => people().await,
             Self::Guide => guide().await,
             Self::Admin => admin().await,
+            Self::Studies => studies().await,
         }
     }
 }
@@ -241,6 +246,20 @@ fn admin() -> Result<Draw, SplitLoaderError> {
 
 fn admin_page(_: &Route) -> Html {
     html! { <LaterTexts><AdminPage /></LaterTexts> }
+}
+
+#[wasm_split(studies, fallible)]
+fn studies() -> Result<Draw, SplitLoaderError> {
+    Ok(studies_page)
+}
+
+fn studies_page(route: &Route) -> Html {
+    let page = if let Route::Study { name } = route {
+        html! { <StudyPage key={name.clone()} name={name.clone()} /> }
+    } else {
+        html! { <StudiesPage /> }
+    };
+    html! { <LaterTexts>{ page }</LaterTexts> }
 }
 
 /// The parts that are there. Cheap to clone.

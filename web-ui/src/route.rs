@@ -24,6 +24,10 @@ pub(crate) enum Route {
     Data,
     #[at("/data/:name")]
     Source { name: String },
+    #[at("/studies")]
+    Studies,
+    #[at("/studies/:name")]
+    Study { name: String },
     #[at("/ledger")]
     Ledger,
     #[at("/ledger/blocks/:height")]

@@ -53,6 +53,9 @@ pub(crate) enum Bench {
     /// What a job over a new version of shared data computes, and what it adds to the ledger.
     #[command(disable_help_flag = true)]
     Sources(Flags),
+    /// What a private sum costs contributors and aggregators, beside the bare library.
+    #[command(disable_help_flag = true)]
+    Sums(Flags),
     /// How many volunteer cores equal one core of your own, for other people's tools.
     #[command(disable_help_flag = true)]
     Workloads(Flags),
@@ -88,6 +91,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         Bench::Trust(flags) => ("trust", flags),
         Bench::Watching(flags) => ("watching", flags),
         Bench::Sources(flags) => ("sources", flags),
+        Bench::Sums(flags) => ("sums", flags),
         Bench::Workloads(flags) => ("workloads", flags),
         Bench::Scheduler(flags) => ("scheduler", flags),
         Bench::Storage(flags) => ("storage", flags),
@@ -101,6 +105,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         Bench::Ledger(_)
             | Bench::Browser(_)
             | Bench::Guests(_)
+            | Bench::Sums(_)
             | Bench::Functions(_)
             | Bench::Workloads(_)
     );

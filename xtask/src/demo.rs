@@ -2,6 +2,7 @@
 
 mod corpus;
 mod interrupt;
+mod private;
 mod processes;
 mod report;
 mod server;
@@ -42,12 +43,17 @@ pub(crate) struct DemoArgs {
     /// Exit once the result is shown, instead of serving on until Ctrl-C.
     #[arg(long)]
     once: bool,
+    /// Show a private sum instead: five contributors, one of whom cheats.
+    #[arg(long)]
+    private: bool,
 }
 
 /// Builds everything and runs the demo. Fails if the result differs from a local run.
 pub(crate) fn run(args: &DemoArgs) -> Result<()> {
     port_is_free(args.port)?;
-    addresses_exist()?;
+    if !args.private {
+        addresses_exist()?;
+    }
     build::trial()?;
     let target = Metadata::read()?.target_directory()?;
     let binary = target.join("debug").join("manyhands");
@@ -55,13 +61,24 @@ pub(crate) fn run(args: &DemoArgs) -> Result<()> {
     run_with(binary, folder, args)
 }
 
-/// Runs the demo with this binary on any free port, and ends after the result.
-pub(crate) fn rehearse(binary: PathBuf) -> Result<()> {
+/// Runs both demos with this binary on free ports, each until its result.
+pub(crate) fn rehearse(binary: &Path) -> Result<()> {
+    let folder = Metadata::read()?.target_directory()?.join("demo/rehearsal");
+    for private in [false, true] {
+        let args = DemoArgs {
+            port: free_port()?,
+            once: true,
+            private,
+        };
+        run_with(binary.to_owned(), folder.clone(), &args)?;
+    }
+    Ok(())
+}
+
+fn free_port() -> Result<u16> {
     let any = TcpListener::bind((Ipv4Addr::LOCALHOST, 0));
     let address = any.and_then(|any| any.local_addr());
-    let port = address.context("no port is free")?.port();
-    let folder = Metadata::read()?.target_directory()?.join("demo/rehearsal");
-    run_with(binary, folder, &DemoArgs { port, once: true })
+    Ok(address.context("no port is free")?.port())
 }
 
 fn run_with(binary: PathBuf, folder: PathBuf, args: &DemoArgs) -> Result<()> {
@@ -72,17 +89,21 @@ fn run_with(binary: PathBuf, folder: PathBuf, args: &DemoArgs) -> Result<()> {
     };
     port_is_free(args.port)?;
     empty_folder(&demo.folder)?;
-    let input = demo.folder.join("input.rs");
-    let metadata = Metadata::read()?;
-    step(
-        "input: the first 32 MiB of .rs files of all packages",
-        || corpus::write(&metadata.package_folders()?, &input),
-    )?;
     let interrupt = Interrupt::listen()?;
     let mut processes = Processes::new();
-    demo.start(&mut processes, &interrupt)?;
-    let counts = demo.count_words(&mut processes, &interrupt, &input)?;
-    demo.show(&mut processes, &interrupt, &input, &counts)?;
+    if args.private {
+        private::run(&demo, &mut processes, &interrupt)?;
+    } else {
+        let input = demo.folder.join("input.rs");
+        let metadata = Metadata::read()?;
+        step(
+            "input: the first 32 MiB of .rs files of all packages",
+            || corpus::write(&metadata.package_folders()?, &input),
+        )?;
+        demo.start(&mut processes, &interrupt)?;
+        let counts = demo.count_words(&mut processes, &interrupt, &input)?;
+        demo.show(&mut processes, &interrupt, &input, &counts)?;
+    }
     if !args.once {
         println!("page: {}", demo.server.url());
         println!("serving on until Ctrl-C");

@@ -52,7 +52,18 @@ struct Ban {
 #[serde(deny_unknown_fields)]
 struct Licenses {
     allow: Vec<String>,
+    #[serde(default)]
+    exceptions: Vec<Exception>,
     private: Private,
+}
+
+/// More licences for one package.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Exception {
+    #[serde(rename = "crate")]
+    name: String,
+    allow: Vec<String>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -147,10 +158,6 @@ impl Rules {
         let (Allowed::Allow, Denied::Deny) = (self.bans.multiple_versions, self.bans.wildcards);
         let (Denied::Deny, Denied::Deny) =
             (self.sources.unknown_registry, self.sources.unknown_git);
-        let allowed = self.licenses.allow.iter().map(|license| {
-            Licensee::parse(license).with_context(|| format!("deny.toml: no licence: {license}"))
-        });
-        let allowed = allowed.collect::<Result<Vec<_>>>()?;
         let registry = default_registry(packages);
         let mut broken = Vec::new();
         for package in packages {
@@ -160,6 +167,7 @@ impl Rules {
             if let Some(ban) = self.bans.deny.iter().find(|ban| ban.name == package.name) {
                 report(format!("is banned: {}", ban.reason));
             }
+            let allowed = self.licenses.allowed_for(package)?;
             if let Some(fault) = self.licenses.find_violation(package, &allowed) {
                 report(fault);
             }
@@ -184,6 +192,23 @@ impl Rules {
 }
 
 impl Licenses {
+    fn allowed_for(&self, package: &Package) -> Result<Vec<Licensee>> {
+        let own = self
+            .exceptions
+            .iter()
+            .filter(|exception| exception.name == package.name);
+        let licenses = self
+            .allow
+            .iter()
+            .chain(own.flat_map(|exception| &exception.allow));
+        licenses
+            .map(|license| {
+                Licensee::parse(license)
+                    .with_context(|| format!("deny.toml: no licence: {license}"))
+            })
+            .collect()
+    }
+
     fn find_violation(&self, package: &Package, allowed: &[Licensee]) -> Option<String> {
         let is_private = package.publish.as_ref().is_some_and(Vec::is_empty);
         if is_private && self.private.ignore {
@@ -227,6 +252,7 @@ mod tests {
         deny = [{ crate = "openssl", reason = "TLS is rustls" }]
         [licenses]
         allow = ["MIT", "Apache-2.0"]
+        exceptions = [{ crate = "prio", allow = ["MPL-2.0"] }]
         private = { ignore = true }
         [sources]
         unknown-registry = "deny"
@@ -278,6 +304,13 @@ mod tests {
         for license in ["MIT", "MIT/Apache-2.0", "GPL-3.0 OR Apache-2.0"] {
             assert_eq!(faults(package("serde", license, REGISTRY)), [""; 0]);
         }
+    }
+
+    #[test]
+    fn an_exception_is_for_its_package_alone() {
+        assert_eq!(faults(package("prio", "MPL-2.0", REGISTRY)), [""; 0]);
+        let other = faults(package("a", "MPL-2.0", REGISTRY));
+        assert_eq!(other, ["a 1.0.0: the licence MPL-2.0 is not allowed"]);
     }
 
     #[test]

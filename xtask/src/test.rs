@@ -111,7 +111,7 @@ fn everything(mut supplies: Supplies, report: &mut Report) -> Result<()> {
     }
     supplies.add(Need::Packages)?;
     step("tests", || tests.run(&supplies, report))?;
-    step("the demo", || demo::rehearse(supplies.binary()))
+    step("the demo", || demo::rehearse(&supplies.binary()))
 }
 
 fn only(filter: &str, mut supplies: Supplies, report: &mut Report) -> Result<()> {

@@ -177,12 +177,12 @@ async fn success_codes(
 }
 
 /// Fails unless the ledger that the pages have pinned has this entry at `index`.
-async fn check_on_ledger(
+pub(super) async fn check_on_ledger(
     pinned: &Pinned,
     entry: &[u8],
     index: Option<u64>,
 ) -> Result<(), PageError> {
-    let words = "this version or its program is not on the ledger yet";
+    let words = "an entry that this depends on is not on the ledger yet";
     let index = index.ok_or_else(|| PageError::new(ErrorCode::NotFound, words))?;
     let checking = async {
         let (head, under) = newest_with(&Routes, index).await?;

@@ -5,6 +5,7 @@ mod data_page;
 mod job_form;
 mod job_page;
 mod ledger_check;
+mod sum_page;
 
 use super::draft::{self, Kind};
 use super::follow::OpenJob;
@@ -26,6 +27,7 @@ use shared::page::submit::{
 use shared::text::qr;
 use std::cell::RefCell;
 use std::rc::Rc;
+use sum_page::SumPage;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Blob;
 
@@ -38,6 +40,7 @@ pub(super) struct Session {
     form: JobForm,
     job: Rc<JobPage>,
     data: DataPage,
+    sums: SumPage,
     ledger: LedgerCheck,
     /// Stops the trial run of the first task, or the reduction of published outputs.
     stop: RefCell<Stop>,
@@ -51,6 +54,7 @@ impl Session {
             form: JobForm::new(port.clone(), account.clone()),
             job: Rc::new(JobPage::new(port.clone(), account.clone(), pinned.clone())),
             data: DataPage::new(port.clone(), account.clone(), pinned.clone()),
+            sums: SumPage::new(port.clone(), account.clone(), pinned.clone()),
             ledger: LedgerCheck::default(),
             stop: RefCell::default(),
             port,
@@ -167,6 +171,7 @@ impl Session {
             }
             ToSubmitter::Source(request) => self.data.share(request, files, &self.stop).await?,
             ToSubmitter::StandingJob(request) => self.data.standing_job(request).await?,
+            ToSubmitter::Sum { number, request } => self.sums.answer(number, &request, files).await,
             ToSubmitter::Qr { text } => self.draw_qr(text)?,
             // Handled before this function is called.
             ToSubmitter::StopRun
@@ -263,7 +268,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Source(SourceRequest::Publish(_)) => RequestKind::Publish,
         ToSubmitter::Source(SourceRequest::GetChain { .. }) => RequestKind::Chain,
         ToSubmitter::Source(SourceRequest::Reduce { .. }) => RequestKind::Reduce,
-        ToSubmitter::Source(_) => RequestKind::Source,
+        ToSubmitter::Source(_) | ToSubmitter::Sum { .. } => RequestKind::Source,
         ToSubmitter::StandingJob(StandingJobRequest::List) => RequestKind::StandingJobs,
         ToSubmitter::StandingJob(_) => RequestKind::StandingJob,
     }

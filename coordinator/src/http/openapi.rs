@@ -11,7 +11,7 @@ use utoipa::{Modify, OpenApi};
 #[derive(OpenApi)]
 #[openapi(
     // Only a path has it, and utoipa collects the types of bodies.
-    components(schemas(shared::ids::TeamId)),
+    components(schemas(shared::ids::QuestionId, shared::ids::TeamId)),
     info(title = "Manyhands", description = "Jobs on untrusted volunteers: submit, watch, verify.\n\n\
         **Begin with [how to write a client](/docs/api.md)**: it has a whole one in Python. \
         [Writing programs](/docs/writing-programs.md) is about what volunteers run. Three things differ from other APIs:\n\n\
@@ -28,6 +28,7 @@ use utoipa::{Modify, OpenApi};
         (name = "jobs", description = "Submit, watch, read results, cancel"),
         (name = "sources", description = "Shared data: publish, read and follow versions"),
         (name = "orders", description = "Standing jobs: run for each new version of shared data"),
+        (name = "sums", description = "Private sums: totals of data that stays with its owners"),
         (name = "nodes", description = "Volunteers"),
         (name = "ledger", description = "The public record of jobs, votes and results"),
         (name = "admin", description = "Tokens, keys and trust; each change is audited"),

@@ -114,6 +114,7 @@ impl StorageMembership {
             feature::REUSE => self.store.has_reuse().await,
             feature::EMPTY => self.store.has_empty_version().await,
             feature::FILES => self.store.uses_files_feature().await,
+            feature::SUMS => self.store.has_studies().await,
             _ => Ok(false),
         }
     }

@@ -127,6 +127,9 @@ impl Store {
         let kept = ago(DAY_MS.saturating_mul(u64::from(keep_days)));
         let jobs = self.forget_blobs_of_jobs_ended_before(kept).await?;
         self.forget_results(now, keep_days).await?;
+        for sql in super::sum::FORGET {
+            self.delete_before(sql, kept, AT_ONCE).await?;
+        }
         self.forget_waiting_sources(ago(DAY_MS)).await?;
         for sql in [SOURCE_EVENTS, ACCESS_REQUESTS, POSTING_REQUESTS] {
             self.delete_before(sql, ago(EVENTS_MS), AT_ONCE).await?;

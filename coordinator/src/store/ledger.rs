@@ -55,10 +55,14 @@ pub enum EntryKind {
     StandingJob,
     /// The end of a standing job.
     StandingJobDone,
+    /// The rules of private sums.
+    Study,
+    Question,
+    Total,
 }
 
 impl EntryKind {
-    const ALL: [Self; 15] = [
+    const ALL: [Self; 18] = [
         Self::Job,
         Self::Cert,
         Self::Fail,
@@ -74,6 +78,9 @@ impl EntryKind {
         Self::Reuse,
         Self::StandingJob,
         Self::StandingJobDone,
+        Self::Study,
+        Self::Question,
+        Self::Total,
     ];
 
     const fn number(self) -> i64 {

@@ -43,8 +43,9 @@ macro_rules! migrations_in {
                 "0011_listings.sql",
                 "0012_reader_limits.sql",
                 "0013_files.sql",
-"0014_operations.sql",
+                "0014_operations.sql",
                 "0015_people.sql",
+                "0016_sums.sql",
             ]
         })
     };

@@ -22,7 +22,7 @@ pub(super) async fn chunks_of(session: &Session, view: &VersionView) -> Result<V
 }
 
 /// Fails unless the ledger has this entry at `index`.
-pub(super) async fn check_on_ledger(
+pub(crate) async fn check_on_ledger(
     session: &Session,
     entry: &[u8],
     index: Option<u64>,

@@ -88,6 +88,10 @@ codes! {
     NotOffered = 422, "Not offered here";
     /// The job has ended.
     JobEnded = 409, "The job has ended";
+    /// The study, question, admission or report breaks a rule.
+    SumInvalid = 422, "The rules of private sums do not allow this";
+    /// The question takes no reports now, or the key has sent one.
+    SumConflict = 409, "The question does not allow this now";
     /// The change of the storage nodes would break a rule, or the new node does not answer.
     PolicyInvalid = 422, "The storage nodes cannot be changed like that";
     /// Another change of the storage nodes is waiting for approval.

@@ -9,7 +9,7 @@ mod table;
 mod tests;
 
 pub use parameter_file::MAX_PARAMETER_FILE_BYTES;
-pub use table::{SweepTable, TableFormat, without_mark};
+pub use table::{SweepTable, TableFormat, as_text, without_mark};
 
 use super::{MAX_ARG_BYTES, MAX_TASKS};
 use crate::guest::files::TaskLabel;

@@ -17,6 +17,7 @@ use crate::job::{Job, SignedError, SignedJob};
 use crate::program::Prog;
 use crate::source::{Grant, SignedGrant, SignedSource, Source};
 use crate::standing_job::{PublishedOutputs, Run, SignedStandingJob, StandingJob};
+use crate::sum::{OpenQuestion, Question, Signed, Study, Total};
 use crate::vote::cert::Cert;
 use crate::vote::fail::Fail;
 use ban::Ban;
@@ -57,6 +58,12 @@ pub enum Entry {
     Source(Box<SignedSource>),
     /// Lets keys read a source.
     Grant(SignedGrant),
+    /// The rules of private sums.
+    Study(Box<Signed<Study>>),
+    /// Asks the contributors of a study.
+    Question(Box<OpenQuestion>),
+    /// Records that a question has its total.
+    Total(Box<Signed<Total>>),
     /// Excludes a node from voting or readmits it.
     Ban(Ban),
     /// Two statements that cannot both be honest.
@@ -94,6 +101,9 @@ impl Entry {
                 Self::Source(Box::new(SignedSource::decode(chain, bytes)?))
             }
             Grant::LABEL => Self::Grant(SignedGrant::decode(chain, bytes)?),
+            Study::LABEL => Self::Study(Box::new(Signed::decode(chain, bytes)?)),
+            Question::LABEL => Self::Question(Box::new(OpenQuestion::decode(chain, bytes)?)),
+            Total::LABEL => Self::Total(Box::new(Signed::decode(chain, bytes)?)),
             Ban::LABEL => Self::Ban(plain(chain, bytes)?),
             Evidence::LABEL => Self::Evidence(plain(chain, bytes)?),
             PolicyEntry::LABEL => Self::Policy(Box::new(plain(chain, bytes)?)),
@@ -121,6 +131,9 @@ impl Entry {
             Self::Source(source) if source.publication().is_some() => "Publ",
             Self::Source(_) => "Source",
             Self::Grant(_) => "Grant",
+            Self::Study(_) => "Study",
+            Self::Question(_) => "Question",
+            Self::Total(_) => "Total",
             Self::Ban(_) => "Ban",
             Self::Evidence(_) => "Evid",
             Self::Policy(_) => "Policy",
@@ -145,6 +158,9 @@ pub fn kind_of(bytes: &[u8]) -> Option<&'static str> {
         Source::LABEL => "Source",
         PublishedOutputs::LABEL => "Publ",
         Grant::LABEL => "Grant",
+        Study::LABEL => "Study",
+        Question::LABEL => "Question",
+        Total::LABEL => "Total",
         Ban::LABEL => "Ban",
         Evidence::LABEL => "Evid",
         PolicyEntry::LABEL => "Policy",

@@ -7,8 +7,12 @@ use super::entry::ban::Ban;
 use super::entry::evidence::EvidenceKind;
 use super::entry::policy::PolicyEntry;
 use super::entry::reuse::ReuseRange;
+use super::rules::SumFacts;
 use crate::crypto::codec::Canonical as _;
-use crate::ids::{ChainId, Digest, JobId, NodeKey, SourceId, StandingJobId, SubmitterKey, UnixMs};
+use crate::ids::{
+    ChainId, Digest, JobId, NodeKey, QuestionId, SourceId, StandingJobId, StudyId, SubmitterKey,
+    UnixMs,
+};
 use crate::job::leaf::Leaf;
 use crate::job::{Input, Job};
 use crate::source::{Reach, Source};
@@ -112,6 +116,7 @@ pub struct Facts {
     pub grants: BTreeMap<(String, SubmitterKey), Option<UnixMs>>,
     /// Standing jobs.
     pub standing_jobs: BTreeMap<StandingJobId, StandingJobFact>,
+    pub sums: SumFacts,
     /// The newest Ban of each node.
     pub bans: BTreeMap<NodeKey, Ban>,
     /// Earlier entries that the block refers to, by index.
@@ -139,6 +144,7 @@ impl Facts {
             versions: BTreeMap::new(),
             grants: BTreeMap::new(),
             standing_jobs: BTreeMap::new(),
+            sums: SumFacts::default(),
             bans: BTreeMap::new(),
             earlier: BTreeMap::new(),
         }
@@ -403,6 +409,10 @@ pub struct Needs {
     pub sources: BTreeSet<String>,
     /// For [`Facts::standing_jobs`].
     pub standing_jobs: BTreeSet<StandingJobId>,
+    /// These three are for [`Facts::sums`].
+    pub study_names: BTreeSet<String>,
+    pub studies: BTreeSet<StudyId>,
+    pub questions: BTreeSet<QuestionId>,
     /// For [`Facts::bans`].
     pub nodes: BTreeSet<NodeKey>,
 }
@@ -496,6 +506,7 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
             Entry::Grant(signed) => {
                 needs.sources.insert(signed.grant.name.clone());
             }
+            Entry::Study(_) | Entry::Question(_) | Entry::Total(_) => needs.sum(entry),
             Entry::Ban(ban) => {
                 needs.nodes.insert(ban.node_key);
             }
@@ -512,6 +523,21 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
 }
 
 impl Needs {
+    fn sum(&mut self, entry: &Entry) {
+        match entry {
+            Entry::Study(study) => {
+                self.study_names.insert(study.name.clone());
+                self.studies.insert(study.id());
+            }
+            Entry::Question(open) => {
+                self.studies.insert(open.question.study_id);
+                self.questions.insert(open.id());
+            }
+            Entry::Total(total) => self.questions.extend([total.question_id]),
+            _ => {}
+        }
+    }
+
     /// Adds a task and its job. [`Facts::missing_parents`] finds the parents of subset jobs.
     fn task(&mut self, job_id: JobId, task: u32) {
         self.jobs.insert(job_id);

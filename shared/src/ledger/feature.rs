@@ -13,8 +13,11 @@ pub const EMPTY: &str = "empty";
 /// Jobs with files, more than 1 GiB of memory, and modules of more than 16 MiB.
 pub const FILES: &str = "files";
 
+/// Private sums: Study, Question and Total.
+pub const SUMS: &str = "sums";
+
 /// All features that this version knows.
-pub const KNOWN: &[&str] = &[SOURCES, REUSE, EMPTY, FILES];
+pub const KNOWN: &[&str] = &[SOURCES, REUSE, EMPTY, FILES, SUMS];
 
 /// The features that this version knows, as a status lists them.
 pub fn known() -> Vec<String> {

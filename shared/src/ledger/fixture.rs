@@ -7,6 +7,7 @@ mod shown;
 mod sources;
 mod standing_jobs;
 pub mod statements;
+pub mod sums;
 
 use super::bundle::{BundleFormat, BundleParts, Certification, Record};
 use super::cut::Tip;

@@ -7,6 +7,7 @@ mod program;
 mod reuse;
 mod source;
 mod standing_job;
+mod sum;
 mod task;
 #[cfg(test)]
 mod tests;
@@ -23,6 +24,7 @@ use crate::ids::{Digest, LeaderKey, NodeKey, UnixMs};
 use crate::job::SignedError;
 use crate::submitter::subset::SubsetError;
 use crate::vote::rule::BrokenRule;
+pub use sum::{QuestionFact, StudyFact, SumFacts};
 
 /// Maximum number of entries in a block, without its header.
 pub const MAX_BLOCK_ENTRIES: usize = 500;
@@ -329,6 +331,9 @@ impl<S: Signatures> At<'_, S> {
             Entry::Withdraw(withdraw) => self.withdraw(withdraw),
             Entry::Source(source) => self.source(source),
             Entry::Grant(grant) => self.grant(grant),
+            Entry::Study(study) => self.study(study),
+            Entry::Question(question) => self.question(question),
+            Entry::Total(total) => self.total(total),
             Entry::Ban(ban) => self.ban(ban),
             Entry::Evidence(evidence) => self.evidence(evidence),
             // Checked together with the header, because it decides who may sign the header.

@@ -211,6 +211,9 @@ pub enum ToSubmitter {
     Source(SourceRequest),
     /// Act on standing jobs.
     StandingJob(StandingJobRequest),
+    /// A [`SumRequest`](super::sum::SumRequest), encoded again so that only the pages of private sums
+    /// have the code for it.
+    Sum { number: u32, request: Vec<u8> },
     /// Draw a QR code.
     Qr { text: String },
 }
@@ -363,6 +366,8 @@ pub enum FromSubmitter {
     Source(SourceUpdate),
     /// Answer to a request about standing jobs.
     StandingJob(StandingJobEvent),
+    /// The [`SumAnswer`](super::sum::SumAnswer) or the error for the request with this number.
+    Sum { number: u32, answer: Vec<u8> },
     /// The QR code of a text.
     Qr {
         text: String,

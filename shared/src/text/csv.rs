@@ -1,4 +1,4 @@
-//! Reads the rows of a small CSV text.
+//! Reads the rows of a CSV text.
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
@@ -16,11 +16,17 @@ pub fn separator_of(text: &str) -> u8 {
 /// The cells of each record, without quotes and the white space around them, and whether the first
 /// one had quotes.
 pub fn records(text: &str, separator: u8) -> impl Iterator<Item = (Vec<String>, bool)> {
+    let records = records_with_text(text, separator);
+    records.map(|(cells, text)| (cells, text.trim_ascii_start().starts_with(b"\"")))
+}
+
+/// The cells of each record, and its text with the empty lines before it.
+pub fn records_with_text(text: &str, separator: u8) -> impl Iterator<Item = (Vec<String>, &[u8])> {
     let mut reader = ReaderBuilder::new().delimiter(separator).build();
     let mut rest = text.as_bytes();
     std::iter::from_fn(move || {
         let (mut cells, mut cell, mut buffer) = (Vec::new(), Vec::new(), [0; 256]);
-        let is_quoted = rest.trim_ascii_start().starts_with(b"\"");
+        let start = rest;
         loop {
             // An empty input tells the reader that the file ends (csv_core::Reader::read_field).
             let (result, read, written) = reader.read_field(rest, &mut buffer);
@@ -36,7 +42,7 @@ pub fn records(text: &str, separator: u8) -> impl Iterator<Item = (Vec<String>, 
                         rest = after;
                     }
                     if record_end {
-                        return Some((cells, is_quoted));
+                        return Some((cells, start.get(..start.len() - rest.len())?));
                     }
                 }
                 ReadFieldResult::End => return None,

@@ -68,6 +68,7 @@ impl Db {
         }
         self.load_decisions(facts, &needs, &mut nums).await?;
         self.load_standing_jobs(facts, &needs).await?;
+        self.load_sums(facts, &needs).await?;
         self.load_programs(facts, &needs).await?;
         self.load_sources(facts, &needs, entries).await?;
         self.load_bans(facts, &needs).await?;

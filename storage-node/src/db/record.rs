@@ -76,6 +76,7 @@ impl Tx {
         }
         self.record_sources(facts, needs, block).await?;
         self.record_standing_jobs(facts, needs, block).await?;
+        self.record_sums(facts, needs).await?;
         self.record_nodes(facts.chain, block).await?;
         self.use_blobs(&uses(block, leaf_lists)).await
     }

@@ -46,6 +46,9 @@ impl Cleanup<'_> {
         };
         cleaned.expired_tasks = self.expire(chain, keep_days).await?;
         let now = self.node.time.now();
+        let mut tx = self.node.db.tx("forget_aggregations").await?;
+        tx.forget_aggregations(now).await?;
+        tx.commit().await?;
         let before = UnixMs(now.0.saturating_sub(UNUSED_MS));
         let unused = self.node.db.unused_blobs(before).await?;
         if unused.is_empty() {

@@ -95,6 +95,9 @@ pub async fn distrust_copy(database: &Path) -> Result<()> {
     let marked = async {
         let mut tx = db.tx("distrust_copy").await?;
         tx.put_meta(META_WIPED, WIPED_AS_COPY).await?;
+        // With older secrets, the node could give out a second total of a question.
+        tx.forget_aggregations(shared::ids::UnixMs(u64::MAX))
+            .await?;
         tx.commit().await
     };
     let marked = marked.await;

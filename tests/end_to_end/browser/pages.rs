@@ -9,13 +9,14 @@ use tests::cluster::Cluster;
 const NO_JOB: &str = "5b1e2f3a4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f7";
 
 /// Pages: the name of the screenshot and the address.
-fn pages() -> [(&'static str, String); 11] {
+fn pages() -> [(&'static str, String); 12] {
     [
         ("home", "/".to_owned()),
         ("submit", "/jobs/new".to_owned()),
         ("jobs", "/jobs".to_owned()),
         ("job", format!("/jobs/{NO_JOB}")),
         ("no-data", "/data".to_owned()),
+        ("no-studies", "/studies".to_owned()),
         ("status", "/status".to_owned()),
         ("programs", "/programs".to_owned()),
         ("help", "/help".to_owned()),

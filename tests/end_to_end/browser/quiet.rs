@@ -7,7 +7,7 @@ use tests::cluster::Cluster;
 /// The pages; the part of the pages' module that each needs besides the first one; and the workers
 /// that may serve it without a press of a button: those that sign what the submitter asks for with
 /// the submitter's key, and check proofs. None of them runs a guest.
-const PAGES: [(&str, Option<&str>, &[&str]); 10] = [
+const PAGES: [(&str, Option<&str>, &[&str]); 11] = [
     ("/me", Some("web-ui-people"), &[]),
     ("/help", Some("web-ui-guide"), &[]),
     ("/programs", Some("web-ui-guide"), &["submitter"]),
@@ -16,6 +16,7 @@ const PAGES: [(&str, Option<&str>, &[&str]); 10] = [
     ("/status", Some("web-ui-status"), &[]),
     ("/data", Some("web-ui-data"), &[]),
     ("/jobs", Some("web-ui-jobs"), &["submitter"]),
+    ("/studies", Some("web-ui-studies"), &["submitter"]),
     ("/jobs/new", Some("web-ui-submit"), &["submitter"]),
     ("/ledger", Some("web-ui-ledger"), &["submitter"]),
 ];

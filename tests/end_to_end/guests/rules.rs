@@ -1,11 +1,15 @@
-//! Tests of `guest-abi` and `shared`, built for wasm32-wasip1 and run as guests. So the rules and
-//! vectors hold in wasm too, and large programs run in our sandbox.
+//! Tests of `guest-abi`, `shared` and `private-sums`, built for wasm32-wasip1 and run as guests. So
+//! the rules and vectors hold in wasm too, and large programs run in our sandbox.
 
 use guest_runner::{Engine, EngineChoice, RunEnd, RunSpec};
 use shared::guest::rewrite::rewrite;
 use shared::ids::{Digest, JobSeed};
 use shared::job::{Limits, MAX_FUEL};
 use shared::vote::outcome::Outcome;
+use std::path::PathBuf;
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+use tests::guest_case::{Answer, Case};
 
 /// Runs the test program with `args` and returns its outcome and what it printed.
 fn run(module: &[u8], args: &[&str]) -> (Outcome, String) {
@@ -42,12 +46,47 @@ fn run(module: &[u8], args: &[&str]) -> (Outcome, String) {
     }
 }
 
+/// The test program of `private-sums`, or the others.
+fn programs(of_sums: bool) -> Vec<PathBuf> {
+    let all = tests::prepared("MANYHANDS_WASM_TESTS");
+    let is_of_sums = |path: &PathBuf| {
+        path.file_name()
+            .unwrap()
+            .to_string_lossy()
+            .starts_with("private_sums")
+    };
+    std::env::split_paths(&all)
+        .filter(|path| is_of_sums(path) == of_sums)
+        .collect()
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn the_vectors_of_prio_pass_in_a_browser_too() {
+    let mut case = Case::new("private-sums", &std::fs::read(&programs(true)[0]).unwrap());
+    case.argv = ["program", "--test-threads=1", "vectors"]
+        .map(Vec::from)
+        .to_vec();
+    case.common = Some(private_sums::fixture::vectors().to_string().into_bytes());
+    (case.fuel, case.memory_pages) = (MAX_FUEL, 4_096);
+    let printed = case.output();
+    let text = String::from_utf8_lossy(&printed);
+    assert!(text.contains("test result: ok. 2 passed"), "{text}");
+
+    let (cluster, browser) = (Cluster::start(&[]), Browser::start());
+    browser.open(&cluster.url());
+    let answer = browser.runs_guests(&[case]).remove(0);
+    assert!(
+        matches!(&answer, Answer::Finished(outcome, _) if outcome.output_sha256 == Digest::of(&printed)),
+        "{answer:?}"
+    );
+}
+
 #[test]
 #[ignore = "slow: cargo xtask test --full"]
 fn the_tests_of_the_rules_pass_in_wasm_under_our_own_wasi() {
-    let modules = tests::prepared("MANYHANDS_WASM_TESTS");
     let mut said = String::new();
-    for module in std::env::split_paths(&modules) {
+    for module in programs(false) {
         let module = std::fs::read(module).expect("the program that cargo built");
         // A failed test aborts the program: what it says must already be on stderr.
         let (outcome, text) = run(&module, &["--test-threads=1", "--nocapture"]);

@@ -46,6 +46,18 @@ fn the_storage_node_that_must_be_upgraded_first_is_named() {
 }
 
 #[test]
+fn a_study_waits_for_every_storage_node_and_not_only_for_its_helper() {
+    let (cluster, mut nodes, is_older) = with_older_node();
+    crate::sums::make_helper(&cluster, &mut nodes, "s1");
+    cluster.user.file("rules.toml", crate::sums::SCORES);
+    let create = || crate::sums::sum(&cluster, "create scores --rules rules.toml");
+    let refused = create().ended(1).stderr;
+    assert!(refused.contains("upgrade s3"), "{refused}");
+    is_older.store(false, Ordering::SeqCst);
+    let _ = create().ended(0);
+}
+
+#[test]
 fn a_version_also_waits_if_a_storage_node_is_replaced_while_its_chunks_are_uploaded() {
     let (cluster, _nodes, is_older) = with_older_node();
     is_older.store(false, Ordering::SeqCst);

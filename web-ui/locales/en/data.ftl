@@ -155,3 +155,4 @@ data-requests-wait =
         [one] { $count } person asks to read { $name }
        *[other] { $count } people ask to read { $name }
     }
+data-must-stay = For a total of data that must stay with its owners:

@@ -189,3 +189,10 @@ entry-story-more =
     }
 entry-story-blocks = This is what blocks { $from } to { $to } say. Your browser has checked that they are in the ledger.
 entry-story-earlier = It began in earlier blocks, so this is only its latest part.
+entry-study = Study
+entry-question = Question
+entry-total = Total
+entry-sum = Private sum
+entry-study-line = The study { $name } has its rules.
+entry-question-line = Somebody asks the contributors of a study.
+entry-total-line = A question has its total, of { $count } reports. Its numbers are not on the ledger.

@@ -62,3 +62,4 @@ error-long-run = It ran longer than its limit of { $seconds } s.
 error-reduce = While the results were put together: { $how }.
 error-encoding = A file is not in this encoding, so nothing was converted. Try another one.
 error-deleted = The data of this job was deleted, by its owner or by an admin. What the volunteers agreed on can still be checked: search for the job on the Ledger page.
+error-rules = The rules of private sums do not allow this.

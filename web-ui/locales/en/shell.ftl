@@ -47,3 +47,4 @@ shell-nav-me = My page
 shell-footer-help = Help and privacy
 shell-footer-admin = Admin
 shell-run-by = Run by { $operator }.
+shell-nav-studies = Private sums

@@ -135,3 +135,4 @@ data-download = 下载（{ $size }）
 data-download-stop = 停止下载
 data-decline = 拒绝
 data-requests-wait = 有 { $count } 人申请读取 { $name }
+data-must-stay = 数据必须留在所有者手中，只需要总和？请使用：

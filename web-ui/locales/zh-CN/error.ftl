@@ -62,3 +62,4 @@ error-long-run = 运行时间超过了 { $seconds } 秒的上限。
 error-reduce = 合并结果时：{ $how }。
 error-encoding = 有文件不是这种编码，所以没有转换。请换一种试试。
 error-deleted = 这个作业的数据已被发布者或管理员删除。志愿者达成一致的内容仍可核验：请在账本页面搜索这个作业。
+error-rules = 隐私求和的规则不允许这样做。

@@ -43,3 +43,4 @@ shell-nav-me = 我的
 shell-footer-help = 帮助与隐私
 shell-footer-admin = 管理
 shell-run-by = 运营者：{ $operator }。
+shell-nav-studies = 隐私求和

@@ -40,6 +40,7 @@ pub(crate) fn error_sentence(texts: &Texts, code: ErrorCode) -> String {
         ErrorCode::Policy => texts.say("error-policy"),
         ErrorCode::Limits => texts.say("error-limits"),
         ErrorCode::Job => texts.say("error-job"),
+        ErrorCode::Rules => texts.say("error-rules"),
         ErrorCode::InputChanged => texts.say("error-input-changed"),
         ErrorCode::Guest => texts.say("error-guest"),
         ErrorCode::Stopped => texts.say("error-stopped"),

@@ -13,6 +13,7 @@ use crate::components::icon::{IconName, state_mark};
 use crate::followed::use_followed;
 use crate::pages::jobs::search::{SearchField, use_query_text};
 use crate::route::Route;
+use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::use_texts;
 use followed::use_followed_sources;
@@ -62,6 +63,7 @@ pub(crate) fn DataPage() -> Html {
                 <div class="tight">
                     <PageTitle text={texts.say("data-heading")} />
                     <p class="lead">{ texts.say("data-lead") }</p>
+                    <p>{ texts.say("data-must-stay") }{ " " }<PageLink to={Route::Studies}>{ texts.say("shell-nav-studies") }</PageLink></p>
                 </div>
                 if !*is_publishing {
                     <button type="button" id="open-publish" onclick={open}>{ texts.say("data-publish") }</button>

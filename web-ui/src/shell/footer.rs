@@ -22,6 +22,7 @@ pub(super) fn Footer() -> Html {
                 </p>
                 <ul role="list">
                     if !browser::is_at_storage_node() {
+                        <li><PageLink to={Route::Studies}>{ texts.say("shell-nav-studies") }</PageLink></li>
                         <li><PageLink to={Route::Help}>{ texts.say("shell-footer-help") }</PageLink></li>
                         <li><PageLink to={Route::Status}>{ texts.say("shell-footer-status") }</PageLink></li>
                         <li><PageLink to={Route::Admin}>{ texts.say("shell-footer-admin") }</PageLink></li>

@@ -7,7 +7,9 @@ use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
-const LATER: [&str; 20] = [
+const LATER: [&str; 22] = [
+    "pages/stud",
+    "components/study",
     "pages/admin",
     "pages/certificate",
     "pages/help",

@@ -91,6 +91,17 @@ impl Processes {
     pub(super) fn run(
         &mut self,
         interrupt: &Interrupt,
+        command: Command,
+        printed: &Path,
+    ) -> Result<String> {
+        self.run_to(0, interrupt, command, printed)
+    }
+
+    /// Like [`run`](Self::run), for a command that must end with this exit code.
+    pub(super) fn run_to(
+        &mut self,
+        code: i32,
+        interrupt: &Interrupt,
         mut command: Command,
         printed: &Path,
     ) -> Result<String> {
@@ -104,7 +115,10 @@ impl Processes {
             end(&mut child);
         }
         let status = status?;
-        ensure!(status.success(), "{command:?} ended with {status}");
+        ensure!(
+            status.code() == Some(code),
+            "{command:?} ended with {status}"
+        );
         std::fs::read_to_string(printed).context("what it printed is not text")
     }
 

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 /// Packages whose unit tests also run as guests.
-const RULES: [&str; 2] = ["guest-abi", "shared"];
+const RULES: [&str; 3] = ["guest-abi", "private-sums", "shared"];
 
 /// A prerequisite of tests. They are prepared in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,7 +51,7 @@ const END_TO_END: [(Need, &str); 13] = [
     (
         Need::Python,
         "::ledger_verifier:: ::ledger::tools:: ::ledger::bundles:: the_client_of_the_page \
-         the_page_gives_a_zip",
+         the_page_gives_a_zip three_clinics_get",
     ),
     (
         Need::PythonProgram,

@@ -120,6 +120,16 @@ impl Rebuilding {
             Entry::Grant(signed) => return self.write_grant(signed, bytes, at).await,
             Entry::Reuse(reuse) => return self.write_reuse(reuse, at).await,
             Entry::StandingJob(signed) => return self.write_standing(signed, bytes, at).await,
+            Entry::Study(study) => return Ok(self.store.study_add(&self.lease, study).await?),
+            Entry::Question(open) => {
+                return Ok(self
+                    .store
+                    .question_restore(&self.lease, open, at.time)
+                    .await?);
+            }
+            Entry::Total(total) => {
+                return Ok(self.store.total_add(&self.lease, total, None).await?);
+            }
             Entry::Cert(_) | Entry::Fail(_) | Entry::Header(_) => {
                 let words = format!("this version does not rebuild what a {} says", entry.kind());
                 return Err(at.does_not_fit(words));

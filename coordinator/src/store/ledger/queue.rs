@@ -13,6 +13,7 @@ const ADD_NAMED: &str =
     "INSERT INTO ledger_queue (kind, name, version, body) VALUES ($1, $2, $3, $4)";
 const ADD_SOURCE: &str = "INSERT INTO ledger_queue (kind, source, body) VALUES ($1, $2, $3)";
 const ADD_STANDING: &str = "INSERT INTO ledger_queue (kind, order_num, body) VALUES ($1, $2, $3)";
+const ADD_SUM: &str = "INSERT INTO ledger_queue (kind, sum_num, body) VALUES ($1, $2, $3)";
 const ADD: &str = "INSERT INTO ledger_queue (kind, body) VALUES ($1, $2)";
 const ADD_OF_TASK: &str =
     "INSERT INTO ledger_queue (kind, job, task, body) VALUES ($1, $2, $3, $4)";
@@ -139,6 +140,21 @@ pub(in crate::store) async fn add_grant(
         .bind(EntryKind::Grant.number())
         .bind(name)
         .bind(number.to_string())
+        .bind(body);
+    add.execute(tx.conn()).await?;
+    Ok(())
+}
+
+/// Queues an entry of private sums. `num` is that of its study or question.
+pub(in crate::store) async fn add_sum(
+    tx: &mut Tx,
+    kind: EntryKind,
+    num: i64,
+    body: &[u8],
+) -> Result<()> {
+    let add = sqlx::query(ADD_SUM)
+        .bind(kind.number())
+        .bind(num)
         .bind(body);
     add.execute(tx.conn()).await?;
     Ok(())

@@ -5,7 +5,7 @@ use super::{EntryKind, reuse, void};
 use crate::store::column::{Columns as _, at, text};
 use crate::store::job::{record_job_state, returning_job_state};
 use crate::store::reuse::forget;
-use crate::store::{Lease, Result, Store, StoreError, Tx, event, source, standing_job};
+use crate::store::{Lease, Result, Store, StoreError, Tx, event, source, standing_job, sum};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::ids::{JobId, UnixMs};
@@ -32,7 +32,7 @@ pub enum Dropped {
 }
 
 const TAKE: &str = "DELETE FROM ledger_queue WHERE num = $1 AND height IS NULL \
-     RETURNING kind, job, task, name, version, source, order_num, body";
+     RETURNING kind, job, task, name, version, source, order_num, sum_num, body";
 const TAKE_OF_JOB: &str =
     "DELETE FROM ledger_queue WHERE job = $1 AND kind IN (0, 3) AND height IS NULL";
 const TAKE_DONE: &str = "DELETE FROM ledger_queue WHERE job = $1 AND kind = 3 AND height IS NULL";
@@ -82,6 +82,7 @@ impl Store {
     /// - Source, Grant: the version is not published, and the permission does not count.
     /// - Reuse: the tasks are undecided again.
     /// - StandingJob, and its Done: the standing job has ended.
+    /// - Study: it is deleted. Question, Total: the question has failed.
     ///
     /// Fails with [`StoreError::NotQueued`] if a decision is refused whose job has its Done in a
     /// block.
@@ -126,6 +127,10 @@ impl Store {
             EntryKind::Reuse => reuse::refused(&mut tx, &row, now).await?,
             EntryKind::StandingJob | EntryKind::StandingJobDone => {
                 standing_job::recording::refused(&mut tx, row.signed("order_num")?, rule).await?;
+                Dropped::Entry(kind)
+            }
+            EntryKind::Study | EntryKind::Question | EntryKind::Total => {
+                sum::recording::refused(&mut tx, kind, row.signed("sum_num")?, rule, now).await?;
                 Dropped::Entry(kind)
             }
             EntryKind::Grant => {

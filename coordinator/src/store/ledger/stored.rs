@@ -5,7 +5,7 @@ use super::{EntryKind, policy, reuse, taken, void};
 use crate::store::batch::Batch;
 use crate::store::column::{Columns as _, at, big, text};
 use crate::store::job::{JobStage, record_job_state, returning_job_state};
-use crate::store::{Lease, Result, Store, StoreError, Tx, event, hour, source, standing_job};
+use crate::store::{Lease, Result, Store, StoreError, Tx, event, hour, source, standing_job, sum};
 use shared::api::events::JobEvent;
 use shared::ids::{JobId, UnixMs};
 use sqlx::any::AnyRow;
@@ -53,8 +53,8 @@ static DECISIONS: LazyLock<Batch> = LazyLock::new(|| {
 });
 const COUNT: &str = "UPDATE jobs SET stored = stored + $2, last_seq = last_seq + 1 WHERE num = $1 \
      RETURNING id, last_seq, done_idx";
-const OTHERS: &str = "SELECT num, kind, job, task, name, version, source, order_num FROM ledger_queue \
-     WHERE height = $1 AND kind IN (0, 3, 4, 8, 9, 10, 12, 13, 14) ORDER BY num";
+const OTHERS: &str = "SELECT num, kind, job, task, name, version, source, order_num, sum_num FROM ledger_queue \
+     WHERE height = $1 AND kind IN (0, 3, 4, 8, 9, 10, 12, 13, 14, 15, 16, 17) ORDER BY num";
 const JOB: &str = "UPDATE jobs SET idx = $2, state = CASE state WHEN 'recording' THEN 'running' ELSE state END, \
      deadline_ms = CASE WHEN lasts_ms IS NULL THEN deadline_ms ELSE $3 + lasts_ms END, \
      source_num = (SELECT v.source FROM source_versions v WHERE v.id = jobs.source) \
@@ -231,7 +231,7 @@ pub(super) async fn count(
     Ok((row.job_id("id")?, has_done))
 }
 
-/// Handles a Job, Done, Prog or Policy.
+/// Handles a Job, Done, Prog or Policy, or an entry of private sums.
 async fn other(
     tx: &mut Tx,
     row: &AnyRow,
@@ -270,6 +270,9 @@ async fn other(
                     stored.ended.push(id);
                 }
             }
+        }
+        Some(kind @ (EntryKind::Study | EntryKind::Question | EntryKind::Total)) => {
+            sum::recording::stored(tx, kind, row.signed("sum_num")?, index, cut_at).await?;
         }
         Some(EntryKind::Policy) => policy::stored(tx, index).await?,
         _ => {

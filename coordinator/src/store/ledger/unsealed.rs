@@ -10,7 +10,7 @@ macro_rules! with_void {
     };
 }
 /// The order matters: several statements use rows that a later one deletes.
-const STATEMENTS: [&str; 25] = [
+const STATEMENTS: [&str; 28] = [
     "DELETE FROM disputes WHERE EXISTS (SELECT 1 FROM decisions d \
      WHERE d.job = disputes.job AND d.task = disputes.task AND d.idx IS NULL)",
     "DELETE FROM task_logs WHERE EXISTS (SELECT 1 FROM decisions d \
@@ -36,6 +36,11 @@ const STATEMENTS: [&str; 25] = [
     // Jobs, programs, sources with their Grants, and standing jobs stay queued: they still go onto
     // the ledger if it does not have them.
     "DELETE FROM ledger_queue WHERE kind NOT IN (0, 4, 10, 11, 13)",
+    "DELETE FROM studies WHERE idx IS NULL",
+    "UPDATE questions SET state = 'failed', reason = 'the coordinator was restored before it was on the ledger', \
+     ended_at_ms = asked_at_ms WHERE state = 'recording'",
+    // The helper gives the same Total again.
+    "UPDATE questions SET total = NULL WHERE total_idx IS NULL",
     "UPDATE ledger_queue SET height = NULL",
     "DELETE FROM ledger_policies WHERE idx IS NULL",
     "DELETE FROM ledger_blocks WHERE state = 0",

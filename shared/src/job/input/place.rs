@@ -16,7 +16,7 @@ pub struct ChunkPlace {
     /// Name of the file.
     pub file: Arc<str>,
     /// Lines above a CSV header, which no chunk has.
-    pub(super) lines_above: u64,
+    pub lines_above: u64,
     /// Lines of the CSV header, which every chunk has.
     header_lines: u64,
     /// Other lines of the earlier chunks.

@@ -34,7 +34,7 @@ impl TableFormat {
         }
     }
 
-    pub(super) fn line(self, cells: impl Iterator<Item = impl AsRef<str>>) -> String {
+    pub fn line(self, cells: impl Iterator<Item = impl AsRef<str>>) -> String {
         let cells: Vec<_> = cells.map(|cell| self.escape(cell.as_ref())).collect();
         cells.join(if self == Self::Csv { "," } else { "\t" }) + "\n"
     }
@@ -168,7 +168,7 @@ fn repeats((field, text): &(String, String), (name, value): &(String, String)) -
 
 /// A cell that neither a terminal nor a spreadsheet executes. An apostrophe goes before what could
 /// be a formula, also behind a quote, which a spreadsheet removes.
-fn as_text(cell: &str) -> String {
+pub fn as_text(cell: &str) -> String {
     let mark = if is_formula(cell) { "'" } else { "" };
     format!("{mark}{}", plain_lines(cell))
 }

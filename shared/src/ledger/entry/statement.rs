@@ -16,6 +16,7 @@ use crate::job::{Job, SignedError, read_signed};
 use crate::program::Prog;
 use crate::source::{Grant, Source};
 use crate::standing_job::{PublishedOutputs, Run, StandingJob};
+use crate::sum::{OpenQuestion, Question, Signed, Study, Total};
 use crate::vote::cert::Cert;
 use crate::vote::fail::Fail;
 
@@ -36,6 +37,9 @@ pub enum Statement {
     /// Also that of a PublishedOutputs entry.
     Source(SourceId, Box<Source>),
     Grant(Grant),
+    Study(Box<Signed<Study>>),
+    Question(Box<OpenQuestion>),
+    Total(Box<Signed<Total>>),
     Ban(Ban),
     Evidence(Evidence),
     Policy(Box<PolicyEntry>),
@@ -81,6 +85,9 @@ impl Statement {
                 Self::Source(source.id(chain), Box::new(source))
             }
             Grant::LABEL => Self::Grant(read_signed(chain, bytes)?.0),
+            Study::LABEL => Self::Study(Box::new(Signed::read(chain, bytes)?)),
+            Question::LABEL => Self::Question(Box::new(OpenQuestion::read(chain, bytes)?)),
+            Total::LABEL => Self::Total(Box::new(Signed::read(chain, bytes)?)),
             Ban::LABEL => Self::Ban(plain(chain, bytes)?),
             Evidence::LABEL => Self::Evidence(plain(chain, bytes)?),
             PolicyEntry::LABEL => Self::Policy(Box::new(plain(chain, bytes)?)),

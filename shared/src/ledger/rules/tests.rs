@@ -8,6 +8,7 @@ mod programs;
 mod reuse;
 mod sources;
 mod standing_jobs;
+mod sums;
 mod tasks;
 
 use crate::crypto::codec::Canonical as _;

@@ -18,7 +18,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Format version, the first byte of a state.
-const FORMAT: u8 = 4;
+const FORMAT: u8 = 5;
+/// The same without the facts of private sums, which follow [`SavedReuse`].
+const FORMAT_WITHOUT_SUMS: u8 = 4;
 /// The same without [`SavedReuse`].
 const FORMAT_WITHOUT_REUSE: u8 = 3;
 /// [`SavedState`] alone.
@@ -156,7 +158,8 @@ impl LedgerVerifier {
             standing_jobs: facts.standing_jobs.clone(),
         };
         let reuse = postcard::to_allocvec(&reuse).ok()?;
-        Some([vec![FORMAT], body, sources, reuse].concat())
+        let sums = postcard::to_allocvec(&facts.sums).ok()?;
+        Some([vec![FORMAT], body, sources, reuse, sums].concat())
     }
 
     fn certified_size(&self) -> Option<u64> {
@@ -182,12 +185,15 @@ impl LedgerVerifier {
             rest = end;
         }
         let mut taken = BTreeMap::new();
-        if *format >= FORMAT {
+        if *format >= FORMAT_WITHOUT_SUMS {
             let (saved, end): (SavedReuse, _) = next_part(rest)?;
             facts.reused = saved.reused;
             facts.standing_jobs = saved.standing_jobs;
             taken = saved.taken;
             rest = end;
+        }
+        if *format >= FORMAT {
+            (facts.sums, rest) = next_part(rest)?;
         }
         if !rest.is_empty() {
             return Err(StateError::Format);

@@ -201,8 +201,9 @@ fn a_state_of_an_earlier_version_is_read() {
     read(&mut verifier, &book).unwrap();
     verifier.certify(&book.certified(18)).unwrap();
     let state = verifier.state().unwrap();
-    // Three empty maps about sources are at its end, then three about results and standing jobs.
-    for (format, missing) in [(2, [0; 6].as_slice()), (3, [0; 3].as_slice())] {
+    // Three empty maps about sources are at its end, three about results and standing jobs, and
+    // three about private sums.
+    for (format, missing) in [(2, [0; 9].as_slice()), (3, &[0; 6]), (4, &[0; 3])] {
         let mut older = state.strip_suffix(missing).unwrap().to_vec();
         older[0] = format;
         let again = LedgerVerifier::restore(&older).unwrap();
@@ -333,4 +334,14 @@ fn a_block_without_a_header_is_not_read_for_ever() {
     }
     let refused = verifier.push(entry, &Strict).unwrap_err();
     assert_eq!(refused.rule.name(), "count");
+}
+
+#[test]
+fn a_saved_state_knows_studies_questions_and_totals() {
+    let mut book = TestLedger::with_job();
+    book.add(&crate::ledger::fixture::sums::entries());
+    let mut verifier = LedgerVerifier::new(chain());
+    read(&mut verifier, &book).unwrap();
+    let again = LedgerVerifier::restore(&verifier.unfinished().unwrap()).unwrap();
+    assert_eq!(again.facts.sums, book.facts.sums);
 }

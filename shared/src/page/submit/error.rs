@@ -78,6 +78,8 @@ pub enum ErrorCode {
     Limits,
     /// The signed job would break a rule.
     Job,
+    /// The rules of a study, or a question, cannot be used.
+    Rules,
     /// The input has changed since it was hashed.
     InputChanged,
     /// A guest failed.
@@ -124,6 +126,7 @@ impl PageError {
             | ProblemCode::RateLimited
             | ProblemCode::NotLeader
             | ProblemCode::Draining => ErrorCode::Busy,
+            ProblemCode::SumInvalid => ErrorCode::Rules,
             _ => ErrorCode::Refused,
         };
         let mut detail = problem.title.clone();

@@ -9,6 +9,7 @@ use super::world::{CHUNK, COMMON, INPUT, NEXT_CHUNK, OLD_CHUNK, OUTPUT, World, l
 use serde::Serialize;
 use serde_json::{Value, json};
 use shared::api::programs::SignedNotes;
+use shared::api::sums::{ChangeContributors, PostQuestion, PostStudy};
 use shared::ids::{Digest, StandingJobId};
 use shared::job::Shown;
 use shared::program::notes::NotesStatement;
@@ -96,6 +97,7 @@ pub(super) fn rows(world: &World) -> Vec<Row> {
     table.sources();
     table.state.clear();
     table.public();
+    table.sums();
     table.submitters();
     table.admins();
     table.deletions();
@@ -346,6 +348,40 @@ impl Table<'_> {
             .of(id)
             .body(signed_cancel(owner, id))
             .or(&[409]);
+    }
+
+    fn sums(&mut self) {
+        let sum = &self.world.sum;
+        let (name, id) = (&sum.study.name, sum.open.id());
+        self.open("GET helpers");
+        self.open("GET studies");
+        self.open("GET studies/{name}").of(name);
+        self.open("GET studies/{name}/questions").of(name);
+        self.open("GET questions/{id}").of(id);
+        let study = sum.study.bytes().to_vec();
+        self.row("POST studies", WRITERS)
+            .signed(PostStudy { study });
+        let question = sum.open.question.bytes().to_vec();
+        self.row("POST studies/{name}/questions", WRITERS)
+            .of(name)
+            .signed(PostQuestion { question });
+        self.row("GET studies/{name}/contributors", &[Owner])
+            .of(name);
+        self.row("POST studies/{name}/contributors", &[Owner])
+            .of(name)
+            .body(ChangeContributors::default());
+        // Each key hears of its own report.
+        self.row("GET questions/{id}/report", KEYS).of(id);
+        self.row("PUT questions/{id}/report", &[Reader])
+            .of(id)
+            .body("no report")
+            .or(&[422]);
+        self.row("GET questions/{id}/shares", &[Owner])
+            .of(id)
+            .or(&[409]);
+        self.row("POST questions/{id}/close", &[Owner])
+            .of(id)
+            .body(json!({"without_total": true}));
     }
 
     fn deletions(&mut self) {

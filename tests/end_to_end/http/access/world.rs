@@ -3,8 +3,10 @@
 use super::super::standing_jobs::{post, published_as, signed_cancel, standing_job, until};
 use super::super::standing_outputs::nth_run;
 use super::super::standing_runs::{begun, end, voters};
+use super::super::sums::{admission, open_sum};
 use coordinator::store::JobEnd;
 use platform::clock::Clock;
+use private_sums::PrivateSum;
 use serde_json::{Value, json};
 use shared::api::sources::AskToRead;
 use shared::api::status::Submitters;
@@ -74,6 +76,8 @@ pub(super) struct World {
     pub(super) volunteer: Peer,
     /// The id of a token that nobody uses.
     pub(super) spare_token: String,
+    /// The owner's question. The reader is admitted.
+    pub(super) sum: PrivateSum,
 }
 
 impl World {
@@ -98,6 +102,12 @@ impl World {
         let volunteer = server.volunteer(1).await;
         callers.insert(Caller::Volunteer, server.bearer(&volunteer.blob_token));
         let spare_token = new_token(&callers[&Caller::Admin]).await.token.id;
+        let sum = open_sum(&server, &owner).await;
+        let admitted = admission(&sum, &owner, &callers[&Caller::Reader]);
+        owner
+            .post("studies/scores/contributors", &admitted)
+            .await
+            .ok::<Value>();
         let jobs = BTreeMap::new();
         let mut world = Self {
             server,
@@ -109,6 +119,7 @@ impl World {
             standing,
             volunteer,
             spare_token,
+            sum,
         };
         world.add_run().await;
         world.add_jobs().await;

@@ -1,5 +1,7 @@
 //! All fields of a ledger entry.
 
+mod sums;
+
 use super::search_link;
 use super::votes::{ListedVote, Votes};
 use super::words::{done_reason, fail_reason, has_output, kind_word, relaxed, voted};
@@ -96,6 +98,9 @@ fn pairs(texts: &Texts, statement: &Statement) -> Vec<Pair> {
         ],
         Statement::Source(id, source) => of_source(texts, *id, source),
         Statement::Grant(grant) => of_grant(texts, grant),
+        Statement::Study(study) => sums::of_study(texts, study),
+        Statement::Question(open) => sums::of_question(texts, open),
+        Statement::Total(total) => sums::of_total(texts, total),
         Statement::Ban(ban) => of_ban(texts, ban),
         Statement::Evidence(evidence) => vec![
             (

@@ -28,6 +28,8 @@ pub(super) enum Subject {
     Program(String),
     /// The name of published data.
     Data(String),
+    /// A private sum, with the name of its study or the beginning of its question's id.
+    Sum(String),
     Volunteer(NodeKey),
     /// The rules for who must sign the ledger, with their version.
     Policy(u32),
@@ -48,6 +50,9 @@ impl Subject {
             }
             Statement::Source(_, source) => Self::Data(source.name.clone()),
             Statement::Grant(grant) => Self::Data(grant.name.clone()),
+            Statement::Study(study) => Self::Sum(study.name.clone()),
+            Statement::Question(open) => Self::Sum(short(&open.id().to_string())),
+            Statement::Total(total) => Self::Sum(short(&total.question_id.to_string())),
             Statement::Ban(ban) => Self::Volunteer(ban.node_key),
             Statement::Policy(policy) => Self::Policy(policy.version),
             Statement::Void(_)
@@ -73,6 +78,7 @@ impl Subject {
             Self::Job(id) => (texts.say("entry-job"), titles.name(*id)),
             Self::Program(name) => (texts.say("entry-prog"), name.clone()),
             Self::Data(name) => (texts.say("entry-source"), name.clone()),
+            Self::Sum(name) => (texts.say("entry-sum"), name.clone()),
             Self::Volunteer(key) => (texts.say("entry-node"), short(&key.to_string())),
             Self::Policy(version) => (texts.say("entry-policy"), version.to_string()),
         };

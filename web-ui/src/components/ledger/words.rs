@@ -25,6 +25,9 @@ pub(crate) fn kind_word(texts: &Texts, statement: &Statement) -> String {
         Statement::Withdraw(_) => texts.say("entry-withdraw"),
         Statement::Source(..) => texts.say("entry-source"),
         Statement::Grant(_) => texts.say("entry-grant"),
+        Statement::Study(_) => texts.say("entry-study"),
+        Statement::Question(_) => texts.say("entry-question"),
+        Statement::Total(_) => texts.say("entry-total"),
         Statement::Ban(_) => texts.say("entry-ban"),
         Statement::Evidence(_) => texts.say("entry-evid"),
         Statement::Policy(_) => texts.say("entry-policy"),
@@ -138,6 +141,13 @@ pub(crate) fn entry_line(texts: &Texts, titles: &JobTitles, statement: &Statemen
         ),
         Statement::Source(_, source) => source_line(texts, source),
         Statement::Grant(grant) => grant_line(texts, grant),
+        Statement::Study(study) => {
+            texts.say_with("entry-study-line", [("name", study.name.as_str().into())])
+        }
+        Statement::Question(_) => texts.say("entry-question-line"),
+        Statement::Total(total) => {
+            texts.say_with("entry-total-line", [("count", total.reports.into())])
+        }
         Statement::Ban(ban) => {
             let node = short(&ban.node_key.to_string());
             if ban.banned {

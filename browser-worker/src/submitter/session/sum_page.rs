@@ -1,0 +1,283 @@
+//! Answers the pages of private sums. A contributor's file is read here, and goes nowhere else but
+//! into a sandbox.
+
+use super::account::Account;
+use crate::submitter::api::Api;
+use crate::submitter::pinned::Pinned;
+use crate::submitter::port::Port;
+use crate::submitter::published_result::check_on_ledger;
+use crate::submitter::study_function;
+use js_sys::Uint8Array;
+use private_sums::encryption::HpkeSecret;
+use private_sums::{MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
+use shared::guest::argv::Stage;
+use shared::ids::{Digest, QuestionId};
+use shared::page::submit::{ErrorCode, FromSubmitter, PageError};
+use shared::page::sum::{
+    MAX_LISTED, OpenedTotal, Overview, Preview, ShownQuestion, StudyPage, StudyRequest, SumAnswer,
+    SumRequest,
+};
+use shared::page::wire;
+use shared::program::is_program_name;
+use shared::sum::{FileProblem, Invitation, Signed, Study};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use submitter::error::ClientError;
+use submitter::sums::VerifiedStudy;
+use submitter::transport::Transport as _;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::Blob;
+
+/// The page also says whether the user has answered so many of the newest questions that have ended.
+const RECENT: usize = 3;
+
+#[derive(Debug)]
+pub(super) struct SumPage {
+    port: Port,
+    account: Rc<Account>,
+    pinned: Rc<Pinned>,
+    /// For each question, the newest numbers that the page was shown, with their request's number.
+    measured: RefCell<BTreeMap<QuestionId, (u32, Measured)>>,
+}
+
+type Measured = Rc<(PrivateSum, Measurement)>;
+type Answered = Result<SumAnswer, PageError>;
+
+impl SumPage {
+    pub(super) fn new(port: Port, account: Rc<Account>, pinned: Rc<Pinned>) -> Self {
+        Self {
+            port,
+            account,
+            pinned,
+            measured: RefCell::default(),
+        }
+    }
+
+    pub(super) async fn answer(&self, number: u32, request: &[u8], files: Vec<Blob>) {
+        if let Some(request) = wire::from_bytes(request) {
+            let answer = wire::to_bytes(&Box::pin(self.perform(number, request, files)).await);
+            self.port.post(&FromSubmitter::Sum { number, answer });
+        }
+    }
+
+    async fn perform(&self, number: u32, request: SumRequest, files: Vec<Blob>) -> Answered {
+        let (name, invitation, request) = match request {
+            SumRequest::OfStudy {
+                name,
+                invitation,
+                request,
+            } => (name, invitation, request),
+            SumRequest::Overview => return overview(&*self.account.api().await?).await,
+            SumRequest::NewSeed => {
+                return Ok(SumAnswer::Seed(Digest(
+                    self.account.api().await?.transport().random_bytes()?,
+                )));
+            }
+            SumRequest::Create(rules) => {
+                self.account.make_key().await?;
+                self.account.api().await?.create_study(*rules).await?;
+                return Ok(SumAnswer::Done);
+            }
+        };
+        if !is_program_name(&name) {
+            return Err(PageError::new(ErrorCode::NotFound, ""));
+        }
+        let invitation = invitation.as_deref().and_then(Invitation::parse);
+        if invitation.is_none() && matches!(request, StudyRequest::Send { .. }) {
+            self.account.make_key().await?;
+        }
+        let api = self.account.api().await?;
+        let study = api.study(&name, invitation.as_ref()).await?;
+        let plan = |asked| Plan::new(&study.rules, asked).map_err(ClientError::from);
+        Ok(match request {
+            StudyRequest::Show => {
+                SumAnswer::Study(Box::new(page(&api, study, invitation.as_ref()).await?))
+            }
+            StudyRequest::Contributors { admit, remove } => {
+                api.admit(&study.rules, &admit).await?;
+                api.remove_contributors(&name, &remove).await?;
+                SumAnswer::Contributors(api.contributors(&name).await?)
+            }
+            StudyRequest::Invite { count, url } => {
+                let invitations = api.invite(&study.rules, count).await?;
+                SumAnswer::Links(
+                    invitations
+                        .iter()
+                        .map(|one| (one.link(&url, &name), one.key.submitter_key()))
+                        .collect(),
+                )
+            }
+            StudyRequest::Estimate(asked) => SumAnswer::Figures(plan(asked)?.blank()),
+            StudyRequest::Ask {
+                asked,
+                purpose,
+                open_ms,
+                seed,
+            } => {
+                api.ask(
+                    &study.rules,
+                    &plan(asked)?,
+                    purpose,
+                    open_ms,
+                    HpkeSecret::derive(&seed.0).public(),
+                )
+                .await?;
+                SumAnswer::Done
+            }
+            StudyRequest::Measure(id) => SumAnswer::Measured(
+                self.measure(&api, &study.rules, (id, number), files.first())
+                    .await?,
+            ),
+            StudyRequest::Send { question, preview } => {
+                let measured = self
+                    .measured
+                    .borrow()
+                    .get(&question)
+                    .filter(|(shown, _)| *shown == preview)
+                    .cloned();
+                let (_, measured) =
+                    measured.ok_or_else(|| PageError::new(ErrorCode::InputChanged, ""))?;
+                let contributor = api.as_contributor(invitation.as_ref());
+                let report = contributor.make_report(&measured.0, &measured.1)?;
+                SumAnswer::Sent(contributor.send_report(question, &report).await?)
+            }
+            StudyRequest::Close {
+                question,
+                without_total,
+            } => {
+                api.close_question(question, without_total).await?;
+                SumAnswer::Done
+            }
+            StudyRequest::Total { question, seed } => {
+                SumAnswer::Total(self.total(&api, &study.rules, question, seed).await?)
+            }
+        })
+    }
+
+    /// Makes the numbers for a question that is on the ledger, and so within the study's budget.
+    async fn measure(
+        &self,
+        api: &Api,
+        study: &Signed<Study>,
+        (id, number): (QuestionId, u32),
+        file: Option<&Blob>,
+    ) -> Result<Result<Preview, FileProblem>, PageError> {
+        let view = api.question(id).await?;
+        let sum = api.private_sum(study, &view)?;
+        check_on_ledger(&self.pinned, &view.entry, view.index).await?;
+        let file = file.ok_or_else(|| PageError::new(ErrorCode::NoInput, ""))?;
+        let measurement = match read(file)
+            .await
+            .and_then(|bytes| sum.plan.read(bytes.as_slice()))
+        {
+            Ok(Step::Measured(measurement)) => Ok(measurement),
+            Ok(Step::Run(run)) => {
+                let output = study_function::run(api, &run.script, Stage::Map, &run.input).await?;
+                output.and_then(|output| sum.plan.measure_output(run, &output))
+            }
+            Err(problem) => Err(problem),
+        };
+        Ok(measurement.map(|measurement| {
+            let preview = Preview {
+                number,
+                figures: measurement.figures.clone(),
+                rows: measurement.rows,
+                notes: measurement.notes.clone(),
+            };
+            let mut measured = self.measured.borrow_mut();
+            if measured.get(&id).is_none_or(|(newest, _)| *newest < number) {
+                measured.insert(id, (number, Rc::new((sum, measurement))));
+            }
+            preview
+        }))
+    }
+
+    async fn total(
+        &self,
+        api: &Api,
+        study: &Signed<Study>,
+        id: QuestionId,
+        seed: Option<Digest>,
+    ) -> Result<Option<OpenedTotal>, PageError> {
+        let view = api.question(id).await?;
+        let sum = api.private_sum(study, &view)?;
+        let secret = seed.map(|seed| HpkeSecret::derive(&seed.0));
+        let Some(secret) =
+            secret.filter(|secret| secret.public() == sum.open.question.collector_hpke_key)
+        else {
+            return Ok(None);
+        };
+        let total = view.total.unwrap_or_default();
+        check_on_ledger(&self.pinned, &total, view.total_index).await?;
+        let (figures, reports) = api.total(&sum, &total, &secret).await?;
+        let result = match sum.plan.function().zip(sum.plan.reduce_input(&figures)) {
+            Some((function, input)) => {
+                let output =
+                    study_function::run(api, &function.script, Stage::Reduce, &input).await?;
+                output.map(|output| {
+                    (output != input).then(|| String::from_utf8_lossy(&output).into_owned())
+                })
+            }
+            None => Ok(None),
+        };
+        Ok(Some(OpenedTotal {
+            figures,
+            reports,
+            result,
+        }))
+    }
+}
+
+async fn overview(api: &Api) -> Answered {
+    let studies = api.studies(MAX_LISTED).await?.into_iter();
+    let studies = studies
+        .map(|study| ((*study.rules).clone(), study.view))
+        .collect();
+    Ok(SumAnswer::Overview(Overview {
+        studies,
+        helpers: api.helpers().await?,
+    }))
+}
+
+async fn page(
+    api: &Api,
+    study: VerifiedStudy,
+    invitation: Option<&Invitation>,
+) -> Result<StudyPage, ClientError> {
+    let (contributor, mut questions) = (api.as_contributor(invitation), Vec::new());
+    for view in api.questions(&study.rules.name, false, MAX_LISTED).await? {
+        let sum = api.private_sum(&study.rules, &view)?;
+        let is_wanted = contributor.submitter_key().is_some()
+            && (!view.state.has_ended() || questions.len() < RECENT);
+        questions.push(ShownQuestion {
+            collector_key: sum.open.question.collector_key,
+            asked: sum.plan.asked().clone(),
+            purpose: sum.open.question.purpose.clone(),
+            closes_ms: sum.open.question.closes_ms,
+            columns: sum.plan.columns().to_vec(),
+            report: if is_wanted {
+                Some(contributor.report_state(view.id).await?)
+            } else {
+                None
+            },
+            view,
+        });
+    }
+    Ok(StudyPage {
+        form: read_form(&study.rules)?,
+        rules: (*study.rules).clone(),
+        view: study.view,
+        questions,
+    })
+}
+
+async fn read(file: &Blob) -> Result<Vec<u8>, FileProblem> {
+    if file.size() > f64::from(MAX_FILE_BYTES) {
+        return Err(FileProblem::TooLarge(MAX_FILE_BYTES >> 20));
+    }
+    let bytes = JsFuture::from(file.array_buffer()).await;
+    let bytes = bytes
+        .map_err(|_| FileProblem::Unreadable("it cannot be read; choose it again".to_owned()))?;
+    Ok(Uint8Array::new(&bytes).to_vec())
+}

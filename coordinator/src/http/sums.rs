@@ -1,0 +1,102 @@
+//! Private sums (docs/spec/SUMS.md). The coordinator is their first aggregator, the leader.
+
+pub(super) mod aggregating;
+pub(super) mod contributors;
+pub(super) mod helpers;
+pub(super) mod questions;
+pub(super) mod reports;
+pub(super) mod studies;
+
+use super::Api;
+use super::auth::{Caller, Signer};
+use super::cursor;
+use super::error::ApiError;
+use super::recent::RecentAnswers;
+use crate::store::{self, QuestionRecord, StoreError, StudyRecord};
+use private_sums::PrivateSum;
+use shared::api::Page;
+use shared::api::problem::ProblemCode;
+use shared::ids::QuestionId;
+use shared::program::is_program_name;
+use shared::sum::{Helper, OpenQuestion, Signed, Study};
+use std::fmt::Display;
+use std::sync::Arc;
+use tokio::sync::{Notify, Semaphore};
+
+/// Most admitted keys of a study, and most reports of a question.
+const MAX_CONTRIBUTORS: u32 = 1_000_000;
+
+#[derive(Debug)]
+pub(super) struct SumsState {
+    /// Wakes the task that aggregates.
+    due: Notify,
+    /// One permit for each core: a report takes up to a tenth of a second and 10 MB to verify.
+    verifying: Arc<Semaphore>,
+    helpers: RecentAnswers<(), Vec<Helper>>,
+}
+
+impl Default for SumsState {
+    fn default() -> Self {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        Self {
+            due: Notify::new(),
+            verifying: Arc::new(Semaphore::new(cores)),
+            helpers: RecentAnswers::new(1),
+        }
+    }
+}
+
+fn invalid(detail: impl Display) -> ApiError {
+    ApiError::new(ProblemCode::SumInvalid, detail.to_string())
+}
+
+fn conflict(detail: impl Into<String>) -> ApiError {
+    ApiError::new(ProblemCode::SumConflict, detail)
+}
+
+/// The key that has signed a request. No token stands in for owners, collectors or contributors.
+fn signer(caller: &Caller) -> Result<Signer, ApiError> {
+    match caller {
+        Caller::Key(signer) => Ok(*signer),
+        Caller::Token(_) => Err(no_token()),
+    }
+}
+
+fn no_token() -> ApiError {
+    ApiError::new(
+        ProblemCode::Forbidden,
+        "this route wants a signature, not a token",
+    )
+}
+
+async fn study(api: &Api, name: &str) -> Result<StudyRecord, ApiError> {
+    let record = if is_program_name(name) {
+        api.store.study_get(name).await?
+    } else {
+        None
+    };
+    record.ok_or_else(|| ApiError::new(ProblemCode::NotFound, "there is no such study"))
+}
+
+async fn question(api: &Api, id: QuestionId) -> Result<QuestionRecord, ApiError> {
+    let record = api.store.question_get(id).await?;
+    record.ok_or_else(|| ApiError::new(ProblemCode::NotFound, "there is no such question"))
+}
+
+fn rules(api: &Api, entry: &[u8]) -> Result<Signed<Study>, StoreError> {
+    Signed::read(api.chain, entry).map_err(|_| StoreError::Corrupt("studies.entry"))
+}
+
+fn private_sum(api: &Api, record: &QuestionRecord) -> Result<PrivateSum, StoreError> {
+    let study = rules(api, &record.study_entry)?;
+    let open = OpenQuestion::read(api.chain, &record.view.entry).ok();
+    let sum = open.and_then(|open| PrivateSum::new(api.chain, study, open).ok());
+    sum.ok_or(StoreError::Corrupt("questions.entry"))
+}
+
+fn page<R, T>(page: store::Page<R, impl Display>, view: fn(R) -> T) -> Page<T> {
+    Page {
+        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
+        items: page.items.into_iter().map(view).collect(),
+    }
+}

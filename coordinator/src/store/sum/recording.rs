@@ -1,0 +1,59 @@
+//! What follows when the storage nodes have stored or refused an entry of private sums.
+
+use super::question::end;
+use crate::store::{EntryKind, Result, Tx};
+use shared::ids::UnixMs;
+
+const STUDY: &str = "UPDATE studies SET idx = $2 WHERE num = $1";
+const QUESTION: &str = "UPDATE questions SET idx = $2, asked_at_ms = $3, \
+     state = CASE state WHEN 'recording' THEN 'open' ELSE state END WHERE num = $1";
+const TOTAL: &str = "UPDATE questions SET total_idx = $2, ended_at_ms = $3, state = 'complete', reason = NULL, \
+     waiting = 0 WHERE num = $1";
+const FORGET_STUDY: [&str; 2] = [
+    "DELETE FROM admissions WHERE study = $1",
+    "DELETE FROM studies WHERE num = $1",
+];
+const FORGET_TOTAL: &str = "UPDATE questions SET total = NULL WHERE num = $1";
+
+/// `cut_at` is the time of the entry's block.
+pub(in crate::store) async fn stored(
+    tx: &mut Tx,
+    kind: EntryKind,
+    num: i64,
+    index: i64,
+    cut_at: i64,
+) -> Result<()> {
+    let update = match kind {
+        EntryKind::Study => sqlx::query(STUDY).bind(num).bind(index),
+        EntryKind::Question => sqlx::query(QUESTION).bind(num).bind(index).bind(cut_at),
+        _ => sqlx::query(TOTAL).bind(num).bind(index).bind(cut_at),
+    };
+    update.execute(tx.conn()).await?;
+    Ok(())
+}
+
+pub(in crate::store) async fn refused(
+    tx: &mut Tx,
+    kind: EntryKind,
+    num: i64,
+    rule: &str,
+    now: UnixMs,
+) -> Result<()> {
+    if kind == EntryKind::Study {
+        for sql in FORGET_STUDY {
+            sqlx::query(sql).bind(num).execute(tx.conn()).await?;
+        }
+        return Ok(());
+    }
+    sqlx::query(FORGET_TOTAL)
+        .bind(num)
+        .execute(tx.conn())
+        .await?;
+    end(
+        tx,
+        num,
+        Some(&format!("the storage nodes refused it: {rule}")),
+        now,
+    )
+    .await
+}

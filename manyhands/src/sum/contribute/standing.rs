@@ -1,0 +1,186 @@
+//! `sum contribute --standing`: a machine answers the questions that its rule allows.
+
+use super::super::record::Record;
+use super::super::words;
+use super::{Contribution, outcome, summary};
+use crate::failure::{Exit, exit_of, in_words, usage};
+use crate::print::{line, plain};
+use anyhow::Result;
+use clap::Args;
+use private_sums::{PrivateSum, read_form};
+use shared::api::sums::QuestionView;
+use shared::ids::{Digest, SubmitterKey, UnixMs};
+use shared::submitter::job_request::duration_ms;
+use shared::sum::form::Statistics;
+use shared::sum::{Epsilon, Study};
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+const POLL: Duration = Duration::from_secs(5);
+
+#[derive(Debug, Args)]
+pub(super) struct StandingRule {
+    /// Answer only this collector; can be repeated [default: all whom the rules let ask]
+    #[arg(long, value_name = "KEY", requires = "standing")]
+    from: Vec<SubmitterKey>,
+    /// Run only this program: statistics, or a function's name or SHA-256; can be repeated
+    /// [default: all that the rules name]
+    #[arg(long, value_name = "PROGRAM", requires = "standing")]
+    program: Vec<String>,
+    /// Answer at most one question in this time, such as 6h or 7d
+    #[arg(long, value_name = "TIME", value_parser = duration_ms, requires = "standing")]
+    every: Option<u64>,
+    /// Spend at most this epsilon on all answers to the study
+    #[arg(long, value_name = "EPSILON", value_parser = epsilon, requires = "standing")]
+    budget: Option<Epsilon>,
+}
+
+fn epsilon(text: &str) -> Result<Epsilon, &'static str> {
+    let number = text.parse().ok().and_then(Epsilon::from_number);
+    number.ok_or("it is a number from 0.001, with at most 3 decimals")
+}
+
+impl StandingRule {
+    /// Returns only with an error that waiting does not mend.
+    pub(super) async fn follow(&self, contribution: &Contribution<'_>) -> Result<()> {
+        let (study, console) = (&contribution.study.rules, &contribution.session.console);
+        let programs = self.programs(study)?;
+        console.say(&format!(
+            "Answering the questions of {} that your rule allows. Press Ctrl-C to stop.",
+            study.name
+        ));
+        let mut told = BTreeSet::new();
+        loop {
+            let mut problems = BTreeSet::new();
+            let mut unanswered =
+                waited_out(contribution.unanswered().await, "", &mut problems)?.unwrap_or_default();
+            unanswered.reverse();
+            for view in &unanswered {
+                let about = format!("Question {} is not answered: ", words::short(view.id));
+                waited_out(
+                    self.answer(contribution, &programs, view).await,
+                    &about,
+                    &mut problems,
+                )?;
+            }
+            problems
+                .difference(&told)
+                .for_each(|problem| console.say(problem));
+            told = problems;
+            tokio::time::sleep(POLL).await;
+        }
+    }
+
+    /// The hashes of the allowed programs. Also checks the rest of the rule against the study.
+    fn programs(&self, study: &Study) -> Result<Vec<Digest>> {
+        let name = &study.name;
+        if let Some(key) = self.from.iter().find(|key| !study.may_ask(**key)) {
+            return Err(usage(format!("the rules of {name} do not let {key} ask")));
+        }
+        if self.budget.is_some() && study.epsilon.is_none() {
+            return Err(usage(format!(
+                "{name} has no noise, so no budget can limit what it reveals"
+            )));
+        }
+        if self.program.is_empty() {
+            return Ok(study.programs.clone());
+        }
+        let functions = read_form(study)?.functions;
+        let hash = |program: &String| {
+            let own = || {
+                functions
+                    .iter()
+                    .find(|function| function.name == *program)
+                    .map(shared::sum::form::Function::program)
+            };
+            let hash = (program == "statistics")
+                .then(Statistics::program)
+                .or_else(own)
+                .or(program.parse().ok());
+            let hash = hash.filter(|hash| study.programs.contains(hash));
+            hash.ok_or_else(|| {
+                usage(format!(
+                    "{name} has no program {program:?}; see: manyhands sum show {name}"
+                ))
+            })
+        };
+        self.program.iter().map(hash).collect()
+    }
+
+    /// The option that forbids an answer now.
+    fn forbids(
+        &self,
+        programs: &[Digest],
+        sum: &PrivateSum,
+        record: &Record,
+        now: UnixMs,
+    ) -> Option<&'static str> {
+        let (question, id) = (&sum.open.question, sum.open.id());
+        let forbidden = [
+            (
+                "--from",
+                !self.from.is_empty() && !self.from.contains(&question.collector_key),
+            ),
+            ("--program", !programs.contains(&question.program)),
+            (
+                "--budget",
+                self.budget
+                    .is_some_and(|budget| sum.study.epsilon.times(record.count_with(id)) > budget),
+            ),
+            (
+                "--every",
+                self.every
+                    .is_some_and(|ms| record.others(id).any(|at| now.since(at) < ms)),
+            ),
+        ];
+        forbidden
+            .into_iter()
+            .find(|(_, forbids)| *forbids)
+            .map(|(option, _)| option)
+    }
+
+    async fn answer(
+        &self,
+        contribution: &Contribution<'_>,
+        programs: &[Digest],
+        view: &QuestionView,
+    ) -> Result<()> {
+        let client = &contribution.client;
+        let sum = client.private_sum(&contribution.study.rules, view)?;
+        let mut record = contribution.record()?;
+        if let Some(option) = self.forbids(programs, &sum, &record, client.now()) {
+            return Err(usage(format!("{option} forbids it")));
+        }
+        let measurement = contribution.measure(&sum, view).await?;
+        let state = Some(contribution.send(&sum, &measurement, &mut record).await?);
+        if contribution.session.print.is_json() {
+            return line(&summary(&sum, view, &measurement, state).to_string());
+        }
+        for note in &measurement.notes {
+            contribution.session.console.say(&format!("Note: {note}"));
+        }
+        line(&format!(
+            "Question {} ({}): {}",
+            words::short(view.id),
+            plain(&words::asked(&sum.plan)),
+            outcome(state)
+        ))
+    }
+}
+
+/// Notes an error that may pass, such as a wrong file or an outage. A coordinator that lies ends
+/// the command.
+fn waited_out<T>(
+    result: Result<T>,
+    about: &str,
+    problems: &mut BTreeSet<String>,
+) -> Result<Option<T>> {
+    match result {
+        Ok(value) => Ok(Some(value)),
+        Err(error) if exit_of(&error) == Exit::VerificationFailed => Err(error),
+        Err(error) => {
+            problems.insert(format!("{about}{}", in_words(&error)));
+            Ok(None)
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! `sum create` and `sum helpers`.
+
+use super::{RETRY_TIME, rules_file, show};
+use crate::console::Console;
+use crate::coordinator_args::CoordinatorArgs;
+use crate::print::{plain, table};
+use anyhow::Result;
+use clap::Args;
+use std::path::PathBuf;
+
+pub(super) const EXAMPLES: &str = "Examples:\n  \
+    manyhands sum create wards --rules wards.toml\n\n\
+    wards.toml:\n  \
+    title = \"Stays in our wards\"\n  \
+    min_contributors = 3\n  \
+    max_rows = 1000\n  \
+    column = [\n    \
+    { name = \"ward\", choices = [\"surgery\", \"children\"] },\n    \
+    { name = \"stay\", min = 0, max = 365, decimals = 1 },\n  \
+    ]\n\n\
+    Further keys: helper, collectors, every, epsilon, budget, anybody, statistics and function.\n\
+    The rules go on the public ledger and never change.";
+
+#[derive(Debug, Args)]
+pub(crate) struct CreateArgs {
+    /// Name of the study
+    #[arg(value_parser = super::name)]
+    study: String,
+    /// TOML file with the rules
+    #[arg(long, value_name = "FILE")]
+    rules: PathBuf,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+impl CreateArgs {
+    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let rules = rules_file::read(&self.rules, &self.study)?;
+        let mut session = self.coordinator.connect_to_post(console).await?;
+        session.retry_for(RETRY_TIME);
+        let study = session.client.create_study(rules).await?;
+        show::print(&session, &study, &[])?;
+        let name = &self.study;
+        if !study.rules.is_open {
+            console.say(&format!("Next, admit contributors: manyhands sum invite {name}, or manyhands sum admit {name} KEY"));
+        }
+        Ok(())
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct HelpersArgs {
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+impl HelpersArgs {
+    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let session = self.coordinator.connect(console).await?;
+        let helpers = session.client.helpers().await?;
+        if helpers.is_empty() {
+            console.say("No storage node serves as the second aggregator now. Its operator starts one with: manyhands storage --aggregator");
+        }
+        let rows = helpers.iter().map(|helper| {
+            vec![
+                plain(&helper.name),
+                plain(&helper.url),
+                helper.key.to_string(),
+            ]
+        });
+        session.print.show(&helpers, || {
+            table(&["NAME", "ADDRESS", "ACK KEY"], &rows.collect::<Vec<_>>())
+        })
+    }
+}

@@ -1,0 +1,63 @@
+//! Runs a study's function on this machine, in the sandbox of the built-in program `javascript`.
+
+use crate::engine_args::EngineArgs;
+use crate::module_file::built_in_program;
+use anyhow::Result;
+use guest_runner::local_run::{GuestFailed, LocalJob, LocalRunError};
+use private_sums::FunctionRun;
+use shared::program::JAVASCRIPT;
+use shared::program::manifest::Reduce;
+use shared::sum::FileProblem;
+use std::sync::Arc;
+
+fn job(engine: &EngineArgs, script: &str) -> Result<LocalJob> {
+    let program = built_in_program(JAVASCRIPT)?;
+    let engine = engine.for_local_run()?;
+    let compiled = engine.compile(&program.module)?;
+    let mut job = LocalJob::new(
+        engine,
+        compiled,
+        &program.manifest,
+        FunctionRun::args(&program.manifest)?,
+    );
+    job.common = Some(Arc::from(script.as_bytes()));
+    job.limits = FunctionRun::LIMITS;
+    Ok(job)
+}
+
+fn problem(failed: &GuestFailed) -> FileProblem {
+    let log = String::from_utf8_lossy(&failed.stderr_tail);
+    FileProblem::Function(if log.trim().is_empty() {
+        format!("it {}", failed.how)
+    } else {
+        log.trim().to_owned()
+    })
+}
+
+/// What the function returns for a contributor's rows.
+pub(super) fn map(
+    engine: &EngineArgs,
+    run: &mut FunctionRun,
+) -> Result<Result<Vec<u8>, FileProblem>> {
+    let job = LocalJob {
+        reduce: Reduce::None,
+        ..job(engine, &run.script)?
+    };
+    let (input, mut output) = (std::mem::take(&mut run.input), Vec::new());
+    let feed =
+        |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| feed(input).map_err(|_| std::fmt::Error);
+    match job.run(feed, &mut output, &mut |_| {}) {
+        Ok(_) => Ok(Ok(output)),
+        Err(LocalRunError::Guest(failed)) => Ok(Err(problem(&failed))),
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// What the function's `reduce` makes of a total. `None` if it has none.
+pub(super) fn reduce(engine: &EngineArgs, script: &str, total: &[u8]) -> Result<Option<String>> {
+    let run = job(engine, script)?
+        .try_reduce(total.to_vec())
+        .map_err(|failed| problem(&failed))?;
+    let run = run.ok_or_else(|| FileProblem::Function("reduce takes too long".to_owned()))?;
+    Ok((run.output != total).then(|| String::from_utf8_lossy(&run.output).into_owned()))
+}

@@ -1,0 +1,238 @@
+//! `sum total` and `sum close`: the end of a question.
+
+use super::show::question_json;
+use super::words::{self, Shown};
+use super::{MAX_LISTED, RETRY_TIME, collector_secret, function, named_question, only_question};
+use crate::console::Console;
+use crate::coordinator_args::CoordinatorArgs;
+use crate::coordinator_args::Session;
+use crate::engine_args::EngineArgs;
+use crate::failure::{Exit, usage, with_exit};
+use crate::output_check::{check_writable, write_error};
+use crate::print::plain_lines;
+use crate::short_id::IdArg;
+use crate::source::on_ledger::check_on_ledger;
+use anyhow::Result;
+use clap::Args;
+use serde_json::json;
+use shared::api::sums::{QuestionState, QuestionView};
+use shared::ids::QuestionId;
+use shared::sum::{Figure, OpenQuestion, Signed, Study};
+use std::path::PathBuf;
+use std::time::Duration;
+use submitter::output_file::Output;
+
+pub(super) const EXAMPLES: &str = "Examples:\n  \
+    manyhands sum total wards --wait\n  \
+    manyhands sum total wards --question 1f2e3d4c --output stays.csv";
+
+const POLL: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Args)]
+pub(super) struct TotalOutput {
+    /// Wait until the question has closed, and print its total
+    #[arg(long)]
+    pub(super) wait: bool,
+    /// Also write the total's table to this file: CSV for .csv, otherwise with tabs
+    #[arg(long, short, value_name = "FILE")]
+    output: Option<PathBuf>,
+    #[command(flatten)]
+    engine: EngineArgs,
+}
+
+impl TotalOutput {
+    pub(super) fn check(&self, has_total: bool) -> Result<()> {
+        if self.output.is_some() && !has_total {
+            return Err(usage("--output needs --wait"));
+        }
+        check_writable(self.output.as_deref())
+    }
+
+    pub(super) async fn deliver(
+        &self,
+        session: &Session,
+        study: &Signed<Study>,
+        view: QuestionView,
+    ) -> Result<()> {
+        let (client, console) = (&session.client, &session.console);
+        let view = self.ended(session, study, view).await?;
+        let sum = client.private_sum(study, &view)?;
+        let Some(total) = view
+            .total
+            .as_ref()
+            .filter(|_| view.state == QuestionState::Complete)
+        else {
+            let (state, counted, least) =
+                (words::state(&view), view.counted, study.min_contributors);
+            return Err(with_exit(
+                Exit::Failed,
+                format!(
+                    "there is no total; the question has {state} (reports: {counted}, needed: {least})"
+                ),
+            ));
+        };
+        check_on_ledger(session, total, view.total_index).await?;
+        let (figures, reports) = client
+            .total(&sum, total, &collector_secret(session)?)
+            .await?;
+        let output = Output::of(self.output.as_deref(), true);
+        if self.output.is_some() {
+            let table = Figure::table(&figures, output.table_format());
+            let written = output.write(|out| out.write_all(table.as_bytes()));
+            written.map_err(|error| {
+                write_error("the total", &output, &error, "try another --output")
+            })?;
+        }
+        let reducing = sum.plan.function().zip(sum.plan.reduce_input(&figures));
+        let reduced = reducing.map_or(Ok(None), |(own, input)| {
+            function::reduce(&self.engine, &own.script, &input)
+        });
+        // The numbers are of use also if `reduce` fails.
+        let result = reduced.as_ref().ok().and_then(Option::as_deref);
+        let value = json!({ "question": question_json(&sum, &view), "reports": reports, "figures": figures, "result": result });
+        if output != Output::Stdout {
+            session.print.show(&value, || {
+                format!(
+                    "{}\n{}",
+                    words::figures(&figures, Shown::Total),
+                    plain_lines(result.unwrap_or_default())
+                )
+            })?;
+        }
+        let noise = if study.epsilon.is_none() {
+            "It has no noise."
+        } else {
+            "NOISE is a standard deviation."
+        };
+        console.say(&format!(
+            "The total is on the ledger. Reports that count: {reports}; refused: {}. {noise}\n\
+             Nobody has voted on it: one lying contributor can move a value by MAX SHIFT, and a lying aggregator by any amount.",
+            view.refused
+        ));
+        reduced.map(drop)
+    }
+
+    async fn ended(
+        &self,
+        session: &Session,
+        study: &Study,
+        mut view: QuestionView,
+    ) -> Result<QuestionView> {
+        let tell = session.console.notice();
+        while !view.state.has_ended() {
+            let progress = format!(
+                "{}; reports that count: {}, needed: {}",
+                words::state(&view),
+                view.counted,
+                study.min_contributors
+            );
+            if !self.wait && view.state != QuestionState::Closing {
+                let words = format!(
+                    "the question has no total yet ({progress}); add --wait, or close it with: manyhands sum close {}",
+                    study.name
+                );
+                return Err(with_exit(Exit::Unreachable, words));
+            }
+            tell(&format!("Question {}: {progress}", words::short(view.id)));
+            tokio::time::sleep(POLL).await;
+            view = session.client.question(view.id).await?;
+        }
+        Ok(view)
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct TotalArgs {
+    /// Name of the study
+    #[arg(value_parser = super::name)]
+    study: String,
+    /// The question [default: the newest that you have asked]
+    #[arg(long, value_name = "ID")]
+    question: Option<IdArg<QuestionId>>,
+    #[command(flatten)]
+    total: TotalOutput,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+/// The questions that this user has asked, newest first.
+async fn own_questions(
+    session: &Session,
+    study: &str,
+    only_unfinished: bool,
+) -> Result<Vec<QuestionView>> {
+    let client = &session.client;
+    let mut questions = client.questions(study, only_unfinished, MAX_LISTED).await?;
+    questions.retain(|view| {
+        OpenQuestion::read(client.chain(), &view.entry)
+            .is_ok_and(|open| Some(open.question.collector_key) == client.submitter_key())
+    });
+    Ok(questions)
+}
+
+impl TotalArgs {
+    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        self.total.check(true)?;
+        let mut session = self.coordinator.connect_to_post(console).await?;
+        session.retry_for(RETRY_TIME);
+        let name = &self.study;
+        let study = session.client.study(name, None).await?.rules;
+        let view = if let Some(id) = &self.question {
+            named_question(&session, name, id).await?
+        } else {
+            let newest = own_questions(&session, name, false)
+                .await?
+                .into_iter()
+                .next();
+            newest.ok_or_else(|| {
+                with_exit(
+                    Exit::NotFound,
+                    format!("your key has not asked {name}; only who asks can read a total"),
+                )
+            })?
+        };
+        self.total.deliver(&session, &study, view).await
+    }
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CloseArgs {
+    /// Name of the study
+    #[arg(value_parser = super::name)]
+    study: String,
+    /// The question [default: your only open one]
+    #[arg(long, value_name = "ID")]
+    question: Option<IdArg<QuestionId>>,
+    /// Close it even if it has too few reports for a total
+    #[arg(long)]
+    without_total: bool,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+impl CloseArgs {
+    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let session = self.coordinator.connect_to_post(console).await?;
+        let (client, name) = (&session.client, &self.study);
+        let study = client.study(name, None).await?.rules;
+        let view = match &self.question {
+            Some(id) => named_question(&session, name, id).await?,
+            None => only_question(
+                own_questions(&session, name, true).await?,
+                format!("you have no open question of {name}"),
+            )?,
+        };
+        let view = client.close_question(view.id, self.without_total).await?;
+        let text = || {
+            format!(
+                "Question {}: {}",
+                words::short(view.id),
+                words::state(&view)
+            )
+        };
+        session.print.show(
+            &question_json(&client.private_sum(&study, &view)?, &view),
+            text,
+        )
+    }
+}

@@ -1,0 +1,142 @@
+//! A study's own function: it gets the checked rows, and returns objects whose numbers are added
+//! up. The caller runs it, in the sandbox of the program `javascript`.
+
+use crate::decimal::{self, estimate};
+use crate::form::Units;
+use crate::table::{Cell, Table};
+use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL};
+use shared::program::manifest::Manifest;
+use shared::sum::form::{Column, Function, Values};
+use shared::sum::{Figure, FileNote, FileProblem, Statistic};
+use shared::text::json::object_fields;
+use std::collections::BTreeMap;
+
+/// A function that is still to run.
+#[derive(Debug)]
+pub struct FunctionRun {
+    pub script: String,
+    /// Its input: CSV with the study's columns only, and with decimal points.
+    pub input: Vec<u8>,
+    pub(crate) rows: usize,
+    pub(crate) notes: Vec<FileNote>,
+}
+
+impl FunctionRun {
+    /// Limits of both stages. Only the time ends a function that runs for ever.
+    pub const LIMITS: Limits = Limits {
+        fuel: MAX_FUEL,
+        memory_pages: BASE_MEMORY_PAGES,
+        output_bytes: 256 << 20,
+        wall_ms: 300_000,
+    };
+
+    /// The args with which the program `javascript` reads a table.
+    pub fn args(manifest: &Manifest) -> Result<Vec<Vec<u8>>, FileProblem> {
+        let args = manifest.args_from_named(&[("table".to_owned(), "true".to_owned())]);
+        args.map_err(|error| FileProblem::Function(error.to_string()))
+    }
+
+    pub(crate) fn new(function: &Function, columns: &[Column], table: Table) -> Self {
+        let mut input = line(columns.iter().map(|column| column.name.clone()));
+        for row in table.rows() {
+            input += &line(
+                columns
+                    .iter()
+                    .zip(row)
+                    .map(|(column, cell)| text(column, *cell)),
+            );
+        }
+        let rows = table.rows().len();
+        Self {
+            script: function.script.clone(),
+            input: input.into_bytes(),
+            rows,
+            notes: table.notes,
+        }
+    }
+}
+
+fn line(cells: impl Iterator<Item = String>) -> String {
+    let quoted: Vec<String> = cells
+        .map(|cell| format!("\"{}\"", cell.replace('"', "\"\"")))
+        .collect();
+    quoted.join(",") + "\n"
+}
+
+fn text(column: &Column, cell: Cell) -> String {
+    let text = cell.and_then(|cell| match &column.values {
+        Values::Numbers(range) => Some(Units::of(*range).text(cell.into())),
+        Values::Choices(choices) => choices.get(usize::try_from(cell).ok()?).cloned(),
+    });
+    text.unwrap_or_default()
+}
+
+/// The numbers of a report, from what the function has returned. They are rounded once, at the end.
+pub(crate) fn numbers(function: &Function, output: &[u8]) -> Result<Vec<i128>, FileProblem> {
+    let fail = FileProblem::Function;
+    let mut sums: BTreeMap<&str, i128> = function
+        .numbers
+        .iter()
+        .map(|name| (name.as_str(), 0))
+        .collect();
+    for line in String::from_utf8_lossy(output).lines() {
+        let fields = object_fields(line).ok_or_else(|| {
+            fail("it must return objects of numbers, such as { n: 1 }".to_owned())
+        })?;
+        for (name, value) in fields {
+            let sum = sums.get_mut(name.as_str());
+            let sum = sum
+                .ok_or_else(|| fail(format!("it returns {name:?}, which the rules do not name")))?;
+            let value = decimal::parse(value, '.')
+                .ok_or_else(|| fail(format!("{name:?} is not a number")))?;
+            *sum = sum
+                .checked_add(value)
+                .ok_or_else(|| fail(format!("{name:?} is too large")))?;
+        }
+    }
+    let range = Units::of(function.range);
+    let numbers = function.numbers.iter().map(|name| {
+        let sum = sums.get(name.as_str()).copied().unwrap_or_default();
+        range
+            .round(sum)
+            .map(|units| units - range.min)
+            .ok_or_else(|| {
+                let (sum, min, max) = (
+                    decimal::format_short(sum, decimal::EXACT),
+                    range.text(range.min),
+                    range.text(range.max),
+                );
+                fail(format!(
+                    "{name:?} is {sum}, and the rules allow {min} to {max}"
+                ))
+            })
+    });
+    numbers.collect()
+}
+
+/// What the numbers of so many reports stand for.
+pub(crate) fn figures(
+    function: &Function,
+    numbers: &[i128],
+    reports: u32,
+    noise: f64,
+) -> Vec<Figure> {
+    let range = Units::of(function.range);
+    let figures = function
+        .numbers
+        .iter()
+        .zip(numbers)
+        .map(|(name, number)| Figure {
+            group: None,
+            statistic: Statistic::Sum,
+            column: name.clone(),
+            bin: None,
+            value: decimal::format(
+                number.saturating_add(range.min * i128::from(reports)),
+                range.decimals,
+            ),
+            noise: noise * range.unit(),
+            max_shift: Some(estimate(range.span()) * range.unit()),
+        });
+    figures.collect()
+}

@@ -1,0 +1,27 @@
+//! Private sums (docs/spec/SUMS.md): a contributor's file becomes a report in two shares, two
+//! aggregators verify reports and add them up, and the collector joins their sums.
+//!
+//! Nothing here does I/O. `prio` and `hpke` do all cryptography, and draw their own randomness.
+
+#![forbid(unsafe_code)]
+
+pub mod aggregator;
+mod decimal;
+pub mod encryption;
+#[cfg(any(test, feature = "fixture"))]
+pub mod fixture;
+mod form;
+mod function;
+mod plan;
+mod statistics;
+mod sum;
+mod table;
+#[cfg(test)]
+mod tests;
+pub mod vdaf;
+
+pub use form::{RulesError, read_form};
+pub use function::FunctionRun;
+pub use plan::{Measurement, Plan, Step};
+pub use sum::{OutgoingReport, PrivateSum, TotalError, report_hash};
+pub use table::MAX_FILE_BYTES;

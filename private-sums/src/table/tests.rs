@@ -1,0 +1,135 @@
+//! Files as people save them give the right cells, or a message with line and column.
+
+use super::*;
+use shared::sum::form::Range;
+
+fn columns() -> [Column; 2] {
+    let range = Range {
+        min: -50.0,
+        max: 5000.0,
+        decimals: 1,
+    };
+    let choices = Values::Choices(vec!["Köln".to_owned(), "New York".to_owned()]);
+    [
+        Column {
+            name: "city".to_owned(),
+            values: choices,
+            optional: false,
+        },
+        Column {
+            name: "rain".to_owned(),
+            values: Values::Numbers(range),
+            optional: true,
+        },
+    ]
+}
+
+fn read(file: &[u8]) -> Result<Table, FileProblem> {
+    Table::read(file, &columns(), 4)
+}
+
+#[test]
+fn one_table_is_read_in_all_its_forms() {
+    let plain = "city,rain\nKöln,-3.5\nNew York,1200\nKöln,\n";
+    let utf16 = [0xfeff]
+        .into_iter()
+        .chain(plain.replace(',', "\t").encode_utf16().collect::<Vec<_>>());
+    for file in [
+        plain.as_bytes(),
+        plain.trim_end().as_bytes(),
+        plain.replace('\n', "\r").as_bytes(),
+        &utf16.flat_map(u16::to_le_bytes).collect::<Vec<_>>(),
+        "\u{feff}sep=;\r\nRain ;CITY;;\r\n−3,5;köln;;\r\n;;;\r\n1.200;New\u{a0}York;;\r\n;Köln\r\n".as_bytes(),
+        "Rain, by city\n\nnote,city,rain\n\"two\nlines\", \"Köln\" , -3.50\n5\" pipe,New York,\"1,200\"\n,Köln\n".as_bytes(),
+        b"city,rain,note\nK\xc3\xb6ln,-35e-1,caf\xe9\nNew York,1 200,\nK\xc3\xb6ln,,\n",
+    ] {
+        let table = read(file).unwrap();
+        let cells = [Some(0), Some(-35), Some(1), Some(12_000), Some(0), None];
+        assert_eq!(table.cells, cells, "{}", String::from_utf8_lossy(file));
+        assert_eq!(table.notes, []);
+    }
+}
+
+#[test]
+fn a_single_column_may_have_decimal_commas() {
+    let table = Table::read("rain\n3,5\n".as_bytes(), &columns()[1..], 4).unwrap();
+    assert_eq!(table.cells, [Some(35)]);
+}
+
+#[test]
+fn rounding_and_a_guessed_decimal_mark_are_told() {
+    let notes = |file: &str| {
+        read(file.as_bytes())
+            .unwrap()
+            .notes
+            .iter()
+            .map(ToString::to_string)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        notes("city,rain\nKöln,1\nKöln,2.25\n"),
+        ["column \"rain\": numbers were rounded to 1 decimals, first in line 3"]
+    );
+    assert_eq!(
+        notes("city;rain\nKöln;1.200\n"),
+        ["line 2, column \"rain\": \"1.200\" was read as 1200"]
+    );
+}
+
+#[test]
+fn a_wrong_file_gets_a_message_with_line_and_column() {
+    let message = |file: &[u8]| read(file).unwrap_err().to_string();
+    for (file, words) in [
+        ("", "it has no rows"),
+        ("city,rain\n", "it has no rows"),
+        (
+            "town,rain\nKöln,1\n",
+            "line 1: the header has no column \"city\"; it has town, rain",
+        ),
+        (
+            "city,rain,Rain\nKöln,1,2\n",
+            "line 1: the header has the column \"rain\" twice",
+        ),
+        (
+            "\n\ncity,rain\r\n\r\nKöln,12 mm\r\n",
+            "line 5, column \"rain\": \"12 mm\" is not a number",
+        ),
+        (
+            "city,rain,note\nKöln,1,\"a\nb\"\nKöln,5000.1\n",
+            "line 4, column \"rain\": \"5000.1\" is not between -50 and 5000",
+        ),
+        (
+            "city,rain\nRome,1\n",
+            "line 2, column \"city\": \"Rome\" is none of Köln, New York",
+        ),
+        (
+            "city,rain\n,1\n",
+            "line 2, column \"city\": the cell is empty",
+        ),
+        ("city,rain\nKöln,3,5\n", "line 2: it has more cells"),
+        (
+            "city,rain,note\nKöln,1,\"open\nKöln,2,x\n",
+            "line 2: a quotation mark is never closed",
+        ),
+        (
+            "city,rain\nKöln,1\nTotal:,1\n",
+            "line 3: it looks like a total",
+        ),
+        (
+            "city;rain\nKöln;1,5\nKöln;1.5\nKöln;1.200\n",
+            "line 4, column \"rain\": \"1.200\" has two readings",
+        ),
+        (
+            "city,rain\nKöln\nKöln\nKöln\nKöln\nKöln\n",
+            "line 6: the rules allow at most 4 rows",
+        ),
+        ("PK\x03\x04", "it is a ZIP archive or an office document"),
+    ] {
+        assert!(
+            message(file.as_bytes()).starts_with(words),
+            "{}",
+            message(file.as_bytes())
+        );
+    }
+    assert!(message(b"city,rain\nK\xf6ln,1\n").starts_with("line 2: the text is not UTF-8"));
+}

@@ -1,0 +1,199 @@
+//! What people see of a private sum: its numbers, and what is wrong with a contributor's file.
+
+use crate::job::sweep::{TableFormat, as_text};
+use serde::{Deserialize, Serialize};
+
+/// One number of a report or of a total.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Figure {
+    /// The choice whose rows it is about. Empty for rows without one, `None` without groups.
+    pub group: Option<String>,
+    pub statistic: Statistic,
+    /// The column, or the name of a function's number. Empty for the count of rows.
+    pub column: String,
+    /// The choice or the interval that a histogram counts. Empty for empty cells.
+    pub bin: Option<String>,
+    /// An exact decimal number. Empty for a mean of no rows, or of too few for the noise.
+    pub value: String,
+    /// Standard deviation of the noise in the value.
+    pub noise: f64,
+    /// How far one lying contributor can move the value. `None` for a mean.
+    pub max_shift: Option<f64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Statistic {
+    Count,
+    Sum,
+    Mean,
+    Histogram,
+}
+
+impl Statistic {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Count => "count",
+            Self::Sum => "sum",
+            Self::Mean => "mean",
+            Self::Histogram => "histogram",
+        }
+    }
+}
+
+impl Figure {
+    /// The value, for charts.
+    pub fn number(&self) -> f64 {
+        self.value.parse().unwrap_or_default()
+    }
+
+    /// Whether both belong into one chart.
+    pub fn is_like(&self, other: &Self) -> bool {
+        let is_single = self.group.is_none() && self.bin.is_none();
+        self.statistic == other.statistic && (is_single || self.column == other.column)
+    }
+
+    /// Figures as a file for spreadsheets.
+    pub fn table(figures: &[Self], format: TableFormat) -> String {
+        let head = [
+            "group",
+            "statistic",
+            "column",
+            "bin",
+            "value",
+            "noise",
+            "max_shift",
+        ];
+        let line = |figure: &Self| {
+            let cells = [
+                figure.group.clone().unwrap_or_default(),
+                figure.statistic.name().to_owned(),
+                figure.column.clone(),
+                figure.bin.clone().unwrap_or_default(),
+                figure.value.clone(),
+                rounded(figure.noise),
+                figure.max_shift.map(rounded).unwrap_or_default(),
+            ];
+            format.line(cells.iter().map(|cell| as_text(cell)))
+        };
+        format.line(head.iter()) + &figures.iter().map(line).collect::<String>()
+    }
+}
+
+/// An estimate with three significant digits, or all of its whole part.
+pub fn rounded(estimate: f64) -> String {
+    let decimals = (0..12).find(|decimals| estimate.abs() * 10_f64.powi(*decimals) >= 100.0);
+    let text = format!(
+        "{estimate:.*}",
+        decimals.unwrap_or(12).unsigned_abs() as usize
+    );
+    if text.contains('.') {
+        return text.trim_end_matches('0').trim_end_matches('.').to_owned();
+    }
+    text
+}
+
+/// Why a file gives no report. Lines count from 1.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum FileProblem {
+    #[error("{0}")]
+    Unreadable(String),
+    #[error("it has more than {0} MiB of text")]
+    TooLarge(u32),
+    #[error("it has no rows below its header")]
+    NoRows,
+    #[error("line {line}: the header has no column {column:?}; it has {found}")]
+    NoColumn {
+        line: u64,
+        column: String,
+        found: String,
+    },
+    #[error("line {line}: the header has the column {column:?} twice")]
+    ColumnTwice { line: u64, column: String },
+    #[error("line {line}: the text is not UTF-8; save the file as CSV UTF-8")]
+    NotUtf8 { line: u64 },
+    #[error("line {line}: a quotation mark is never closed")]
+    OpenQuote { line: u64 },
+    #[error(
+        "line {line}: it has more cells than the header; put a cell with a comma in quotation marks"
+    )]
+    TooManyCells { line: u64 },
+    #[error("line {line}: it looks like a total of other rows, which would count twice; remove it")]
+    TotalRow { line: u64 },
+    #[error("line {line}: the rules allow at most {most} rows for each contributor")]
+    TooManyRows { line: u64, most: u32 },
+    #[error("line {line}, column {column:?}: the cell is empty")]
+    Empty { line: u64, column: String },
+    #[error("line {line}, column {column:?}: {cell:?} is not a number")]
+    NotNumber {
+        line: u64,
+        column: String,
+        cell: String,
+    },
+    #[error(
+        "line {line}, column {column:?}: {cell:?} has two readings, as the column has both decimal points and decimal commas"
+    )]
+    TwoReadings {
+        line: u64,
+        column: String,
+        cell: String,
+    },
+    #[error("line {line}, column {column:?}: {cell:?} is not between {min} and {max}")]
+    OutOfRange {
+        line: u64,
+        column: String,
+        cell: String,
+        min: String,
+        max: String,
+    },
+    #[error("line {line}, column {column:?}: {cell:?} is none of {choices}")]
+    NoChoice {
+        line: u64,
+        column: String,
+        cell: String,
+        choices: String,
+    },
+    #[error("the function fails: {0}")]
+    Function(String),
+}
+
+/// What was assumed or changed in a column.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum FileNote {
+    #[error("column {column:?}: numbers were rounded to {decimals} decimals, first in line {line}")]
+    Rounded {
+        line: u64,
+        column: String,
+        decimals: u8,
+    },
+    #[error("line {line}, column {column:?}: {cell:?} was read as {value}")]
+    Guessed {
+        line: u64,
+        column: String,
+        cell: String,
+        value: String,
+    },
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_stay_text_in_a_spreadsheet_and_numbers_stay_numbers() {
+        let figure = Figure {
+            group: Some("=1+1".to_owned()),
+            statistic: Statistic::Sum,
+            column: "pay, net".to_owned(),
+            bin: None,
+            value: "-2.50".to_owned(),
+            noise: 0.012_345,
+            max_shift: Some(12_000.0),
+        };
+        let table = Figure::table(&[figure], TableFormat::Csv);
+        assert_eq!(
+            table.lines().nth(1),
+            Some("'=1+1,sum,\"pay, net\",,-2.50,0.0123,12000")
+        );
+    }
+}

@@ -1,0 +1,153 @@
+//! Private sums on the pages: an owner's browser, a contributor's, and others on the command line.
+
+use crate::sums::{Party, with_helper};
+use tests::between::{Asked, recording};
+use tests::browser::Browser;
+
+/// Opens the form for a study, and fills in its name and its first column.
+fn drafts(url: &str, name: &str, [column, min, max, decimals]: [&str; 4]) -> Browser {
+    let browser = Browser::start();
+    browser.open(&format!("{url}/studies"));
+    browser.click("#open-create");
+    browser.fill("#study-name", name);
+    for (part, text) in [
+        ("name", column),
+        ("min", min),
+        ("max", max),
+        ("decimals", decimals),
+    ] {
+        browser.fill(&format!("#column-0-{part}"), text);
+    }
+    browser
+}
+
+#[test]
+fn a_study_goes_the_whole_way_and_no_request_carries_the_file() {
+    let (cluster, _nodes) = with_helper(&[]);
+    let owner = drafts(&cluster.url(), "wards", ["stay", "-10", "365", "1"]);
+    owner.fill("#study-title", "Stays <b>here</b>");
+    owner.click("#add-column");
+    owner.fill("#column-1-name", "ward");
+    owner.choose("#column-1-kind", "Choices");
+    owner.fill("#column-1-choices", "surgery\nchildren");
+    owner.fill("#study-rows", "100");
+    owner.fill("#study-least", "3");
+    owner.assert_state_is_in_order("study-create");
+    owner.click("#create-study");
+    owner.until_text("h1", "Stays <b>here</b>");
+    owner.click("#invite");
+    let links = owner.until("there are links", |owner| owner.text("#links"));
+    let links: Vec<&str> = links.lines().collect();
+    owner.click("#ask-sum-0");
+    owner.choose("#ask-by", "ward");
+    owner.click("#ask");
+    owner.until_text(".question .state", "Open");
+    owner.assert_state_is_in_order("study-asked");
+
+    let (url, requests) = recording(&cluster);
+    let browser = Browser::start();
+    browser.open(&links[0].replace(&cluster.url(), &url));
+    for part in ["no votes", "together can see", "use the command line"] {
+        browser.until_text("#limits", part);
+    }
+    let choose = |table: &str| {
+        browser.upload(
+            ".contribute input[type=file]",
+            &cluster.user.file("own.csv", table),
+        );
+    };
+    choose("name,ward,stay\nMARKED,surgery,400\n");
+    browser.until_text(".contribute .problem", "Line 2, column “stay”");
+    // It is larger than all requests together, so no encoding of it is among them.
+    let notes: String = (0..4000_u32)
+        .map(|number| shared::ids::Digest::of(&number.to_be_bytes()).to_string())
+        .collect::<Vec<_>>()
+        .concat();
+    let table = format!("name;ward;stay;notes\nMARKED;surgery;287,3;{notes}\n");
+    choose(&table);
+    browser.until_text(".preview", "287.3");
+    browser.click(".decline");
+    browser.until_text(".declined", "Nothing was sent");
+    choose(&table);
+    browser.until_text(".preview", "287.3");
+    browser.assert_is_in_order_in_both_languages("study-consent");
+    let mut asked: Vec<Asked> = requests.try_iter().collect();
+    let sends = |asked: &[Asked]| {
+        let sending = asked
+            .iter()
+            .filter(|one| one.is_socket || !one.what().starts_with("GET "));
+        sending.map(Asked::what).collect::<Vec<_>>()
+    };
+    assert_eq!(sends(&asked), [""; 0]);
+    browser.click(".agree");
+    browser.until_text(".own-report", "Your answer counts");
+    browser.close();
+    asked.extend(requests.try_iter());
+    assert!(
+        matches!(&sends(&asked)[..], [one] if one.starts_with("PUT ") && one.ends_with("/report"))
+    );
+    let (_, invitation) = links[0].split_once("#invitation=").unwrap();
+    for one in &asked {
+        let whole =
+            String::from_utf8_lossy(&[one.head.as_slice(), &one.body].concat()).into_owned();
+        for mark in ["MARKED", "287.3", "287,3", &notes[..16], &invitation[32..]] {
+            assert!(!whole.contains(mark), "{mark} in {}", one.what());
+        }
+    }
+    let sent: usize = asked
+        .iter()
+        .map(|one| one.what().len() + one.body.len())
+        .sum();
+    assert!(sent < notes.len() / 4, "{sent}");
+
+    Party::new(&cluster, "wards", Some(links[1]))
+        .contributes("ward,stay\nsurgery,2.7\nchildren,-4\n");
+    Party::new(&cluster, "wards", Some(links[2])).contributes("ward,stay\nchildren,1\n");
+    for part in ["290.0", "145.000", "-1.500"] {
+        owner.until_text(".total table", part);
+    }
+    assert_eq!(owner.count(".total .bars li"), 6);
+    owner.assert_is_in_order_in_both_languages("study-total");
+    owner.press("The total’s record on the ledger");
+    owner.until_text("main", "Hash of the second server’s share");
+    owner.assert_state_is_in_order("study-entry");
+}
+
+#[test]
+fn anybody_types_an_answer_to_a_function_and_the_total_states_its_noise() {
+    let (cluster, _nodes) = with_helper(&[]);
+    let browser = drafts(&cluster.url(), "habits", ["sleep", "0", "24", "1"]);
+    browser.fill("#study-rows", "1");
+    browser.fill("#study-least", "2");
+    browser.click("#study-open");
+    browser.fill("#study-questions", "1");
+    let script = "const mapRow = row => ({ short: row.sleep < 7 ? 1 : 0 });\nconst reduce = lines => 'has ' + Object.keys(JSON.parse(lines[0]));";
+    browser.fill("#study-script", script);
+    for (part, text) in [
+        ("name", "tired"),
+        ("numbers", "short"),
+        ("min", "0"),
+        ("max", "1"),
+        ("decimals", "0"),
+    ] {
+        browser.fill(&format!("#function-{part}"), text);
+    }
+    browser.click("#create-study");
+    browser.choose("#ask-program", "tired");
+    browser.until_text("#estimate", "± 1.9");
+    browser.click("#ask");
+    browser.until_text("#cannot-ask", "budget is spent");
+
+    browser.fill(".contribute input[id^=answer]", "6.5");
+    browser.click(".show-numbers");
+    browser.until_text(".preview td", "1");
+    browser.assert_state_is_in_order("study-typed");
+    browser.click(".agree");
+    browser.until_text(".own-report", "Your answer counts");
+    Party::new(&cluster, "habits", None).contributes("sleep\n8\n");
+    browser.press("Close now and get the total");
+    browser.until_text(".total .result", "has short");
+    browser.until_text(".total table", "± 1.9");
+    assert!(browser.has(".total .bars .noise"));
+    browser.assert_state_is_in_order("study-noise");
+}

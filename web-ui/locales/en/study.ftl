@@ -1,0 +1,199 @@
+study-lead = Several parties get one total from their data. Each file stays with its owner, and only the one who asks sees the total.
+study-page-lead = A private sum: your data stays on your device. A few numbers leave it, split between two servers, and only their total is shown to the one who asks.
+study-list = Studies
+study-none = There is no study yet.
+study-no-helper = New studies need a second server that somebody else runs, and none is available now. A storage node becomes one with:
+study-new = New study
+study-working = Working …
+study-get-approved = Ask for approval on the page for new jobs
+study-limits = What this does not protect against
+study-limit-both = The two servers together can see everybody’s numbers. Only you can judge whether two independent parties run them.
+study-limit-page = This page comes from one of those servers, which could send you a page that copies your file. For sensitive data, use the command line.
+study-limit-votes = There are no votes here. A contributor can lie within the limits of the rules, and either server can falsify the total.
+study-limit-total = A total itself can show your numbers: in a small group, beside an earlier total, or if the owner has made up the other contributors. Only noise helps against that.
+study-name = Name
+study-name-note = For the address: lower-case letters, digits and hyphens.
+study-title = Title
+study-columns = Columns
+study-column-number = Column { $number }
+study-column-name = Name in the header
+study-kind = Values
+study-kind-numbers = Numbers
+study-kind-choices = Choices
+study-choices = Choices, one on each line
+study-min = Smallest
+study-max = Largest
+study-decimals = Decimals
+study-optional = May be empty
+study-add-column = Add a column
+study-remove-column = Remove this column
+study-protection = Protection of contributors
+study-rows = Most rows of one contributor
+study-rows-note = With 1, people can type their answer. More rows mean more noise.
+study-least = Fewest contributors of a total
+study-least-note = With fewer, there is no total.
+study-hours = Least hours between questions
+study-open = Anybody may contribute, without an invitation
+study-open-noise = Then noise is compulsory, because anybody can make up contributors.
+study-add-noise = Add noise to every total
+study-epsilon = Epsilon of each question
+study-epsilon-note = Smaller means more noise and more privacy. 1 is usual.
+study-budget = Privacy budget
+study-most-questions = Most questions
+study-most-questions-note = Each one spends a part of the privacy budget, for good.
+study-no-noise = There is no noise. A small group in a total, or the difference of two totals, can show one contributor’s numbers.
+study-has-noise = Both servers add noise. Each question spends an epsilon of { $epsilon }, of a privacy budget of { $budget }.
+study-helper = Second server
+study-helper-note = It should be run by somebody who is independent of this site.
+study-helper-key = Key of the second server:
+study-more-rules = Who else may ask, and your own function
+study-more-collectors = Keys that may ask besides yours, one on each line
+study-script = Function in JavaScript
+study-script-note = mapRow(row) returns an object of numbers, which are added up. reduce(lines) may make a result of the total.
+study-function-numbers = Its numbers, one name on each line
+study-only-function = Allow only this function
+study-create-what = The rules go on the public ledger and can never change.
+study-create = Create the study
+study-your-key = Your key
+study-give-key = Your public key, for the owner of the study
+study-wrong-name = The name needs 2 to 40 lower-case letters, digits and hyphens, and begins with a letter.
+study-wrong-range = The smallest value of “{ $name }” must be below its largest.
+study-wrong-choices = The column “{ $name }” needs at least one choice.
+study-wrong-whole = “{ $text }” is not a whole number.
+study-wrong-epsilon = Epsilon is at least 0.001 and has at most three decimals.
+study-wrong-key = “{ $text }” is not a key. A key has 64 hex digits.
+study-rules = Rules
+study-rules-on-ledger = These rules on the ledger
+study-owner = Owner
+study-contributors = Contributors
+study-anybody = Anybody
+study-admitted = { $count } admitted by the owner, the last on { $at }
+study-none-admitted = The owner has admitted nobody yet.
+study-programs = Programs
+study-statistics = Counts, sums, means and histograms
+study-collectors = Who may ask
+study-questions = Questions
+study-asked-of = { $asked } of at most { $most }
+study-noise = Noise
+study-aggregators = The two servers
+study-two-servers = One share of your numbers goes to { $site }, the other to the storage node { $name } at { $url }. One share alone shows nothing. Both together show your numbers.
+study-whole-numbers = whole numbers from { $min } to { $max }
+study-numbers =
+    { $count ->
+        [one] from { $min } to { $max }, with { $count } decimal
+       *[other] from { $min } to { $max }, with { $count } decimals
+    }
+study-or-empty = { $values }, or empty
+study-admit = Admit contributors
+study-link-count = Number of invitation links
+study-link-note = One for each person. A link counts once for each question.
+study-invite = Make links
+study-links-what = Give each link to one person. Save them now: they are secrets, and cannot be shown again.
+study-save-links = Save the links
+study-admit-keys = Keys, one on each line
+study-admit-note = Contributors find theirs at the end of this page, or with: manyhands key show
+study-admit-them = Admit these keys
+study-list-keys = List all keys
+study-keys-count =
+    { $count ->
+        [one] { $count } key is admitted.
+       *[other] { $count } keys are admitted.
+    }
+study-remove-key = Remove
+study-ask = Ask a question
+study-asks-for = Asks for
+study-row-count = Number of rows
+study-sum-and-mean = Sum and mean of { $column }
+study-histogram-of = Histogram of { $column }
+study-count-of = Number of values of { $column }
+study-sum-of = Sum of { $column }
+study-mean-of = Mean of { $column }
+study-function = Function { $name }
+study-for-each = { $what }, for each { $column }
+study-by = Groups
+study-no-groups = None
+study-purpose = Purpose
+study-purpose-note = Contributors read this before they agree.
+study-days = Days to answer
+study-estimate = Noise that the total will have
+study-ask-what = The question goes on the public ledger. It closes early when all admitted contributors have answered. Only this browser can read the total, so keep its data for this site.
+study-ask-now = Ask the contributors
+study-budget-spent = The privacy budget is spent. This study allows no more questions.
+study-next-question = The rules allow the next question on { $at }.
+study-no-questions = Nobody has asked yet. A question appears here by itself.
+study-state-recording = Waits for the ledger
+study-state-open = Open
+study-state-closing = Closing
+study-state-complete = Complete
+study-state-too-few = Too few answers: no total
+study-state-failed = Failed: no total
+study-who-asks = Who asks
+study-you = You
+study-reports = Answers
+study-reports-count = { $count } counted, { $refused } refused. A total needs { $least }.
+study-closes = Closes
+study-close = Close now and get the total
+study-close-without = Close without a total
+study-question-on-ledger = The question on the ledger
+study-total-on-ledger = The total’s record on the ledger
+study-leader-share = Hash of the first server’s share
+study-helper-share = Hash of the second server’s share
+study-report-counted = Your answer counts. Both servers have verified it.
+study-report-waiting = Your answer was sent. It counts once the second server has verified it. You may close this page.
+study-report-refused = Your answer does not count.
+study-not-admitted = To answer, open your invitation link, or give the owner your key from the end of this page.
+study-link-taken-back = This invitation does not count. Ask the owner for a new one.
+study-link-cut = Your invitation link is incomplete. Copy all of it into the address bar.
+study-file-needs = Answer with a table in CSV that has these columns. Other columns are ignored.
+study-choose-file = Choose a file
+study-file-stays = It stays on this device. Nothing is sent before you agree.
+study-show-numbers = Show what would leave
+study-would-leave =
+    { $count ->
+        [one] These numbers, made from { $count } row, would leave your device:
+       *[other] These numbers, made from { $count } rows, would leave your device:
+    }
+study-agree = Agree and send
+study-decline = Not this time
+study-nothing-sent = Nothing was sent.
+study-sensitive = Sensitive data belongs on the command line:
+study-empty = (empty)
+study-figure = Figure
+study-figures = Figures
+study-value = Value
+study-shift = Shift by one liar
+study-zeros =
+    { $count ->
+        [one] And { $count } number that is 0.
+       *[other] And { $count } numbers that are 0.
+    }
+study-more-figures = The saved file has { $count } more.
+study-open-total = Show the total
+study-total-of = The total of { $count } answers. This browser has found its record on the ledger and put it together. No server has it.
+study-only-collector = Only the one who asked can see the total.
+study-asked-elsewhere = Your key asked this in another browser or on the command line. Only there can the total be read.
+study-noise-what = The noise is a standard deviation: about two values in three are that close to the truth. The thin lines in charts show it.
+study-shift-what = Nobody has voted on this total. The last column says how far one lying contributor can have moved a value.
+study-save-total = Save as CSV
+study-file-unreadable = The file cannot be read as a table. Save it as CSV.
+study-function-fails = The study’s function has failed.
+study-file-too-large = The file has more than { $mib } MiB of text.
+study-file-no-rows = The file has no rows below its header.
+study-file-no-column = Line { $line }: the header has no column “{ $column }”. It has: { $found }
+study-file-column-twice = Line { $line }: the header has the column “{ $column }” twice.
+study-file-not-utf8 = Line { $line }: the text is not UTF-8. Save the file as “CSV UTF-8”.
+study-file-open-quote = Line { $line }: a quotation mark is never closed.
+study-file-many-cells = Line { $line } has more cells than the header. Put a cell with a comma in quotation marks.
+study-file-total-row = Line { $line } looks like a total of other rows, which would count twice. Remove it.
+study-file-many-rows = Line { $line }: the most rows that the rules allow is { $most }.
+study-file-empty = Line { $line }, column “{ $column }”: the cell is empty.
+study-file-not-number = Line { $line }, column “{ $column }”: “{ $cell }” is not a number.
+study-file-two-readings = Line { $line }, column “{ $column }”: “{ $cell }” has two readings, as the column has both decimal points and decimal commas.
+study-file-range = Line { $line }, column “{ $column }”: “{ $cell }” is not between { $min } and { $max }.
+study-file-no-choice = Line { $line }, column “{ $column }”: “{ $cell }” is none of these: { $choices }
+study-file-rounded =
+    { $count ->
+        [one] Column “{ $column }”: numbers were rounded to { $count } decimal, first in line { $line }.
+       *[other] Column “{ $column }”: numbers were rounded to { $count } decimals, first in line { $line }.
+    }
+study-file-guessed = Line { $line }, column “{ $column }”: “{ $cell }” was read as { $value }.

@@ -1,0 +1,213 @@
+//! A contributor answers a question: picks a file or types one row, sees the numbers that would
+//! leave, and agrees or declines.
+
+use super::figures::{Shown, table};
+use super::inputs::{Draft, Field, Kind, on_submit, use_draft};
+use super::question::QuestionProps;
+use super::request::{ask, use_request};
+use super::{file_problem, rules};
+use crate::browser;
+use crate::components::submit::chosen_files;
+use crate::components::submit::select::Select;
+use crate::texts::{Texts, use_texts};
+use js_sys::Array;
+use shared::api::sums::ReportState;
+use shared::job::sweep::TableFormat;
+use shared::page::sum::{Preview, StudyRequest, SumAnswer};
+use shared::sum::Study;
+use shared::sum::form::{Column, Values};
+use wasm_bindgen::JsValue;
+use web_sys::{Blob, HtmlInputElement};
+use yew::prelude::*;
+
+#[component]
+pub(super) fn Contribute(QuestionProps { study, question }: &QuestionProps) -> Html {
+    let (texts, measuring, sending) = (use_texts(), use_request(), use_request());
+    let typed = use_draft(|| vec![String::new(); question.columns.len()]);
+    let has_declined = use_state(|| false);
+    let (id, rules) = (question.view.id, &study.page.rules);
+    if question.report == Some(ReportState::NotAdmitted)
+        || (question.report.is_none() && !rules.is_open)
+    {
+        let words = if study.invitation.is_some() {
+            texts.say("study-link-taken-back")
+        } else {
+            texts.say("study-not-admitted")
+        };
+        return html! { <p class="note not-admitted">{ words }</p> };
+    }
+    let measure = {
+        let (study, measuring, sending, has_declined) = (
+            study.clone(),
+            measuring.clone(),
+            sending.clone(),
+            has_declined.setter(),
+        );
+        Callback::from(move |file: JsValue| {
+            has_declined.set(false);
+            sending.clear();
+            let request = study.request(StudyRequest::Measure(id));
+            measuring.run(
+                async move |submitter| ask(&submitter, &request, &[file]).await,
+                Callback::noop(),
+            );
+        })
+    };
+    let choose = {
+        let measure = measure.clone();
+        Callback::from(move |event: Event| {
+            let input: HtmlInputElement = event.target_unchecked_into();
+            if let Some(file) = chosen_files(&input).pop() {
+                measure.emit(file.into());
+            }
+            // Otherwise choosing the mended file would not be noticed.
+            input.set_value("");
+        })
+    };
+    let send = {
+        let (study, sending) = (study.clone(), sending.clone());
+        Callback::from(move |preview| {
+            sending.send(
+                study.request(StudyRequest::Send {
+                    question: id,
+                    preview,
+                }),
+                study.refresh.clone(),
+            );
+        })
+    };
+    let decline = {
+        let (measuring, has_declined) = (measuring.clone(), has_declined.setter());
+        Callback::from(move |_| {
+            measuring.clear();
+            has_declined.set(true);
+        })
+    };
+    // Numbers that no longer match the fields must not stay on the page.
+    let on_typed = {
+        let measuring = measuring.clone();
+        Callback::from(move |()| measuring.clear())
+    };
+    let is_sent = sending.is_running() || sending.answer().is_some();
+    let line = format!(
+        "manyhands sum contribute {} --url {} --input FILE.csv{}",
+        rules.name,
+        browser::origin(),
+        if study.invitation.is_some() {
+            " --invitation LINK.txt"
+        } else {
+            ""
+        }
+    );
+    html! {
+        <div class="stack contribute">
+            if study.page.form.max_rows == 1 {
+                { row_form(&texts, &format!("answer-{id}"), &question.columns, &typed, (&on_typed, &measure)) }
+            } else {
+                <div><p>{ texts.say("study-file-needs") }</p>{ rules::columns(&texts, &question.columns) }</div>
+            }
+            <div class="row">
+                <label class="button">
+                    <input class="unseen" type="file" accept=".csv,.tsv,.txt,.gz" disabled={is_sent} onchange={choose} />
+                    { texts.say("study-choose-file") }
+                </label>
+                <span class="note">{ texts.say("study-file-stays") }</span>
+            </div>
+            { measuring.status(&texts) }
+            if *has_declined {
+                <p class="declined" role="status">{ texts.say("study-nothing-sent") }</p>
+            }
+            if let Some(SumAnswer::Measured(Err(problem))) = measuring.answer() {
+                <div class="problem" role="alert">{ file_problem::words(&texts, problem) }<p>{ texts.say("study-nothing-sent") }</p></div>
+            }
+            if let Some(SumAnswer::Measured(Ok(preview))) = measuring.answer() {
+                { consent(&texts, rules, preview) }
+                <div class="row">
+                    <button type="button" class="primary agree" disabled={is_sent} onclick={send.reform({ let number = preview.number; move |_| number })}>{ texts.say("study-agree") }</button>
+                    <button type="button" class="decline" disabled={is_sent} onclick={decline}>{ texts.say("study-decline") }</button>
+                </div>
+            }
+            { sending.status(&texts) }
+            <p class="note">{ texts.say("study-sensitive") }{ " " }<samp>{ line }</samp></p>
+        </div>
+    }
+}
+
+fn consent(texts: &Texts, rules: &Study, preview: &Preview) -> Html {
+    html! {
+        <div class="stack preview">
+            <p role="status"><strong>{ texts.say_with("study-would-leave", [("count", preview.rows.into())]) }</strong></p>
+            { table(texts, &preview.figures, Shown::Report) }
+            for note in &preview.notes {
+                <p class="is-doing">{ file_problem::note(texts, note) }</p>
+            }
+            <p>{ rules::aggregators(texts, rules) }</p>
+            <p>{ rules::noise(texts, rules) }</p>
+        </div>
+    }
+}
+
+/// Fields for a contributor's only row. `measure` gets it as a file.
+fn row_form(
+    texts: &Texts,
+    id: &str,
+    columns: &[Column],
+    typed: &Draft<Vec<String>>,
+    (on_typed, measure): (&Callback<()>, &Callback<JsValue>),
+) -> Html {
+    let field = |((at, column), value): ((usize, &Column), &String)| {
+        let (id, on_typed) = (format!("{id}-{at}"), on_typed.clone());
+        let set = typed.edit(move |row, text| {
+            row.iter_mut()
+                .skip(at)
+                .take(1)
+                .for_each(|cell| cell.clone_from(&text));
+        });
+        let on_input = set.reform(move |text| {
+            on_typed.emit(());
+            text
+        });
+        let Values::Choices(choices) = &column.values else {
+            let kind = if column.optional {
+                Kind::OptionalText
+            } else {
+                Kind::Number
+            };
+            return Field::new(id, column.name.clone(), kind, value)
+                .note(rules::values(texts, column))
+                .draw(&on_input);
+        };
+        let choices = choices
+            .iter()
+            .map(|choice| (choice.clone().into(), choice.clone().into()));
+        let options: Vec<(AttrValue, AttrValue)> =
+            std::iter::once(("".into(), texts.say("study-empty").into()))
+                .chain(choices)
+                .collect();
+        html! {
+            <div class="field">
+                <label for={id.clone()}>{ &column.name }</label>
+                <Select {id} value={value.clone()} {options} on_choose={on_input} />
+            </div>
+        }
+    };
+    // One more column keeps a row of empty cells from being left out.
+    let names = columns
+        .iter()
+        .map(|column| column.name.as_str())
+        .chain([""]);
+    let file = TableFormat::Csv.line(names)
+        + &TableFormat::Csv.line(typed.get().iter().map(String::as_str).chain(["1"]));
+    let measure = measure.clone();
+    let onsubmit = on_submit(move || {
+        if let Ok(blob) = Blob::new_with_str_sequence(&Array::of1(&file.as_str().into())) {
+            measure.emit(blob.into());
+        }
+    });
+    html! {
+        <form class="stack" {onsubmit}>
+            <div class="fields">{ for columns.iter().enumerate().zip(typed.get()).map(field) }</div>
+            <p><button type="submit" class="show-numbers">{ texts.say("study-show-numbers") }</button></p>
+        </form>
+    }
+}

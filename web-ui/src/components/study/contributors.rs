@@ -1,0 +1,112 @@
+//! The owner admits contributors, by invitation link or by key.
+
+use super::inputs::{Field, Kind, keys, on_submit, use_draft};
+use super::request::{StudyProps, use_request};
+use crate::browser;
+use crate::components::address::use_address;
+use crate::texts::use_texts;
+use shared::page::sum::{StudyRequest, SumAnswer};
+use yew::prelude::*;
+
+/// Most keys that the list shows.
+const MAX_SHOWN: usize = 500;
+
+#[component]
+pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
+    let (texts, address) = (use_texts(), use_address());
+    let (inviting, changing) = (use_request(), use_request());
+    let draft = use_draft(|| ("3".to_owned(), String::new()));
+    // Links of earlier requests stay: they cannot be shown again.
+    let links = use_draft(String::new);
+    {
+        let new = match inviting.answer() {
+            Some(SumAnswer::Links(new)) => new
+                .iter()
+                .map(|(link, _)| format!("{link}\n"))
+                .collect::<Vec<_>>()
+                .concat(),
+            _ => String::new(),
+        };
+        let add = links.edit(|links, new: String| links.push_str(&new));
+        use_effect_with(new, move |new| add.emit(new.clone()));
+    }
+    let (count, typed) = draft.get();
+    let invite = {
+        let (study, inviting, count, url) = (
+            study.clone(),
+            inviting.clone(),
+            count.parse().unwrap_or(1),
+            address.url.to_string(),
+        );
+        on_submit(move || {
+            inviting.send(
+                study.request(StudyRequest::Invite {
+                    count,
+                    url: url.clone(),
+                }),
+                study.refresh.clone(),
+            );
+        })
+    };
+    let change = {
+        let (study, changing) = (study.clone(), changing.clone());
+        Callback::from(move |(admit, remove)| {
+            changing.send(
+                study.request(StudyRequest::Contributors { admit, remove }),
+                study.refresh.clone(),
+            );
+        })
+    };
+    let new_keys = keys(typed);
+    let admit = {
+        let (change, admit) = (change.clone(), new_keys.clone().unwrap_or_default());
+        on_submit(move || change.emit((admit.clone(), Vec::new())))
+    };
+    let save = {
+        let (name, links) = (
+            format!("{}-links.txt", study.page.rules.name),
+            links.get().clone(),
+        );
+        Callback::from(move |_| browser::download_text(&name, &links))
+    };
+    html! {
+        <section class="panel" aria-labelledby="contributors-heading">
+            <h2 id="contributors-heading">{ texts.say("study-admit") }</h2>
+            <div class="two">
+                <form class="stack" onsubmit={invite}>
+                    { Field::new("link-count", texts.say("study-link-count"), Kind::Whole(1, 1000), count).note(texts.say("study-link-note")).draw(&draft.edit(|draft, text| draft.0 = text)) }
+                    <p><button type="submit" id="invite" disabled={inviting.is_running() || address.is_pending}>{ texts.say("study-invite") }</button></p>
+                    { inviting.status(&texts) }
+                </form>
+                <form class="stack" onsubmit={admit}>
+                    { Field::new("admit-keys", texts.say("study-admit-keys"), Kind::Lines, typed).note(texts.say("study-admit-note")).draw(&draft.edit(|draft, text| draft.1 = text)) }
+                    if let Err(word) = &new_keys {
+                        <p class="is-failed">{ texts.say_with("study-wrong-key", [("text", word.as_str().into())]) }</p>
+                    }
+                    <div class="row">
+                        <button type="submit" id="admit" disabled={!new_keys.is_ok_and(|keys| !keys.is_empty())}>{ texts.say("study-admit-them") }</button>
+                        <button type="button" id="list-keys" class="quiet" onclick={change.reform(|_| Default::default())}>{ texts.say("study-list-keys") }</button>
+                    </div>
+                    { changing.status(&texts) }
+                </form>
+            </div>
+            if !links.get().is_empty() {
+                <p role="status">{ texts.say("study-links-what") }</p>
+                <pre id="links" class="tall" tabindex="0"><code>{ links.get() }</code></pre>
+                <p><button type="button" onclick={save}>{ texts.say("study-save-links") }</button></p>
+            }
+            if let Some(SumAnswer::Contributors(contributors)) = changing.answer() {
+                <p role="status">{ texts.say_with("study-keys-count", [("count", contributors.len().into())]) }</p>
+                <ul role="list" class="lines" id="keys">
+                    for one in contributors.iter().take(MAX_SHOWN).copied() {
+                        <li class="ends" key={one.key.to_string()}>
+                            <samp>{ one.key.to_string() }</samp>
+                            <span class="note">{ texts.time(one.admitted_at_ms) }</span>
+                            <button type="button" class="quiet danger" onclick={change.reform(move |_| (Vec::new(), vec![one.key]))}>{ texts.say("study-remove-key") }</button>
+                        </li>
+                    }
+                </ul>
+            }
+        </section>
+    }
+}

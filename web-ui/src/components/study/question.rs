@@ -1,0 +1,152 @@
+//! One question of a study: who asks what, how far it is, and what the user can do about it.
+
+use super::contribute::Contribute;
+use super::request::{ShownStudy, use_request};
+use super::total::Total;
+use crate::route::Route;
+use crate::shell::link::PageLink;
+use crate::texts::{Texts, use_texts};
+use shared::api::sums::{QuestionState, ReportState};
+use shared::page::sum::{ShownQuestion, StudyRequest};
+use shared::sum::form::Asked;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct QuestionProps {
+    pub(crate) study: ShownStudy,
+    pub(crate) question: ShownQuestion,
+}
+
+fn heading(texts: &Texts, asked: &Asked) -> String {
+    let statistics = match asked {
+        Asked::Function(name) => {
+            return texts.say_with("study-function", [("name", name.as_str().into())]);
+        }
+        Asked::Statistics(statistics) => statistics,
+    };
+    let count = statistics.count.then(|| texts.say("study-row-count"));
+    let sums = statistics
+        .sums
+        .iter()
+        .map(|column| texts.say_with("study-sum-and-mean", [("column", column.as_str().into())]));
+    let histograms = statistics.histograms.iter().map(|one| {
+        texts.say_with(
+            "study-histogram-of",
+            [("column", one.column.as_str().into())],
+        )
+    });
+    let all = count
+        .into_iter()
+        .chain(sums)
+        .chain(histograms)
+        .collect::<Vec<_>>()
+        .join(" · ");
+    match &statistics.by {
+        Some(by) => texts.say_with(
+            "study-for-each",
+            [("what", all.into()), ("column", by.as_str().into())],
+        ),
+        None => all,
+    }
+}
+
+fn state(texts: &Texts, state: QuestionState) -> Html {
+    let (class, words) = match state {
+        QuestionState::Recording => ("is-waiting", texts.say("study-state-recording")),
+        QuestionState::Open => ("is-doing", texts.say("study-state-open")),
+        QuestionState::Closing => ("is-doing", texts.say("study-state-closing")),
+        QuestionState::Complete => ("is-done", texts.say("study-state-complete")),
+        QuestionState::TooFew => ("is-failed", texts.say("study-state-too-few")),
+        QuestionState::Failed => ("is-failed", texts.say("study-state-failed")),
+    };
+    html! { <span class={classes!("state", class)} role="status">{ words }</span> }
+}
+
+#[component]
+pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Html {
+    let (texts, closing) = (use_texts(), use_request());
+    let (view, rules) = (&question.view, &study.page.rules);
+    let (is_collector, is_open) = (
+        study.key == Some(question.collector_key),
+        view.state == QuestionState::Open,
+    );
+    let has_enough = view.counted >= rules.min_contributors;
+    let close = {
+        let (study, closing, question) = (study.clone(), closing.clone(), view.id);
+        Callback::from(move |_| {
+            closing.send(
+                study.request(StudyRequest::Close {
+                    question,
+                    without_total: !has_enough,
+                }),
+                study.refresh.clone(),
+            );
+        })
+    };
+    let reports = texts.say_with(
+        "study-reports-count",
+        [
+            ("count", view.counted.into()),
+            ("least", rules.min_contributors.into()),
+            ("refused", view.refused.into()),
+        ],
+    );
+    let own_report = match question.report {
+        Some(ReportState::Counted) => Some(texts.say("study-report-counted")),
+        Some(ReportState::Waiting) => Some(texts.say("study-report-waiting")),
+        Some(ReportState::Refused) => Some(texts.say("study-report-refused")),
+        Some(ReportState::Missing | ReportState::NotAdmitted) | None => None,
+    };
+    html! {
+        <article class="panel question" id={format!("question-{}", view.id)}>
+            <div class="ends"><h3>{ heading(&texts, &question.asked) }</h3>{ state(&texts, view.state) }</div>
+            if let Some(reason) = &view.reason {
+                { crate::components::error::english_details(&texts, reason) }
+            }
+            <dl class="pairs">
+                <dt>{ texts.say("study-who-asks") }</dt>
+                <dd>
+                    if is_collector {
+                        { texts.say("study-you") }{ " " }
+                    } else if question.collector_key == rules.owner_key {
+                        { texts.say("study-owner") }{ " " }
+                    }
+                    <code>{ question.collector_key.to_string() }</code>
+                </dd>
+                if !question.purpose.is_empty() {
+                    <dt>{ texts.say("study-purpose") }</dt><dd class="as-written">{ &question.purpose }</dd>
+                }
+                <dt>{ texts.say("study-reports") }</dt><dd class="reports">{ reports }</dd>
+                if !view.state.has_ended() {
+                    <dt>{ texts.say("study-closes") }</dt><dd>{ texts.time(question.closes_ms) }</dd>
+                }
+            </dl>
+            if let Some(words) = own_report {
+                <p class="notice own-report" role="status">{ words }</p>
+            } else if is_open {
+                <Contribute study={study.clone()} question={question.clone()} />
+            }
+            if view.state == QuestionState::Complete {
+                if is_collector {
+                    <Total study={study.clone()} id={view.id} />
+                } else {
+                    <p class="note">{ texts.say("study-only-collector") }</p>
+                }
+            }
+            { closing.status(&texts) }
+            <div class="row">
+                if is_open && (is_collector || study.key == Some(rules.owner_key)) {
+                    <button type="button" class={classes!("close", (!has_enough).then_some("quiet danger"))} disabled={closing.is_running()} onclick={close}>
+                        { if has_enough { texts.say("study-close") } else { texts.say("study-close-without") } }
+                    </button>
+                }
+                if let Some(index) = view.index {
+                    <PageLink to={Route::Entry { index }}>{ texts.say("study-question-on-ledger") }</PageLink>
+                }
+                if let Some(index) = view.total_index {
+                    <PageLink to={Route::Entry { index }}>{ texts.say("study-total-on-ledger") }</PageLink>
+                }
+            </div>
+        </article>
+    }
+}
