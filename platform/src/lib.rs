@@ -22,6 +22,7 @@ macro_rules! println {
 }
 
 pub mod clock;
+pub mod copied;
 pub mod data_dir;
 pub mod entropy;
 pub mod known_ledgers;

@@ -11,6 +11,9 @@ use shared::sum::{Figure, FileNote, FileProblem, Statistic};
 use shared::text::json::object_fields;
 use std::collections::BTreeMap;
 
+/// Name and cells of a column that means nothing.
+const FILLER: &str = "(row)";
+
 /// A function that is still to run.
 #[derive(Debug)]
 pub struct FunctionRun {
@@ -36,15 +39,32 @@ impl FunctionRun {
         args.map_err(|error| FileProblem::Function(error.to_string()))
     }
 
+    /// An input with one row that the rules allow. An owner tries functions on it before the rules
+    /// go on the ledger.
+    pub fn example(columns: &[Column]) -> Vec<u8> {
+        let cells = columns.iter().map(|column| match &column.values {
+            Values::Numbers(range) => range.max.to_string(),
+            Values::Choices(choices) => choices.first().cloned().unwrap_or_default(),
+        });
+        (line(columns.iter().map(|column| column.name.clone())) + &line(cells)).into_bytes()
+    }
+
     pub(crate) fn new(function: &Function, columns: &[Column], table: Table) -> Self {
-        let mut input = line(columns.iter().map(|column| column.name.clone()));
+        // The program leaves out a row of empty cells, unless one more column fills it.
+        let has_empty = table.rows().any(|row| row.iter().all(Option::is_none));
+        let filler = || has_empty.then(|| FILLER.to_owned());
+        let mut input = line(
+            columns
+                .iter()
+                .map(|column| column.name.clone())
+                .chain(filler()),
+        );
         for row in table.rows() {
-            input += &line(
-                columns
-                    .iter()
-                    .zip(row)
-                    .map(|(column, cell)| text(column, *cell)),
-            );
+            let cells = columns
+                .iter()
+                .zip(row)
+                .map(|(column, cell)| text(column, *cell));
+            input += &line(cells.chain(filler()));
         }
         let rows = table.rows().len();
         Self {

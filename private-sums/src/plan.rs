@@ -157,7 +157,12 @@ impl Plan {
 
     /// Reads and checks a contributor's file.
     pub fn read(&self, file: impl Read) -> Result<Step, FileProblem> {
-        let table = Table::read(file, self.columns(), self.form.max_rows)?;
+        self.read_with(file, None)
+    }
+
+    /// Like [`read`](Self::read), with the file's decimal mark if the user has named it.
+    pub fn read_with(&self, file: impl Read, mark: Option<char>) -> Result<Step, FileProblem> {
+        let table = Table::read(file, self.columns(), &self.form, mark)?;
         Ok(match &self.program {
             Program::Statistics(layout) => {
                 let rows = table.rows().len();

@@ -332,12 +332,12 @@ impl Group<'_> {
         // A lying aggregator can make numbers of any size.
         let sum = above.saturating_add(range.min.saturating_mul(count));
         let noise = self.noise / estimate(weight);
-        let shift = (layout.most() / weight).max(
-            range
-                .min
-                .abs()
-                .saturating_mul(layout.most() / layout.weight),
-        );
+        // A liar can spend the whole bound on the sum or on the count, instead of its true rows.
+        let (most_rows, true_rows) = (layout.most() / layout.weight, i128::from(layout.max_rows));
+        let highest = (layout.most() / weight).max(range.min.saturating_mul(most_rows));
+        let lowest = range.min.min(0).saturating_mul(most_rows);
+        let shift =
+            (highest - range.min.min(0) * true_rows).max(range.max.max(0) * true_rows - lowest);
         let mut mean = Figure {
             statistic: Statistic::Mean,
             value: String::new(),

@@ -7,10 +7,10 @@ use crate::decimal;
 use crate::form::{Units, fold};
 use shared::job::input::InputCutter;
 use shared::program::function::TABLE_SPLIT;
-use shared::sum::form::{Column, Values};
+use shared::sum::form::{Column, Form, Values};
 use shared::sum::{FileNote, FileProblem};
 use shared::text::csv::records_with_text;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
 const MAX_FILE_MIB: u32 = 256;
@@ -20,8 +20,8 @@ pub const MAX_FILE_BYTES: u32 = MAX_FILE_MIB << 20;
 const MAX_PIECES: u32 = MAX_FILE_MIB * 4 + 1;
 /// The header is looked for in so many rows: titles may stand above it.
 const HEADER_ROWS: usize = 20;
-/// First words of rows that add up other rows.
-const TOTALS: [&str; 9] = [
+/// First cells of rows that add up other rows.
+const TOTALS: [&str; 12] = [
     "total",
     "totals",
     "grand total",
@@ -31,6 +31,18 @@ const TOTALS: [&str; 9] = [
     "gesamt",
     "合计",
     "总计",
+    "gesamtergebnis",
+    "汇总",
+    "小计",
+];
+/// Words that suggest such a row, but may also be data.
+const SUMMARIES: [&str; 6] = [
+    "average",
+    "mean",
+    "ergebnis",
+    "mittelwert",
+    "平均",
+    "平均值",
 ];
 /// Most characters of a file that a message quotes.
 const QUOTED_CHARS: usize = 200;
@@ -47,60 +59,86 @@ pub(crate) struct Table {
 }
 
 impl Table {
-    /// `columns` is not empty.
+    /// `columns` are one or more of the form's. `stated` is the decimal mark, if the user has named one.
     pub(crate) fn read(
         file: impl Read,
         columns: &[Column],
-        max_rows: u32,
+        form: &Form,
+        stated: Option<char>,
     ) -> Result<Self, FileProblem> {
         let (text, lines_above) = text_of(file)?;
         let header = Header::find(&text, lines_above, columns)?;
         let body = || {
             let rows = rows(&text, header.separator, lines_above);
-            rows.filter(|row| row.line > header.line)
+            rows.filter(|row| {
+                row.line > header.line && (header.width == 1 || row.label().is_some())
+            })
         };
         let readers = columns.iter().zip(&header.places);
         let mut readers: Vec<_> = readers
             .map(|(column, place)| ColumnReader::new(column, *place))
             .collect();
-        for (row, count) in body().zip(1..) {
-            header.check(&row, &readers)?;
-            if count > max_rows {
-                return Err(FileProblem::TooManyRows {
-                    line: row.line,
-                    most: max_rows,
-                });
-            }
+        let mut checker = RowChecker::new(&header, form);
+        for row in body() {
+            checker.check(&row)?;
             for reader in &mut readers {
                 reader.look_for_marks(&row);
             }
         }
-        // Spreadsheets separate cells by semicolons where the comma is the decimal mark.
-        let usual = if header.separator == b';' { ',' } else { '.' };
         let shown = |mark| readers.iter().any(|reader| reader.marks.contains(&mark));
-        let mark = match (shown('.'), shown(',')) {
-            (true, false) => Mark::Certain('.'),
-            (false, true) => Mark::Guessed(','),
-            _ if header.separator == b',' => Mark::Certain('.'),
-            _ => Mark::Guessed(usual),
+        let marks = Marks {
+            stated,
+            shown: match (shown('.'), shown(',')) {
+                (true, false) => Some('.'),
+                (false, true) => Some(','),
+                _ => None,
+            },
+            separator: header.separator,
         };
-        let mut cells = Vec::new();
+        let (mut cells, mut last_line) = (Vec::new(), None);
         for row in body() {
+            last_line = Some(row.line);
             for reader in &mut readers {
-                cells.push(reader.read(&row, mark)?);
+                cells.push(reader.read(&row, marks)?);
             }
         }
-        if cells.is_empty() {
-            return Err(FileProblem::NoRows);
-        }
+        let last_line = last_line.ok_or(FileProblem::NoRows)?;
         let notes = readers
             .into_iter()
             .flat_map(|reader| [reader.guessed, reader.rounded]);
-        Ok(Self {
+        let mut table = Self {
             cells,
             width: columns.len(),
             notes: notes.flatten().collect(),
-        })
+        };
+        let total = checker
+            .summary
+            .or_else(|| table.ends_with_sums(columns).then_some(last_line));
+        table
+            .notes
+            .extend(total.map(|line| FileNote::MaybeTotal { line }));
+        Ok(table)
+    }
+
+    /// Whether each number of the last row is the sum of several others above it.
+    fn ends_with_sums(&self, columns: &[Column]) -> bool {
+        let is_sum = |at: usize| {
+            let cells = self
+                .rows()
+                .map(|row| i128::from(row.get(at).copied().flatten().unwrap_or(0)));
+            let (sum, others, last) = cells.fold((0, 0, 0), |(sum, others, last), cell| {
+                (sum + last, others + u32::from(last != 0), cell)
+            });
+            others >= 2 && last != 0 && sum == last
+        };
+        let numbers = columns
+            .iter()
+            .enumerate()
+            .filter(|(_, column)| matches!(column.values, Values::Numbers(_)));
+        numbers
+            .map(|(at, _)| is_sum(at))
+            .reduce(|one, other| one && other)
+            == Some(true)
     }
 
     pub(crate) fn rows(&self) -> impl ExactSizeIterator<Item = &[Cell]> {
@@ -135,6 +173,15 @@ struct Row {
     line: u64,
     cells: Vec<String>,
     has_open_quote: bool,
+    /// Whether it is `""`, which is how an empty cell of a single column is saved.
+    is_empty_cell: bool,
+}
+
+impl Row {
+    /// Its first cell that is not empty.
+    fn label(&self) -> Option<&String> {
+        self.cells.iter().find(|cell| !cell.is_empty())
+    }
 }
 
 /// The rows that are not empty.
@@ -151,9 +198,10 @@ fn rows(text: &str, separator: u8, lines_above: u64) -> impl Iterator<Item = Row
                 line,
                 cells,
                 has_open_quote,
+                is_empty_cell: record.trim_ascii() == b"\"\"",
             })
         });
-    rows.filter(|row| row.cells.iter().any(|cell| !cell.is_empty()))
+    rows.filter(|row| row.label().is_some() || row.is_empty_cell)
 }
 
 struct Header {
@@ -205,39 +253,88 @@ impl Header {
             places: places.collect::<Result<_, _>>()?,
         })
     }
+}
 
-    fn check(&self, row: &Row, readers: &[ColumnReader<'_>]) -> Result<(), FileProblem> {
-        let line = row.line;
+/// Checks the shape of each row, and looks for rows that sum up others.
+struct RowChecker<'a> {
+    header: &'a Header,
+    form: &'a Form,
+    /// Those of all columns of the form.
+    choices: BTreeSet<String>,
+    rows: u32,
+    has_row_like_header: bool,
+    /// The first row that is wider than the header by empty cells.
+    wider: Option<u64>,
+    /// The first row that may sum up others.
+    summary: Option<u64>,
+}
+
+impl<'a> RowChecker<'a> {
+    fn new(header: &'a Header, form: &'a Form) -> Self {
+        let choices = form.columns.iter().flat_map(|column| match &column.values {
+            Values::Choices(choices) => choices.as_slice(),
+            Values::Numbers(_) => &[],
+        });
+        Self {
+            header,
+            form,
+            choices: choices.map(|choice| fold(choice)).collect(),
+            rows: 0,
+            has_row_like_header: false,
+            wider: None,
+            summary: None,
+        }
+    }
+
+    fn check(&mut self, row: &Row) -> Result<(), FileProblem> {
+        let (line, width) = (row.line, self.header.width);
         if row.has_open_quote {
             return Err(FileProblem::OpenQuote { line });
         }
-        if row
-            .cells
-            .iter()
-            .skip(self.width)
-            .any(|cell| !cell.is_empty())
-        {
+        if row.cells.iter().skip(width).any(|cell| !cell.is_empty()) {
             return Err(FileProblem::TooManyCells { line });
         }
-        let first = row.cells.iter().find(|cell| !cell.is_empty());
-        let first = fold(first.map_or("", |cell| cell.trim_end_matches([':', '：'])));
-        let is_choice = || {
-            readers
-                .iter()
-                .any(|reader| reader.choices.contains_key(&first))
-        };
-        if TOTALS.contains(&first.as_str()) && !is_choice() {
-            return Err(FileProblem::TotalRow { line });
+        // Unless all rows end so, a comma in a number may have moved the cells behind it.
+        self.has_row_like_header |= row.cells.len() == width;
+        if row.cells.len() > width && self.header.separator == b',' {
+            self.wider.get_or_insert(line);
+        }
+        if let Some(line) = self.wider.filter(|_| self.has_row_like_header) {
+            return Err(FileProblem::TooManyCells { line });
+        }
+        let label = fold(
+            row.label()
+                .map_or("", |cell| cell.trim_end_matches([':', '：'])),
+        );
+        if !self.choices.contains(&label) {
+            if TOTALS.contains(&label.as_str()) {
+                return Err(FileProblem::TotalRow { line });
+            }
+            if label
+                .split(' ')
+                .any(|word| TOTALS.contains(&word) || SUMMARIES.contains(&word))
+            {
+                self.summary.get_or_insert(line);
+            }
+        }
+        self.rows += 1;
+        if self.rows > self.form.max_rows {
+            return Err(FileProblem::TooManyRows {
+                line,
+                most: self.form.max_rows,
+            });
         }
         Ok(())
     }
 }
 
-/// The decimal mark for numbers such as `1.200`, which have two readings.
+/// What tells the decimal mark of numbers such as `1.200`, which have two readings.
 #[derive(Clone, Copy)]
-enum Mark {
-    Certain(char),
-    Guessed(char),
+struct Marks {
+    stated: Option<char>,
+    /// The mark of all numbers of the table that have one reading.
+    shown: Option<char>,
+    separator: u8,
 }
 
 struct ColumnReader<'a> {
@@ -287,7 +384,7 @@ impl<'a> ColumnReader<'a> {
         }
     }
 
-    fn read(&mut self, row: &Row, of_table: Mark) -> Result<Cell, FileProblem> {
+    fn read(&mut self, row: &Row, of_table: Marks) -> Result<Cell, FileProblem> {
         let (line, cell, column) = (row.line, self.cell(row), &self.column.name);
         match &self.column.values {
             _ if cell.is_empty() && self.column.optional => Ok(None),
@@ -316,24 +413,19 @@ impl<'a> ColumnReader<'a> {
         line: u64,
         cell: &str,
         range: Units,
-        of_table: Mark,
+        of_table: Marks,
     ) -> Result<i64, FileProblem> {
         let column = || self.column.name.clone();
-        let exact = match (decimal::parse(cell, '.'), decimal::parse(cell, ',')) {
-            (Some(point), Some(comma)) if point != comma => {
-                let with = |mark| if mark == '.' { point } else { comma };
-                match (self.marks.as_slice(), of_table) {
-                    ([mark], _) => with(*mark),
-                    ([], Mark::Certain(mark)) => with(mark),
-                    ([], Mark::Guessed(mark)) => {
-                        self.guessed.get_or_insert_with(|| FileNote::Guessed {
-                            line,
-                            column: column(),
-                            cell: quoted(cell),
-                            value: decimal::format_short(with(mark), decimal::EXACT),
-                        });
-                        with(mark)
-                    }
+        let exact = match (
+            of_table.stated,
+            decimal::parse(cell, '.'),
+            decimal::parse(cell, ','),
+        ) {
+            (Some(mark), ..) => decimal::parse(cell, mark),
+            (None, Some(point), Some(comma)) if point != comma => {
+                let shown = match self.marks.as_slice() {
+                    [] => of_table.shown,
+                    [mark] => Some(*mark),
                     _ => {
                         return Err(FileProblem::TwoReadings {
                             line,
@@ -341,14 +433,32 @@ impl<'a> ColumnReader<'a> {
                             cell: quoted(cell),
                         });
                     }
+                };
+                // Spreadsheets separate cells by semicolons where the comma is the decimal mark.
+                let usual = if of_table.separator == b';' { ',' } else { '.' };
+                let exact = if shown.unwrap_or(usual) == '.' {
+                    point
+                } else {
+                    comma
+                };
+                let is_plain = of_table.separator == b',' && !cell.contains(',');
+                if !shown.map_or(is_plain, |mark| mark == usual) {
+                    self.guessed.get_or_insert_with(|| FileNote::Guessed {
+                        line,
+                        column: column(),
+                        cell: quoted(cell),
+                        value: decimal::format_short(exact, decimal::EXACT),
+                    });
                 }
+                Some(exact)
             }
-            (point, comma) => point.or(comma).ok_or_else(|| FileProblem::NotNumber {
-                line,
-                column: column(),
-                cell: quoted(cell),
-            })?,
+            (None, point, comma) => point.or(comma),
         };
+        let exact = exact.ok_or_else(|| FileProblem::NotNumber {
+            line,
+            column: column(),
+            cell: quoted(cell),
+        })?;
         if exact % decimal::step(range.decimals) != 0 {
             self.rounded.get_or_insert_with(|| FileNote::Rounded {
                 line,

@@ -277,6 +277,30 @@ fn the_largest_honest_file_is_within_the_bound() {
 }
 
 #[test]
+fn a_liar_moves_a_sum_from_its_lowest_true_value_to_the_bound() {
+    let form = Form {
+        max_rows: 1,
+        columns: vec![numbers("change", -50.0, 50.0, 0, false)],
+        ..form()
+    };
+    let plan = Plan::new(&study_of(&form), Asked::Statistics(sums(&["change"]))).unwrap();
+    assert_eq!(plan.blank()[1].max_shift, Some(250.0));
+}
+
+#[test]
+fn a_function_gets_a_row_of_empty_cells_too() {
+    let form = Form {
+        columns: vec![numbers("age", 0.0, 99.0, 0, true)],
+        ..form()
+    };
+    let plan = Plan::new(&study_of(&form), Asked::Function("squares".to_owned())).unwrap();
+    let Ok(Step::Run(run)) = plan.read(b"name,age\nAnn,\n".as_slice()) else {
+        panic!("no run")
+    };
+    assert_eq!(run.input, b"\"age\",\"(row)\"\n\"\",\"(row)\"\n");
+}
+
+#[test]
 fn few_values_get_a_bin_each() {
     let form = Form {
         columns: vec![numbers("stars", 1.0, 5.0, 0, false)],

@@ -9,13 +9,15 @@ use crate::node::StorageNode;
 use crate::wire::{
     CLOSING_MS, HelperTotal, MakeTotal, OpenSum, Refusal, SumOpened, Verdict, VerifyReports,
 };
+use platform::copied;
 use platform::entropy::random_bytes;
 use private_sums::PrivateSum;
 use private_sums::aggregator::{Aggregator, Rejection, Secrets};
 use private_sums::vdaf::HELPER;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{ChainId, Digest, QuestionId};
+use shared::ids::{ChainId, Digest, QuestionId, UnixMs};
 use shared::sum::{MAX_OPEN_MS, OpenQuestion, Question, Signed, Study, Total};
+use std::path::Path;
 use tokio::task::spawn_blocking;
 
 /// How far the leader's clock may be ahead, ms (LEDGER.md section 2, Header).
@@ -30,6 +32,18 @@ pub(crate) struct Helper<'a> {
 
 fn refusal(words: impl std::fmt::Display) -> StorageError {
     Refusal::Sum(words.to_string()).into()
+}
+
+/// Deletes all aggregations if the node's folder is a copy: with older ones, the helper could give
+/// out a second total.
+pub(crate) async fn distrust_if_copied(node: &StorageNode, folder: &Path) -> anyhow::Result<()> {
+    if copied::was_copied(folder)? {
+        tracing::warn!("the data directory is a copy, so the open questions of private sums fail");
+        let mut tx = node.db().tx("distrust_copy").await?;
+        tx.forget_aggregations(UnixMs(u64::MAX)).await?;
+        tx.commit().await?;
+    }
+    Ok(copied::settle(folder)?)
 }
 
 impl Helper<'_> {

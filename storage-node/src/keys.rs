@@ -76,3 +76,17 @@ pub(super) async fn open(data: &DataDir, name: &str, db: &Db) -> Result<Keys> {
     }
     Ok(Keys { ack, cosign, vkey })
 }
+
+/// Leaves the folder as a first start that was interrupted after it had made this ack key.
+#[cfg(test)]
+pub(crate) async fn begin_with(folder: &std::path::Path, ack: &SecretKey) {
+    let data = DataDir::open(folder).unwrap();
+    let db = Db::open(&data.join(DATABASE)).await.unwrap();
+    let mut tx = db.tx("new_node").await.unwrap();
+    tx.put_meta(META_IS_NEW, &[1]).await.unwrap();
+    tx.commit().await.unwrap();
+    db.close().await;
+    platform::private_file::make_folder(&data.join("keys")).unwrap();
+    let text = shared::crypto::key_file::write(KeyRole::Ack, ack);
+    platform::private_file::replace(&data.join(ACK_KEY), text.as_bytes()).unwrap();
+}

@@ -96,6 +96,9 @@ pub async fn run_storage(
         () = stop.cancelled() => return Ok(()),
     };
     let keep_days = outage::retry("start", || node.keep_days(config.keep_days)).await?;
+    if config.is_aggregator {
+        crate::helper::distrust_if_copied(&node, &settings.directory).await?;
+    }
     let listener = listener::bind(config.listen)?;
     let certificate = Certificate::open(config.tls, config.reload, clock).await?;
     let tls = certificate.tls();

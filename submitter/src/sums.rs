@@ -132,10 +132,13 @@ impl<T: Transport> Client<T> {
         ))
         .await?;
         let call = Call::get(Caller::Anyone, &format!("studies/{}", study.name));
-        self.verified(
-            self.settled(&call, |view: &StudyView| view.index.is_some())
-                .await?,
-        )
+        let view = self
+            .settled(&call, |view: &StudyView| view.index.is_some())
+            .await?;
+        if view.study != body.study {
+            return Err(forged("it has recorded other rules than yours"));
+        }
+        self.verified(view)
     }
 
     pub async fn contributors(&self, name: &str) -> Result<Vec<Contributor>, ClientError> {
@@ -162,6 +165,13 @@ impl<T: Transport> Client<T> {
         study: &Signed<Study>,
         keys: &[SubmitterKey],
     ) -> Result<(), ClientError> {
+        // A coordinator could show its own rules under the name, and have the links made for those.
+        if study.owner_key != self.own_key()? {
+            let (name, owner) = (&study.name, study.owner_key);
+            return Err(unusable(format!(
+                "only its owner, the key {owner}, admits contributors to {name}"
+            )));
+        }
         for keys in keys.chunks(MAX_KEYS_AT_ONCE) {
             let mut change = ChangeContributors::default();
             for key in keys {
@@ -287,10 +297,12 @@ impl<T: Transport> Client<T> {
             ))
             .await?;
         let call = Call::get(Caller::Anyone, &format!("questions/{}", asked.id));
-        self.settled(&call, |view: &QuestionView| {
-            view.state != QuestionState::Recording
-        })
-        .await
+        let is_recorded = |view: &QuestionView| view.state != QuestionState::Recording;
+        let view = self.settled(&call, is_recorded).await?;
+        if self.private_sum(study, &view)?.open.question.bytes() != body.question {
+            return Err(forged("it is about another question"));
+        }
+        Ok(view)
     }
 
     /// Closes a question, and waits a little for its end.
@@ -345,7 +357,7 @@ fn choose_helper(mut helpers: Vec<Helper>, name: Option<&str>) -> Result<Helper,
     if helpers.is_empty() {
         return Err(unusable(
             "no storage node of this ledger serves as the second aggregator now. Another operator than the coordinator's \
-             runs one with: manyhands storage --aggregator",
+             runs one with `manyhands storage --aggregator`, and an admin adds it with `manyhands ledger policy add`",
         ));
     }
     helpers.retain(|helper| name.is_none_or(|name| helper.name == name));

@@ -4,7 +4,7 @@
 
 use super::recovering::embedded_names;
 use super::storage_nodes::{FOLDER, Opening};
-use crate::backup::mark::{self, ContinuationPoint, CopyMark};
+use crate::backup::mark::{ContinuationPoint, CopyMark};
 use anyhow::{Context as _, Result};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use platform::data_dir::DataDir;
@@ -38,14 +38,17 @@ impl Opening<'_> {
             // The storage nodes are elsewhere, so they do not come from the copy.
             return CopyMark::remove(data);
         }
-        let was_copied = mark::was_copied(&folder)?;
+        let was_copied = platform::copied::was_copied(&folder)?;
         let mark = match known {
             Some(mark) if mark.went_on.is_none() => mark,
             _ if was_copied => CopyMark {
                 made_at_ms: None,
                 went_on: None,
             },
-            _ => return mark::settle(&folder).context("cannot write to the data directory"),
+            _ => {
+                return platform::copied::settle(&folder)
+                    .context("cannot write to the data directory");
+            }
         };
         // A rebuild warns at its end.
         if self.config.recover_from.is_empty() {
@@ -64,7 +67,7 @@ impl Opening<'_> {
             // They recover from the storage nodes elsewhere.
             None => CopyMark::remove(data)?,
         }
-        mark::settle(&folder).context("cannot write to the data directory")
+        platform::copied::settle(&folder).context("cannot write to the data directory")
     }
 
     /// Logs the permissions of a database that may be an older copy.
@@ -81,8 +84,8 @@ impl Opening<'_> {
     /// Marks new storage nodes as belonging to this data directory.
     pub(super) fn mark_new_nodes(&self) -> Result<()> {
         let folder = self.data.join(FOLDER);
-        if folder.exists() && !mark::is_settled(&folder) {
-            mark::settle(&folder).context("cannot write to the data directory")?;
+        if folder.exists() && !platform::copied::is_settled(&folder) {
+            platform::copied::settle(&folder).context("cannot write to the data directory")?;
         }
         Ok(())
     }

@@ -16,9 +16,10 @@ use crate::store::{self, QuestionRecord, StoreError, StudyRecord};
 use private_sums::PrivateSum;
 use shared::api::Page;
 use shared::api::problem::ProblemCode;
-use shared::ids::QuestionId;
+use shared::ids::{Digest, QuestionId, SubmitterKey};
 use shared::program::is_program_name;
 use shared::sum::{Helper, OpenQuestion, Signed, Study};
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::Arc;
 use tokio::sync::{Notify, Semaphore};
@@ -67,6 +68,12 @@ fn no_token() -> ApiError {
         ProblemCode::Forbidden,
         "this route wants a signature, not a token",
     )
+}
+
+/// Fails if the disk or the key's quota has no room for so many more bytes.
+async fn check_room(api: &Api, key: SubmitterKey, bytes: usize) -> Result<(), ApiError> {
+    let new = BTreeMap::from([(Digest::NONE, bytes as u64)]);
+    super::quotas::check_chunks(api, key, &new).await
 }
 
 async fn study(api: &Api, name: &str) -> Result<StudyRecord, ApiError> {

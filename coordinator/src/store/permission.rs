@@ -23,15 +23,18 @@ pub enum PermissionKind {
     GroupMember,
     JobLink,
     PublicJob,
+    /// The admitted keys of a study, which only its owner can list.
+    Admissions,
 }
 
 impl PermissionKind {
-    pub(crate) const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::Token,
         Self::ApprovedKey,
         Self::GroupMember,
         Self::JobLink,
         Self::PublicJob,
+        Self::Admissions,
     ];
 
     pub const fn words(self) -> &'static str {
@@ -41,6 +44,7 @@ impl PermissionKind {
             Self::GroupMember => "member of group",
             Self::JobLink => "link to job",
             Self::PublicJob => "public job",
+            Self::Admissions => "keys of study",
         }
     }
 
@@ -69,6 +73,10 @@ impl PermissionKind {
                 "job_faces",
                 "SELECT j.id, j.title AS name FROM job_faces f JOIN jobs j ON j.num = f.job \
                  WHERE f.shown > 0 AND f.hidden = 0 ORDER BY f.job",
+            ),
+            Self::Admissions => (
+                "studies",
+                "SELECT id, name FROM studies WHERE admitted > 0 ORDER BY num",
             ),
         }
     }

@@ -18,6 +18,7 @@ use shared::submitter::job_request::duration_ms;
 use shared::sum::MAX_OPEN_MS;
 use shared::sum::form::{Asked, Histogram, Statistics};
 use submitter::error::ClientError;
+use submitter::sums::VerifiedStudy;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum ask wards --mean stay --by ward --purpose 'Planning beds for 2027'\n  \
@@ -75,9 +76,22 @@ impl AskArgs {
         self.total.check(self.total.wait)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
-        let study = session.client.study(&self.study, None).await?.rules;
+        let VerifiedStudy {
+            rules: study,
+            view: known,
+        } = session.client.study(&self.study, None).await?;
         let plan = Plan::new(&study, self.asked()).map_err(ClientError::from)?;
+        let (admitted, least) = (known.admitted, study.min_contributors);
+        if !study.is_open && admitted < least {
+            console.say(&format!("A total needs {least} reports. Admitted keys so far: {admitted}. Add more with: manyhands sum invite {}", study.name));
+        }
         if self.dry_run {
+            if let Some(most) = study.max_questions() {
+                console.say(&format!(
+                    "Questions that the budget still allows: {}",
+                    most.saturating_sub(known.questions)
+                ));
+            }
             let figures = plan.blank();
             return session.print.show(&json!({ "figures": figures }), || {
                 words::figures(&figures, Shown::Estimate)

@@ -22,7 +22,7 @@ use private_sums::{Measurement, PrivateSum, Step};
 use serde_json::{Value, json};
 use shared::api::sums::{QuestionState, QuestionView, ReportState};
 use shared::ids::QuestionId;
-use shared::sum::{FileProblem, Invitation};
+use shared::sum::{FileNote, FileProblem, Invitation};
 use standing::StandingRule;
 use std::fs::File;
 use std::io::{IsTerminal as _, stdin};
@@ -36,6 +36,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum contribute wards --input patients.csv --invitation link.txt --dry-run\n  \
     manyhands sum contribute wards --input patients.csv --standing --program statistics --every 7d\n\n\
     The command shows who asks and the very numbers that would leave, and sends them only if you agree.";
+
+const ANSWERED: &str = "this key or link has answered already, and counts once. If that was not you, ask the study's owner for a new link";
 
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
@@ -52,6 +54,10 @@ pub(crate) struct ContributeArgs {
     /// The question [default: the only open one that you have not answered]
     #[arg(long, value_name = "ID")]
     question: Option<IdArg<QuestionId>>,
+    /// The file's decimal mark, for numbers such as 1.200: point or comma [default: guessed, with a
+    /// note]
+    #[arg(long, value_name = "MARK", value_parser = decimal_mark)]
+    decimal_mark: Option<char>,
     /// Agree without being asked
     #[arg(long)]
     yes: bool,
@@ -73,6 +79,14 @@ pub(crate) struct ContributeArgs {
     coordinator: CoordinatorArgs,
 }
 
+fn decimal_mark(text: &str) -> Result<char, &'static str> {
+    match text {
+        "point" | "." => Ok('.'),
+        "comma" | "," => Ok(','),
+        _ => Err("it is point or comma"),
+    }
+}
+
 /// One user in one study.
 struct Contribution<'a> {
     args: &'a ContributeArgs,
@@ -87,7 +101,7 @@ impl ContributeArgs {
         let invitation = self
             .invitation
             .as_deref()
-            .map(read_invitation)
+            .map(|path| read_invitation(path, &self.study))
             .transpose()?;
         let mut session = match invitation {
             Some(_) => self.coordinator.connect(console).await?,
@@ -110,20 +124,27 @@ impl ContributeArgs {
     }
 }
 
-fn read_invitation(path: &Path) -> Result<Invitation> {
+fn read_invitation(path: &Path, study: &str) -> Result<Invitation> {
+    if path.to_string_lossy().contains(Invitation::PREFIX) {
+        return Err(usage(
+            "the link is a secret: save it in a file, and name that file",
+        ));
+    }
     let text = String::from_utf8(read_text(path)?.0)?;
-    let mut fragments = text
-        .split_whitespace()
-        .filter_map(|word| word.split_once('#'));
-    match (
-        fragments
-            .next()
-            .and_then(|(_, fragment)| Invitation::parse(fragment)),
-        fragments.next(),
-    ) {
-        (Some(invitation), None) => Ok(invitation),
-        _ => Err(usage(format!(
-            "{} must have one whole invitation link, with what follows its #",
+    let words = text.split(|sign: char| sign.is_whitespace() || "<>\"".contains(sign));
+    let links: Vec<_> = words.filter_map(|word| word.split_once('#')).collect();
+    let parsed = match links.as_slice() {
+        [(page, fragment)] => Invitation::parse(fragment).zip(page.rsplit('/').next()),
+        _ => None,
+    };
+    match parsed {
+        Some((invitation, name)) if name == study => Ok(invitation),
+        Some((_, name)) => Err(usage(format!(
+            "{} has a link to the study {name:?}",
+            path.display()
+        ))),
+        None => Err(usage(format!(
+            "{} must have one whole invitation link on one line, with what follows its #",
             path.display()
         ))),
     }
@@ -134,10 +155,7 @@ impl Contribution<'_> {
         let (session, name) = (self.session, &self.args.study);
         let view = match &self.args.question {
             Some(id) => named_question(session, name, id).await?,
-            None => only_question(
-                self.unanswered().await?,
-                format!("{name} has no open question that you have not answered"),
-            )?,
+            None => self.only_unanswered().await?,
         };
         if view.state != QuestionState::Open {
             return Err(with_exit(
@@ -149,10 +167,7 @@ impl Contribution<'_> {
             ));
         }
         if !self.may_answer(&view).await? {
-            return Err(with_exit(
-                Exit::Conflict,
-                "you have answered this question, and each key counts once",
-            ));
+            return Err(with_exit(Exit::Conflict, ANSWERED));
         }
         let sum = self.client.private_sum(&self.study.rules, &view)?;
         let measurement = self.measure(&sum, &view).await?;
@@ -160,6 +175,9 @@ impl Contribution<'_> {
         session
             .console
             .say(&self.consent_text(&sum, &view, &measurement, &record));
+        if self.args.yes {
+            self.check_nothing_is_guessed(&measurement)?;
+        }
         let state = if self.agrees()? {
             Some(self.send(&sum, &measurement, &mut record).await?)
         } else {
@@ -174,6 +192,23 @@ impl Contribution<'_> {
             return Err(with_exit(Exit::Failed, "the report does not count"));
         }
         Ok(())
+    }
+
+    async fn only_unanswered(&self) -> Result<QuestionView> {
+        let (name, unanswered) = (&self.args.study, self.unanswered().await?);
+        if unanswered.is_empty() {
+            let unfinished = self.client.questions(name, true, MAX_LISTED).await?;
+            if unfinished
+                .iter()
+                .any(|view| view.state == QuestionState::Open)
+            {
+                return Err(with_exit(Exit::Conflict, ANSWERED));
+            }
+        }
+        only_question(
+            unanswered,
+            format!("{name} has no open question now; see: manyhands sum show {name}"),
+        )
     }
 
     fn record(&self) -> Result<Record> {
@@ -202,12 +237,13 @@ impl Contribution<'_> {
         let state = self.client.report_state(view.id).await?;
         if let (ReportState::NotAdmitted, Some(key)) = (state, self.client.submitter_key()) {
             let name = &self.args.study;
-            return Err(with_exit(
-                Exit::Auth,
-                format!(
-                    "your key is not admitted; the study's owner does that with: manyhands sum admit {name} {key}"
+            let words = match self.args.invitation {
+                Some(_) => "the link is damaged, or the study's owner has taken it back".to_owned(),
+                None => format!(
+                    "your key is not admitted. Use your link with --invitation, or ask the study's owner to run: manyhands sum admit {name} {key}"
                 ),
-            ));
+            };
+            return Err(with_exit(Exit::Auth, words));
         }
         Ok(state == ReportState::Missing)
     }
@@ -220,10 +256,19 @@ impl Contribution<'_> {
             usage(format!("{}: {problem}\nNothing was sent.", path.display()))
         };
         let file = File::open(path).map_err(|error| unreadable(path, &error))?;
-        match sum.plan.read(file).map_err(wrong)? {
+        match sum
+            .plan
+            .read_with(file, self.args.decimal_mark)
+            .map_err(wrong)?
+        {
             Step::Measured(measurement) => Ok(measurement),
             Step::Run(mut run) => {
-                let output = function::map(&self.args.engine, &mut run)?.map_err(wrong)?;
+                let output = function::map(
+                    &self.args.engine,
+                    &run.script,
+                    std::mem::take(&mut run.input),
+                )?
+                .map_err(wrong)?;
                 sum.plan.measure_output(run, &output).map_err(wrong)
             }
         }
@@ -249,6 +294,7 @@ impl Contribution<'_> {
         };
         let mut pairs = vec![
             ("Study", [rules.name.as_str(), &rules.title].join("  ")),
+            ("Owner", rules.owner_key.to_string()),
             ("Who asks", format!("{}{owner}", question.collector_key)),
             ("Asks for", words::asked(&sum.plan)),
         ];
@@ -256,8 +302,9 @@ impl Contribution<'_> {
             (
                 "",
                 format!(
-                    "read it with: manyhands sum show {} --function {:?}",
-                    rules.name, own.name
+                    "read it with: manyhands sum show {} --function {}",
+                    rules.name,
+                    own.program()
                 ),
             )
         }));
@@ -301,6 +348,18 @@ impl Contribution<'_> {
             words::pairs(&pairs),
             words::figures(&measurement.figures, Shown::Report)
         )
+    }
+
+    /// For numbers that nobody looks at before they are sent.
+    fn check_nothing_is_guessed(&self, measurement: &Measurement) -> Result<()> {
+        let guess = measurement
+            .notes
+            .iter()
+            .find(|note| matches!(note, FileNote::Guessed { .. }));
+        guess.map_or(Ok(()), |note| {
+            let path = self.args.input.display();
+            Err(usage(format!("{path}: {note}, which is a guess; add --decimal-mark point or comma\nNothing was sent.")))
+        })
     }
 
     fn agrees(&self) -> Result<bool> {

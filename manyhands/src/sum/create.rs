@@ -1,11 +1,14 @@
 //! `sum create` and `sum helpers`.
 
-use super::{RETRY_TIME, rules_file, show};
+use super::{RETRY_TIME, function, rules_file, show};
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
+use crate::engine_args::EngineArgs;
+use crate::failure::usage;
 use crate::print::{plain, table};
 use anyhow::Result;
 use clap::Args;
+use private_sums::FunctionRun;
 use std::path::PathBuf;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
@@ -30,12 +33,23 @@ pub(crate) struct CreateArgs {
     #[arg(long, value_name = "FILE")]
     rules: PathBuf,
     #[command(flatten)]
+    engine: EngineArgs,
+    #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
 impl CreateArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let rules = rules_file::read(&self.rules, &self.study)?;
+        for own in &rules.form.functions {
+            let example = FunctionRun::example(&rules.form.columns);
+            function::map(&self.engine, &own.script, example)?.map_err(|problem| {
+                usage(format!(
+                    "{}, with a row of the largest values: {problem}\nNothing was created.",
+                    own.name
+                ))
+            })?;
+        }
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         let study = session.client.create_study(rules).await?;

@@ -37,13 +37,14 @@ fn problem(failed: &GuestFailed) -> FileProblem {
 /// What the function returns for a contributor's rows.
 pub(super) fn map(
     engine: &EngineArgs,
-    run: &mut FunctionRun,
+    script: &str,
+    input: Vec<u8>,
 ) -> Result<Result<Vec<u8>, FileProblem>> {
     let job = LocalJob {
         reduce: Reduce::None,
-        ..job(engine, &run.script)?
+        ..job(engine, script)?
     };
-    let (input, mut output) = (std::mem::take(&mut run.input), Vec::new());
+    let mut output = Vec::new();
     let feed =
         |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| feed(input).map_err(|_| std::fmt::Error);
     match job.run(feed, &mut output, &mut |_| {}) {

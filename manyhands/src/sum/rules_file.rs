@@ -74,6 +74,11 @@ pub(super) fn read(path: &Path, name: &str) -> Result<Rules> {
             ));
         }
     };
+    if file.statistics == Some(false) && file.function.is_empty() {
+        return Err(wrong(
+            "with statistics = false, the rules need a function".to_owned(),
+        ));
+    }
     let interval_ms = file
         .every
         .as_deref()

@@ -11,6 +11,7 @@ use clap::Args;
 use private_sums::{PrivateSum, read_form};
 use serde_json::{Value, json};
 use shared::api::sums::QuestionView;
+use shared::ids::Digest;
 use shared::sum::form::{Form, Statistics};
 use submitter::sums::VerifiedStudy;
 
@@ -52,8 +53,8 @@ pub(crate) struct ShowArgs {
     /// Name of the study
     #[arg(value_parser = super::name)]
     study: String,
-    /// Print only the script of this function of the study
-    #[arg(long, value_name = "NAME")]
+    /// Print only the script of the function with this name or SHA-256
+    #[arg(long, value_name = "FUNCTION")]
     function: Option<String>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
@@ -74,7 +75,11 @@ impl ShowArgs {
             );
         };
         let functions = read_form(&study.rules)?.functions;
-        let function = functions.iter().find(|function| function.name == *name);
+        // A name must not pass for the hash of another script.
+        let hash = name.parse::<Digest>().ok();
+        let function = functions.iter().find(|function| {
+            hash.map_or(function.name == *name, |hash| function.program() == hash)
+        });
         let function = function.ok_or_else(|| {
             with_exit(
                 Exit::NotFound,
@@ -159,7 +164,7 @@ pub(super) fn print(
     })
 }
 
-fn rules(
+pub(super) fn rules(
     VerifiedStudy { rules, view }: &VerifiedStudy,
     form: &Form,
     coordinator: &str,

@@ -127,10 +127,13 @@ impl TotalOutput {
                 study.min_contributors
             );
             if !self.wait && view.state != QuestionState::Closing {
-                let words = format!(
-                    "the question has no total yet ({progress}); add --wait, or close it with: manyhands sum close {}",
-                    study.name
-                );
+                let close = if view.counted < study.min_contributors {
+                    String::new()
+                } else {
+                    format!(", or close it with: manyhands sum close {}", study.name)
+                };
+                let words =
+                    format!("the question has no total yet ({progress}); add --wait{close}");
                 return Err(with_exit(Exit::Unreachable, words));
             }
             tell(&format!("Question {}: {progress}", words::short(view.id)));
@@ -222,6 +225,13 @@ impl CloseArgs {
                 format!("you have no open question of {name}"),
             )?,
         };
+        let (counted, least) = (view.counted, study.min_contributors);
+        if view.state == QuestionState::Open && counted < least && !self.without_total {
+            let words = format!(
+                "a total needs {least} reports, and it has {counted}; --without-total closes it all the same"
+            );
+            return Err(with_exit(Exit::Conflict, words));
+        }
         let view = client.close_question(view.id, self.without_total).await?;
         let text = || {
             format!(

@@ -25,7 +25,22 @@ fn columns() -> [Column; 2] {
 }
 
 fn read(file: &[u8]) -> Result<Table, FileProblem> {
-    Table::read(file, &columns(), 4)
+    read_of(file, &columns(), None)
+}
+
+fn read_of(file: &[u8], asked: &[Column], mark: Option<char>) -> Result<Table, FileProblem> {
+    let values = Values::Choices(vec!["partial".to_owned(), "Subtotal".to_owned()]);
+    let kind = Column {
+        name: "kind".to_owned(),
+        values,
+        optional: true,
+    };
+    let form = Form {
+        max_rows: 4,
+        columns: [columns().as_slice(), &[kind]].concat(),
+        functions: Vec::new(),
+    };
+    Table::read(file, asked, &form, mark)
 }
 
 #[test]
@@ -51,9 +66,51 @@ fn one_table_is_read_in_all_its_forms() {
 }
 
 #[test]
-fn a_single_column_may_have_decimal_commas() {
-    let table = Table::read("rain\n3,5\n".as_bytes(), &columns()[1..], 4).unwrap();
-    assert_eq!(table.cells, [Some(35)]);
+fn a_single_column_may_have_decimal_commas_and_empty_cells() {
+    let table = read_of(b"rain\n3,5\n\"\"\n\n", &columns()[1..], None).unwrap();
+    assert_eq!(table.cells, [Some(35), None]);
+}
+
+#[test]
+fn a_stated_decimal_mark_decides() {
+    let read = |cell: &str, mark| {
+        read_of(
+            format!("city;rain\nKöln;{cell}\n").as_bytes(),
+            &columns(),
+            Some(mark),
+        )
+    };
+    for (mark, tenths) in [('.', 12), (',', 12_000)] {
+        let table = read("1.200", mark).unwrap();
+        assert_eq!((table.cells[1], table.notes), (Some(tenths), Vec::new()));
+    }
+    assert!(matches!(
+        read("2,5", '.'),
+        Err(FileProblem::NotNumber { .. })
+    ));
+}
+
+#[test]
+fn a_row_that_may_sum_up_others_is_told() {
+    for (rows, line) in [
+        ("a,5\nb,6\n,11\n", Some(4)),
+        ("a,5\nNorth Total,5\nb,1\n", Some(3)),
+        ("a,5\nAverage,5\n", Some(3)),
+        ("a,5\nb,0\nc,5\n", None),
+        ("subtotal,5\n", None),
+    ] {
+        let table = read_of(
+            format!("kind,rain\n{rows}").as_bytes(),
+            &columns()[1..],
+            None,
+        )
+        .unwrap();
+        assert_eq!(
+            table.notes,
+            Vec::from_iter(line.map(|line| FileNote::MaybeTotal { line })),
+            "{rows}"
+        );
+    }
 }
 
 #[test]
@@ -74,6 +131,14 @@ fn rounding_and_a_guessed_decimal_mark_are_told() {
         notes("city;rain\nKöln;1.200\n"),
         ["line 2, column \"rain\": \"1.200\" was read as 1200"]
     );
+    for (file, guesses) in [
+        ("city;rain\nKöln;1.200\nKöln;3.5\n", 1),
+        ("city,rain\nKöln,1.200\nKöln,\"2,5\"\n", 1),
+        ("city,rain\nKöln,\"1,200\"\n", 1),
+        ("city,rain\nKöln,1.200\n", 0),
+    ] {
+        assert_eq!(notes(file).len(), guesses, "{file}");
+    }
 }
 
 #[test]
@@ -107,6 +172,10 @@ fn a_wrong_file_gets_a_message_with_line_and_column() {
             "line 2, column \"city\": the cell is empty",
         ),
         ("city,rain\nKöln,3,5\n", "line 2: it has more cells"),
+        (
+            "city,rain,note\nKöln,3,5,\nKöln,1,\n",
+            "line 2: it has more cells",
+        ),
         (
             "city,rain,note\nKöln,1,\"open\nKöln,2,x\n",
             "line 2: a quotation mark is never closed",

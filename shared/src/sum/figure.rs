@@ -173,6 +173,8 @@ pub enum FileNote {
         cell: String,
         value: String,
     },
+    #[error("line {line} counts as data; if it is a total or a mean of other rows, remove it")]
+    MaybeTotal { line: u64 },
 }
 
 #[cfg(test)]

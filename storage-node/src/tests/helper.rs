@@ -3,7 +3,7 @@
 use super::over_http::serve;
 use super::world::{World, chain, settings};
 use crate::error::{Result, StorageError};
-use crate::helper::Helper;
+use crate::helper::{Helper, distrust_if_copied};
 use crate::wire::{HelperTotal, MakeTotal, OpenSum, Refusal, Verdict, VerifyReports};
 use crate::{LinkError, RemoteNode, RemoteSettings};
 use private_sums::aggregator::{Aggregator, Rejection, Secrets, Waiting};
@@ -221,6 +221,23 @@ async fn an_older_database_gives_no_second_total() {
     crate::distrust_copy(&database).await.unwrap();
     with.world.restart(0).await;
     assert_refused(with.verify(&restored, &[]).await, "no longer has the keys");
+}
+
+#[tokio::test]
+async fn a_copied_folder_gives_no_total() {
+    let mut with = WithStudy::new(sums::study()).await;
+    let leader = with.ask(1).await;
+    let (own, other) = (
+        settings(&with.world.folder, 1).directory,
+        with.world.folder.path(),
+    );
+    for _ in 0..2 {
+        distrust_if_copied(with.world.first(), &own).await.unwrap();
+    }
+    with.verify(&leader, &[]).await.unwrap();
+    std::fs::copy(own.join("place"), other.join("place")).unwrap();
+    distrust_if_copied(with.world.first(), other).await.unwrap();
+    assert_refused(with.verify(&leader, &[]).await, "no longer has the keys");
 }
 
 #[tokio::test]

@@ -48,7 +48,7 @@ async fn a_header_that_does_not_continue_the_log_is_told_where_the_log_ends() {
 
 /// The ledger of the fixture's book, with these blocks after that of the job.
 async fn world_with(blocks: &[Vec<Vec<u8>>], leaf_lists: &[(Digest, Vec<u8>)]) -> World {
-    let mut world = World::begun(1).await;
+    let mut world = World::of_helper().await;
     world.blobs = vec![b"original".to_vec(), b"manifest".to_vec(), vec![0]];
     for (input_root, list) in leaf_lists {
         world.blobs.push(list.clone());

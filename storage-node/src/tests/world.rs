@@ -20,6 +20,7 @@ pub(super) use shared::ledger::fixture::{job, prog};
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::{SignatureKind, VKey};
 use shared::ledger::log::policy_text::{QuorumPolicy, Witness};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use tempfile::TempDir;
 
@@ -95,10 +96,13 @@ pub(super) fn policy_of(nodes: &[Arc<StorageNode>], version: u32) -> PolicyEntry
 impl World {
     /// New nodes without a ledger.
     pub(super) async fn new(count: usize) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        Self::of(tempfile::tempdir().unwrap(), 1..=count).await
+    }
+
+    async fn of(folder: TempDir, numbers: RangeInclusive<usize>) -> Self {
         let clock = Clock::manual(BEGAN);
         let mut nodes = Vec::new();
-        for number in 1..=count {
+        for number in numbers {
             nodes.push(open(settings(&folder, number), &clock).await);
         }
         Self {
@@ -114,11 +118,21 @@ impl World {
 
     /// Nodes with block 0, committed at ballot 1.
     pub(super) async fn begun(count: usize) -> Self {
-        let mut world = Self::new(count).await;
-        world.prepare_all(1).await;
-        let policy = world.policy.encode(chain());
-        world.add(1, &[policy]).await;
-        world
+        Self::new(count).await.begin().await
+    }
+
+    /// Like [`begun`](Self::begun), with one node: s3, the helper of the fixture's study.
+    pub(super) async fn of_helper() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        crate::keys::begin_with(&settings(&folder, 3).directory, &fixture::ack_key(3)).await;
+        Self::of(folder, 3..=3).await.begin().await
+    }
+
+    async fn begin(mut self) -> Self {
+        self.prepare_all(1).await;
+        let policy = self.policy.encode(chain());
+        self.add(1, &[policy]).await;
+        self
     }
 
     /// Adds a program in block 1.

@@ -5,14 +5,15 @@ use shared::api::sums::PostStudy;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::fixture::{submitter, sums};
-use shared::sum::Signed;
+use shared::sum::{Invitation, Signed};
 use tests::cluster::Cluster;
+use tests::command_line::CommandLine;
 use tests::user::TestUser;
 
 #[test]
 fn a_cheater_a_stranger_and_a_wrong_file_do_not_count() {
     let (cluster, _nodes) = with_helper(&[]);
-    let [ann, bob, eve, _silent] = create(&cluster, "scores", SCORES);
+    let [ann, bob, eve, silent] = create(&cluster, "scores", SCORES);
     let _ = sum(&cluster, "ask scores --sum score").ended(0);
 
     assert_fails(
@@ -21,12 +22,18 @@ fn a_cheater_a_stranger_and_a_wrong_file_do_not_count() {
         "line 3, column \"score\": \"101\" is not between",
     );
     assert_fails(ann.run("score\n1\n", &[]), 2, "add --yes");
-    ann.contributes("score\n-7\n");
     assert_fails(
-        ann.run("score\n1\n", &["--yes"]),
-        3,
-        "no open question that you have not answered",
+        ann.run("score;x\n0,0;a\n1.000;b\n0.5;c\n", &["--yes"]),
+        2,
+        "two readings",
     );
+    assert_fails(
+        ann.run("score;x\n1.000;a\n0.5;b\n", &["--yes"]),
+        2,
+        "add --decimal-mark",
+    );
+    ann.contributes("score\n-7\n");
+    assert_fails(ann.run("score\n1\n", &["--yes"]), 5, "has answered already");
     bob.contributes("score\n20\n30\n");
     assert_fails(
         eve.run("score\n1\n", &["--yes", "--cheat"]),
@@ -45,7 +52,13 @@ fn a_cheater_a_stranger_and_a_wrong_file_do_not_count() {
     let (_, advice) = refusal.split_once("manyhands sum ").unwrap();
     let _ = sum(&cluster, advice.lines().next().unwrap()).ended(0);
     own_key.contributes("score\n5\n");
-    let _ = sum(&cluster, "close scores").ended(0);
+    let link = std::fs::read_to_string(silent.user.home().join("link.txt")).unwrap();
+    let key = Invitation::parse(link.split_once('#').unwrap().1)
+        .unwrap()
+        .key
+        .submitter_key();
+    // Now all admitted keys have answered.
+    let _ = sum(&cluster, &format!("admit scores {key} --take-back")).ended(0);
     let total = sum(&cluster, "total scores").ended(0).json();
     assert_eq!(values(&total), ["4", "48", "12.00"]);
     assert_eq!(
@@ -58,6 +71,11 @@ fn a_cheater_a_stranger_and_a_wrong_file_do_not_count() {
         .user
         .run(&["sum", "total", "scores", "--question", id, "--url", &url]);
     assert_fails(read, 4, "which has asked, reads the total");
+
+    let invite = own_key
+        .user
+        .run(&["sum", "invite", "scores", "--url", &url]);
+    assert_fails(invite, 2, "only its owner");
 
     let _ = sum(&cluster, "ask scores --count").ended(0);
     ann.contributes("score\n1\n");
@@ -143,6 +161,26 @@ fn the_next_question_waits_for_the_interval() {
         1,
         "allows the next question in",
     );
+}
+
+#[test]
+fn a_function_that_fails_does_not_go_on_the_ledger() {
+    let user = CommandLine::default();
+    user.file("own.js", "function mapRow(row) { return {n: 1 ");
+    user.file(
+        "rules.toml",
+        format!("function = [{{ file = 'own.js', numbers = ['n'], min = 0, max = 1 }}]\n{SCORES}"),
+    );
+    let create = [
+        "sum",
+        "create",
+        "scores",
+        "--rules",
+        "rules.toml",
+        "--url",
+        "http://127.0.0.1:9",
+    ];
+    assert_fails(user.run(&create), 2, "Unexpected end of input");
 }
 
 #[tokio::test]

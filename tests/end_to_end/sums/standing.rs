@@ -20,7 +20,7 @@ fn a_machine_answers_what_its_rule_allows_once_its_file_is_right() {
     machine.user.file("data.csv", "score\nmany\n");
     // Each start remembers what the earlier ones have answered.
     let follow = |rule: &str| {
-        let args = format!("--standing --program statistics {rule}");
+        let args = format!("--standing {rule}");
         let args: Vec<&str> = args.split(' ').collect();
         machine.user.start(&machine.args(&args), "standing.log")
     };

@@ -88,7 +88,7 @@ study-admit = Admit contributors
 study-link-count = Number of invitation links
 study-link-note = One for each person. A link counts once for each question.
 study-invite = Make links
-study-links-what = Give each link to one person. Save them now: they are secrets, and cannot be shown again.
+study-links-what = Give each link to one person. Save them now: they are secrets, and cannot be shown again. The saved file also has the key of each link, with which you can remove it.
 study-save-links = Save the links
 study-admit-keys = Keys, one on each line
 study-admit-note = Contributors find theirs at the end of this page, or with: manyhands key show
@@ -197,3 +197,4 @@ study-file-rounded =
        *[other] Column “{ $column }”: numbers were rounded to { $count } decimals, first in line { $line }.
     }
 study-file-guessed = Line { $line }, column “{ $column }”: “{ $cell }” was read as { $value }.
+study-file-maybe-total = Line { $line } counts as data. If it is a total or a mean of other rows, remove it.

@@ -9,7 +9,7 @@ use crate::submitter::published_result::check_on_ledger;
 use crate::submitter::study_function;
 use js_sys::Uint8Array;
 use private_sums::encryption::HpkeSecret;
-use private_sums::{MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
+use private_sums::{FunctionRun, MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, QuestionId};
 use shared::page::submit::{ErrorCode, FromSubmitter, PageError};
@@ -19,7 +19,7 @@ use shared::page::sum::{
 };
 use shared::page::wire;
 use shared::program::is_program_name;
-use shared::sum::{FileProblem, Invitation, Signed, Study};
+use shared::sum::{FileProblem, Invitation, Rules, Signed, Study};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -76,8 +76,7 @@ impl SumPage {
             }
             SumRequest::Create(rules) => {
                 self.account.make_key().await?;
-                self.account.api().await?.create_study(*rules).await?;
-                return Ok(SumAnswer::Done);
+                return create(&*self.account.api().await?, *rules).await;
             }
         };
         if !is_program_name(&name) {
@@ -227,6 +226,16 @@ impl SumPage {
             result,
         }))
     }
+}
+
+async fn create(api: &Api, rules: Rules) -> Answered {
+    let example = FunctionRun::example(&rules.form.columns);
+    for function in &rules.form.functions {
+        let output = study_function::run(api, &function.script, Stage::Map, &example).await?;
+        output.map_err(|problem| PageError::new(ErrorCode::Rules, problem.to_string()))?;
+    }
+    api.create_study(rules).await?;
+    Ok(SumAnswer::Done)
 }
 
 async fn overview(api: &Api) -> Answered {

@@ -13,9 +13,9 @@ use private_sums::vdaf::LEADER;
 use shared::api::sums::QuestionState;
 use shared::ids::{Digest, QuestionId};
 use shared::sum::{Signed, Total};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use storage_node::wire::{CLOSING_MS, MakeTotal, VerifyReports};
 use storage_node::{LinkError, RemoteNode};
 use tokio::task::{JoinError, spawn_blocking};
@@ -25,7 +25,7 @@ use tokio::time::sleep;
 const BATCH: u32 = 64;
 /// Pause before a batch that is not full, so that reports share requests and commits.
 const GATHER: Duration = Duration::from_millis(100);
-/// Questions that are worked on at the same time, so that a silent helper delays only its own.
+/// Questions that are worked on at the same time. More than these take turns.
 const AT_ONCE: usize = 32;
 /// How often the closing times of open questions are looked at, and the pause after a failure.
 const TICK: Duration = Duration::from_secs(1);
@@ -60,6 +60,7 @@ fn failure(words: impl std::fmt::Display) -> StepError {
 /// Never returns.
 pub(in super::super) async fn work(api: &Api) {
     let (mut running, mut steps) = (BTreeSet::new(), FuturesUnordered::new());
+    let mut began: BTreeMap<QuestionId, Instant> = BTreeMap::new();
     loop {
         // The steps go on meanwhile: they may hold the connection that the query waits for.
         let mut listing = Box::pin(api.store.questions_unfinished(api.clock.now()));
@@ -73,10 +74,20 @@ pub(in super::super) async fn work(api: &Api) {
             }
         };
         let is_idle = unfinished.as_ref().is_ok_and(Vec::is_empty);
-        for (id, is_due) in unfinished.unwrap_or_default() {
-            if is_due && running.len() < AT_ONCE && running.insert(id) {
+        let due = unfinished
+            .unwrap_or_default()
+            .into_iter()
+            .filter(|(_, is_due)| *is_due);
+        let mut due: Vec<_> = due.map(|(id, _)| (began.get(&id).copied(), id)).collect();
+        // The one that has waited longest comes first.
+        due.sort_unstable();
+        began.clear();
+        for (mut at, id) in due {
+            if running.len() < AT_ONCE && running.insert(id) {
+                at = Some(Instant::now());
                 steps.push(Box::pin(advance(api, id)));
             }
+            began.extend(at.map(|at| (id, at)));
         }
         tokio::select! {
             Some(id) = steps.next() => drop(running.remove(&id)),

@@ -6,7 +6,7 @@ use super::super::cursor;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody, check_may_post};
-use super::{MAX_CONTRIBUTORS, invalid, page, rules, signer, study};
+use super::{MAX_CONTRIBUTORS, check_room, invalid, page, rules, signer, study};
 use crate::store::StudyRecord;
 use axum::Json;
 use axum::extract::State;
@@ -81,11 +81,14 @@ pub(in super::super) async fn change(
     }
     if !admit.is_empty() {
         check_may_post(&api, &parts, &caller).await?;
+        let bytes = admit.iter().map(|signed| signed.admission.len()).sum();
+        check_room(&api, record.owner_key, bytes).await?;
         if record.view.admitted as usize + admit.len() > MAX_CONTRIBUTORS as usize {
             return Err(invalid("a study has at most 1,000,000 admitted keys"));
         }
     }
-    if rules(&api, &record.view.study)?.is_open && !(admit.is_empty() && remove.is_empty()) {
+    let rules = rules(&api, &record.view.study)?;
+    if rules.is_open && !(admit.is_empty() && remove.is_empty()) {
         return Err(invalid(format!(
             "anybody may contribute to {name}, so it has no admitted keys"
         )));
@@ -97,6 +100,12 @@ pub(in super::super) async fn change(
     api.store
         .study_admit(num, &admit, &remove, api.clock.now())
         .await?;
+    if !remove.is_empty() {
+        api.store
+            .questions_close_answered(num, rules.min_contributors)
+            .await?;
+        api.sums.due.notify_one();
+    }
     Ok(Json(study(&api, &name).await?.view))
 }
 

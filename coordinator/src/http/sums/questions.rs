@@ -7,7 +7,7 @@ use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
 use super::helpers::{self, HelperError};
-use super::{conflict, invalid, page, private_sum, question, rules, signer, study};
+use super::{check_room, conflict, invalid, page, private_sum, question, rules, signer, study};
 use crate::store::StudyRecord;
 use axum::Json;
 use axum::extract::State;
@@ -68,6 +68,7 @@ pub(in super::super) async fn ask(
     if api.store.question_get(id).await?.is_none() {
         let study = rules(&api, &record.view.study)?;
         check(&api, &record, &study, &asked)?;
+        check_room(&api, asked.collector_key, body.question.len()).await?;
         let (sum, secrets) = open(&api, study, asked).await?;
         api.store
             .question_add(&api.lease, &record, &sum, &secrets, api.clock.now())
@@ -209,7 +210,7 @@ pub(in super::super) async fn close(
         }
         QuestionState::Open if counted < least && !body.without_total => {
             return Err(conflict(format!(
-                "a total needs {least} reports, and it has {counted}; without_total closes it all the same"
+                "a total needs {least} reports, and it has {counted}"
             )));
         }
         _ => api.store.question_close(record.num).await?,

@@ -5,8 +5,9 @@ use super::super::auth::Reader;
 use super::super::error::ApiError;
 use super::super::extract::{Path, require_type};
 use super::super::posted::Claim;
+use super::super::room::reserve_room;
 use super::{MAX_CONTRIBUTORS, conflict, invalid, no_token, private_sum, question, rules, signer};
-use crate::store::{QuestionRecord, ReportAdded};
+use crate::store::{BlobBytes, QuestionRecord, ReportAdded};
 use axum::Json;
 use axum::extract::Request;
 use axum::extract::State;
@@ -95,11 +96,13 @@ pub(in super::super) async fn put(
             ),
         )
     })?;
-    // Anybody can have such a key, so reports do not take the memory that is meant for jobs.
-    let body = api
-        .bodies
-        .read(body, MAX_REPORT_BYTES, Sender::Unproven)
-        .await?;
+    // Without an admission anybody can send, and must not take the memory that is meant for jobs.
+    let sender = if admission.is_empty() {
+        Sender::Unproven
+    } else {
+        Sender::Proven
+    };
+    let body = api.bodies.read(body, MAX_REPORT_BYTES, sender).await?;
     let hash = private_sums::report_hash(&body.bytes);
     if let Some(view) = known(&api, &record, key, hash).await? {
         return Ok(view);
@@ -127,10 +130,17 @@ pub(in super::super) async fn put(
             "the report and the request are signed by different keys",
         ));
     }
-    check_room(
-        &record,
-        waiting.state.len() + waiting.for_helper.verifier_share.len() + ROW_BYTES,
-    )?;
+    let bytes = waiting.state.len() + waiting.for_helper.verifier_share.len() + ROW_BYTES;
+    check_limits(&record, bytes)?;
+    // It goes into the database, whatever its size.
+    let _room = reserve_room(
+        &api,
+        BlobBytes {
+            small: bytes as u64,
+            large: 0,
+        },
+    )
+    .await?;
     match api
         .store
         .report_add(record.num, &waiting, api.clock.now())
@@ -164,8 +174,8 @@ async fn known(
     }
 }
 
-fn check_room(record: &QuestionRecord, bytes: usize) -> Result<(), ApiError> {
-    if record.view.counted + record.view.refused + record.waiting >= MAX_CONTRIBUTORS {
+fn check_limits(record: &QuestionRecord, bytes: usize) -> Result<(), ApiError> {
+    if record.view.counted + record.waiting >= MAX_CONTRIBUTORS {
         return Err(conflict("a question takes at most 1,000,000 reports"));
     }
     if record.waiting as usize * bytes > WAITING_BYTES {

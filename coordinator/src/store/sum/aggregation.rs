@@ -47,6 +47,7 @@ const CLOSE_IF_ALL: &str = "UPDATE questions SET state = 'closing' WHERE num = $
      AND CASE WHEN counted + refused >= (SELECT s.admitted FROM studies s WHERE s.num = questions.study) \
      THEN NOT EXISTS (SELECT 1 FROM admissions a WHERE a.study = questions.study AND NOT EXISTS \
      (SELECT 1 FROM reports r WHERE r.question = $1 AND r.contributor = a.contributor)) ELSE 1 = 0 END";
+const OPEN: &str = "SELECT num FROM questions WHERE study = $1 AND state = 'open'";
 const ADD_SHARE: &str = "INSERT INTO total_shares (question, checksum, leader) VALUES ($1, $2, $3)";
 const FORGET_AGGREGATE: &str = "DELETE FROM aggregates WHERE question = $1";
 const SHARES: &str = "SELECT checksum, leader, helper FROM total_shares WHERE question = $1";
@@ -220,6 +221,21 @@ impl Store {
                 .await?;
         }
         tx.commit().await
+    }
+
+    /// Closes the questions of a study that all admitted keys have answered, if `least` count.
+    pub async fn questions_close_answered(&self, study: i64, least: u32) -> Result<()> {
+        for row in sqlx::query(OPEN)
+            .bind(study)
+            .fetch_all(&self.reader)
+            .await?
+        {
+            let close = sqlx::query(CLOSE_IF_ALL)
+                .bind(row.signed("num")?)
+                .bind(i64::from(least));
+            close.execute(&self.writer).await?;
+        }
+        Ok(())
     }
 
     /// Keeps the coordinator's share of the total, and deletes what could make a second one.

@@ -9,6 +9,11 @@ const QUESTION: &str = "UPDATE questions SET idx = $2, asked_at_ms = $3, \
      state = CASE state WHEN 'recording' THEN 'open' ELSE state END WHERE num = $1";
 const TOTAL: &str = "UPDATE questions SET total_idx = $2, ended_at_ms = $3, state = 'complete', reason = NULL, \
      waiting = 0 WHERE num = $1";
+/// Only a database from a backup still has these when its question gets a total.
+const FORGET_SECRETS: [&str; 2] = [
+    "DELETE FROM waiting_reports WHERE question = $1",
+    "DELETE FROM aggregates WHERE question = $1",
+];
 const FORGET_STUDY: [&str; 2] = [
     "DELETE FROM admissions WHERE study = $1",
     "DELETE FROM studies WHERE num = $1",
@@ -29,6 +34,11 @@ pub(in crate::store) async fn stored(
         _ => sqlx::query(TOTAL).bind(num).bind(index).bind(cut_at),
     };
     update.execute(tx.conn()).await?;
+    if kind == EntryKind::Total {
+        for sql in FORGET_SECRETS {
+            sqlx::query(sql).bind(num).execute(tx.conn()).await?;
+        }
+    }
     Ok(())
 }
 

@@ -1,7 +1,7 @@
 //! `sum contribute --standing`: a machine answers the questions that its rule allows.
 
 use super::super::record::Record;
-use super::super::words;
+use super::super::{show, words};
 use super::{Contribution, outcome, summary};
 use crate::failure::{Exit, exit_of, in_words, usage};
 use crate::print::{line, plain};
@@ -9,12 +9,13 @@ use anyhow::Result;
 use clap::Args;
 use private_sums::{PrivateSum, read_form};
 use shared::api::sums::QuestionView;
-use shared::ids::{Digest, SubmitterKey, UnixMs};
+use shared::ids::{Digest, QuestionId, SubmitterKey, UnixMs};
 use shared::submitter::job_request::duration_ms;
 use shared::sum::form::Statistics;
 use shared::sum::{Epsilon, Study};
-use std::collections::BTreeSet;
-use std::time::Duration;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+use std::time::{Duration, SystemTime};
 
 const POLL: Duration = Duration::from_secs(5);
 
@@ -24,7 +25,7 @@ pub(super) struct StandingRule {
     #[arg(long, value_name = "KEY", requires = "standing")]
     from: Vec<SubmitterKey>,
     /// Run only this program: statistics, or a function's name or SHA-256; can be repeated
-    /// [default: all that the rules name]
+    /// [default: statistics]
     #[arg(long, value_name = "PROGRAM", requires = "standing")]
     program: Vec<String>,
     /// Answer at most one question in this time, such as 6h or 7d
@@ -40,16 +41,46 @@ fn epsilon(text: &str) -> Result<Epsilon, &'static str> {
     number.ok_or("it is a number from 0.001, with at most 3 decimals")
 }
 
+/// What is wrong with the file, so that it is read again only when it has changed.
+#[derive(Default)]
+struct WrongFile {
+    /// Its size and the time of its last change.
+    version: Option<(u64, SystemTime)>,
+    problems: BTreeMap<QuestionId, String>,
+}
+
+impl WrongFile {
+    fn known(&mut self, path: &Path, question: QuestionId) -> Option<String> {
+        let version = path
+            .metadata()
+            .and_then(|file| Ok((file.len(), file.modified()?)))
+            .ok();
+        if version.is_none() || version != self.version {
+            *self = Self {
+                version,
+                problems: BTreeMap::new(),
+            };
+        }
+        self.problems.get(&question).cloned()
+    }
+}
+
 impl StandingRule {
     /// Returns only with an error that waiting does not mend.
     pub(super) async fn follow(&self, contribution: &Contribution<'_>) -> Result<()> {
         let (study, console) = (&contribution.study.rules, &contribution.session.console);
         let programs = self.programs(study)?;
+        let url = contribution.session.client.address().text();
+        console.say(&words::pairs(&show::rules(
+            &contribution.study,
+            &read_form(study)?,
+            &url,
+        )));
         console.say(&format!(
             "Answering the questions of {} that your rule allows. Press Ctrl-C to stop.",
             study.name
         ));
-        let mut told = BTreeSet::new();
+        let (mut told, mut wrong) = (BTreeSet::new(), WrongFile::default());
         loop {
             let mut problems = BTreeSet::new();
             let mut unanswered =
@@ -58,7 +89,7 @@ impl StandingRule {
             for view in &unanswered {
                 let about = format!("Question {} is not answered: ", words::short(view.id));
                 waited_out(
-                    self.answer(contribution, &programs, view).await,
+                    self.answer(contribution, &programs, view, &mut wrong).await,
                     &about,
                     &mut problems,
                 )?;
@@ -83,7 +114,13 @@ impl StandingRule {
             )));
         }
         if self.program.is_empty() {
-            return Ok(study.programs.clone());
+            // A function can tell its collector something by failing, so the user must have read it.
+            if !study.programs.contains(&Statistics::program()) {
+                return Err(usage(format!(
+                    "{name} has only functions; read them, and name those that may run with --program"
+                )));
+            }
+            return Ok(vec![Statistics::program()]);
         }
         let functions = read_form(study)?.functions;
         let hash = |program: &String| {
@@ -95,8 +132,8 @@ impl StandingRule {
             };
             let hash = (program == "statistics")
                 .then(Statistics::program)
-                .or_else(own)
-                .or(program.parse().ok());
+                .or(program.parse().ok())
+                .or_else(own);
             let hash = hash.filter(|hash| study.programs.contains(hash));
             hash.ok_or_else(|| {
                 usage(format!(
@@ -144,6 +181,7 @@ impl StandingRule {
         contribution: &Contribution<'_>,
         programs: &[Digest],
         view: &QuestionView,
+        wrong: &mut WrongFile,
     ) -> Result<()> {
         let client = &contribution.client;
         let sum = client.private_sum(&contribution.study.rules, view)?;
@@ -151,7 +189,21 @@ impl StandingRule {
         if let Some(option) = self.forbids(programs, &sum, &record, client.now()) {
             return Err(usage(format!("{option} forbids it")));
         }
-        let measurement = contribution.measure(&sum, view).await?;
+        if let Some(words) = wrong.known(&contribution.args.input, view.id) {
+            return Err(usage(words));
+        }
+        let measured = contribution
+            .measure(&sum, view)
+            .await
+            .and_then(|measurement| {
+                contribution.check_nothing_is_guessed(&measurement)?;
+                Ok(measurement)
+            });
+        let measurement = measured.inspect_err(|error| {
+            if exit_of(error) == Exit::Usage {
+                wrong.problems.insert(view.id, in_words(error));
+            }
+        })?;
         let state = Some(contribution.send(&sum, &measurement, &mut record).await?);
         if contribution.session.print.is_json() {
             return line(&summary(&sum, view, &measurement, state).to_string());

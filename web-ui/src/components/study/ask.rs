@@ -159,7 +159,7 @@ fn statistics(texts: &Texts, form: &Form, draft: &Draft<QuestionDraft>) -> Html 
             .chain(groups)
             .collect();
     let of_column = |(at, column): (usize, &shared::sum::form::Column)| {
-        let name = || [("column", column.name.as_str().into())];
+        let name = column.name.as_str();
         let (summed, binned) = (column.name.clone(), column.name.clone());
         let sum = draft.edit(move |draft, is_wanted: bool| {
             draft.statistics.sums.retain(|name| *name != summed);
@@ -184,9 +184,9 @@ fn statistics(texts: &Texts, form: &Form, draft: &Draft<QuestionDraft>) -> Html 
         html! {
             <>
                 if matches!(column.values, Values::Numbers(_)) {
-                    { checkbox(format!("ask-sum-{at}"), texts.say_with("study-sum-and-mean", name()), now.sums.contains(&column.name), &sum) }
+                    { checkbox(format!("ask-sum-{at}"), texts.say_with("study-sum-and-mean", [("column", name.into())]), now.sums.contains(&column.name), &sum) }
                 }
-                { checkbox(format!("ask-histogram-{at}"), texts.say_with("study-histogram-of", name()), now.histograms.iter().any(|one| one.column == column.name), &histogram) }
+                { checkbox(format!("ask-histogram-{at}"), texts.say_with("study-histogram-of", [("column", name.into())]), now.histograms.iter().any(|one| one.column == column.name), &histogram) }
             </>
         }
     };

@@ -22,7 +22,7 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
         let new = match inviting.answer() {
             Some(SumAnswer::Links(new)) => new
                 .iter()
-                .map(|(link, _)| format!("{link}\n"))
+                .map(|(link, key)| format!("{link}\t{key}\n"))
                 .collect::<Vec<_>>()
                 .concat(),
             _ => String::new(),
@@ -69,6 +69,11 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
         );
         Callback::from(move |_| browser::download_text(&name, &links))
     };
+    let shown = links
+        .get()
+        .lines()
+        .filter_map(|line| line.split('\t').next());
+    let shown = shown.collect::<Vec<_>>().join("\n");
     html! {
         <section class="panel" aria-labelledby="contributors-heading">
             <h2 id="contributors-heading">{ texts.say("study-admit") }</h2>
@@ -92,7 +97,7 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
             </div>
             if !links.get().is_empty() {
                 <p role="status">{ texts.say("study-links-what") }</p>
-                <pre id="links" class="tall" tabindex="0"><code>{ links.get() }</code></pre>
+                <pre id="links" class="tall" tabindex="0"><code>{ shown }</code></pre>
                 <p><button type="button" onclick={save}>{ texts.say("study-save-links") }</button></p>
             }
             if let Some(SumAnswer::Contributors(contributors)) = changing.answer() {

@@ -21,13 +21,13 @@ pub(super) enum Shown {
 }
 
 fn name(texts: &Texts, figure: &Figure) -> String {
-    let column = [("column", figure.column.as_str().into())];
+    let column = figure.column.as_str();
     match figure.statistic {
         Statistic::Count if figure.column.is_empty() => texts.say("study-row-count"),
-        Statistic::Count => texts.say_with("study-count-of", column),
-        Statistic::Sum => texts.say_with("study-sum-of", column),
-        Statistic::Mean => texts.say_with("study-mean-of", column),
-        Statistic::Histogram => texts.say_with("study-histogram-of", column),
+        Statistic::Count => texts.say_with("study-count-of", [("column", column.into())]),
+        Statistic::Sum => texts.say_with("study-sum-of", [("column", column.into())]),
+        Statistic::Mean => texts.say_with("study-mean-of", [("column", column.into())]),
+        Statistic::Histogram => texts.say_with("study-histogram-of", [("column", column.into())]),
     }
 }
 
@@ -65,7 +65,7 @@ pub(super) fn table(texts: &Texts, figures: &[Figure], shown: Shown) -> Html {
             .collect(),
         Shown::Total => figures.iter().take(MAX_ROWS).collect(),
     };
-    let left_out = [("count", (figures.len() - rows.len()).into())];
+    let left_out = figures.len() - rows.len();
     let has_noise = figures.iter().any(|figure| figure.noise > 0.0);
     let (of_value, of_noise, of_shift) = (
         texts.say("study-value"),
@@ -109,9 +109,9 @@ pub(super) fn table(texts: &Texts, figures: &[Figure], shown: Shown) -> Html {
                 </table>
             </div>
             if rows.len() < figures.len() && shown == Shown::Report {
-                <p class="note">{ texts.say_with("study-zeros", left_out) }</p>
+                <p class="note">{ texts.say_with("study-zeros", [("count", left_out.into())]) }</p>
             } else if rows.len() < figures.len() && shown == Shown::Total {
-                <p class="note">{ texts.say_with("study-more-figures", left_out) }</p>
+                <p class="note">{ texts.say_with("study-more-figures", [("count", left_out.into())]) }</p>
             }
         </div>
     }

@@ -114,6 +114,10 @@ fn sentence(texts: &Texts, problem: &FileProblem) -> String {
 
 pub(super) fn note(texts: &Texts, note: &FileNote) -> String {
     match note {
+        FileNote::MaybeTotal { line } => texts.say_with(
+            "study-file-maybe-total",
+            [("line", line.to_string().into())],
+        ),
         FileNote::Rounded {
             line,
             column,

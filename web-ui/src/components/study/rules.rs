@@ -26,12 +26,19 @@ pub(crate) fn limits(texts: &Texts) -> Html {
 
 pub(super) fn range(texts: &Texts, Range { min, max, decimals }: Range) -> String {
     let bound = |bound: f64| texts.number_text(&bound.to_string());
-    let (min, max) = (("min", bound(min).into()), ("max", bound(max).into()));
+    let (min, max) = (bound(min), bound(max));
     match decimals {
-        0 => texts.say_with("study-whole-numbers", [min, max]),
+        0 => texts.say_with(
+            "study-whole-numbers",
+            [("min", min.into()), ("max", max.into())],
+        ),
         _ => texts.say_with(
             "study-numbers",
-            [min, max, ("count", u32::from(decimals).into())],
+            [
+                ("min", min.into()),
+                ("max", max.into()),
+                ("count", u32::from(decimals).into()),
+            ],
         ),
     }
 }
