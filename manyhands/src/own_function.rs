@@ -80,7 +80,7 @@ impl FunctionArgs {
                 "--with and --requirements are for Python; a function in JavaScript imports from node_modules",
             ));
         }
-        let (source, notes) = read_text(path)?;
+        let (source, notes) = read_script(path)?;
         for line in notes.lines() {
             console.say(&line);
         }
@@ -186,8 +186,19 @@ pub(super) fn program_name<'a>(
         .ok_or_else(|| usage("give a program, or --function FILE"))
 }
 
-/// Reads a script, which must be text. It is converted like an input of lines, because editors also
-/// save UTF-16 and byte-order marks.
+fn read_script(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
+    let (script, notes) = read_text(path)?;
+    if script.is_empty() || script.contains(&0) {
+        let name = path.display();
+        return Err(usage(format!(
+            "{name} has no function: it is empty or no text"
+        )));
+    }
+    Ok((script, notes))
+}
+
+/// Reads a small file, which must be text. It is converted like an input of lines, because editors
+/// also save UTF-16 and byte-order marks.
 pub(super) fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
     let name = path.display().to_string();
     let unfit = |problem: InputProblem| InputError::Unfit {
@@ -221,9 +232,6 @@ pub(super) fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
         return Err(usage(format!(
             "{name} is not UTF-8 (line {line}); {way_out}"
         )));
-    }
-    if script.is_empty() || script.contains(&0) {
-        return Err(usage(format!("{name} is empty or no text")));
     }
     Ok((script, notes))
 }

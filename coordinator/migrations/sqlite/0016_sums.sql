@@ -7,7 +7,10 @@ CREATE TABLE studies (
     entry BLOB NOT NULL,
     idx BIGINT,
     admitted BIGINT NOT NULL,
-    admitted_at_ms BIGINT
+    admitted_at_ms BIGINT,
+    -- Number of its questions that are on the ledger, and the time of the newest one's block.
+    recorded BIGINT NOT NULL DEFAULT 0,
+    recorded_at_ms BIGINT
 );
 
 CREATE TABLE admissions (
@@ -38,7 +41,8 @@ CREATE TABLE questions (
     ended_at_ms BIGINT
 );
 CREATE INDEX questions_of_study ON questions (study, num);
-CREATE INDEX questions_unfinished ON questions (num) WHERE ended_at_ms IS NULL;
+CREATE INDEX questions_unfinished ON questions (study, num) WHERE ended_at_ms IS NULL;
+CREATE INDEX questions_recording ON questions (study) WHERE state = 'recording';
 
 -- The coordinator's secrets and its share of the sum so far, until it has its share of the total.
 CREATE TABLE aggregates (

@@ -2,6 +2,7 @@
 
 use super::standing_jobs::{published_as, standing_job};
 use super::standing_runs::{run_once, users};
+use super::sums::{admission, open_sum};
 use platform::clock::Clock;
 use reqwest::Method;
 use rustix::time::{ClockId, clock_gettime};
@@ -33,7 +34,23 @@ type Copies = (
     &'static [(&'static str, &'static str)],
 );
 
-const COPIES: [Copies; 14] = [
+const COPIES: [Copies; 17] = [
+    (
+        "studies",
+        "TRUE",
+        &[("num", "n"), ("id", "ID"), ("name", "NAME")],
+    ),
+    ("admissions", "TRUE", &[("contributor", "ID")]),
+    (
+        "questions",
+        "TRUE",
+        &[
+            ("num", "n"),
+            ("id", "ID"),
+            ("state", "'too_few'"),
+            ("ended_at_ms", "1800000000000"),
+        ],
+    ),
     ("audit", "TRUE", &[("num", "n")]),
     ("approved_keys", "TRUE", &[("submitter_key", "ID")]),
     ("tokens", "TRUE", &[("secret_sha256", "ID"), ("id", "NAME")]),
@@ -73,7 +90,7 @@ const COPIES: [Copies; 14] = [
 ];
 
 /// Lists, with `{id}` for the first run of a standing job.
-const LISTS: [(&str, &str); 19] = [
+const LISTS: [(&str, &str); 23] = [
     ("admin/audit", ""),
     ("admin/keys", ""),
     ("admin/pools", ""),
@@ -91,7 +108,11 @@ const LISTS: [(&str, &str); 19] = [
     ("sources", "&owner={owner}"),
     ("sources/{name}/jobs", ""),
     ("sources/{name}/versions", ""),
-    // These have no pages, but they count versions, jobs and runs.
+    ("studies", ""),
+    ("studies/{name}/contributors", ""),
+    ("studies/{name}/questions", ""),
+    // These have no pages, but they count questions, versions, jobs and runs.
+    ("studies/{name}", ""),
     ("sources/{name}", ""),
     ("sources/{name}/chain", ""),
 ];
@@ -126,6 +147,10 @@ impl Filled {
             .ok::<Value>();
         let approval = json!({"key": bob.key(), "note": "Bob"});
         assert!(admin.post("admin/keys", &approval).await.status < 300);
+        let admitted = admission(&open_sum(&server, &bob).await, &bob, &ann);
+        bob.post("studies/scores/contributors", &admitted)
+            .await
+            .ok::<Value>();
         let node = server.volunteer(1).await.key.node_key();
         server.store.pool_add(node, "lab").await.unwrap();
         server.until_stored().await;
@@ -163,6 +188,8 @@ impl Filled {
         self.server.clock.advance(1_000);
         let name = if path.ends_with("versions") {
             "letters"
+        } else if path.starts_with("studies") {
+            "scores"
         } else {
             "air"
         };
@@ -171,7 +198,7 @@ impl Filled {
             .replace("{name}", name)
             .replace("{owner}", &self.owner);
         let before = self.backend_times().await;
-        let is_own = path == "orders" || filter.contains("state");
+        let is_own = path == "orders" || path.ends_with("contributors") || filter.contains("state");
         let user = if is_own { &self.submitter } else { &self.admin };
         let began = clock_gettime(clock);
         let answer = user.ask(Method::GET, &target).begin().await;

@@ -34,14 +34,10 @@ macro_rules! select {
     };
 }
 const GET: &str = select!("q.id = $1");
-const PAGE: &str = select!(
-    "q.study = $1 AND q.num < $2 AND (q.ended_at_ms IS NULL OR $4 = 0) ORDER BY q.num DESC LIMIT $3"
-);
-const ASKED: &str = concat!(
-    "SELECT (SELECT COUNT(*) ",
-    asked!(),
-    ") AS questions FROM studies s WHERE s.num = $1"
-);
+const PAGE: &str = select!("q.study = $1 AND q.num < $2 ORDER BY q.num DESC LIMIT $3");
+const PAGE_UNFINISHED: &str =
+    select!("q.study = $1 AND q.num < $2 AND q.ended_at_ms IS NULL ORDER BY q.num DESC LIMIT $3");
+const ASKED: &str = concat!("SELECT ", asked!(), " FROM studies s WHERE s.num = $1");
 const ADD: &str = "INSERT INTO questions (id, study, entry, state, asked_at_ms, closes_ms, waiting, counted, refused) \
      SELECT $1, num, $3, 'recording', $4, $5, 0, 0, 0 FROM studies WHERE id = $2 \
      ON CONFLICT (id) DO UPDATE SET entry = excluded.entry RETURNING num";
@@ -140,11 +136,14 @@ impl Store {
         before: Option<i64>,
         limit: u32,
     ) -> Result<Page<QuestionRecord, i64>> {
-        let query = sqlx::query(PAGE)
-            .bind(study)
-            .bind(before.unwrap_or(i64::MAX))
-            .bind(one_more(limit))
-            .bind(i64::from(only_unfinished));
+        let query = sqlx::query(if only_unfinished {
+            PAGE_UNFINISHED
+        } else {
+            PAGE
+        })
+        .bind(study)
+        .bind(before.unwrap_or(i64::MAX))
+        .bind(one_more(limit));
         let questions = query
             .fetch_all(&self.reader)
             .await?

@@ -5,6 +5,8 @@ use crate::store::{EntryKind, Result, Tx};
 use shared::ids::UnixMs;
 
 const STUDY: &str = "UPDATE studies SET idx = $2 WHERE num = $1";
+const COUNT: &str = "UPDATE studies SET recorded = recorded + 1, recorded_at_ms = $2 \
+     WHERE num = (SELECT study FROM questions WHERE num = $1 AND idx IS NULL)";
 const QUESTION: &str = "UPDATE questions SET idx = $2, asked_at_ms = $3, \
      state = CASE state WHEN 'recording' THEN 'open' ELSE state END WHERE num = $1";
 const TOTAL: &str = "UPDATE questions SET total_idx = $2, ended_at_ms = $3, state = 'complete', reason = NULL, \
@@ -28,6 +30,13 @@ pub(in crate::store) async fn stored(
     index: i64,
     cut_at: i64,
 ) -> Result<()> {
+    if kind == EntryKind::Question {
+        sqlx::query(COUNT)
+            .bind(num)
+            .bind(cut_at)
+            .execute(tx.conn())
+            .await?;
+    }
     let update = match kind {
         EntryKind::Study => sqlx::query(STUDY).bind(num).bind(index),
         EntryKind::Question => sqlx::query(QUESTION).bind(num).bind(index).bind(cut_at),

@@ -18,21 +18,21 @@ pub struct StudyRecord {
     pub view: StudyView,
 }
 
-/// Questions that the ledger has or will have.
+/// Number of the questions of the study `s` that the ledger has or will have.
 macro_rules! asked {
     () => {
-        "FROM questions q WHERE q.study = s.num AND (q.idx IS NOT NULL OR q.state = 'recording')"
+        "s.recorded + (SELECT COUNT(*) FROM questions q WHERE q.study = s.num AND q.state = 'recording') AS questions"
     };
 }
 pub(super) use asked;
 macro_rules! select {
     ($tail:literal) => {
         concat!(
-            "SELECT num, id, name, owner_key, entry, idx, admitted, admitted_at_ms, (SELECT COUNT(*) ",
+            "SELECT num, id, name, owner_key, entry, idx, admitted, admitted_at_ms, ",
             asked!(),
-            ") AS questions, (SELECT MAX(q.asked_at_ms) ",
-            asked!(),
-            ") AS asked_at_ms FROM studies s WHERE ",
+            ", COALESCE((SELECT MAX(q.asked_at_ms) FROM questions q ",
+            "WHERE q.study = s.num AND q.state = 'recording'), s.recorded_at_ms) AS asked_at_ms ",
+            "FROM studies s WHERE ",
             $tail
         )
     };
