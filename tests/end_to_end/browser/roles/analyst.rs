@@ -9,6 +9,14 @@ const SALES: &[u8] = b"Ort;Jahr;Umsatz\r\nM\xfcnchen;2025;3,5\r\n=1+1;2025;2\r\n
 const ROWS: &str =
     "const mapRow = row => ({ place: row.Ort, year: number(row.Jahr), sold: number(row.Umsatz) })";
 
+/// Sets two fields of the chart before the worker can answer the first change.
+const BARS_BY_YEAR: &str = "for (const [id, value] of [['chart-kind', '0'], ['chart-x', '1']]) {
+        const select = document.getElementById(id);
+        select.value = value;
+        select.dispatchEvent(new Event('input', {bubbles: true}));
+    }
+    return ''";
+
 #[test]
 fn a_table_in_an_old_encoding_becomes_a_chart_and_a_spreadsheet() {
     let mut cluster = Cluster::start(&[]);
@@ -45,6 +53,8 @@ fn a_table_in_an_old_encoding_becomes_a_chart_and_a_spreadsheet() {
         until_has(&browser, &format!("#chart {drawn}"));
         browser.assert_state_is_in_order(&format!("analyst-{}-en", kind.replace(' ', "-")));
     }
+    browser.string(BARS_BY_YEAR);
+    browser.until_text("#chart .bars li", "2026, 2026");
     browser.fill("#search-rows", "münch");
     browser.until_text("#rows-shown", "of 2");
 

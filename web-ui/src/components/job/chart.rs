@@ -9,12 +9,28 @@ use yew::prelude::*;
 
 const KINDS: [ChartKind; 3] = [ChartKind::Bars, ChartKind::Lines, ChartKind::HeatMap];
 
+/// Sets one field of a chart.
+pub(super) struct ChartChange {
+    drawn: ChartChoice,
+    set: fn(&mut ChartChoice, Option<u32>),
+    to: Option<u32>,
+}
+
+impl ChartChange {
+    /// Changes the user's last choice, or the drawn chart if there was none.
+    pub(super) fn apply(&self, last: Option<ChartChoice>) -> ChartChoice {
+        let mut choice = last.unwrap_or(self.drawn);
+        (self.set)(&mut choice, self.to);
+        choice
+    }
+}
+
 #[derive(Properties, PartialEq)]
 pub(super) struct ResultChartProps {
     pub(super) page: Rc<RowsPage>,
     /// Names of the columns.
     pub(super) names: Vec<String>,
-    pub(super) on_choose: Callback<ChartChoice>,
+    pub(super) on_change: Callback<ChartChange>,
 }
 
 /// Without a chart, offers one if a column has numbers.
@@ -26,11 +42,16 @@ pub(super) fn ResultChart(props: &ResultChartProps) -> Html {
         let Some((value, _)) = kinds.filter(|(_, kind)| kind.is_number()).last() else {
             return Html::default();
         };
-        let onclick = props.on_choose.reform(move |_: MouseEvent| ChartChoice {
+        let drawn = ChartChoice {
             kind: ChartKind::Bars,
             x: 0,
             y: None,
             value,
+        };
+        let onclick = props.on_change.reform(move |_: MouseEvent| ChartChange {
+            drawn,
+            set: |_, _| {},
+            to: None,
         });
         return html! { <p><button type="button" id="draw-chart" {onclick}>{ texts.say("job-chart-draw") }</button></p> };
     };
@@ -119,10 +140,10 @@ fn choices(texts: &Texts, props: &ResultChartProps, choice: ChartChoice) -> Html
                  chosen: Option<usize>,
                  options: Vec<(AttrValue, AttrValue)>,
                  set: fn(&mut ChartChoice, Option<u32>)| {
-        let on_choose = props.on_choose.reform(move |value: String| {
-            let mut choice = choice;
-            set(&mut choice, value.parse().ok());
-            choice
+        let on_choose = props.on_change.reform(move |value: String| ChartChange {
+            drawn: choice,
+            set,
+            to: value.parse().ok(),
         });
         let value = chosen.map(|number| number.to_string()).unwrap_or_default();
         html! { <div class="field"><label for={id}>{ label }</label><Select {id} {value} {options} {on_choose} /></div> }

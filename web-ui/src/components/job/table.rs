@@ -1,6 +1,6 @@
 //! Result with rows and columns. The worker sorts and searches it, and returns a page of rows.
 
-use super::chart::ResultChart;
+use super::chart::{ChartChange, ResultChart};
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::input_value;
@@ -17,6 +17,42 @@ use yew::prelude::*;
 
 /// Pause in typing after which the text is searched, ms.
 const TYPING_MS: u32 = 200;
+
+/// What the user has asked for. The rows and the chart on the page may be older, so each change
+/// begins with this.
+struct Wanted(RowsQuery);
+
+enum Change {
+    Search(String),
+    /// The first time numbers begin with the highest, and words with the first letter.
+    Sort {
+        column: u32,
+        is_number: bool,
+    },
+    Turn {
+        first: u32,
+    },
+    Chart(ChartChange),
+}
+
+impl Reducible for Wanted {
+    type Action = Change;
+
+    fn reduce(self: Rc<Self>, change: Change) -> Rc<Self> {
+        let mut query = self.0.clone();
+        match change {
+            Change::Search(text) => (query.search, query.first) = (text, 0),
+            Change::Sort { column, is_number } => {
+                let sorted = query.sort.filter(|(by, _)| *by == column);
+                let is_descending = sorted.map_or(is_number, |(_, before)| !before);
+                (query.sort, query.first) = (Some((column, is_descending)), 0);
+            }
+            Change::Turn { first } => query.first = first,
+            Change::Chart(change) => query.chart = Some(change.apply(query.chart)),
+        }
+        Rc::new(Self(query))
+    }
+}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct TableProps {
@@ -38,11 +74,13 @@ pub(crate) fn Table(
 ) -> Html {
     let texts = use_texts();
     let chart = *chart;
-    let query = use_state(|| RowsQuery {
-        sort: chart.map(|chart| (chart.value, true)),
-        ..RowsQuery::default()
+    let wanted = use_reducer(|| {
+        Wanted(RowsQuery {
+            sort: chart.map(|chart| (chart.value, true)),
+            ..RowsQuery::default()
+        })
     });
-    let (page, error) = use_rows(*sha256, (*query).clone());
+    let (page, error) = use_rows(*sha256, wanted.0.clone());
     let Some(page) = page else {
         return match error {
             Some(error) => html! { <ErrorBox {error} is_final=true /> },
@@ -51,40 +89,22 @@ pub(crate) fn Table(
             }
         };
     };
-    let ask = {
-        let query = query.setter();
-        Callback::from(move |wanted: RowsQuery| query.set(wanted))
-    };
-    let search = {
-        let (ask, before) = (ask.clone(), (*query).clone());
-        Callback::from(move |event: InputEvent| {
-            ask.emit(RowsQuery {
-                search: input_value(&event),
-                first: 0,
-                ..before.clone()
-            });
-        })
-    };
+    let ask = Callback::from(wanted.dispatcher());
+    let search = ask.reform(|event: InputEvent| Change::Search(input_value(&event)));
     let names = column_names(&texts, columns, &page);
     let find = texts.say_with("job-rows-search", [("count", page.total.into())]);
-    let on_choose = {
-        let before = (*query).clone();
-        ask.reform(move |choice| RowsQuery {
-            chart: Some(choice),
-            ..before.clone()
-        })
-    };
+    let on_change = ask.reform(Change::Chart);
     html! {
         <div id="preview" class={if page.chart.is_some() { "two" } else { "stack" }}>
-            <ResultChart page={Rc::clone(&page)} names={names.clone()} {on_choose} />
+            <ResultChart page={Rc::clone(&page)} names={names.clone()} {on_change} />
             <div class="stack">
                 <div class="find wide">
                     <Icon name={IconName::Find} />
-                    <input id="search-rows" type="search" aria-label={find.clone()} placeholder={find} value={query.search.clone()} oninput={search} />
+                    <input id="search-rows" type="search" aria-label={find.clone()} placeholder={find} value={wanted.0.search.clone()} oninput={search} />
                 </div>
                 <div class="result-table" tabindex="0" role="region" aria-label={texts.say("job-rows-label")}>
                     <table class="dense stay">
-                        <thead><tr>{ for names.iter().zip(0..).map(|(name, column)| head(&page, &query, (name.as_str(), column), &ask)) }</tr></thead>
+                        <thead><tr>{ for names.iter().zip(0..).map(|(name, column)| head(&page, name, column, &ask)) }</tr></thead>
                         <tbody>{ for page.rows.iter().map(|row| line(&texts, &page, row)) }</tbody>
                     </table>
                 </div>
@@ -166,24 +186,12 @@ fn is_number(page: &RowsPage, column: usize) -> bool {
     kind.is_some_and(|kind| kind.is_number())
 }
 
-/// A column's name, which sorts by it. The first time numbers begin with the highest and words with
-/// the first letter. `query` may be newer than the rows: the user may be typing.
-fn head(
-    page: &RowsPage,
-    query: &RowsQuery,
-    (name, column): (&str, u32),
-    ask: &Callback<RowsQuery>,
-) -> Html {
+/// A column's name, which sorts by it.
+fn head(page: &RowsPage, name: &str, column: u32, ask: &Callback<Change>) -> Html {
     let is_number = is_number(page, column as usize);
     let sorted = page.query.sort.filter(|(by, _)| *by == column);
     let is_descending = sorted.map(|(_, is_descending)| is_descending);
-    let wanted = RowsQuery {
-        sort: Some((column, is_descending.map_or(is_number, |before| !before))),
-        first: 0,
-        ..query.clone()
-    };
-    let ask = ask.clone();
-    let sort = Callback::from(move |_: MouseEvent| ask.emit(wanted.clone()));
+    let sort = ask.reform(move |_: MouseEvent| Change::Sort { column, is_number });
     let (direction, arrow) = match is_descending {
         Some(true) => (Some("descending"), " ↓"),
         Some(false) => (Some("ascending"), " ↑"),
@@ -213,19 +221,11 @@ fn line(texts: &Texts, page: &RowsPage, row: &[String]) -> Html {
 }
 
 /// Which rows these are, and buttons for others.
-fn turning(texts: &Texts, page: &RowsPage, ask: &Callback<RowsQuery>) -> Html {
+fn turning(texts: &Texts, page: &RowsPage, ask: &Callback<Change>) -> Html {
     let first = page.query.first;
     let shown = u32::try_from(page.rows.len()).unwrap_or(u32::MAX);
     let next = first.saturating_add(shown);
-    let turn = |to: u32| {
-        let (ask, query) = (ask.clone(), page.query.clone());
-        Callback::from(move |_: MouseEvent| {
-            ask.emit(RowsQuery {
-                first: to,
-                ..query.clone()
-            });
-        })
-    };
+    let turn = |first: u32| ask.reform(move |_: MouseEvent| Change::Turn { first });
     html! {
         <div class="row">
             <p class="note" id="rows-shown" role="status">
