@@ -6,6 +6,7 @@ use shared::sum::Study;
 use shared::sum::form::{Form, Range, Statistics, Values};
 use shared::text::plain::{hidden_in, plain_lines};
 use std::collections::BTreeSet;
+use unicode_normalization::UnicodeNormalization as _;
 
 const MAX_ROWS: u32 = 10_000_000;
 const MAX_COLUMNS: usize = 256;
@@ -139,12 +140,14 @@ pub(crate) fn vdaf(bound: Bound, len: usize) -> Result<Vdaf, RulesError> {
     })
 }
 
-/// Names are compared in this form, as people type them in many ways.
+/// Names are compared in this form, as people type them in many ways, and some programs save an
+/// accent apart from its letter.
 pub(crate) fn fold(name: &str) -> String {
-    name.split_whitespace()
-        .collect::<Vec<_>>()
-        .join(" ")
-        .to_lowercase()
+    let words = name.split_whitespace().collect::<Vec<_>>().join(" ");
+    if words.is_ascii() {
+        return words.to_ascii_lowercase();
+    }
+    words.to_lowercase().nfc().collect()
 }
 
 fn check_names<'a>(what: &str, names: impl Iterator<Item = &'a String>) -> Result<(), RulesError> {

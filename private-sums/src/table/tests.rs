@@ -53,6 +53,7 @@ fn one_table_is_read_in_all_its_forms() {
         plain.as_bytes(),
         plain.trim_end().as_bytes(),
         plain.replace('\n', "\r").as_bytes(),
+        plain.replace('ö', "o\u{308}").as_bytes(),
         &utf16.flat_map(u16::to_le_bytes).collect::<Vec<_>>(),
         "\u{feff}sep=;\r\nRain ;CITY;;\r\n−3,5;köln;;\r\n;;;\r\n1.200;New\u{a0}York;;\r\n;Köln\r\n".as_bytes(),
         "Rain, by city\n\nnote,city,rain\n\"two\nlines\", \"Köln\" , -3.50\n5\" pipe,New York,\"1,200\"\n,Köln\n".as_bytes(),
