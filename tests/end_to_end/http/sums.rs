@@ -12,12 +12,14 @@ use shared::api::sums::{
     ChangeContributors, CloseQuestion, PostQuestion, PostStudy, QuestionState, QuestionView,
     ReportState, ReportView, SignedAdmission, StudyView,
 };
-use shared::ids::UnixMs;
-
+use shared::ids::{RequestNonce, UnixMs};
 use shared::ledger::fixture::{ack_key, sums};
 use shared::sum::{Admission, Epsilon, OpenQuestion, Question, Signed, Study};
+use std::time::Duration;
 use tests::asked::Answer;
 use tests::server::TestServer;
+use tests::small_disk::SmallDisk;
+use tests::temp_dir::temp_dir;
 use tests::user::TestUser;
 
 /// Shorter than the lease of a test server.
@@ -36,18 +38,30 @@ fn question(server: &TestServer, study: &Signed<Study>, collector: &TestUser) ->
 
 /// Records the study `scores` and a question, which spends all its budget.
 pub(super) async fn open_sum(server: &TestServer, owner: &TestUser) -> PrivateSum {
+    let study = record_study(server, owner, 1).await;
+    let sum = record_question(server, &study, owner).await;
+    server.until_stored().await;
+    sum
+}
+
+async fn record_study(server: &TestServer, owner: &TestUser, questions: u32) -> Signed<Study> {
     let study = Study {
         owner_key: owner.key(),
         epsilon: Epsilon(1000),
-        budget: Epsilon(1000),
+        budget: Epsilon(1000 * questions),
         ..sums::study()
     };
-    let (study, store) = (
-        Signed::sign(study, server.chain, owner.secret()),
-        &server.store,
-    );
-    store.study_add(&server.lease, &study).await.unwrap();
-    let question = question(server, &study, owner);
+    let study = Signed::sign(study, server.chain, owner.secret());
+    server.store.study_add(&server.lease, &study).await.unwrap();
+    study
+}
+
+async fn record_question(
+    server: &TestServer,
+    study: &Signed<Study>,
+    owner: &TestUser,
+) -> PrivateSum {
+    let (question, store) = (question(server, study, owner), &server.store);
     let secrets = Secrets {
         hpke_seed: [1; 32],
         verify_key: [2; 32],
@@ -56,14 +70,24 @@ pub(super) async fn open_sum(server: &TestServer, owner: &TestUser) -> PrivateSu
     let (opening, _) = secrets
         .open(server.chain, question.id(), leader, &ack_key(3))
         .unwrap();
-    let sum = PrivateSum::new(server.chain, study, OpenQuestion { question, opening }).unwrap();
+    let sum = PrivateSum::new(
+        server.chain,
+        study.clone(),
+        OpenQuestion { question, opening },
+    )
+    .unwrap();
     let record = store.study_get("scores").await.unwrap().unwrap();
     store
         .question_add(&server.lease, &record, &sum, &secrets, server.clock.now())
         .await
         .unwrap();
-    server.until_stored().await;
     sum
+}
+
+async fn admit_owner(sum: &PrivateSum, owner: &TestUser) {
+    let admitted = admission(sum, owner, owner);
+    let path = "studies/scores/contributors";
+    owner.post(path, &admitted).await.ok::<StudyView>();
 }
 
 /// The body with which `signer` admits a contributor.
@@ -110,16 +134,62 @@ async fn a_question_takes_no_report_from_its_closing_time_on() {
     let path = format!("questions/{}", sum.open.id());
     let state = async || owner.get(&path).await.ok::<QuestionView>().state;
     assert_eq!(state().await, QuestionState::Open);
-    let admitted = admission(&sum, &owner, &owner);
-    owner
-        .post("studies/scores/contributors", &admitted)
-        .await
-        .ok::<StudyView>();
+    admit_owner(&sum, &owner).await;
     server.clock.advance(OPEN_MS);
     assert_eq!(
         send(&sum, &owner, &report(&sum, &owner)).await.code(),
         ProblemCode::SumConflict
     );
+}
+
+#[tokio::test]
+async fn questions_that_wait_for_their_helper_leave_turns_to_others() {
+    /// The leader works on 32 at once.
+    const QUESTIONS: u32 = 36;
+    let server = TestServer::start().await;
+    let owner = server.submitter();
+    let study = record_study(&server, &owner, QUESTIONS).await;
+    let mut sums = Vec::new();
+    for _ in 0..QUESTIONS {
+        sums.push(record_question(&server, &study, &owner).await);
+    }
+    server.until_stored().await;
+    admit_owner(&sums[0], &owner).await;
+    for sum in &sums {
+        let sent = send(sum, &owner, &report(sum, &owner)).await;
+        assert_eq!(sent.ok::<ReportView>().state, ReportState::Waiting);
+    }
+    let each_says_why_it_waits = async {
+        let mut looks = tokio::time::interval(Duration::from_millis(20));
+        for sum in &sums {
+            let path = format!("questions/{}", sum.open.id());
+            while owner.get(&path).await.ok::<QuestionView>().reason.is_none() {
+                looks.tick().await;
+            }
+        }
+    };
+    let limit = Duration::from_mins(1);
+    tokio::time::timeout(limit, each_says_why_it_waits)
+        .await
+        .unwrap();
+}
+
+#[tokio::test]
+#[ignore = "needs the right to mount"]
+async fn reports_are_refused_while_the_disk_is_nearly_full() {
+    let directory = temp_dir();
+    let disk = SmallDisk::mount(directory.path());
+    let server = TestServer::builder().disk(directory.path()).start().await;
+    let owner = server.submitter();
+    let sum = open_sum(&server, &owner).await;
+    admit_owner(&sum, &owner).await;
+    let report = report(&sum, &owner);
+    disk.fill();
+    let problem = send(&sum, &owner, &report).await.problem();
+    assert!(problem.detail.contains("nearly full"), "{problem:?}");
+    disk.make_room();
+    let sent = send(&sum, &owner, &report).await;
+    assert_eq!(sent.ok::<ReportView>().state, ReportState::Waiting);
 }
 
 on_both_databases! {
@@ -148,6 +218,12 @@ on_both_databases! {
         }
         let id = sum.open.id();
         assert_eq!(server.store.question_get(id).await.unwrap().unwrap().waiting, 1);
+        // Contributors take no room from the nonces of submitters.
+        for _ in 0..2 {
+            let own = ann.ask(Method::GET, &format!("questions/{id}/report"));
+            let own = own.with_nonce(RequestNonce([7; 16])).send().await;
+            assert_eq!(own.ok::<ReportView>().state, ReportState::Waiting);
+        }
 
         let close = async |without_total| {
             owner.post(&format!("questions/{id}/close"), &CloseQuestion { without_total }).await

@@ -1,11 +1,13 @@
 //! What does not count, and what gives no total.
 
 use super::{Party, SCORES, assert_fails, create, sum, values, with_helper};
+use serde_json::Value;
 use shared::api::sums::PostStudy;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::fixture::{submitter, sums};
 use shared::sum::{Invitation, Signed};
+use tests::between::{Deed, between};
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 use tests::user::TestUser;
@@ -161,6 +163,36 @@ fn the_next_question_waits_for_the_interval() {
         1,
         "allows the next question in",
     );
+}
+
+#[test]
+fn an_owner_notices_a_coordinator_that_answers_with_another_study_or_question() {
+    let (cluster, _nodes) = with_helper(&[]);
+    let [_] = create(&cluster, "scores", SCORES);
+    let _ = sum(&cluster, "ask scores --count").ended(0);
+    let read = |path| cluster.get(path).unwrap().1;
+    let study: &[u8] = read("/api/v1/studies/scores").leak();
+    let questions: Value =
+        serde_json::from_slice(&read("/api/v1/studies/scores/questions")).unwrap();
+    let question = questions["items"][0].to_string().leak().as_bytes();
+    let url = between(&cluster, move |asked| match asked {
+        "POST /api/v1/studies" => Deed::Instead(study),
+        "POST /api/v1/studies/scores/questions" => Deed::Instead(question),
+        _ => Deed::Honest,
+    });
+    cluster
+        .user
+        .file("stricter.toml", SCORES.replace("= 3", "= 30"));
+    for (words, cause) in [
+        (
+            ["create", "scores", "--rules", "stricter.toml"],
+            "other rules than yours",
+        ),
+        (["ask", "scores", "--sum", "score"], "another question"),
+    ] {
+        let args = [&["sum"], words.as_slice(), &["--url", &url]].concat();
+        assert_fails(cluster.user.run(&args), 7, cause);
+    }
 }
 
 #[test]

@@ -46,12 +46,11 @@ pub(in super::super) async fn own(
     Path(id): Path<QuestionId>,
     Reader(caller): Reader,
 ) -> Result<Json<ReportView>, ApiError> {
+    // The nonce is not used up. Anybody may contribute to an open study, and could fill the memory
+    // for nonces, which the reads of submitters need.
     let (record, key) = (question(&api, id).await?, signer(&caller)?.key);
     let state = match api.store.report_get(record.num, key).await? {
-        Some((_, state)) => {
-            caller.read_once(&api)?;
-            state
-        }
+        Some((_, state)) => state,
         None if admission(&api, &record, key).await?.is_some() => ReportState::Missing,
         None => ReportState::NotAdmitted,
     };
