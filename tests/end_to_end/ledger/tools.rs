@@ -5,6 +5,7 @@ use signed_note::{Note, StandardVerifier, VerifierList};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use tests::cluster::Cluster;
+use tests::command_line::Ran;
 use tests::verifier::{Refused, both_refuse, by_python};
 use tlog_tiles::{
     Checkpoint, Error, Tile, TileHashReader, TileReader, check_record, check_tree, prove_record,
@@ -66,6 +67,13 @@ impl TileReader for Served<'_> {
     fn save_tiles(&self, _: &[Tile], _: &[Vec<u8>]) {}
 }
 
+/// The number of entries that the verifier in Python says it has checked.
+fn verified_entries(said: &Ran) -> u64 {
+    let (before, _) = said.text().split_once(" entries").expect("it counts them");
+    let number = before.rsplit(' ').next().unwrap_or_default();
+    number.parse().expect("it is a number")
+}
+
 #[test]
 fn a_real_ledger_is_read_and_verified_by_tools_that_know_nothing_of_us() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 70_000);
@@ -103,12 +111,17 @@ fn a_real_ledger_is_read_and_verified_by_tools_that_know_nothing_of_us() {
     }
 
     let url = format!("{}{LEDGER}", cluster.url());
-    let said = by_python(&[url]).ended(0);
-    let words = format!("{size} entries");
-    assert!(said.text().contains(&words), "{}", said.text());
+    // The ledger may still grow.
+    assert!(verified_entries(&by_python(&[url]).ended(0)) >= size);
     let _ = cluster.run(&["ledger", "export", "out"]).ended(0);
     let folder = cluster.user.home().join("out");
-    let _ = by_python(&[&folder]).ended(0);
+    let exported = std::fs::read(folder.join("checkpoint")).expect("it was exported");
+    let exported = Note::from_bytes(&exported).expect("signed_note reads it");
+    let exported = Checkpoint::from_bytes(exported.text()).expect("tlog_tiles reads it");
+    assert_eq!(
+        verified_entries(&by_python(&[&folder]).ended(0)),
+        exported.size()
+    );
     // Which rule breaks depends on the field that is changed.
     let signature = cluster.certs()[0].agree[0].signature.0;
     for (what, rules) in [
