@@ -189,3 +189,29 @@ impl<'a, T: Transport> RequestSender<'a, T> {
 fn not_found() -> ClientError {
     ClientError::Refused(Box::new(Problem::new(ProblemCode::NotFound, "")))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::call::Caller;
+    use crate::client::Client;
+    use crate::scripted::{Scripted, ScriptedAnswer};
+    use futures_util::FutureExt as _;
+
+    #[test]
+    fn a_request_that_arrived_twice_is_sent_again_only_if_it_is_idempotent() {
+        let answer = |call: Call| {
+            let replayed = ScriptedAnswer::refused(ProblemCode::ReplayedRequest);
+            let mut transport = Scripted::new([replayed, ScriptedAnswer::json(&7)]);
+            transport.tries = 2;
+            let asking = async { Client::open(transport).await?.json::<u8>(&call).await };
+            asking.now_or_never().unwrap().map_err(|error| error.code())
+        };
+        let call = || Call::get(Caller::Key, "jobs");
+        assert_eq!(answer(call()), Ok(7));
+        assert_eq!(
+            answer(call().once()),
+            Err(Some(ProblemCode::ReplayedRequest))
+        );
+    }
+}

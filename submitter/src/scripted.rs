@@ -68,6 +68,8 @@ pub(crate) struct Scripted {
     pub(crate) requests: RefCell<Vec<(Caller, Vec<Header>)>>,
     /// Method, path and query of each request.
     pub(crate) asked: RefCell<Vec<String>>,
+    /// How often it may send a request.
+    pub(crate) tries: u32,
     /// The time that it has waited.
     waited: Cell<Duration>,
 }
@@ -92,6 +94,7 @@ impl Scripted {
             answers: RefCell::new(answers.collect()),
             requests: RefCell::default(),
             asked: RefCell::default(),
+            tries: 1,
             waited: Cell::default(),
         }
     }
@@ -136,7 +139,7 @@ impl Transport for Scripted {
     fn retry_limit(&self) -> RetryLimit {
         RetryLimit {
             time: Duration::ZERO,
-            tries: 1,
+            tries: self.tries,
         }
     }
 

@@ -61,6 +61,7 @@ mod standing_jobs;
 mod standing_outputs;
 mod standing_runs;
 mod standing_writers;
+mod stored_data;
 mod submit;
 mod subset;
 mod sums;

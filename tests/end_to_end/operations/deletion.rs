@@ -146,6 +146,18 @@ fn a_source_and_a_key_are_deleted_and_what_uses_them_stops() {
 }
 
 #[test]
+fn a_node_that_keeps_a_damaged_database_does_not_call_the_data_erased() {
+    let (cluster, nodes) = Cluster::start_with_storage(1, &[]);
+    marked(&cluster, "patientname", 10);
+    let publish = words("source publish visits --input input.txt --everybody");
+    let _ = cluster.run(&publish).ended(0);
+    let damaged = nodes.directory("s1").join("storage.sqlite.damaged-1");
+    std::fs::write(damaged, "patientname").unwrap();
+    let report = deleted(&cluster, || cluster.run(&words("source delete visits")));
+    assert_eq!(states(&report), ["erased", "deleted"]);
+}
+
+#[test]
 fn bytes_that_another_job_needs_stay_and_postgres_forgets_the_rest() {
     let database = postgres::new_database();
     let mut cluster = Cluster::start(&["--database", &database, "--blobs", "blobs"]);
