@@ -58,19 +58,20 @@ pub(crate) fn run(args: &DemoArgs) -> Result<()> {
     let target = Metadata::read()?.target_directory()?;
     let binary = target.join("debug").join("manyhands");
     let folder = target.join("demo").join(args.port.to_string());
-    run_with(binary, folder, args)
+    run_with(binary, folder, args, &Interrupt::listen()?)
 }
 
 /// Runs both demos with this binary on free ports, each until its result.
 pub(crate) fn rehearse(binary: &Path) -> Result<()> {
     let folder = Metadata::read()?.target_directory()?.join("demo/rehearsal");
+    let interrupt = Interrupt::listen()?;
     for private in [false, true] {
         let args = DemoArgs {
             port: free_port()?,
             once: true,
             private,
         };
-        run_with(binary.to_owned(), folder.clone(), &args)?;
+        run_with(binary.to_owned(), folder.clone(), &args, &interrupt)?;
     }
     Ok(())
 }
@@ -81,7 +82,12 @@ fn free_port() -> Result<u16> {
     Ok(address.context("no port is free")?.port())
 }
 
-fn run_with(binary: PathBuf, folder: PathBuf, args: &DemoArgs) -> Result<()> {
+fn run_with(
+    binary: PathBuf,
+    folder: PathBuf,
+    args: &DemoArgs,
+    interrupt: &Interrupt,
+) -> Result<()> {
     let demo = Demo {
         binary,
         folder,
@@ -89,10 +95,9 @@ fn run_with(binary: PathBuf, folder: PathBuf, args: &DemoArgs) -> Result<()> {
     };
     port_is_free(args.port)?;
     empty_folder(&demo.folder)?;
-    let interrupt = Interrupt::listen()?;
     let mut processes = Processes::new();
     if args.private {
-        private::run(&demo, &mut processes, &interrupt)?;
+        private::run(&demo, &mut processes, interrupt)?;
     } else {
         let input = demo.folder.join("input.rs");
         let metadata = Metadata::read()?;
@@ -100,14 +105,14 @@ fn run_with(binary: PathBuf, folder: PathBuf, args: &DemoArgs) -> Result<()> {
             "input: the first 32 MiB of .rs files of all packages",
             || corpus::write(&metadata.package_folders()?, &input),
         )?;
-        demo.start(&mut processes, &interrupt)?;
-        let counts = demo.count_words(&mut processes, &interrupt, &input)?;
-        demo.show(&mut processes, &interrupt, &input, &counts)?;
+        demo.start(&mut processes, interrupt)?;
+        let counts = demo.count_words(&mut processes, interrupt, &input)?;
+        demo.show(&mut processes, interrupt, &input, &counts)?;
     }
     if !args.once {
         println!("page: {}", demo.server.url());
         println!("serving on until Ctrl-C");
-        processes.watch(&interrupt)?;
+        processes.watch(interrupt)?;
     }
     Ok(())
 }

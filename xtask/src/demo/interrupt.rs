@@ -9,6 +9,7 @@ use std::time::Duration;
 pub(super) struct Interrupt(Receiver<()>);
 
 impl Interrupt {
+    /// A process can call this only once.
     pub(super) fn listen() -> Result<Self> {
         let (sender, receiver) = sync_channel(1);
         // If the queue is full, a signal is already waiting there.
