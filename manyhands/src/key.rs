@@ -65,7 +65,7 @@ pub(super) enum KeyCommand {
         before_help = "Examples:\n  manyhands key quota 1f2e3d4c --bytes 50GiB --fuel 5e14\n  manyhands key quota 1f2e3d4c --tasks none"
     )]
     Quota(usage::QuotaArgs),
-    /// Stop all jobs of a key, and delete its jobs' data, sources and uploads on all servers
+    /// Stop and delete the jobs, sources, uploads and private sums of a key, on all servers
     #[command(before_help = "Examples:\n  manyhands key delete 1f2e3d4c --yes")]
     Delete(delete::DeleteArgs),
 }
@@ -107,7 +107,7 @@ pub(super) struct ApproveArgs {
 pub(super) struct RevokeArgs {
     /// Approved key, or its first digits, as listed by `key list`
     public_key: IdArg<SubmitterKey>,
-    /// Also stop its jobs and standing jobs, which continue otherwise
+    /// Also stop its jobs, standing jobs and private sums, which continue otherwise
     #[arg(long)]
     cancel_jobs: bool,
     #[command(flatten)]
@@ -221,7 +221,8 @@ async fn revoke_and_cancel(args: &RevokeArgs, console: &Console) -> Result<()> {
     session.print.show(&answer, || {
         let jobs = counted(cancelled.jobs, "job");
         let standing_jobs = counted(cancelled.standing_jobs, "standing job");
-        format!("key {key} is not approved; stopped: {jobs} and {standing_jobs}")
+        let questions = counted(cancelled.questions, "question");
+        format!("key {key} is not approved; stopped: {jobs}, {standing_jobs} and {questions}")
     })
 }
 

@@ -203,6 +203,11 @@ impl Plan {
         self.figures(numbers, reports, self.vdaf.noise(self.epsilon))
     }
 
+    /// Size of one aggregator's share of the total.
+    pub fn share_bytes(&self) -> usize {
+        self.vdaf.zero().len()
+    }
+
     /// The figures of a total of no reports. They show the noise before a question is asked.
     pub fn blank(&self) -> Vec<Figure> {
         let len = match &self.program {

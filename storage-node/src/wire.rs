@@ -239,12 +239,15 @@ pub struct PutBlobs {
 }
 
 /// Asks the node to delete blobs at once. Releases up to 0.2.0 do not know this request.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delete {
     /// With this many entries, the log has the ends of all that used the blobs.
     pub log_size: u64,
     /// At most [`MAX_DIGESTS`].
     pub blobs: Vec<Digest>,
+    /// Hashes of the Openings of questions. Their helper deletes what it keeps of them. At most
+    /// [`MAX_DIGESTS`].
+    pub openings: Vec<Digest>,
     /// No more blobs follow: the node erases what is left of them in its database.
     pub is_last: bool,
 }

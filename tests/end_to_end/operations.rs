@@ -22,7 +22,7 @@ fn words(line: &str) -> Vec<&str> {
 
 /// Runs a deletion until it is done, and returns its report. On a busy machine a server may have to
 /// wait at first.
-fn deleted(cluster: &Cluster, delete: impl Fn() -> Ran) -> serde_json::Value {
+pub(crate) fn deleted(cluster: &Cluster, delete: impl Fn() -> Ran) -> serde_json::Value {
     let ended = cluster.until("it is deleted", |_| {
         Some(delete()).filter(|ran| ran.code != 6)
     });

@@ -1,11 +1,14 @@
 //! Private sums on the command line, with both aggregators in processes of their own.
 
+mod deletion;
 mod guide;
 mod kills;
 mod refusals;
 mod standing;
 
 use serde_json::Value;
+use shared::ids::SubmitterKey;
+use shared::sum::Invitation;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran};
 use tests::storage_nodes::StorageNodes;
@@ -61,6 +64,12 @@ impl Party {
             url: cluster.url(),
             words,
         }
+    }
+
+    fn invited_key(&self) -> SubmitterKey {
+        let link = std::fs::read_to_string(self.user.home().join("link.txt")).unwrap();
+        let invitation = Invitation::parse(link.split_once('#').unwrap().1);
+        invitation.unwrap().key.submitter_key()
     }
 
     fn args<'a>(&'a self, more: &[&'a str]) -> Vec<&'a str> {

@@ -26,9 +26,14 @@ pub fn bytes_below(folder: &Path) -> u64 {
 
 /// Those of them that contain this text.
 pub fn files_with(folder: &Path, text: &str) -> Vec<PathBuf> {
-    let has_text = |file: &PathBuf| {
-        let bytes = fs::read(file).unwrap_or_default();
-        String::from_utf8_lossy(&bytes).contains(text)
+    files_with_bytes(folder, text.as_bytes())
+}
+
+/// Those of them that contain these bytes.
+pub fn files_with_bytes(folder: &Path, bytes: &[u8]) -> Vec<PathBuf> {
+    let has_them = |file: &PathBuf| {
+        let content = fs::read(file).unwrap_or_default();
+        memchr::memmem::find(&content, bytes).is_some()
     };
-    files_below(folder).into_iter().filter(has_text).collect()
+    files_below(folder).into_iter().filter(has_them).collect()
 }

@@ -12,6 +12,7 @@ CREATE TABLE studies (
     recorded BIGINT NOT NULL DEFAULT 0,
     recorded_at_ms BIGINT
 );
+CREATE INDEX studies_of_owner ON studies (owner_key);
 
 CREATE TABLE admissions (
     study BIGINT NOT NULL,
@@ -27,6 +28,7 @@ CREATE TABLE questions (
     num INTEGER PRIMARY KEY AUTOINCREMENT,
     id BLOB NOT NULL UNIQUE,
     study BIGINT NOT NULL,
+    collector_key BLOB NOT NULL,
     entry BLOB NOT NULL,
     idx BIGINT,
     state TEXT NOT NULL,
@@ -38,8 +40,10 @@ CREATE TABLE questions (
     refused BIGINT NOT NULL,
     total BLOB,
     total_idx BIGINT,
-    ended_at_ms BIGINT
+    ended_at_ms BIGINT,
+    is_deleted BIGINT NOT NULL DEFAULT 0
 );
+CREATE INDEX questions_of_collector ON questions (collector_key);
 CREATE INDEX questions_of_study ON questions (study, num);
 CREATE INDEX questions_unfinished ON questions (study, num) WHERE ended_at_ms IS NULL;
 CREATE INDEX questions_recording ON questions (study) WHERE state = 'recording';

@@ -11,6 +11,7 @@ use super::Api;
 use super::auth::{Caller, Signer};
 use super::cursor;
 use super::error::ApiError;
+use super::quotas::{self, Reserved};
 use super::recent::RecentAnswers;
 use crate::store::{self, QuestionRecord, StoreError, StudyRecord};
 use private_sums::PrivateSum;
@@ -70,10 +71,10 @@ fn no_token() -> ApiError {
     )
 }
 
-/// Fails if the disk or the key's quota has no room for so many more bytes.
-async fn check_room(api: &Api, key: SubmitterKey, bytes: usize) -> Result<(), ApiError> {
+/// Keeps room for so many more bytes, on the disk and in the key's quota.
+async fn reserve(api: &Api, key: SubmitterKey, bytes: usize) -> Result<Reserved, ApiError> {
     let new = BTreeMap::from([(Digest::NONE, bytes as u64)]);
-    super::quotas::check_chunks(api, key, &new).await
+    quotas::reserve(api, key, &new).await
 }
 
 async fn study(api: &Api, name: &str) -> Result<StudyRecord, ApiError> {

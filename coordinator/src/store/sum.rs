@@ -2,6 +2,7 @@
 //! aggregation.
 
 mod aggregation;
+mod deletion;
 mod question;
 pub(super) mod recording;
 mod study;

@@ -8,7 +8,8 @@ use shared::ids::{DAY_MS, Digest, SubmitterKey, UnixMs};
 use std::collections::BTreeSet;
 
 /// A chunk of a source counts as an upload until an hour after it is published, and so does the
-/// original of a module. The list of a job has 40 bytes for each task.
+/// original of a module. The list of a job has 40 bytes for each task, and an Admission has 208.
+/// Reports do not count: strangers could use up the quota of an open study's owner.
 const STORED: &str = "SELECT CAST((SELECT COALESCE(SUM(len), 0) FROM blob_owners WHERE owner = $1) \
      + (SELECT COALESCE(SUM(c.len), 0) FROM sources s JOIN source_chunks c ON c.source = s.num \
      WHERE s.owner_key = $1 AND c.version > 0 \
@@ -18,6 +19,10 @@ const STORED: &str = "SELECT CAST((SELECT COALESCE(SUM(len), 0) FROM blob_owners
      + (SELECT COALESCE(SUM(b.len), 0) FROM blobs b WHERE b.sha256 IN (SELECT module_sha256 FROM programs \
      WHERE publisher_key = $1 UNION SELECT original_sha256 FROM programs WHERE publisher_key = $1) \
      AND NOT EXISTS (SELECT 1 FROM blob_owners o WHERE o.owner = $1 AND o.sha256 = b.sha256)) \
+     + (SELECT COALESCE(SUM(LENGTH(entry) + 208 * admitted), 0) FROM studies WHERE owner_key = $1) \
+     + (SELECT COALESCE(SUM(LENGTH(q.entry) + COALESCE(LENGTH(a.share), 2 * LENGTH(t.leader), 0)), 0) \
+     FROM questions q LEFT JOIN aggregates a ON a.question = q.num LEFT JOIN total_shares t ON t.question = q.num \
+     WHERE q.collector_key = $1) \
      AS BIGINT) AS bytes";
 const OF_JOBS: &str = "SELECT CAST(COALESCE(SUM(CASE WHEN state IN ('uploading', 'recording', 'running') \
      THEN task_count - accepted - failed ELSE 0 END), 0) AS BIGINT) AS tasks, \
@@ -47,7 +52,8 @@ const ADD_QUOTA: &str =
 const RUNNING: &str = "SELECT DISTINCT submitter_key FROM jobs WHERE state IN ('recording', 'running') \
      AND ($1 = 1 OR submitter_key IN (SELECT submitter_key FROM quotas))";
 const KNOWN: &str = "SELECT submitter_key FROM (SELECT submitter_key FROM approved_keys \
-     UNION SELECT submitter_key FROM jobs UNION SELECT owner_key FROM sources UNION SELECT submitter_key FROM quotas) k \
+     UNION SELECT submitter_key FROM jobs UNION SELECT owner_key FROM sources UNION SELECT submitter_key FROM quotas \
+     UNION SELECT owner_key FROM studies UNION SELECT collector_key FROM questions) k \
      WHERE submitter_key > $1 ORDER BY submitter_key LIMIT $2";
 /// Digests in one statement.
 const AT_ONCE: usize = 4096;
@@ -80,7 +86,8 @@ impl BlobBytes {
 }
 
 impl Store {
-    /// Bytes of the uploads, sources, programs and outputs of a key. This reads a row for each upload.
+    /// Bytes of the uploads, sources, programs, outputs and private sums of a key. This reads a row
+    /// for each upload.
     pub async fn stored_bytes(&self, key: SubmitterKey) -> Result<u64> {
         let query = sqlx::query(STORED).bind(&key.0[..]);
         query.fetch_one(&self.reader).await?.number("bytes")

@@ -71,6 +71,8 @@ pub struct CancelledJobs {
     pub jobs: u32,
     /// Number of standing jobs.
     pub standing_jobs: u32,
+    /// Number of questions: those that the key has asked, and those of its studies.
+    pub questions: u32,
 }
 
 impl Limit {

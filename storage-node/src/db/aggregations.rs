@@ -23,6 +23,7 @@ const PUT_AGGREGATE: &str =
 const CLOSE: &str = "UPDATE aggregations SET total = ?, total_share = ?, hpke_seed = NULL, verify_key = NULL, \
      share = NULL WHERE num = ? AND reports = ? AND total IS NULL";
 const FORGET_COUNTED: &str = "DELETE FROM counted_reports WHERE aggregation = ?";
+const DELETE: &str = "DELETE FROM aggregations WHERE opening = ?";
 const FORGET: &str = "DELETE FROM aggregations WHERE forget_at_ms <= ?";
 
 #[derive(Debug)]
@@ -87,6 +88,15 @@ impl Db {
             question: row.bytes("question")?,
             stage,
         }))
+    }
+
+    /// Their questions can then get no total: the secrets are gone.
+    pub(crate) async fn delete_aggregations(&self, openings: &[Digest]) -> Result<()> {
+        for opening in openings {
+            let delete = sqlx::query(DELETE).bind(&opening.0[..]);
+            delete.execute(&self.writer).await?;
+        }
+        Ok(())
     }
 
     /// Keeps the total of so many reports, and deletes the secrets. Returns `false` if another

@@ -13,8 +13,8 @@ use std::collections::HashSet;
 
 impl Cleanup<'_> {
     pub(super) async fn delete_on_request(&self, request: &Delete) -> Result<Deleted> {
-        if request.blobs.len() > MAX_DIGESTS {
-            let words = format!("at most {MAX_DIGESTS} blobs in one request");
+        if request.blobs.len().max(request.openings.len()) > MAX_DIGESTS {
+            let words = format!("at most {MAX_DIGESTS} hashes in one list");
             return Err(Refusal::Limit(words).into());
         }
         let (view, db) = (self.node.view(), &self.node.db);
@@ -22,6 +22,7 @@ impl Cleanup<'_> {
         if view.wiped || view.place().size < request.log_size {
             return Ok(Deleted::Behind);
         }
+        db.delete_aggregations(&request.openings).await?;
         let needed = if request.blobs.is_empty() {
             HashSet::new()
         } else {

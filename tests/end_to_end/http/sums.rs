@@ -8,6 +8,7 @@ use private_sums::encryption::HpkeSecret;
 use private_sums::{PrivateSum, Step};
 use reqwest::Method;
 use shared::api::problem::ProblemCode;
+use shared::api::quotas::{KeyUsage, Limit, SetQuota};
 use shared::api::sums::{
     ChangeContributors, CloseQuestion, PostQuestion, PostStudy, QuestionState, QuestionView,
     ReportState, ReportView, SignedAdmission, StudyView,
@@ -231,6 +232,26 @@ on_both_databases! {
         assert_eq!(close(false).await.code(), ProblemCode::SumConflict);
         assert_eq!(close(true).await.ok::<QuestionView>().state, QuestionState::Closing);
         assert_eq!(send(&sum, &bob, &report(&sum, &bob)).await.code(), ProblemCode::SumConflict);
+    }
+
+    async fn studies_questions_and_admissions_count_towards_the_quota(server) {
+        let [owner, ann] = [(); 2].map(|()| server.submitter());
+        let sum = open_sum(&server, &owner).await;
+        admit_owner(&sum, &owner).await;
+        let of_ann = admission(&sum, &owner, &ann);
+        let (question, share) = (sum.open.encode(), sum.empty_aggregate().share);
+        let kept = [sum.study.bytes(), &question, &share, &of_ann.admit[0].admission].concat();
+        let usage: KeyUsage = owner.get(&format!("keys/{}/usage", owner.key())).await.ok();
+        assert_eq!(usage.used.stored_bytes, kept.len() as u64);
+
+        let stored_bytes = Some(Limit::AtMost(usage.used.stored_bytes));
+        let quota = SetQuota { stored_bytes, ..SetQuota::default() };
+        server.store.set_quota(owner.key(), &quota).await.unwrap();
+        let path = "studies/scores/contributors";
+        assert_eq!(owner.post(path, &of_ann).await.code(), ProblemCode::QuotaExceeded);
+        let removal = ChangeContributors { admit: Vec::new(), remove: vec![owner.key()] };
+        owner.post(path, &removal).await.ok::<StudyView>();
+        assert_eq!(owner.post(path, &of_ann).await.ok::<StudyView>().admitted, 1);
     }
 
     async fn the_leader_keeps_the_rules_without_the_helper(server) {

@@ -3,7 +3,7 @@
 use super::{create, sum, with_helper};
 use std::fmt::Write as _;
 use std::path::Path;
-use tests::files::files_with;
+use tests::files::{files_with, files_with_bytes};
 use tests::verifier::by_python;
 
 /// The block that follows these words of the guide.
@@ -28,7 +28,7 @@ fn assert_nowhere(folder: &Path, rows: u128, tenths: u128) {
     // Five characters can be anywhere among random bytes, but not in a log.
     found.retain(|file| file.extension().is_some_and(|ending| ending == "log"));
     found.extend(files_with(folder, "MARKED-NAME"));
-    found.extend(files_with(folder, &String::from_utf8_lossy(&numbers)));
+    found.extend(files_with_bytes(folder, &numbers));
     assert!(found.is_empty(), "{found:?}");
 }
 

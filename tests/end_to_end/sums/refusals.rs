@@ -6,7 +6,7 @@ use shared::api::sums::PostStudy;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::fixture::{submitter, sums};
-use shared::sum::{Invitation, Signed};
+use shared::sum::Signed;
 use tests::between::{Deed, between};
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
@@ -54,11 +54,7 @@ fn a_cheater_a_stranger_and_a_wrong_file_do_not_count() {
     let (_, advice) = refusal.split_once("manyhands sum ").unwrap();
     let _ = sum(&cluster, advice.lines().next().unwrap()).ended(0);
     own_key.contributes("score\n5\n");
-    let link = std::fs::read_to_string(silent.user.home().join("link.txt")).unwrap();
-    let key = Invitation::parse(link.split_once('#').unwrap().1)
-        .unwrap()
-        .key
-        .submitter_key();
+    let key = silent.invited_key();
     // Now all admitted keys have answered.
     let _ = sum(&cluster, &format!("admit scores {key} --take-back")).ended(0);
     let total = sum(&cluster, "total scores").ended(0).json();

@@ -119,7 +119,7 @@ pub(in super::super) async fn list(
     }))
 }
 
-/// Stops all jobs and standing jobs of a key.
+/// Stops all jobs, standing jobs and questions of a key.
 #[utoipa::path(post, path = "/api/v1/admin/keys/{key}/cancel-jobs", tag = "admin", params(("key" = SubmitterKey, Path)),
     security(("token" = ["admin"])), responses((status = 200, body = CancelledJobs), (status = 403, body = Problem)))]
 pub(in super::super) async fn cancel_jobs(
@@ -135,11 +135,18 @@ pub(in super::super) async fn cancel_jobs(
             jobs += u32::from(stop_job(&api, job.job.id, None).await?);
         }
     }
-    let detail = format!("{key}: {jobs} jobs, {standing_jobs} standing jobs");
+    let (reason, now) = ("an admin has stopped it", api.clock.now());
+    let questions = api
+        .store
+        .questions_stop(&api.lease, key, reason, now)
+        .await?;
+    let detail =
+        format!("{key}: {jobs} jobs, {standing_jobs} standing jobs, {questions} questions");
     api.audit(&token.id, "key.cancel_jobs", &detail).await?;
     Ok(axum::Json(CancelledJobs {
         jobs,
         standing_jobs,
+        questions,
     }))
 }
 

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 /// Pause while a deletion waits for the ledger, and after a failure.
 const WAIT: Duration = Duration::from_millis(250);
 const RETRY: Duration = Duration::from_secs(5);
-/// What the ledger says about a source that is taken down to be deleted.
+/// Why a source is taken down, and why a question gets no total.
 const REASON: &str = "deleted on request";
 
 /// Never returns.
@@ -105,6 +105,12 @@ async fn stop_users(api: &Api, target: &Target, scope: &DeletionScope) -> Result
             || sources.any(|name| scope.sources.contains(name))
     };
     let mut have_ended = stop_standing_jobs(api, is_meant).await?.1 == 0;
+    if let Target::Key(key) = target {
+        let now = api.clock.now();
+        api.store
+            .questions_stop(&api.lease, *key, REASON, now)
+            .await?;
+    }
     let mut open = Vec::new();
     for jobs in scope.jobs.chunks(1000) {
         let records = api.store.jobs_by_id(jobs).await?.into_values();

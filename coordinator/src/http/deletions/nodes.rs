@@ -5,7 +5,8 @@ use super::super::Api;
 use super::SHARE;
 use crate::store::{DeletionRecord, NodeDeletion, StoreError};
 use futures_util::future::join_all;
-use shared::ids::{AckKey, DAY_MS, Digest, UnixMs};
+use shared::api::deletions::Target;
+use shared::ids::{AckKey, DAY_MS, Digest, SubmitterKey, UnixMs};
 use std::collections::BTreeSet;
 use std::time::Duration;
 use storage_node::wire::{Delete, Deleted};
@@ -115,14 +116,16 @@ async fn deliver_all(api: &Api, key: AckKey, link: &Link) -> Result<(), Trouble>
             .deletion_nodes(deletion.num)
             .await?
             .contains_key(&key);
+        if let Target::Key(owner) = deletion.target {
+            deliver_questions(api, link, owner).await?;
+        }
         answers.push((deletion, deliver(api, link, deletion).await?));
     }
     let mut is_erased = false;
     if is_new {
         let erase = Delete {
-            log_size: 0,
-            blobs: Vec::new(),
             is_last: true,
+            ..Delete::default()
         };
         match link.delete(&erase).await? {
             Deleted::Done {
@@ -140,6 +143,25 @@ async fn deliver_all(api: &Api, key: AckKey, link: &Link) -> Result<(), Trouble>
     Ok(())
 }
 
+/// Has the node delete what it keeps as the helper of a key's deleted questions.
+async fn deliver_questions(api: &Api, link: &Link, key: SubmitterKey) -> Result<(), Trouble> {
+    let mut after = 0;
+    loop {
+        let page = api.store.deleted_openings(api.chain, key, after).await?;
+        let Some((last, _)) = page.last() else {
+            return Ok(());
+        };
+        after = *last;
+        let request = Delete {
+            openings: page.into_iter().map(|(_, opening)| opening).collect(),
+            ..Delete::default()
+        };
+        if link.delete(&request).await? == Deleted::Behind {
+            return Err(Trouble::Behind);
+        }
+    }
+}
+
 /// Has the node delete those blobs of a deletion that the coordinator no longer has. Returns how
 /// many of them it keeps.
 async fn deliver(api: &Api, link: &Link, deletion: &DeletionRecord) -> Result<u64, Trouble> {
@@ -155,7 +177,7 @@ async fn deliver(api: &Api, link: &Link, deletion: &DeletionRecord) -> Result<u6
         let request = Delete {
             log_size: deletion.log_size.unwrap_or(u64::MAX),
             blobs,
-            is_last: false,
+            ..Delete::default()
         };
         match link.delete(&request).await? {
             Deleted::Done { kept, .. } => all_kept += kept,

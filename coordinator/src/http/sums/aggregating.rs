@@ -106,13 +106,13 @@ async fn advance(api: &Api, id: QuestionId) -> QuestionId {
     id
 }
 
+async fn unfinished(api: &Api, id: QuestionId) -> Result<Option<QuestionRecord>, StoreError> {
+    let record = api.store.question_get(id).await?;
+    Ok(record.filter(|record| !record.view.state.has_ended()))
+}
+
 async fn try_advance(api: &Api, id: QuestionId) -> anyhow::Result<()> {
-    let Some(record) = api
-        .store
-        .question_get(id)
-        .await?
-        .filter(|record| !record.view.state.has_ended())
-    else {
+    let Some(record) = unfinished(api, id).await? else {
         return Ok(());
     };
     let sum = private_sum(api, &record)?;
@@ -123,6 +123,8 @@ async fn try_advance(api: &Api, id: QuestionId) -> anyhow::Result<()> {
     };
     let waits_for = match step(api, &record, sum).await {
         Ok(()) => None,
+        // A question that is stopped during a step loses its rows.
+        Err(StepError::Own(_)) if unfinished(api, id).await?.is_none() => return Ok(()),
         Err(StepError::Own(error)) => return Err(error),
         Err(StepError::Helper(HelperError::Final(words))) => {
             return Ok(api

@@ -6,7 +6,7 @@ use super::super::cursor;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody, check_may_post};
-use super::{MAX_CONTRIBUTORS, check_room, invalid, page, rules, signer, study};
+use super::{MAX_CONTRIBUTORS, invalid, page, reserve, rules, signer, study};
 use crate::store::StudyRecord;
 use axum::Json;
 use axum::extract::State;
@@ -79,14 +79,16 @@ pub(in super::super) async fn change(
     if admit.len().max(remove.len()) > MAX_KEYS_AT_ONCE {
         return Err(invalid("each list has at most 1,000 keys"));
     }
-    if !admit.is_empty() {
+    let _room = if admit.is_empty() {
+        None
+    } else {
         check_may_post(&api, &parts, &caller).await?;
-        let bytes = admit.iter().map(|signed| signed.admission.len()).sum();
-        check_room(&api, record.owner_key, bytes).await?;
         if record.view.admitted as usize + admit.len() > MAX_CONTRIBUTORS as usize {
             return Err(invalid("a study has at most 1,000,000 admitted keys"));
         }
-    }
+        let bytes = admit.iter().map(|signed| signed.admission.len()).sum();
+        Some(reserve(&api, record.owner_key, bytes).await?)
+    };
     let rules = rules(&api, &record.view.study)?;
     if rules.is_open && !(admit.is_empty() && remove.is_empty()) {
         return Err(invalid(format!(
@@ -101,6 +103,7 @@ pub(in super::super) async fn change(
         .study_admit(num, &admit, &remove, api.clock.now())
         .await?;
     if !remove.is_empty() {
+        api.accounts.expire(rules.owner_key);
         api.store
             .questions_close_answered(num, rules.min_contributors)
             .await?;

@@ -7,7 +7,7 @@ use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
 use super::helpers::{self, HelperError};
-use super::{check_room, conflict, invalid, page, private_sum, question, rules, signer, study};
+use super::{conflict, invalid, page, private_sum, question, reserve, rules, signer, study};
 use crate::store::StudyRecord;
 use axum::Json;
 use axum::extract::State;
@@ -67,8 +67,9 @@ pub(in super::super) async fn ask(
     let id = asked.id();
     if api.store.question_get(id).await?.is_none() {
         let study = rules(&api, &record.view.study)?;
-        check(&api, &record, &study, &asked)?;
-        check_room(&api, asked.collector_key, body.question.len()).await?;
+        let plan = check(&api, &record, &study, &asked)?;
+        let bytes = body.question.len() + 2 * plan.share_bytes();
+        let _room = reserve(&api, asked.collector_key, bytes).await?;
         let (sum, secrets) = open(&api, study, asked).await?;
         api.store
             .question_add(&api.lease, &record, &sum, &secrets, api.clock.now())
@@ -86,7 +87,12 @@ pub(in super::super) async fn ask(
     Ok(Json(added.view))
 }
 
-fn check(api: &Api, record: &StudyRecord, study: &Study, asked: &Question) -> Result<(), ApiError> {
+fn check(
+    api: &Api,
+    record: &StudyRecord,
+    study: &Study,
+    asked: &Question,
+) -> Result<Plan, ApiError> {
     let (now, name) = (api.clock.now(), &study.name);
     if !study.may_ask(asked.collector_key) {
         let detail = format!(
@@ -95,7 +101,7 @@ fn check(api: &Api, record: &StudyRecord, study: &Study, asked: &Question) -> Re
         );
         return Err(ApiError::new(ProblemCode::Forbidden, detail));
     }
-    Plan::of_question(study, asked).map_err(invalid)?;
+    let plan = Plan::of_question(study, asked).map_err(invalid)?;
     if asked.closes_ms <= now || asked.closes_ms > now.plus(MAX_OPEN_MS) {
         return Err(invalid(
             "a question closes in the future, and within 90 days",
@@ -114,7 +120,7 @@ fn check(api: &Api, record: &StudyRecord, study: &Study, asked: &Question) -> Re
             "the study is not on the ledger yet",
         ));
     }
-    Ok(())
+    Ok(plan)
 }
 
 /// Agrees on the keys of a question with the helper.

@@ -8,7 +8,7 @@ use super::super::extract::{Path, Query};
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
 use super::helpers::{self, HelperError};
-use super::{check_room, invalid, page, study};
+use super::{invalid, page, reserve, study};
 use axum::Json;
 use axum::extract::State;
 use shared::api::problem::{Problem, ProblemCode};
@@ -48,7 +48,7 @@ pub(in super::super) async fn post(
     }
     if api.store.study_get(&signed.name).await?.is_none() {
         private_sums::read_form(&signed).map_err(invalid)?;
-        check_room(&api, signed.owner_key, body.study.len()).await?;
+        let _room = reserve(&api, signed.owner_key, body.study.len()).await?;
         require(&api, feature::SUMS).await?;
         let (name, helper) = helpers::find(&api, signed.helper.key).await?;
         if (name.as_str(), helper.label()) != (&signed.helper.name, &signed.helper.url) {

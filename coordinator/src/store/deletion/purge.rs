@@ -120,7 +120,7 @@ const PURGED: &str = "UPDATE deletions SET log_size = $2 WHERE num = $1 AND aske
 pub struct Scope {
     pub jobs: Vec<JobId>,
     pub sources: Vec<String>,
-    /// Whether the key of [`Target::Key`] has uploads or standing jobs.
+    /// Whether the key of [`Target::Key`] has uploads, standing jobs or private sums.
     pub has_more: bool,
 }
 
@@ -153,7 +153,8 @@ impl Store {
                 let query = sqlx::query(SOURCES_OF).bind(&key.0[..]);
                 scope.sources = names(query.fetch_all(&self.reader).await?)?;
                 let more = sqlx::query(HAS_MORE).bind(&key.0[..]);
-                scope.has_more = more.fetch_optional(&self.reader).await?.is_some();
+                scope.has_more = more.fetch_optional(&self.reader).await?.is_some()
+                    || self.has_sums_to_delete(*key).await?;
             }
         }
         Ok(scope)
@@ -247,7 +248,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Lists all uploads of a key, and forgets the titles of its standing jobs and its requests.
+    /// Lists all uploads of a key. Forgets the titles of its standing jobs, its requests and its
+    /// private sums.
     pub async fn purge_key(&self, deletion: i64, key: SubmitterKey) -> Result<()> {
         let page = |after| sqlx::query(UPLOADS).bind(key.0.to_vec()).bind(after);
         self.list_pages(deletion, page).await?;
@@ -257,7 +259,7 @@ impl Store {
                 .execute(&self.writer)
                 .await?;
         }
-        Ok(())
+        self.purge_sums(key).await
     }
 
     /// Deletes the listed blobs that nothing else needs, whatever their age. The storage nodes may

@@ -242,15 +242,16 @@ impl Store {
     pub async fn total_begin(&self, lease: &Lease, question: i64, closing: &Closing) -> Result<()> {
         let mut tx = self.tx("total_begin").await?;
         lease.check(&mut tx).await?;
+        let forget = sqlx::query(FORGET_AGGREGATE).bind(question);
+        if forget.execute(tx.conn()).await?.rows_affected() == 0 {
+            // The question was stopped meanwhile.
+            return Ok(());
+        }
         let add = sqlx::query(ADD_SHARE)
             .bind(question)
             .bind(&closing.checksum.0[..])
             .bind(closing.leader_share.as_slice());
         add.execute(tx.conn()).await?;
-        sqlx::query(FORGET_AGGREGATE)
-            .bind(question)
-            .execute(tx.conn())
-            .await?;
         tx.commit().await
     }
 

@@ -38,8 +38,8 @@ const PAGE: &str = select!("q.study = $1 AND q.num < $2 ORDER BY q.num DESC LIMI
 const PAGE_UNFINISHED: &str =
     select!("q.study = $1 AND q.num < $2 AND q.ended_at_ms IS NULL ORDER BY q.num DESC LIMIT $3");
 const ASKED: &str = concat!("SELECT ", asked!(), " FROM studies s WHERE s.num = $1");
-const ADD: &str = "INSERT INTO questions (id, study, entry, state, asked_at_ms, closes_ms, waiting, counted, refused) \
-     SELECT $1, num, $3, 'recording', $4, $5, 0, 0, 0 FROM studies WHERE id = $2 \
+const ADD: &str = "INSERT INTO questions (id, study, entry, state, asked_at_ms, closes_ms, collector_key, waiting, counted, refused) \
+     SELECT $1, num, $3, 'recording', $4, $5, $6, 0, 0, 0 FROM studies WHERE id = $2 \
      ON CONFLICT (id) DO UPDATE SET entry = excluded.entry RETURNING num";
 const ADD_AGGREGATE: &str = "INSERT INTO aggregates (question, hpke_seed, verify_key, reports, checksum, share) \
      VALUES ($1, $2, $3, 0, $4, $5)";
@@ -202,7 +202,8 @@ async fn add(tx: &mut Tx, open: &OpenQuestion, now: UnixMs) -> Result<i64> {
         .bind(&open.question.study_id.0[..])
         .bind(entry.as_slice())
         .bind(at(now))
-        .bind(at(open.question.closes_ms));
+        .bind(at(open.question.closes_ms))
+        .bind(&open.question.collector_key.0[..]);
     let num = add.fetch_one(tx.conn()).await?.signed("num")?;
     add_sum(tx, EntryKind::Question, num, &entry).await?;
     Ok(num)
