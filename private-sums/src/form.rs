@@ -1,12 +1,12 @@
 //! Checks the form of a study. Everybody does so before using one: the ledger does not.
 
 use crate::decimal;
+use crate::normalize::fold;
 use crate::vdaf::{Bound, MAX_BITS, MAX_NUMBERS, Vdaf};
 use shared::sum::Study;
 use shared::sum::form::{Form, Range, Statistics, Values};
 use shared::text::plain::{hidden_in, plain_lines};
 use std::collections::BTreeSet;
-use unicode_normalization::UnicodeNormalization as _;
 
 const MAX_ROWS: u32 = 10_000_000;
 const MAX_COLUMNS: usize = 256;
@@ -138,16 +138,6 @@ pub(crate) fn vdaf(bound: Bound, len: usize) -> Result<Vdaf, RulesError> {
             bound.bits(len)
         ))
     })
-}
-
-/// Names are compared in this form, as people type them in many ways, and some programs save an
-/// accent apart from its letter.
-pub(crate) fn fold(name: &str) -> String {
-    let words = name.split_whitespace().collect::<Vec<_>>().join(" ");
-    if words.is_ascii() {
-        return words.to_ascii_lowercase();
-    }
-    words.to_lowercase().nfc().collect()
 }
 
 fn check_names<'a>(what: &str, names: impl Iterator<Item = &'a String>) -> Result<(), RulesError> {

@@ -12,6 +12,7 @@ pub mod encryption;
 pub mod fixture;
 mod form;
 mod function;
+mod normalize;
 mod plan;
 mod statistics;
 mod sum;

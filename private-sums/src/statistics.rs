@@ -4,7 +4,8 @@
 //! limits a contributor, and the series get equal parts of the privacy budget.
 
 use crate::decimal::{self, divide, estimate};
-use crate::form::{RulesError, Units, fold, refuse};
+use crate::form::{RulesError, Units, refuse};
+use crate::normalize::fold;
 use crate::table::{Cell, Table};
 use crate::vdaf::Bound;
 use shared::sum::form::{Column, Form, Histogram, Statistics, Values};

@@ -4,7 +4,8 @@
 mod tests;
 
 use crate::decimal;
-use crate::form::{Units, fold};
+use crate::form::Units;
+use crate::normalize::{fold, half_width};
 use shared::job::input::InputCutter;
 use shared::program::function::TABLE_SPLIT;
 use shared::sum::form::{Column, Form, Values};
@@ -371,7 +372,7 @@ impl<'a> ColumnReader<'a> {
 
     fn look_for_marks(&mut self, row: &Row) {
         let cell = self.cell(row);
-        if !self.choices.is_empty() || !cell.contains(['.', ',']) {
+        if !self.choices.is_empty() || !half_width(cell).contains(['.', ',']) {
             return;
         }
         let mark = match (decimal::parse(cell, '.'), decimal::parse(cell, ',')) {
@@ -441,7 +442,7 @@ impl<'a> ColumnReader<'a> {
                 } else {
                     comma
                 };
-                let is_plain = of_table.separator == b',' && !cell.contains(',');
+                let is_plain = of_table.separator == b',' && !half_width(cell).contains(',');
                 if !shown.map_or(is_plain, |mark| mark == usual) {
                     self.guessed.get_or_insert_with(|| FileNote::Guessed {
                         line,

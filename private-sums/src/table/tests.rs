@@ -54,6 +54,7 @@ fn one_table_is_read_in_all_its_forms() {
         plain.trim_end().as_bytes(),
         plain.replace('\n', "\r").as_bytes(),
         plain.replace('ö', "o\u{308}").as_bytes(),
+        "ｃｉｔｙ;ＲＡＩＮ\nKöln;－３．５\nＮｅｗ\u{3000}York;１２００\nKöln;\n".as_bytes(),
         &utf16.flat_map(u16::to_le_bytes).collect::<Vec<_>>(),
         "\u{feff}sep=;\r\nRain ;CITY;;\r\n−3,5;köln;;\r\n;;;\r\n1.200;New\u{a0}York;;\r\n;Köln\r\n".as_bytes(),
         "Rain, by city\n\nnote,city,rain\n\"two\nlines\", \"Köln\" , -3.50\n5\" pipe,New York,\"1,200\"\n,Köln\n".as_bytes(),
@@ -137,6 +138,8 @@ fn rounding_and_a_guessed_decimal_mark_are_told() {
         ("city,rain\nKöln,1.200\nKöln,\"2,5\"\n", 1),
         ("city,rain\nKöln,\"1,200\"\n", 1),
         ("city,rain\nKöln,1.200\n", 0),
+        ("city,rain\nKöln,1，200\n", 1),
+        ("city,rain\nKöln,1，200\nKöln,３．５\n", 0),
     ] {
         assert_eq!(notes(file).len(), guesses, "{file}");
     }
