@@ -1,7 +1,5 @@
 //! Exact decimal numbers, as tables write them.
 
-use crate::normalize::half_width;
-
 /// Decimals of what [`parse`] returns.
 pub(crate) const EXACT: u8 = 18;
 /// Thousands separators besides the point and the comma: spaces of all widths, and apostrophes.
@@ -9,7 +7,6 @@ const SEPARATORS: [char; 6] = [' ', '\u{a0}', '\u{2009}', '\u{202f}', '\'', '’
 
 /// Reads a number such as `−1,200.5` or `3e-4` with this decimal mark, in units of 10^-18.
 pub(crate) fn parse(text: &str, mark: char) -> Option<i128> {
-    let text = &*half_width(text);
     let (is_negative, text) = match text.strip_prefix(['-', '−']) {
         Some(rest) => (true, rest),
         None => (false, text.strip_prefix('+').unwrap_or(text)),
@@ -111,14 +108,13 @@ mod tests {
             ("1,5E+3", ',', "1500"),
             (".5", '.', "0.5"),
             ("+7", '.', "7"),
-            ("－１，２００．５", '.', "-1200.5"),
             ("1e-400", '.', "0"),
         ] {
             assert_eq!(read(text, mark).as_deref(), Some(value), "{text}");
         }
         for text in [
             "", "-", ".", "3,5", "0,123", "1,2,3", "12 €", "NaN", "1e", "1.2.3", "--1", "1x200",
-            "٣", "10²",
+            "٣",
         ] {
             assert_eq!(read(text, '.'), None, "{text}");
         }

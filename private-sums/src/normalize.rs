@@ -1,4 +1,4 @@
-//! Brings text into one of the many forms in which people type it.
+//! Normalizes names and numbers, which people type in many ways.
 
 use std::borrow::Cow;
 use unicode_normalization::UnicodeNormalization as _;
@@ -20,6 +20,8 @@ pub(crate) fn half_width(text: &str) -> Cow<'_, str> {
         return text.into();
     }
     let narrow = |char| match char {
+        // Between digits it may be a mistyped separator of cells, and must not become a decimal mark.
+        '，' => char,
         '！'..='～' => char::from_u32(u32::from(char) - 0xfee0).unwrap_or(char),
         _ => char,
     };

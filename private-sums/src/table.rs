@@ -11,6 +11,7 @@ use shared::program::function::TABLE_SPLIT;
 use shared::sum::form::{Column, Form, Values};
 use shared::sum::{FileNote, FileProblem};
 use shared::text::csv::records_with_text;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
@@ -366,13 +367,17 @@ impl<'a> ColumnReader<'a> {
         }
     }
 
-    fn cell<'r>(&self, row: &'r Row) -> &'r str {
-        row.cells.get(self.place).map_or("", String::as_str)
+    fn cell<'r>(&self, row: &'r Row) -> Cow<'r, str> {
+        let cell = row.cells.get(self.place).map_or("", String::as_str);
+        match self.column.values {
+            Values::Numbers(_) => half_width(cell),
+            Values::Choices(_) => cell.into(),
+        }
     }
 
     fn look_for_marks(&mut self, row: &Row) {
-        let cell = self.cell(row);
-        if !self.choices.is_empty() || !half_width(cell).contains(['.', ',']) {
+        let cell = &*self.cell(row);
+        if !self.choices.is_empty() || !cell.contains(['.', ',']) {
             return;
         }
         let mark = match (decimal::parse(cell, '.'), decimal::parse(cell, ',')) {
@@ -386,7 +391,7 @@ impl<'a> ColumnReader<'a> {
     }
 
     fn read(&mut self, row: &Row, of_table: Marks) -> Result<Cell, FileProblem> {
-        let (line, cell, column) = (row.line, self.cell(row), &self.column.name);
+        let (line, cell, column) = (row.line, &*self.cell(row), &self.column.name);
         match &self.column.values {
             _ if cell.is_empty() && self.column.optional => Ok(None),
             _ if cell.is_empty() => Err(FileProblem::Empty {
@@ -442,7 +447,7 @@ impl<'a> ColumnReader<'a> {
                 } else {
                     comma
                 };
-                let is_plain = of_table.separator == b',' && !half_width(cell).contains(',');
+                let is_plain = of_table.separator == b',' && !cell.contains(',');
                 if !shown.map_or(is_plain, |mark| mark == usual) {
                     self.guessed.get_or_insert_with(|| FileNote::Guessed {
                         line,

@@ -74,6 +74,17 @@ fn a_single_column_may_have_decimal_commas_and_empty_cells() {
 }
 
 #[test]
+fn a_full_width_comma_or_a_superscript_is_no_part_of_a_number() {
+    for cell in ["4，5", "1，200", "10²"] {
+        let table = read(format!("city,rain,days\nKöln,{cell}\n").as_bytes());
+        assert!(
+            matches!(table, Err(FileProblem::NotNumber { line: 2, .. })),
+            "{cell}"
+        );
+    }
+}
+
+#[test]
 fn a_stated_decimal_mark_decides() {
     let read = |cell: &str, mark| {
         read_of(
@@ -138,8 +149,8 @@ fn rounding_and_a_guessed_decimal_mark_are_told() {
         ("city,rain\nKöln,1.200\nKöln,\"2,5\"\n", 1),
         ("city,rain\nKöln,\"1,200\"\n", 1),
         ("city,rain\nKöln,1.200\n", 0),
-        ("city,rain\nKöln,1，200\n", 1),
-        ("city,rain\nKöln,1，200\nKöln,３．５\n", 0),
+        ("city;rain\nKöln;１．２００\n", 1),
+        ("city,rain\nKöln,\"1,200\"\nKöln,３．５\n", 0),
     ] {
         assert_eq!(notes(file).len(), guesses, "{file}");
     }
