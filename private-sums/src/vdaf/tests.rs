@@ -1,6 +1,8 @@
 //! The draft's test vectors, as the package of `prio` has them, and the distribution of the noise.
 
 use super::*;
+use prio::field::Field64;
+use prio::flp::types::SumVec;
 use prio::vdaf::prio3::{Prio3Count, Prio3Histogram};
 use serde_json::Value;
 
@@ -101,6 +103,21 @@ fn the_vectors_of_both_kinds_of_reports_give_their_shares_and_totals() {
             vector["agg_result"],
             "{name}"
         );
+    }
+}
+
+#[test]
+fn the_vectors_with_several_proofs_give_their_shares() {
+    let vector = vector("Prio3SumVecWithMultiproof_0");
+    let most = vector["max_measurement"].as_u64().unwrap();
+    let [len, chunk] = ["length", "chunk_length"].map(|name| size(&vector, name));
+    // The file does not state its field, number of proofs or id. They are in
+    // `test_vec_prio3_sum_vec_multiproof` of prio.
+    let circuit = SumVec::<Field64, ParallelSum<_, Mul>>::new(most, len, chunk).unwrap();
+    let prio = Of::new(2, 3, u32::MAX, circuit).unwrap();
+    for report in vector["reports"].as_array().unwrap() {
+        let shares = [0, 1].map(|at| bytes(&report["out_shares"][at]));
+        assert_eq!(verify(&prio, &vector, report), Ok(shares));
     }
 }
 

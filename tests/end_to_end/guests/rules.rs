@@ -71,7 +71,7 @@ fn the_vectors_of_prio_pass_in_a_browser_too() {
     (case.fuel, case.memory_pages) = (MAX_FUEL, 4_096);
     let printed = case.output();
     let text = String::from_utf8_lossy(&printed);
-    assert!(text.contains("test result: ok. 2 passed"), "{text}");
+    assert!(text.contains("test result: ok. 3 passed"), "{text}");
 
     let (cluster, browser) = (Cluster::start(&[]), Browser::start());
     browser.open(&cluster.url());
