@@ -31,13 +31,13 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "A storage node is away, and one more may cost the quorum. Run manyhands doctor."
+          summary: "A storage node is unavailable, and one more may cost the quorum. Run manyhands doctor."
       - alert: ManyhandsDatabaseNotWritable
         expr: manyhands_database_writable == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The database of {{ $labels.instance }} is away, or its disk is full."
+          summary: "The database of {{ $labels.instance }} is unavailable, or its disk is full."
       - alert: ManyhandsBlobStoreDown
         expr: manyhands_blob_store_up == 0
         for: 2m

@@ -394,7 +394,7 @@ async fn keep_time(store: &Store, time: &TrustedTime) {
     loop {
         every.tick().await;
         if let Err(error) = store.keep_time(time).await {
-            tracing::warn!(%error, "the time cannot be written down; trying again");
+            tracing::warn!(%error, "the time cannot be saved; trying again");
         }
     }
 }

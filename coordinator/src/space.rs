@@ -118,7 +118,7 @@ impl Room {
             let needed = needed(folders, pending);
             if needed > room {
                 let detail = format!(
-                    "the coordinator's disk is nearly full: it has room for {}, and these inputs need {} with their copies; its operator must make room",
+                    "the coordinator's disk is nearly full: it has space for {}, and these inputs need {} with their copies; its operator must free disk space",
                     in_words(room),
                     in_words(needed)
                 );

@@ -76,7 +76,7 @@ fn of_text(
         let known = command.find_subcommand(name);
         let known = known.filter(|_| SECTIONS.contains(&name.as_str()));
         let (command, section) = known.zip(section.as_table()).ok_or_else(|| {
-            format!("{name:?} is no section: options stand below [serve], [storage] or [volunteer]")
+            format!("{name:?} is not a section: put options in [serve], [storage] or [volunteer]")
         })?;
         // A build without the servers does not know their options, but may share a file with them.
         if !has_config(command) {
@@ -150,7 +150,7 @@ fn flag(arg: &Arg, key: &str, value: &Value) -> Result<String, String> {
         // Such as fuel = 2e12, which is shown without an exponent.
         Value::Float(number) => number.to_string(),
         Value::Boolean(is_on) => if *is_on { "on" } else { "off" }.to_owned(),
-        _ => return Err("write one text or number".to_owned()),
+        _ => return Err("write one string or number".to_owned()),
     };
     let only = Arg::new("value").value_parser(arg.get_value_parser().clone());
     let checking = Command::new("check").no_binary_name(true).arg(only);
@@ -271,15 +271,15 @@ mod tests {
                 "key \"lease\" in [storage]",
             ),
             (b"[serve]\nconfig = 'other'", "unknown key \"config\""),
-            (b"keep-days = 1", "\"keep-days\" is no section"),
-            (b"[job]", "\"job\" is no section"),
+            (b"keep-days = 1", "\"keep-days\" is not a section"),
+            (b"[job]", "\"job\" is not a section"),
             (b"[serve]\n[volunteer]\nslots = 0", "slots in [volunteer]"),
             (b"[storage]", "no section [serve]"),
             (
                 b"[serve]\nkeep-days = 0",
                 "keep-days in [serve]: 0 is not in",
             ),
-            (b"[serve]\nlease = [2, 3]", "write one text or number"),
+            (b"[serve]\nlease = [2, 3]", "write one string or number"),
             (b"[serve]\ndiversity = 'x'", "one of strict, auto, off"),
             (b"[serve]\n[storage]\njson = 1", "write true or false"),
             (b"[serve]\ndatabase = postgres://u:secret@h/d", "line 2: "),

@@ -13,7 +13,7 @@ use std::time::Duration;
 /// Pause between two questions about a deletion. It doubles from the first to the second.
 const POLL: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(2));
 const GOES_ON: &str =
-    "The deletion goes on without this command; run it again to see how far it is.";
+    "The deletion continues without this command; run it again to see the progress.";
 
 /// Fails with "cannot do this now" if a server still has the data.
 pub(super) async fn delete(session: &Session, target: &Target) -> Result<()> {
@@ -81,7 +81,7 @@ fn report(deletion: &Deletion) -> String {
         let _ = writeln!(text, "Job {job} has read it, and keeps its results.");
     }
     text.push_str(
-        "The ledger keeps hashes, sizes and arguments for good. Backups, and what others have downloaded, are not touched.",
+        "The ledger keeps hashes, sizes and arguments permanently. Backups and copies that others have downloaded are not affected.",
     );
     text
 }

@@ -74,9 +74,9 @@ const EXIT_CODES: &str = "Exit codes:\n  \
     0  success\n  \
     1  failure\n  \
     2  wrong options or unusable input\n  \
-    3  no such file, job, program or other thing\n  \
+    3  a file, job, program or other item was not found\n  \
     4  the key or token is missing or not allowed to do this\n  \
-    5  it already exists, or has already ended\n  \
+    5  the item already exists, or has already ended\n  \
     6  the coordinator cannot be reached, or cannot do this now\n  \
     7  verification failed\n  \
     8  the server has lost data that this needs\n  \
@@ -164,7 +164,7 @@ enum InterruptibleCommand {
     /// List changes made by admins and with API tokens
     #[command(before_help = "Examples:\n  manyhands audit\n  manyhands audit --last 500 --json")]
     Audit(audit::AuditArgs),
-    /// Check a coordinator's disk, clock, quorum, ledger, store, data and certificate
+    /// Check a coordinator's disk, clock, quorum, ledger, database, blobs and certificate
     #[command(before_help = doctor::EXAMPLES)]
     Doctor(doctor::DoctorArgs),
     /// Print a shell completion script

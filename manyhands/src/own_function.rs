@@ -206,7 +206,7 @@ fn read_script(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
     if script.is_empty() || script.contains(&0) {
         let name = path.display();
         return Err(usage(format!(
-            "{name} has no function: it is empty or no text"
+            "{name} has no function: it is empty or not text"
         )));
     }
     Ok((script, notes))

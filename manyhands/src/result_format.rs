@@ -83,7 +83,7 @@ impl FormatArgs {
             let expects_commas = self.format.is_none() && output.table_format() == TableFormat::Csv;
             if expects_commas && *layout != Layout::Values && Rows::is_table(&watched.bytes) {
                 console.say(&format!(
-                    "Warning: {output} is no CSV file: the rows of this result are JSON, or have tabs. For commas, add --format csv"
+                    "Warning: {output} is not a CSV file: the rows of this result are JSON, or have tabs. For commas, add --format csv"
                 ));
             }
             return Ok(written);
@@ -118,7 +118,7 @@ pub(crate) fn write_table(
 
 fn write_csv(result: Vec<u8>, layout: &Layout, out: &mut dyn Write) -> io::Result<()> {
     let text = String::from_utf8(result);
-    let text = text.map_err(|_| refused("the result is not text in UTF-8, so it is no table"))?;
+    let text = text.map_err(|_| refused("the result is not UTF-8 text, so it is not a table"))?;
     Rows::new(text, layout).write(TableFormat::Csv, out)
 }
 

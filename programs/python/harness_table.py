@@ -33,7 +33,7 @@ OTHER_MARK = {".": ",", ",": "."}
 DIGITS = "0123456789"
 NAME_THE_MARK = 'name the decimal mark with number(text, ",") or number(text, ".")'
 NAME_ALL = "name every column, or put quotes around a cell that contains the separator"
-EMPTY_CELL = "the cell is empty, and others of its column are numbers"
+EMPTY_CELL = "the cell is empty, but other cells in its column are numbers"
 
 # The table of this task.
 table: "Table | None" = None
@@ -155,7 +155,7 @@ class Table:
         ):
             warn("this row may be a total, but counts like the others")
         elif is_first and self.are_units(cells):
-            warn("this row may have units or more names, but counts like the others")
+            warn("this row may contain units or more column names, but is read as data")
 
     def unchecked_numbers(self) -> list[int]:
         """The columns of numbers that the script names, unless it calls `number`."""

@@ -131,7 +131,7 @@ impl Server {
         if let Err(error) = self.ended().await {
             tracing::warn!(
                 error = format!("{error:#}"),
-                "the server did not stop in good order"
+                "the server did not shut down cleanly"
             );
         }
     }

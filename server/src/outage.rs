@@ -48,7 +48,7 @@ impl Outage {
     pub const fn detail(self) -> &'static str {
         match self {
             Self::FullDisk => {
-                "the disk is full: nothing can be stored here until its operator makes room; try again then"
+                "the disk is full: nothing can be stored here until its operator frees disk space; try again then"
             }
             Self::Database => "the database is unavailable; jobs continue when it is back",
             Self::BlobStore => "the blob store is unavailable; jobs continue when it is back",

@@ -131,7 +131,7 @@ async fn save_time_regularly(node: &StorageNode) {
     loop {
         every.tick().await;
         if let Err(error) = node.save_time().await {
-            tracing::warn!(storage.node = node.name(), %error, "the time cannot be written down; trying again");
+            tracing::warn!(storage.node = node.name(), %error, "the time cannot be saved; trying again");
         }
     }
 }

@@ -27,7 +27,7 @@ pub enum ClientError {
     #[error("{}", in_words(.0))]
     Refused(Box<Problem>),
     /// The answer does not come from a working coordinator.
-    #[error("{url} answered something else than a Manyhands coordinator would: {reason}")]
+    #[error("{url} did not answer like a Manyhands coordinator: {reason}")]
     NotUnderstood { url: String, reason: String },
     /// The server has another ledger than before.
     #[error(transparent)]

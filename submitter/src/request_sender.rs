@@ -141,7 +141,7 @@ impl<'a, T: Transport> RequestSender<'a, T> {
             .map_err(|broken| self.unreachable(broken))?
         {
             if (body.len() + piece.len()) as u64 > max {
-                let reason = format!("more than the {max} bytes that may come here");
+                let reason = format!("more than the {max} bytes that are allowed here");
                 return Err(self.not_understood(reason));
             }
             body.extend_from_slice(&piece);

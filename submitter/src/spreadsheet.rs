@@ -21,11 +21,11 @@ const MAX_WIDTH: u32 = 400;
 /// Why a result cannot be a workbook.
 #[derive(Debug, thiserror::Error)]
 pub enum SpreadsheetError {
-    #[error("the result is not text in UTF-8, so it is no table")]
+    #[error("the result is not UTF-8 text, so it is not a table")]
     NotText,
     #[error("the result has {0} cells, too many for a browser: use the command line")]
     TooManyCells(usize),
-    #[error("the result has {0} rows, and a spreadsheet has room for 1,048,576")]
+    #[error("the result has {0} rows, and a spreadsheet holds at most 1,048,576")]
     TooManyRows(usize),
     #[error("row {0} has more than the 16,384 cells of a spreadsheet")]
     TooManyColumns(usize),
@@ -135,7 +135,7 @@ mod tests {
                 .unwrap_err()
                 .to_string()
         };
-        assert!(refusal(b"\xff".to_vec()).contains("not text"));
+        assert!(refusal(b"\xff".to_vec()).contains("not UTF-8 text"));
         assert!(refusal(b"\n".repeat(MAX_ROWS + 1)).contains("has 1048577 rows"));
         let long = format!("a\nb\n{}\n", "c".repeat(MAX_CELL_CHARS + 1));
         assert!(refusal(long.into()).starts_with("row 3 has a cell"));

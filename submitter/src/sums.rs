@@ -365,7 +365,7 @@ fn choose_helper(mut helpers: Vec<Helper>, name: Option<&str>) -> Result<Helper,
         .join(", ");
     if helpers.is_empty() {
         return Err(unusable(
-            "no storage node of this ledger serves as the second aggregator now. Another operator than the coordinator's \
+            "no storage node of this ledger serves as the second aggregator now. An operator other than the coordinator's \
              runs one with `manyhands storage --aggregator`, and an admin adds it with `manyhands ledger policy add`",
         ));
     }

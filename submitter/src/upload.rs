@@ -70,7 +70,7 @@ pub enum SubmitError {
     #[error("the coordinator no longer has the files of this standing job: post it as a new one")]
     FilesGone,
     /// The source that a standing job would read has no data.
-    #[error("{0} was taken down: there is nothing to run for")]
+    #[error("{0} was taken down: the standing job has no data to run on")]
     TakenDown(String),
     #[error("jobs and data are signed with a submitter key, and there is none")]
     NoKey,

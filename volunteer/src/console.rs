@@ -243,7 +243,7 @@ fn sanitised(text: &str) -> String {
 const fn idle_sentence(reason: IdleReason) -> &'static str {
     match reason {
         IdleReason::NoWork => "there is no work for this machine now",
-        IdleReason::OwnJobs => "the only open jobs are your own, and nobody votes on his own job",
+        IdleReason::OwnJobs => "the only open jobs are your own, and you cannot vote on those",
         IdleReason::SeatRules => "the open tasks need an answer from somebody else",
         IdleReason::Backoff { .. } => {
             "this machine gets work again after a pause, as it answered wrongly or left tasks unfinished"
@@ -254,10 +254,10 @@ const fn idle_sentence(reason: IdleReason) -> &'static str {
 
 const fn reject_sentence(reason: RejectReason) -> &'static str {
     match reason {
-        RejectReason::Outvoted => "the majority said otherwise",
+        RejectReason::Outvoted => "the majority voted for a different result",
         RejectReason::BadSignature => "its signature does not verify",
         RejectReason::BadOutcome => "its outcome breaks the rules or the job's limits",
-        RejectReason::BadOutput => "the output that it names was missing or another one",
+        RejectReason::BadOutput => "the output that it names was missing or different",
         RejectReason::TaskFailed => "the task found no majority",
     }
 }

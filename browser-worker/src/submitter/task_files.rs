@@ -63,7 +63,7 @@ impl ChosenFiles {
         let mut kept: BTreeSet<&str> = self.by_path.keys().map(|path| top_name(path)).collect();
         if common.is_some() && kept.contains(COMMON_PATH) {
             return Err(refused(format!(
-                "the name {COMMON_PATH} is needed for the shared file or the function; rename yours"
+                "the name {COMMON_PATH} is needed for the common file or the function; rename yours"
             )));
         }
         if let Some(lost) = draft

@@ -28,7 +28,7 @@ pub(super) fn check_keys(data: &DataDir) -> Result<()> {
         let path = data.join(name);
         if !path.exists() {
             bail!(
-                "{} is missing: a ledger can only be led on with the keys that founded it. Put the folder keys back from a \
+                "{} is missing: a ledger can only be continued with the keys that founded it. Put the folder keys back from a \
                  backup. Without them its jobs can still be read from its storage nodes, and new ones need a new ledger: \
                  start with an empty data directory",
                 path.display()

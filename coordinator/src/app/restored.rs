@@ -131,7 +131,7 @@ impl Opening<'_> {
             ledger.size = went_on.size,
             epoch = went_on.epoch,
             reason,
-            "the ledger is declared as restored: who saw more entries is shown this notice, and may accept it once"
+            "the ledger is declared as restored: clients that saw more entries are shown this notice, and may accept it once"
         );
         Ok(true)
     }
@@ -192,7 +192,7 @@ async fn promise_new_ballot(links: &[Link], now: UnixMs) -> Option<Continuation>
             Ok(prepared) if prepared.is_given => nodes += 1,
             Ok(_) => {}
             Err(error) => {
-                tracing::debug!(%error, "a storage node does not go on from its copy");
+                tracing::debug!(%error, "a storage node does not resume from its copy");
                 continue;
             }
         }

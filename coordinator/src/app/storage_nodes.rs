@@ -88,7 +88,7 @@ async fn begin_again(embedded: &[Arc<StorageNode>], ledger_policy: &LedgerPolicy
         node.begin_again(ledger_policy.policy_zero()).await?;
         tracing::warn!(
             storage.node = node.name(),
-            "the storage node was wiped: it recovers from the others, and counts for nobody until it has"
+            "the storage node was wiped: it recovers from the others, and does not count toward a quorum until then"
         );
     }
     Ok(())
@@ -121,8 +121,8 @@ pub(super) async fn check_can_lead(
 fn missing_storage_node(seat: &Seat, data: &DataDir) -> anyhow::Error {
     anyhow!(
         "the storage node {} of this ledger is not in {}: it lives in the data directory of the coordinator that founded the \
-         ledger. If this directory was put back from a backup, put its folder {FOLDER} back too. If that is lost, nobody can lead \
-         this ledger on: start a new one with an empty data directory (`manyhands backup` saves everything that is needed). \
+         ledger. If this directory was put back from a backup, put its folder {FOLDER} back too. If that is lost, this ledger \
+         cannot be continued: start a new one with an empty data directory (`manyhands backup` saves everything that is needed). \
          Several coordinators can share a ledger that was founded with --storage",
         seat.name,
         data.join(FOLDER).display()
@@ -140,9 +140,7 @@ impl Opening<'_> {
         let known = LedgerPolicy::known(self.store, self.identity.chain).await?;
         let ledger_policy = if let Some(ledger_policy) = known {
             if !self.config.storage.is_empty() {
-                tracing::info!(
-                    "the ledger has its storage nodes already: --storage is not looked at"
-                );
+                tracing::info!("the ledger has its storage nodes already: --storage is ignored");
             }
             ledger_policy
         } else {

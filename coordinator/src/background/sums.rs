@@ -131,7 +131,7 @@ pub(super) async fn work(cx: &Context<'_>) {
 /// Takes one step for a question, and records what it waits for or why it has failed.
 async fn advance(cx: &Context<'_>, id: QuestionId) -> QuestionId {
     if let Err(error) = try_advance(cx, id).await {
-        tracing::warn!(question.id = %id, %error, "a private sum cannot go on; trying again");
+        tracing::warn!(question.id = %id, %error, "a private sum cannot continue; trying again");
         sleep(TICK).await;
     }
     id
@@ -197,7 +197,7 @@ async fn step(cx: &Context<'_>, record: &QuestionRecord, sum: PrivateSum) -> Res
 }
 
 async fn helper(cx: &Context<'_>, sum: &PrivateSum) -> Result<Arc<RemoteNode>, StepError> {
-    let missing = "the second aggregator is no storage node of this ledger now";
+    let missing = "the second aggregator is not a storage node of this ledger now";
     match helpers::find(cx.policy, sum.study.helper.key).await {
         Ok((_, node)) => Ok(node),
         Err(ApiError::Refused(refusal)) if refusal.code == ProblemCode::SumInvalid => {

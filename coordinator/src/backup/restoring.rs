@@ -192,7 +192,7 @@ fn unpack(
         if about.is_none() {
             ensure!(
                 name == ABOUT,
-                "it is no backup that `manyhands backup` made"
+                "it is not a backup made by `manyhands backup`"
             );
             let (sum, text) = text_of(entry, 0)?;
             about = Some(read_about(&text)?);
@@ -203,7 +203,7 @@ fn unpack(
             let lines = found.iter().map(|(name, sum)| name.len() + sum.len() + 3);
             let (_, text) = text_of(entry, lines.sum())?;
             check_sums(&text, &found)?;
-            return about.context("it is no backup that `manyhands backup` made");
+            return about.context("it is not a backup made by `manyhands backup`");
         }
         let is_plain = path
             .components()
@@ -226,7 +226,7 @@ fn unpack(
 fn unreadable(error: io::Error) -> anyhow::Error {
     match error.raw_os_error() {
         Some(_) => error.into(),
-        None => anyhow!("it is no backup, or damaged"),
+        None => anyhow!("it is not a backup, or it is damaged"),
     }
 }
 

@@ -47,7 +47,7 @@ pub(super) fn take<T>(
     let opened = opened.collect::<Result<Vec<_>>>()?;
     for (gate, _, part) in &opened {
         gate.execute_batch("BEGIN IMMEDIATE")
-            .with_context(|| format!("cannot hold the database {} still", part.path.display()))?;
+            .with_context(|| format!("cannot lock the database {}", part.path.display()))?;
     }
     let read = opened.iter().map(|(_, reader, _)| {
         // The transaction begins with the first read.

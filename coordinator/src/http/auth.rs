@@ -129,7 +129,7 @@ impl Bearer {
             AuthHeader::Signed(credentials) => Self::proven(api, &credentials, parts).await?,
         };
         signed.ok_or_else(|| {
-            let detail = "this route wants a token: Authorization: Bearer and the token";
+            let detail = "this route needs a token: Authorization: Bearer and the token";
             ApiError::new(ProblemCode::Unauthenticated, detail)
         })
     }
@@ -210,7 +210,7 @@ impl Bearer {
 }
 
 fn bad_token() -> ApiError {
-    let detail = "the token is unknown, has ended or was revoked; an admin makes one with `manyhands token create`";
+    let detail = "the token is unknown, has expired or was revoked; an admin makes one with `manyhands token create`";
     ApiError::new(ProblemCode::BadToken, detail)
 }
 

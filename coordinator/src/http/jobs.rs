@@ -131,7 +131,7 @@ pub(super) async fn start_jobs(api: &Api, jobs: &[JobId]) -> Result<(), ApiError
         let now = api.hub.time().now();
         let moved = api.store.job_begin(&api.lease, *job, now);
         if moved.await?.is_some() && api.hub.job_changed(*job).await.is_err() {
-            tracing::info!(job.id = %job, "job {job} goes on after the restart: the hub has stopped");
+            tracing::info!(job.id = %job, "job {job} continues after the restart: the hub has stopped");
         }
     }
     Ok(())

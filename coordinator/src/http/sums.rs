@@ -65,7 +65,7 @@ fn signer(caller: &Caller) -> Result<Signer, ApiError> {
 fn no_token() -> ApiError {
     ApiError::new(
         ProblemCode::Forbidden,
-        "this route wants a signature, not a token",
+        "this route needs a signature, not a token",
     )
 }
 

@@ -83,7 +83,7 @@ pub enum ChangeError {
     Behind(String),
     #[error("another change of the storage nodes waits: let it be approved, or withdraw it")]
     Waiting,
-    #[error("no change of the storage nodes waits, or it stands in a block already")]
+    #[error("no change of the storage nodes is pending, or it is already in a block")]
     NothingWaits,
 }
 
@@ -153,7 +153,7 @@ impl StorageMembership {
                 Ok(Ok(())) if lacks.is_empty() => continue,
                 Ok(Ok(())) => "it does not say which entries it knows".to_owned(),
                 Ok(Err(error)) => error.to_string(),
-                Err(_) => "it is being brought the blocks until now".to_owned(),
+                Err(_) => "it is still receiving the earlier blocks".to_owned(),
             };
             waits = Some(format!("{} does not have the ledger yet: {why}", seat.name));
         }

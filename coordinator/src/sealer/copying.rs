@@ -300,6 +300,6 @@ enum CopyError {
     Store(#[from] StoreError),
     #[error(transparent)]
     Link(#[from] LinkError),
-    #[error("the blob {0} is nowhere")]
+    #[error("the blob {0} cannot be found")]
     Nowhere(Digest),
 }

@@ -242,11 +242,8 @@ impl Sealer {
     /// in the queue.
     async fn take_over(&self, found: NodeBlock) -> Result<Arc<Block>, RoundExit> {
         let chain = self.config.chain;
-        let header = Header::decode_signed(chain, &found.header).map_err(|error| {
-            diverged(format!(
-                "a storage node gave a header that is none: {error}"
-            ))
-        })?;
+        let header = Header::decode_signed(chain, &found.header)
+            .map_err(|error| diverged(format!("a storage node gave an invalid header: {error}")))?;
         tracing::info!(
             block.height = header.height,
             block.epoch = header.epoch,
@@ -362,7 +359,7 @@ impl Sealer {
             return Ok(false);
         };
         let header = Header::decode_signed(chain, &accepted.header).map_err(|error| {
-            SealerError::Diverged(format!("an accepted header is none: {error}"))
+            SealerError::Diverged(format!("an accepted header is invalid: {error}"))
         })?;
         tracing::info!(
             block.height = next,
@@ -472,7 +469,7 @@ fn diverged(words: String) -> RoundExit {
 fn behind(next_height: u64) -> RoundExit {
     diverged(format!(
         "this database has {next_height} blocks with their quorum, and a quorum of the storage nodes has fewer: \
-         they were set back; bring back their newest files. If those are lost, the ledger can go on from what they have: move this \
+         they were set back; bring back their newest files. If those are lost, the ledger can continue from what they have: move this \
          database away and start once with --recover-from and --declare-restored REASON"
     ))
 }

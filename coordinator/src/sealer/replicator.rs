@@ -341,7 +341,7 @@ impl Work {
             return Ok(TryResult::Sent(missing.to_vec()));
         };
         self.report(delivery, AnswerKind::Lacks(nowhere)).await;
-        Ok(TryResult::Later(format!("the blob {first} is nowhere")))
+        Ok(TryResult::Later(format!("the blob {first} is missing")))
     }
 
     /// Copies the blocks `next..until` from the other storage nodes.

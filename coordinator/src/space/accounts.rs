@@ -64,7 +64,7 @@ impl Accounts {
                 _ => format!(", and this needs {} more", in_words(pending)),
             };
             let detail = format!(
-                "this key stores {} of its quota of {}{more}; make room with `manyhands job delete` or `manyhands source delete`, or ask an admin for more",
+                "this key stores {} of its quota of {}{more}; free space with `manyhands job delete` or `manyhands source delete`, or ask an admin for more",
                 in_words(stored),
                 in_words(limit),
             );

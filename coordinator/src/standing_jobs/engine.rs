@@ -227,7 +227,7 @@ fn note_failure(id: StandingJobId, stepped: Result<(), ApiError>, has_failed: &m
         }
         Err(ApiError::Internal(error)) => {
             if !*has_failed {
-                tracing::error!(order.id = %id, %error, "the standing job {id} cannot go on; trying again");
+                tracing::error!(order.id = %id, %error, "the standing job {id} cannot continue; trying again");
             }
             *has_failed = true;
         }

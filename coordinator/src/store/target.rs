@@ -105,7 +105,7 @@ pub(super) fn explain(error: &anyhow::Error) -> String {
         return error.to_string();
     }
     format!(
-        "{}. The password stands in ~/.pgpass, or in the file that PGPASSFILE names, as a line \
+        "{}. Put the password in ~/.pgpass, or in the file that PGPASSFILE names, as a line \
          HOST:PORT:DATABASE:USER:PASSWORD; that file must be readable by you only (chmod 600)",
         refused.message()
     )
@@ -130,7 +130,7 @@ pub(super) async fn warn_without_tls(target: &StoreTarget, connection: &mut AnyC
     if ssl != "true" && is_elsewhere(url, &client) {
         tracing::warn!(
             database = %target,
-            "the database is on another machine and the connection to it is not encrypted: everybody on the way can read \
+            "the database is on another machine and the connection to it is not encrypted: anyone on the network path can read \
              it. Let PostgreSQL serve TLS, and add ?sslmode=verify-full to its URL"
         );
     }

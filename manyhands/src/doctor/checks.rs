@@ -1,4 +1,4 @@
-//! Judges the health of a coordinator: disk, clock, quorum, ledger, store, data and certificate.
+//! Judges a coordinator's disk, clock, quorum, ledger, database, blobs and certificate.
 
 use super::probe::Probe;
 use crate::print::{size, time};
@@ -158,8 +158,8 @@ fn clocks(Observed { health, now, .. }: &Observed) -> Vec<Judged> {
 
 fn quorum(storage: Option<&StorageView>) -> Vec<Judged> {
     let Some(storage) = storage else {
-        let found = "the storage nodes are not known while the database is away".to_owned();
-        return vec![(Verdict::Failed, found, "Mend the database first.")];
+        let found = "the storage nodes are unknown while the database is unavailable".to_owned();
+        return vec![(Verdict::Failed, found, "Fix the database first.")];
     };
     let works = |node: &&StorageNodeView| node.blocks.is_some() && !node.wiped;
     let working = storage.nodes.iter().filter(works).count();
@@ -231,7 +231,7 @@ fn stores(health: &Health) -> Vec<Judged> {
         Some(error) => (
             Verdict::Failed,
             error.clone(),
-            "Check the database and its disk. The coordinator goes on by itself afterwards.",
+            "Check the database and its disk. The coordinator then resumes automatically.",
         ),
     }];
     let unowned = &health.unowned_blob_stores;

@@ -10,7 +10,7 @@ pub(super) fn judge(stores: &[UnownedBlobStore]) -> Vec<(Verdict, String, &'stat
             false,
             Verdict::Warning,
             "restored or copied, so deletions in the blob store stay pending",
-            "In a rehearsal, leave it so. If the copy replaces the original, stop it and run its command once with --take-over-blobs.",
+            "In a rehearsal, no action is needed. If the copy replaces the original, stop it and run its command once with --take-over-blobs.",
         ),
         (
             true,

@@ -17,7 +17,7 @@ pub(super) fn odds(trust: u8) -> String {
     )]
     let tasks = HumanCount((1.0 / trust_odds::wrong(trust, liars)).round() as u64);
     format!(
-        "Price: about {runs:.1} runs of each task. If {CHEATS_PERCENT} of 100 volunteers cheated together, about 1 task in {tasks} \
+        "Price: about {runs:.1} runs of each task. If {CHEATS_PERCENT} out of 100 volunteers cheated together, about 1 task in {tasks} \
          would be wrong."
     )
 }

@@ -53,7 +53,7 @@ impl FromStr for SharedPage {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         read(text)
-            .ok_or("a link looks like https://hands.example.org/jobs/ID#mhl_…; its end matters")
+            .ok_or("a link looks like https://hands.example.org/jobs/ID#mhl_…; copy all of it")
     }
 }
 

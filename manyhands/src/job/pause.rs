@@ -23,10 +23,10 @@ impl PauseArgs {
         session.print.show(&job, || {
             if paused {
                 format!(
-                    "job {id} is paused; tasks that have begun go on, and its deadline stays. To go on: manyhands job resume {id}"
+                    "job {id} is paused; running tasks finish, and its deadline is unchanged. To continue: manyhands job resume {id}"
                 )
             } else {
-                format!("job {id} goes on")
+                format!("job {id} is resumed")
             }
         })
     }

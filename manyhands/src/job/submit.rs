@@ -74,7 +74,7 @@ pub(super) const EXAMPLES: &str = "Examples:
   \
     manyhands job submit --rerun JOB --tasks failed --limit memory=512MiB --wait --output all.tsv";
 
-const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, also after `job delete`. Put what is private into a file.";
+const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, even after `job delete`. Put private data into a file.";
 
 #[derive(Debug, Args)]
 pub(crate) struct SubmitArgs {

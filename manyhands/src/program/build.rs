@@ -56,7 +56,7 @@ impl Source {
             Some("c") => Ok(Self::C),
             Some("C" | "cc" | "cpp" | "cxx") => Ok(Self::Cpp),
             _ => Err(usage(format!(
-                "{} is no file in C (.c) or C++ (.cc, .cpp, .cxx), and no Cargo project",
+                "{} is not a C file (.c), a C++ file (.cc, .cpp, .cxx) or a Cargo project",
                 path.display()
             ))),
         }

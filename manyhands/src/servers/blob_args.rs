@@ -83,7 +83,7 @@ impl BlobArgs {
         };
         if !is_word(name) {
             return Err(usage(
-                "--blobs needs the name of a bucket behind s3://; the server goes into --s3-endpoint, and keys into --s3-credentials",
+                "--blobs needs a bucket name after s3://; give the server with --s3-endpoint, and the keys with --s3-credentials",
             ));
         }
         let region = self.s3_region.as_deref().unwrap_or(DEFAULT_REGION);

@@ -56,7 +56,7 @@ impl AskArgs {
         let mut access = client.ask_to_read(name, &self.note).await?;
         if self.wait && !access.may_read {
             console.say(&format!("Waiting until the owner of {name} lets you in"));
-            console.set(format!("The owner of {name} still sees that you ask."));
+            console.set(format!("The owner of {name} still sees your request."));
             access = until_let_in(client, name).await?;
         }
         session.print.show(&access, || words(name, access))
@@ -97,7 +97,7 @@ fn words(name: &str, access: SourceAccess) -> String {
         (true, Some(until)) => format!("you may read {name} until {} UTC", time(until)),
         (true, None) => format!("you may read {name}"),
         (false, _) => format!(
-            "the owner of {name} sees that you ask; once you are let in, this works: manyhands source follow {name} --into DIR"
+            "the owner of {name} sees your request; once it is approved, run: manyhands source follow {name} --into DIR"
         ),
     }
 }

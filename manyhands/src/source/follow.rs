@@ -133,10 +133,10 @@ impl FollowArgs {
         console.say(&match (event, next) {
             (FolderEvent::Chunk(_), _) => return,
             (FolderEvent::GivesWay(old), Some(next)) => format!(
-                "{name}@{old} gives way to {next}, because --room is too small for both. Only new chunks are downloaded"
+                "{name}@{old} is replaced by {next}, because --room is too small for both. Only new chunks are downloaded"
             ),
             (FolderEvent::Deleted(old), Some(next)) => {
-                format!("{name}@{old} was deleted to make room for {next}")
+                format!("{name}@{old} was deleted to free space for {next}")
             }
             (FolderEvent::Deleted(old) | FolderEvent::GivesWay(old), None) => {
                 format!("{name}@{old} was deleted to stay within --room")

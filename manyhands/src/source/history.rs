@@ -27,7 +27,7 @@ pub(super) fn check_next(folder: &SourceFolder, version: &VerifiedSource) -> Res
         return Err(refused(words));
     }
     if source.before != Some(id) {
-        let words = format!("{name} does not follow on the version {number} that was here before");
+        let words = format!("{name} does not succeed the previously seen version {number}");
         return Err(refused(words));
     }
     Ok(())

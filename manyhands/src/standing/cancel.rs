@@ -22,7 +22,7 @@ impl CancelArgs {
         let session = self.coordinator.connect_as_submitter(console).await?;
         let standing = session.client.cancel_standing(id).await?;
         session.print.show(&standing, || {
-            format!("standing job {id} has ended; a run that has begun goes on")
+            format!("standing job {id} has ended; a run that has already started continues")
         })
     }
 }

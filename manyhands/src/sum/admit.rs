@@ -43,7 +43,7 @@ pub(crate) struct AdmitArgs {
 impl AdmitArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         if let Some(key) = self.keys.iter().find(|key| !key.is_acceptable()) {
-            return Err(usage(format!("{key} is no key; is a digit wrong?")));
+            return Err(usage(format!("{key} is not a key; is a digit wrong?")));
         }
         if !self.label.is_empty() && self.label.len() != self.keys.len() {
             return Err(usage("give one --label for each key, or none"));
@@ -113,7 +113,7 @@ impl InviteArgs {
             rows.collect::<Vec<_>>().join("\n")
         };
         session.print.show(&value, text)?;
-        console.say("Give each link to one contributor. It is a secret, counts once for each question, and is not shown again. The key beside it takes it back: manyhands sum admit --take-back");
+        console.say("Give each link to one contributor. It is a secret, counts once for each question, and is not shown again. To revoke a link, use the key beside it: manyhands sum admit --take-back");
         labels.add(&keys, &self.label)
     }
 }

@@ -100,7 +100,7 @@ impl AskArgs {
             let reports = study.expected_reports(admitted);
             let figures = plan.estimate(reports);
             if !study.epsilon.is_none() && !self.sum.is_empty() {
-                console.say(&format!("The noise of a mean is for {reports} contributors with max_rows rows each, spread evenly over any groups. With fewer rows it is larger."));
+                console.say(&format!("The noise of a mean is for {reports} contributors with max_rows rows each, spread evenly over any groups. With fewer rows the noise is larger."));
             }
             return session.print.show(&json!({ "figures": figures }), || {
                 words::figures(&figures, Shown::Estimate)

@@ -211,7 +211,7 @@ impl Contribution<'_> {
         if let (ReportState::NotAdmitted, Some(key)) = (state, self.client.submitter_key()) {
             let name = &self.args.study;
             let words = if self.args.link.is_given() {
-                "the link is damaged, or the study's owner has taken it back".to_owned()
+                "the link is damaged, or the study's owner has revoked it".to_owned()
             } else {
                 format!(
                     "your key is not admitted. Use your link with --invitation, or ask the study's owner to run: manyhands sum admit {name} {key}"

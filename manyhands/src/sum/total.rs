@@ -203,7 +203,7 @@ impl TotalArgs {
                 let words = if is_shared {
                     format!("nobody has asked {name} yet")
                 } else {
-                    format!("your key has not asked {name}; only who asks can read a total")
+                    format!("your key has not asked {name}, so it cannot read a total")
                 };
                 with_exit(Exit::NotFound, words)
             })?
@@ -252,7 +252,7 @@ impl CloseArgs {
                 },
             );
             let words = format!(
-                "a total needs {least} reports, and it has {reports}; --without-total closes it all the same{discards}"
+                "a total needs {least} reports, and it has {reports}; --without-total closes it anyway{discards}"
             );
             return Err(with_exit(Exit::Conflict, words));
         }

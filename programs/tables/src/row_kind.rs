@@ -45,7 +45,7 @@ impl RowDoubt {
             Self::RepeatsHeader => "this row repeats the header",
             Self::Comment => "this row may be a comment, but counts like the others",
             Self::Total => "this row may be a total, but counts like the others",
-            Self::Units => "this row may have units or more names, but counts like the others",
+            Self::Units => "this row may contain units or more column names, but is read as data",
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::separator::separator_of;
 use std::collections::BTreeMap;
 
 /// The warning for an empty cell in a column of numbers.
-pub const EMPTY_CELL: &str = "the cell is empty, and others of its column are numbers";
+pub const EMPTY_CELL: &str = "the cell is empty, but other cells in its column are numbers";
 
 #[derive(Debug, Clone)]
 pub struct Table<'a> {

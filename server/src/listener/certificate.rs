@@ -157,7 +157,7 @@ async fn watch(in_use: Option<(TlsFiles, Tls)>, reload: Arc<Notify>, clock: Cloc
                 Ok(()) => tracing::info!("the TLS certificate was read again"),
                 Err(error) => tracing::error!(
                     error = describe(&error),
-                    "{}; the one before stays in use",
+                    "{}; the previous one stays in use",
                     unusable(&files)
                 ),
             },

@@ -43,11 +43,11 @@ impl CertificateEnd {
         let at = in_words(end);
         if end <= now {
             return Some(format!(
-                "the TLS certificate has ended ({at} UTC): clients refuse this server. {RENEW}"
+                "the TLS certificate has expired ({at} UTC): clients refuse this server. {RENEW}"
             ));
         }
         (end.since(now) < WARN_MS)
-            .then(|| format!("the TLS certificate ends soon ({at} UTC). {RENEW}"))
+            .then(|| format!("the TLS certificate expires soon ({at} UTC). {RENEW}"))
     }
 }
 

@@ -311,7 +311,7 @@ impl std::fmt::Display for WaitingReason {
             Self::StorageQuorum { late: false, .. } => f.write_str("being recorded"),
             Self::StorageQuorum { late: true, .. } => f.write_str("waiting for storage quorum"),
             Self::Draining => {
-                f.write_str("the coordinator is stopping; the job goes on when it is back")
+                f.write_str("the coordinator is stopping; the job continues when it is back")
             }
         }?;
         match self.lacking() {
@@ -618,15 +618,15 @@ pub enum Hold {
 impl fmt::Display for Hold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Paused => "paused; `manyhands job resume` lets it go on",
+            Self::Paused => "paused; `manyhands job resume` resumes it",
             Self::PausedByAdmin => "paused by an admin",
             Self::FuelQuota => {
-                "its key has used up its fuel for today (`manyhands key usage`); it goes on at midnight UTC"
+                "its key has used up its fuel for today (`manyhands key usage`); it continues at midnight UTC"
             }
             Self::StorageQuota => {
-                "its key stores more than its quota (`manyhands key usage`); `manyhands job delete` makes room"
+                "its key stores more than its quota (`manyhands key usage`); `manyhands job delete` frees space"
             }
-            Self::FullDisk => "the coordinator's disk is nearly full; its operator must make room",
+            Self::FullDisk => "the coordinator's disk is nearly full; its operator must free disk space",
         })
     }
 }

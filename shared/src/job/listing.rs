@@ -158,7 +158,7 @@ fn check_text(
         return Err(DecodeError::value(field, found, rule));
     }
     hidden_in(text).map_or(Ok(()), |hidden| {
-        let found = format!("a text with {hidden}");
+        let found = format!("text with {hidden}");
         let rule = "characters that cannot be seen are not allowed";
         Err(DecodeError::value(field, found, rule))
     })

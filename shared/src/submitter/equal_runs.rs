@@ -173,7 +173,7 @@ impl EqualRuns {
             ),
             Self::RepeatedPoints(count) => format!(
                 "Warning: the sweep repeats {count} of its points, and equal points give the same \
-                 result, also with random numbers. For different runs, add a parameter such as \
+                 result, even with random numbers. For different runs, add a parameter such as \
                  --sweep run=0..10."
             ),
         }

@@ -198,7 +198,7 @@ impl FromStr for NamedArg {
                 value: value.to_owned(),
             }),
             _ => Err(
-                "an arg is NAME=VALUE, such as width=1024; what a plain tool wants goes behind --"
+                "an arg is NAME=VALUE, such as width=1024; put the arguments of a plain tool after --"
                     .into(),
             ),
         }

@@ -444,7 +444,7 @@ impl std::fmt::Display for UnableReason {
             Self::Stopped => "it was stopped",
             Self::Fetch => "its program or input could not be fetched",
             Self::Engine => "the engine cannot run its program",
-            Self::Capability => "it needs more memory, room or time than is offered",
+            Self::Capability => "it needs more memory, space or time than is offered",
             Self::OutputMissing => "its output never came",
         })
     }

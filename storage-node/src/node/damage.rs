@@ -91,7 +91,7 @@ impl Damage {
             "the database is damaged; the next start sets it aside"
         );
         if let Err(error) = opening::mark(&self.data, last) {
-            tracing::error!(%error, "cannot write that down");
+            tracing::error!(%error, "cannot record the damage");
         }
         self.given_up.cancel();
     }

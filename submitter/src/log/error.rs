@@ -39,7 +39,7 @@ pub enum LedgerError {
     /// Two signed checkpoints contradict each other.
     #[cfg(not(target_family = "wasm"))]
     #[error(
-        "{contradiction}. An honest ledger only grows: do not trust results that rest on it. Both checkpoints, signed by the log, are kept in {evidence} as evidence"
+        "{contradiction}. An honest ledger only grows: do not trust results that depend on this ledger. Both checkpoints, signed by the log, are kept in {evidence} as evidence"
     )]
     Contradiction {
         contradiction: Box<Contradiction>,
@@ -51,7 +51,7 @@ pub enum LedgerError {
     #[cfg(not(target_family = "wasm"))]
     #[error(
         "{contradiction}. Its operator declares that it was restored from a copy on {} UTC: {:?}. {lost} of the entries that you saw are \
-         lost, and what stood behind them; results that rest on them are no longer on this ledger. If you believe the operator, \
+         lost, as are all later entries; results that depend on them are no longer on this ledger. If you believe the operator, \
          accept the loss once with --accept-restored {}. Both checkpoints, signed by the log, are kept in {evidence} as evidence",
         in_words(.restoration.notice.time_ms), .restoration.notice.reason, .restoration.name
     )]
@@ -67,7 +67,7 @@ pub enum LedgerError {
     /// The server lacks entries that were seen before. Another server has them, so the ledger
     /// itself is fine.
     #[error(
-        "{at} is behind: it has {size} entries of this ledger, {kept} were seen before and go on from them. Nothing is wrong with the ledger; ask again later, or another server"
+        "{at} is behind: it has {size} entries of this ledger, {kept} were seen before and extend them. Nothing is wrong with the ledger; ask again later, or another server"
     )]
     Behind {
         /// The server.

@@ -237,7 +237,7 @@ impl Exported {
         let notes = serde_json::from_slice(&text);
         notes.map(Some).map_err(|error| {
             let path = self.directory.join(NOTES);
-            ClientError::file(path, format!("these are no notes of a program: {error}"))
+            ClientError::file(path, format!("these are not valid program notes: {error}"))
         })
     }
 

@@ -42,7 +42,7 @@ pub enum RenewError {
     )]
     CommonInFiles,
     /// The new standing job has begun, but the old one could not be ended.
-    #[error("standing job {new} has begun, and {old} goes on too")]
+    #[error("standing job {new} has started, and {old} is still active too")]
     OldGoesOn {
         new: StandingJobId,
         old: StandingJobId,

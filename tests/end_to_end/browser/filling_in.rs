@@ -149,7 +149,7 @@ fn what_users_can_mend_is_said_in_the_language_of_the_page() {
     browser.choose("#program", "mandelbrot");
     browser.until_text("#task-count", "个任务");
     browser.fill("#range-end", "100000");
-    browser.until_text("#tasks [role=alert]", "数字范围是 0..");
+    browser.until_text("#tasks [role=alert]", "范围必须在 0..");
     browser.assert_no_english();
 }
 

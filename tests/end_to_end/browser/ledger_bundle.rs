@@ -123,7 +123,7 @@ fn a_bundle_is_checked_offline_and_a_changed_byte_is_refused_with_the_rule() {
     stranger.until_text("#bundle-result", "only the policy file");
     stranger.upload_all("#bundle-file", &[&good, &policy]);
     stranger.until_text("#bundle-steps .check-good", "All checks passed");
-    stranger.until_text("#bundle-steps", "whom your policy file lists");
+    stranger.until_text("#bundle-steps", "whose keys your policy file lists");
     stranger.close();
 
     *is_away.lock().expect("nobody panics with it") = false;

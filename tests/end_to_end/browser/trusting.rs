@@ -215,7 +215,7 @@ fn a_volunteer_reads_its_own_record_and_what_is_missing_to_be_proven() {
         "#own-record",
         "7 more accepted results and you are a proven volunteer",
     );
-    browser.until_text("#own-record", "The earliest time is");
+    browser.until_text("#own-record", "You can be proven from");
     browser.assert_is_in_order_in_both_languages("own-record");
     let key = browser.node_key().to_string();
     let ban = [

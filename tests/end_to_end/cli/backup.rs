@@ -58,7 +58,7 @@ fn a_damaged_backup_and_a_directory_in_use_are_refused_and_nothing_is_left() {
     for (file, code, words) in [
         ("flipped.tar", 1, "damaged"),
         ("cut.tar", 1, "cut short"),
-        ("other.tar", 1, "no backup"),
+        ("other.tar", 1, "not a backup"),
         ("nothing.tar", 1, "cut short"),
         ("missing.tar", 3, "No such file"),
     ] {

@@ -146,14 +146,14 @@ fn what_everybody_shall_see_is_checked_before_anything_is_posted() {
     with(&["--show", "progress"], "--show needs --title");
     with(&["--by", "Ana"], "--show");
     let hidden = ["--show", "result", "--title", "a", "--by", "a\u{202e}b"];
-    with(&hidden, "by is a text with U+202E");
+    with(&hidden, "by is text with U+202E");
     refused(&user, &["volunteer", "--name", "<b>"], 2, "letters, digits");
     let link = "https://hands.example.org/jobs/12#mhl_34";
     refused(
         &user,
         &["job", "results", "--link", link],
         2,
-        "its end matters",
+        "copy all of it",
     );
 }
 

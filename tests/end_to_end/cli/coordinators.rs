@@ -32,7 +32,7 @@ fn somebody_else_answering_is_said_so() {
     let ran = run(&user, &fake, &["program", "list"]).ended(1);
     assert!(
         ran.stderr
-            .contains("something else than a Manyhands coordinator"),
+            .contains("did not answer like a Manyhands coordinator"),
         "{}",
         ran.stderr
     );

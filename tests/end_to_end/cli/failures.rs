@@ -149,5 +149,5 @@ fn a_volunteer_ends_at_once_when_something_else_than_a_coordinator_answers() {
     });
     let user = CommandLine::default();
     let ran = user.run(&["volunteer", "--url", &url]).ended(1);
-    assert!(ran.stderr.contains("something else"), "{}", ran.stderr);
+    assert!(ran.stderr.contains("answer like a"), "{}", ran.stderr);
 }

@@ -123,7 +123,7 @@ fn who_has_the_link_gets_the_result_without_a_key_until_it_is_taken_back() {
     assert_eq!(cluster.run(&back).ended(0).json()["link"], Value::Null);
     for command in [&results[..], &show] {
         let refused = friend.run(command).ended(3).stderr;
-        assert!(refused.contains("it may have been taken back"), "{refused}");
+        assert!(refused.contains("it may have been revoked"), "{refused}");
     }
     assert_ne!(share()["link"], link);
 }

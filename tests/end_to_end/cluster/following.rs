@@ -184,7 +184,7 @@ fn a_version_gives_way_to_the_next_if_both_do_not_fit_and_only_new_chunks_are_do
     publish(&cluster, &chunks);
     let said = bob.fetch(&bob.url, &chunks, 2);
     bob.assert_only("2");
-    assert!(said.contains("logs@1 gives way to logs@2"), "{said}");
+    assert!(said.contains("logs@1 is replaced by logs@2"), "{said}");
 
     let changed = data(&chunks) + "a line of Bob's\n";
     let own = bob.user.file("copy/2/data", &changed);

@@ -16,7 +16,7 @@ again-failed =
     }
 again-memory = Memory, for example 256MiB
 again-output = Output, for example 16MiB
-again-wall = Seconds
+again-wall = Time in seconds
 again-fuel = Instructions, for example 2e9
 again-lack-memory =
     { $count ->

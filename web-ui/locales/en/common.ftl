@@ -50,7 +50,7 @@ common-waiting-one-more = { $eligible } of { $trust } volunteers are here. That 
 common-waiting-networks = Waiting for volunteers on other networks: { $networks } connected, { $needed } are needed.
 common-waiting-proven = Waiting for proven volunteers: { $proven } connected, { $needed } are needed.
 common-waiting-proven-only = Only proven volunteers may run this job: { $proven } connected, { $needed } are needed.
-common-waiting-pool-only = Only members of its group may run this job: { $members } connected, { $needed } are needed.
+common-waiting-pool-only = Only members of the job’s group may run it: { $members } connected, { $needed } are needed.
 common-waiting-referee =
     { $tasks ->
         [one] The volunteers disagree on one task. The server is running it to decide.

@@ -1,7 +1,7 @@
 # Published data.
 
 data-heading = Published data
-data-lead = Use it in a job, or publish your own. Old versions can be kept, so that results can be reproduced.
+data-lead = Use published data in a job, or publish your own. Old versions can be kept, so that results can be reproduced.
 data-followed = Data you follow
 data-all = All data
 data-search = Search data
@@ -33,7 +33,7 @@ data-name-rule = Enter a name of 2 to 40 letters a–z, digits or hyphens. It mu
 data-reach-readers = Only people I give access to
 data-reach-everybody = Everybody
 data-more-settings = More settings
-data-keep-before = As before (all, for new data)
+data-keep-before = Unchanged (new data keeps all versions)
 data-keep-all = All
 data-keep-newest =
     { $count ->
@@ -51,7 +51,7 @@ data-uploading = Uploading: { $done } of { $total }
 data-recording = Upload complete. Recording it in the ledger…
 data-published = Version { $version } is published.
 data-unchanged = Nothing has changed since version { $version }.
-data-lost-original = It is not marked as a copy, because your key no longer has access to the original:
+data-lost-original = This version is not marked as a copy, because your key no longer has access to the original:
 
 ## One source
 

@@ -18,7 +18,7 @@ entry-source = Data
 entry-grant = Permission to read
 entry-ban = Ban
 entry-evid = Evidence
-entry-policy = Signing rules
+entry-policy = Policy
 entry-header = Block header
 
 ## In one sentence
@@ -62,7 +62,7 @@ entry-evid-vote = A volunteer signed two different results for the same task.
 entry-evid-header = The server signed two different blocks for the same position in the ledger.
 entry-evid-refuted = A volunteer signed a result that was proven wrong.
 entry-evid-checkpoint = The server signed two different states of the ledger.
-entry-policy-line = Version { $version } of the signing rules: { $threshold } of { $members } storage nodes must sign.
+entry-policy-line = Version { $version } of the policy: { $threshold } of { $members } storage nodes must sign.
 entry-header-line = The end of block { $height }.
 entry-fail-majority = 15 volunteers could not agree
 entry-fail-unable = too many volunteers could not run it
@@ -148,8 +148,8 @@ entry-ban-over = may take part again
 entry-first = First statement
 entry-second = Second statement
 entry-leader = Server’s key
-entry-policy-text = Text of the rules
-entry-policy-hash = SHA-256 of the signing rules
+entry-policy-text = Text of the policy
+entry-policy-hash = SHA-256 of the policy
 entry-first-index = First entry
 entry-epoch = Server’s epoch
 entry-prev = Previous header
@@ -167,7 +167,7 @@ entry-story-results =
         [one] { $volunteers } volunteers agreed on { $count } result.
        *[other] { $volunteers } volunteers agreed on { $count } results.
     }
-entry-story-disputed = A volunteer was outvoted on { $count } of them.
+entry-story-disputed = A volunteer was outvoted on { $count } of these results.
 entry-story-reused =
     { $count ->
         [one] { $count } result was reused from an earlier job.
@@ -195,4 +195,4 @@ entry-total = Total
 entry-sum = Private sum
 entry-study-line = The rules of the study { $name } were published.
 entry-question-line = A question was put to the contributors of a study.
-entry-total-line = A question was closed with a total of { $count } reports. The numbers are not on the ledger.
+entry-total-line = A question was closed with a total computed from { $count } reports. The numbers are not on the ledger.

@@ -6,7 +6,7 @@ home-heading-computing = Your browser is computing.
 home-heading-paused = Computing is paused.
 home-heading-ready = Your browser is ready to compute.
 home-lead = People post jobs here. Your browser works on small parts while this page is open.
-home-safety = It can’t see your files, and it stops when you close this page. No account, nothing to install.
+home-safety = Jobs can’t see your files and stop when you close this page. No account, nothing to install.
 
 ## Buttons
 
@@ -225,14 +225,14 @@ home-record-votes =
         [one] { $accepted } result accepted, { $outvoted } rejected.
        *[other] { $accepted } results accepted, { $outvoted } rejected.
     }
-home-record-proven = You are a proven volunteer, so you also get jobs that require one.
+home-record-proven = You are a proven volunteer, so you also get jobs reserved for them.
 home-record-missing =
     { $missing ->
         [one] { $missing } more accepted result and you are a proven volunteer. At most 3 results a day count for each submitter.
        *[other] { $missing } more accepted results and you are a proven volunteer. At most 3 results a day count for each submitter.
     }
 home-record-another = One of them must be for someone you have not helped yet.
-home-record-known = The earliest time is { $from }, ten minutes after your first accepted result.
+home-record-known = You can be proven from { $from }, ten minutes after your first accepted result.
 home-record-rests = One of your results was wrong. You get no new tasks until { $until }. Next time the wait doubles.
 home-record-quota =
     { $why ->

@@ -46,7 +46,7 @@ me-certificate-cost =
 me-certificate-count = Count the results
 me-certificate-print = Print
 me-certificate-wrong-address = The number after “entries=” in this address is wrong. Compare it with the certificate.
-me-certificate-too-short = This ledger has fewer entries than the address says. The certificate was not made from it.
+me-certificate-too-short = This ledger has fewer entries than the address says. The certificate was not made from this ledger.
 me-certificate-nothing = The ledger has no results from this volunteer.
 me-certificate-heading = Certificate of volunteer computing
 me-certificate-nameless = An anonymous volunteer
@@ -54,7 +54,7 @@ me-certificate-period = computed for others from { $from } to { $to }.
 me-certificate-jobs = jobs helped
 me-certificate-key = Volunteer’s key
 me-certificate-check = Check it at
-me-certificate-limits = Counted in the first { $count } entries of the ledger. The ledger proves the figures for this key. The name is the volunteer’s own choice, and nobody has checked it. Results that came too late to be needed earn credit, but are not on the ledger.
+me-certificate-limits = Counted from the first { $count } entries of the ledger. The ledger proves the figures for this key. The name is the volunteer’s own choice, and nobody has checked it. Results that came too late to be needed earn credit, but are not on the ledger.
 me-certificate-revoked =
     { $count ->
         [one] { $count } more result counted at the time, but was later found to be wrong.

@@ -45,7 +45,7 @@ standing-not-published = Its results could not be published.
 
 standing-begin = Run a job again for each new version
 standing-begin-what = The server runs it for you, even when you are offline. It reuses existing results and computes only what is new.
-standing-no-job = Use this data in a job first. Once it is posted, choose it here.
+standing-no-job = Use this data in a job first. Once the job is posted, choose it here.
 standing-job = Job to repeat
 standing-days = Days
 standing-days-what = At most { $most }. The standing job ends after this many days.

@@ -42,10 +42,10 @@ error-not-text = 此文件不是纯文本。文档请另存为纯文本（UTF-8�
 error-not-unpacked = 此文件是压缩文件，但无法解压。若文件完好，请先自行解压。
 error-many-tasks = 这样任务过多。请分得大一些。
 error-unknown-split = 没有这种拆分方式，或程序不接受它。
-error-other-split = 数据按 { $found } 拆分，但这里需要 { $needed } 这样的拆分方式，请改填这种方式。若是共享数据，须由其所有者按这种方式重新发布。
+error-other-split = 数据按 { $found } 拆分，但这里需要 { $needed } 这样的拆分方式，请改填这种方式。若是已发布的数据，须由其所有者按这种方式重新发布。
 error-old-program = 此程序的版本太旧，不支持表格、随机数种子、数字范围或参数。请联系管理员{ $who }发布最新版本。
 error-range = 请输入整数，且后一个数须大于前一个。
-error-long-range = 按这些设置，数字范围是 0..{ $end }。
+error-long-range = 按这些设置，范围必须在 0..{ $end } 之内。
 error-large-file = 它有 { $size }，最多允许 { $most }。
 error-sweep-form = 请在每行写一个名称及其取值，例如 rate=0.1,0.2 或 seed=1..100。
 error-many-points = 组合超过 { $most } 种。请减少取值。

@@ -3,7 +3,7 @@
 job-heading = 作业 { $id }
 job-loading = 正在读取作业…
 job-uploading = 正在上传：{ $done } / { $total }
-job-from-storage = 从存储节点读取，未经主服务器。未完成的任务在此保持未完成。
+job-from-storage = 从存储节点读取，未经主服务器。未完成的任务在此页面不会有进展。
 job-other-ledger = 到账本页面决定
 
 ## 帮忙
@@ -39,7 +39,7 @@ job-reuse-new-input = 新的数据
 job-reuse-not-shared = 之前的作业不共用其结果
 job-reuse-program = 程序或其版本不同
 job-reuse-args = 参数不同
-job-reuse-common-file = 共享文件或函数不同
+job-reuse-common-file = 共用文件或函数不同
 job-reuse-seed = 随机数种子不同
 job-reuse-memory = 内存上限不同
 job-reuse-policy = 志愿者的选择方式不同
@@ -165,7 +165,7 @@ job-share-make = 生成链接
 job-share-end = 收回链接
 job-share-outputs = 读者的浏览器要验证结果，因此也会得到每个任务的输出。对于您自己的函数，就是 map 返回的每一行。这些内容透露的信息可能远多于结果本身。
 job-share-outputs-begin = 输出的开头：
-job-share-what = 有此链接的人可以查看此作业及其结果，也能从服务器获取其共享文件或函数，但不能更改任何内容。
+job-share-what = 有此链接的人可以查看此作业及其结果，也能从服务器获取其共用文件或函数，但不能更改任何内容。
 job-copy = 复制
 job-duplicate = 修改后重新发布
 job-copy-what = 从相同的程序和设置开始，包括谁可以查看。只有最近发布的作业会保留文件。

@@ -28,7 +28,7 @@ pub(crate) async fn find(
         )),
         None => Err(ApiError::new(
             ProblemCode::SumInvalid,
-            "the second aggregator is no storage node of this ledger",
+            "the second aggregator is not a storage node of this ledger",
         )),
     }
 }

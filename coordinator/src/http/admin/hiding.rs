@@ -33,7 +33,7 @@ pub(in super::super) async fn hide_job(
     }
     let record = record.ok_or_else(|| ApiError::not_found("job"))?;
     if !api.store.job_listing_hide(&record, hidden).await? {
-        let detail = "this job shows nothing to everybody";
+        let detail = "this job is not public";
         return Err(ApiError::new(ProblemCode::NotFound, detail));
     }
     let detail = format!("{} hidden={hidden}", record.job.id);

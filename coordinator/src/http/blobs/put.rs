@@ -151,7 +151,7 @@ pub(super) async fn check_unused(
         return Ok(allowed);
     }
     let detail = format!(
-        "this key holds {} blobs of {} bytes that no job or shared data uses; post that first, or wait: unused blobs go after an hour",
+        "this key holds {} blobs of {} bytes that no job or shared data uses; post that first, or wait: unused blobs are deleted after an hour",
         used.count, used.bytes
     );
     Err(ApiError::later(ProblemCode::QuotaExceeded, 600, detail))

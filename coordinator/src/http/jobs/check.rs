@@ -92,7 +92,7 @@ pub(in super::super) fn check_limits(job: &Job, limits: &ServerLimits) -> Result
         .check_limits(&job.limits)
         .map_err(|over| not_offered(over.to_string()))?;
     if job.limits.wall_ms == 0 {
-        return Err(invalid("wall_ms is 0: no task can end in no time"));
+        return Err(invalid("wall_ms is 0: a task needs at least 1 ms"));
     }
     Ok(())
 }

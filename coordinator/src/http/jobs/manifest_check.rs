@@ -122,7 +122,7 @@ fn check_args(manifest: &Manifest, given: &[Vec<u8>]) -> Result<(), ApiError> {
         .map(|arg| String::from_utf8_lossy(arg).into_owned());
     let texts: Vec<_> = texts.collect();
     Err(invalid(format!(
-        "the args must stand in the program's order with all defaults: {}",
+        "the args must be in the program's order with all defaults: {}",
         texts.join(" ")
     )))
 }

@@ -178,7 +178,7 @@ fn check_others(
     match cycle((reads, outputs.name.as_str()), &steps) {
         None => Ok(()),
         Some(path) => Err(invalid(format!(
-            "the standing jobs would go round in a circle ({}): publish the outputs under another name",
+            "the standing jobs would form a cycle ({}): publish the outputs under another name",
             path.join(", ")
         ))),
     }

@@ -85,7 +85,7 @@ impl TrialOptions {
                 }
                 LikelyFault::Nothing => "nothing. Does it end with return and a value?",
                 LikelyFault::JoinedNumbers => {
-                    "numbers that seem to be joined as texts: \"1\" + \"2\" is \"12\". Convert the lines to numbers before you add them."
+                    "numbers that seem to be joined as text: \"1\" + \"2\" is \"12\". Convert the lines to numbers before you add them."
                 }
                 LikelyFault::NotANumber => {
                     "NaN. A value in the calculation was missing or was not a number."
@@ -94,9 +94,9 @@ impl TrialOptions {
                     "[object Object], an object that became text. Return the object itself, or only the part that you need."
                 }
                 LikelyFault::MissingValue if function.python.is_some() => {
-                    "None as a text. Check the names of the fields."
+                    "None as text. Check the names of the fields."
                 }
-                LikelyFault::MissingValue => "undefined as a text. Check the names of the fields.",
+                LikelyFault::MissingValue => "undefined as text. Check the names of the fields.",
             };
             self.console.say(&format!(
                 "Hint: for the first lines, {stage} returned {hint}"

@@ -24,7 +24,7 @@ impl Contribution<'_> {
         let mut lines = vec![
             self.request_text(sum, view, record),
             format!(
-                "\nNumbers that would leave, split into two encrypted shares: {count} ({path}, rows: {rows})"
+                "\nNumbers that would be sent, split into two encrypted shares: {count} ({path}, rows: {rows})"
             ),
         ];
         if !shown.is_empty() {

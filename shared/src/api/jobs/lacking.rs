@@ -49,9 +49,9 @@ impl std::fmt::Display for Lacking {
             self.version.then(|| "Manyhands 0.3.0 or newer".to_owned()),
             self.memory_mib.map(|mib| format!("{mib} MiB of memory")),
             self.module_mib
-                .map(|mib| format!("room for a program of {mib} MiB")),
+                .map(|mib| format!("space for a program of {mib} MiB")),
             self.files_mib
-                .map(|mib| format!("room for {mib} MiB of files")),
+                .map(|mib| format!("space for {mib} MiB of files")),
             self.wall_seconds
                 .map(|seconds| format!("{seconds} s for a task")),
             self.only_public
@@ -106,7 +106,7 @@ mod tests {
         assert_eq!(
             reason(Some(lacking)).to_string(),
             "waiting for volunteers: 1 connected that may take this job, 2 are needed; others lack \
-             what it needs: Manyhands 0.3.0 or newer, room for 48 MiB of files, 3600 s for a task \
+             what it needs: Manyhands 0.3.0 or newer, space for 48 MiB of files, 3600 s for a task \
              (`manyhands volunteer --max-files 48 --max-wall 3600`)"
         );
     }

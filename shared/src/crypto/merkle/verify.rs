@@ -10,7 +10,7 @@ pub enum ProofError {
     #[error("there is no leaf {index} in a tree of {size}")]
     NoSuchLeaf { index: u64, size: u64 },
     /// Also if the new tree is larger than [`MAX_SIZE`].
-    #[error("a tree of {new} leaves does not go on from one of {old}")]
+    #[error("a tree of {new} leaves does not extend one of {old}")]
     Shrinks {
         /// Size of the old tree.
         old: u64,

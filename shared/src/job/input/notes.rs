@@ -15,7 +15,7 @@ const MOST_SECRET_NAMES: usize = 50;
 
 /// Names in notes for what is no file. Pages translate them.
 pub const PASTED_TEXT: &str = "the text";
-pub const SHARED_FILE: &str = "the shared file";
+pub const SHARED_FILE: &str = "the common file";
 
 /// Something to tell the submitter about a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

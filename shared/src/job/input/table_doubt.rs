@@ -35,18 +35,18 @@ impl TableDoubt {
             Self::Total => RowDoubt::Total.warning(),
             Self::Comment => RowDoubt::Comment.warning(),
             Self::Units => RowDoubt::Units.warning(),
-            Self::ShortRow => "this row has fewer cells than the header; the others are empty",
+            Self::ShortRow => "this row is shorter than the header; missing cells are empty",
             Self::EmptyCell => EMPTY_CELL,
             Self::MayBeLists => MAY_BE_LISTS,
             Self::NumberStaysText => {
-                "the cell stays a text; if it is a number, write it like -1200.5"
+                "the cell stays text; if it is a number, write it like -1200.5"
             }
-            Self::MixedTypes => "some cells of the column are numbers, and others are texts",
+            Self::MixedTypes => "some cells of the column are numbers, and others are text",
             Self::QuotedNumber => {
-                "the cell is read as a number; quotes keep a text only if other numbers have none"
+                "the cell is read as a number; quotes mark a number as text only if other numbers have no quotes"
             }
             Self::WordForFalse => {
-                "the cell is a text, which counts as true in a condition; write true and false"
+                "the cell is text, which counts as true in a condition; write true and false"
             }
         }
     }

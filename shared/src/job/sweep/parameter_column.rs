@@ -144,7 +144,7 @@ impl<'a> ParameterColumn<'a> {
                 None => continue,
             };
             if !(value.is_quoted && (style.quotes_keep_texts || self.marks.list)) {
-                let ways = format!("write {advice}, or put quotes around it if it is a text");
+                let ways = format!("write {advice}, or put quotes around it if it is text");
                 return Err((row, format!("{text} can be read in two ways: {ways}")));
             }
         }

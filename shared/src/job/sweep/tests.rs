@@ -175,14 +175,14 @@ fn a_doubtful_row_or_cell_is_named_by_line_and_column() {
         ),
         (
             "1 200;5\n950;5",
-            "(line 3), column a: the cell stays a text",
+            "(line 3), column a: the cell stays text",
             true,
         ),
         ("3;1\n5;1\nnone;1", "(line 5), column a: some cells", false),
         ("100;\n100;2", "(line 3), column b: the cell is empty", true),
         (
             "1;WAHR\n1;FALSCH",
-            "(line 4), column b: the cell is a text",
+            "(line 4), column b: the cell is text",
             false,
         ),
         (
@@ -193,7 +193,7 @@ fn a_doubtful_row_or_cell_is_named_by_line_and_column() {
         ("64,32;0.5", "(line 3), column a: cells like 64,32", true),
         ("x;1\nTotal;1", "(line 4): this row may be a total", true),
         ("x;1\n#y;1", "(line 4): this row may be a comment", true),
-        ("x;y\nz", "(line 4): this row has fewer cells", true),
+        ("x;y\nz", "(line 4): this row is shorter", true),
     ] {
         let sweep = file_sweep(&format!("sep=;\na;b\n{rows}"));
         let notes: Vec<_> = sweep.notes(true).map(|note| &note.text).collect();

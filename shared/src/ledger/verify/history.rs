@@ -58,7 +58,7 @@ fn contradiction_text(kind: ContradictionKind, kept: &Note, found: &Note) -> Str
     let (kept, found) = (size(kept), size(found));
     match kind {
         ContradictionKind::Fork => format!(
-            "the ledger was rewritten: its {found} entries do not go on from the {kept} that were seen before"
+            "the ledger was rewritten: its {found} entries do not extend the {kept} that were seen before"
         ),
         ContradictionKind::Rollback => {
             format!("the ledger has lost entries: it has {found}, it had {kept} before")

@@ -58,7 +58,7 @@ pub(super) async fn check(
         let now = Clock::System.now();
         let accepted = restored::accept(source, kept.clone(), &restoration, found, now).await?;
         known.replace(chain, &accepted.pinned)?;
-        source.say("You accept what this restored ledger has lost.");
+        source.say("You have accepted the loss of entries in this restored ledger.");
         return Ok(Some(accepted.pinned));
     }
     Err(LedgerError::Restored {

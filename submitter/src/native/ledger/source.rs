@@ -134,7 +134,7 @@ pub fn read_file(path: &Path, max: u64) -> Result<Option<Bytes>, ClientError> {
     let read = file.take(max.saturating_add(1)).read_to_end(&mut bytes);
     read.map_err(|error| ClientError::file(path, error))?;
     if bytes.len() as u64 > max {
-        let reason = format!("more than the {max} bytes that may stand here");
+        let reason = format!("more than the {max} bytes that are allowed here");
         return Err(ClientError::file(path, reason));
     }
     Ok(Some(bytes.into()))

@@ -49,5 +49,5 @@ fn a_sceptic_reads_what_happened_and_counts_the_votes_of_a_certificate_again() {
     assert_eq!(count(), (5, 1));
     browser.open(&format!("{printed}000"));
     assert_eq!(count(), (7, 2));
-    browser.until_text("main [role=alert]", "The certificate was not made from it");
+    browser.until_text("main [role=alert]", "was not made from this ledger");
 }

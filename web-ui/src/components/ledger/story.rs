@@ -211,7 +211,7 @@ mod tests {
             panic!("{events:?}");
         };
         let expected = format!(
-            "It was posted with {} tasks. 2 volunteers agreed on 2 results. A volunteer was outvoted on 1 of them. 1 task got no result.",
+            "It was posted with {} tasks. 2 volunteers agreed on 2 results. A volunteer was outvoted on 1 of these results. 1 task got no result.",
             job.task_count
         );
         assert_eq!(story.words(&Texts::whole(Language::English)), expected);

@@ -226,7 +226,7 @@ mod tests {
                 "警告："
             };
             assert!(words.starts_with(kind), "{words}");
-            assert!(words.contains("粘贴的文本、共享文件、c 以及"), "{words}");
+            assert!(words.contains("粘贴的文本、共用文件、c 以及"), "{words}");
         }
     }
 }

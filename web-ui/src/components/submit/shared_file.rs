@@ -1,4 +1,4 @@
-//! The job's common file, which users know as the shared file.
+//! The field for the job's common file.
 
 use super::{PartProps, chosen_files, file_facts};
 use crate::components::bytes::bytes;
