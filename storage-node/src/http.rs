@@ -98,6 +98,7 @@ pub fn router(node: Arc<StorageNode>, pages: Router, settings: ServerSettings) -
         .route("/api/v1/storage/put", post(verbs::put))
         .route("/api/v1/storage/delete", post(verbs::delete))
         .route("/api/v1/storage/ownership", post(verbs::ownership))
+        .route("/api/v1/storage/handover", post(verbs::handover))
         .route("/api/v1/storage/blocks", post(verbs::blocks))
         .route("/api/v1/storage/restored", post(verbs::restored))
         .route("/api/v1/storage/sums/offered", post(sums::offered))

@@ -135,6 +135,21 @@ impl Link {
         })
     }
 
+    /// Tells the node when this coordinator took over from another copy of itself, and asks whether
+    /// a copy has taken over since. Embedded nodes have no other coordinator, and nodes up to
+    /// release 0.3.0 cannot tell.
+    pub fn is_replaced(&self, handover: UnixMs) -> Answer<'_, bool> {
+        Box::pin(async move {
+            let Self::Remote(node) = self else {
+                return Ok(false);
+            };
+            match node.ask("handover", &handover).await {
+                Err(error) if error.is_unknown_request() => Ok(false),
+                answer => answer.map(|newest: UnixMs| newest > handover),
+            }
+        })
+    }
+
     /// Whether the node's operator has approved a policy.
     pub fn is_approved<'a>(&'a self, question: &'a IsApproved) -> Answer<'a, Approval> {
         Box::pin(async move {

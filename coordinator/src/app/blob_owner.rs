@@ -13,6 +13,7 @@ use crate::sealer::LedgerKeys;
 use crate::store::Store;
 use anyhow::{Context as _, Result, ensure};
 use futures_util::future::LocalBoxFuture;
+use platform::clock::Clock;
 use platform::copied;
 use platform::data_dir::DataDir;
 use platform::instance::{Instance, made_at};
@@ -58,6 +59,7 @@ async fn take_over(config: &ServeConfig, data: &DataDir, store: &Store) -> Resul
     }
     // Without a blob store, this check catches a missing --blobs.
     store.claim_blob_store(&claimant, true).await?;
+    store.record_handover(Clock::System.now()).await?;
     store.claim_storage_nodes(&claimant.instance).await?;
     Ok(taken)
 }

@@ -3,6 +3,7 @@
 use super::{Db, Tx};
 use crate::error::{Result, StorageError};
 use server::query::{Columns as _, sql};
+use shared::ids::UnixMs;
 
 const GET: &str = "SELECT value FROM meta WHERE name = ?";
 const DELETE: &str = "DELETE FROM meta WHERE name = ?";
@@ -14,6 +15,8 @@ const SIZE: &str =
 
 /// Highest promised ballot. It is only ever raised.
 const PROMISED: &str = "promised";
+/// Time of the newest handover between copies of the coordinator. It is only ever raised.
+const HANDOVER: &str = "handover";
 
 impl Db {
     pub(crate) async fn meta(&self, name: &'static str) -> Result<Option<Vec<u8>>> {
@@ -28,15 +31,26 @@ impl Db {
 
     /// Highest promised ballot; 0 before the first promise.
     pub(crate) async fn promised(&self) -> Result<u64> {
-        let bytes = self.meta(PROMISED).await?.unwrap_or_else(|| vec![0; 8]);
-        let bytes = bytes
-            .try_into()
-            .map_err(|_| StorageError::Corrupt("promised"))?;
+        self.meta_number(PROMISED).await
+    }
+
+    /// Records a coordinator's handover, and returns the newest one that any has told of.
+    pub(crate) async fn newest_handover(&self, told: UnixMs) -> Result<UnixMs> {
+        let mut tx = self.tx(HANDOVER).await?;
+        let known = UnixMs(self.meta_number(HANDOVER).await?);
+        if told > known {
+            tx.put_meta(HANDOVER, &told.0.to_be_bytes()).await?;
+        }
+        tx.commit().await?;
+        Ok(known.max(told))
+    }
+
+    async fn meta_number(&self, name: &'static str) -> Result<u64> {
+        let bytes = self.meta(name).await?.unwrap_or_else(|| vec![0; 8]);
+        let bytes = bytes.try_into().map_err(|_| StorageError::Corrupt(name))?;
         Ok(u64::from_be_bytes(bytes))
     }
-}
 
-impl Db {
     /// Sets a value in a transaction of its own.
     pub(crate) async fn keep_meta(&self, name: &'static str, value: &[u8]) -> Result<()> {
         let mut tx = self.tx(name).await?;

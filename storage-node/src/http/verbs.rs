@@ -44,6 +44,15 @@ pub(super) async fn ownership(State(api): Api, request: Request) -> Answered {
     signed(&api, &caller, owned, always_ok)
 }
 
+pub(super) async fn handover(State(api): Api, request: Request) -> Answered {
+    let (caller, told) = question(&api, request, AllowedCaller::Leader).await?;
+    let newest = match check_chain(&api, caller.chain) {
+        Ok(()) => api.node.db().newest_handover(told).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+    signed(&api, &caller, newest, always_ok)
+}
+
 pub(super) async fn prepare(State(api): Api, request: Request) -> Answered {
     let (caller, prepare): (_, Prepare) = question(&api, request, AllowedCaller::Leader).await?;
     let prepared = match check_chain(&api, caller.chain) {

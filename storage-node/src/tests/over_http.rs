@@ -16,7 +16,7 @@ use shared::api::problem::ProblemCode;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::http_auth::Credentials;
-use shared::ids::{ChainId, Digest};
+use shared::ids::{ChainId, Digest, UnixMs};
 use shared::ledger::{feature, fixture};
 use std::sync::Arc;
 
@@ -188,6 +188,12 @@ async fn nobody_else_may_ask() {
     assert_eq!(code(refused), ProblemCode::Forbidden);
     let ownership = leader.store_ownership().await.unwrap();
     assert_eq!(ownership, wire::StoreOwnership::Owner);
+    let refused = link_with(stranger()).is_replaced(UnixMs(9)).await;
+    assert_eq!(code(refused.unwrap_err()), ProblemCode::Forbidden);
+    for (handover, is_replaced) in [(0, false), (5, false), (0, true), (5, false)] {
+        let answer = leader.is_replaced(UnixMs(handover)).await;
+        assert_eq!(answer.unwrap(), is_replaced);
+    }
     // A caller that names another ledger gets a signed refusal.
     let mut other = settings(&address, fixture::leader());
     other.chain = ChainId([1; 32]);
@@ -247,7 +253,7 @@ async fn a_request_counts_once_and_only_as_it_was_signed() {
     assert!(problem.contains("replayed_request"), "{problem}");
     let (_, problem) = send(signed(&request(2, now)), vec![1, 1]).await;
     assert!(problem.contains("bad_signature"), "{problem}");
-    let old = shared::ids::UnixMs(now.0 - 200_000);
+    let old = UnixMs(now.0 - 200_000);
     let (_, problem) = send(signed(&request(3, old)), body.clone()).await;
     assert!(problem.contains("stale_signature"), "{problem}");
     let (_, problem) = send("Bearer x".to_owned(), body.clone()).await;

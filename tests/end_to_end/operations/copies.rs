@@ -145,11 +145,13 @@ fn a_restored_dump_of_postgres_is_a_copy_also_for_a_store_of_version_0_3() {
 }
 
 #[test]
-fn a_restored_coordinator_sends_remote_storage_nodes_no_deletions_until_the_handover() {
+fn remote_storage_nodes_get_deletions_only_from_the_coordinator_that_owns_them() {
     let (mut cluster, nodes) = Cluster::start_with_storage(1, &[]);
     let store = cluster.user.home().join("s1/storage.blobs");
     cluster.text_file(100_000);
     let job = cluster.count_words_later("lines:1MiB");
+    cluster.text_file(120_000);
+    let (other_job, live) = (cluster.count_words_later("lines:1MiB"), cluster.address());
     run(&cluster, "backup copy.tar --data coordinator");
     cluster.kill_server();
     run(&cluster, "restore copy.tar --data copy");
@@ -165,9 +167,19 @@ fn a_restored_coordinator_sends_remote_storage_nodes_no_deletions_until_the_hand
 
     copy.kill();
     run(&cluster, "serve --data copy --take-over-blobs");
-    let copy = start_beside(&mut cluster, "copy", &[]);
+    let mut copy = start_beside(&mut cluster, "copy", &[]);
     assert!(!copy.log().contains(IS_COPY), "{}", copy.log());
     deleted(&cluster, || cluster.run(&["job", "delete", &job]));
+    assert_eq!(objects(&store).len(), before.len() - 1);
+
+    // The original has its blobs in its own directory, so only the storage node can tell it.
+    copy.kill();
+    cluster.reach_at(live);
+    cluster.coordinator.set_args(&["--recover-from", &node]);
+    cluster.start_server();
+    assert_pending(&cluster, &other_job, &[1]);
+    let doctor = cluster.run_as_admin(&["doctor"]).ended(1);
+    assert!(doctor.text().contains("handed over to a copy"));
     assert_eq!(objects(&store).len(), before.len() - 1);
 }
 

@@ -121,10 +121,12 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
         .store
         .deletions_due(key, yesterday, kept_since(cx))
         .await?;
-    let is_remote = matches!(link, Link::Remote(_));
-    if is_remote && !due.is_empty() && cx.store.ownership().await? != Ownership::Owner {
-        return Err(Trouble::NotOwner);
+    // Also while nothing is due, so that a handover becomes known to the node and the former owner.
+    let allowed = ensure_owner(cx, link).await;
+    if due.is_empty() {
+        return Ok(());
     }
+    allowed?;
     let (mut answers, mut is_new) = (Vec::new(), false);
     for deletion in &due {
         is_new |= !cx
@@ -155,6 +157,24 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
         cx.store
             .deletion_node_done(deletion, key, answer, now)
             .await?;
+    }
+    Ok(())
+}
+
+/// Fails unless this coordinator may have the node delete data.
+async fn ensure_owner(cx: &Context<'_>, link: &Link) -> Result<(), Trouble> {
+    if matches!(link, Link::Embedded(_)) {
+        return Ok(());
+    }
+    if cx.store.ownership().await? != Ownership::Owner {
+        return Err(Trouble::NotOwner);
+    }
+    if link.is_replaced(cx.store.handover().await?).await? {
+        cx.store.record_replacement().await?;
+        tracing::error!(
+            "the storage nodes were handed over to a copy of this coordinator. This one no longer sends them deletions: stop it"
+        );
+        return Err(Trouble::NotOwner);
     }
     Ok(())
 }

@@ -5,10 +5,15 @@ use crate::store::{Result, Store, StoreError};
 use server::blob_store::Ownership;
 use server::outage::Outage;
 use server::query::Columns as _;
+use shared::ids::UnixMs;
 
 /// Key in `meta`: the instance that may have storage nodes delete data. A copy of the database
 /// finds the original's instance there.
 const OWNER: &str = "owner instance";
+/// Value of [`OWNER`] once a storage node has told of a later handover.
+const REPLACED: &str = "replaced";
+/// Key in `meta`: when the operator handed the storage nodes over to this database.
+const HANDOVER: &str = "handover";
 /// A restored dump has tables with new object ids. A physical replica keeps all ids, so a failover
 /// needs no handover.
 const PLACE: &str = "SELECT CAST(oid AS TEXT) || ' ' || CAST(CAST(CAST('meta' AS REGCLASS) AS OID) AS TEXT) AS place \
@@ -31,15 +36,36 @@ impl Store {
         self.meta_put(OWNER, instance).await
     }
 
+    /// Time of the last handover to this database, or 0. Storage nodes remember the newest one.
+    pub async fn handover(&self) -> Result<UnixMs> {
+        let time = self.meta_get(HANDOVER).await?;
+        Ok(UnixMs(time.and_then(|ms| ms.parse().ok()).unwrap_or(0)))
+    }
+
+    /// Records a handover to this database. It is later than all that the database knows of, even
+    /// if the clock is behind.
+    pub async fn record_handover(&self, now: UnixMs) -> Result<()> {
+        let time = now.max(self.handover().await?.plus(1));
+        self.meta_put(HANDOVER, &time.0.to_string()).await
+    }
+
+    /// Records that a copy has taken the storage nodes over.
+    pub async fn record_replacement(&self) -> Result<()> {
+        self.meta_put(OWNER, REPLACED).await
+    }
+
     /// Whether this coordinator owns both its blob store and the data on its storage nodes.
     pub async fn ownership(&self) -> Result<Ownership> {
         let of_blobs = match &self.blobs {
             Some(blobs) => blobs.ownership().await?,
             None => Ownership::Owner,
         };
-        let is_copy = of_blobs == Ownership::Owner
-            && self.meta_get(OWNER).await?.as_ref() != self.instance.get();
-        Ok(if is_copy { Ownership::Copy } else { of_blobs })
+        Ok(match self.meta_get(OWNER).await? {
+            _ if of_blobs != Ownership::Owner => of_blobs,
+            Some(owner) if owner == REPLACED => Ownership::Former,
+            owner if owner.as_ref() == self.instance.get() => Ownership::Owner,
+            _ => Ownership::Copy,
+        })
     }
 
     /// A text that differs in each copy of this database, except in one of its whole disk.
