@@ -52,7 +52,6 @@ use recent::RecentAnswers;
 pub use server::hosts::Hosts;
 pub use server::trusted_proxy::TrustedProxy;
 use shares::PublicShares;
-pub use storage_node::reads::{HasLedgerReads, LedgerReads};
 pub use token::{OwnToken, mint as mint_token};
 
 use crate::background::{self, deletions::Deleting};
@@ -79,6 +78,7 @@ use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, JobId};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Once};
+use storage_node::reads::{self, LedgerReads};
 use tower_http::catch_panic::CatchPanicLayer;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -276,12 +276,6 @@ impl Api {
     }
 }
 
-impl HasLedgerReads for Api {
-    fn ledger_reads(&self) -> &LedgerReads {
-        &self.reads
-    }
-}
-
 impl From<StoreError> for ApiError {
     fn from(error: StoreError) -> Self {
         match error {
@@ -304,7 +298,8 @@ impl From<StoreError> for ApiError {
 /// Serve it with `into_make_service_with_connect_info::<SocketAddr>()`. Without the peer's address
 /// there are no rate limits, and no request counts as made on this machine.
 pub fn router(api: Arc<Api>, others: Router) -> Router {
-    let (routes, mut document) = routes().split_for_parts();
+    let ledger = reads::routes().with_state(api.reads.clone());
+    let (routes, mut document) = routes().merge(ledger).split_for_parts();
     openapi::complete(&mut document);
     let proxies = TrustedProxies::new(api.config.trusted_proxies.clone());
     routes
@@ -334,7 +329,7 @@ pub fn with_previews(api: Arc<Api>, pages: Router) -> Router {
     pages.layer(from_fn_with_state(api, preview::add))
 }
 
-/// Routes that are in the OpenAPI document.
+/// Routes that are in the OpenAPI document, except those of the ledger.
 fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::with_openapi(openapi::head())
         // Everyone
@@ -437,6 +432,4 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::storage::view, admin::storage::add))
         .routes(routes!(admin::storage::remove))
         .routes(routes!(admin::storage::withdraw))
-        // Everyone: the ledger
-        .merge(storage_node::reads::routes())
 }

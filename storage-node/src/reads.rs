@@ -23,7 +23,6 @@ use crate::node::StorageNode;
 use crate::remote::FormHeader;
 use crate::wire::Refusal;
 use axum::body::Bytes;
-use axum::extract::FromRef;
 use axum::http::Uri;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
@@ -67,17 +66,6 @@ enum ReadFrom {
     /// Not empty.
     Nodes(Vec<Arc<StorageNode>>),
     Elsewhere(Arc<[Link]>),
-}
-
-/// State of a server whose routes include those of the ledger.
-pub trait HasLedgerReads {
-    fn ledger_reads(&self) -> &LedgerReads;
-}
-
-impl<S: HasLedgerReads> FromRef<Arc<S>> for LedgerReads {
-    fn from_ref(state: &Arc<S>) -> Self {
-        state.ledger_reads().clone()
-    }
 }
 
 impl LedgerReads {
@@ -256,12 +244,8 @@ impl From<StorageError> for ApiError {
 #[openapi(paths(tiles::tile))]
 struct Tiles;
 
-/// The routes, whose state provides [`LedgerReads`].
-pub fn routes<S>() -> OpenApiRouter<S>
-where
-    LedgerReads: FromRef<S>,
-    S: Clone + Send + Sync + 'static,
-{
+/// The routes. They have a state of their own, so that they are compiled once for all servers.
+pub fn routes() -> OpenApiRouter<LedgerReads> {
     OpenApiRouter::with_openapi(Tiles::openapi())
         .route("/api/v1/ledger/tile/{*path}", get(tiles::tile))
         .routes(routes!(head::checkpoint))

@@ -111,7 +111,8 @@ fn name(path: &str, method: &str, operation: &mut Operation) {
 
 /// The whole document, as `/api/v1/openapi.json` serves it.
 pub fn document() -> utoipa::openapi::OpenApi {
-    let (_, mut document) = super::routes().split_for_parts();
+    let mut document = super::routes().into_openapi();
+    document.merge(storage_node::reads::routes().into_openapi());
     complete(&mut document);
     document
 }

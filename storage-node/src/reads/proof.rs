@@ -10,6 +10,7 @@ use axum::extract::{ConnectInfo, Path, Query, State};
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
 use futures_util::TryStreamExt as _;
+use futures_util::future::BoxFuture;
 use serde::Deserialize;
 use server::problem::ApiError;
 use shared::api::problem::ProblemCode;
@@ -51,7 +52,15 @@ impl BundleQuery {
 impl LedgerReads {
     /// The proof bundle of a job. Its text is made while it is sent, which needs a few megabytes of
     /// memory for each million tasks.
-    pub async fn bundle(&self, request: &BundleRequest) -> Result<Response, ApiError> {
+    pub fn bundle<'a>(
+        &'a self,
+        request: &'a BundleRequest,
+    ) -> BoxFuture<'a, Result<Response, ApiError>> {
+        // Boxed, or the coordinator would compile the making of bundles again.
+        Box::pin(self.find_bundle(request))
+    }
+
+    async fn find_bundle(&self, request: &BundleRequest) -> Result<Response, ApiError> {
         match self.read_from() {
             ReadFrom::Nodes(nodes) => {
                 let mut without = Without::default();
