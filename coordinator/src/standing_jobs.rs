@@ -6,25 +6,29 @@ mod next_run;
 mod publishing;
 pub(crate) mod writer;
 
-use crate::hub::Hub;
-use crate::store::{BlobInfo, JobRecord, JobStage, Lease, StandingJobRecord, Store, WhichSource};
+use crate::background;
+use crate::store::{BlobInfo, JobRecord, JobStage, StandingJobRecord, Store, WhichSource};
 use events::Notifier;
-use platform::clock::Clock;
 use server::problem::ApiError;
-use shared::ids::{ChainId, JobId, SourceId, SubmitterKey};
+use shared::ids::{JobId, SourceId, SubmitterKey};
 use shared::job::SignedJob;
 use shared::job::leaf::Leaf;
 use shared::source::Source;
+use std::ops::Deref;
 
-/// The parts of the coordinator that the engine uses.
+/// The parts of the coordinator that the engine uses: those of all background work, and two more.
 pub(crate) struct Context<'a, I> {
-    pub(crate) store: &'a Store,
-    pub(crate) hub: &'a Hub,
-    pub(crate) lease: &'a Lease,
-    pub(crate) clock: &'a Clock,
-    pub(crate) chain: ChainId,
+    pub(crate) background: background::Context<'a>,
     pub(crate) events: &'a Notifier,
     pub(crate) admission: &'a I,
+}
+
+impl<'a, I> Deref for Context<'a, I> {
+    type Target = background::Context<'a>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.background
+    }
 }
 
 /// Admits runs and versions by the same rules as those that a submitter posts.

@@ -92,9 +92,9 @@ const MODULES: &[(&str, &[&str])] = &[
     ("backup", &["store"]),
     ("sealer", &["store"]),
     ("hub", &["scheduler", "referee", "store"]),
-    ("standing_jobs", &["hub", "store"]),
     ("space", &["store"]),
     ("background", &["hub", "sealer", "space", "store"]),
+    ("standing_jobs", &["background", "store"]),
     (
         "http",
         &[

@@ -20,11 +20,7 @@ use shared::source::Source;
 /// Runs the engine of standing jobs. Never returns.
 pub(in super::super) async fn run_standing_jobs(api: &Api) {
     let context = Context {
-        store: &api.store,
-        hub: &api.hub,
-        lease: &api.lease,
-        clock: &api.clock,
-        chain: api.chain,
+        background: api.background(),
         events: &api.standing_events,
         admission: api,
     };
