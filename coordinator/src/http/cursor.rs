@@ -2,10 +2,11 @@
 //! entry.
 
 use super::error::ApiError;
+use crate::store;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use shared::api::PageQuery;
 use shared::api::problem::ProblemCode;
+use shared::api::{Page, PageQuery};
 use std::fmt::{self, Display};
 use std::str::FromStr;
 
@@ -33,6 +34,14 @@ impl<A: FromStr, B: FromStr> FromStr for Pair<A, B> {
 /// Encodes the position after which the next page begins.
 pub(super) fn write(place: &impl Display) -> String {
     URL_SAFE_NO_PAD.encode(place.to_string())
+}
+
+/// A page of the store as the API shows it.
+pub(super) fn page<R, T>(page: store::Page<R, impl Display>, view: impl Fn(R) -> T) -> Page<T> {
+    Page {
+        next_page_token: page.next.as_ref().map(write).unwrap_or_default(),
+        items: page.items.into_iter().map(view).collect(),
+    }
 }
 
 /// Decodes the page token of a query; `None` for the first page.

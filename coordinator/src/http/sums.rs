@@ -8,12 +8,10 @@ pub(super) mod studies;
 
 use super::Api;
 use super::auth::{Caller, Signer};
-use super::cursor;
 use super::error::ApiError;
 use super::quotas::{self, Reserved};
 use super::recent::RecentAnswers;
-use crate::store::{self, QuestionRecord, StoreError, StudyRecord};
-use shared::api::Page;
+use crate::store::{QuestionRecord, StoreError, StudyRecord};
 use shared::api::problem::ProblemCode;
 use shared::ids::{Digest, QuestionId, SubmitterKey};
 use shared::program::is_program_name;
@@ -91,11 +89,4 @@ async fn question(api: &Api, id: QuestionId) -> Result<QuestionRecord, ApiError>
 
 fn rules(api: &Api, entry: &[u8]) -> Result<Signed<Study>, StoreError> {
     Signed::read(api.chain, entry).map_err(|_| StoreError::Corrupt("studies.entry"))
-}
-
-fn page<R, T>(page: store::Page<R, impl Display>, view: fn(R) -> T) -> Page<T> {
-    Page {
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
-        items: page.items.into_iter().map(view).collect(),
-    }
 }

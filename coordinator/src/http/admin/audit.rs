@@ -28,8 +28,5 @@ pub(in super::super) async fn list(
         action: record.action,
         detail: record.detail,
     };
-    Ok(axum::Json(Page {
-        items: page.items.into_iter().map(view).collect(),
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
-    }))
+    Ok(axum::Json(cursor::page(page, view)))
 }

@@ -27,8 +27,5 @@ pub(in super::super) async fn jobs(
     by_name(&api, &name).await?;
     let before = cursor::read(&query)?;
     let page = api.store.source_jobs(&name, before, query.size()).await?;
-    Ok(Json(Page {
-        items: page.items.into_iter().map(|record| record.job).collect(),
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
-    }))
+    Ok(Json(cursor::page(page, |record| record.job)))
 }

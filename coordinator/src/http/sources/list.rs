@@ -53,10 +53,7 @@ pub(in super::super) async fn list(
         .store
         .sources_page(&search, filter.owner, after, query.size());
     let page = page.await?;
-    Ok(Json(Page {
-        items: page.items.into_iter().map(view).collect(),
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
-    }))
+    Ok(Json(cursor::page(page, view)))
 }
 
 /// Decoded page token: the name of a source.

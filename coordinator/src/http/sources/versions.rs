@@ -31,8 +31,5 @@ pub(in super::super) async fn versions(
     let before = cursor::read(&query)?;
     let page = api.store.source_versions(&name, before, query.size());
     let page = page.await?;
-    Ok(Json(Page {
-        items: page.items.into_iter().map(version_view).collect(),
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
-    }))
+    Ok(Json(cursor::page(page, version_view)))
 }

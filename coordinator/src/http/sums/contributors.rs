@@ -6,7 +6,7 @@ use super::super::cursor;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody, check_may_post};
-use super::{MAX_CONTRIBUTORS, invalid, page, question, reserve, rules, signer, study};
+use super::{MAX_CONTRIBUTORS, invalid, question, reserve, rules, signer, study};
 use crate::store::StudyRecord;
 use axum::Json;
 use axum::extract::State;
@@ -73,7 +73,7 @@ pub(in super::super) async fn list(
         .store
         .study_contributors(record.num, asked, cursor::read(&query)?, query.size())
         .await?;
-    Ok(Json(page(contributors, |contributor| contributor)))
+    Ok(Json(cursor::page(contributors, |contributor| contributor)))
 }
 
 /// Admits and removes keys.

@@ -6,7 +6,7 @@ use super::super::cursor;
 use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
-use super::{conflict, invalid, page, question, reserve, rules, signer, study};
+use super::{conflict, invalid, question, reserve, rules, signer, study};
 use crate::background::sums::helpers::{self, HelperError};
 use crate::background::sums::private_sum;
 use crate::store::StudyRecord;
@@ -176,7 +176,7 @@ pub(in super::super) async fn list(
             query.size().min(MAX_PAGE),
         )
         .await?;
-    Ok(Json(page(questions, |question| question.view)))
+    Ok(Json(cursor::page(questions, |question| question.view)))
 }
 
 /// One question.

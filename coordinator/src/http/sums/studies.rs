@@ -7,7 +7,7 @@ use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
-use super::{invalid, page, reserve, study};
+use super::{invalid, reserve, study};
 use crate::background::sums::helpers::{self, HelperError};
 use axum::Json;
 use axum::extract::State;
@@ -80,7 +80,7 @@ pub(in super::super) async fn list(
         .store
         .studies_page(cursor::read(&query)?, query.size().min(MAX_PAGE))
         .await?;
-    Ok(Json(page(studies, |study| study.view)))
+    Ok(Json(cursor::page(studies, |study| study.view)))
 }
 
 /// One study.
