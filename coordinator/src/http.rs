@@ -10,7 +10,6 @@ mod cursor;
 mod deletions;
 mod docs;
 mod download;
-mod error;
 mod event_stream;
 mod extract;
 mod follower;
@@ -37,7 +36,6 @@ mod sums;
 mod teams;
 mod token;
 
-use error::ApiError;
 pub use follower::{Follower, FollowerConfig};
 use jobs::audience::Audience;
 use jobs::page_cache::PageCache;
@@ -55,7 +53,7 @@ use shares::PublicShares;
 pub use token::{OwnToken, mint as mint_token};
 
 use crate::background::{self, deletions::Deleting};
-use crate::hub::Hub;
+use crate::hub::{Hub, HubStopped};
 use crate::sealer::StorageMembership;
 use crate::space::{Accounts, Ballast, Folder, Room};
 use crate::standing_jobs::events::Notifier;
@@ -65,7 +63,7 @@ use axum::middleware::{from_fn, from_fn_with_state};
 use platform::clock::Clock;
 use server::forwarded::{self, TrustedProxies};
 use server::nonces::Nonces;
-use server::problem;
+use server::problem::{self, ApiError};
 use server::rate::RateLimit;
 use server::request_body::BodyMemory;
 use server::slots::Slots;
@@ -273,6 +271,13 @@ impl Api {
     ) -> Result<(), StoreError> {
         let now = self.clock.now();
         self.store.audit(actor, action, detail, now).await
+    }
+}
+
+impl From<HubStopped> for ApiError {
+    fn from(_: HubStopped) -> Self {
+        let detail = "the coordinator is stopping; try again when it is back";
+        Self::later(ProblemCode::Draining, 5, detail)
     }
 }
 

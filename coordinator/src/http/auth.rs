@@ -7,10 +7,8 @@ mod viewer;
 
 pub(super) use viewer::{LINK_PREFIX, Viewer};
 
-use super::Api;
-use super::error::ApiError;
-use super::origin;
 use super::token::{self, OwnToken};
+use super::{Api, ApiError, origin};
 use axum::extract::FromRequestParts;
 use axum::http::HeaderMap;
 use axum::http::header::AUTHORIZATION;

@@ -1,7 +1,7 @@
 //! Page tokens. Clients must not interpret them; they contain the position of the page's last
 //! entry.
 
-use super::error::ApiError;
+use super::ApiError;
 use crate::store;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -1,12 +1,11 @@
 //! Deletes data on request (`POST deletions`), and reports where it still is
 //! (`GET deletions/{id}`). `background::deletions` does the work.
 
-use super::Api;
 use super::auth::{Caller, Reader};
-use super::error::ApiError;
 use super::extract::Path;
 use super::posted::{Posted, PostedBody};
 use super::sources::take_down::take_down_to_delete;
+use super::{Api, ApiError};
 use crate::store::{DeletionRecord, NodeDeletion};
 use axum::Json;
 use axum::extract::State;

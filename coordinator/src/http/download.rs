@@ -1,7 +1,7 @@
 //! Sends a blob that the caller may read. For a follower, the leader only says which blob that is,
 //! and the follower sends the bytes.
 
-use super::error::ApiError;
+use super::ApiError;
 use crate::store::{BlobInfo, Store};
 use axum::http::header::CACHE_CONTROL;
 use axum::http::request::Parts;

@@ -1,7 +1,6 @@
 //! What the event streams of jobs and of sources have in common. Both are server-sent events.
 
-use super::error::ApiError;
-use super::{Api, MAX_STREAMS_PER_CALLER};
+use super::{Api, ApiError, MAX_STREAMS_PER_CALLER};
 use axum::http::HeaderMap;
 use axum::response::sse::KeepAlive;
 use server::slots::{Full, Slot};

@@ -1,7 +1,6 @@
 //! Extractors for path, query and JSON body: axum's, with our errors, limits and content-type rule.
 
-use super::Api;
-use super::error::ApiError;
+use super::{Api, ApiError};
 use axum::extract::{FromRequest, FromRequestParts, Request};
 use axum::http::HeaderMap;
 use axum::http::header::CONTENT_TYPE;

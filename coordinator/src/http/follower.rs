@@ -4,9 +4,8 @@
 mod proxy;
 
 use super::download::{Downloads, OFFER, take_named};
-use super::error::ApiError;
 use super::preview::names_job;
-use super::{Hosts, TrustedProxy};
+use super::{ApiError, Hosts, TrustedProxy};
 use crate::store::{BlobInfo, Store};
 use axum::Router;
 use axum::body::Body;

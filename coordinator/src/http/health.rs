@@ -4,9 +4,8 @@
 //! unready. A proxy would then cut everyone off from the only coordinator that can still take jobs
 //! and show results. The answer and `/metrics` report them, and `?strict` turns them into a 503.
 
-use super::Api;
-use super::error::ApiError;
 use super::extract::Query;
+use super::{Api, ApiError};
 use crate::background::blob_health;
 use crate::sealer::StorageHealth;
 use axum::extract::State;

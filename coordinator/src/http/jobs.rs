@@ -29,10 +29,9 @@ pub(super) mod tasks;
 mod view;
 pub(super) mod warnings;
 
-use super::Api;
 use super::auth::{Caller, Viewer, no_credentials};
-use super::error::ApiError;
 use super::shares::{Network, Share};
+use super::{Api, ApiError};
 use crate::store::JobRecord;
 use audience::is_shown;
 use shared::ids::JobId;

@@ -2,8 +2,7 @@
 //! block that uses a feature, and with it all later ones. So nothing that needs a feature is taken
 //! before all storage nodes know it.
 
-use super::Api;
-use super::error::ApiError;
+use super::{Api, ApiError};
 use shared::api::problem::ProblemCode;
 use shared::ledger::feature;
 

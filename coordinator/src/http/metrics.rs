@@ -1,9 +1,8 @@
 //! Prometheus metrics (`/metrics`).
 
-use super::Api;
 use super::auth::{Bearer, is_from_this_machine};
-use super::error::ApiError;
 use super::status::task_counts;
+use super::{Api, ApiError};
 use crate::hub::{Totals, node_reputation};
 use crate::sealer::NodeHealth;
 use crate::store::StoreMetrics;

@@ -2,12 +2,10 @@
 
 pub(super) mod name;
 
-use super::Api;
-use super::cursor;
-use super::error::ApiError;
 use super::extract::{Path, Query};
 use super::jobs::public::MAX_SEARCH_CHARS;
 use super::shares::Network;
+use super::{Api, ApiError, cursor};
 use crate::hub::{self, NodeLive};
 use crate::store::NodeRow;
 use axum::Json;

@@ -1,8 +1,7 @@
 //! Origin of a request: whether it names this server, and whether it was made on this machine. The
 //! latter decides who may post while submitters are `open` (DESIGN.md section 6).
 
-use super::Api;
-use super::error::ApiError;
+use super::{Api, ApiError};
 use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::{FORWARDED, HeaderName, ORIGIN, SEC_WEBSOCKET_KEY, UPGRADE, VIA};
 use axum::http::request::Parts;

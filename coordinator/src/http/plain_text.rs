@@ -1,6 +1,6 @@
 //! Checks texts that other people will read: reasons, which the ledger shows, and notes.
 
-use super::error::ApiError;
+use super::ApiError;
 use shared::api::problem::ProblemCode;
 use shared::api::sources::MAX_NOTE_CHARS;
 use shared::text::plain::{hidden_in, is_plain};

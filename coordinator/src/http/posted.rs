@@ -1,10 +1,8 @@
 //! Changing requests of submitters: signed over their body, or with a token. Checks who may post.
 
-use super::Api;
 use super::auth::{AuthHeader, Bearer, Caller, verify};
-use super::error::ApiError;
 use super::extract::{decode_json, require_type};
-use super::origin;
+use super::{Api, ApiError, origin};
 use axum::body::Body;
 use axum::extract::{FromRequest, Request};
 use axum::http::header::CONTENT_LENGTH;

@@ -1,11 +1,10 @@
 //! Who may post (`posting`): tells the caller, takes requests, and approves the operator's own browser.
 
-use super::Api;
 use super::auth::{Caller, is_from_this_machine};
-use super::error::ApiError;
 use super::plain_text::{ASK_AGAIN_SECONDS, check_note};
 use super::posted::{Claim, Posted, PostedBody, posting_refusal};
 use super::shares::Network;
+use super::{Api, ApiError};
 use axum::Json;
 use axum::extract::State;
 use axum::http::header::AUTHORIZATION;

@@ -1,11 +1,10 @@
 //! Link previews for chats: the title, purpose and picture of a public job. A link to any other job
 //! gets the site's preview, whether the job exists or not.
 
-use super::Api;
 use super::auth::Viewer;
-use super::error::ApiError;
 use super::jobs::{Sight, picture, seen_job};
 use super::shares::Network;
+use super::{Api, ApiError};
 use crate::store::PublicFilter;
 use axum::extract::{Request, State};
 use axum::http::Uri;

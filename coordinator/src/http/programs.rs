@@ -10,8 +10,7 @@ pub(super) mod withdraw;
 
 pub(super) use rewrite_queue::RewriteQueue;
 
-use super::Api;
-use super::error::ApiError;
+use super::{Api, ApiError};
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
 use shared::api::programs::{ProgramSpeed, ProgramView};

@@ -1,10 +1,9 @@
 //! Quotas of keys: stored bytes, waiting tasks and fuel a day. They refuse uploads and new jobs
 //! here, and hold running jobs back in `background::holds`.
 
-use super::Api;
 use super::auth::{Admin, Reader};
-use super::error::ApiError;
 use super::extract::{Json, Path};
+use super::{Api, ApiError};
 use crate::space::Reservation;
 use crate::store::BlobBytes;
 use axum::extract::State;

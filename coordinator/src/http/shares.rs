@@ -1,8 +1,7 @@
 //! Limits for requests without a submitter key, such as watching a job or naming a volunteer. Each
 //! network gets only a share of every limit, so that one network cannot keep out the others.
 
-use super::Api;
-use super::error::ApiError;
+use super::{Api, ApiError};
 use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, FromRequestParts};
 use axum::http::header::{CONTENT_LENGTH, CONTENT_TYPE};

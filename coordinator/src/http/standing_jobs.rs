@@ -10,9 +10,8 @@ pub(super) mod one;
 pub(super) mod post;
 pub(super) mod view;
 
-use super::Api;
-use super::error::ApiError;
 use super::ledger_features::require;
+use super::{Api, ApiError};
 use crate::store::{StandingJobRecord, StandingJobStage};
 use shared::ids::Digest;
 use shared::ledger::feature;

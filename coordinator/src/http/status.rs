@@ -1,9 +1,8 @@
 //! Public status of the coordinator (`GET status`), and who runs it (`GET operator`).
 
-use super::Api;
 use super::auth::{Bearer, is_from_this_machine};
-use super::error::ApiError;
 use super::ledger_features::known_by_all;
+use super::{Api, ApiError};
 use crate::hub::Totals;
 use axum::Json;
 use axum::extract::State;

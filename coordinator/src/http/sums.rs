@@ -6,11 +6,10 @@ pub(super) mod questions;
 pub(super) mod reports;
 pub(super) mod studies;
 
-use super::Api;
 use super::auth::{Caller, Signer};
-use super::error::ApiError;
 use super::quotas::{self, Reserved};
 use super::recent::RecentAnswers;
+use super::{Api, ApiError};
 use crate::store::{QuestionRecord, StoreError, StudyRecord};
 use shared::api::problem::ProblemCode;
 use shared::ids::{Digest, QuestionId, SubmitterKey};

@@ -1,11 +1,10 @@
 //! Teams of volunteers (`GET teams/{id}`, `POST nodes/{key}/team`). No route lists teams or says
 //! which one a volunteer is in: only those who have a team's link see it.
 
-use super::Api;
-use super::error::ApiError;
 use super::extract::{Json, Path};
 use super::nodes::{find, without_banned};
 use super::shares::Network;
+use super::{Api, ApiError};
 use crate::store::TeamJoined;
 use axum::extract::State;
 use axum::http::StatusCode;

@@ -1,10 +1,8 @@
 //! Audit log (`GET admin/audit`).
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::Query;
+use super::super::{Api, ApiError, cursor};
 use crate::store::AuditRecord;
 use axum::extract::State;
 use shared::api::audit::AuditView;

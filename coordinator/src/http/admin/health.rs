@@ -1,8 +1,7 @@
 //! What `manyhands doctor` checks (`GET admin/health`).
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use crate::background::blob_health::check_store;
 use axum::Json;
 use axum::extract::State;

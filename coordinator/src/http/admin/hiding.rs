@@ -1,12 +1,11 @@
 //! Hides what others wrote: the listing of a job (`PUT admin/jobs/{id}/hidden`), and the name of a
 //! volunteer (`PUT admin/nodes/{key}/name`).
 
-use super::super::Api;
 use super::super::auth::{Admin, NodeAdmin};
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path};
 use super::super::jobs::progress::renewed;
 use super::super::nodes::find;
+use super::super::{Api, ApiError};
 use axum::extract::State;
 use shared::api::nodes::NodeView;
 use shared::api::problem::{Problem, ProblemCode};

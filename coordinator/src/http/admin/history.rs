@@ -1,8 +1,7 @@
 //! The load of the last day (`GET admin/history`), for charts that need no Prometheus.
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use crate::background::history::sample;
 use axum::Json;
 use axum::extract::State;

@@ -1,11 +1,9 @@
 //! Approved submitter keys (`admin/keys`): they may post where posting is not open.
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path, Query};
 use super::super::quotas::usage_of;
+use super::super::{Api, ApiError, cursor};
 use crate::background::stopping::{stop_job, stop_standing_jobs};
 use crate::store::ApprovedKeyRecord;
 use axum::extract::State;

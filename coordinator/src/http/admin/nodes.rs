@@ -1,11 +1,10 @@
 //! Admin decisions about nodes (`admin/nodes`): proven, banned, member of a private group (TRUST.md
 //! section 3). Also lists nodes that gave the same wrong answers.
 
-use super::super::Api;
 use super::super::auth::NodeAdmin;
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path};
 use super::super::nodes::find;
+use super::super::{Api, ApiError};
 use crate::hub::AdminDecision;
 use axum::extract::State;
 use shared::api::nodes::{BanNode, ChangePool, NodePairs, NodePools, NodeView, TrustNode};

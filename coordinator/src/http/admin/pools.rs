@@ -1,10 +1,9 @@
 //! Members of private groups (`GET admin/pools`). `PUT admin/nodes/{key}/pools` changes them.
 
-use super::super::Api;
 use super::super::auth::NodeAdmin;
 use super::super::cursor::{self, Pair};
-use super::super::error::ApiError;
 use super::super::extract::Query;
+use super::super::{Api, ApiError};
 use axum::extract::State;
 use serde::Deserialize;
 use shared::api::nodes::PoolMember;

@@ -1,9 +1,8 @@
 //! Keys that ask to post (`admin/requests`). `POST admin/keys` approves one.
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;

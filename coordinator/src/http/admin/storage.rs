@@ -1,9 +1,8 @@
 //! Storage nodes of the ledger (`admin/storage`), and proposals to change them.
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path};
+use super::super::{Api, ApiError};
 use crate::sealer::{ChangeError, SealerError};
 use axum::extract::State;
 use axum::http::StatusCode;

@@ -1,12 +1,11 @@
 //! API tokens (`admin/tokens`): a secret is shown once, when its token is created. Revoking is
 //! final.
 
-use super::super::Api;
 use super::super::auth::Admin;
 use super::super::cursor::{self, Pair};
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path, Query};
 use super::super::token::{mint, view};
+use super::super::{Api, ApiError};
 use axum::extract::State;
 use axum::http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};

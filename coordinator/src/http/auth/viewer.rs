@@ -1,7 +1,6 @@
 //! Senders of reads that a job may allow to others than its submitter.
 
-use super::super::Api;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use super::{AuthHeader, Caller, Reader};
 use axum::extract::FromRequestParts;
 use axum::http::HeaderMap;

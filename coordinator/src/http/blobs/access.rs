@@ -5,12 +5,10 @@
 //! uploaded them, or a volunteer that has delivered them as an output. Jobs and versions reach the
 //! ledger, and so volunteers and storage nodes, only after these uploads.
 
-use super::super::Api;
 use super::super::auth::{AuthHeader, Bearer, Caller, Viewer, verify};
-use super::super::error::ApiError;
 use super::super::jobs::{Sight, audience, decode, seen_job, withheld};
 use super::super::sources::reading::{DataReader, admit, find, is_readable};
-use super::super::token;
+use super::super::{Api, ApiError, token};
 use crate::store::{JobRecord, VersionRecord};
 use axum::extract::FromRequestParts as _;
 use axum::http::request::Parts;

@@ -1,10 +1,9 @@
 //! Uploads many small blobs at once (`POST blobs`): one signature and one commit for all.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::{Query, require_type};
 use super::super::posted::Claim;
 use super::super::quotas::reserve;
+use super::super::{Api, ApiError};
 use super::put::{UploadOwner, begin_waiting, check_unused, owner_of};
 use axum::Json;
 use axum::extract::{Request, State};

@@ -1,9 +1,8 @@
 //! Reads a blob (`GET` and `HEAD blobs/{sha256}`), for those whom LEDGER.md section 3 allows it.
 //! The headers keep browsers from interpreting the bytes.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
+use super::super::{Api, ApiError};
 use super::access::{BlobOf, may_read};
 use axum::extract::State;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE};

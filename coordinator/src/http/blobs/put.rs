@@ -1,14 +1,13 @@
 //! Uploads a blob (`PUT blobs/{sha256}`): streamed, compared with its hash, and answered alike
 //! whether the blob was known or not.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query, require_type};
 use super::super::jobs::start_jobs;
 use super::super::posted::Claim;
 use super::super::quotas::reserve;
 use super::super::sources::publish::begin_versions;
+use super::super::{Api, ApiError};
 use crate::store::{BlobError, BlobInfo, BlobWriter};
 use axum::Json;
 use axum::body::{Body, HttpBody as _};

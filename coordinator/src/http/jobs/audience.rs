@@ -1,9 +1,8 @@
 //! Who may see a job besides its submitter. Every request of a visitor asks this, so the listing
 //! and the link are kept in memory: for a second, and only until any listing or link changes.
 
-use super::super::Api;
 use super::super::auth::Viewer;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use super::Sight;
 use crate::store::JobRecord;
 use shared::job::Shown;

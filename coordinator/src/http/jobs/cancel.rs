@@ -1,10 +1,9 @@
 //! Cancels a job (`POST jobs/{id}/cancel`): with the submitter's signature, or as an admin.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use super::view::view;
 use crate::store::JobEnd;
 use axum::Json;

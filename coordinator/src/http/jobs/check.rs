@@ -1,7 +1,6 @@
 //! Checks of a submitted job: every rule that needs no database.
 
-use super::super::ApiConfig;
-use super::super::error::ApiError;
+use super::super::{ApiConfig, ApiError};
 use shared::api::jobs::{MAX_TITLE_CHARS, SubmitJob};
 use shared::api::problem::ProblemCode;
 use shared::api::status::ServerLimits;

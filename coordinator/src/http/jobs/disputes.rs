@@ -1,7 +1,6 @@
 //! Disputes of one task: those that were kept, and certificates that no longer count.
 
-use super::super::Api;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use super::tasks::seat;
 use shared::api::disputes::Dispute;
 use shared::crypto::codec::Canonical as _;

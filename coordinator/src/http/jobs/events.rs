@@ -3,11 +3,10 @@
 //! The store has the events in order; the hub only wakes the stream. Events without an id describe
 //! the current state.
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::error::ApiError;
 use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_slot};
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::own_job;
 use super::view::{ProgramStatus, program_status, task_progress};
 use axum::extract::State;

@@ -1,10 +1,9 @@
 //! Why tasks of a job failed (`GET jobs/{id}/failures`), grouped by reason, with the last words of
 //! the program.
 
-use super::super::Api;
 use super::super::auth::Reader;
-use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::progress::{failed_tasks, rerun_tasks, reruns};
 use super::{decode, own_job};
 use crate::store::{JobRecord, TaskLogRecord};

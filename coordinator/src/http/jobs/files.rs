@@ -1,9 +1,8 @@
 //! Checks the file list of a job or standing job, and the sizes of the uploads that it names.
 
-use super::super::Api;
 use super::super::blobs::put::{max_input_bytes, too_large_for_a_job};
-use super::super::error::ApiError;
 use super::super::ledger_features::require;
+use super::super::{Api, ApiError};
 use super::check::{invalid, not_offered};
 use shared::ids::Digest;
 use shared::job::{Input, Job};

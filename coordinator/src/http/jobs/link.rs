@@ -1,11 +1,10 @@
 //! Link of a job (`GET` and `POST jobs/{id}/link`): shows the job and its result to those who have
 //! it, until it is taken back.
 
-use super::super::Api;
 use super::super::auth::{Caller, LINK_PREFIX, Reader};
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use axum::Json;
 use axum::extract::State;
 use platform::entropy::random_bytes;

@@ -1,10 +1,8 @@
 //! Lists jobs (`GET jobs`): a key's own, or all of them with a token.
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::Query;
+use super::super::{Api, ApiError, cursor};
 use super::view::views;
 use axum::Json;
 use axum::extract::State;

@@ -1,10 +1,9 @@
 //! Sets the listing of a job (`POST jobs/{id}/face`): what everybody may see of it.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::{Api, ApiError};
 use super::progress;
 use crate::store::JobRecord;
 use axum::Json;

@@ -1,9 +1,8 @@
 //! Log of a task (`GET jobs/{id}/tasks/{task}/log`).
 
-use super::super::Api;
 use super::super::auth::Reader;
-use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::own_job;
 use axum::Json;
 use axum::extract::State;

@@ -1,7 +1,7 @@
 //! Checks a job against its program: the program must count fuel, and args and kind of input must
 //! fit its manifest.
 
-use super::super::error::ApiError;
+use super::super::ApiError;
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
 use shared::guest::rewrite::{WITH_FILE_SYSTEM, WITH_HIGH_LIMITS};

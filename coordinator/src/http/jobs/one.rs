@@ -1,10 +1,9 @@
 //! Shows one job (`GET jobs/{id}`).
 
-use super::super::Api;
 use super::super::auth::Viewer;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::view::view;
 use super::{Sight, seen_job, take_turn};
 use axum::Json;

@@ -1,10 +1,9 @@
 //! Pauses and resumes a job (`POST jobs/{id}/pause`), for its submitter and for admins.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use super::view::view;
 use axum::Json;
 use axum::extract::State;

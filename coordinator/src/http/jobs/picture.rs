@@ -3,11 +3,10 @@
 
 mod jpeg;
 
-use super::super::Api;
 use super::super::auth::Viewer;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::program_notes::{notes_of, picture as shape_of};
 use super::progress::reruns;
 use super::{Sight, decode, seen_job, take_turn};

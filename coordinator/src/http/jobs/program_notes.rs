@@ -1,8 +1,7 @@
 //! Notes of a job's program, as far as the coordinator uses them: which exit codes are answers, and
 //! which jobs draw a picture.
 
-use super::super::Api;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use super::decode;
 use crate::store::{JobRecord, ProgramRecord};
 use shared::guest::exit_codes::SuccessCodes;

@@ -3,13 +3,12 @@
 
 mod task_ends;
 
-use super::super::Api;
 use super::super::auth::Viewer;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::nodes::without_banned;
 use super::super::recent::Slot;
 use super::super::shares::{JSON, Network};
+use super::super::{Api, ApiError};
 use super::program_notes::{notes_of, picture};
 use super::view::{TaskProgress, reason, task_progress};
 use super::{Sight, check_sight, seen_job, take_turn};

@@ -1,10 +1,9 @@
 //! Proof bundle of a job (`GET jobs/{id}/proof`): proves offline which of its outcomes count.
 
-use super::super::Api;
 use super::super::auth::Viewer;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::page_cache::{CachedPage, JobVersion};
 use super::{Sight, seen_job};
 use crate::store::JobRecord;

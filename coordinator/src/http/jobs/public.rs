@@ -1,10 +1,8 @@
 //! Public list of jobs (`GET jobs/public`): those that their submitters show to everybody.
 
-use super::super::Api;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::Query;
 use super::super::shares::Network;
+use super::super::{Api, ApiError, cursor};
 use super::list::StateFilter;
 use super::program_notes::notes_of;
 use super::progress::{current, public_job};

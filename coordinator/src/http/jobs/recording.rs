@@ -1,11 +1,10 @@
 //! Records a signed job with the blobs that it uses: one that was posted, or a run of a standing
 //! job. Checks the rules that need the database.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::ledger_features::require;
 use super::super::quotas::{admit_job, check_chunks, lengths};
 use super::super::sources::reading::{chunk_list, for_job};
+use super::super::{Api, ApiError};
 use super::check::CheckedLeaves;
 use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};

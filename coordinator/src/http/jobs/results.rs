@@ -1,11 +1,10 @@
 //! Results of a job (`GET jobs/{id}/results?after=`): certificates and outputs, which the submitter
 //! verifies and reduces.
 
-use super::super::Api;
 use super::super::auth::Viewer;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::shares::{JSON, Network};
+use super::super::{Api, ApiError};
 use super::page_cache::{CachedPage, JobVersion};
 use super::{Sight, decode, seen_job, take_turn};
 use crate::store::{DecisionRecord, JobRecord};

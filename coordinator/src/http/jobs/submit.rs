@@ -1,10 +1,9 @@
 //! Submits a job (`POST jobs`): records the signed job and answers which blobs are still missing. A
 //! job can be submitted again to ask for them.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use super::check::{Checked, check};
 use super::recording::record_signed;
 use super::start_jobs;

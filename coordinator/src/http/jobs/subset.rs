@@ -1,9 +1,8 @@
 //! Subset jobs, which run tasks of an earlier job again. Checks the rules of LEDGER.md section 2
 //! that need the parent, and finds what the tasks read.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::sources::reading::readable_version;
+use super::super::{Api, ApiError};
 use super::decode;
 use crate::store::JobRecord;
 use shared::api::problem::ProblemCode;

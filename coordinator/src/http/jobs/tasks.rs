@@ -1,11 +1,9 @@
 //! Tasks of a job (`GET jobs/{id}/tasks` and `tasks/{task}`): decided ones from their ledger
 //! entries, open ones from the hub.
 
-use super::super::Api;
 use super::super::auth::Reader;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
+use super::super::{Api, ApiError, cursor};
 use super::disputes::disputes;
 use super::{decode, own_job};
 use crate::store::{DecisionRecord, JobRecord};

@@ -1,7 +1,6 @@
 //! View of a recorded job for its submitter, from what the store and the hub know.
 
-use super::super::Api;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use super::decode;
 use super::program_notes::answers;
 use crate::hub::JobLive;

@@ -1,9 +1,8 @@
 //! Warnings of a job (`GET jobs/{id}/warnings`): a summary of what its guests wrote to stderr.
 
-use super::super::Api;
 use super::super::auth::Reader;
-use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::{decode, own_job};
 use axum::Json;
 use axum::extract::State;

@@ -1,10 +1,9 @@
 //! Names a volunteer (`POST nodes/{key}/name`). The node's signature in the body is the only
 //! credential.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path};
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::find;
 use axum::extract::State;
 use shared::api::nodes::NodeView;

@@ -1,10 +1,9 @@
 //! Reads a program (`GET programs/{program}`) by `NAME` or `NAME@VERSION`, or its module by
 //! `SHA256.wasm`.
 
-use super::super::Api;
 use super::super::blobs::access::is_public_module;
-use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::view;
 use axum::Json;
 use axum::extract::State;

@@ -1,9 +1,7 @@
 //! Lists every published program version (`GET programs`).
 
-use super::super::Api;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::Query;
+use super::super::{Api, ApiError, cursor};
 use super::view_with;
 use axum::Json;
 use axum::extract::State;

@@ -1,10 +1,9 @@
 //! Notes of a program (`POST programs/{program}/notes`): what its publisher says beside the
 //! manifest.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use super::{find, view};
 use axum::Json;
 use axum::extract::State;

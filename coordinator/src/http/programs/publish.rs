@@ -1,13 +1,12 @@
 //! Publishes a program (`POST programs`): a signed publication with its manifest. The module must
 //! be uploaded as a blob before.
 
-use super::super::Api;
 use super::super::auth::Caller;
 use super::super::blobs::access::may_publish_module;
-use super::super::error::ApiError;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
 use super::super::quotas::reserve;
+use super::super::{Api, ApiError};
 use super::rewrite_queue::RewritePermit;
 use super::view;
 use crate::store::{ProgramAdded, ProgramRecord};

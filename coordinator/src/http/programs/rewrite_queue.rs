@@ -1,7 +1,7 @@
 //! Queue for rewriting published programs. One is rewritten at a time, because that takes many
 //! times the memory of the module.
 
-use super::super::error::ApiError;
+use super::super::ApiError;
 use server::slots::{Full, Slot, Slots};
 use shared::api::problem::ProblemCode;
 use shared::ids::SubmitterKey;

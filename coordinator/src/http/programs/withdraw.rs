@@ -1,12 +1,11 @@
 //! Withdraws a program version (`POST programs/{program}/withdraw`): with the publisher's
 //! signature, or as an admin.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::plain_text::check_reason;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use super::{find, view};
 use crate::store::ProgramRecord;
 use axum::Json;

@@ -1,9 +1,8 @@
 //! Says whether the caller may read a source (`GET sources/{name}/access`).
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::error::ApiError;
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::reading::{access as access_of, by_name};
 use axum::Json;
 use axum::extract::State;

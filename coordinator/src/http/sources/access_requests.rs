@@ -1,12 +1,11 @@
 //! Keys that ask to read a source (`POST`, `GET` and `DELETE sources/{name}/wishes`).
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::plain_text::{ASK_AGAIN_SECONDS, check_note};
 use super::super::posted::{Claim, Posted, PostedBody};
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::reading::{access, by_name, check_not_taken_down};
 use axum::Json;
 use axum::extract::State;

@@ -3,10 +3,9 @@
 //! Everybody gets the answer. So it has only what is public anyway: names and numbers of versions,
 //! and the state of standing jobs.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::jobs::decode;
 use super::super::standing_jobs::view::status;
+use super::super::{Api, ApiError};
 use super::publish::origin::outputs;
 use crate::store::{JobRecord, SourceRecord, StandingJobRecord, WhichSource};
 use shared::api::behind::{Behind, BehindCause, VersionName};

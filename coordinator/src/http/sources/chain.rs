@@ -1,11 +1,10 @@
 //! Shows the chain around a source (`GET sources/{name}/chain`): the standing jobs that produce its
 //! data, and those that read it or data derived from it.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::shares::Network;
 use super::super::standing_jobs::view::view;
+use super::super::{Api, ApiError};
 use super::behind::Steps;
 use super::reading::by_name;
 use crate::store::{

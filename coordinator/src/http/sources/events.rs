@@ -5,11 +5,10 @@
 
 mod asking;
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_slot};
 use super::super::extract::Path;
+use super::super::{Api, ApiError};
 use super::reading::{DataReader, admit, by_name, check_not_taken_down, check_reader};
 use crate::standing_jobs::events::RunEvents;
 use crate::store::{SourceEventRecord, VersionRecord};

@@ -1,10 +1,9 @@
 //! Lets keys read a source, or takes that back (`POST sources/{name}/grants`), with the owner's
 //! signature.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::{Api, ApiError};
 use super::readers;
 use super::reading::{by_name, check_not_taken_down, unknown};
 use crate::store::{GrantAdded, VersionRecord};

@@ -1,10 +1,8 @@
 //! Lists the jobs over a source (`GET sources/{name}/jobs`). Their titles are for their submitters.
 
-use super::super::Api;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::shares::Network;
+use super::super::{Api, ApiError, cursor};
 use super::reading::by_name;
 use axum::Json;
 use axum::extract::State;

@@ -1,10 +1,8 @@
 //! Lists sources (`GET sources`), with a search.
 
-use super::super::Api;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::Query;
 use super::super::shares::Network;
+use super::super::{Api, ApiError, cursor};
 use super::view;
 use axum::Json;
 use axum::extract::State;

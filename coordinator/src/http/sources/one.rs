@@ -1,10 +1,9 @@
 //! Shows one version of a source (`GET sources/{source}`), the job that has made it, copies of the
 //! source, and who has signed the same data.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::behind::Steps;
 use super::reading::{unknown, which};
 use super::view;

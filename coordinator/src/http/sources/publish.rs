@@ -4,11 +4,10 @@
 mod contents;
 pub(in super::super) mod origin;
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::quotas::{check_chunks, lengths};
+use super::super::{Api, ApiError};
 use crate::standing_jobs::writer::taken_down_by_admin;
 use crate::store::{NewVersion, SourceAdded, WhichSource};
 use axum::Json;

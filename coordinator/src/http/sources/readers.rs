@@ -1,9 +1,8 @@
 //! Shows who may read a source (`GET sources/{name}/readers`).
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::reading::by_name;
 use axum::Json;
 use axum::extract::State;

@@ -3,9 +3,8 @@
 //! Names come from users, and databases refuse some characters. So a name is looked up only if it
 //! can be one.
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use crate::store::{VersionRecord, WhichSource};
 use axum::extract::FromRequestParts;
 use axum::http::header::AUTHORIZATION;

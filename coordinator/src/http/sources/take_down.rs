@@ -1,11 +1,10 @@
 //! Takes a source down as an admin (`POST sources/{name}/take-down`). Its owner publishes a version
 //! without chunks instead.
 
-use super::super::Api;
 use super::super::auth::Admin;
-use super::super::error::ApiError;
 use super::super::extract::{Json, Path};
 use super::super::plain_text::check_reason;
+use super::super::{Api, ApiError};
 use super::publish::{add, begin, complete};
 use super::reading::by_name;
 use crate::background::deletions::TakeDown;

@@ -1,10 +1,8 @@
 //! Lists the versions of a source (`GET sources/{name}/versions`).
 
-use super::super::Api;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::shares::Network;
+use super::super::{Api, ApiError, cursor};
 use super::reading::by_name;
 use super::version_view;
 use axum::Json;

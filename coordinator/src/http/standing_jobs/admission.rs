@@ -1,13 +1,12 @@
 //! Gives the engine of standing jobs the checks that the handlers apply to jobs and versions.
 
-use super::super::Api;
 use super::super::blobs::put::own;
-use super::super::error::ApiError;
 use super::super::jobs::check::{CheckedLeaves, check_limits};
 use super::super::jobs::recording::record_signed;
 use super::super::jobs::start_jobs;
 use super::super::sources::publish;
 use super::super::sources::reading::access;
+use super::super::{Api, ApiError};
 use super::begin;
 use super::check::check_submitter;
 use crate::standing_jobs::{Admission, Context, engine};

@@ -1,11 +1,10 @@
 //! Ends a standing job (`POST orders/{id}/cancel`): with the submitter's signature, or as an admin.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::jobs::cancel::ended_by;
 use super::super::posted::Posted;
+use super::super::{Api, ApiError};
 use super::view::view;
 use crate::store::JobEnd;
 use axum::Json;

@@ -1,13 +1,12 @@
 //! Checks a new standing job: what the ledger checks, so that its submitter hears it at once, and
 //! what only the coordinator knows.
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::jobs::check::{check_limits, check_title};
 use super::super::jobs::files::check_files;
 use super::super::jobs::recording::offered_program;
 use super::super::ledger_features::require;
 use super::super::sources::reading::readable_version;
+use super::super::{Api, ApiError};
 use super::cycle::{Step, cycle};
 use crate::standing_jobs::writer::{repeated_conflict, taken_down_by_admin};
 use crate::store::{NewStandingJob, StandingJobRecord, VersionRecord, WhichSource};

@@ -1,10 +1,8 @@
 //! Lists the caller's standing jobs (`GET orders`).
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::Query;
+use super::super::{Api, ApiError, cursor};
 use super::view::view;
 use crate::store::WhichStandingJobs;
 use axum::Json;

@@ -1,9 +1,8 @@
 //! Shows one standing job (`GET orders/{id}`).
 
-use super::super::Api;
-use super::super::error::ApiError;
 use super::super::extract::Path;
 use super::super::shares::Network;
+use super::super::{Api, ApiError};
 use super::view::view;
 use axum::Json;
 use axum::extract::State;

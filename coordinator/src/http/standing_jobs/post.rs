@@ -1,10 +1,9 @@
 //! Begins a standing job (`POST orders`). It can be posted again to ask for the common file that is
 //! missing.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::error::ApiError;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError};
 use super::begin;
 use super::check::{check, invalid};
 use crate::standing_jobs::writer::replaced;

@@ -1,7 +1,6 @@
 //! View of a standing job with its newest runs, as everybody sees it.
 
-use super::super::Api;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use crate::standing_jobs::writer::successor;
 use crate::standing_jobs::{is_unpublished, version_of};
 use crate::store::{JobRecord, StandingJobRecord, StandingJobStage};

@@ -1,11 +1,9 @@
 //! The admitted keys of a study. Only its owner reads and changes them.
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::{Api, ApiError, cursor};
 use super::{MAX_CONTRIBUTORS, invalid, question, reserve, rules, signer, study};
 use crate::store::StudyRecord;
 use axum::Json;

@@ -1,7 +1,6 @@
 //! Storage nodes as second aggregators (`GET helpers`).
 
-use super::super::Api;
-use super::super::error::ApiError;
+use super::super::{Api, ApiError};
 use super::invalid;
 use crate::background::sums::helpers::HelperError;
 use axum::Json;

@@ -1,11 +1,9 @@
 //! Asks, shows and closes questions, and gives out the shares of their totals.
 
-use super::super::Api;
 use super::super::auth::{Caller, Reader};
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError, cursor};
 use super::{conflict, invalid, question, reserve, rules, signer, study};
 use crate::background::sums::helpers::{self, HelperError};
 use crate::background::sums::private_sum;

@@ -1,10 +1,9 @@
 //! Takes a contributor's report, and tells that contributor what has become of it.
 
-use super::super::Api;
 use super::super::auth::Reader;
-use super::super::error::ApiError;
 use super::super::extract::{Path, require_type};
 use super::super::posted::Claim;
+use super::super::{Api, ApiError};
 use super::{MAX_CONTRIBUTORS, conflict, invalid, no_token, question, rules, signer};
 use crate::background::sums::private_sum;
 use crate::store::{BlobBytes, QuestionRecord, ReportAdded};

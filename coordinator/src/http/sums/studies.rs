@@ -1,12 +1,10 @@
 //! Creates and shows studies.
 
-use super::super::Api;
 use super::super::auth::Caller;
-use super::super::cursor;
-use super::super::error::ApiError;
 use super::super::extract::{Path, Query};
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
+use super::super::{Api, ApiError, cursor};
 use super::{invalid, reserve, study};
 use crate::background::sums::helpers::{self, HelperError};
 use axum::Json;

@@ -1,8 +1,7 @@
 //! How the tasks of a job ended, with the results of its reruns. It is kept in memory, so that only
 //! new decisions are read.
 
-use super::super::super::Api;
-use super::super::super::error::ApiError;
+use super::super::super::{Api, ApiError};
 use crate::store::{JobRecord, TaskEnd};
 use shared::api::jobs::TaskCounts;
 use shared::api::public::MAX_SQUARES;

@@ -1,9 +1,8 @@
 //! The stream of a key that has asked to read a source: it says when the owner lets the key in.
 
-use super::super::super::Api;
 use super::super::super::auth::Caller;
-use super::super::super::error::ApiError;
 use super::super::super::event_stream::failure;
+use super::super::super::{Api, ApiError};
 use super::super::reading::{access, by_name};
 use super::until_changed;
 use crate::store::VersionRecord;

@@ -1,8 +1,7 @@
 //! Checks the contents of a new version: its signature, its texts and its list of chunks.
 
-use super::super::super::Api;
 use super::super::super::auth::Caller;
-use super::super::super::error::ApiError;
+use super::super::super::{Api, ApiError};
 use super::super::reading::chunk_list;
 use crate::store::WhichSource;
 use shared::api::problem::ProblemCode;

@@ -1,8 +1,7 @@
 //! Where the data of a version comes from: another source that it copies, or the job that made it.
 
-use super::super::super::Api;
-use super::super::super::error::ApiError;
 use super::super::super::jobs::decode;
+use super::super::super::{Api, ApiError};
 use super::super::reading::{check_key, check_not_taken_down};
 use super::contents::invalid;
 use crate::store::{JobStage, WhichSource};
