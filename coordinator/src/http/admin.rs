@@ -3,10 +3,7 @@
 pub(super) mod audit;
 pub(super) mod health;
 pub(super) mod hiding;
-pub(super) mod history;
 pub(super) mod keys;
 pub(super) mod nodes;
-pub(super) mod pools;
-pub(super) mod requests;
 pub(super) mod storage;
 pub(super) mod tokens;

@@ -1,11 +1,10 @@
 //! Program routes (`programs`). Published versions are public and never change. They can be
 //! withdrawn.
 
-pub(super) mod get;
-pub(super) mod list;
 pub(super) mod notes;
 pub(super) mod publish;
 mod rewrite_queue;
+pub(super) mod show;
 pub(super) mod withdraw;
 
 pub(super) use rewrite_queue::RewriteQueue;

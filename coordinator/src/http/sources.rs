@@ -1,20 +1,17 @@
 //! Shared data (`sources`): versions of data that others may read (docs/spec/SOURCES.md).
 //! [`reading`] alone decides who may read it.
 
-pub(super) mod access;
 pub(super) mod access_requests;
 mod behind;
 pub(super) mod chain;
 pub(super) mod events;
 pub(super) mod grants;
-pub(super) mod jobs;
 pub(super) mod list;
 pub(super) mod one;
 pub(super) mod publish;
 pub(super) mod readers;
 pub(super) mod reading;
 pub(super) mod take_down;
-pub(super) mod versions;
 
 use crate::store::SourceRecord;
 use shared::api::sources::{SourceView, VersionView};

@@ -5,9 +5,8 @@ pub(super) mod admission;
 pub(super) mod cancel;
 mod check;
 mod cycle;
-pub(super) mod list;
-pub(super) mod one;
 pub(super) mod post;
+pub(super) mod show;
 pub(super) mod view;
 
 use super::ledger_features::require;

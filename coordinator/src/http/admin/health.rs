@@ -1,8 +1,10 @@
-//! What `manyhands doctor` checks (`GET admin/health`).
+//! The coordinator's health: what `manyhands doctor` checks (`GET admin/health`), and the load of
+//! the last day, for charts that need no Prometheus (`GET admin/history`).
 
 use super::super::auth::Admin;
 use super::super::{Api, ApiError};
 use crate::background::blob_health::check_store;
+use crate::background::history::sample;
 use axum::Json;
 use axum::extract::State;
 use axum::http::Extensions;
@@ -10,7 +12,7 @@ use futures_util::future::join_all;
 use server::blob_store::BlobStore;
 use server::listener::certificate_end;
 use shared::api::deletions::Holder;
-use shared::api::health::{Health, NodeClock, UnownedBlobStore};
+use shared::api::health::{Health, History, NodeClock, UnownedBlobStore};
 use shared::api::problem::Problem;
 use std::sync::Arc;
 use std::time::Duration;
@@ -112,4 +114,17 @@ async fn clocks(api: &Api) -> Vec<NodeClock> {
     let nodes = nodes.unwrap_or_default().into_iter();
     let clocks = join_all(nodes.map(|(name, _, link)| clock(name, link))).await;
     clocks.into_iter().flatten().collect()
+}
+
+/// Volunteers, tasks, results and disk space in each minute of the last day.
+#[utoipa::path(get, path = "/api/v1/admin/history", tag = "admin", security(("token" = ["admin"])),
+    responses((status = 200, body = History), (status = 403, body = Problem)))]
+pub(in super::super) async fn history(
+    State(api): State<Arc<Api>>,
+    Admin(_token): Admin,
+) -> Result<Json<History>, ApiError> {
+    let now = sample(&api.background()).await?;
+    let mut samples = api.store.samples(now.at_ms).await?;
+    samples.push(now);
+    Ok(Json(History { samples }))
 }

@@ -1,4 +1,5 @@
-//! Approved submitter keys (`admin/keys`): they may post where posting is not open.
+//! Approved submitter keys (`admin/keys`), which may post where posting is not open, and keys that
+//! ask for approval (`admin/requests`).
 
 use super::super::auth::Admin;
 use super::super::extract::{Json, Path, Query};
@@ -9,7 +10,7 @@ use crate::store::ApprovedKeyRecord;
 use axum::extract::State;
 use axum::http::StatusCode;
 use serde::Deserialize;
-use shared::api::keys::{ApproveKey, ApprovedKey};
+use shared::api::keys::{ApproveKey, ApprovedKey, PostingRequest};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::quotas::CancelledJobs;
 use shared::api::{Page, PageQuery};
@@ -164,5 +165,36 @@ pub(in super::super) async fn revoke(
         return Err(ApiError::new(ProblemCode::NotFound, detail));
     }
     api.audit(&token.id, "key.revoke", &key.to_string()).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Keys that ask to post, oldest first.
+///
+/// All are on one page.
+#[utoipa::path(get, path = "/api/v1/admin/requests", tag = "admin", security(("token" = ["admin"])),
+    responses((status = 200, body = Page<PostingRequest>), (status = 403, body = Problem)))]
+pub(in super::super) async fn requests(
+    State(api): State<Arc<Api>>,
+    Admin(_token): Admin,
+) -> Result<axum::Json<Page<PostingRequest>>, ApiError> {
+    Ok(axum::Json(Page {
+        items: api.store.posting_requests().await?,
+        next_page_token: String::new(),
+    }))
+}
+
+/// Declines a request to post. The key may ask again.
+#[utoipa::path(delete, path = "/api/v1/admin/requests/{key}", tag = "admin", params(("key" = SubmitterKey, Path)),
+    security(("token" = ["admin"])), responses((status = 204), (status = 404, body = Problem)))]
+pub(in super::super) async fn decline(
+    State(api): State<Arc<Api>>,
+    Admin(token): Admin,
+    Path(key): Path<SubmitterKey>,
+) -> Result<StatusCode, ApiError> {
+    if !api.store.posting_request_end(key).await? {
+        return Err(ApiError::not_found("request"));
+    }
+    api.audit(&token.id, "key.decline", &key.to_string())
+        .await?;
     Ok(StatusCode::NO_CONTENT)
 }

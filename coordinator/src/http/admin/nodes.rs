@@ -1,14 +1,19 @@
 //! Admin decisions about nodes (`admin/nodes`): proven, banned, member of a private group (TRUST.md
-//! section 3). Also lists nodes that gave the same wrong answers.
+//! section 3). Also lists the members of groups, and nodes that gave the same wrong answers.
 
 use super::super::auth::NodeAdmin;
-use super::super::extract::{Json, Path};
+use super::super::cursor::{self, Pair};
+use super::super::extract::{Json, Path, Query};
 use super::super::nodes::find;
 use super::super::{Api, ApiError};
 use crate::hub::AdminDecision;
 use axum::extract::State;
-use shared::api::nodes::{BanNode, ChangePool, NodePairs, NodePools, NodeView, TrustNode};
+use serde::Deserialize;
+use shared::api::nodes::{
+    BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode,
+};
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::{Page, PageQuery};
 use shared::ids::{DAY_MS, NodeKey, UnixMs};
 use shared::text::plain::is_plain;
 use std::cmp::Reverse;
@@ -123,4 +128,32 @@ fn check_text(name: &str, text: &str, least: usize) -> Result<(), ApiError> {
     }
     let detail = format!("{name} must be plain text of {least} to {MAX_TEXT_BYTES} bytes");
     Err(ApiError::new(ProblemCode::InvalidRequest, detail))
+}
+
+/// Filter by group.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(in super::super) struct OfPool {
+    /// Only members of this group. If absent, members of all groups.
+    pool: Option<String>,
+}
+
+/// Members of private groups, by group and key.
+#[utoipa::path(get, path = "/api/v1/admin/pools", tag = "admin", params(PageQuery, OfPool),
+    security(("token" = ["nodes:write"])),
+    responses((status = 200, body = Page<PoolMember>), (status = 404, body = Problem)))]
+pub(in super::super) async fn pool_members(
+    State(api): State<Arc<Api>>,
+    NodeAdmin(_token): NodeAdmin,
+    Query(query): Query<PageQuery>,
+    Query(wanted): Query<OfPool>,
+) -> Result<axum::Json<Page<PoolMember>>, ApiError> {
+    let after = cursor::read(&query)?.map(|Pair(node_key, pool)| (pool, node_key));
+    let pool = wanted.pool.unwrap_or_default();
+    let page = api.store.pool_members(&pool, after, query.size()).await?;
+    let next = page.next.map(|(pool, node_key)| Pair(node_key, pool));
+    let member = |(pool, node_key)| PoolMember { pool, node_key };
+    Ok(axum::Json(Page {
+        items: page.items.into_iter().map(member).collect(),
+        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+    }))
 }

@@ -3,9 +3,9 @@
 use super::super::extract::Query;
 use super::super::shares::Network;
 use super::super::{Api, ApiError, cursor};
-use super::list::StateFilter;
 use super::program_notes::notes_of;
 use super::progress::{current, public_job};
+use super::show::StateFilter;
 use super::view::task_progress;
 use crate::store::{JobRecord, PublicFilter};
 use axum::Json;

@@ -1,14 +1,16 @@
-//! Lists sources (`GET sources`), with a search.
+//! Lists sources (`GET sources`), with a search, and the versions and jobs of one source (`GET
+//! sources/{name}/versions` and `jobs`). The titles of jobs are for their submitters.
 
-use super::super::extract::Query;
+use super::super::extract::{Path, Query};
 use super::super::shares::Network;
 use super::super::{Api, ApiError, cursor};
-use super::view;
+use super::reading::by_name;
+use super::{version_view, view};
 use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
-use shared::api::problem::ProblemCode;
-use shared::api::sources::SourceView;
+use shared::api::problem::{Problem, ProblemCode};
+use shared::api::sources::{SourceJob, SourceView, VersionView};
 use shared::api::{Page, PageQuery};
 use shared::ids::SubmitterKey;
 use shared::program::is_program_name;
@@ -67,4 +69,41 @@ impl FromStr for SourceCursor {
             Err(())
         }
     }
+}
+
+/// The versions of a source, newest first.
+///
+/// Versions whose data is no longer kept are listed too.
+#[utoipa::path(get, path = "/api/v1/sources/{name}/versions", tag = "sources",
+    params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$"), PageQuery),
+    responses((status = 200, body = Page<VersionView>), (status = 404, body = Problem)))]
+pub(in super::super) async fn versions(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(name): Path<String>,
+    Query(query): Query<PageQuery>,
+) -> Result<Json<Page<VersionView>>, ApiError> {
+    let _turn = api.shares.turn(network).await?;
+    by_name(&api, &name).await?;
+    let before = cursor::read(&query)?;
+    let page = api.store.source_versions(&name, before, query.size());
+    let page = page.await?;
+    Ok(Json(cursor::page(page, version_view)))
+}
+
+/// The jobs over any version of a source, newest first.
+#[utoipa::path(get, path = "/api/v1/sources/{name}/jobs", tag = "sources",
+    params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$"), PageQuery),
+    responses((status = 200, body = Page<SourceJob>), (status = 404, body = Problem)))]
+pub(in super::super) async fn jobs(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(name): Path<String>,
+    Query(query): Query<PageQuery>,
+) -> Result<Json<Page<SourceJob>>, ApiError> {
+    let _turn = api.shares.turn(network).await?;
+    by_name(&api, &name).await?;
+    let before = cursor::read(&query)?;
+    let page = api.store.source_jobs(&name, before, query.size()).await?;
+    Ok(Json(cursor::page(page, |record| record.job)))
 }

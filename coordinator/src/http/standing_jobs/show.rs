@@ -1,7 +1,8 @@
-//! Lists the caller's standing jobs (`GET orders`).
+//! Shows the caller's standing jobs (`GET orders`), or any one (`GET orders/{id}`).
 
 use super::super::auth::{Caller, Reader};
-use super::super::extract::Query;
+use super::super::extract::{Path, Query};
+use super::super::shares::Network;
 use super::super::{Api, ApiError, cursor};
 use super::view::view;
 use crate::store::WhichStandingJobs;
@@ -11,6 +12,7 @@ use serde::Deserialize;
 use shared::api::problem::Problem;
 use shared::api::standing_jobs::{StandingJobState, StandingJobView};
 use shared::api::{Page, PageQuery};
+use shared::ids::StandingJobId;
 use std::sync::Arc;
 
 /// Filter by state.
@@ -57,4 +59,19 @@ pub(in super::super) async fn list(
         items,
         next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
     }))
+}
+
+/// One standing job with its newest runs.
+#[utoipa::path(get, path = "/api/v1/orders/{id}", tag = "orders", params(("id" = StandingJobId, Path)),
+    responses((status = 200, body = StandingJobView), (status = 404, body = Problem)))]
+pub(in super::super) async fn one(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(id): Path<StandingJobId>,
+) -> Result<Json<StandingJobView>, ApiError> {
+    // Everybody may ask, and each run is looked up.
+    let _turn = api.shares.turn(network).await?;
+    let standing = api.store.standing_get(id).await?;
+    let standing = standing.ok_or_else(|| ApiError::not_found("standing job"))?;
+    view(&api, standing).await.map(Json)
 }
