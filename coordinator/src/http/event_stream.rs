@@ -2,7 +2,8 @@
 
 use super::{Api, ApiError, MAX_STREAMS_PER_CALLER};
 use axum::http::HeaderMap;
-use axum::response::sse::KeepAlive;
+use axum::response::sse::{Event, KeepAlive};
+use serde::Serialize;
 use server::slots::{Full, Slot};
 use shared::api::problem::ProblemCode;
 use std::time::Duration;
@@ -36,6 +37,18 @@ pub(super) fn take_slot(api: &Api, holder: Option<String>) -> Result<Slot<String
             ApiError::later(ProblemCode::RateLimited, 10, detail)
         }
     })
+}
+
+pub(super) fn encode(
+    name: &str,
+    data: &impl Serialize,
+    id: Option<u64>,
+) -> Result<Event, ApiError> {
+    let mut event = Event::default().event(name);
+    if let Some(id) = id {
+        event = event.id(id.to_string());
+    }
+    event.json_data(data).map_err(ApiError::internal)
 }
 
 pub(super) fn keep_alive() -> KeepAlive {

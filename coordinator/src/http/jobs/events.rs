@@ -4,7 +4,7 @@
 //! the current state.
 
 use super::super::auth::{Caller, Reader};
-use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_slot};
+use super::super::event_stream::{BATCH, encode, failure, keep_alive, last_event_id, take_slot};
 use super::super::extract::Path;
 use super::super::{Api, ApiError};
 use super::own_job;
@@ -137,7 +137,8 @@ impl JobStream {
         let events = events.await?;
         for event in &events {
             self.seen = event.seq;
-            self.queue.push_back(encode(&event.event, Some(event.seq))?);
+            self.queue
+                .push_back(encode(event.event.name(), &event.event, Some(event.seq))?);
         }
         if !events.is_empty() {
             return Ok(events.len());
@@ -185,7 +186,7 @@ impl JobStream {
             program_withdrawn: self.program.withdrawn(),
             program_newer: self.program.newer.clone(),
         };
-        self.queue.push_back(encode(&state, None)?);
+        self.queue.push_back(encode(state.name(), &state, None)?);
         self.push_waiting(progress.waiting)
     }
 
@@ -193,17 +194,9 @@ impl JobStream {
         if reason != self.last_reason {
             self.last_reason = reason;
             let waiting = JobEvent::JobWaiting { reason };
-            self.queue.push_back(encode(&waiting, None)?);
+            self.queue
+                .push_back(encode(waiting.name(), &waiting, None)?);
         }
         Ok(())
     }
-}
-
-fn encode(event: &JobEvent, id: Option<u64>) -> Result<Event, ApiError> {
-    let sse = Event::default().event(event.name());
-    let sse = match id {
-        Some(id) => sse.id(id.to_string()),
-        None => sse,
-    };
-    sse.json_data(event).map_err(ApiError::internal)
 }

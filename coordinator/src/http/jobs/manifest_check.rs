@@ -2,6 +2,7 @@
 //! fit its manifest.
 
 use super::super::ApiError;
+use super::check::invalid;
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
 use shared::guest::rewrite::{WITH_FILE_SYSTEM, WITH_HIGH_LIMITS};
@@ -125,10 +126,6 @@ fn check_args(manifest: &Manifest, given: &[Vec<u8>]) -> Result<(), ApiError> {
         "the args must be in the program's order with all defaults: {}",
         texts.join(" ")
     )))
-}
-
-fn invalid(detail: String) -> ApiError {
-    ApiError::field(ProblemCode::JobInvalid, "/job", detail)
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 
 use super::super::sources::reading::readable_version;
 use super::super::{Api, ApiError};
+use super::check::invalid;
 use super::decode;
 use crate::store::JobRecord;
 use shared::api::problem::ProblemCode;
@@ -46,10 +47,6 @@ pub(super) async fn check_subset(
     }
     check_count(api, parent).await?;
     chunks(api, &record, tasks).await
-}
-
-fn invalid(detail: String) -> ApiError {
-    ApiError::field(ProblemCode::JobInvalid, "/job", detail)
 }
 
 fn broken(rule: &SubsetError) -> ApiError {

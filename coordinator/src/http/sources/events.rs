@@ -6,7 +6,7 @@
 mod asking;
 
 use super::super::auth::Caller;
-use super::super::event_stream::{BATCH, failure, keep_alive, last_event_id, take_slot};
+use super::super::event_stream::{BATCH, encode, failure, keep_alive, last_event_id, take_slot};
 use super::super::extract::Path;
 use super::super::{Api, ApiError};
 use super::reading::{DataReader, admit, by_name, check_not_taken_down, check_reader};
@@ -159,7 +159,7 @@ impl SourceStream {
             goes_on = until_changed(&self.api, &mut self.changes) => Ok(goes_on),
             asked = self.requests.changed(), if self.is_for_owner => Ok(asked.is_ok()),
             run = self.runs.next() => {
-                self.queue.push_back(encode(&run, None)?);
+                self.queue.push_back(encode(run.name(), &run, None)?);
                 self.may_hear().await
             }
         }
@@ -179,7 +179,8 @@ impl SourceStream {
         }
         self.seen = next.last;
         for SourceEventRecord { num, event } in &next.events {
-            self.queue.push_back(encode(event, Some(*num))?);
+            self.queue
+                .push_back(encode(event.name(), event, Some(*num))?);
         }
         self.ended = is_down && self.queue.is_empty();
         Ok(())
@@ -212,13 +213,4 @@ async fn until_changed(api: &Api, changes: &mut watch::Receiver<()>) -> bool {
         seen = changes.changed() => seen.is_ok(),
         () = api.hub.stopped() => false,
     }
-}
-
-fn encode(event: &SourceEvent, id: Option<u64>) -> Result<Event, ApiError> {
-    let sse = Event::default().event(event.name());
-    let sse = match id {
-        Some(id) => sse.id(id.to_string()),
-        None => sse,
-    };
-    sse.json_data(event).map_err(ApiError::internal)
 }
