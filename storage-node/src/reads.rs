@@ -8,12 +8,11 @@
 mod blocks;
 mod compressed;
 mod entries;
-mod evidence;
 mod find;
 mod forward;
 mod head;
+mod notices;
 mod proof;
-mod restored;
 mod tiles;
 
 use crate::error::StorageError;
@@ -256,8 +255,8 @@ pub fn routes() -> OpenApiRouter<LedgerReads> {
         .routes(routes!(entries::entry))
         .routes(routes!(entries::proof))
         .routes(routes!(find::find))
-        .routes(routes!(evidence::list))
-        .routes(routes!(restored::list))
+        .routes(routes!(notices::evidence))
+        .routes(routes!(notices::restored))
 }
 
 fn bytes(media_type: &'static str, caching: &'static str, body: impl Into<Bytes>) -> Response {

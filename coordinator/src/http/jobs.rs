@@ -2,17 +2,13 @@
 //! job.
 
 pub(super) mod audience;
-pub(super) mod cancel;
 pub(super) mod check;
-mod disputes;
+pub(super) mod control;
 pub(super) mod events;
 pub(super) mod failures;
 pub(super) mod files;
-pub(super) mod link;
-pub(super) mod listing;
 pub(super) mod manifest_check;
 pub(super) mod page_cache;
-pub(super) mod pause;
 pub(super) mod picture;
 mod program_notes;
 pub(super) mod progress;
@@ -20,6 +16,7 @@ pub(super) mod proof;
 pub(super) mod public;
 pub(super) mod recording;
 pub(super) mod results;
+pub(super) mod sharing;
 pub(super) mod show;
 pub(super) mod submit;
 mod subset;

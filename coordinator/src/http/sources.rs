@@ -6,11 +6,10 @@ mod behind;
 pub(super) mod chain;
 pub(super) mod events;
 pub(super) mod grants;
-pub(super) mod list;
-pub(super) mod one;
 pub(super) mod publish;
 pub(super) mod readers;
 pub(super) mod reading;
+pub(super) mod show;
 pub(super) mod take_down;
 
 use crate::store::SourceRecord;

@@ -87,7 +87,7 @@ pub(in super::super) async fn own(
 }
 
 /// Begins the jobs and versions that waited for one of these uploads, and need no more.
-pub(super) async fn begin_waiting(
+async fn begin_waiting(
     api: &Api,
     owner: SubmitterKey,
     uploaded: &[Digest],
@@ -114,7 +114,7 @@ async fn check(
     Ok((owner, awaited.min(max_bytes(api))))
 }
 
-pub(super) fn owner_of(caller: &Caller, for_whom: &UploadOwner) -> Result<SubmitterKey, ApiError> {
+fn owner_of(caller: &Caller, for_whom: &UploadOwner) -> Result<SubmitterKey, ApiError> {
     let token = match caller {
         Caller::Key(signer) => return Ok(signer.key),
         Caller::Token(token) => token,
@@ -131,7 +131,7 @@ pub(super) fn owner_of(caller: &Caller, for_whom: &UploadOwner) -> Result<Submit
 /// Limits the blobs of a key that neither a job nor shared data uses. A blob that one of these
 /// waits for is always accepted, if it is not longer than they say. Returns how many bytes they
 /// allow the last of `blobs`, which have at least these lengths.
-pub(super) async fn check_unused(
+async fn check_unused(
     api: &Api,
     owner: SubmitterKey,
     blobs: &BTreeMap<Digest, u64>,

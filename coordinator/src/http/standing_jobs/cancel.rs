@@ -2,7 +2,7 @@
 
 use super::super::auth::Caller;
 use super::super::extract::Path;
-use super::super::jobs::cancel::ended_by;
+use super::super::jobs::control::ended_by;
 use super::super::posted::Posted;
 use super::super::{Api, ApiError};
 use super::view::view;

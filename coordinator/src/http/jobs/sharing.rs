@@ -1,0 +1,151 @@
+//! Shows a job to others. Its listing (`POST jobs/{id}/face`) says what everybody may see of it.
+//! Its link (`GET` and `POST jobs/{id}/link`) shows the job and its result to those who have it,
+//! until it is taken back.
+
+use super::super::auth::{Caller, LINK_PREFIX, Reader};
+use super::super::extract::Path;
+use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::{Api, ApiError};
+use super::progress;
+use crate::store::JobRecord;
+use axum::Json;
+use axum::extract::State;
+use axum::http::request::Parts;
+use platform::entropy::random_bytes;
+use shared::api::problem::{Problem, ProblemCode};
+use shared::api::public::{JobLink, JobProgress, SetListing, ShareJob};
+use shared::api::tokens::Scope;
+use shared::crypto::http_auth::MAX_SKEW_MS;
+use shared::ids::{JobId, to_hex};
+use shared::job::{Listing, Shown};
+use std::sync::Arc;
+
+impl PostedBody for SetListing {
+    const SCOPE: Scope = Scope::JobsWrite;
+    const MAX_BYTES: usize = 8192;
+    /// A key that may no longer post can still show nothing.
+    const IS_POSTING: bool = false;
+}
+
+/// Says what everybody may see of a job.
+///
+/// Its submitter signs this. The latest face counts. Jobs that run tasks of this one again have its
+/// face too. A key that may not post can only show nothing.
+#[utoipa::path(post, path = "/api/v1/jobs/{id}/face", tag = "jobs", params(("id" = JobId, Path)), request_body = SetListing,
+    security(("signature" = []), ("token" = ["jobs:write"])),
+    responses((status = 200, body = JobProgress), (status = 403, body = Problem), (status = 404, body = Problem)))]
+pub(in super::super) async fn set_listing(
+    State(api): State<Arc<Api>>,
+    Path(id): Path<JobId>,
+    parts: Parts,
+    Posted { caller, body }: Posted<SetListing>,
+) -> Result<Json<JobProgress>, ApiError> {
+    let record = api.store.job_get(id).await?;
+    let record = record.filter(|record| match &caller {
+        Caller::Key(signer) => signer.key == record.job.submitter_key,
+        // A token does not replace the submitter's signature in the listing.
+        Caller::Token(_) => true,
+    });
+    let record = record.ok_or_else(|| ApiError::not_found("job"))?;
+    let listing = check(&api, &record, &body.listing)?;
+    if listing.shown != Shown::Nothing {
+        check_may_post(&api, &parts, &caller).await?;
+    }
+    caller.change_once(&api).await?;
+    if !api
+        .store
+        .job_listing_set(&record, &listing, &body.listing)
+        .await?
+    {
+        return Err(refused(
+            "the job has a later listing already; sign this one again",
+        ));
+    }
+    Ok(Json(progress::renewed(&api, id).await?))
+}
+
+/// Reads a listing that the submitter of this job has signed for it.
+fn check(api: &Api, record: &JobRecord, signed: &[u8]) -> Result<Listing, ApiError> {
+    let listing = Listing::decode_signed(api.chain, record.job.submitter_key, signed);
+    let listing = listing.map_err(|error| refused(format!("the signed listing: {error}")))?;
+    if listing.job_id != record.job.id {
+        return Err(refused("the signed listing names another job"));
+    }
+    if let Some(parent) = record.job.parent {
+        let detail = format!("this job runs tasks of job {parent} again and has its listing");
+        return Err(refused(detail));
+    }
+    // A listing from the future would block all others until that time.
+    if listing.time_ms.since(api.clock.now()) > MAX_SKEW_MS {
+        let detail = "the listing is signed in the future; check this machine's clock";
+        return Err(refused(detail));
+    }
+    Ok(listing)
+}
+
+fn refused(detail: impl Into<String>) -> ApiError {
+    ApiError::field(ProblemCode::InvalidRequest, "/face", detail)
+}
+
+impl PostedBody for ShareJob {
+    /// With a link others see the result, so a token that only posts jobs must not make one.
+    const SCOPE: Scope = Scope::Admin;
+    const MAX_BYTES: usize = 4096;
+    /// Anyone who was allowed to post a job may share it, from anywhere.
+    const IS_POSTING: bool = false;
+}
+
+/// The link with which others see a job and its result.
+#[utoipa::path(get, path = "/api/v1/jobs/{id}/link", tag = "jobs", params(("id" = JobId, Path)),
+    security(("signature" = []), ("token" = ["admin"])),
+    responses((status = 200, body = JobLink), (status = 403, body = Problem), (status = 404, body = Problem)))]
+pub(in super::super) async fn link(
+    State(api): State<Arc<Api>>,
+    Reader(caller): Reader,
+    Path(id): Path<JobId>,
+) -> Result<Json<JobLink>, ApiError> {
+    if let Caller::Token(token) = &caller {
+        token.require(Scope::Admin)?;
+    }
+    let id = shared_job(&api, &caller, id).await?;
+    caller.read_once(&api)?;
+    let link = api.store.job_link(id).await?;
+    Ok(Json(JobLink { link }))
+}
+
+/// Makes the link of a job, or takes it back.
+///
+/// A job that has a link keeps it. Once it is taken back, it shows nothing any longer, and the next
+/// one differs. Jobs that run tasks of this one again have its link too.
+#[utoipa::path(post, path = "/api/v1/jobs/{id}/link", tag = "jobs", params(("id" = JobId, Path)), request_body = ShareJob,
+    security(("signature" = []), ("token" = ["admin"])),
+    responses((status = 200, body = JobLink), (status = 403, body = Problem), (status = 404, body = Problem)))]
+pub(in super::super) async fn set_link(
+    State(api): State<Arc<Api>>,
+    Path(id): Path<JobId>,
+    Posted { caller, body }: Posted<ShareJob>,
+) -> Result<Json<JobLink>, ApiError> {
+    let id = shared_job(&api, &caller, id).await?;
+    caller.change_once(&api).await?;
+    if body.shared {
+        let link = format!("{LINK_PREFIX}{}", to_hex(&random_bytes::<16>()));
+        api.store.job_link_add(id, &link).await?;
+    } else {
+        api.store.job_link_delete(id).await?;
+    }
+    if let Caller::Token(token) = &caller {
+        let detail = format!("{id} shared={}", body.shared);
+        api.audit(&token.id, "job.share", &detail).await?;
+    }
+    let link = api.store.job_link(id).await?;
+    Ok(Json(JobLink { link }))
+}
+
+/// The job whose link a job has: its own, or that of the job whose tasks it runs again. Only its
+/// submitter and admins may share it.
+async fn shared_job(api: &Api, caller: &Caller, id: JobId) -> Result<JobId, ApiError> {
+    let record = api.store.job_get(id).await?;
+    let record = record.filter(|record| caller.may_see(record.job.submitter_key));
+    let record = record.ok_or_else(|| ApiError::not_found("job"))?;
+    Ok(record.job.parent.unwrap_or(id))
+}
