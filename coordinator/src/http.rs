@@ -8,7 +8,6 @@ mod auth;
 mod blobs;
 mod cursor;
 mod deletions;
-mod docs;
 mod download;
 mod event_stream;
 mod extract;
@@ -309,7 +308,7 @@ pub fn router(api: Arc<Api>, others: Router) -> Router {
     let proxies = TrustedProxies::new(api.config.trusted_proxies.clone());
     routes
         .with_state(api.clone())
-        .merge(docs::routes(document))
+        .merge(openapi::docs(document))
         .merge(others)
         // The last layer is the outermost: it sees a request first.
         .layer(from_fn_with_state(api.clone(), layers::limit_rate))
@@ -346,7 +345,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(programs::notes::set))
         .routes(routes!(nodes::list))
         .routes(routes!(nodes::one))
-        .routes(routes!(nodes::name::set))
+        .routes(routes!(nodes::set_name))
         .routes(routes!(nodes::supply))
         .routes(routes!(teams::one))
         .routes(routes!(teams::join))

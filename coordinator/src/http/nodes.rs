@@ -1,8 +1,8 @@
-//! Volunteers by their keys (`GET nodes` and `nodes/{key}`), and what became of their votes.
+//! Volunteers by their keys (`GET nodes` and `nodes/{key}`), what became of their votes, and their
+//! names (`POST nodes/{key}/name`). The node's signature in the body is the only credential for a
+//! name.
 
-pub(super) mod name;
-
-use super::extract::{Path, Query};
+use super::extract::{self, Path, Query};
 use super::jobs::public::MAX_SEARCH_CHARS;
 use super::shares::Network;
 use super::{Api, ApiError, cursor};
@@ -12,10 +12,12 @@ use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
 use shared::api::nodes::{NodeState, NodeView, Supply, SupplyQuery};
-use shared::api::problem::Problem;
-use shared::api::problem::ProblemCode;
+use shared::api::problem::{Problem, ProblemCode};
+use shared::api::public::NameNode;
 use shared::api::{Page, PageQuery};
+use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{NodeKey, UnixMs};
+use shared::volunteer::name::NodeName;
 use std::sync::Arc;
 
 /// Which volunteers are listed.
@@ -130,4 +132,48 @@ fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeView {
         last_seen_ms: row.last_seen_ms,
         record: row.record,
     }
+}
+
+/// Names a volunteer, or takes its name back.
+///
+/// The volunteer signs this itself. Its latest name counts, and others may have the same one.
+#[utoipa::path(post, path = "/api/v1/nodes/{key}/name", tag = "nodes", params(("key" = NodeKey, Path)),
+    request_body = NameNode,
+    responses((status = 200, body = NodeView), (status = 400, body = Problem), (status = 404, body = Problem)))]
+pub(super) async fn set_name(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(key): Path<NodeKey>,
+    extract::Json(request): extract::Json<NameNode>,
+) -> Result<Json<NodeView>, ApiError> {
+    let name = check_name(&api, key, &request.statement)?;
+    find(&api, key).await?;
+    // Anybody can join and post names, and each is written to the disk at once.
+    let _turn = api.shares.turn(network).await?;
+    let is_set = api.store.node_name_set(key, &name.name, name.time_ms);
+    if !is_set.await? {
+        return Err(name_refused(
+            "the volunteer has a later name already; sign this one again",
+        ));
+    }
+    find(&api, key).await.map(Json)
+}
+
+/// Reads a name that this node has signed itself.
+fn check_name(api: &Api, key: NodeKey, statement: &[u8]) -> Result<NodeName, ApiError> {
+    let name = NodeName::decode_signed(api.chain, statement);
+    let name = name.map_err(|error| name_refused(format!("the signed name: {error}")))?;
+    if name.node_key != key {
+        return Err(name_refused("the signed name is that of another volunteer"));
+    }
+    // A name from the future would block all others until that time.
+    if name.time_ms.since(api.clock.now()) > MAX_SKEW_MS {
+        let detail = "the name is signed in the future; check this machine's clock";
+        return Err(name_refused(detail));
+    }
+    Ok(name)
+}
+
+fn name_refused(detail: impl Into<String>) -> ApiError {
+    ApiError::field(ProblemCode::InvalidRequest, "/statement", detail)
 }

@@ -1,12 +1,20 @@
-//! OpenAPI 3.1 document, generated from the handlers.
+//! OpenAPI 3.1 document, generated from the handlers. It is served as `/api/v1/openapi.json`, and
+//! with Swagger UI under `/docs`.
 
 mod answers;
 mod parameters;
 mod texts;
 
+use axum::Router;
+use axum::extract::Request;
+use axum::http::HeaderValue;
+use axum::http::header::CONTENT_SECURITY_POLICY;
+use axum::middleware::{Next, from_fn};
+use axum::response::Response;
 use utoipa::openapi::path::Operation;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::{Modify, OpenApi};
+use utoipa_swagger_ui::SwaggerUi;
 
 #[derive(OpenApi)]
 #[openapi(
@@ -115,4 +123,22 @@ pub fn document() -> utoipa::openapi::OpenApi {
     document.merge(storage_node::reads::routes().into_openapi());
     complete(&mut document);
     document
+}
+
+/// Swagger UI sets styles on its elements, so inline styles are allowed. Scripts must come from
+/// this server.
+const DOCS_CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; \
+    img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; \
+    frame-ancestors 'none'";
+
+pub(super) fn docs(document: utoipa::openapi::OpenApi) -> Router {
+    let swagger = SwaggerUi::new("/docs").url("/api/v1/openapi.json", document);
+    Router::from(swagger).layer(from_fn(with_csp))
+}
+
+async fn with_csp(request: Request, next: Next) -> Response {
+    let mut response = next.run(request).await;
+    let csp = HeaderValue::from_static(DOCS_CSP);
+    response.headers_mut().insert(CONTENT_SECURITY_POLICY, csp);
+    response
 }

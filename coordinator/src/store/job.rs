@@ -4,7 +4,6 @@
 
 pub(super) mod blobs;
 pub(super) mod helpers;
-pub(super) mod link;
 pub(super) mod listing;
 mod read;
 mod stage;
