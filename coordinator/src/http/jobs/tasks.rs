@@ -53,10 +53,9 @@ pub(in super::super) async fn tasks(
         Some(OnlyFailed::Failed) => failed(&api, id, after, query.size()).await?,
         None => all(&api, &record, after, query.size()).await?,
     };
-    let next_page_token = next.as_ref().map(cursor::write).unwrap_or_default();
     Ok(Json(Page {
         items,
-        next_page_token,
+        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
     }))
 }
 
