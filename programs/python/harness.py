@@ -33,6 +33,8 @@ has_files = posix.access("/out", posix.F_OK)
 warnings: dict[str, int] = {}
 # Line for which the script is called now, or 0.
 line_number = 0
+# The whole input of a map task.
+task_input = ""
 
 
 def warn(warning: str) -> None:
@@ -194,9 +196,9 @@ def map_all_lines(
 
 def run_map(name: str, function: "Callable[..., object]") -> str:
     """The lines that the script makes of a task's input."""
-    global line_number
+    global line_number, task_input
     # With the split `files`, a file keeps its byte-order mark.
-    text = read().removeprefix("\ufeff")
+    text = task_input = read().removeprefix("\ufeff")
     if args.get("input", "data") != "data":
         from harness_points import map_point, map_range
 

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 # How far a generator's stream is searched, in steps. If the top level has drawn more
 # numbers from it, it counts as seeded and causes a warning.
 SEARCHED_DRAWS = (2, 1 << 12, 1 << 20)
+# Searches for generators that calls have kept. Each takes time for every object there is.
+MAX_SEARCHES = 16
 
 
 def hashed(text: str) -> bytes:
@@ -70,17 +72,31 @@ class Generators:
         self.prefix = self.package.bytes(16).hex()
         self.search()
 
-    def add_kept(self, max_searches: int) -> None:
+    def add_kept(self) -> None:
         """Adds the unseeded generators that have outlived the last call."""
-        if self.entropies and self.searches < max_searches:
-            # A `SeedSequence` refers to its entropy. Nothing else refers to the new object.
-            self.entropies.add(int.from_bytes(b"\xff" * 17))
-            if len(set(map(sys.getrefcount, self.entropies))) > 1:
-                self.searches += 1
+        if self.has_kept():
+            # Young cycles of garbage keep nothing.
+            gc.collect(1)
+        if self.has_kept():
+            self.searches += 1
+            if self.searches <= MAX_SEARCHES:
                 seeded = self.seeded.copy()
                 self.search()
                 self.seeded = seeded
+            else:
+                harness.warn(
+                    f"more than {MAX_SEARCHES} calls have kept a new generator of numpy. "
+                    "If later calls use them, different lines may get the same numbers: "
+                    "make them outside the function, or keep them in local variables"
+                )
         self.entropies.clear()
+
+    def has_kept(self) -> bool:
+        if not self.entropies:
+            return False
+        # A `SeedSequence` refers to its entropy. Nothing else refers to the new object.
+        self.entropies.add(int.from_bytes(b"\xff" * 17))
+        return len(set(map(sys.getrefcount, self.entropies))) > 1
 
     def search(self) -> None:
         package = self.package

@@ -7,6 +7,7 @@ text that a function is called with. CPython's own source of random bytes gives 
 import os
 import random
 import sys
+from _sha2 import sha256  # type: ignore[import-not-found]
 from _weakref import ref
 
 import harness
@@ -17,9 +18,6 @@ if TYPE_CHECKING:
 
     from harness_numpy_random import Generators
 
-# Each call seeds the generators again that earlier calls have kept, up to this many.
-MAX_KEPT = 16
-
 seed_module, restore_module = random.seed, random.setstate
 seed_generator, restore_generator = random.Random.seed, random.Random.setstate
 # What comes before the text in the seed of each call.
@@ -27,8 +25,10 @@ prefix = harness.args.get("seed", "")
 is_top_level = True
 # Generators that the top level has made without a seed, by id. Each call seeds them again.
 unseeded: dict[int, random.Random] = {}
-# Those that a call has made without a seed. It may keep them, for example in a cache.
+# Those that the present call has made without a seed. It may keep them, as in a cache.
 kept: "dict[int, ref[random.Random]]" = {}
+# The task's input, hashed once for each call that has kept a generator.
+task_hash = ""
 # Those with a seed or a restored state. They would repeat their numbers in each task.
 seeded: dict[int, random.Random] = {}
 first_states: dict[int, object] = {}
@@ -60,7 +60,7 @@ def register(generator: random.Random, has_seed: bool) -> None:
     if is_top_level:
         unseeded.pop(key, None)
         (seeded if has_seed else unseeded)[key] = generator
-    elif not has_seed and key not in unseeded and len(kept) < MAX_KEPT:
+    elif not has_seed and key not in unseeded:
         kept[key] = ref(generator, lambda _: kept.pop(key, None))
 
 
@@ -88,6 +88,20 @@ def add_numpy(_: object, state: "Any") -> None:
     numpy.begin(prefix, current_text)
 
 
+def reseed_kept() -> None:
+    """Seeds the generators that have outlived their call from the task's whole input.
+
+    Other tasks may have the line that made them too. Seeding them for each later line
+    instead would take quadratic time if every call keeps one.
+    """
+    global task_hash
+    task_hash = sha256((task_hash or harness.task_input).encode()).hexdigest()
+    for reference in list(kept.values()):
+        if (own := reference()) is not None:
+            seed_generator(own, f"{own.getrandbits(128)} {task_hash}")
+    kept.clear()
+
+
 def begin(text: str) -> None:
     """Begins the numbers that belong to this text."""
     global is_top_level, current_text
@@ -100,11 +114,10 @@ def begin(text: str) -> None:
     seed_module(prefix + text)
     for generator in unseeded.values():
         seed_generator(generator, random.getrandbits(128))
-    for reference in list(kept.values()):
-        if (own := reference()) is not None:
-            seed_generator(own, f"{own.getrandbits(128)} {text}")
+    if kept:
+        reseed_kept()
     if numpy:
-        numpy.add_kept(MAX_KEPT)
+        numpy.add_kept()
         numpy.begin(prefix, text)
 
 

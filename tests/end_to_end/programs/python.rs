@@ -198,15 +198,16 @@ def map(line):
 #[test]
 fn a_generator_that_a_call_keeps_follows_the_later_lines() {
     let script = "
-import functools, random
-kept = functools.cache(random.Random)
+import random
+kept = []
 def map(line):
-    number = kept().random()
-    return None if line == 'name' else number
+    if line == 'keep': kept.extend(random.Random().random for _ in range(10))
+    else: return [draw() for draw in kept]
 ";
-    let (result, _) = result_and_notes(&job(script), &["name\nAnn\n", "name\nBob\n"]);
-    let (ann, bob) = result.trim_end().split_once('\n').unwrap();
-    assert_ne!(ann, bob);
+    let tasks = ["keep\nkeep\nkeep\nAnn\n", "keep\nkeep\nkeep\nBob\n"];
+    let (result, _) = result_and_notes(&job(script), &tasks);
+    let numbers: std::collections::BTreeSet<_> = result.lines().collect();
+    assert_eq!(numbers.len(), 2 * 30, "{result}");
 }
 
 #[test]

@@ -77,6 +77,18 @@ def map(line):
 ";
     let (kept, _) = result_and_notes(&job_with_numpy(script), &["name\n1\n", "name\n2\n"]);
     assert_eq!(kept.lines().collect::<BTreeSet<_>>().len(), 4);
+
+    let script = "
+import numpy as np
+kept = []
+def map(line):
+    cycle = [np.random.default_rng()]
+    cycle.append(cycle)
+    if line == 'keep': kept.append(cycle)
+";
+    let tasks = [17, 16].map(|count| "keep\n".repeat(count) + &"drop\n".repeat(3));
+    let (_, notes) = result_and_notes(&job_with_numpy(script), &[&tasks[0], &tasks[1]]);
+    assert_eq!(notes.matches("more than 16 calls").count(), 1, "{notes}");
 }
 
 #[test]
