@@ -16,6 +16,7 @@ use shared::ledger::fixture::{self, BEGAN};
 use sqlx::Connection as _;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use storage_node::fixture::hanging;
 
 /// Size of a blob that is an object in the blob store.
@@ -178,6 +179,32 @@ async fn a_job_whose_input_is_lost_stops_with_the_cause_and_an_outage_is_no_loss
     store.blob_put(&input, BEGAN).await.unwrap();
     assert_eq!(store.job_missing_total(job).await.unwrap(), 0);
     assert_eq!(store.blob_find(sha256).await.unwrap(), input);
+}
+
+#[tokio::test]
+async fn each_absence_of_the_blob_folder_has_its_own_minute_before_it_counts_as_wiped() {
+    let world = founded().await;
+    world.publish("count", LARGE).await;
+    let store = &world.store;
+    let folder = store.blob_store().unwrap().location().folder().unwrap();
+    let away = folder.with_extension("away");
+    let pass_a_minute = async || {
+        tokio::time::pause();
+        tokio::time::advance(Duration::from_secs(61)).await;
+        tokio::time::resume();
+    };
+    let go_away = async || {
+        fs::rename(folder, &away).unwrap();
+        assert!(!store.blob_store_reads(None).await.unwrap());
+    };
+    go_away().await;
+    fs::remove_dir_all(folder).unwrap();
+    fs::rename(&away, folder).unwrap();
+    assert!(store.blob_store_reads(None).await.unwrap());
+    pass_a_minute().await;
+    go_away().await;
+    pass_a_minute().await;
+    assert!(store.blob_store_reads(None).await.unwrap(), "it is wiped");
 }
 
 #[tokio::test]

@@ -2,7 +2,7 @@
 
 use super::super::world::{AT_ONCE, World};
 use super::{new_store, rebuilding, record, signed};
-use crate::store::NewStandingJob;
+use crate::store::{INLINE_BYTES, JobStage, NewStandingJob};
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::ledger::fixture::{self, BEGAN};
@@ -13,7 +13,11 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
     let mut sealing = world.seal(AT_ONCE).await;
     let prog = world.publish("count", 100).await;
     sealing.stored().await;
-    let list = fixture::file_list(&[("model", b"weights")]);
+    // Long paths make the list an object in the blob store.
+    let paths: Vec<_> = (0..300).map(|number| format!("{number:0250}")).collect();
+    let files = paths.iter().map(|path| (path.as_str(), &b"weights"[..]));
+    let list = fixture::file_list(&files.collect::<Vec<_>>());
+    assert!(list.len() > INLINE_BYTES);
     world.store.blob_put(&list, BEGAN).await.unwrap();
     let chunk = world.store.blob_put(b"weights", BEGAN).await.unwrap();
     let job = Job {
@@ -51,4 +55,14 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
     assert!(store.job_has_all_inputs(id).await.unwrap());
     assert!(store.uses_files_feature().await.unwrap());
     assert!(!store.blob_is_owned(stranger, chunk.sha256).await.unwrap());
+
+    // Now the database outlives its blob store.
+    let folder = store.blob_store().unwrap().location().folder().unwrap();
+    std::fs::remove_dir_all(folder).unwrap();
+    std::fs::create_dir(folder).unwrap();
+    rebuilding.fetch_inputs().await.unwrap();
+    let found = store.job_get(id).await.unwrap().unwrap();
+    assert_eq!(found.stage, JobStage::Running);
+    let read = store.blob_bytes(job.common_sha256, u64::MAX).await;
+    assert_eq!(read.unwrap(), Some(list));
 }
