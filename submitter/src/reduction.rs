@@ -5,7 +5,7 @@ use crate::collection::{Collection, Host};
 use crate::error::ClientError;
 use shared::guest::files::TaskOutput;
 use shared::ids::Digest;
-use shared::job::sweep::{SweepTable, TableFormat};
+use shared::job::sweep::{SweepTable, TableFormat, TextParameters};
 use shared::page::submit::{ErrorCode, PageError};
 use shared::program::manifest::Reduce;
 use shared::submitter::folding::joining::Joining;
@@ -166,8 +166,9 @@ impl<P: Piece, R> Reduction<P, R> {
     {
         if collection.is_sweep() {
             let outputs = collection.outputs();
+            let texts = TextParameters::of_job(collection.job().job());
             return Ok(vec![
-                sweep_table(collection.host(), outputs, self.table_format).await?,
+                sweep_table(collection.host(), outputs, texts, self.table_format).await?,
             ]);
         }
         let pieces = self.folding.rest(collection.tasks());
@@ -205,9 +206,10 @@ impl<P: Piece, R> Reduction<P, R> {
 pub async fn sweep_table<H: Host>(
     host: &mut H,
     outputs: Vec<StoredOutput<H::Piece>>,
+    texts: TextParameters,
     format: TableFormat,
 ) -> Result<H::Piece, ClientError> {
-    let mut table = SweepTable::default();
+    let mut table = SweepTable::new(texts);
     for output in outputs {
         let stdout = host.load(&output.stdout).await?;
         table.push(&TaskOutput {

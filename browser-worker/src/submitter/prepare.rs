@@ -196,7 +196,13 @@ impl Prepared {
     }
 
     /// The job to be signed.
-    pub(super) fn job(&self, key: SubmitterKey, nonce: JobNonce) -> Job {
+    pub(super) fn job(&self, key: SubmitterKey, mut nonce: JobNonce) -> Job {
+        if let PreparedInput::Chunks(cut) = &self.input
+            && let Some(draft) = &cut.files.labels
+            && let Some(sweep) = draft.labels.sweep()
+        {
+            nonce = sweep.nonce(nonce);
+        }
         let tasks = match &self.input {
             PreparedInput::Chunks(cut) => Tasks::Chunks(&cut.leaves, &cut.files.split),
             PreparedInput::Range(range) => Tasks::Range(*range),

@@ -4,7 +4,7 @@ use super::chunks::whole;
 use super::pieces::{Outputs, Piece};
 use crate::spreadsheet;
 use js_sys::Uint8Array;
-use shared::job::sweep::TableFormat;
+use shared::job::sweep::{TableFormat, TextParameters};
 use shared::page::submit::{MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery};
 use shared::program::notes::ChartNotes;
 use shared::submitter::output_tree::StoredOutput;
@@ -22,6 +22,7 @@ pub(super) struct ResultRows {
     chart: Option<ChartNotes>,
     /// The outputs of a sweep. Its printed table has lost their types and line feeds.
     sweep: Option<Vec<StoredOutput<Piece>>>,
+    texts: TextParameters,
     table: OnceCell<ResultTable>,
 }
 
@@ -31,12 +32,14 @@ impl ResultRows {
         layout: Layout,
         chart: Option<ChartNotes>,
         sweep: Option<Vec<StoredOutput<Piece>>>,
+        texts: TextParameters,
     ) -> Self {
         Self {
             result,
             layout,
             chart,
             sweep,
+            texts,
             table: OnceCell::new(),
         }
     }
@@ -59,7 +62,8 @@ impl ResultRows {
         let printed = whole(&self.result, MAX_TABLE_BYTES).await?;
         if let Some(outputs) = &self.sweep {
             let mut host = Outputs::default();
-            let values = sweep_table(&mut host, outputs.clone(), TableFormat::Values).await?;
+            let values =
+                sweep_table(&mut host, outputs.clone(), self.texts, TableFormat::Values).await?;
             return spreadsheet::make(&Layout::Values, &host.load(&values).await?).await;
         }
         let layout = match &self.layout {

@@ -29,6 +29,7 @@ use shared::guest::files::TaskLabel;
 use shared::ids::JobSeed;
 use shared::job::input::ChunkPlace;
 use shared::job::split::MAX_CHUNK_LIMIT;
+use shared::job::sweep::SweepTable;
 use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
 use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
@@ -146,7 +147,12 @@ impl RunArgs {
         if is_sweep || !wants_result {
             job.reduce = Reduce::None;
         }
-        let mut kept = TaskOutputs::new(is_sweep && wants_result, self.output_dir.as_deref())?;
+        let sweep = match &input {
+            ProgramInput::Files(files) if wants_result => files.sweep(),
+            _ => None,
+        };
+        let table = sweep.map(|sweep| SweepTable::new(sweep.text_parameters()));
+        let mut kept = TaskOutputs::new(table, self.output_dir.as_deref())?;
         let output = Output::of(self.output.as_deref(), self.json || !wants_result);
         self.format.check(&output, wants_result)?;
         let layout = Layout::of(&notes(name)?, is_sweep, "en");

@@ -8,9 +8,11 @@ mod parameter_file;
 mod table;
 #[cfg(test)]
 mod tests;
+mod text_parameters;
 
 pub use parameter_file::MAX_PARAMETER_FILE_BYTES;
 pub use table::{SweepTable, TableFormat, as_text, without_mark};
+pub use text_parameters::TextParameters;
 
 use super::input::{InputNote, LegacyEncoding, Remark};
 use super::{MAX_ARG_BYTES, MAX_TASKS};
@@ -26,10 +28,6 @@ use std::str::FromStr;
 const MAX_PARAMETERS: usize = 64;
 /// Longest name of a parameter, bytes.
 const MAX_NAME_BYTES: usize = 64;
-/// Follows the name of a parameter in a label if quotes keep its value a text. An output repeats the
-/// label but not the input, so only this tells a workbook the type. No name ends with a space, and
-/// version 0.3.0 prints it unnoticed.
-const TEXT_MARK: char = ' ';
 
 /// Why a sweep cannot run.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -160,11 +158,6 @@ fn read_name(text: &str) -> Result<String, SweepError> {
     ))
 }
 
-/// The name of a parameter, given its name in the label of a task.
-pub fn parameter_name(in_label: &str) -> &str {
-    in_label.strip_suffix(TEXT_MARK).unwrap_or(in_label)
-}
-
 /// A value must be able to be an argument.
 fn check_value(value: &str) -> Result<(), String> {
     if value.len() > MAX_ARG_BYTES || value.contains('\0') {
@@ -293,18 +286,16 @@ impl Point {
     }
 
     /// The labelled input of a function's task: a table with one row, in which quotes keep a text.
-    pub fn function_input(mut self) -> Vec<u8> {
-        let header = TableFormat::Csv.line(self.parameters.iter().map(|(name, _)| name));
-        let mut cells = Vec::new();
-        for (name, value) in &mut self.parameters {
+    pub fn function_input(self) -> Vec<u8> {
+        let names = self.parameters.iter().map(|(name, _)| name);
+        let cell = |(name, value): &(String, String)| {
             if self.texts.contains(name) && number(value).is_some() {
-                name.push(TEXT_MARK);
-                cells.push(format!("\"{value}\""));
-            } else {
-                cells.push(TableFormat::Csv.escape(value));
+                return format!("\"{value}\"");
             }
-        }
-        let data = format!("{header}{}\n", cells.join(","));
+            TableFormat::Csv.escape(value)
+        };
+        let cells: Vec<_> = self.parameters.iter().map(cell).collect();
+        let data = format!("{}{}\n", TableFormat::Csv.line(names), cells.join(","));
         self.tool_input("", data.as_bytes())
     }
 }

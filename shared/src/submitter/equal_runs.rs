@@ -10,7 +10,6 @@ mod tests;
 use super::output_tree::StoredOutput;
 use crate::guest::files::{TaskLabel, TaskOutput};
 use crate::ids::Digest;
-use crate::job::sweep::parameter_name;
 use crate::text::json;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -89,7 +88,7 @@ impl Answer {
                     let value = json::text_of(value);
                     let is_repeated = |(known, given): &(String, String)| {
                         let number = given.parse::<f64>().ok();
-                        parameter_name(known) == name
+                        *known == name
                             && (*given == value
                                 || (number.is_some() && number == value.parse().ok()))
                     };
@@ -142,17 +141,14 @@ impl EqualRuns {
         let is_argument = |name: &str| args.contains(&format!("{{{name}}}"));
         // A tool has at least one parameter in its arguments. A function gets all of them.
         let is_tool = first.parameters.iter().any(|(name, _)| is_argument(name));
-        let names = first
-            .parameters
-            .iter()
-            .map(|(name, _)| parameter_name(name));
-        let found = names.enumerate().find(|(column, name)| {
+        let mut names = first.parameters.iter().map(|(name, _)| name).enumerate();
+        let found = names.find(|(column, name)| {
             let is_label = is_tool && !is_argument(name);
             suspicious_detail(runs, *column, name, is_label)
                 .is_some_and(|least| has_no_effect(runs, *column, least))
         });
         match found {
-            Some((_, name)) => Some(Self::Parameter(name.to_owned())),
+            Some((_, name)) => Some(Self::Parameter(name.clone())),
             None => repeated_points(runs).map(Self::RepeatedPoints),
         }
     }

@@ -5,7 +5,6 @@ mod portable_names;
 mod tests;
 
 use crate::guest::files::TaskLabel;
-use crate::job::sweep::parameter_name;
 use crate::submitter::equal_runs::Answer;
 use crate::submitter::folding::Piece;
 use portable_names::PortableNames;
@@ -126,7 +125,7 @@ pub fn label_text(label: &TaskLabel) -> String {
 fn point_text(label: &TaskLabel) -> String {
     let pairs = label.parameters.iter();
     let pairs: Vec<_> = pairs
-        .map(|(name, value)| format!("{}={value}", parameter_name(name)))
+        .map(|(name, value)| format!("{name}={value}"))
         .collect();
     pairs.join(",")
 }

@@ -129,7 +129,13 @@ impl PreparedJob {
             SubmissionInput::Range(range) => Tasks::Range(*range),
             SubmissionInput::Source { id, source } => Tasks::Source(*id, source),
         };
-        let job = request.job(JobNonce(random_bytes()), key, tasks);
+        let mut nonce = JobNonce(random_bytes());
+        if let SubmissionInput::Files(files) = &input
+            && let Some(sweep) = files.sweep()
+        {
+            nonce = sweep.nonce(nonce);
+        }
+        let job = request.job(nonce, key, tasks);
         let upload = JobUpload::sign(client, job, leaves, title, common).await?;
         Ok(Self {
             upload,

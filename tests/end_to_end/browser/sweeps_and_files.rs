@@ -64,7 +64,7 @@ fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
         "#sweep-file",
         &cluster
             .user
-            .file("rates.csv", "\u{feff}rate\r\n10\r\n7\r\n"),
+            .file("rates.csv", "\u{feff}rate\r\n\"10\"\r\n\"7\"\r\n"),
     );
     browser.until_text("#task-count", "4 tasks");
     browser.until_text("#local-time", "This computer alone is faster");
@@ -76,10 +76,10 @@ fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
     assert_eq!(browser.result_as(&job, "tsv"), table.as_bytes());
     browser.until_text("#preview thead", "product");
     assert!(!browser.has("#equal-runs"));
-    // Only the values show that the product is a text.
+    // Only the workbook shows that the quoted rate and the product are texts.
     browser.click("#download-xlsx");
     let rows = tests::spreadsheet::rows(&browser.downloaded_result(&job, "xlsx"));
-    assert_eq!(rows[..2], ["'seed'|'rate'|'product'", "1|10|'10'"]);
+    assert_eq!(rows[..2], ["'seed'|'rate'|'product'", "1|'10'|'10'"]);
     assert_command_reuses(&cluster, &browser, &options, "4 of 4 results were there");
 }
 

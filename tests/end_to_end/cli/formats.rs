@@ -86,6 +86,13 @@ fn a_parameter_that_the_function_gets_as_text_is_text_in_a_workbook() {
     let run = "program run --function own.js --sweep p.csv --output-dir res";
     let _ = user.run(&run.split(' ').collect::<Vec<_>>()).ended(0);
     assert!(user.home().join("res/id=10115,n=2").exists());
+
+    user.file("echo.wasm", tests::programs::echo());
+    let run = "program run echo.wasm --sweep p.csv --output tool.xlsx -- {id}";
+    let _ = user.run(&run.split(' ').collect::<Vec<_>>()).ended(0);
+    let file = std::fs::read(user.home().join("tool.xlsx")).unwrap();
+    let rows = spreadsheet::rows(&file);
+    assert!(rows[1].starts_with("'1234.50'|1.5"), "{rows:?}");
 }
 
 #[test]

@@ -78,11 +78,12 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
         assert_eq!(text(&cluster, &format!("{to}/in/b/d=x/all")), "BX");
         let table = "input,d,result\nin/a,x,AX\nin/a,y,AY\nin/b,x,BX\nin/b,y,BY\n";
         assert_eq!(text(&cluster, &format!("{to}.csv")), table);
-        let _ = run("--sweep d=x -o r.xlsx -- tmp/all data/{d}").ended(0);
+        cluster.user.file("p.csv", "n,id\n1.50,\"1234.50\"\n");
+        let _ = run("--sweep d=x --sweep p.csv -o r.xlsx -- tmp/{id} data/{d}").ended(0);
         let workbook = std::fs::read(cluster.user.home().join("r.xlsx")).unwrap();
         assert_eq!(
             tests::spreadsheet::rows(&workbook),
-            ["'d'|'result'", "'x'|'X'"]
+            ["'d'|'n'|'id'|'result'", "'x'|1.5|'1234.50'|'X'"]
         );
 
         let said = run("-o one -- out/all data/y data/x").ended(0).stderr;

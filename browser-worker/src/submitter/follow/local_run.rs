@@ -10,7 +10,7 @@ use shared::guest::argv::Stage;
 use shared::ids::Digest;
 use shared::job::Input;
 use shared::job::leaf::{Leaf, decode_chunk_list, range_line};
-use shared::job::sweep::TableFormat;
+use shared::job::sweep::{TableFormat, TextParameters};
 use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ResultState};
 use shared::submitter::output_tree::StoredOutput;
 use shared::submitter::verified_job::VerifiedJob;
@@ -56,7 +56,8 @@ impl ResultBuilder<'_> {
             .is_some_and(|output| !output.label.parameters.is_empty());
         let pieces = if is_sweep {
             describe_sweep(known);
-            vec![sweep_table(known.collection.host(), outputs, TableFormat::Tsv).await?]
+            let texts = TextParameters::of_job(known.collection.job().job());
+            vec![sweep_table(known.collection.host(), outputs, texts, TableFormat::Tsv).await?]
         } else {
             if known.reduction.lacks_reducer() {
                 known.reduction.set_reducer(reducer);

@@ -12,6 +12,7 @@ use crate::submitter::reduce::SandboxReducer;
 use crate::submitter::table::ResultRows;
 use crate::submitter::zip::OutputFiles;
 use shared::ids::Digest;
+use shared::job::sweep::TextParameters;
 use shared::page::submit::{JobReader, PageError, ResultState};
 use shared::program::notes::column_names;
 use shared::submitter::equal_runs::EqualRuns;
@@ -101,8 +102,9 @@ impl ResultBuilder<'_> {
             unvoted,
             is_table,
         };
-        self.open
-            .set_rows(ResultRows::new(result.clone(), layout, known.chart, sweep));
+        let texts = TextParameters::of_job(known.collection.job().job());
+        let rows = ResultRows::new(result.clone(), layout, known.chart, sweep, texts);
+        self.open.set_rows(rows);
         tell_with(self.open, known, &result);
         Ok(())
     }

@@ -26,9 +26,9 @@ pub(super) struct TaskOutputs<'a> {
 }
 
 impl<'a> TaskOutputs<'a> {
-    pub(super) fn new(has_table: bool, folder: Option<&'a Path>) -> Result<Self> {
+    pub(super) fn new(table: Option<SweepTable>, folder: Option<&'a Path>) -> Result<Self> {
         Ok(Self {
-            table: has_table.then(SweepTable::default),
+            table,
             folder: folder.zip(folder.map(Spool::new).transpose()?),
             stored: Vec::new(),
             has_written_files: false,

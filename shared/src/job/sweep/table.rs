@@ -1,6 +1,6 @@
 //! The result of a sweep: a table with the parameters beside the answers.
 
-use super::{TEXT_MARK, number, parameter_name};
+use super::{TextParameters, number};
 use crate::guest::files::TaskOutput;
 use crate::text::cell::Cell;
 use crate::text::json;
@@ -96,6 +96,7 @@ type Field = (String, Cell<'static>);
 /// of another line between its tabs. A task without output has one row.
 #[derive(Debug, Default)]
 pub struct SweepTable {
+    texts: TextParameters,
     /// Each column with a number, in the order in which they were first seen.
     columns: BTreeMap<(Origin, String), usize>,
     /// Columns of answers with a cell that does not repeat a parameter. The others are left out.
@@ -105,6 +106,13 @@ pub struct SweepTable {
 }
 
 impl SweepTable {
+    pub fn new(texts: TextParameters) -> Self {
+        Self {
+            texts,
+            ..Self::default()
+        }
+    }
+
     /// Adds the rows of the next task.
     pub fn push(&mut self, output: &TaskOutput<'_>) {
         let (input, parameters) = (&output.label.name, &output.label.parameters);
@@ -115,13 +123,13 @@ impl SweepTable {
                 Cell::string(input.clone()),
             ));
         }
-        for (name, value) in parameters {
-            let cell = if name.ends_with(TEXT_MARK) {
+        for (index, (name, value)) in parameters.iter().enumerate() {
+            let cell = if self.texts.contains(index) {
                 Cell::string(value.clone())
             } else {
                 Cell::plain(value.clone())
             };
-            label.push((self.column(Origin::Parameter, parameter_name(name)), cell));
+            label.push((self.column(Origin::Parameter, name), cell));
         }
         let no_text = format!("({} bytes that are not UTF-8)", output.stdout.len());
         let text = str::from_utf8(output.stdout).unwrap_or(&no_text);
@@ -204,7 +212,7 @@ fn repeats((field, cell): &Field, (name, value): &(String, String)) -> bool {
     let is_same_fraction = || {
         value.contains(['.', 'e', 'E']) && number(text).is_some() && number(text) == number(value)
     };
-    field == parameter_name(name) && (text == value || is_same_fraction())
+    field == name && (text == value || is_same_fraction())
 }
 
 /// A cell that neither a terminal nor a spreadsheet executes. An apostrophe goes before what could

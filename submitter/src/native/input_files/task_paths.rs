@@ -5,6 +5,7 @@ use super::{
 };
 use crate::input::Labels;
 use shared::guest::files::check_path;
+use shared::job::sweep::Sweep;
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
@@ -26,6 +27,10 @@ impl InputFiles {
         labels.check_count(files.count() as u64)?;
         self.labels = Some(labels);
         Ok(())
+    }
+
+    pub fn sweep(&self) -> Option<&Sweep> {
+        self.labels.as_ref()?.sweep()
     }
 
     /// The name that each file has in its tasks, and its path.
