@@ -85,6 +85,16 @@ impl BadEnd {
     }
 }
 
+/// Limit that [`endless`] does not reach during a test.
+pub const ENDLESS_FUEL: &str = "--limit=fuel=1e15";
+
+/// A guest that never ends. The trial of `job submit` runs it for a fixed amount of fuel. Dropped
+/// constants cost fuel but no time, so that trial is far shorter than with an empty loop.
+pub fn endless() -> Vec<u8> {
+    let waste = "(drop (i32.const 0))".repeat(50);
+    command(&format!("(loop $again {waste} (br $again))"))
+}
+
 /// A module with this `_start`, a page of memory, two functions of WASI, and a function that calls
 /// itself without end.
 pub fn command(body: &str) -> Vec<u8> {

@@ -2,6 +2,7 @@
 
 use serde_json::json;
 use shared::api::jobs::JobState;
+use tests::bad_ends::{ENDLESS_FUEL, endless};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -26,21 +27,11 @@ fn long_job(cluster: &Cluster) -> String {
 
 /// Posts a job of a guest that never ends.
 pub(super) fn endless_job(cluster: &Cluster, wall_seconds: &str) -> String {
-    let module = "(module (memory (export \"memory\") 1) (func (export \"_start\") (loop $again (br $again))))";
-    cluster.user.file(
-        "endless.wasm",
-        wat::parse_str(module).expect("the test's own module is valid"),
-    );
+    cluster.user.file("endless.wasm", endless());
     cluster.user.file("line.txt", "one line\n");
-    let wall = format!("wall={wall_seconds}");
-    cluster.submit(&[
-        "--program",
-        "endless.wasm",
-        "--input",
-        "line.txt",
-        "--limit",
-        &wall,
-    ])
+    let wall = format!("--limit=wall={wall_seconds}");
+    let program = "--program=endless.wasm";
+    cluster.submit(&[program, "--input=line.txt", &wall, ENDLESS_FUEL])
 }
 
 /// Presses Stop and waits until no worker is left. How long that takes: `cargo xtask bench

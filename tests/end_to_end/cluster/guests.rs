@@ -1,57 +1,35 @@
 //! Programs that end badly: each end is an answer that is voted on, or a failure with a reason.
 //! Volunteers go on.
 
-use tests::bad_ends::{BAD_ENDS, LIMITS, command};
+use tests::bad_ends::{BAD_ENDS, ENDLESS_FUEL, LIMITS, endless};
 use tests::cluster::Cluster;
+use tests::command_line::words;
 
 /// Submits a job with an ad-hoc module. Returns the exit code and the messages.
 fn run(cluster: &Cluster, module: Vec<u8>, more: &[&str]) -> (i32, String) {
     cluster.user.file("guest.wasm", module);
     cluster.user.file("line.txt", "one line\n");
-    let args = [
-        "job",
-        "submit",
-        "--program",
-        "guest.wasm",
-        "--input",
-        "line.txt",
-        "--wait",
-        "--output",
-        "out",
-    ];
+    let args = words("job submit --program guest.wasm --input line.txt --wait --output out");
     let ran = cluster.run(&[&args[..], more].concat());
     (ran.code, ran.stderr)
 }
 
 #[test]
-fn guests_that_end_badly_fail_visibly_and_the_volunteers_go_on() {
-    let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob", "eve", "joe", "sue", "tom"]);
+fn guests_that_end_badly_or_time_out_fail_visibly_and_the_volunteers_go_on() {
+    let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 40_000);
     for end in BAD_ENDS {
         let (code, said) = run(&cluster, end.module(), &LIMITS);
         assert_eq!(code, 1, "{}: {said}", end.name);
         assert!(said.contains(end.words), "{}: {said}", end.name);
     }
-    let endless = command("(loop $again (br $again))");
-    let (code, said) = run(&cluster, endless, &["--limit", "wall=1"]);
-    assert_eq!(code, 1, "{said}");
-    assert!(said.contains("unable"), "{said}");
-
-    cluster.text_file(40_000);
-    let job = cluster.submit(&["--program", "wordcount", "--input", "input.txt"]);
-    cluster.assert_wordcount(&job);
-}
-
-#[test]
-fn a_task_that_times_out_on_both_volunteers_is_reported_and_fails() {
-    let mut cluster = Cluster::start(&[]);
-    cluster.add_volunteers(&["ann", "bob"]);
-    let endless = command("(loop $again (br $again))");
-    let (code, said) = run(&cluster, endless, &["--limit", "wall=1"]);
+    let (code, said) = run(&cluster, endless(), &["--limit=wall=1", ENDLESS_FUEL]);
     assert_eq!(code, 1, "{said}");
     let warning = "Warning: a task took longer than its time limit";
     assert_eq!(said.matches(warning).count(), 1, "{said}");
     assert!(said.contains("unable") && said.contains("wall="), "{said}");
+
+    let job = cluster.submit(&["--program", "wordcount", "--input", "input.txt"]);
+    cluster.assert_wordcount(&job);
     let _ = cluster.run(&["ledger", "verify"]).ended(0);
 }
 

@@ -1,5 +1,6 @@
 //! Connections that break in the middle of tasks: the job continues by itself.
 
+use tests::bad_ends::{ENDLESS_FUEL, endless};
 use tests::cluster::Cluster;
 use tests::programs;
 use tests::relay::Relay;
@@ -50,11 +51,10 @@ fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
         cluster.volunteer(name, &["--url", &relay.url(), "--slots", "2"]);
     }
     cluster.user.file("work.wasm", programs::hard_working());
-    cluster.user.file("endless.txt", "z");
+    cluster.user.file("endless.wasm", endless());
     cluster.user.file("short.txt", "a");
-    let work = ["--program", "work.wasm", "--input"];
-    let endless = ["endless.txt", "--limit", "wall=3600", "--title", "Endless"];
-    cluster.submit(&[&work[..], &endless].concat());
+    let long = ["--limit=wall=3600", ENDLESS_FUEL, "--title=Endless"];
+    cluster.submit(&[&["--program=endless.wasm", "--input=short.txt"], &long[..]].concat());
     for name in names {
         let log = cluster.user.home().join(format!("{name}.log"));
         cluster.until("the task runs", |_| {
@@ -67,7 +67,7 @@ fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
     relay.turn_off();
     relay.turn_on();
     // Its result shows that both are back.
-    let short = cluster.submit(&[&work[..], &["short.txt"]].concat());
+    let short = cluster.submit(&["--program=work.wasm", "--input=short.txt"]);
     assert_eq!(cluster.result(&short), b"a");
     for name in names {
         let node = cluster.node(name).unwrap();
