@@ -11,6 +11,7 @@ use crate::coordinator_process::Coordinator;
 use crate::gates::Gates;
 use crate::storage_nodes::StorageNodes;
 pub use client::LedgerClient;
+use platform::clock::Clock;
 use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 use shared::api::jobs::{JobView, WaitingReason};
 use shared::api::ledger::EntryView;
@@ -19,7 +20,7 @@ use shared::api::standing_jobs::StandingJobView;
 use shared::api::status::Status;
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::key_file;
-use shared::ids::NodeKey;
+use shared::ids::{NodeKey, UnixMs};
 use shared::ledger::feature;
 use shared::vote::cert::Cert;
 use std::io::{Read as _, Write as _};
@@ -84,6 +85,20 @@ impl Cluster {
         cluster.add_volunteers(names);
         cluster.text_file(input_bytes);
         cluster
+    }
+
+    /// Starts a coordinator 50 s in the past, to shorten the wait for a deadline.
+    pub fn start_in_the_past() -> Self {
+        let mut user = CommandLine::default();
+        user.set_clock(Some(UnixMs(Clock::System.now().0 - 50_000)));
+        Self::start_in(user, &[])
+    }
+
+    /// Restarts the coordinator with the real clock.
+    pub fn return_to_the_present(&mut self) {
+        self.kill_server();
+        self.user.set_clock(None);
+        self.start_server();
     }
 
     /// Starts a coordinator with the data in a user's home, in the folder `coordinator`.

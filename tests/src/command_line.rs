@@ -93,9 +93,9 @@ impl CommandLine {
         self.binary = binary;
     }
 
-    /// Sets the clock of all processes that this user starts from now on.
-    pub fn set_clock(&mut self, now: UnixMs) {
-        self.clock = Some(shifted_clock::build(self.home(), now));
+    /// Sets the clock of all processes that this user starts from now on; `None` is the real one.
+    pub fn set_clock(&mut self, now: Option<UnixMs>) {
+        self.clock = now.map(|now| shifted_clock::build(self.home(), now));
     }
 
     /// The user's home.

@@ -8,9 +8,8 @@ const MANIFEST: &str = r#"{ "name": "copying", "version": "1.0.0", "summary": "C
     "argv_mode": "plain", "reduce": "none", "splits": { "accepted": ["lines"], "default": "lines:1KiB" },
     "output": "text/plain", "example": { "input": "a" } }"#;
 
-/// A coordinator without volunteers, and an input.
-fn without_volunteers() -> Cluster {
-    let cluster = Cluster::start(&[]);
+/// Gives the user a program file and an input.
+fn with_files(cluster: Cluster) -> Cluster {
     cluster.user.file("copying.wasm", Guest::bare_module());
     cluster.user.file("text", "some words\n");
     cluster
@@ -27,7 +26,7 @@ fn add(cluster: &Cluster, version: &str) {
 
 #[test]
 fn who_looks_at_their_jobs_reads_what_became_of_the_programs() {
-    let cluster = without_volunteers();
+    let cluster = with_files(Cluster::start(&[]));
     add(&cluster, "1.0.0");
     let job = cluster.submit(&["--program", "copying", "--input", "text"]);
     add(&cluster, "1.1.0");
@@ -47,10 +46,14 @@ fn who_looks_at_their_jobs_reads_what_became_of_the_programs() {
 
 #[test]
 fn the_page_of_a_job_says_that_its_time_is_over() {
-    let cluster = without_volunteers();
+    let mut cluster = with_files(Cluster::start_in_the_past());
     let submit = ["--program", "copying.wasm", "--input", "text"];
     // The shortest time that can be given.
     let job = cluster.submit(&[&submit[..], &["--deadline", "1min"]].concat());
+    cluster.until("the job waits for volunteers", |cluster| {
+        cluster.job(&job).waiting?.missing_volunteers()
+    });
+    cluster.return_to_the_present();
     let browser = owner_of(&cluster, &job);
     browser.until_text("#job-state", "Expired");
     browser.until_text("p:has(> #job-state)", "its deadline has passed");

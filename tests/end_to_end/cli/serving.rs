@@ -5,7 +5,7 @@ use shared::api::jobs::{JobState, JobView};
 use std::fs::{Permissions, set_permissions};
 use std::io::Read as _;
 use std::os::unix::fs::PermissionsExt as _;
-use std::process::{Command, Stdio};
+use std::process::{Child, ChildStderr, Command, Stdio};
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran};
 
@@ -22,12 +22,31 @@ fn manifest(summary: &str) -> String {
 
 /// A coordinator, with a program file and an input in the user's home.
 fn serving(args: &[&str]) -> Cluster {
-    let cluster = Cluster::start(args);
+    with_files(Cluster::start(args))
+}
+
+fn with_files(cluster: Cluster) -> Cluster {
     let user = &cluster.user;
     user.file("silent.wasm", wat::parse_str(MODULE).expect("a module"));
     user.file("silent.json", manifest("Says nothing"));
     user.file("text", "some words\n");
     cluster
+}
+
+/// Starts `job submit --wait`, and reads its messages until the job waits for volunteers.
+fn waits_for_volunteers(cluster: &Cluster, more: &[&str]) -> (Child, ChildStderr, String) {
+    let submit = ["job", "submit", "--program=silent.wasm", "--input=text"];
+    let mut command = cluster.user.command(&submit);
+    command.args(["--wait", "--url", &cluster.url()]).args(more);
+    let waiting = command.stderr(Stdio::piped()).stdout(Stdio::null()).spawn();
+    let mut waiting = waiting.expect("it starts");
+    let mut stderr = waiting.stderr.take().expect("a pipe");
+    let (mut said, mut byte) = (String::new(), [0]);
+    while !said.contains("waiting for volunteers") {
+        assert!(stderr.read_exact(&mut byte).is_ok(), "{said}");
+        said.push(byte[0].into());
+    }
+    (waiting, stderr, said)
 }
 
 fn as_admin(cluster: &Cluster, args: &[&str]) -> Ran {
@@ -281,13 +300,14 @@ fn a_job_that_nobody_computes_is_listed_waits_and_can_be_cancelled() {
 
 #[test]
 fn who_waits_for_a_job_hears_that_its_time_is_over() {
-    let cluster = serving(&[]);
-    let submit = ["job", "submit", "--program", "silent.wasm"];
+    let mut cluster = with_files(Cluster::start_in_the_past());
     // The shortest time that can be given.
-    let wait = ["--input", "text", "--deadline", "1min", "--wait"];
-    let ended = cluster.run(&[&submit[..], &wait].concat()).ended(1);
+    let (mut waiting, mut stderr, mut said) = waits_for_volunteers(&cluster, &["--deadline=1min"]);
+    cluster.return_to_the_present();
+    stderr.read_to_string(&mut said).expect("stderr is text");
+    assert_eq!(waiting.wait().expect("it ends").code(), Some(1), "{said}");
     let words = "the job is expired: its deadline passed";
-    assert!(ended.stderr.contains(words), "{}", ended.stderr);
+    assert!(said.contains(words), "{said}");
 }
 
 #[test]
@@ -371,35 +391,7 @@ fn jobs_are_listed_by_their_state() {
 #[test]
 fn an_interrupt_ends_the_waiting_at_once_and_says_how_to_go_on() {
     let cluster = serving(&[]);
-    let url = cluster.url();
-    let args = [
-        "job",
-        "submit",
-        "--program",
-        "silent.wasm",
-        "--input",
-        "text",
-        "--wait",
-        "--url",
-        &url,
-    ];
-    let mut command = cluster.user.command(&args);
-    let mut waiting = command
-        .stderr(Stdio::piped())
-        .stdout(Stdio::null())
-        .spawn()
-        .expect("it starts");
-    let mut stderr = waiting.stderr.take().expect("a pipe");
-    let mut said = String::new();
-    let mut byte = [0];
-    while !said.contains("waiting for volunteers") {
-        assert_eq!(
-            stderr.read(&mut byte).expect("stderr can be read"),
-            1,
-            "{said}"
-        );
-        said.push(byte[0].into());
-    }
+    let (mut waiting, mut stderr, mut said) = waits_for_volunteers(&cluster, &[]);
     let interrupted = Command::new("kill")
         .args(["-INT", &waiting.id().to_string()])
         .status();

@@ -14,7 +14,7 @@ const TODAY: UnixMs = UnixMs(1_799_971_200_000);
 /// Unpacks an archive for a user whose processes all run on [`TODAY`].
 pub(super) fn unpack_today(name: &str) -> (CommandLine, PathBuf) {
     let (mut user, home) = unpack(name);
-    user.set_clock(TODAY);
+    user.set_clock(Some(TODAY));
     (user, home)
 }
 
