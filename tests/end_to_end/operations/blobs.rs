@@ -34,6 +34,9 @@ fn with_storage_nodes_inside_an_input_takes_little_more_than_twice_its_size() {
 #[test]
 fn each_of_the_two_copies_is_repaired_from_the_other() {
     let mut cluster = Cluster::start(&[]);
+    cluster.text_file(100_000);
+    cluster.count_words_later("lines:2MiB");
+    let other = fs::read(cluster.user.home().join("input.txt")).unwrap();
     let (job, blob) = post_one_blob(&cluster, 700_000);
     let [own, of_nodes] =
         ["manyhands.blobs", "storage.blobs"].map(|name| cluster.coordinator.directory().join(name));
@@ -47,7 +50,12 @@ fn each_of_the_two_copies_is_repaired_from_the_other() {
 
     cluster.kill_server();
     fs::write(copy, &wrong).unwrap();
+    // The first scrub comes after a minute, or as soon as a storage node reads any damaged blob.
+    for store in [&own, &of_nodes] {
+        fs::write(file_of(store, &other).unwrap(), &wrong[..other.len()]).unwrap();
+    }
     cluster.start_server();
+    assert_eq!(download(&cluster, &other).0, 500);
     cluster.until("scrubbing has repaired it", |_| file_of(&of_nodes, &blob));
 
     // The whole store of the coordinator is lost.
