@@ -180,6 +180,7 @@ fn requests_in(text: &str) -> Vec<Request> {
         .unwrap_or_default();
     let started = kinds.get("URL_REQUEST_START_JOB").copied();
     lines
+        .filter(|line| line.contains("initiator")) // parsing all events is slow
         .filter_map(parsed)
         .filter(|event| started.is_some() && event.get("type").and_then(Value::as_u64) == started)
         .filter_map(|event| {
