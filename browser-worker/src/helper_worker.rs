@@ -25,7 +25,7 @@ pub enum HelperError {
     Failed,
 }
 
-/// Inside a helper: answers each message with what `answer` returns.
+/// Inside a helper or verifier: answers each message with what `answer` returns.
 pub fn serve(answer: fn(Vec<u8>) -> JsValue) {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else {
         return; // only a worker can be a helper

@@ -12,8 +12,8 @@ pub mod whole;
 pub(crate) use fetch::Routes;
 
 use crate::clock;
-use shared::ledger::verify::{Contradiction, ContradictionKind};
-use shared::page::ledger::{Alarm, AlarmKind, Answer, CheckError, Found, PinnedLedger, Question};
+use shared::ledger::verify::Contradiction;
+use shared::page::ledger::{Alarm, Answer, CheckError, Found, PinnedLedger, Question};
 use shared::page::submit::Fault;
 use submitter::log::error::{HeadError, LedgerError};
 
@@ -92,10 +92,7 @@ fn check_error(error: HeadError) -> CheckError {
 /// Alarm for two checkpoints that contradict each other.
 fn alarm(found: &Contradiction) -> CheckError {
     CheckError::Alarm(Box::new(Alarm {
-        kind: match found.kind {
-            ContradictionKind::Fork => AlarmKind::Fork,
-            ContradictionKind::Rollback => AlarmKind::Rollback,
-        },
+        kind: found.kind,
         kept: found.kept.to_string(),
         found: found.found.to_string(),
         at_ms: clock::now(),

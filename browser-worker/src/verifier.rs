@@ -1,29 +1,14 @@
 //! Verifier worker: verifies signatures by the rule of LEDGER.md section 1. They are most of the
 //! work of verifying a ledger, so there is one worker for each core.
 
-use crate::helper_worker::READY;
+use crate::helper_worker;
 use js_sys::Uint8Array;
 use shared::crypto::{Signatures as _, Signed, Strict, signature_name};
 use shared::ids::Signature;
-use wasm_bindgen::prelude::*;
-use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
 /// Handles batches one after another. Each answer has the names of the good signatures.
 pub fn start() {
-    let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else {
-        return; // only a worker can be a verifier
-    };
-    let port = scope.clone();
-    let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
-        let batch = event.data().dyn_into::<Uint8Array>();
-        let batch = batch.map_or_else(|_| Vec::new(), |batch| batch.to_vec());
-        // Posting bytes does not fail.
-        let _ = port.post_message(&Uint8Array::from(good_names(&batch).as_slice()));
-    });
-    scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    on_message.forget(); // it lives as long as the worker
-    // Posting text does not fail.
-    let _ = scope.post_message(&READY.into());
+    helper_worker::serve(|batch| Uint8Array::from(good_names(&batch).as_slice()).into());
 }
 
 /// Encodes signatures to verify: each as key, signature, length of the message in four bytes, and

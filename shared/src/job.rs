@@ -16,7 +16,7 @@ pub use listing::{Listing, MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
 pub use policy::Policy;
 pub use reuse::{NotReused, ReuseMode, seed_for_input};
 pub use signed::{SignedError, SignedJob, read_job, standing_job_of};
-pub(crate) use signed::{check_size, read_signed, sign_structure, split_signature};
+pub(crate) use signed::{check_size, read_signed, sign_structure, split_signature, verify_signer};
 
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8, put_var16};
 use crate::ids::{DAY_MS, Digest, JobId, JobNonce, JobSeed, SourceId, SubmitterKey, UnixMs};

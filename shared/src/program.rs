@@ -9,10 +9,10 @@ pub mod notes;
 pub mod picture;
 pub mod wheel;
 
+use crate::crypto::SecretKey;
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8};
-use crate::crypto::{PublicKey as _, SecretKey};
 use crate::ids::{ChainId, Digest, Signature, SubmitterKey};
-use crate::job::{SignedError, read_signed, sign_structure};
+use crate::job::{SignedError, read_signed, sign_structure, verify_signer};
 
 /// Name of the built-in program that runs functions in JavaScript. The function is the job's common
 /// file.
@@ -164,12 +164,7 @@ impl Prog {
     /// Reads a signed publication of ledger `chain` and verifies its signature.
     pub fn decode_signed(chain: ChainId, bytes: &[u8]) -> Result<(Self, Signature), SignedError> {
         let (prog, body, signature) = read_signed::<Self>(chain, bytes)?;
-        if !prog.publisher_key.is_acceptable() {
-            return Err(SignedError::WeakKey);
-        }
-        if !prog.publisher_key.verifies(body, &signature) {
-            return Err(SignedError::BadSignature);
-        }
+        verify_signer(&prog.publisher_key, body, &signature)?;
         Ok((prog, signature))
     }
 }

@@ -13,12 +13,12 @@ mod tests;
 pub use grant::{Grant, MAX_GRANT_KEYS, SignedGrant};
 pub use signed::{SignedSource, read_source};
 
+use crate::crypto::SecretKey;
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8, put_var16};
 use crate::crypto::merkle::empty_root;
-use crate::crypto::{PublicKey as _, SecretKey};
 use crate::ids::{ChainId, Digest, JobId, SourceId, SubmitterKey};
 use crate::job::leaf::{Leaf, decode_chunk_list, input_root};
-use crate::job::{MAX_TASKS, SignedError, read_signed, sign_structure};
+use crate::job::{MAX_TASKS, SignedError, read_signed, sign_structure, verify_signer};
 use crate::program::is_program_name;
 use serde::{Deserialize, Serialize};
 
@@ -214,12 +214,7 @@ impl Source {
     /// Reads a signed version of ledger `chain` and verifies its signature.
     pub fn decode_signed(chain: ChainId, bytes: &[u8]) -> Result<Self, SignedError> {
         let (source, body, signature) = read_signed::<Self>(chain, bytes)?;
-        if !source.owner_key.is_acceptable() {
-            return Err(SignedError::WeakKey);
-        }
-        if !source.owner_key.verifies(body, &signature) {
-            return Err(SignedError::BadSignature);
-        }
+        verify_signer(&source.owner_key, body, &signature)?;
         Ok(source)
     }
 

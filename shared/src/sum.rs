@@ -18,7 +18,7 @@ pub use total::Total;
 use crate::crypto::codec::Canonical;
 use crate::crypto::{PublicKey, SecretKey};
 use crate::ids::{ChainId, Digest};
-use crate::job::{SignedError, read_signed, sign_structure};
+use crate::job::{SignedError, read_signed, sign_structure, verify_signer};
 use std::ops::Deref;
 
 /// A structure that names the key that signs it.
@@ -46,12 +46,7 @@ impl<T: HasSigner> Signed<T> {
     /// Reads a structure of ledger `chain` and verifies its signature.
     pub fn decode(chain: ChainId, bytes: &[u8]) -> Result<Self, SignedError> {
         let (value, body, signature) = read_signed::<T>(chain, bytes)?;
-        if !value.signer().is_acceptable() {
-            return Err(SignedError::WeakKey);
-        }
-        if !value.signer().verifies(body, &signature) {
-            return Err(SignedError::BadSignature);
-        }
+        verify_signer(&value.signer(), body, &signature)?;
         Ok(Self::of(value, body, bytes))
     }
 

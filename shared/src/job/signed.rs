@@ -3,7 +3,7 @@
 
 use super::{Job, MAX_JOB_BYTES};
 use crate::crypto::codec::{Canonical, DecodeError};
-use crate::crypto::{PublicKey as _, SecretKey};
+use crate::crypto::{PublicKey, SecretKey};
 use crate::ids::{ChainId, Digest, JobId, Signature, StandingJobId};
 use crate::standing_job::Run;
 
@@ -94,6 +94,21 @@ pub(crate) fn read_signed<T: Canonical>(
     Ok((value, body, signature))
 }
 
+/// Verifies a signature with the key that the signed structure names. Refuses a weak key.
+pub(crate) fn verify_signer(
+    key: &impl PublicKey,
+    body: &[u8],
+    signature: &Signature,
+) -> Result<(), SignedError> {
+    if !key.is_acceptable() {
+        return Err(SignedError::WeakKey);
+    }
+    if !key.verifies(body, signature) {
+        return Err(SignedError::BadSignature);
+    }
+    Ok(())
+}
+
 /// Splits `bytes || signature[64]`.
 pub(crate) fn split_signature(bytes: &[u8]) -> Result<(&[u8], Signature), DecodeError> {
     let (body, signature) = bytes
@@ -129,12 +144,7 @@ impl SignedJob {
         }
         check_size(bytes.len())?;
         let (job, body, signature) = read_signed::<Job>(chain, bytes)?;
-        if !job.submitter_key.is_acceptable() {
-            return Err(SignedError::WeakKey);
-        }
-        if !job.submitter_key.verifies(body, &signature) {
-            return Err(SignedError::BadSignature);
-        }
+        verify_signer(&job.submitter_key, body, &signature)?;
         Ok(Self {
             chain,
             job,

@@ -10,6 +10,7 @@ use super::submit::Fault;
 use crate::api::bytes64;
 use crate::api::ledger::{BlockView, EntryView};
 use crate::ids::{ChainId, Digest, UnixMs};
+use crate::ledger::verify::ContradictionKind;
 use serde::{Deserialize, Serialize};
 
 /// Question of a page.
@@ -222,7 +223,7 @@ impl From<Fault> for CheckError {
 /// Two heads that contradict each other.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alarm {
-    pub kind: AlarmKind,
+    pub kind: ContradictionKind,
     /// The checkpoint that was pinned.
     pub kept: String,
     /// The checkpoint that contradicts it.
@@ -244,26 +245,6 @@ pub struct Loss {
     pub lost: u64,
     /// Number of entries in the copy.
     pub size: u64,
-}
-
-/// How a ledger contradicts its earlier head.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum AlarmKind {
-    /// The log does not continue from the pinned head.
-    Fork,
-    /// The log is shorter than before.
-    Rollback,
-}
-
-impl AlarmKind {
-    /// Name of the broken rule.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Fork => "fork",
-            Self::Rollback => "rollback",
-        }
-    }
 }
 
 /// How far a browser has verified a ledger, from block 0 on.

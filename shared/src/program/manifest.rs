@@ -12,7 +12,7 @@ mod splits;
 mod tests;
 
 pub use args::{ArgError, ArgKind, ArgSpec};
-pub use json::{ArgvModeName, MediaType, Reduce};
+pub use json::{MediaType, Reduce};
 pub use splits::{AcceptedSplits, DefaultSplit, SplitKind};
 
 use crate::guest::module_check::ModuleFacts;

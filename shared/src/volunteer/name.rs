@@ -1,9 +1,9 @@
 //! Names of volunteers, which public jobs show.
 
+use crate::crypto::SecretKey;
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8};
-use crate::crypto::{PublicKey as _, SecretKey};
 use crate::ids::{ChainId, NodeKey, UnixMs};
-use crate::job::{SignedError, read_signed, sign_structure};
+use crate::job::{SignedError, read_signed, sign_structure, verify_signer};
 use serde::{Deserialize, Serialize};
 
 /// Longest name, characters.
@@ -55,12 +55,7 @@ impl NodeName {
     /// Reads a statement for ledger `chain` that the node must have signed itself.
     pub fn decode_signed(chain: ChainId, bytes: &[u8]) -> Result<Self, SignedError> {
         let (name, body, signature) = read_signed::<Self>(chain, bytes)?;
-        if !name.node_key.is_acceptable() {
-            return Err(SignedError::WeakKey);
-        }
-        if !name.node_key.verifies(body, &signature) {
-            return Err(SignedError::BadSignature);
-        }
+        verify_signer(&name.node_key, body, &signature)?;
         Ok(name)
     }
 }

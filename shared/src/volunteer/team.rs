@@ -2,10 +2,10 @@
 //! members.
 
 use super::name::check_name;
+use crate::crypto::SecretKey;
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8};
-use crate::crypto::{PublicKey as _, SecretKey};
 use crate::ids::{ChainId, NodeKey, TeamId, UnixMs};
-use crate::job::{SignedError, read_signed, sign_structure};
+use crate::job::{SignedError, read_signed, sign_structure, verify_signer};
 use serde::{Deserialize, Serialize};
 
 /// The team that a volunteer chooses.
@@ -75,12 +75,7 @@ impl Membership {
     /// Reads a statement for ledger `chain` that the node must have signed itself.
     pub fn decode_signed(chain: ChainId, bytes: &[u8]) -> Result<Self, SignedError> {
         let (membership, body, signature) = read_signed::<Self>(chain, bytes)?;
-        if !membership.node_key.is_acceptable() {
-            return Err(SignedError::WeakKey);
-        }
-        if !membership.node_key.verifies(body, &signature) {
-            return Err(SignedError::BadSignature);
-        }
+        verify_signer(&membership.node_key, body, &signature)?;
         Ok(membership)
     }
 }

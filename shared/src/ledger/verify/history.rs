@@ -6,8 +6,11 @@ use crate::ids::Digest;
 use crate::ledger::log::checkpoint::{Checkpoint, CheckpointError};
 use crate::ledger::log::note::Note;
 use crate::ledger::log::policy_text::{CertifyError, QuorumPolicy};
+use serde::{Deserialize, Serialize};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// How a ledger contradicts its earlier head. Browsers store it with an alarm.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum ContradictionKind {
     /// Two roots for one size, or a log that does not begin with the saved one.
     Fork,

@@ -1,12 +1,10 @@
 //! Manifest rules: converts the JSON form into a manifest. Every error names its field.
 
 use super::args::{ArgKind, ArgSpec, MAX_NAME_BYTES, MAX_SCHEMA_ARGS, MAX_TEXT_BYTES};
-use super::json::{
-    ArgJson, ArgTypeJson, ArgvModeName, ExampleJson, LimitsJson, ManifestJson, Reduce,
-};
+use super::json::{ArgJson, ArgTypeJson, ExampleJson, LimitsJson, ManifestJson, Reduce};
 use super::{AcceptedSplits, Example, ExampleInput, Manifest, ManifestError};
 use crate::job::leaf::RangeInput;
-use crate::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_OUTPUT_BYTES, MAX_TASKS};
+use crate::job::{ArgvMode, Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_OUTPUT_BYTES, MAX_TASKS};
 use crate::program::is_program_name;
 use serde_json::{Number, Value};
 
@@ -46,7 +44,7 @@ pub(super) fn check(json: ManifestJson) -> Result<Manifest> {
         summary: json.summary,
         licence: json.licence,
         source: json.source,
-        argv_mode: json.argv_mode.into(),
+        argv_mode: json.argv_mode,
         reduce: json.reduce,
         splits: AcceptedSplits::check(&json.splits)?,
         args,
@@ -113,7 +111,7 @@ fn check_source(source: &str) -> Result<()> {
 }
 
 fn check_args(json: &ManifestJson) -> Result<Vec<ArgSpec>> {
-    if json.argv_mode == ArgvModeName::Plain {
+    if json.argv_mode == ArgvMode::Plain {
         if !json.args.is_empty() {
             let problem = "a plain tool has no schema: it gets its args as they are given";
             return Err(ManifestError::field("args", problem));

@@ -4,25 +4,6 @@ use crate::job::ArgvMode;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Names of [`ArgvMode`] in a manifest.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ArgvModeName {
-    /// `argv = program, stage, args…`
-    Staged,
-    /// `argv = program, args…`
-    Plain,
-}
-
-impl From<ArgvModeName> for ArgvMode {
-    fn from(name: ArgvModeName) -> Self {
-        match name {
-            ArgvModeName::Staged => Self::Staged,
-            ArgvModeName::Plain => Self::Plain,
-        }
-    }
-}
-
 /// How map outputs become the result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -74,7 +55,7 @@ pub(super) struct ManifestJson {
     pub summary: String,
     pub licence: String,
     pub source: Option<String>,
-    pub argv_mode: ArgvModeName,
+    pub argv_mode: ArgvMode,
     pub reduce: Reduce,
     pub splits: SplitsJson,
     #[serde(default)]

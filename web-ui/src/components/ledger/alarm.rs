@@ -7,7 +7,8 @@ use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
-use shared::page::ledger::{Alarm, AlarmKind};
+use shared::ledger::verify::ContradictionKind;
+use shared::page::ledger::Alarm;
 use yew::prelude::*;
 
 /// File name of the evidence.
@@ -36,11 +37,11 @@ pub(crate) fn AlarmPage(AlarmPageProps { alarm }: &AlarmPageProps) -> Html {
     };
     let forget = Callback::from(move |_: MouseEvent| state.forget());
     let (what, heading) = match alarm.kind {
-        AlarmKind::Fork => (
+        ContradictionKind::Fork => (
             texts.say("ledger-alarm-fork"),
             texts.say("ledger-alarm-heading-fork"),
         ),
-        AlarmKind::Rollback => (
+        ContradictionKind::Rollback => (
             texts.say("ledger-alarm-rollback"),
             texts.say("ledger-alarm-heading-rollback"),
         ),
