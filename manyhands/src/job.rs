@@ -35,8 +35,11 @@ mod watch;
 pub(super) use page::SharedPage;
 
 use super::console::Console;
+use super::coordinator_args::CoordinatorArgs;
+use super::short_id::IdArg;
 use anyhow::Result;
-use clap::Subcommand;
+use clap::{Args, Subcommand};
+use shared::ids::JobId;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum JobCommand {
@@ -55,7 +58,7 @@ pub(super) enum JobCommand {
     #[command(
         before_help = "Examples:\n  manyhands job watch JOB\n  manyhands job watch JOB --json"
     )]
-    Watch(watch::WatchArgs),
+    Watch(JobArgs),
     /// Verify the results of a job, reduce them and write the final result
     #[command(before_help = results::EXAMPLES)]
     Results(Box<results::ResultsArgs>),
@@ -64,7 +67,7 @@ pub(super) enum JobCommand {
     Log(log::LogArgs),
     /// Show why tasks failed, with the program's last messages
     #[command(before_help = "Examples:\n  manyhands job failures JOB")]
-    Failures(failures::FailuresArgs),
+    Failures(JobArgs),
     /// Choose which parts of a job are public
     #[command(before_help = publish::EXAMPLES)]
     Publish(publish::PublishArgs),
@@ -81,18 +84,26 @@ pub(super) enum JobCommand {
     Export(export::ExportArgs),
     /// Cancel a job; results that are already accepted are kept
     #[command(before_help = "Examples:\n  manyhands job cancel JOB")]
-    Cancel(cancel::CancelArgs),
+    Cancel(JobArgs),
     /// Pause a job; running tasks finish
     #[command(before_help = "Examples:\n  manyhands job pause JOB")]
-    Pause(pause::PauseArgs),
+    Pause(JobArgs),
     /// Resume a paused job
     #[command(before_help = "Examples:\n  manyhands job resume JOB")]
-    Resume(pause::PauseArgs),
+    Resume(JobArgs),
     /// Stop a job and delete its inputs, results and logs from all servers
     #[command(
         before_help = "Examples:\n  manyhands job delete JOB\n  manyhands job delete JOB --token-file admin.token"
     )]
-    Delete(delete::DeleteArgs),
+    Delete(JobArgs),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct JobArgs {
+    /// ID of the job
+    job: IdArg<JobId>,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
 }
 
 impl JobCommand {
@@ -101,18 +112,18 @@ impl JobCommand {
             Self::Submit(args) => args.run(console).await,
             Self::List(args) => args.run(console).await,
             Self::Show(args) => args.run(console).await,
-            Self::Watch(args) => args.run(console).await,
+            Self::Watch(args) => args.watch(console).await,
             Self::Results(args) => args.run(console).await,
             Self::Log(args) => args.run(console).await,
-            Self::Failures(args) => args.run(console).await,
+            Self::Failures(args) => args.failures(console).await,
             Self::Publish(args) => args.run(console).await,
             Self::Share(args) => args.run(console).await,
             Self::Hide(args) => args.run(console).await,
             Self::Export(args) => args.run(console).await,
-            Self::Cancel(args) => args.run(console).await,
-            Self::Pause(args) => args.run(true, console).await,
-            Self::Resume(args) => args.run(false, console).await,
-            Self::Delete(args) => args.run(console).await,
+            Self::Cancel(args) => args.cancel(console).await,
+            Self::Pause(args) => args.pause(true, console).await,
+            Self::Resume(args) => args.pause(false, console).await,
+            Self::Delete(args) => args.delete(console).await,
         }
     }
 }

@@ -1,10 +1,9 @@
 //! `job cancel`: cancels a job, signed by its submitter or with an admin token.
 
+use super::JobArgs;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
-use crate::short_id::IdArg;
 use anyhow::Result;
-use clap::Args;
 use platform::clock::Clock;
 use shared::api::jobs::{CancelJob, JobState, JobView};
 use shared::ids::JobId;
@@ -13,16 +12,8 @@ use shared::text::plural::counted_as;
 use submitter::connection::ApiClient;
 use submitter::error::ClientError;
 
-#[derive(Debug, Args)]
-pub(crate) struct CancelArgs {
-    /// ID of the job
-    job: IdArg<JobId>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl CancelArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+impl JobArgs {
+    pub(super) async fn cancel(&self, console: &Console) -> Result<()> {
         let job_id = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         let job = cancel(&session.client, job_id, &self.coordinator).await?;

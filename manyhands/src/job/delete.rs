@@ -1,26 +1,15 @@
 //! `job delete`: deletes the data of a job, as its submitter or with an admin token.
 
+use super::JobArgs;
 use super::cancel::cancel;
 use crate::console::Console;
-use crate::coordinator_args::CoordinatorArgs;
 use crate::deletion::delete;
-use crate::short_id::IdArg;
 use anyhow::Result;
-use clap::Args;
 use shared::api::deletions::Target;
 use shared::api::problem::ProblemCode;
-use shared::ids::JobId;
 
-#[derive(Debug, Args)]
-pub(crate) struct DeleteArgs {
-    /// ID of the job
-    job: IdArg<JobId>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl DeleteArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+impl JobArgs {
+    pub(super) async fn delete(&self, console: &Console) -> Result<()> {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         let client = &session.client;

@@ -1,13 +1,12 @@
 //! Why tasks of a job failed, with the last words of the program. `job failures` prints all of it.
 
+use super::JobArgs;
 use super::result::{has_files, verified_job};
 use crate::console::Console;
-use crate::coordinator_args::{CoordinatorArgs, Session};
+use crate::coordinator_args::Session;
 use crate::own_function::{OwnFunction, with_file_names};
 use crate::print::plain;
-use crate::short_id::IdArg;
 use anyhow::Result;
-use clap::Args;
 use shared::api::public::FailureGroup;
 use shared::guest::files::{JobFiles, TaskLabel};
 use shared::ids::JobId;
@@ -23,16 +22,8 @@ const MESSAGE_GROUPS: usize = 3;
 /// Last lines of the program for each of them.
 const MESSAGE_LINES: usize = 5;
 
-#[derive(Debug, Args)]
-pub(crate) struct FailuresArgs {
-    /// ID of the job
-    job: IdArg<JobId>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl FailuresArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+impl JobArgs {
+    pub(super) async fn failures(&self, console: &Console) -> Result<()> {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         let mut failures = session.client.failures(job).await?;

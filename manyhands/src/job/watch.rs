@@ -1,18 +1,15 @@
 //! `job watch`: prints one line for each event of a job, until the job ends.
 
+use super::JobArgs;
 use super::failures::{OwnFiles, tell_failures};
 use super::program_notice::{notice_of_event, program_notice};
 use super::reuse::reuse_words;
 use crate::console::Console;
-use crate::coordinator_args::CoordinatorArgs;
 use crate::print::{line, plain};
-use crate::short_id::IdArg;
 use anyhow::Result;
-use clap::Args;
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::JobId;
 use shared::text::plural::counted_as;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Status;
@@ -22,16 +19,8 @@ use submitter::events::JobEvents;
 /// Retry an unreachable coordinator this long. Long enough to restart it.
 const RETRY_TIME: Duration = Duration::from_mins(10);
 
-#[derive(Debug, Args)]
-pub(crate) struct WatchArgs {
-    /// ID of the job
-    job: IdArg<JobId>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl WatchArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+impl JobArgs {
+    pub(super) async fn watch(&self, console: &Console) -> Result<()> {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self
             .coordinator
