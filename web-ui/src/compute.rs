@@ -21,6 +21,7 @@ use node::Node;
 use shared::page::volunteer::{History, Phase, Reason, Snapshot};
 use shared::volunteer::team::TeamChoice;
 use std::rc::Rc;
+use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 /// Which tab runs the node. A browser profile has only one.
@@ -157,14 +158,9 @@ pub(crate) fn use_compute() -> Compute {
     compute.expect("every page is drawn inside ComputeProvider")
 }
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct ComputeProviderProps {
-    pub(crate) children: Html,
-}
-
 /// Provides the node.
 #[component]
-pub(crate) fn ComputeProvider(ComputeProviderProps { children }: &ComputeProviderProps) -> Html {
+pub(crate) fn ComputeProvider(ChildrenProps { children }: &ChildrenProps) -> Html {
     let view = use_state(View::initial);
     let settings = use_state(Settings::saved);
     let node = {

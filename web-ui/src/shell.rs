@@ -18,20 +18,16 @@ use compute_pill::ComputePill;
 use header::Header;
 use link::PageLink;
 use std::cell::RefCell;
+use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 /// Id of the main part, the target of the skip link.
 const MAIN: &str = "main";
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct ShellProps {
-    pub(crate) children: Html,
-}
-
 /// A ledger alarm replaces the page. The full-screen view of a job has no frame, only the buttons
 /// that stop computing.
 #[component]
-pub(crate) fn Shell(ShellProps { children }: &ShellProps) -> Html {
+pub(crate) fn Shell(ChildrenProps { children }: &ChildrenProps) -> Html {
     let texts = use_texts();
     let alarm = use_alarm().raised;
     let is_computing = use_compute().view.location != NodeLocation::NotRunning;

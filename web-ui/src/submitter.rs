@@ -17,6 +17,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 use wasm_bindgen::JsValue;
 use worker::SubmitterWorker;
+use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 /// Gets a message of the worker, and the file or bytes that came with it.
@@ -68,6 +69,12 @@ impl Submitter {
     /// Sends a message. Starts the worker if it does not run.
     pub(crate) fn send(&self, message: &ToSubmitter) {
         self.send_with_files(message, &[]);
+    }
+
+    /// A click handler that sends a message.
+    pub(crate) fn on_click(&self, message: ToSubmitter) -> Callback<MouseEvent> {
+        let submitter = self.clone();
+        Callback::from(move |_| submitter.send(&message))
     }
 
     /// Starts the worker if it does not run. Once it is loaded, it also works offline.
@@ -178,16 +185,9 @@ where
     });
 }
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct SubmitterProviderProps {
-    pub(crate) children: Html,
-}
-
 /// Provides the submitter worker. Does not start it.
 #[component]
-pub(crate) fn SubmitterProvider(
-    SubmitterProviderProps { children }: &SubmitterProviderProps,
-) -> Html {
+pub(crate) fn SubmitterProvider(ChildrenProps { children }: &ChildrenProps) -> Html {
     let alarm = use_alarm();
     let submitter = use_memo((), |()| Submitter::new(alarm));
     html! {

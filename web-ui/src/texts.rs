@@ -24,6 +24,7 @@ use shared::api::status::Operator;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
+use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 /// Texts of one language, and its formats of numbers and times. Cheap to clone.
@@ -153,14 +154,9 @@ pub(crate) fn use_texts() -> Texts {
     texts.expect("every page is drawn inside TextsProvider")
 }
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct TextsProviderProps {
-    pub(crate) children: Html,
-}
-
 /// Provides the texts and sets the language of the document.
 #[component]
-pub(crate) fn TextsProvider(TextsProviderProps { children }: &TextsProviderProps) -> Html {
+pub(crate) fn TextsProvider(ChildrenProps { children }: &ChildrenProps) -> Html {
     // The language that is shown. It changes once the new texts are loaded.
     let shown = use_state(|| None::<(Language, Rc<str>)>);
     let choose = {

@@ -2,6 +2,7 @@
 
 use super::pinned;
 use shared::page::ledger::Alarm;
+use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 #[derive(Debug, Clone, PartialEq)]
@@ -31,14 +32,9 @@ impl AlarmState {
     }
 }
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct LedgerProviderProps {
-    pub(crate) children: Html,
-}
-
 /// Provides the alarm.
 #[component]
-pub(crate) fn LedgerProvider(LedgerProviderProps { children }: &LedgerProviderProps) -> Html {
+pub(crate) fn LedgerProvider(ChildrenProps { children }: &ChildrenProps) -> Html {
     let raised = use_state(pinned::load_alarm);
     let setter = raised.setter();
     let raise = use_callback((), move |alarm: Alarm, ()| setter.set(Some(alarm)));

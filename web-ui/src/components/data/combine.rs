@@ -1,5 +1,6 @@
 //! Button that reduces what a job has published, and the result.
 
+use super::facts::SourceProps;
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
@@ -8,7 +9,6 @@ use crate::components::job::preview::ResultPreview;
 use crate::components::job::result::ending;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::api::sources::SourceView;
 use shared::ids::Digest;
 use shared::page::submit::{
     FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
@@ -17,11 +17,6 @@ use shared::program::notes::ChartNotes;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;
 use yew::prelude::*;
-
-#[derive(Properties, PartialEq)]
-pub(crate) struct CombineProps {
-    pub(crate) source: SourceView,
-}
 
 #[derive(Debug, Clone, Default, PartialEq)]
 enum Combining {
@@ -40,7 +35,7 @@ enum Combining {
 
 /// Shows nothing if no job has made the data.
 #[component]
-pub(crate) fn Combine(CombineProps { source }: &CombineProps) -> Html {
+pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
     let texts = use_texts();
     let (combining, on_act) = use_combining();
     if source.made_with.is_none() {

@@ -73,7 +73,7 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
             }),
         ),
     };
-    let onclick = Callback::from(move |_: MouseEvent| submitter.send(&message));
+    let onclick = submitter.on_click(message);
     html! {
         <section class="stack" aria-labelledby="content-heading">
             <div class="ends">

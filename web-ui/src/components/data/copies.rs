@@ -1,23 +1,19 @@
 //! Copies of a source by other owners, and whether they are equal to it.
 
+use super::facts::SourceProps;
 use crate::components::ledger::joined;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::api::sources::{CopyView, SourceView};
+use shared::api::sources::CopyView;
 use yew::prelude::*;
 
 /// Maximum number of chunks that are named.
 const NAMED: usize = 10;
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct CopiesProps {
-    pub(crate) source: SourceView,
-}
-
 /// Shows nothing if there are no copies.
 #[component]
-pub(crate) fn Copies(CopiesProps { source }: &CopiesProps) -> Html {
+pub(crate) fn Copies(SourceProps { source }: &SourceProps) -> Html {
     let texts = use_texts();
     let copies = &source.copies;
     if copies.is_empty() {

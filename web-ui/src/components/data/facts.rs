@@ -10,12 +10,12 @@ use shared::source::Reach;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct SourceFactsProps {
+pub(crate) struct SourceProps {
     pub(crate) source: SourceView,
 }
 
 #[component]
-pub(crate) fn SourceFacts(SourceFactsProps { source }: &SourceFactsProps) -> Html {
+pub(crate) fn SourceFacts(SourceProps { source }: &SourceProps) -> Html {
     let texts = use_texts();
     let version = &source.version;
     let pair = |name: String, value: Html| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };

@@ -26,7 +26,7 @@ pub(crate) struct ActionsProps {
 pub(crate) fn Actions(props: &ActionsProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let duplicate = Callback::from(move |_: MouseEvent| submitter.send(&ToSubmitter::Duplicate));
+    let duplicate = submitter.on_click(ToSubmitter::Duplicate);
     // The result of a rerun is shown, and shared, with that of its parent.
     let is_whole = props.update.view.parent.is_none();
     html! {

@@ -17,7 +17,7 @@ const QUARTERS: u64 = 4;
 pub(crate) fn Head(KnownJobProps { job }: &KnownJobProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let retry = Callback::from(move |_: MouseEvent| submitter.send(&ToSubmitter::RetryNow));
+    let retry = submitter.on_click(ToSubmitter::RetryNow);
     let stale = job.update.as_ref().and_then(|update| {
         let (error, again_at) = update.stale.as_ref()?;
         Some((error.code, *again_at, update.at_ms))

@@ -19,10 +19,6 @@ pub(crate) fn KeyNotice(KeyNoticeProps { facts }: &KeyNoticeProps) -> Html {
     if !facts.can_save {
         return Html::default();
     }
-    let on_click = |message: ToSubmitter| {
-        let submitter = submitter.clone();
-        Callback::from(move |_: MouseEvent| submitter.send(&message))
-    };
     html! {
         <section class="notice ends" id="key-notice" aria-label={texts.say("job-key")}>
             <p role="status">
@@ -33,11 +29,11 @@ pub(crate) fn KeyNotice(KeyNoticeProps { facts }: &KeyNoticeProps) -> Html {
                 }
             </p>
             <div class="row">
-                <button type="button" id="save-submitter-key" onclick={on_click(ToSubmitter::ExportKey)}>
+                <button type="button" id="save-submitter-key" onclick={submitter.on_click(ToSubmitter::ExportKey)}>
                     <Icon name={IconName::Down} />{ texts.say("job-key-save") }
                 </button>
                 if facts.is_saved {
-                    <button type="button" id="submitter-key-is-safe" onclick={on_click(ToSubmitter::ForgetSeed)}>{ texts.say("job-key-safe") }</button>
+                    <button type="button" id="submitter-key-is-safe" onclick={submitter.on_click(ToSubmitter::ForgetSeed)}>{ texts.say("job-key-safe") }</button>
                 }
             </div>
         </section>

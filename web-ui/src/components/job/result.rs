@@ -40,12 +40,8 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let ResultProps { update, result, .. } = props;
-    let on_click = |message: ToSubmitter| {
-        let submitter = submitter.clone();
-        Callback::from(move |_: MouseEvent| submitter.send(&message))
-    };
     let partial = || {
-        let fold = on_click(ToSubmitter::FoldPartial);
+        let fold = submitter.on_click(ToSubmitter::FoldPartial);
         html! { <button type="button" id="fold-partial" onclick={fold}>{ texts.say("job-result-partial") }</button> }
     };
     // A tool that only writes files has nothing else to show.
@@ -72,14 +68,14 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
         ResultState::Folding => html! {
             <div class="row">
                 <span role="status">{ texts.say("job-result-reducing") }</span>
-                <button type="button" id="stop-result" onclick={on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
+                <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
             </div>
         },
         ResultState::Computing { done } => html! {
             <div class="row">
                 <label for="computing-here">{ texts.say_with("job-here-progress", [("done", (*done).into()), ("count", update.view.task_count.into())]) }</label>
                 <progress id="computing-here" max={update.view.task_count.to_string()} value={done.to_string()} />
-                <button type="button" id="stop-result" onclick={on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
+                <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
             </div>
         },
         ResultState::Incomplete {
@@ -100,7 +96,7 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
                 <ErrorBox error={error.clone()} />
                 // Without the user or the browser in the way, the same work may succeed.
                 if matches!(error.code, ErrorCode::Stopped | ErrorCode::Browser) {
-                    <button type="button" id="fold-again" onclick={on_click(ToSubmitter::FoldPartial)}>{ texts.say("job-result-again") }</button>
+                    <button type="button" id="fold-again" onclick={submitter.on_click(ToSubmitter::FoldPartial)}>{ texts.say("job-result-again") }</button>
                 }
             </div>
         },

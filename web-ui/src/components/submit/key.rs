@@ -56,10 +56,6 @@ pub(crate) struct KeyProps {
 pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let on_click = |message: ToSubmitter| {
-        let submitter = submitter.clone();
-        Callback::from(move |_: MouseEvent| submitter.send(&message))
-    };
     let make = {
         let submitter = submitter.clone();
         Callback::from(move |_: MouseEvent| {
@@ -99,9 +95,9 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                         if key.can_save {
                             <p>{ if key.is_saved { texts.say("submit-key-saved") } else { texts.say("submit-key-save-now") } }</p>
                             <div class="row">
-                                <button type="button" id="save-submitter-key" onclick={on_click(ToSubmitter::ExportKey)}>{ texts.say("submit-key-save") }</button>
+                                <button type="button" id="save-submitter-key" onclick={submitter.on_click(ToSubmitter::ExportKey)}>{ texts.say("submit-key-save") }</button>
                                 if key.is_saved {
-                                    <button type="button" id="submitter-key-is-safe" onclick={on_click(ToSubmitter::ForgetSeed)}>{ texts.say("submit-key-safe") }</button>
+                                    <button type="button" id="submitter-key-is-safe" onclick={submitter.on_click(ToSubmitter::ForgetSeed)}>{ texts.say("submit-key-safe") }</button>
                                 }
                             </div>
                         }
@@ -116,7 +112,7 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                         { for key.earlier.iter().map(|key| html! {
                             <li>
                                 <code>{ key.to_string() }</code>{ " " }
-                                <button type="button" class="quiet" onclick={on_click(ToSubmitter::UseEarlierKey { key: *key })}>{ texts.say("submit-key-use-earlier") }</button>
+                                <button type="button" class="quiet" onclick={submitter.on_click(ToSubmitter::UseEarlierKey { key: *key })}>{ texts.say("submit-key-use-earlier") }</button>
                             </li>
                         }) }
                     </ul>

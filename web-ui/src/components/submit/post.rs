@@ -114,7 +114,7 @@ fn TriedOutputs(PartProps { form }: &PartProps) -> Html {
     let beginning = form.tried.as_ref().map_or("", |(report, output)| {
         report.function.mapped.as_deref().unwrap_or(output)
     });
-    let onclick = Callback::from(move |_: MouseEvent| submitter.send(&ToSubmitter::TryFirst));
+    let onclick = submitter.on_click(ToSubmitter::TryFirst);
     html! {
         <div class="tight">
             <div role="status">{ shared_outputs(&texts, beginning) }</div>

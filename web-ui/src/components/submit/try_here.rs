@@ -26,10 +26,6 @@ pub(super) fn TryButton(props: &PartProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let form = &props.form;
-    let on_click = |message: ToSubmitter| {
-        let submitter = submitter.clone();
-        Callback::from(move |_: MouseEvent| submitter.send(&message))
-    };
     let (name, note) = if form.draft.own_function().is_some() && !form.draft.has_sweep() {
         let note = texts.say("submit-try-function-what");
         (texts.say("submit-try-function"), note)
@@ -40,11 +36,11 @@ pub(super) fn TryButton(props: &PartProps) -> Html {
         <div class="tight">
             <div class="row">
                 <button type="button" id="try-first" disabled={form.split.is_none() || form.is_trying}
-                    onclick={on_click(ToSubmitter::TryFirst)} aria-describedby="try-note">
+                    onclick={submitter.on_click(ToSubmitter::TryFirst)} aria-describedby="try-note">
                     <Icon name={IconName::Play} />{ name }
                 </button>
                 if form.is_trying {
-                    <button type="button" id="try-stop" onclick={on_click(ToSubmitter::StopRun)}>{ texts.say("submit-try-stop") }</button>
+                    <button type="button" id="try-stop" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("submit-try-stop") }</button>
                     <span role="status">{ texts.say("submit-try-runs") }</span>
                 }
             </div>

@@ -5,7 +5,7 @@ use crate::browser;
 use crate::components::error::error_sentence;
 use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
-use crate::components::job::known::KnownJob;
+use crate::components::job::known::{KnownJob, KnownJobProps};
 use crate::components::job::progress::drawing;
 use crate::components::waiting::waiting_sentence;
 use crate::route::Route;
@@ -93,14 +93,9 @@ impl Arrivals {
     }
 }
 
-#[derive(Properties, PartialEq)]
-struct NamesProps {
-    job: KnownJob,
-}
-
 /// Who helps. New names are marked for a while.
 #[component]
-fn Names(NamesProps { job }: &NamesProps) -> Html {
+fn Names(KnownJobProps { job }: &KnownJobProps) -> Html {
     let texts = use_texts();
     let arrivals = use_mut_ref(Arrivals::default);
     let Some(progress) = &job.progress else {
