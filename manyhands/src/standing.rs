@@ -9,8 +9,11 @@ mod renew;
 mod show;
 
 use super::console::Console;
+use super::coordinator_args::CoordinatorArgs;
+use super::short_id::IdArg;
 use anyhow::Result;
-use clap::Subcommand;
+use clap::{Args, Subcommand};
+use shared::ids::StandingJobId;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum StandingCommand {
@@ -19,21 +22,30 @@ pub(super) enum StandingCommand {
     List(list::ListArgs),
     /// Show the state and the newest runs of a standing job
     #[command(before_help = "Examples:\n  manyhands standing show ID")]
-    Show(show::ShowArgs),
+    Show(StandingJobArgs),
     /// End a standing job; a run that has already started continues
     #[command(before_help = "Examples:\n  manyhands standing cancel ID")]
-    Cancel(cancel::CancelArgs),
+    Cancel(StandingJobArgs),
     /// Replace a standing job with a newly signed one that has a new end date
     #[command(before_help = renew::EXAMPLES)]
     Renew(renew::RenewArgs),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct StandingJobArgs {
+    /// ID of the standing job
+    #[arg(value_name = "ID")]
+    standing: IdArg<StandingJobId>,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
 }
 
 impl StandingCommand {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         match self {
             Self::List(args) => args.run(console).await,
-            Self::Show(args) => args.run(console).await,
-            Self::Cancel(args) => args.run(console).await,
+            Self::Show(args) => args.show(console).await,
+            Self::Cancel(args) => args.cancel(console).await,
             Self::Renew(args) => Box::pin(args.run(console)).await,
         }
     }

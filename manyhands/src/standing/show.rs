@@ -1,26 +1,14 @@
 //! `standing show`: the state and the newest runs of a standing job.
 
+use super::StandingJobArgs;
 use crate::console::Console;
-use crate::coordinator_args::CoordinatorArgs;
 use crate::print::{plain, table, time};
-use crate::short_id::IdArg;
 use anyhow::Result;
-use clap::Args;
 use shared::api::standing_jobs::{RunView, StandingJobView};
-use shared::ids::StandingJobId;
 use std::fmt::Write as _;
 
-#[derive(Debug, Args)]
-pub(crate) struct ShowArgs {
-    /// ID of the standing job
-    #[arg(value_name = "ID")]
-    standing: IdArg<StandingJobId>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl ShowArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+impl StandingJobArgs {
+    pub(super) async fn show(&self, console: &Console) -> Result<()> {
         let id = self.standing.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect(console).await?;
         let standing = session.client.standing_job(id).await?;
