@@ -5,7 +5,6 @@ mod block;
 mod entry;
 mod fetch;
 mod head;
-mod restored;
 mod verified;
 pub mod whole;
 
@@ -54,12 +53,12 @@ pub async fn answer(question: Question, kept: Option<PinnedLedger>) -> Answer {
             ),
         },
         Question::Explain => match kept {
-            Some(kept) => restored::explain(&kept).await.map(Found::Explained),
+            Some(kept) => head::explain_loss(&kept).await.map(Found::Explained),
             None => Ok(Found::Explained(None)),
         },
         Question::Accept { name } => match kept {
             Some(kept) => {
-                let followed = restored::follow(kept, &name).await;
+                let followed = head::accept_loss(kept, &name).await;
                 followed.map(|(head, kept)| {
                     keeps = Some(Box::new(kept));
                     Found::Head(Box::new(head))

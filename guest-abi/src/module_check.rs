@@ -2,8 +2,6 @@
 //! that is not on the list is refused, so that a program means the same in every engine. A refusal
 //! says what is wrong, at which offset, and what to do about it.
 
-mod bounds;
-mod exports;
 mod features;
 mod functions;
 mod imports;
@@ -12,14 +10,16 @@ mod refusal;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use bounds::Bounds;
 pub(crate) use features::is_vector;
 pub use refusal::ModuleRefusal;
 
 use crate::wasi::WasiFunction;
 use functions::FunctionChecks;
 use std::ops::Range;
-use wasmparser::{Encoding, Parser, Payload, Validator, WasmFeatures};
+use wasmparser::types::TypesRef;
+use wasmparser::{
+    Encoding, ExportSectionReader, ExternalKind, Parser, Payload, Validator, WasmFeatures,
+};
 
 /// Maximum size of a module as it is uploaded, bytes.
 pub const MAX_MODULE_BYTES: usize = 128 << 20;
@@ -145,7 +145,7 @@ struct Check {
     validator: Validator,
     functions: FunctionChecks,
     imports: Vec<imports::Import>,
-    exports: exports::Exports,
+    exports: Exports,
     facts: ModuleFacts,
 }
 
@@ -156,7 +156,7 @@ impl Check {
             validator: Validator::new_with_features(bounds.features),
             functions: FunctionChecks::new(bounds),
             imports: Vec::new(),
-            exports: exports::Exports::default(),
+            exports: Exports::default(),
             facts: ModuleFacts {
                 size_bytes: bytes.len(),
                 functions: 0,
@@ -213,7 +213,7 @@ impl Check {
             }
             Payload::TableSection(reader) => self.tables(reader)?,
             Payload::MemorySection(reader) => self.memories(reader)?,
-            Payload::ExportSection(reader) => self.exports = exports::Exports::read(reader)?,
+            Payload::ExportSection(reader) => self.exports = Exports::read(reader)?,
             Payload::CodeSectionStart {
                 unchecked_range: range,
                 ..
@@ -285,4 +285,101 @@ impl Check {
         }
         Ok(())
     }
+}
+
+/// Every program must export `memory` and `_start: () -> ()`.
+#[derive(Default)]
+struct Exports {
+    names: Vec<String>,
+    memory: bool,
+    /// Index of the function `_start`.
+    start: Option<u32>,
+}
+
+impl Exports {
+    fn read(reader: &ExportSectionReader<'_>) -> Result<Self, ModuleRefusal> {
+        let mut exports = Self::default();
+        for export in reader.clone() {
+            let export = export?;
+            match (export.name, export.kind) {
+                ("memory", ExternalKind::Memory) => exports.memory = true,
+                ("_start", ExternalKind::Func) => exports.start = Some(export.index),
+                _ => {}
+            }
+            exports.names.push(export.name.to_owned());
+        }
+        Ok(exports)
+    }
+
+    /// Call this after validation, when the types are known.
+    fn check(&self, types: TypesRef<'_>) -> Result<(), ModuleRefusal> {
+        if !self.memory {
+            return Err(ModuleRefusal::Export {
+                what: "a memory named `memory`",
+            });
+        }
+        let ty = self
+            .start
+            .and_then(|index| types.get(types.core_function_at(index)));
+        let fits = ty.is_some_and(|ty| {
+            let ty = ty.unwrap_func();
+            ty.params().is_empty() && ty.results().is_empty()
+        });
+        if !fits {
+            return Err(ModuleRefusal::Export {
+                what: "a function `_start` without parameters and results",
+            });
+        }
+        Ok(())
+    }
+}
+
+/// The limits that depend on the version of the rewriter, and on whether a module is rewritten.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Bounds {
+    features: WasmFeatures,
+    bytes: usize,
+    functions: u32,
+    locals: u64,
+    /// See [`FunctionChecks::check_width`].
+    work: u64,
+}
+
+impl Bounds {
+    /// For uploads to versions 1 and 2 of the rewriter.
+    pub(crate) const SMALL_UPLOAD: Self = Self {
+        features: FEATURES,
+        bytes: SMALL_MODULE_BYTES,
+        functions: 50_000,
+        locals: MAX_LOCALS,
+        work: 1 << 30,
+    };
+
+    /// For an upload of this size to version 3.
+    fn upload(bytes: usize) -> Self {
+        Self {
+            bytes: MAX_MODULE_BYTES,
+            functions: MAX_FUNCTIONS,
+            work: work(bytes, 64),
+            ..Self::SMALL_UPLOAD
+        }
+    }
+
+    /// For a rewritten module of this size: it has a wrapper for each import, a few more functions
+    /// and locals, and longer code. Up to [`SMALL_MODULE_BYTES`] these are the limits of the
+    /// volunteers of 0.1.0 and 0.2.0, which [`runs_on_every_release`] relies on.
+    fn rewritten(bytes: usize) -> Self {
+        Self {
+            features: FEATURES,
+            bytes: MAX_REWRITTEN_BYTES,
+            functions: 100_100,
+            locals: 5_100,
+            work: work(bytes, 256),
+        }
+    }
+}
+
+/// Allows types of this width in a module of any size, and wider ones in small modules.
+fn work(bytes: usize, width: u64) -> u64 {
+    (bytes.max(SMALL_MODULE_BYTES) as u64).saturating_mul(width)
 }

@@ -47,7 +47,6 @@ mod standing;
 mod sum;
 mod task_size;
 mod token;
-mod usage_error;
 mod volunteer;
 
 use anyhow::Result;
@@ -204,7 +203,7 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
         .and_then(|matches| Cli::from_arg_matches(&matches));
     let cli = match parsed {
         Ok(cli) => cli,
-        Err(error) => return usage_error::answer(error, form),
+        Err(error) => return failure::tell_usage_error(error, form),
     };
     // These confine their own process, which needs a single thread and no open files.
     let is_confined = match &cli.command {

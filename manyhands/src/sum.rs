@@ -5,7 +5,6 @@ mod ask;
 mod contribute;
 mod create;
 mod function;
-mod labels;
 mod link;
 mod record;
 mod rules_file;

@@ -2,10 +2,8 @@
 
 mod entry_checklist;
 mod part;
-mod unpacking;
 
 pub use entry_checklist::{EntryChecklist, Publication};
-pub use unpacking::store_output;
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -15,11 +13,13 @@ use futures_util::{StreamExt as _, TryStreamExt as _};
 use part::Part;
 use shared::api::jobs::{JobView, TaskResult};
 use shared::guest::exit_codes::SuccessCodes;
+use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
 use shared::page::submit::Checked;
+use shared::submitter::equal_runs::Answer;
 use shared::submitter::folding::Piece;
 use shared::submitter::job_results::{Decisions, TaskFate, Votes};
-use shared::submitter::output_tree::StoredOutput;
+use shared::submitter::output_tree::{StoredOutput, is_plain_text};
 use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf};
 use shared::submitter::verified_job::{
     Verdict, VerifiedJob, VerifyError, check_received, must_fetch_output,
@@ -438,4 +438,41 @@ impl<H: Host> Collection<H> {
         part.keep(verdict, piece, result.index);
         Ok(())
     }
+}
+
+/// Stores the output of `task`, whose hash is `sha256`. Unless the job `has_files`, all of it is
+/// standard output.
+pub fn store_output<H: Host>(
+    host: &mut H,
+    has_files: bool,
+    task: u32,
+    output: &[u8],
+    sha256: Digest,
+) -> Result<StoredOutput<H::Piece>, ClientError> {
+    let unpacked = if has_files {
+        TaskOutput::decode(output).map_err(|reason| ClientError::BadOutput { task, reason })?
+    } else {
+        TaskOutput {
+            stdout: output,
+            ..TaskOutput::default()
+        }
+    };
+    let mut store = |part: &[u8]| {
+        let is_whole = part.len() == output.len();
+        host.store(part, if is_whole { sha256 } else { Digest::of(part) })
+    };
+    let answer = Answer::of(&unpacked);
+    let stdout = store(unpacked.stdout)?;
+    let mut files = Vec::with_capacity(unpacked.files.len());
+    for (path, content) in unpacked.files {
+        files.push((path.to_owned(), store(content)?));
+    }
+    Ok(StoredOutput {
+        task,
+        label: unpacked.label,
+        stdout,
+        files,
+        is_plain_text: has_files && is_plain_text(unpacked.stdout),
+        answer,
+    })
 }

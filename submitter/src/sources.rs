@@ -4,7 +4,6 @@
 //! Its owner or an admin can take a source down. Everybody can read the reason.
 
 mod events;
-mod public_versions;
 mod publishing;
 #[cfg(test)]
 mod tests;
@@ -19,7 +18,6 @@ use bytes::Bytes;
 pub use events::SourceEvents;
 use form_urlencoded::{Serializer, byte_serialize};
 use http::Method;
-pub(crate) use public_versions::PublicVersions;
 pub use publishing::SourceUpload;
 use shared::api::Page;
 use shared::api::problem::ProblemCode;
@@ -33,7 +31,8 @@ use shared::job::leaf::Leaf;
 use shared::program::manifest::Manifest;
 use shared::source::next_version::Earlier;
 use shared::source::{Grant, Reach, SignedSource, Source};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// Wait this long before telling the user. Long enough to restart storage nodes.
@@ -457,5 +456,30 @@ impl<T: Transport> Client<T> {
             }
             _ => SubmitError::VersionRefused,
         }
+    }
+}
+
+/// Versions that everybody may read, as far as the client knows. Their data is read without a
+/// signature. The newest version of a source decides who may read, so it may have changed.
+#[derive(Debug, Default)]
+pub(crate) struct PublicVersions(Mutex<HashSet<SourceId>>);
+
+impl PublicVersions {
+    fn has(&self, id: SourceId) -> bool {
+        self.lock().contains(&id)
+    }
+
+    fn set(&self, id: SourceId, is_public: bool) {
+        let mut ids = self.lock();
+        if is_public {
+            ids.insert(id);
+        } else {
+            ids.remove(&id);
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashSet<SourceId>> {
+        // A poisoned lock still holds a valid set.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -1,9 +1,6 @@
 //! Submits signed jobs and uploads the inputs that the coordinator is missing.
 
 mod batches;
-mod files;
-
-pub(crate) use files::upload_files;
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -20,6 +17,7 @@ use shared::job::{Job, SignedError, SignedJob};
 use shared::page::submit::{ErrorCode, PageError};
 use shared::submitter::upload_list::Missing;
 use shared::submitter::verified_job::VerifyError;
+use std::collections::BTreeSet;
 use std::future::ready;
 
 /// Parallel uploads.
@@ -372,4 +370,41 @@ pub(crate) async fn submit<T: Transport>(
         return Ok(submitted);
     }
     Err(client.not_understood(format!("it calls job {id} {}", submitted.job_id)))
+}
+
+/// Reads and uploads the chunks of `list` that are `missing`, each once.
+pub(crate) async fn upload_files<T: Transport, F>(
+    client: &Client<T>,
+    list: &FileList,
+    missing: &[Digest],
+    read: impl Fn(usize) -> F,
+    on_uploaded: impl Fn(u64),
+) -> Result<(), SubmitError>
+where
+    F: Future<Output = Result<Vec<u8>, SubmitError>>,
+{
+    let mut missing: BTreeSet<Digest> = missing.iter().copied().collect();
+    let mut wanted = Vec::new();
+    for (index, chunk) in list.chunks().iter().enumerate() {
+        let (sha256, len) = (Digest(chunk.sha256), u64::from(chunk.len));
+        if missing.remove(&sha256) {
+            wanted.push((index, sha256, len));
+        } else {
+            on_uploaded(len);
+        }
+    }
+    let (read, on_uploaded) = (&read, &on_uploaded);
+    let uploads = stream::iter(wanted).map(|(index, sha256, len)| async move {
+        let bytes = read(index).await?;
+        if Digest::of(&bytes) != sha256 {
+            return Err(SubmitError::FilesChanged);
+        }
+        client.put_blob(sha256, bytes.into()).await?;
+        on_uploaded(len);
+        Ok(())
+    });
+    uploads
+        .buffer_unordered(UPLOADS_AT_ONCE)
+        .try_collect()
+        .await
 }

@@ -4,7 +4,6 @@
 //! pressure and visibility. `settings` are the user's limits; `schedule` has the hours and the
 //! daily data cap. `memory` keeps history and team between visits.
 
-mod favicon;
 mod memory;
 mod node;
 mod schedule;
@@ -15,8 +14,8 @@ pub(crate) use schedule::{Hours, format_minute, parse_minute};
 pub(crate) use settings::{DATA_MIB, Settings, cores, memory_choices};
 
 use crate::browser;
+use crate::components::icon::LOGO;
 use crate::wake_lock::{self, use_wake_lock};
-use favicon::show_in_favicon;
 use node::Node;
 use shared::page::volunteer::{History, Phase, Reason, Snapshot};
 use shared::volunteer::team::TeamChoice;
@@ -199,4 +198,42 @@ pub(crate) fn ComputeProvider(ChildrenProps { children }: &ChildrenProps) -> Htm
     html! {
         <ContextProvider<Compute> context={compute}>{ children.clone() }</ContextProvider<Compute>>
     }
+}
+
+const RUNNING: &str =
+    "<path d='M17.5 15 L31 23 L17.5 31 Z' fill='%23fff' stroke='%2308645f' stroke-width='2'/>";
+const PAUSED: &str = "<path d='M20.5 18 V30 M27 18 V30' stroke='%23fff' stroke-width='4.5'/>";
+
+/// Shows in the tab's icon whether this browser computes. States without a symbol get the page's
+/// original icon.
+fn show_in_favicon(location: NodeLocation, phase: Phase) {
+    let Ok(Some(link)) = browser::document().query_selector("link[rel=icon]") else {
+        return;
+    };
+    let original = link
+        .get_attribute("data-original")
+        .or_else(|| link.get_attribute("href"))
+        .unwrap_or_default();
+    let mark = match (location, phase) {
+        (NodeLocation::ThisTab, Phase::Computing | Phase::Finishing) => Some(RUNNING),
+        (NodeLocation::ThisTab, Phase::Paused | Phase::Distributing) => Some(PAUSED),
+        _ => None,
+    };
+    let icon = match mark {
+        Some(mark) => with_mark(mark),
+        None => original.clone(),
+    };
+    // Cannot fail: the names are constants.
+    let _ = link.set_attribute("data-original", &original);
+    let _ = link.set_attribute("href", &icon);
+}
+
+/// The icon with a smaller logo, and the mark beside it.
+fn with_mark(mark: &str) -> String {
+    format!(
+        "data:image/svg+xml,<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 32 32'>\
+         <rect width='32' height='32' rx='7' fill='%2308645f'/>\
+         <path transform='scale(.54)' fill='none' stroke='%23fff' stroke-width='4' stroke-linecap='round' \
+         d='{LOGO}'/>{mark}</svg>"
+    )
 }

@@ -4,7 +4,6 @@ mod compute_pill;
 mod header;
 pub(crate) mod link;
 pub(crate) mod page_title;
-mod switches;
 
 use crate::api::ON_ANSWER;
 use crate::browser;

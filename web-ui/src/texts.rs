@@ -8,13 +8,11 @@
 
 mod format;
 mod language;
-mod later;
 mod messages;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use language::{Language, lang_of_words};
-pub(crate) use later::LaterTexts;
 
 use crate::api;
 use crate::browser::asset;
@@ -231,4 +229,11 @@ async fn fetch_texts(language: Language) -> Option<String> {
     let address = asset(language.tag())?.as_string()?;
     let (status, texts) = api::get(&address, false).await?;
     (status == 200).then_some(texts)
+}
+
+/// Every other part of the module draws its pages inside this. It has the texts of all of them.
+#[component]
+pub(crate) fn LaterTexts(ChildrenProps { children }: &ChildrenProps) -> Html {
+    use_texts().add_later(Language::English.later_files());
+    children.clone()
 }

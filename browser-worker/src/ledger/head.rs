@@ -1,12 +1,14 @@
-//! The ledger's head, for pages. The rules are the submitter's.
+//! The ledger's head, for pages, also after the ledger was restored from a copy (LEDGER.md section
+//! 8). The rules are the submitter's.
 
-use super::check_error;
 use super::fetch::Routes;
+use super::{broken, check_error};
 use crate::clock;
 use shared::ledger::log::note::Note;
-use shared::page::ledger::{CheckError, EarlierHead, Head, PinnedLedger};
+use shared::page::ledger::{CheckError, EarlierHead, Head, Loss, PinnedLedger};
 use shared::page::submit::Fault;
 use submitter::log::head::{self, AcceptedHead};
+use submitter::log::{reader, restored};
 
 /// Fetches and checks the newest head. The caller must store the returned state.
 pub(super) async fn read_head(
@@ -59,4 +61,31 @@ pub(super) fn for_page(
         before,
     };
     (head, pinned)
+}
+
+/// Looks for a notice that explains why the current log does not extend the stored head.
+pub(super) async fn explain_loss(kept: &PinnedLedger) -> Result<Option<Loss>, CheckError> {
+    let (found, _) = reader::newest(&Routes).await?;
+    let explained = restored::explain(&Routes, kept, &found).await?;
+    Ok(explained.map(|(restoration, lost)| Loss {
+        name: restoration.name,
+        at_ms: restoration.notice.time_ms,
+        reason: restoration.notice.reason,
+        lost,
+        size: restoration.size,
+    }))
+}
+
+/// Continues from the current head. The user has accepted the restoration with this name.
+pub(super) async fn accept_loss(
+    kept: PinnedLedger,
+    name: &str,
+) -> Result<(Head, PinnedLedger), CheckError> {
+    let (found, _) = reader::newest(&Routes).await?;
+    let explained = restored::explain(&Routes, &kept, &found).await?;
+    let Some((restoration, _)) = explained.filter(|(found, _)| found.name == name) else {
+        return broken("restored", "the operator no longer declares this");
+    };
+    let accepted = restored::accept(&Routes, kept, &restoration, &found, clock::now()).await;
+    Ok(for_page(accepted.map_err(check_error)?, None))
 }

@@ -9,7 +9,6 @@ mod followed_job;
 mod local_run;
 mod logs;
 mod open_job;
-mod page_log;
 mod prover;
 mod result_builder;
 mod updates;

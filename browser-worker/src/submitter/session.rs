@@ -4,7 +4,6 @@ mod account;
 mod data_page;
 mod job_form;
 mod job_page;
-mod ledger_check;
 mod sum_page;
 
 use super::draft::{self, Kind};
@@ -14,12 +13,12 @@ use super::pinned::Pinned;
 use super::port::Port;
 use super::proof::check_files;
 use super::stop::Stop;
-use crate::ledger::answer;
+use crate::ledger::{answer, whole};
 use account::Account;
 use data_page::DataPage;
 use job_form::JobForm;
 use job_page::JobPage;
-use ledger_check::LedgerCheck;
+use shared::page::ledger::{Contributor, PinnedLedger};
 use shared::page::submit::{
     ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, StandingJobRequest,
     ToSubmitter,
@@ -271,5 +270,30 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Source(_) | ToSubmitter::Sum { .. } => RequestKind::Source,
         ToSubmitter::StandingJob(StandingJobRequest::List) => RequestKind::StandingJobs,
         ToSubmitter::StandingJob(_) => RequestKind::StandingJob,
+    }
+}
+
+/// Holds the stop flag of the verification. `None` while none is running.
+#[derive(Debug, Default)]
+struct LedgerCheck(RefCell<Option<Stop>>);
+
+impl LedgerCheck {
+    /// Verifies the whole ledger, unless a verification is already running.
+    async fn run(&self, port: &Port, kept: &PinnedLedger, count: Option<Contributor>) {
+        if self.0.borrow().is_some() {
+            return;
+        }
+        let stop = Stop::default();
+        let stopped = stop.stopped();
+        self.0.replace(Some(stop));
+        let tell = |state| port.post(&FromSubmitter::Whole(Box::new(state)));
+        whole::verify(kept, count, stopped, tell).await;
+        self.0.replace(None);
+    }
+
+    fn stop(&self) {
+        if let Some(stop) = &*self.0.borrow() {
+            stop.set();
+        }
     }
 }

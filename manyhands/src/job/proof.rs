@@ -7,8 +7,7 @@ use anyhow::Result;
 use std::path::Path;
 use submitter::guest_reducer::SpooledCollection;
 use submitter::job_proof::{find_all, find_in_one};
-use submitter::ledger::pinned_source::PinnedSource;
-use submitter::ledger::pinning::pinned;
+use submitter::ledger::pinning::{PinnedSource, pinned};
 use submitter::ledger::source::LogSource;
 use submitter::output_file::Output;
 

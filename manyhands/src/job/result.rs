@@ -3,7 +3,6 @@
 
 mod advice;
 mod output_args;
-mod warnings;
 mod writing;
 
 pub(crate) use output_args::OutputArgs;
@@ -14,11 +13,11 @@ use super::proof::{self, CheckedLedger};
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
-use crate::print::{plain, size};
+use crate::print::{excerpt, plain, size};
 use crate::reduce_warnings::tell_warnings;
 use anyhow::Result;
 use serde_json::{Value, json};
-use shared::api::jobs::JobView;
+use shared::api::jobs::{JobView, Warning};
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{ChainId, JobId};
@@ -254,7 +253,7 @@ impl ResultCollector {
             if let Some(session) = session
                 && !tell_failures(session, self.collection.job().id(), &self.own_files).await
             {
-                warnings::print_warnings(session, &self.collection, &self.own_files).await;
+                print_warnings(session, &self.collection, &self.own_files).await;
             }
             let reason = self.view().and_then(|view| view.reason.as_deref());
             let exit = match reason.and_then(shared::api::jobs::JobReason::from_words) {
@@ -284,9 +283,7 @@ impl ResultCollector {
             tell_failures(session, self.collection.job().id(), &self.own_files).await;
         }
         let warned = match session {
-            Some(session) => {
-                warnings::print_warnings(session, &self.collection, &self.own_files).await
-            }
+            Some(session) => print_warnings(session, &self.collection, &self.own_files).await,
             None => 0,
         };
         let subsets: Vec<JobId> = self.collection.jobs().skip(1).map(|job| job.id()).collect();
@@ -365,4 +362,41 @@ impl ResultCollector {
             }
         }
     }
+}
+
+/// Prints the warnings of the collected jobs, which are excerpts of what tasks wrote to stderr.
+/// Returns the number of tasks that have any.
+async fn print_warnings(
+    session: &Session,
+    collection: &SpooledCollection,
+    files: &OwnFiles,
+) -> u32 {
+    let mut tasks = 0_u32;
+    for job in collection.jobs() {
+        // Storage nodes and older coordinators have no warnings. The result does not need them.
+        let Ok(mut reported) = session.client.job_warnings(job.id()).await else {
+            continue;
+        };
+        // The tasks of a rerun have other numbers.
+        if job.id() == collection.job().id() {
+            for warning in &mut reported.texts {
+                files.translate(warning.task, &mut warning.text);
+            }
+        }
+        tasks = tasks.saturating_add(reported.tasks);
+        if let Some(first) = reported.texts.first() {
+            let (id, all_tasks) = (job.id(), counted(job.job().task_count, "task"));
+            let (warned, task) = (reported.tasks, first.task);
+            session.console.say(&format!(
+                "Warnings in {warned} of {all_tasks}: {}. The whole log of a task: manyhands job log {id} --task {task}",
+                listed(&reported.texts)
+            ));
+        }
+    }
+    tasks
+}
+
+fn listed(texts: &[Warning]) -> String {
+    let texts: Vec<_> = texts.iter().map(|one| excerpt(&one.text)).collect();
+    texts.join("; ")
 }

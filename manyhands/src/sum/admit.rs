@@ -1,6 +1,6 @@
 //! `sum admit`, `sum invite` and `sum contributors`: who may contribute to a study.
 
-use super::labels::Labels;
+use super::record::{read_map, write_map};
 use super::{MAX_LISTED, named_question, words};
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
@@ -12,7 +12,9 @@ use clap::Args;
 use serde_json::json;
 use shared::api::sums::{Contributor, QuestionState};
 use shared::crypto::PublicKey as _;
-use shared::ids::{QuestionId, SubmitterKey};
+use shared::ids::{QuestionId, StudyId, SubmitterKey};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 
 pub(super) const ADMIT_EXAMPLES: &str = "Examples:\n  \
     manyhands sum admit wards KEY KEY\n  \
@@ -169,5 +171,37 @@ impl ContributorsArgs {
         session.print.show(&value.collect::<Vec<_>>(), || {
             table(&head, &contributors.iter().map(row).collect::<Vec<_>>())
         })
+    }
+}
+
+/// The names that an owner has given to the contributors of a study. They stay in the owner's data
+/// directory: no server needs to know whose key is whose.
+#[derive(Debug)]
+struct Labels {
+    path: PathBuf,
+    labels: BTreeMap<SubmitterKey, String>,
+}
+
+impl Labels {
+    fn read(data: &Path, study: StudyId) -> Result<Self> {
+        let path = data.join("sums").join(format!("{study}.labels.json"));
+        Ok(Self {
+            labels: read_map(&path)?,
+            path,
+        })
+    }
+
+    fn of(&self, key: SubmitterKey) -> Option<&str> {
+        self.labels.get(&key).map(String::as_str)
+    }
+
+    /// Gives the first label to the first key, and so on.
+    fn add(&mut self, keys: &[SubmitterKey], labels: &[String]) -> Result<()> {
+        if labels.is_empty() {
+            return Ok(());
+        }
+        let new = keys.iter().copied().zip(labels.iter().cloned());
+        self.labels.extend(new);
+        write_map(&self.path, &self.labels)
     }
 }

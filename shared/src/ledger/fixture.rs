@@ -2,7 +2,6 @@
 
 pub mod broken;
 mod referee;
-mod reuse;
 mod shown;
 mod sources;
 mod standing_jobs;
@@ -15,6 +14,7 @@ use super::entry::Entry;
 use super::entry::ban::Ban;
 use super::entry::done::{Done, DoneReason};
 use super::entry::policy::{AckMember, PolicyEntry};
+use super::entry::reuse::{Reuse, ReuseRange};
 use super::facts::Facts;
 use super::log::checkpoint::Checkpoint;
 use super::log::cosignature::cosign;
@@ -35,7 +35,6 @@ use crate::vote::counted::{Decided, Dissent, SeatVote, chosen_seats};
 use crate::vote::fail::{Fail, FailReason};
 use crate::vote::outcome::Outcome;
 pub use referee::{referee_says, refereed, void};
-pub use reuse::{reuse_entry, sharing};
 pub use shown::ShownLedger;
 pub use sources::{chunks, grant, grant_entry, job_over, owner, source, source_entry, taken_down};
 pub use standing_jobs::{
@@ -554,4 +553,27 @@ pub fn file_list(files: &[(&str, &[u8])]) -> Vec<u8> {
     FileList::new(files, chunks, false)
         .expect("the files keep the rules")
         .encode()
+}
+
+/// The range job with shared results. `number` tells such jobs apart.
+pub fn sharing(number: u8, reuse: ReuseMode) -> Job {
+    Job {
+        nonce: JobNonce([number; 16]),
+        reuse,
+        ..job()
+    }
+}
+
+/// `taker` takes the results of `count` tasks of `lender`. The first ones are `task` and `of_task`.
+pub fn reuse_entry(taker: &Job, lender: &Job, task: u32, of_task: u32, count: u32) -> Vec<u8> {
+    let reuse = Reuse {
+        job_id: id_of(taker),
+        of_job: id_of(lender),
+        ranges: vec![ReuseRange {
+            task,
+            of_task,
+            count,
+        }],
+    };
+    reuse.encode(chain())
 }

@@ -4,7 +4,6 @@ pub mod export;
 pub mod finding;
 mod history;
 pub mod known;
-pub mod pinned_source;
 pub mod pinning;
 pub mod source;
 pub mod verifying;

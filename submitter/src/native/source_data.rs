@@ -2,7 +2,6 @@
 //! them. Chunks that are here already are not downloaded.
 
 mod chunk_files;
-mod cut_file;
 mod folder;
 mod job_outputs;
 mod joined_file;
@@ -12,7 +11,6 @@ mod spares;
 mod tests;
 mod version_writer;
 
-pub use cut_file::CutFile;
 pub use folder::{FolderEvent, KeptVersion, SourceFolder, room_for};
 pub use job_outputs::JobOutputs;
 pub use joined_file::JoinedFile;
@@ -21,11 +19,19 @@ pub use repair::repair;
 use crate::collection::Host as _;
 use crate::connection::ApiClient;
 use crate::error::ClientError;
+use crate::input_chunks::or_empty;
+use crate::input_files::{InputError, InputFiles};
 use crate::spool::{Piece, Spool};
+use crate::submission::Progress;
 use bytes::Bytes;
+use chunk_files::{ChunkFiles, ChunkJoiner, Files, Record};
 use futures_util::{Stream, StreamExt as _, TryStreamExt as _};
 use shared::ids::{Digest, SourceId};
 use shared::job::leaf::Leaf;
+use shared::source::assembly::Assembly;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// Parallel downloads. Each may need memory for a chunk.
 const FETCHES_AT_ONCE: usize = 6;
@@ -86,4 +92,51 @@ pub async fn fetch_outputs(
         outputs.push(spool.store(&bytes, sha256)?);
     }
     Ok(outputs)
+}
+
+/// A file, and where its chunks are.
+#[derive(Debug)]
+pub struct CutFile {
+    path: PathBuf,
+    /// Joins chunks that are cut in the same way.
+    assembly: Assembly,
+    chunks: ChunkFiles,
+}
+
+impl CutFile {
+    /// Cuts and hashes the file at `path`, which is the only one in `files`. Also returns the list
+    /// of its chunks. If text is converted before it is cut, their places are wrong: then they are
+    /// not found.
+    pub async fn read(
+        path: &Path,
+        files: Arc<InputFiles>,
+        assembly: Assembly,
+        progress: Arc<dyn Progress>,
+    ) -> Result<(Vec<Leaf>, Self), InputError> {
+        let mut joiner = ChunkJoiner::new(assembly.clone());
+        let reading = tokio::task::spawn_blocking(move || {
+            let (mut leaves, mut records, mut buffer) = (Vec::new(), Vec::new(), Vec::new());
+            let read = files.each_chunk(
+                |bytes| progress.hashed(bytes),
+                |chunk| {
+                    let sha256 = Digest::of(&chunk);
+                    let len = chunk.len() as u64;
+                    let place = joiner.join(&chunk, &mut buffer);
+                    leaves.push(Leaf::Chunk { sha256, len });
+                    records.push(Record { sha256, place });
+                    ControlFlow::Continue(())
+                },
+            );
+            let leaves = or_empty(read.map(|_| leaves))?;
+            Ok::<_, InputError>((leaves, records))
+        });
+        let (leaves, records) = reading.await.expect("reading a file does not panic")?;
+        let files = Files::Joined(path.to_owned());
+        let file = Self {
+            path: path.to_owned(),
+            assembly,
+            chunks: ChunkFiles::new(files, records.into_iter()),
+        };
+        Ok((leaves, file))
+    }
 }

@@ -4,7 +4,6 @@ pub(crate) mod actions;
 mod cancel;
 mod chart;
 pub(crate) mod checked;
-pub(crate) mod compute_here;
 pub(crate) mod details;
 mod dispute;
 pub(crate) mod dissent;

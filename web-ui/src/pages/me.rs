@@ -1,22 +1,32 @@
 //! The volunteer of this browser: name, credit, jobs, team, receipts. Opening it starts nothing.
 
-mod job_card;
-mod own_team;
-
+use crate::api::{self, NotRead};
+use crate::browser::{self, property};
 use crate::components::compute::counts::as_number;
+use crate::components::compute::helped::title;
 use crate::components::compute::record::{record_lines, use_own_record};
 use crate::components::compute::{name::Name, receipts::Receipts};
 use crate::components::fuel::instructions;
+use crate::components::headline::headline;
 use crate::compute::{NodeLocation, use_compute};
+use crate::polling::use_polled_every;
+use crate::public_jobs::PublicPicture;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
-use job_card::JobCard;
-use own_team::OwnTeam;
+use js_sys::{Function, Uint8Array};
+use shared::api::jobs::Headline;
 use shared::api::nodes::NodeView;
-use shared::page::volunteer::MAX_RECEIPTS;
+use shared::api::public::JobProgress;
+use shared::ids::TeamId;
+use shared::job::Shown;
+use shared::page::volunteer::{HelpedJob, MAX_RECEIPTS};
+use shared::volunteer::name::{MAX_NAME_CHARS, check_name};
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
+use yew_router::prelude::use_navigator;
 
 /// Jobs that are shown at first, and added by each click. Each costs two requests.
 const JOBS: usize = 6;
@@ -102,5 +112,111 @@ fn numbers(texts: &Texts, node: &NodeView) -> Html {
             </dl>
             { record_lines(texts, node) }
         </div>
+    }
+}
+
+#[component]
+fn OwnTeam() -> Html {
+    let texts = use_texts();
+    let team = use_compute().view.team.filter(|team| !team.name.is_empty());
+    let navigator = use_navigator().expect("every page is drawn inside the router");
+    let field = use_node_ref();
+    let is_invalid = use_state(|| false);
+    let found = {
+        let (field, is_invalid) = (field.clone(), is_invalid.setter());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            let name = field
+                .cast::<HtmlInputElement>()
+                .map(|field| field.value())
+                .unwrap_or_default();
+            let name = name.trim();
+            match new_id().filter(|_| !name.is_empty() && check_name(name).is_ok()) {
+                // Cannot fail for strings.
+                Some(id) => drop(navigator.push_with_query(&Route::Team { id }, &[("name", name)])),
+                None => is_invalid.set(true),
+            }
+        })
+    };
+    html! {
+        <section class="stack" aria-labelledby="team-heading">
+            <h2 id="team-heading">{ texts.say("me-team") }</h2>
+            if let Some(team) = team {
+                <p id="own-team"><PageLink to={Route::Team { id: team.id }}>{ team.name }</PageLink></p>
+            } else {
+                <p>{ texts.say("me-team-what") }</p>
+                <form class="field" onsubmit={found}>
+                    <label for="team-name">{ texts.say("me-team-name") }</label>
+                    <div class="copy">
+                        <input id="team-name" ref={field} required=true maxlength={MAX_NAME_CHARS.to_string()} autocomplete="off" />
+                        <button id="found-team">{ texts.say("me-team-found") }</button>
+                    </div>
+                    if *is_invalid {
+                        <p role="alert" class="problem">{ texts.say("home-name-invalid") }</p>
+                    }
+                </form>
+            }
+        </section>
+    }
+}
+
+/// An id that nobody can guess.
+fn new_id() -> Option<TeamId> {
+    let crypto = property(&browser::window(), "crypto");
+    let fill: Function = property(&crypto, "getRandomValues").dyn_into().ok()?;
+    let bytes = Uint8Array::new_with_length(16);
+    fill.call1(&crypto, &bytes).ok()?;
+    Some(TeamId(bytes.to_vec().try_into().ok()?))
+}
+
+const EVERY_MS: u32 = 30_000;
+
+#[derive(Properties, PartialEq)]
+struct JobCardProps {
+    job: HelpedJob,
+}
+
+/// A job that this browser has helped, with what everybody may see of it now.
+#[component]
+fn JobCard(JobCardProps { job }: &JobCardProps) -> Html {
+    let texts = use_texts();
+    let id = job.job_id;
+    let found = use_polled_every(EVERY_MS, id, async |id| {
+        match api::json::<JobProgress>(&format!("jobs/{id}/progress")).await {
+            Ok(JobProgress { job, .. }) if job.picture.is_some() => {
+                Some((Some(job), PublicPicture::newest(id, None).await))
+            }
+            Ok(JobProgress { job, .. }) => Some((Some(job), None)),
+            Err(NotRead::NotFound) => Some((None, None)),
+            Err(NotRead::Unreachable) => None,
+        }
+    });
+    let is_known = found.is_some();
+    let (public, picture) = found.unwrap_or_default();
+    let program = public.as_ref().map_or("", |job| job.program.as_str());
+    let src = picture.as_ref().map(|picture| picture.url.clone());
+    html! {
+        <li class="card">
+            <img class={picture.is_some().then_some("own-picture")} src={src.or_else(|| browser::art(program))} alt="" />
+            <div class="card-text">
+                <div>
+                    <h3><PageLink to={Route::Job { id }} class="whole">{ title(&texts, &job.title, id) }</PageLink></h3>
+                    if let Some(public) = &public {
+                        <p class="note">{ &public.by }</p>
+                    }
+                </div>
+                <p>{ texts.say_with("me-job-results", [("count", job.results.into())]) }</p>
+                <p class="ends note">
+                    if let Some(public) = &public {
+                        { headline(&texts, Headline::of(public.state, public.tasks.failed, public.task_count).with_reason(public.waiting)) }
+                        if public.state.has_ended() && matches!(public.shown, Shown::Picture | Shown::Result) {
+                            <span>{ texts.say("me-job-result") }</span>
+                        }
+                    } else if is_known {
+                        { texts.say("me-job-private") }
+                    }
+                </p>
+            </div>
+        </li>
     }
 }

@@ -8,7 +8,6 @@ use crate::submitter::port::Port;
 use crate::submitter::post::Posting;
 use crate::submitter::prepare::{InputCaches, Material, Prepared};
 use crate::submitter::program::ChosenProgram;
-use crate::submitter::program_line;
 use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
 use crate::submitter::task_files::ChosenFiles;
@@ -16,11 +15,15 @@ use crate::submitter::trial::try_draft;
 use crate::submitter::{convert, picture_preview};
 use futures_util::future::{Either, select};
 use gloo_timers::future::TimeoutFuture;
+use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::job::input::is_system_file;
-use shared::page::submit::{Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, TaskSizing};
+use shared::page::submit::{
+    Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
+};
 use shared::program::is_ad_hoc_name;
-use shared::program::manifest::MAX_MANIFEST_BYTES;
+use shared::program::manifest::{MAX_MANIFEST_BYTES, Manifest};
+use shared::program::notes::Notes;
 use shared::submitter::sizing::TaskSize;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -64,7 +67,7 @@ impl JobForm {
         let views = self.account.api().await?.programs().await?;
         // Leave out ad-hoc uploads. Their owners reuse them by duplicating a job.
         let named = views.iter().filter(|view| !is_ad_hoc_name(&view.name));
-        let lines = named.map(program_line::line).collect();
+        let lines = named.map(program_line).collect();
         self.port.post(&FromSubmitter::Programs(lines));
         Ok(())
     }
@@ -359,5 +362,24 @@ impl JobForm {
         self.sizing.stop();
         self.port.post(&FromSubmitter::Submitted { job_id });
         Ok(())
+    }
+}
+
+/// The line of a program. Its notes only help to find it, so their signature is not checked.
+fn program_line(view: &ProgramView) -> ProgramLine {
+    let manifest = Manifest::parse(&view.manifest).ok();
+    let summary = manifest.map_or_else(String::new, |manifest| manifest.summary);
+    let notes = view.notes.as_ref();
+    let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
+    let translations = notes.unwrap_or_default().translations.into_iter();
+    let titles = translations.map(|(language, texts)| {
+        let title = texts.title.unwrap_or_else(|| view.name.clone());
+        let summary = texts.summary.unwrap_or_else(|| summary.clone());
+        (language, (title, summary))
+    });
+    ProgramLine {
+        name: format!("{}@{}", view.name, view.version),
+        titles: titles.collect(),
+        summary,
     }
 }

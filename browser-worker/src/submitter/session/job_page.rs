@@ -9,7 +9,7 @@ use crate::submitter::listing;
 use crate::submitter::pieces::Piece;
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
-use crate::submitter::rerun::rerun_tasks;
+use crate::submitter::prepare::limit_args;
 use crate::transport::FetchTransport;
 use shared::api::jobs::CancelJob;
 use shared::api::public::ShareJob;
@@ -19,8 +19,11 @@ use shared::job::{Cancel, Input};
 use shared::page::submit::{
     ErrorCode, FromSubmitter, LimitsDraft, ListingDraft, PageError, RequestKind, RowsQuery,
 };
+use shared::submitter::job_request;
+use shared::submitter::verified_job::VerifiedJob;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use submitter::rerun::{RerunOptions, rerun};
 use wasm_bindgen_futures::spawn_local;
 
 /// Pause before the first attempt to reconnect, ms. It doubles each time.
@@ -284,6 +287,25 @@ fn shared_id(open: &OpenJob) -> JobId {
         Some(Input::Subset { parent }) => parent,
         _ => open.id,
     }
+}
+
+/// Submits a job that runs `tasks` of the job `parent` again.
+async fn rerun_tasks(
+    api: &Api,
+    parent: &VerifiedJob,
+    tasks: &[u32],
+    limits: &LimitsDraft,
+) -> Result<(), PageError> {
+    let requested = limit_args(limits)?;
+    let job = parent.job();
+    let options = RerunOptions {
+        limits: job_request::limits(job.limits, &requested),
+        trust: job.trust,
+        policy: job.policy.clone(),
+        title: api.job(parent.id()).await?.title,
+    };
+    rerun(api, parent, tasks, options).await?;
+    Ok(())
 }
 
 #[cfg(test)]

@@ -3,24 +3,27 @@
 
 use super::account::Account;
 use crate::submitter::api::Api;
+use crate::submitter::guest::{Runner, made_ready};
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
 use crate::submitter::published_result::check_on_ledger;
-use crate::submitter::study_function;
+use crate::submitter::stop::Stop;
 use js_sys::Uint8Array;
 use private_sums::encryption::HpkeSecret;
 use private_sums::{FunctionRun, MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
 use shared::guest::argv::Stage;
-use shared::ids::{Digest, QuestionId};
+use shared::ids::{Digest, JobSeed, QuestionId};
 use shared::page::submit::{ErrorCode, FromSubmitter, PageError};
 use shared::page::sum::{
     Estimate, MAX_LISTED, OpenedTotal, Overview, Preview, ShownQuestion, StudyPage, StudyRequest,
     SumAnswer, SumRequest,
 };
 use shared::page::wire;
-use shared::program::is_program_name;
+use shared::program::manifest::Manifest;
+use shared::program::{JAVASCRIPT, is_program_name};
 use shared::sum::form::Bins;
 use shared::sum::{FileProblem, Invitation, Rules, Signed, Study};
+use shared::vote::outcome::Status;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -170,7 +173,7 @@ impl SumPage {
         {
             Ok(Step::Measured(measurement)) => Ok(measurement),
             Ok(Step::Run(run)) => {
-                let output = study_function::run(api, &run.script, Stage::Map, &run.input).await?;
+                let output = run_function(api, &run.script, Stage::Map, &run.input).await?;
                 output.and_then(|output| sum.plan.measure_output(run, &output))
             }
             Err(problem) => Err(problem),
@@ -233,8 +236,7 @@ impl SumPage {
         let (figures, reports) = reader.total(&sum, &total, &secret).await?;
         let result = match sum.plan.function().zip(sum.plan.reduce_input(&figures)) {
             Some((function, input)) => {
-                let output =
-                    study_function::run(api, &function.script, Stage::Reduce, &input).await?;
+                let output = run_function(api, &function.script, Stage::Reduce, &input).await?;
                 output.map(|output| {
                     (output != input).then(|| String::from_utf8_lossy(&output).into_owned())
                 })
@@ -252,7 +254,7 @@ impl SumPage {
 async fn create(api: &Api, rules: Rules) -> Answered {
     let example = FunctionRun::example(&rules.form.columns);
     for function in &rules.form.functions {
-        let output = study_function::run(api, &function.script, Stage::Map, &example).await?;
+        let output = run_function(api, &function.script, Stage::Map, &example).await?;
         let checked = output.and_then(|output| FunctionRun::check_example(function, &output));
         checked.map_err(|problem| PageError::new(ErrorCode::Rules, problem.to_string()))?;
     }
@@ -319,4 +321,38 @@ async fn read(file: &Blob) -> Result<Vec<u8>, FileProblem> {
     let bytes = bytes
         .map_err(|_| FileProblem::Unreadable("it cannot be read; choose it again".to_owned()))?;
     Ok(Uint8Array::new(&bytes).to_vec())
+}
+
+/// Runs a study's function in a sandbox, with the coordinator's program `javascript`. Returns the
+/// output of the stage, or why the function has failed.
+async fn run_function(
+    api: &Api,
+    script: &str,
+    stage: Stage,
+    input: &[u8],
+) -> Result<Result<Vec<u8>, FileProblem>, PageError> {
+    let unusable = |detail: String| PageError::new(ErrorCode::Program, detail);
+    let view = api.program(JAVASCRIPT).await?;
+    let manifest = Manifest::parse(&view.manifest).map_err(|error| unusable(error.to_string()))?;
+    let (sandbox_code, program) = made_ready(&api.module_of(view.module_sha256).await?).await?;
+    let runner = Runner {
+        sandbox_code,
+        program,
+        argv_mode: manifest.argv_mode,
+        args: FunctionRun::args(&manifest).map_err(|error| unusable(error.to_string()))?,
+        seed: JobSeed([0; 32]),
+        common: Some(script.as_bytes().to_vec()),
+        files: None,
+    };
+    let stop = Stop::default();
+    let run = runner
+        .run_within(stage, (runner.seed, 0), input, &FunctionRun::LIMITS, &stop)
+        .await?;
+    Ok(match run.outcome.status {
+        Status::Ok => Ok(run.output.to_vec()),
+        Status::Exit => Err(FileProblem::Function(run.stderr.trim().to_owned())),
+        status => Err(FileProblem::Function(format!(
+            "it has ended with {status:?}"
+        ))),
+    })
 }

@@ -1,7 +1,6 @@
 //! Compressed input files: finds out how a file is compressed, and unpacks all its members as a
 //! stream.
 
-mod xz;
 mod zstd;
 
 use super::InputProblem;
@@ -9,7 +8,7 @@ use flate2::bufread::GzDecoder;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::io::{self, BufRead, BufReader, Read};
-use xz::XzMembers;
+use xz4rust::{XzDecoder, XzError, XzNextBlockResult};
 use zstd::ZstdFrames;
 
 /// Maximum memory that a decoder takes for its window, bytes. Files made with `xz -9` need 64 MiB,
@@ -138,5 +137,68 @@ impl<R: BufRead> Read for GzipMembers<R> {
             self.0 = ended.map(|member| GzDecoder::new(member.into_inner()));
         }
         Ok(0)
+    }
+}
+
+/// First size of the dictionary, bytes. A file may ask for more.
+const FIRST_WINDOW_BYTES: usize = 64 << 10;
+
+/// Reads all streams of an xz file, and skips the zeros that may lie between them.
+struct XzMembers<R> {
+    packed: R,
+    decoder: Box<XzDecoder<'static>>,
+    /// Whether a stream has ended and another may follow.
+    is_between: bool,
+}
+
+impl<R: BufRead> XzMembers<R> {
+    fn new(packed: R) -> Self {
+        Self {
+            packed,
+            decoder: XzDecoder::in_heap_with_alloc_dict_size(FIRST_WINDOW_BYTES, MAX_WINDOW_BYTES),
+            is_between: false,
+        }
+    }
+
+    /// Skips the padding. Returns whether another stream follows.
+    fn next_stream(&mut self) -> io::Result<bool> {
+        let has_more = skip_zeros(&mut self.packed)?;
+        if has_more {
+            self.decoder.reset();
+            self.is_between = false;
+        }
+        Ok(has_more)
+    }
+}
+
+impl<R: BufRead> Read for XzMembers<R> {
+    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
+        if out.is_empty() {
+            return Ok(0);
+        }
+        loop {
+            if self.is_between && !self.next_stream()? {
+                return Ok(0);
+            }
+            let bytes = self.packed.fill_buf()?;
+            if bytes.is_empty() {
+                return Err(io::ErrorKind::UnexpectedEof.into());
+            }
+            let (taken, made) = match self.decoder.decode(bytes, out) {
+                Ok(XzNextBlockResult::NeedMoreData(taken, made)) => (taken, made),
+                Ok(XzNextBlockResult::EndOfStream(taken, made)) => {
+                    self.is_between = true;
+                    (taken, made)
+                }
+                Err(XzError::DictionaryTooLarge(_)) => {
+                    return Err(io::Error::other("it needs more than 128 MiB of memory"));
+                }
+                Err(error) => return Err(io::Error::other(format!("it is damaged ({error})"))),
+            };
+            self.packed.consume(taken);
+            if made > 0 {
+                return Ok(made);
+            }
+        }
     }
 }

@@ -6,7 +6,6 @@
 mod parse;
 #[cfg(test)]
 mod tests;
-mod url;
 
 use super::checkpoint::{Checkpoint, CheckpointError};
 use super::cosignature::{CosignatureError, check_cosignature};

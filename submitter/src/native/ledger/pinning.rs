@@ -4,12 +4,14 @@
 use super::history;
 use super::known::KnownLedgers;
 use super::source::LogSource;
+use crate::job_proof::PinnedLog;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
 use crate::log::growth::check_same_log;
 use crate::log::head;
 use platform::clock::Clock;
 use shared::ids::ChainId;
+use shared::ledger::bundle::MAX_BUNDLE_BYTES;
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
@@ -107,4 +109,39 @@ pub(super) fn parse(kept: &PinnedLedger) -> Result<(Note, QuorumPolicy), LedgerE
     checkpoint.map_err(|error| damaged(&error))?;
     let policy = QuorumPolicy::parse(kept.first_policy()).map_err(|error| damaged(&error))?;
     Ok((note, policy))
+}
+
+/// A ledger and its pinned policy.
+#[derive(Debug, Clone, Copy)]
+pub struct PinnedSource<'a> {
+    pub source: &'a LogSource,
+    /// The policy that says whose signatures count.
+    pub pinned: &'a Pinned,
+    /// Where evidence is saved.
+    pub known: &'a KnownLedgers,
+}
+
+impl PinnedLog for PinnedSource<'_> {
+    type Paths = LogSource;
+
+    /// The proof of a task takes some 8 KiB of memory.
+    const PAGE: u32 = 16_384;
+    const MAX_BYTES: u64 = MAX_BUNDLE_BYTES as u64;
+
+    fn paths(&self) -> &LogSource {
+        self.source
+    }
+
+    fn policy(&self) -> (&QuorumPolicy, &str) {
+        (&self.pinned.policy, &self.pinned.text)
+    }
+
+    async fn check_head(&self, head: &Note) -> Result<(), LedgerError> {
+        self.pinned.check_log(self.source, self.known, head).await
+    }
+
+    async fn run<R: Send + 'static>(work: impl FnOnce() -> R + Send + 'static) -> R {
+        let working = tokio::task::spawn_blocking(work);
+        working.await.expect("verifying a bundle does not panic")
+    }
 }

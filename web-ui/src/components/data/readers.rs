@@ -1,8 +1,7 @@
 //! Keys that may read a source. Its owner can take a permission back, and let others in.
 
-use super::days::use_days;
-use super::let_in::LetIn;
 use crate::components::short::short;
+use crate::components::submit::store_input;
 use crate::texts::use_texts;
 use shared::api::sources::{AccessRequestView, ReaderView};
 use shared::ids::SubmitterKey;
@@ -139,4 +138,72 @@ fn allow(name: &str, on_decide: &Callback<SourceRequest>) -> Callback<(Submitter
             permission,
         },
     )
+}
+
+#[derive(Properties, PartialEq)]
+struct LetInProps {
+    /// Name of the source.
+    name: String,
+    /// Gets the owner's decision.
+    on_decide: Callback<SourceRequest>,
+}
+
+/// Form for a key that somebody has sent to the owner.
+#[component]
+fn LetIn(LetInProps { name, on_decide }: &LetInProps) -> Html {
+    let texts = use_texts();
+    let typed = use_state(String::new);
+    let (permission, days) = use_days("reader-days");
+    let reader = typed.trim().parse::<SubmitterKey>().ok();
+    let choice: Option<(SubmitterKey, Permission)> = reader.zip(permission);
+    let oninput = store_input(&typed);
+    let let_in = {
+        let (name, on_decide) = (name.clone(), on_decide.clone());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            if let Some((reader, permission)) = choice {
+                on_decide.emit(SourceRequest::Allow {
+                    name: name.clone(),
+                    reader,
+                    permission,
+                });
+            }
+        })
+    };
+    html! {
+        <form class="stack" id="let-in" onsubmit={let_in}>
+            <div class="field">
+                <label for="reader-key">{ texts.say("data-reader-key") }</label>
+                <input id="reader-key" type="text" maxlength="70" value={(*typed).clone()} {oninput} spellcheck="false"
+                    autocomplete="off" aria-describedby="reader-key-what" />
+                <span id="reader-key-what" class="note">{ texts.say("data-reader-key-what") }</span>
+            </div>
+            { days }
+            <button id="let-in-now" disabled={choice.is_none()}>{ texts.say("data-let-in") }</button>
+        </form>
+    }
+}
+
+/// The permission, and the field for its days with this id. `None` if what is typed is no number of
+/// days.
+#[hook]
+fn use_days(id: &'static str) -> (Option<Permission>, Html) {
+    let texts = use_texts();
+    let days = use_state(String::new);
+    let permission = match days.trim() {
+        "" => Some(Permission::WithoutEnd),
+        typed => {
+            let days = typed.parse::<u32>().ok().filter(|days| *days > 0);
+            days.map(Permission::Days)
+        }
+    };
+    let oninput = store_input(&days);
+    let field = html! {
+        <div class="field">
+            <label for={id}>{ texts.say("data-days") }</label>
+            <input {id} type="text" inputmode="numeric" value={(*days).clone()} {oninput} autocomplete="off"
+                aria-invalid={permission.is_none().then_some("true")} />
+        </div>
+    };
+    (permission, field)
 }

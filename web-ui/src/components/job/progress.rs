@@ -1,20 +1,22 @@
 //! How far a job is: its picture or its tasks, in numbers too, and who helps.
 
-use super::compute_here::ComputeHere;
 use super::helpers::Helpers;
 use super::invitation::Invitation;
-use super::known::{KnownJob, decided};
+use super::known::{KnownJob, KnownJobProps, decided};
 use super::reused::Reused;
 use crate::components::canvas::Canvas;
+use crate::components::error::ErrorBox;
 use crate::components::grid::TaskGrid;
 use crate::components::segments::Segments;
 use crate::components::tiles::{OwnParts, Tiles};
 use crate::components::time_range::time_range;
 use crate::components::waiting::waiting_sentence;
 use crate::site::SiteAddress;
+use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use shared::api::jobs::TaskCounts;
 use shared::ids::JobId;
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
 use shared::program::picture::PictureShape;
 use yew::prelude::*;
 
@@ -121,5 +123,46 @@ fn numbers(texts: &Texts, job: &KnownJob, tasks: &TaskCounts, count: u32) -> Htm
                 </div>
             }
         </dl>
+    }
+}
+
+/// Offers the submitter of a job without volunteers to run its tasks in this browser.
+#[component]
+fn ComputeHere(KnownJobProps { job }: &KnownJobProps) -> Html {
+    let texts = use_texts();
+    let submitter = use_submitter();
+    let error = use_state(|| None::<PageError>);
+    let setter = error.setter();
+    use_messages(move |message, _| {
+        if let FromSubmitter::Failed {
+            what: RequestKind::Try,
+            error,
+        } = message
+        {
+            setter.set(Some(error.clone()));
+        }
+    });
+    let is_open = job.update.as_ref().is_some_and(|update| {
+        matches!(
+            update.result,
+            ResultState::Waiting | ResultState::Ready { unvoted: 0, .. }
+        )
+    });
+    if !is_open || !job.is_own() || !job.lacks_volunteers() {
+        return Html::default();
+    }
+    let setter = error.setter();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        setter.set(None);
+        submitter.send(&ToSubmitter::ComputeHere);
+    });
+    html! {
+        <div class="tight">
+            <button type="button" id="compute-here" {onclick} aria-describedby="compute-here-what">{ texts.say("job-here") }</button>
+            <p class="note" id="compute-here-what">{ texts.say("job-here-what") }</p>
+            if let Some(error) = (*error).clone() {
+                <ErrorBox {error} is_final=true />
+            }
+        </div>
     }
 }

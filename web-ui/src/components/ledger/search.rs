@@ -1,20 +1,24 @@
 //! Search on the ledger: for a number, the first digits of an id, key or hash, or a name.
 
 mod entries;
-mod names;
 
 use super::titles::JobTitles;
+use crate::api::{self, NotRead};
 use crate::browser;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::ledger::{entry, find};
+use crate::public_jobs::public_jobs;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use entries::FoundEntries;
-use names::{Named, NamedKind, find_by_name};
+use shared::api::Page;
 use shared::api::ledger::Found;
+use shared::api::nodes::NodeView;
+use shared::api::programs::ProgramView;
+use shared::api::sources::SourceView;
 use shared::ids::JobId;
 use shared::page::ledger::{Head, NotFetched};
 use std::cell::Cell;
@@ -254,6 +258,72 @@ fn SearchForm(SearchFormProps { wanted }: &SearchFormProps) -> Html {
             <button id="look" class="primary">{ texts.say("ledger-search-look") }</button>
         </form>
     }
+}
+
+/// Maximum number of jobs, and of sources, that are listed.
+const LISTED: u32 = 20;
+/// Programs whose names are searched.
+const PROGRAMS: u32 = 200;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum NamedKind {
+    Job,
+    Program,
+    Data,
+    Volunteer,
+}
+
+/// Something with a name.
+#[derive(Debug, Clone, PartialEq)]
+struct Named {
+    kind: NamedKind,
+    name: String,
+    /// Its own page. Programs have none.
+    page: Option<Route>,
+    /// Index of its newest entry. `None` until that is on the ledger.
+    index: Option<u64>,
+}
+
+/// Finds jobs, programs, data and volunteers by what people call them. The ledger has only hashes
+/// of most things, so the server says which entries are about them.
+async fn find_by_name(wanted: &str) -> Result<Vec<Named>, NotRead> {
+    let search: String = js_sys::encode_uri_component(wanted).into();
+    let jobs = public_jobs(&format!("page_size={LISTED}&search={search}")).await?;
+    let jobs = jobs.items.into_iter().map(|job| Named {
+        kind: NamedKind::Job,
+        name: job.title,
+        page: Some(Route::Job { id: job.job_id }),
+        index: job.number,
+    });
+    let programs: Page<ProgramView> = api::json(&format!("programs?page_size={PROGRAMS}")).await?;
+    let programs = programs
+        .items
+        .iter()
+        .filter(|program| program.name.contains(&wanted.to_lowercase()))
+        .map(|program| Named {
+            kind: NamedKind::Program,
+            name: format!("{} {}", program.name, program.version),
+            page: None,
+            index: program.index,
+        });
+    let sources: Page<SourceView> =
+        api::json(&format!("sources?page_size={LISTED}&search={search}")).await?;
+    let versions = sources.items.into_iter().map(|source| source.version);
+    let sources = versions.map(|version| Named {
+        kind: NamedKind::Data,
+        name: version.name.clone(),
+        page: Some(Route::Source { name: version.name }),
+        index: version.index,
+    });
+    let nodes: Page<NodeView> =
+        api::json(&format!("nodes?page_size={LISTED}&name={search}")).await?;
+    let nodes = nodes.items.into_iter().map(|node| Named {
+        kind: NamedKind::Volunteer,
+        name: node.name.unwrap_or_default(),
+        page: Some(Route::Certificate { key: node.node_key }),
+        index: None,
+    });
+    Ok(jobs.chain(programs).chain(sources).chain(nodes).collect())
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The standing jobs of this browser's key, with buttons to renew and to end them.
 
 use super::action::{ActionState, use_action};
-use super::renew::Renew;
+use super::bounds::use_bounds;
 use super::words::{newest_run, standing_problem, standing_runs, standing_state};
 use crate::browser;
 use crate::components::error::ErrorBox;
@@ -11,7 +11,7 @@ use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
-use shared::api::standing_jobs::{StandingJobState, StandingJobView};
+use shared::api::standing_jobs::{StandingJobProblem, StandingJobState, StandingJobView};
 use shared::ids::{StandingJobId, SubmitterKey};
 use shared::page::submit::{
     FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
@@ -221,4 +221,48 @@ fn use_standing_jobs(key: Option<SubmitterKey>, is_changed: bool) -> Known {
         }
     });
     (*known).clone()
+}
+
+#[derive(Properties, PartialEq)]
+struct RenewProps {
+    standing: StandingJobView,
+    on_act: Callback<StandingJobRequest>,
+}
+
+/// Form that signs a standing job again with new bounds.
+#[component]
+fn Renew(RenewProps { standing, on_act }: &RenewProps) -> Html {
+    let texts = use_texts();
+    let (bounds, fields) = use_bounds();
+    // The version that was withdrawn runs no more.
+    let is_withdrawn = standing.problem == Some(StandingJobProblem::ProgramWithdrawn);
+    let upgrade = use_state(|| is_withdrawn);
+    let toggle = {
+        let upgrade = upgrade.clone();
+        Callback::from(move |_: Event| upgrade.set(!*upgrade))
+    };
+    let renew = {
+        let (on_act, standing, upgrade) = (on_act.clone(), standing.standing_id, *upgrade);
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            if let Some(bounds) = bounds {
+                on_act.emit(StandingJobRequest::Renew {
+                    standing,
+                    bounds,
+                    upgrade,
+                });
+            }
+        })
+    };
+    html! {
+        <form class="stack" id="renew" onsubmit={renew}>
+            <p>{ texts.say("standing-renew-what") }</p>
+            { fields }
+            <label class="choice">
+                <input id="upgrade" type="checkbox" checked={*upgrade} onchange={toggle} />
+                <span>{ texts.say("standing-upgrade") }</span>
+            </label>
+            <button id="renew-now" class="primary" disabled={bounds.is_none()}>{ texts.say("standing-renew-now") }</button>
+        </form>
+    }
 }

@@ -1,21 +1,23 @@
 //! Advanced settings, whose defaults suit nearly everybody.
 
-use super::PartProps;
-use super::input::has_own_range;
+use super::input::{Range, has_own_range};
 use super::key::{Key, use_key};
 use super::limits::Limits;
 use super::policy::Policy;
-use super::range::Range;
-use super::shared_file::SharedFile;
 use super::split::Split;
 use super::trust::Trust;
+use super::{PartProps, chosen_files, file_facts};
 use crate::browser;
+use crate::components::bytes::bytes;
 use crate::components::command::Command;
-use crate::submitter::form::Form;
+use crate::components::file_button::FileButton;
+use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
+use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::job::ReuseMode;
-use shared::page::submit::{DEFAULT_POLICY, command_line, top_name};
+use shared::page::submit::{DEFAULT_POLICY, ToSubmitter, command_line, top_name};
+use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 #[component]
@@ -120,5 +122,45 @@ fn Fresh(props: &PartProps) -> Html {
                 <span>{ texts.say("submit-fresh-choose") }</span>
             </label>
         </section>
+    }
+}
+
+/// The field for the job's common file. Shows nothing for the user's own
+/// function, which is the common file itself.
+#[component]
+fn SharedFile(props: &PartProps) -> Html {
+    let texts = use_texts();
+    let submitter = use_submitter();
+    let form = &props.form;
+    if form.draft.own_function().is_some() {
+        return Html::default();
+    }
+    let onchange = {
+        let form = form.clone();
+        Callback::from(move |event: Event| {
+            let files = chosen_files(&event.target_unchecked_into());
+            let facts = files.first().map(file_facts);
+            let files: Vec<JsValue> = files.into_iter().take(1).map(JsValue::from).collect();
+            submitter.send_with_files(&ToSubmitter::CommonFile, &files);
+            form.dispatch(Change::Common(facts));
+        })
+    };
+    let choose = FileButton {
+        id: "common",
+        text: texts.say("submit-common"),
+        onchange,
+        note: Some("common-note"),
+        ..FileButton::default()
+    };
+    html! {
+        <div class="field">
+            <div class="row">{ choose.draw() }</div>
+            <span id="common-note" class="note">
+                { texts.say("submit-common-what") }
+                if let Some(file) = &form.common {
+                    { format!(" {} · {}", file.name, bytes(&texts, file.bytes)) }
+                }
+            </span>
+        </div>
     }
 }

@@ -4,7 +4,6 @@
 use super::args::Args;
 use super::files::Files;
 use super::preview::Preview;
-use super::range::Range;
 use super::source::PublishedData;
 use super::sweep::Sweep;
 use super::task_files::TaskFiles;
@@ -210,6 +209,35 @@ fn Advice(props: &PartProps) -> Html {
         <div class="notice stack" id="parts-advice">
             <p role="status">{ said }</p>
             <button type="button" id="use-parts" {onclick}>{ apply }</button>
+        </div>
+    }
+}
+
+/// A range of numbers as input. Shows nothing for other input.
+#[component]
+pub(super) fn Range(props: &PartProps) -> Html {
+    let texts = use_texts();
+    let InputDraft::Range { start, end, .. } = &props.form.draft.input else {
+        return Html::default();
+    };
+    let edit = |is_end: bool| {
+        props.edit(move |draft, event: InputEvent| {
+            if let InputDraft::Range { start, end, .. } = &mut draft.input {
+                let number = if is_end { end } else { start };
+                *number = input_value(&event);
+            }
+        })
+    };
+    html! {
+        <div class="fields">
+            <div class="field">
+                <label for="range-start">{ texts.say("submit-range-start") }</label>
+                <input id="range-start" type="text" inputmode="numeric" value={start.clone()} oninput={edit(false)} autocomplete="off" />
+            </div>
+            <div class="field">
+                <label for="range-end">{ texts.say("submit-range-end") }</label>
+                <input id="range-end" type="text" inputmode="numeric" value={end.clone()} oninput={edit(true)} autocomplete="off" />
+            </div>
         </div>
     }
 }
