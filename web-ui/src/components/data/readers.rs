@@ -1,5 +1,6 @@
 //! Keys that may read a source. Its owner can take a permission back, and let others in.
 
+use super::take_down::DecisionProps;
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
@@ -140,17 +141,9 @@ fn allow(name: &str, on_decide: &Callback<SourceRequest>) -> Callback<(Submitter
     )
 }
 
-#[derive(Properties, PartialEq)]
-struct LetInProps {
-    /// Name of the source.
-    name: String,
-    /// Gets the owner's decision.
-    on_decide: Callback<SourceRequest>,
-}
-
 /// Form for a key that somebody has sent to the owner.
 #[component]
-fn LetIn(LetInProps { name, on_decide }: &LetInProps) -> Html {
+fn LetIn(DecisionProps { name, on_decide }: &DecisionProps) -> Html {
     let texts = use_texts();
     let typed = use_state(String::new);
     let (permission, days) = use_days("reader-days");

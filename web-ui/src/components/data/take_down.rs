@@ -7,7 +7,7 @@ use shared::source::MAX_ABOUT_BYTES;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct TakeDownProps {
+pub(crate) struct DecisionProps {
     /// Name of the source.
     pub(crate) name: String,
     /// Gets the owner's decision.
@@ -16,7 +16,7 @@ pub(crate) struct TakeDownProps {
 
 /// A closed section, so that nobody takes data down by mistake.
 #[component]
-pub(crate) fn TakeDown(TakeDownProps { name, on_decide }: &TakeDownProps) -> Html {
+pub(crate) fn TakeDown(DecisionProps { name, on_decide }: &DecisionProps) -> Html {
     let texts = use_texts();
     let reason = use_state(String::new);
     let oninput = store_input(&reason);
