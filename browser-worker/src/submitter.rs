@@ -7,7 +7,6 @@
 
 mod api;
 mod chunks;
-mod convert;
 mod draft;
 mod duplicate;
 mod files;

@@ -3,14 +3,16 @@
 use crate::fetch::words;
 use js_sys::{Array, Uint8Array};
 use shared::job::MAX_TASKS;
-use shared::job::input::{InputCutter, InputProblem, PASTED_TEXT, is_system_file};
-use shared::job::split::{SplitError, SplitSpec};
+use shared::job::input::{
+    InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, Remark, is_system_file,
+};
+use shared::job::split::{MAX_CHUNK_LIMIT, SplitError, SplitSpec};
 use shared::page::submit::{Cause, ErrorCode, PageError, TEXT_FILE};
 use std::io::{self, BufReader, Read};
 use submitter::input::{InputFile, ReadError, TaskReader};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, File, FileReaderSync};
+use web_sys::{Blob, File, FileReaderSync, TextDecodeOptions, TextDecoder};
 
 /// Size of one read, bytes.
 const SLICE_BYTES: usize = 1 << 20;
@@ -214,4 +216,44 @@ pub(super) fn blob_of(bytes: &[u8]) -> Result<Blob, PageError> {
 /// Reading fails if the file was changed or removed after the user chose it.
 fn unreadable(error: &JsValue) -> PageError {
     PageError::new(ErrorCode::InputChanged, words(error))
+}
+
+/// The browser's own decoder for a legacy encoding.
+struct Decoder(TextDecoder);
+
+impl LegacyDecoder for Decoder {
+    fn decode(&mut self, piece: &[u8], is_last: bool) -> String {
+        let options = TextDecodeOptions::new();
+        options.set_stream(!is_last);
+        // Only a decoder with `fatal` fails (WHATWG Encoding Standard, "TextDecoder").
+        let text = self.0.decode_with_u8_array_and_options(piece, &options);
+        text.unwrap_or_default()
+    }
+}
+
+/// A file of the same name in UTF-8. `label` names its present encoding.
+pub(super) fn to_utf8(file: &Blob, label: &str) -> Result<Blob, PageError> {
+    let failed = |error| PageError::new(ErrorCode::Browser, words(&error));
+    // After the last piece of a file a decoder is as new, so one is enough.
+    let decoder = TextDecoder::new_with_label(label).map_err(failed)?;
+    let split: SplitSpec = "lines:1MiB".parse().expect("this is a split");
+    let mut cutter = cutter(&split, MAX_CHUNK_LIMIT)?;
+    cutter.convert_with(Box::new(move || Box::new(Decoder(decoder.clone()))));
+    let mut pieces = read(std::slice::from_ref(file), cutter);
+    let parts = Array::new();
+    for piece in &mut pieces {
+        parts.push(&blob_of(&piece.map_err(of_reading)?.bytes)?.into());
+    }
+    let notes = pieces.notes().list();
+    if notes
+        .iter()
+        .flat_map(|note| &note.remarks)
+        .any(|(remark, _)| *remark == Remark::DamagedCharacters)
+    {
+        let detail = format!("{} has bytes that {label} does not know", path(file));
+        return Err(PageError::new(ErrorCode::Encoding, detail));
+    }
+    Ok(File::new_with_blob_sequence(&parts, &path(file))
+        .map_err(failed)?
+        .into())
 }

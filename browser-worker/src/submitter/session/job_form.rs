@@ -4,6 +4,7 @@ use super::account::Account;
 use super::job_page::JobPage;
 use crate::submitter::chunks;
 use crate::submitter::draft::{self, Kind};
+use crate::submitter::picture_preview;
 use crate::submitter::port::Port;
 use crate::submitter::post::Posting;
 use crate::submitter::prepare::{InputCaches, Material, Prepared};
@@ -12,7 +13,6 @@ use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
-use crate::submitter::{convert, picture_preview};
 use futures_util::future::{Either, select};
 use gloo_timers::future::TimeoutFuture;
 use shared::api::programs::ProgramView;
@@ -126,7 +126,7 @@ impl JobForm {
             if stays(file) {
                 Ok(file.clone())
             } else {
-                convert::to_utf8(file, &encoding)
+                chunks::to_utf8(file, &encoding)
             }
         });
         let converted = converted.collect::<Result<Vec<_>, _>>()?;
