@@ -507,7 +507,15 @@ impl Rebuilding {
             let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
             if let Some(list) = signed.standing_job().job.file_list_sha256() {
                 self.fetch_common_file(&standing, list).await?;
-                self.store.standing_add(&standing).await?;
+                // If the database has outlived its blob store, only the list's row is there. A list
+                // that is lost affects only the runs of this standing job.
+                match self.stored(list, u64::MAX).await {
+                    Ok(_) => self.store.standing_add(&standing).await?,
+                    Err(RebuildError::Store(error)) if error.is_damage() => {
+                        tracing::error!(order.id = %standing.id, "no storage node has the file list of this standing job");
+                    }
+                    Err(error) => return Err(error),
+                }
             }
             for sha256 in self.store.standing_missing(standing.id).await? {
                 self.fetch_common_file(&standing, sha256).await?;

@@ -125,8 +125,8 @@ fn Fresh(props: &PartProps) -> Html {
     }
 }
 
-/// The field for the job's common file. Shows nothing for the user's own
-/// function, which is the common file itself.
+/// The field for the job's common file. Shows nothing for the user's own function, which is the
+/// common file itself.
 #[component]
 fn SharedFile(props: &PartProps) -> Html {
     let texts = use_texts();

@@ -1,7 +1,7 @@
 //! A lost store gets the files of open jobs from the storage nodes.
 
 use super::super::world::{AT_ONCE, World};
-use super::{new_store, rebuilding, record, signed};
+use super::{new_store, rebuilding, record, signed, take_lease};
 use crate::store::{INLINE_BYTES, JobStage, NewStandingJob};
 use shared::ids::Digest;
 use shared::job::Job;
@@ -56,7 +56,21 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
     assert!(store.uses_files_feature().await.unwrap());
     assert!(!store.blob_is_owned(stranger, chunk.sha256).await.unwrap());
 
-    // Now the database outlives its blob store.
+    // Now the database outlives its blob store, and no storage node has a standing job's list.
+    let files = paths.iter().map(|path| (path.as_str(), &b"other"[..]));
+    let lost = fixture::file_list(&files.collect::<Vec<_>>());
+    let mut standing = fixture::standing_job();
+    standing.job.common_sha256 = store.blob_put(&lost, BEGAN).await.unwrap().sha256;
+    standing.job.files = true;
+    let standing = fixture::signed_standing(&standing);
+    let standing = NewStandingJob {
+        id: standing.id(),
+        signed: standing.encode(),
+        ..naming
+    };
+    let lease = take_lease(&store).await;
+    store.standing_add_again(&lease, &standing).await.unwrap();
+    let rebuilding = super::rebuilding(&world, &store).await;
     let folder = store.blob_store().unwrap().location().folder().unwrap();
     std::fs::remove_dir_all(folder).unwrap();
     std::fs::create_dir(folder).unwrap();
