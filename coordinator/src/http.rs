@@ -400,7 +400,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
             standing_jobs::post::post
         ))
         .routes(routes!(standing_jobs::show::one))
-        .routes(routes!(standing_jobs::control::cancel))
+        .routes(routes!(standing_jobs::cancel::cancel))
         // Private sums: everyone, owners, collectors and contributors
         .routes(routes!(sums::helpers::list))
         .routes(routes!(sums::studies::list, sums::studies::post))

@@ -1,7 +1,7 @@
 //! Programs that end badly: each end is an answer that is voted on, or a failure with a reason.
 //! Volunteers go on.
 
-use tests::bad_ends::{BAD_ENDS, ENDLESS_FUEL, LIMITS, endless};
+use tests::bad_ends::{BAD_ENDS, ENDLESS_FUEL, LIMITS, command, endless};
 use tests::cluster::Cluster;
 use tests::command_line::words;
 

@@ -53,8 +53,14 @@ fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
     cluster.user.file("work.wasm", programs::hard_working());
     cluster.user.file("endless.wasm", endless());
     cluster.user.file("short.txt", "a");
-    let long = ["--limit=wall=3600", ENDLESS_FUEL, "--title=Endless"];
-    cluster.submit(&[&["--program=endless.wasm", "--input=short.txt"], &long[..]].concat());
+    let limits = ["--limit=wall=3600", ENDLESS_FUEL, "--title=Endless"];
+    cluster.submit(
+        &[
+            &["--program=endless.wasm", "--input=short.txt"],
+            &limits[..],
+        ]
+        .concat(),
+    );
     for name in names {
         let log = cluster.user.home().join(format!("{name}.log"));
         cluster.until("the task runs", |_| {

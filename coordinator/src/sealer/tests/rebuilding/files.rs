@@ -58,9 +58,9 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
 
     // Now the database outlives its blob store, and no storage node has a standing job's list.
     let files = paths.iter().map(|path| (path.as_str(), &b"other"[..]));
-    let lost = fixture::file_list(&files.collect::<Vec<_>>());
+    let gone = fixture::file_list(&files.collect::<Vec<_>>());
     let mut standing = fixture::standing_job();
-    standing.job.common_sha256 = store.blob_put(&lost, BEGAN).await.unwrap().sha256;
+    standing.job.common_sha256 = store.blob_put(&gone, BEGAN).await.unwrap().sha256;
     standing.job.files = true;
     let standing = fixture::signed_standing(&standing);
     let standing = NewStandingJob {
