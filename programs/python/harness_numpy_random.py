@@ -74,9 +74,10 @@ class Generators:
 
     def add_kept(self) -> None:
         """Adds the unseeded generators that have outlived the last call."""
-        if self.has_kept():
-            # Young cycles of garbage keep nothing.
-            gc.collect(1)
+        # Cycles of garbage keep nothing. Most are young, and those are cheap to collect.
+        for generation in (1, 2):
+            if self.searches <= MAX_SEARCHES and self.has_kept():
+                gc.collect(generation)
         if self.has_kept():
             self.searches += 1
             if self.searches <= MAX_SEARCHES:

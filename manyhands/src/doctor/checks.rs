@@ -68,7 +68,7 @@ pub(super) fn expired() -> Finding {
     Finding {
         check: "certificate",
         verdict: Verdict::Failed,
-        found: "it has ended".to_owned(),
+        found: "it has expired".to_owned(),
         advice: Some(RENEW),
     }
 }

@@ -15,7 +15,7 @@ pub(super) fn judge(stores: &[UnownedBlobStore]) -> Vec<(Verdict, String, &'stat
         (
             true,
             Verdict::Failed,
-            "the data was handed over to a copy, so this server can no longer change it",
+            "the blob store was handed over to a copy, so nothing large can be stored",
             "Stop this server, and use the copy that has taken over.",
         ),
     ];

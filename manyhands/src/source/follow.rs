@@ -68,6 +68,9 @@ pub(crate) struct FollowArgs {
 }
 
 impl FollowArgs {
+    /// Alternates between fetching the newest version and waiting for the source's events. After a
+    /// temporary failure, it looks again. The folder keeps the versions that it has fetched, so the
+    /// next start continues from there.
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let session = self
             .coordinator

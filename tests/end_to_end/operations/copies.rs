@@ -178,8 +178,8 @@ fn remote_storage_nodes_get_deletions_only_from_the_coordinator_that_owns_them()
     cluster.coordinator.set_args(&["--recover-from", &node]);
     cluster.start_server();
     assert_pending(&cluster, &other_job, &[1]);
-    let doctor = cluster.run_as_admin(&["doctor"]).ended(1);
-    assert!(doctor.text().contains("handed over to a copy"));
+    let log = cluster.log();
+    assert!(log.contains("has taken over"), "{log}");
     assert_eq!(objects(&store).len(), before.len() - 1);
 }
 

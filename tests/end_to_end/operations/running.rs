@@ -159,7 +159,7 @@ fn doctor_does_not_wait_for_postgres_or_stumble_over_an_ended_certificate() {
     cluster.coordinator.hang_up();
     cluster.until("it is named", |cluster| {
         let found = cluster.run_as_admin(&["doctor"]);
-        found.text().contains("it has ended").then_some(())
+        found.text().contains("it has expired").then_some(())
     });
 }
 

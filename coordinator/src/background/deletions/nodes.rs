@@ -35,13 +35,17 @@ enum Trouble {
     Behind,
     #[error("this coordinator is a copy, or a copy has replaced it")]
     NotOwner,
+    #[error(
+        "it says that a copy of this coordinator has taken over with --take-over-blobs; if so, stop this coordinator"
+    )]
+    Replaced,
 }
 
 impl Trouble {
     /// Words for the owner of the data, without addresses and paths.
     fn words(&self) -> String {
         match self {
-            Self::Behind => return self.to_string(),
+            Self::Behind | Self::Replaced => return self.to_string(),
             Self::Link(error) if error.is_unknown_request() => {
                 "it runs an earlier release, which deletes data only when that expires"
             }
@@ -121,7 +125,7 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
         .store
         .deletions_due(key, yesterday, kept_since(cx))
         .await?;
-    // Also while nothing is due, so that a handover becomes known to the node and the former owner.
+    // Also while nothing is due, so that the node learns of a handover.
     let allowed = ensure_owner(cx, link).await;
     if due.is_empty() {
         return Ok(());
@@ -169,12 +173,9 @@ async fn ensure_owner(cx: &Context<'_>, link: &Link) -> Result<(), Trouble> {
     if cx.store.ownership().await? != Ownership::Owner {
         return Err(Trouble::NotOwner);
     }
+    // The answer counts only for this node, which may be lying.
     if link.is_replaced(cx.store.handover().await?).await? {
-        cx.store.record_replacement().await?;
-        tracing::error!(
-            "the storage nodes were handed over to a copy of this coordinator. This one no longer sends them deletions: stop it"
-        );
-        return Err(Trouble::NotOwner);
+        return Err(Trouble::Replaced);
     }
     Ok(())
 }

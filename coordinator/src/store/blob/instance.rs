@@ -10,8 +10,6 @@ use shared::ids::UnixMs;
 /// Key in `meta`: the instance that may have storage nodes delete data. A copy of the database
 /// finds the original's instance there.
 const OWNER: &str = "owner instance";
-/// Value of [`OWNER`] once a storage node has told of a later handover.
-const REPLACED: &str = "replaced";
 /// Key in `meta`: when the operator handed the storage nodes over to this database.
 const HANDOVER: &str = "handover";
 /// A restored dump has tables with new object ids. A physical replica keeps all ids, so a failover
@@ -49,23 +47,15 @@ impl Store {
         self.meta_put(HANDOVER, &time.0.to_string()).await
     }
 
-    /// Records that a copy has taken the storage nodes over.
-    pub async fn record_replacement(&self) -> Result<()> {
-        self.meta_put(OWNER, REPLACED).await
-    }
-
     /// Whether this coordinator owns both its blob store and the data on its storage nodes.
     pub async fn ownership(&self) -> Result<Ownership> {
         let of_blobs = match &self.blobs {
             Some(blobs) => blobs.ownership().await?,
             None => Ownership::Owner,
         };
-        Ok(match self.meta_get(OWNER).await? {
-            _ if of_blobs != Ownership::Owner => of_blobs,
-            Some(owner) if owner == REPLACED => Ownership::Former,
-            owner if owner.as_ref() == self.instance.get() => Ownership::Owner,
-            _ => Ownership::Copy,
-        })
+        let is_copy = of_blobs == Ownership::Owner
+            && self.meta_get(OWNER).await?.as_ref() != self.instance.get();
+        Ok(if is_copy { Ownership::Copy } else { of_blobs })
     }
 
     /// A text that differs in each copy of this database, except in one of its whole disk.

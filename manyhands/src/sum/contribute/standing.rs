@@ -67,7 +67,9 @@ impl WrongFile {
 }
 
 impl StandingRule {
-    /// Returns only with an error that waiting does not mend.
+    /// Polls for unanswered questions and answers those that the rule allows. A question that fails
+    /// stays unanswered and is tried again in the next round; its problem is reported once. Returns
+    /// only with an error that waiting does not fix.
     pub(super) async fn follow(&self, contribution: &Contribution<'_>) -> Result<()> {
         let (study, console) = (&contribution.study.rules, &contribution.session.console);
         let programs = self.programs(study)?;
