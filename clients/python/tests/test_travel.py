@@ -242,7 +242,8 @@ def test_packages_get_the_installed_versions_and_own_modules_are_followed(
     (tmp_path / "second.py").write_text("import numpy, json")
     monkeypatch.syspath_prepend(tmp_path)
     packages, own = _imports.sort(
-        ["first", "mpmath.libmp", "os.path"], ["MPMath>=1", "unknown"]
+        ["first", "mpmath.libmp", "os.path", "__mp_main__", *sys.builtin_module_names],
+        ["MPMath>=1", "unknown"],
     )
     assert packages == ["MPMath>=1", "numpy", "simpy==4.1.2", "unknown"]
     assert own == {name: tmp_path / f"{name}.py" for name in ["first", "second"]}

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from . import _source
 
-# Tasks have these without being told.
-PRESENT = {*sys.stdlib_module_names, "__main__", "manyhands"}
+# Tasks have these without being told. `__mp_main__` is multiprocessing's name for `__main__`.
+PRESENT = {*sys.stdlib_module_names, "__main__", "__mp_main__", "manyhands"}
 
 
 def normalized(requirement: str) -> str:
@@ -51,7 +51,9 @@ def place_of(module: str) -> Path | None:
         spec = importlib.util.find_spec(module)
     except ValueError:  # It was made in memory.
         return None
-    places = spec and [*(spec.submodule_search_locations or []), spec.origin]
+    # The origin of a module that is built into Python is no path.
+    origin = spec.origin if spec and spec.has_location else None
+    places = spec and [*(spec.submodule_search_locations or []), origin]
     return Path(places[0]) if places and places[0] else None
 
 
