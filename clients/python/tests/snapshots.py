@@ -120,8 +120,10 @@ def the_seed_of_the_module_counts(pool):
         numbers.append(next(pool.map(lambda _: random.random(), [0])))
 
     numbers = []
-    for _ in range(3):
-        draw()
+    with warnings.catch_warnings():
+        warnings.filterwarnings("ignore", "this map repeats")
+        for _ in range(3):
+            draw()
     assert numbers[0] == numbers[2] != numbers[1]
 
 

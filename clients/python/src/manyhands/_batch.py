@@ -1,12 +1,13 @@
 """Calls that travel as one job: its files, and the futures of its answers."""
 
-import collections
 import concurrent.futures
+import hashlib
+import itertools
 import pickle
 import tempfile
 import threading
 import warnings
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
@@ -31,9 +32,11 @@ MOST_CHANGED_BYTES = 8 << 20
 TRAVELLING = ("_task.py", "_task_random.py", "_values.py")
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
-Executor = Job = local = object
+Executor = Job = Pool = local = object
 """
 SCRIPT = "from manyhands import _task\n\n_task.start()\nmap = _task.run\n"
+# The modules of the standard library that are there to draw random numbers.
+RANDOM_MODULES = {"random", "secrets", "uuid"}
 
 
 @dataclass(frozen=True)
@@ -48,14 +51,18 @@ class Settings:
     files: dict[str, Path]
     initializer: Callable[..., object] | None
     initargs: tuple[Any, ...]
+    # Calls are spread over at least so many tasks.
+    workers: int = 1
+    # Calls of one task, unless `chunksize` is given.
+    most_calls: int | None = None
 
 
 @dataclass
 class History:
     """What the earlier calls of an executor mean for the random numbers of the next."""
 
-    # How often each call was made, by `submit` or in one `map`. It is a part of the line.
-    repeats: collections.Counter[str] = field(default_factory=collections.Counter)
+    # Counts how often each call is made, in any thread. The count is a part of the line.
+    repeats: dict[str, Iterator[int]] = field(default_factory=dict)
     # By the key of its state, each generator with the key of the first call that got it.
     generators: dict[str, tuple[object, str]] = field(default_factory=dict)
 
@@ -124,6 +131,12 @@ class Batch:
         self.is_closed = False
         self.posting: Command | None = None
 
+    def sibling(self) -> "Batch":
+        """An empty batch of the same `map`, with the variables that `complete` has fixed."""
+        batch = Batch(self.settings, self.history, self.mapped, self.chunksize)
+        batch.snapshots, batch.warned = [self.snapshots[0].copy()], self.warned
+        return batch
+
     def add(self, call: Call) -> Future[Any]:
         """Pickles the call now, so that later changes do not count.
 
@@ -141,9 +154,10 @@ class Batch:
                 raise
             self.snapshots.append(snapshot)
         self.warn(snapshot)
-        repeats, pickle_key = self.history.repeats, _task.key_of(pickled)
-        line = f"{repeats[pickle_key]} {pickled}"
-        repeats[pickle_key] += 1
+        repeats = self.history.repeats.setdefault(
+            _task.key_of(pickled), itertools.count()
+        )
+        line = f"{next(repeats)} {pickled}"
         key, generators = _task.key_of(line), snapshot.pickles.generators
         if len(self.snapshots) > 1:
             self.snapshot_of[key] = len(self.snapshots) - 1
@@ -181,11 +195,16 @@ class Batch:
             if is_shared and sent.key not in self.shared_generators:
                 self.shared_generators[sent.key] = first, _seeds.is_seeded(generator)
 
+    def complete(self) -> Snapshot:
+        """Pickles the function of `map` with its variables, unless that has been done."""
+        settings, (snapshot,) = self.settings, self.snapshots
+        snapshot.complete(settings.initializer, settings.initargs, self.mapped)
+        return snapshot
+
     def close(self) -> None:
         """Ends the adding of calls."""
         if self.mapped is not None:
-            settings, (snapshot,) = self.settings, self.snapshots
-            snapshot.complete(settings.initializer, settings.initargs, self.mapped)
+            snapshot = self.complete()
             self.warn(snapshot)
             for line, _, _ in self.calls[:2]:
                 self.count_uses(snapshot.pickles.generators, _task.key_of(line))
@@ -193,6 +212,23 @@ class Batch:
         setup = snapshots, self.snapshot_of, self.shared_generators
         self.setup = pickle.dumps(setup, PROTOCOL)
         self.is_closed = True
+
+    def may_draw_numbers(self) -> bool:
+        """Packages and the user's own modules may do so without showing it."""
+        modules = {one.partition(".")[0] for one in self.snapshots[0].pickles.modules}
+        return not modules <= _imports.PRESENT - RANDOM_MODULES
+
+    def digest(self) -> bytes:
+        """Closed batches with the same digest make the same calls."""
+        digest = hashlib.sha256(self.setup)
+        for line, _, _ in self.calls:
+            digest.update(line.encode())
+        return digest.digest()
+
+    def release(self) -> None:
+        """Frees the function and its variables, after the end."""
+        self.mapped, self.setup, self.store = None, b"", Store()
+        self.snapshots, self.analyses = [], {}
 
     def cancel(self) -> None:
         for _, _, future in self.calls:
@@ -287,7 +323,9 @@ class Batch:
         imports = "".join(f"if False: import {name}\n" for name in own)
         (folder / "manyhands_job.py").write_text(imports + SCRIPT, "utf-8")
         # No task has lines of two files. A power of two keeps the cuts as calls are added.
-        size = self.chunksize or 1 << ((len(self.calls) - 1) // TASKS).bit_length()
+        tasks = max(TASKS, 2 * settings.workers)
+        size = 1 << ((len(self.calls) - 1) // tasks).bit_length()
+        size = self.chunksize or min(size, settings.most_calls or size)
         per_file = len(self.calls) if self.chunksize else size
         for start in range(0, len(self.calls), per_file):
             lines = (line + "\n" for line, _, _ in self.calls[start : start + per_file])

@@ -7,6 +7,7 @@ import posixpath
 import tempfile
 import threading
 import time
+import warnings
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 from types import TracebackType
@@ -29,6 +30,10 @@ PathLike = str | os.PathLike[str]
 # Calls of `submit` become one job until none has come for so long, or until the first
 # has waited so long. Seconds.
 QUIET, LONGEST_WAIT = 0.05, 2.0
+REPEATED = (
+    "this map repeats an earlier one, so any random numbers are the same again: "
+    "for new ones, use manyhands.Pool or pass the number of the round as an argument"
+)
 
 
 def flags_of(**options: object) -> list[str]:
@@ -71,11 +76,19 @@ def several(items: "Iterable[T] | str | os.PathLike[str]") -> list[Any]:
     return [items] if isinstance(items, (str, os.PathLike)) else list(items)
 
 
+def check_count(name: str, count: int | None) -> None:
+    if count is not None and count < 1:
+        raise ValueError(f"{name} must be at least 1")
+
+
 class Executor(concurrent.futures.Executor):
     """Runs functions on the volunteers of a server. Each result is voted on and verified.
 
     Args:
         url: The server. By default that of `MANYHANDS_URL`, or this machine's.
+            A number in its place is `max_workers`, as for `ProcessPoolExecutor`.
+        max_workers: A job's calls are spread over at least so many tasks. It is no
+            upper limit: the server decides how many volunteers work at once.
         packages: Requirements such as `"simpy"` or `"sympy==1.14.0"`. Those that a
             function imports are added, in the versions that are installed here.
         requirements: A file that lists more of them.
@@ -92,8 +105,9 @@ class Executor(concurrent.futures.Executor):
 
     def __init__(
         self,
-        url: str | None = None,
+        url: str | int | None = None,
         *,
+        max_workers: int | None = None,
         packages: Iterable[str] = (),
         requirements: PathLike | None = None,
         files: Iterable[PathLike] = (),
@@ -110,6 +124,11 @@ class Executor(concurrent.futures.Executor):
         token_file: PathLike | None = None,
         ca: PathLike | None = None,
     ) -> None:
+        if isinstance(url, int):
+            if max_workers is not None:
+                raise TypeError("max_workers is given twice")
+            url, max_workers = None, url
+        check_count("max_workers", max_workers)
         paths = {"data": data, "key": key, "token_file": token_file, "ca": ca}
         flags = flags_of(
             url=url, **{name: absolute(one) for name, one in paths.items()}
@@ -125,12 +144,17 @@ class Executor(concurrent.futures.Executor):
             {task_path(one): Path(one).resolve(strict=True) for one in several(files)},
             initializer,
             initargs,
+            max_workers or 1,
         )
         self._changed = threading.Condition()
         self._batches: list[Batch] = []
-        self._open: Batch | None = None
+        # The batches that take more calls, by the argument `template` of `_add`.
+        self._open: dict[Batch | None, Batch] = {}
         self._history = History()
+        self._map_digests: set[bytes] = set()
         self._is_shut_down = False
+        # Whether Python may exit before the jobs end. None is as for the calling thread.
+        self._is_daemon: bool | None = None
 
     @property
     def jobs(self) -> list[Job]:
@@ -144,17 +168,7 @@ class Executor(concurrent.futures.Executor):
 
         Calls that follow each other closely become one job, and end together.
         """
-        with self._changed:
-            self._check_running()
-            call = Call(fn, args, kwargs)
-            if self._open:
-                with contextlib.suppress(Outdated):
-                    return self._open.add(call)
-            batch = Batch(self._settings, self._history)
-            future = batch.add(call)
-            self._open = batch
-            self._begin(batch, self._gather)
-            return future
+        return self._add(Call(fn, args, kwargs), None)
 
     def map(  # type: ignore[override, unused-ignore]
         self,
@@ -165,12 +179,9 @@ class Executor(concurrent.futures.Executor):
     ) -> Iterator[T]:
         """Posts all calls as one job. Without `chunksize`, tasks size themselves."""
         end = None if timeout is None else time.monotonic() + timeout
-        batch = self._batch_of(fn, iterables, chunksize)
-        futures = [future for _, _, future in batch.calls]
-        if futures:
-            with self._changed:
-                self._check_running()
-                self._begin(batch, Batch.run)
+        batch = self._batch_of(fn, zip(*iterables), chunksize)
+        self._warn_if_repeated(batch)
+        futures = self._launch(batch)
 
         def results() -> Iterator[T]:
             try:
@@ -188,7 +199,7 @@ class Executor(concurrent.futures.Executor):
         chunksize: int | None = None,
     ) -> Job:
         """Posts the job of `map` and returns at once. It goes on without this program."""
-        batch = self._batch_of(fn, iterables, chunksize)
+        batch = self._batch_of(fn, zip(*iterables), chunksize)
         with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
             job = batch.post(bar)
         if not job:
@@ -281,32 +292,69 @@ class Executor(concurrent.futures.Executor):
         if self._is_shut_down:
             raise RuntimeError("cannot schedule new futures after shutdown")
 
+    def _add(
+        self, call: Call, template: Batch | None
+    ) -> "concurrent.futures.Future[Any]":
+        """Adds a call to the next job of `submit`, or to that of the template's `map`."""
+        with self._changed:
+            self._check_running()
+            if template in self._open:
+                with contextlib.suppress(Outdated):
+                    return self._open[template].add(call)
+            batch = (
+                template.sibling() if template else Batch(self._settings, self._history)
+            )
+            future = batch.add(call)
+            self._open[template] = batch
+            self._begin(batch, lambda batch: self._gather(batch, template))
+            return future
+
+    def _launch(self, batch: Batch) -> "list[concurrent.futures.Future[Any]]":
+        """Runs a closed batch in the background."""
+        futures: list[Any] = [future for _, _, future in batch.calls]
+        if futures:
+            with self._changed:
+                self._check_running()
+                self._begin(batch, Batch.run)
+        return futures
+
     def _begin(self, batch: Batch, work: Callable[[Batch], None]) -> None:
         self._batches.append(batch)
-        threading.Thread(target=work, args=[batch], name="manyhands").start()
+        threading.Thread(
+            target=work, args=[batch], name="manyhands", daemon=self._is_daemon
+        ).start()
 
-    def _gather(self, batch: Batch) -> None:
-        """Waits for more calls of `submit`, and then runs them."""
+    def _gather(self, batch: Batch, template: Batch | None) -> None:
+        """Waits for more calls of `_add`, and then runs them."""
         end, count = time.monotonic() + LONGEST_WAIT, 0
         with self._changed:
             while count < len(batch.calls) and time.monotonic() < end:
                 count = len(batch.calls)
                 self._changed.wait_for(lambda: self._is_shut_down, QUIET)
-            if self._open is batch:
-                self._open = None
+            if self._open.get(template) is batch:
+                del self._open[template]
         batch.run()
 
     def _batch_of(
-        self, fn: object, iterables: Iterable[Iterable[Any]], chunksize: int | None
+        self, fn: object, rows: Iterable[Iterable[Any]], chunksize: int | None
     ) -> Batch:
-        if chunksize is not None and chunksize < 1:
-            raise ValueError("chunksize must be at least 1")
-        history = History(generators=self._history.generators)
-        batch = Batch(self._settings, history, fn, chunksize)
-        for args in zip(*iterables, strict=False):
-            batch.add(Call(None, args, {}))
+        """Each row has the arguments of one call."""
+        check_count("chunksize", chunksize)
+        batch = Batch(self._settings, self._history_of_map(), fn, chunksize)
+        for args in rows:
+            batch.add(Call(None, tuple(args), {}))
         batch.close()
         return batch
+
+    def _history_of_map(self) -> History:
+        """Each `map` counts its calls from 0, so that a repeated one reuses results."""
+        return History(generators=self._history.generators)
+
+    def _warn_if_repeated(self, batch: Batch) -> None:
+        if batch.calls and batch.may_draw_numbers():
+            if (digest := batch.digest()) in self._map_digests:
+                warnings.warn(REPEATED, stacklevel=3)
+            self._map_digests.add(digest)
 
     def _given_files(self) -> list[str]:
         files = self._settings.files.items()

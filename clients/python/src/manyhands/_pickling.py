@@ -27,6 +27,11 @@ PROTOCOL = 5
 CACHE_WRAPPER = type(functools.cache(len))
 # The pickle of such a value stays the same. Modules are pickled by name.
 IMMUTABLE = (int, float, str, bytes, types.ModuleType)
+# Modules whose objects connect threads or processes: locks, queues, pipes and shared values.
+SHARING = re.compile(
+    r"_thread|threading|_?queue|multiprocessing\."
+    r"(connection|heap|managers|queues|shared_memory|sharedctypes|synchronize)"
+)
 
 
 def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
@@ -56,6 +61,20 @@ def is_importable(thing: Any) -> bool:
     for name in thing.__qualname__.split("."):
         found = getattr(found, name, None)
     return found is thing and thing.__module__ != "__main__"
+
+
+def refuse_if_shared(thing: object) -> None:
+    """Some of these can be pickled, but a copy on a volunteer would share nothing."""
+    kind = type(thing)
+    name = f"{kind.__module__}.{kind.__name__}"
+    # `RawValue` and `RawArray` are objects of ctypes (multiprocessing/sharedctypes.py).
+    if type(kind).__module__ == "_ctypes" and hasattr(thing, "_wrapper"):
+        name = f"multiprocessing.sharedctypes.{kind.__name__}"
+    if SHARING.fullmatch(name.rpartition(".")[0]) and not isinstance(thing, Exception):
+        raise TypeError(
+            f"volunteers share no locks, queues or values, such as this {name}: "
+            "return values from the function instead"
+        )
 
 
 class Outdated(Exception):
@@ -178,6 +197,7 @@ class Pickles:
                 make = functools.partial(collections.namedtuple, defaults=defaults)
                 return make, (thing.__name__, made._fields)
             return _task.build, (self.add_class(thing),)
+        refuse_if_shared(thing)
         if module := getattr(
             thing if callable(thing) else type(thing), "__module__", None
         ):

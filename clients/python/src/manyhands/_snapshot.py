@@ -1,5 +1,6 @@
 """All that calls see beside their arguments, as it was at one moment."""
 
+import copy
 import sys
 import types
 from typing import Any
@@ -23,6 +24,17 @@ class Snapshot:
         # The pickled changes of attributes, environment variables, and seeds by module.
         self.state: tuple[list[bytes], dict[str, str], dict[str, str]] = [], {}, {}
         self.warnings: dict[str, None] = {}
+        # The number of loaded modules at the last analysis. A copy does not count again.
+        self.module_count, self.is_copy = 0, False
+
+    def copy(self) -> "Snapshot":
+        """The same moment, for the calls of another job."""
+        twin = copy.copy(self)
+        twin.pickles, twin.warnings = copy.copy(self.pickles), dict(self.warnings)
+        for name, table in vars(self.pickles).items():
+            setattr(twin.pickles, name, copy.copy(table))
+        twin.is_copy = True
+        return twin
 
     def check(self, initializer: object) -> None:
         """Raises `Outdated` after a change. The next pickles compare their variables."""
@@ -38,9 +50,10 @@ class Snapshot:
         pickles = self.pickles
         if not self.start:
             first = len(pickles.generators)
+            name = "the function or initargs" if initializer else "the function"
             # Modules in it come with the submodules that the first pass has found.
             for _ in range(2):
-                start = pickles.dumps((initializer, initargs, mapped), "the function")
+                start = pickles.dumps((initializer, initargs, mapped), name)
             self.start = pickles.kept(start)
             self.start_generators = pickles.generators[first:]
         # A changed attribute may be a function that reaches further ones.
@@ -56,7 +69,9 @@ class Snapshot:
     def analysis(self) -> Changes:
         pickles = self.pickles
         needs = pickles.names, pickles.modules, pickles.code
-        key = *map(frozenset, needs), len(sys.modules)
+        if not self.is_copy:
+            self.module_count = len(sys.modules)
+        key = *map(frozenset, needs), self.module_count
         if key not in self.analyses:
             packages, own = _imports.sort(pickles.modules, [])
             self.analyses[key] = Changes(

@@ -1,0 +1,60 @@
+"""An executor that takes the place of worker processes on this machine."""
+
+import dataclasses
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from ._batch import Batch, History
+from ._executor import Executor, check_count
+
+# New processes draw new random numbers, also those of another pool. So all count together.
+HISTORY = History()
+
+
+class ProcessExecutor(Executor):
+    """Has the server and the options of `base`, and the arguments of `ProcessPoolExecutor`.
+
+    `mp_context` says how to start processes on this machine, and none is started.
+    """
+
+    def __init__(
+        self,
+        base: Executor,
+        /,
+        max_workers: int | None = None,
+        mp_context: object = None,
+        initializer: Callable[..., object] | None = None,
+        initargs: Iterable[Any] = (),
+        *,
+        max_tasks_per_child: int | None = None,
+    ) -> None:
+        super().__init__(base.url, max_workers=max_workers)
+        check_count("max_tasks_per_child", max_tasks_per_child)
+        settings = base._settings
+        if initializer is not None:
+            if not callable(initializer):
+                raise TypeError("initializer must be a callable")
+            if settings.initializer is not None:
+                raise TypeError("the executor has an initializer already")
+            settings = dataclasses.replace(
+                settings, initializer=initializer, initargs=tuple(initargs)
+            )
+        self._settings = dataclasses.replace(
+            settings,
+            workers=max_workers or settings.workers,
+            most_calls=max_tasks_per_child,
+        )
+        self._history = HISTORY
+
+    def _history_of_map(self) -> History:
+        return HISTORY
+
+    def _warn_if_repeated(self, batch: Batch) -> None:
+        """No `map` repeats the random numbers of another."""
+
+    def _begin(self, batch: Batch, work: Callable[[Batch], None]) -> None:
+        def work_and_release(batch: Batch) -> None:
+            work(batch)
+            batch.release()
+
+        super()._begin(batch, work_and_release)
