@@ -1,0 +1,154 @@
+"""`python -m manyhands script.py` runs a script with its process pools on volunteers."""
+
+import argparse
+import builtins
+import concurrent.futures
+import importlib.util
+import multiprocessing.pool
+import os
+import sys
+import types
+import warnings
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from ._executor import Executor
+from ._pool import Pool
+from ._processes import ProcessExecutor
+
+# The default of the command's flag `--url`.
+DEFAULT_URL = "http://127.0.0.1:8080"
+
+
+def limit(text: str) -> tuple[str, str]:
+    name, value = text.split("=")
+    return name, value
+
+
+def make_parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(
+        prog="python -m manyhands",
+        description="Run a Python script with its multiprocessing.Pool, "
+        "ProcessPoolExecutor and joblib on volunteers.",
+        argument_default=argparse.SUPPRESS,
+        allow_abbrev=False,
+    )
+    add = parser.add_argument
+    add(
+        "--url",
+        default=os.environ.get("MANYHANDS_URL") or DEFAULT_URL,
+        help=f"address of the server (default: MANYHANDS_URL, or {DEFAULT_URL})",
+    )
+    for flag, name, metavar, text in [
+        ("--files", "files", "PATH", "file or folder that functions can read"),
+        ("--with", "packages", "PACKAGE", "package that functions need"),
+    ]:
+        text += "; can be repeated"
+        add(flag, dest=name, action="append", metavar=metavar, help=text)
+    add("--requirements", metavar="FILE", help="file that lists more packages")
+    add("--trust", type=int, metavar="K", help="volunteers for each task (default: 3)")
+    add(
+        "--limit",
+        dest="limits",
+        type=limit,
+        action="append",
+        metavar="NAME=VALUE",
+        help="limit for each task, such as wall=1h or memory=1GiB; can be repeated",
+    )
+    add("--seed", type=int, help="seed for all random numbers (default: 0)")
+    add("--fresh", action="store_true", help="do not reuse results of earlier jobs")
+    add("--title", help="title of the jobs, shown to volunteers")
+    for flag in ("--data", "--key", "--token-file", "--ca"):
+        add(flag, metavar="PATH", help="as for manyhands job submit")
+    add("script", help="the Python file to run")
+    args = add("args", nargs=argparse.REMAINDER, default=[], help="its arguments")
+    args.required = False
+    return parser
+
+
+def redirect(kind: Any, make: Callable[..., object]) -> None:
+    """Makes `kind(…)` return `make(…)`, under whatever name the script imports it.
+
+    The class itself must stay, because `ThreadPool` calls the methods of `Pool` by name.
+    """
+
+    def new(cls: type, /, *args: Any, **kwargs: Any) -> object:
+        if cls is kind:
+            return make(*args, **kwargs)
+        if not issubclass(cls, multiprocessing.pool.ThreadPool):
+            warnings.warn(
+                f"{cls.__name__} runs on this machine, because it is a subclass of "
+                f"{kind.__name__}",
+                stacklevel=2,
+            )
+        return object.__new__(cls)
+
+    kind.__new__ = staticmethod(new)
+
+
+def redirect_pools(base: Executor) -> None:
+    def make_pool(
+        processes: int | None = None,
+        initializer: Callable[..., object] | None = None,
+        initargs: tuple[Any, ...] = (),
+        maxtasksperchild: int | None = None,
+        context: object = None,
+    ) -> Pool:
+        """`context` says how to start processes on this machine, and none is started."""
+        return Pool(processes, initializer, initargs, maxtasksperchild, executor=base)
+
+    redirect(multiprocessing.pool.Pool, make_pool)
+    redirect(
+        concurrent.futures.ProcessPoolExecutor,
+        lambda *args, **kwargs: ProcessExecutor(base, *args, **kwargs),
+    )
+    if importlib.util.find_spec("joblib"):
+        from ._joblib import replace_process_backends
+
+        replace_process_backends(base)
+
+
+def become_main(script: str, args: list[str]) -> dict[str, Any]:
+    """Sets up what `python script.py` does, and returns the script's variables.
+
+    `runpy` would take the module away while threads and exit handlers still need it.
+    """
+    module = types.ModuleType("__main__")
+    vars(module).update(__file__=os.path.abspath(script), __builtins__=builtins)
+    # multiprocessing keeps this second name for it.
+    sys.modules["__main__"] = sys.modules["__mp_main__"] = module
+    sys.argv[:] = [script, *args]
+    if not (sys.flags.isolated or getattr(sys.flags, "safe_path", False)):
+        sys.path[0] = str(Path(script).resolve().parent)
+    return vars(module)
+
+
+def main() -> None:
+    parser = make_parser()
+    options = vars(parser.parse_args())
+    script = options.pop("script")
+    # argparse drops a `--` that follows the script.
+    count = len(options.pop("args"))
+    args = sys.argv[len(sys.argv) - count :]
+    if sys.argv[-count - 1] == "--":
+        args.insert(0, "--")
+    options["limits"] = dict(options.get("limits", []))
+    try:
+        source = Path(script).read_bytes()
+        base = Executor(**options)
+    except (OSError, ValueError) as error:
+        parser.error(str(error))
+    print(
+        f"manyhands: the server {base.url} and its volunteers will see the code and "
+        f"the data that {script} gives to its process pools.",
+        file=sys.stderr,
+        flush=True,
+    )
+    redirect_pools(base)
+    scope = become_main(script, args)
+    exec(compile(source, scope["__file__"], "exec", dont_inherit=True), scope)  # noqa: S102
+
+
+if __name__ == "__main__":
+    main()
