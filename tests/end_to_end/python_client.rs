@@ -54,6 +54,11 @@ fn the_executor_does_what_its_guide_says() {
 }
 
 #[test]
+fn pools_and_unedited_scripts_run_on_volunteers() {
+    pytest("test_pool.py", Some(&cluster(&["ann", "bob"])));
+}
+
+#[test]
 fn a_notebook_sweeps_and_plots() {
     pytest("test_notebook.py", Some(&cluster(&["ann", "bob"])));
 }
@@ -91,7 +96,8 @@ fn assert_installs(user: &CommandLine, requirement: &str, path: Option<&str>) {
 #[ignore = "needs the packages: cargo xtask test"]
 fn the_wheel_has_all_that_the_first_example_needs() {
     let wheel = package(".whl");
-    assert!(wheel.to_string_lossy().contains("-py3-none-manylinux_2_"));
+    let name = wheel.file_name().expect("a file").to_string_lossy();
+    assert!(name.starts_with("manyhands_compute-") && name.contains("-py3-none-manylinux_2_"));
     assert_installs(
         &CommandLine::default(),
         wheel.to_str().expect("UTF-8"),

@@ -24,6 +24,8 @@ class Job:
     def __init__(self, batch):
         with tempfile.TemporaryDirectory() as folder:
             batch.write(Path(folder))
+            files = sorted(Path(folder, "manyhands/calls").iterdir())
+            self.calls_per_file = [file.read_text().count("\n") for file in files]
             python = [sys.executable, "-B", "-c", TASK]
             ran = subprocess.run(python, cwd=folder, env={}, capture_output=True)
         if ran.stderr:

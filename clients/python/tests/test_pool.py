@@ -1,0 +1,199 @@
+"""`Pool` and `python -m manyhands`, with the server of MANYHANDS_URL and two volunteers.
+
+Tests of what happens only in the client compute their jobs here, which is much faster.
+"""
+
+import itertools
+import multiprocessing
+import os
+import queue
+import random
+import subprocess
+import sys
+import threading
+import warnings
+from collections.abc import Iterator
+from pathlib import Path
+
+import joblib
+import pytest
+
+import manyhands
+import without_server
+from manyhands import _batch, _pool_results
+from test_executor import UNMET_TRUST, until
+from travelling import inverse
+
+
+@pytest.fixture
+def here(monkeypatch: pytest.MonkeyPatch) -> list[list[int]]:
+    """Computes jobs here. Returns the sizes of each job's files of calls."""
+    jobs = []
+
+    def post(batch: _batch.Batch, _: object) -> without_server.Job:
+        job = without_server.Job(batch)
+        jobs.append(job.calls_per_file)
+        return job
+
+    monkeypatch.setattr(_batch.Batch, "post", post)
+    return jobs
+
+
+def test_an_unedited_script_runs_its_process_pools_on_volunteers() -> None:
+    script = Path(__file__).with_name("unedited.py")
+    command = [sys.executable, "-m", "manyhands", "--trust=3", script, "--", "--url"]
+    ran = subprocess.run(command, capture_output=True, text=True)
+    assert ran.stdout.splitlines() == [
+        "-- --url",
+        "wasi pool:wasi executor:wasi",
+        f"{sys.platform} {sys.platform}",
+    ], ran.stderr
+    assert f"the server {os.environ['MANYHANDS_URL']} " in ran.stderr.splitlines()[0]
+
+
+def test_a_wait_can_time_out_and_the_with_block_cancels_the_job() -> None:
+    called: list[object] = []
+    with manyhands.Pool(trust=UNMET_TRUST) as pool:
+        result = pool.map_async(abs, [1], None, called.append, called.append)
+        (job,) = until(lambda: pool.jobs)
+        with pytest.raises(multiprocessing.TimeoutError):
+            result.get(0)
+        with pytest.raises(ValueError, match="not ready"):
+            result.successful()
+        with pytest.raises(ValueError, match="still running"):
+            pool.join()
+    pool.join()
+    assert job.status()["state"] == "cancelled" and not called
+    with pytest.raises(manyhands.Error, match="was cancelled"):
+        result.get()
+    with pytest.raises(ValueError, match="Pool not running"):
+        pool.map(abs, [])
+
+
+def test_python_exits_without_waiting_for_a_pool_and_cancels_its_job() -> None:
+    script = (
+        "import manyhands, time\n"
+        f"pool = manyhands.Pool(trust={UNMET_TRUST})\n"
+        "pool.apply_async(abs, [1])\n"
+        "while not pool.jobs: time.sleep(0.02)\n"
+        "print(pool.jobs[0].id)"
+    )
+    id = subprocess.check_output([sys.executable, "-c", script], text=True, timeout=240)
+    assert manyhands.Executor().job(id.strip()).status()["state"] == "cancelled"
+
+
+@pytest.mark.usefixtures("here")
+def test_join_waits_for_callbacks_even_if_one_of_them_fails() -> None:
+    values: list[object] = []
+    errors: list[BaseException] = []
+    pool = manyhands.Pool()
+    pool.apply_async(abs, [1], callback=sys.exit)
+    pool.apply_async(inverse, kwds={"n": 4}, callback=values.append)
+    failing = pool.starmap_async(divmod, [(1, 1), (1, 0)], 1, print, errors.append)
+    pool.close()
+    pool.join()
+    assert values == [0.25] and not failing.successful()
+    assert [type(error) for error in errors] == [ZeroDivisionError]
+
+
+@pytest.mark.usefixtures("here")
+def test_imap_waits_for_its_input_keeps_its_variables_and_survives_errors() -> None:
+    inputs: queue.Queue[int] = queue.Queue()
+    scale = [1]
+
+    def items() -> Iterator[int]:
+        yield from iter(inputs.get, None)
+        raise KeyError
+
+    with manyhands.Pool() as pool:
+        results = pool.imap(lambda n: scale[0] / n, items())
+        scale[0] = 100
+        with pytest.raises(multiprocessing.TimeoutError):
+            results.next(0)
+        inputs.put(0)
+        with pytest.raises(ZeroDivisionError):
+            next(results)
+        for item in (2, None):
+            inputs.put(item)
+        # The iterable's exception is there first, but must wait for its turn.
+        assert next(results) == 0.5
+        with pytest.raises(KeyError):
+            next(results)
+        assert list(results) == []
+
+
+@pytest.mark.usefixtures("here")
+def test_imap_reads_an_endless_iterable_only_so_far_ahead(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _batch.TASKS)
+    numbers = itertools.count()
+    with manyhands.Pool() as pool:
+        results = pool.imap_unordered(abs, numbers)
+        assert len(set(itertools.islice(results, 70))) == 70
+    pool.join()
+    assert next(numbers) <= 2 * 70
+
+
+def test_pools_draw_new_numbers_and_an_executor_warns_that_it_does_not(
+    here: list[list[int]],
+) -> None:
+    def draw(_: int) -> float:
+        return random.random()
+
+    assert manyhands.Pool().map(draw, [0]) != manyhands.Pool().map(draw, [0])
+    with manyhands.Executor() as pool, warnings.catch_warnings():
+        warnings.simplefilter("error")
+        first = list(pool.map(draw, [0]))
+        assert list(pool.map(abs, [0])) == list(pool.map(abs, [0]))
+        with pytest.warns(UserWarning, match="repeats an earlier one"):
+            assert list(pool.map(draw, [0])) == first
+
+
+def test_counts_of_workers_never_hold_calls_back(
+    here: list[list[int]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # This process may stall between the calls.
+    monkeypatch.setattr(manyhands._executor, "QUIET", 2)
+    with manyhands.Executor(100) as executor:
+        list(executor.map(abs, range(200)))
+        with joblib.Parallel(n_jobs=1, backend=executor.joblib()) as parallel:
+            parallel(joblib.delayed(abs)(n) for n in range(5))
+    assert here == [[1] * 200, [1] * 5]
+
+
+def test_maxtasksperchild_counts_calls_but_chunks_of_a_map(
+    here: list[list[int]],
+) -> None:
+    with manyhands.Pool(1, maxtasksperchild=1) as pool:
+        assert pool.map(abs, range(128)) == list(pool.imap(abs, range(128)))
+    assert (here[0], sum(here[1:], [])) == ([2] * 64, [1] * 128)
+
+
+def test_locks_queues_and_shared_values_are_refused_by_name() -> None:
+    with multiprocessing.Manager() as manager:
+        for name, shared in {
+            "_thread.lock": threading.Lock(),
+            "synchronize.Lock": multiprocessing.Lock(),
+            "queues.Queue": multiprocessing.Queue(),
+            "sharedctypes.Synchronized": multiprocessing.Value("i"),
+            "sharedctypes.c_double_Array_2": multiprocessing.RawArray("d", 2),
+            "managers.DictProxy": manager.dict(),
+        }.items():
+            with pytest.raises(manyhands.CannotTravel, match=f"initargs.*{name}"):
+                manyhands.Pool(1, print, [shared]).imap(abs, [1])
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"processes": 0},
+        {"max_workers": 0},
+        {"maxtasksperchild": 0.5},
+        {"initializer": 1},
+        {"executor": manyhands.Executor(), "trust": 5},
+    ],
+)
+def test_a_wrong_option_is_named(options: dict[str, object]) -> None:
+    with pytest.raises((TypeError, ValueError), match=list(options)[-1]):
+        manyhands.Pool(**options)
