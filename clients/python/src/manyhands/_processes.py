@@ -44,7 +44,11 @@ class ProcessExecutor(Executor):
             workers=max_workers or settings.workers,
             most_calls=max_tasks_per_child,
         )
-        self._history = HISTORY
+        self._history, self._base = HISTORY, base
+
+    def _check_running(self) -> None:
+        super()._check_running()
+        self._base._check_running()
 
     def _history_of_map(self) -> History:
         return HISTORY
@@ -58,3 +62,5 @@ class ProcessExecutor(Executor):
             batch.release()
 
         super()._begin(batch, work_and_release)
+        # The `shutdown` of `local` must wait for it, before it ends the server.
+        self._base._batches.append(batch)
