@@ -1,5 +1,6 @@
 """Runs the command `manyhands`, which signs, verifies and reduces."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -65,23 +66,33 @@ class Command:
         )
         self.messages: list[str] = []
         self.error: dict[str, Any] | None = None
-        self.reader = threading.Thread(target=self.read, args=[on_message], daemon=True)
-        self.reader.start()
+        self.on_message = on_message
+        self.reader = threading.Thread(target=self.read, daemon=True)
+        # Python 3.12 starts no thread in an exit handler (see `atexit.register`).
+        with contextlib.suppress(RuntimeError):
+            self.reader.start()
 
-    def read(self, on_message: Callable[[str], object]) -> None:
+    def read(self) -> None:
         with piped(self.process.stderr) as lines:
-            for line in lines:
-                if line.startswith('{"error":'):
-                    self.error = json.loads(line)["error"]
-                else:
-                    self.messages.append(line.rstrip())
-                    on_message(line.rstrip())
+            self.note(lines)
+
+    def note(self, lines: Iterable[str]) -> None:
+        for line in lines:
+            if line.startswith('{"error":'):
+                self.error = json.loads(line)["error"]
+            else:
+                self.messages.append(line.rstrip())
+                self.on_message(line.rstrip())
 
     def interrupt(self) -> None:
         self.process.send_signal(signal.SIGINT)
 
     def output(self) -> str:
         """Waits for its end. Ends it if the wait is interrupted."""
+        if self.reader.ident is None:
+            output, messages = self.process.communicate()
+            self.note(messages.splitlines())
+            return output
         try:
             with piped(self.process.stdout) as stdout:
                 return stdout.read()
