@@ -176,6 +176,8 @@ class Pool:
         """Cancels all jobs. Results that have not arrived raise `manyhands.Error`."""
         with self._changed:
             self._state = State.TERMINATED
+            # In this state nothing else would limit how far `imap` reads.
+            self._reading.clear()
         self._executor.shutdown(wait=False)
         self._cancel()
 
