@@ -72,14 +72,29 @@ def test_a_wait_can_time_out_and_the_with_block_cancels_the_job() -> None:
 
 def test_python_exits_without_waiting_for_a_pool_and_cancels_its_job() -> None:
     script = (
-        "import manyhands, time\n"
+        "import manyhands, threading, time\n"
         f"pool = manyhands.Pool(trust={UNMET_TRUST})\n"
         "pool.apply_async(abs, [1])\n"
         "while not pool.jobs: time.sleep(0.02)\n"
-        "print(pool.jobs[0].id)"
+        "print(pool.jobs[0].id)\n"
+        # Python 3.12 does this in exit handlers.
+        "def refuse(_): raise RuntimeError\n"
+        "threading.Thread.start = refuse"
     )
-    id = subprocess.check_output([sys.executable, "-c", script], text=True, timeout=240)
-    assert manyhands.Executor().job(id.strip()).status()["state"] == "cancelled"
+    command = [sys.executable, "-c", script]
+    ran = subprocess.run(command, capture_output=True, text=True, timeout=240)
+    assert "Traceback" not in ran.stderr
+    assert manyhands.Executor().job(ran.stdout.strip()).status()["state"] == "cancelled"
+
+
+@pytest.mark.usefixtures("here")
+def test_an_executor_waits_for_its_pools_and_then_takes_no_more_of_their_work() -> None:
+    with manyhands.Executor() as executor:
+        pool = manyhands.Pool(executor=executor)
+        result = pool.map_async(abs, [-1])
+    assert result.get(0) == [1]
+    with pytest.raises(RuntimeError, match="after shutdown"):
+        pool.map(abs, [-1])
 
 
 @pytest.mark.usefixtures("here")
