@@ -63,7 +63,14 @@ fn write_structs() -> Result<(), String> {
         )
     };
     let mut structs = vec![embed("Programs", &programs), embed("Rewritten", &rewritten)];
-    structs.extend(HAS_PAGES.then(|| embed("Web", &folder.join("web"))));
+    if HAS_PAGES {
+        let web = output.join("web");
+        if web.exists() {
+            fs::remove_dir_all(&web).map_err(at(&web))?;
+        }
+        copy_smallest_forms(&folder.join("web"), &web).map_err(at(&web))?;
+        structs.push(embed("Web", &web));
+    }
     let file = output.join("files.rs");
     fs::write(&file, structs.concat()).map_err(at(&file))
 }
@@ -91,6 +98,24 @@ fn rewrite_programs(programs: &Path, rewritten: &Path) -> Result<(), String> {
         let made = rewrite(&module).map_err(|error| format!("{}: {error}", original.display()))?;
         let file = rewritten.join(folder.file_name()).with_extension("wasm");
         fs::write(&file, made.module).map_err(at(&file))?;
+    }
+    Ok(())
+}
+
+/// Copies a folder without the files that it also has in compressed form.
+fn copy_smallest_forms(from: &Path, to: &Path) -> io::Result<()> {
+    if !from.exists() {
+        return Ok(());
+    }
+    fs::create_dir(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let (path, copy) = (entry.path(), to.join(entry.file_name()));
+        if path.is_dir() {
+            copy_smallest_forms(&path, &copy)?;
+        } else if !path.with_added_extension("br").exists() {
+            fs::copy(path, copy)?;
+        }
     }
     Ok(())
 }

@@ -5,15 +5,19 @@ mod preview;
 
 use crate::files::Web;
 use axum::Router;
+use axum::body::Bytes;
 use axum::extract::{Path, Request};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
+use brotli_decompressor::BrotliDecompress;
 use rust_embed::EmbeddedFile;
 use server::content_coding::accepts;
 use server::etag::has_etag;
 use server::preview::Preview;
 use shared::ids::Digest;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 
 /// Content security policy: scripts, styles and sockets from this site only, no inline code, no
 /// frames. Scripts are sent with it too, because a worker follows the policy of its own script.
@@ -134,12 +138,16 @@ fn written(file: &EmbeddedFile, preview: &Preview, behind: Behind) -> String {
 /// Address of the file `STEM-HASH.ENDING`. `None` if the binary was built without the pages.
 pub(crate) fn asset_path(stem: &str, ending: &str) -> Option<String> {
     let (start, end) = (format!("assets/{stem}-"), format!(".{ending}"));
-    let file = Web::iter().find(|path| path.starts_with(&start) && path.ends_with(&end))?;
+    let mut paths = Web::iter().map(|path| path.trim_end_matches(".br").to_owned());
+    let file = paths.find(|path| path.starts_with(&start) && path.ends_with(&end))?;
     Some(format!("/{file}"))
 }
 
 async fn asset(Path(name): Path<String>, headers: HeaderMap) -> Response {
-    let Some(file) = Web::get(&format!("assets/{name}")) else {
+    // The binary has only one form of each file.
+    let compressed = Web::get(&format!("assets/{name}.br"));
+    let is_compressed = compressed.is_some();
+    let Some(file) = compressed.or_else(|| Web::get(&format!("assets/{name}"))) else {
         return StatusCode::NOT_FOUND.into_response();
     };
     let policy = if name.starts_with(SANDBOX) {
@@ -147,7 +155,7 @@ async fn asset(Path(name): Path<String>, headers: HeaderMap) -> Response {
     } else {
         POLICY
     };
-    let mut response = serve(&name, &file, &headers);
+    let mut response = serve(&name, file, is_compressed, &headers);
     let policy = HeaderValue::from_static(policy);
     response
         .headers_mut()
@@ -156,13 +164,11 @@ async fn asset(Path(name): Path<String>, headers: HeaderMap) -> Response {
 }
 
 /// Serves a file, compressed if there is such a form and the browser accepts it.
-fn serve(name: &str, file: &EmbeddedFile, headers: &HeaderMap) -> Response {
-    let compressed = accepts(headers, "br")
-        .then(|| Web::get(&format!("assets/{name}.br")))
-        .flatten();
+fn serve(name: &str, file: EmbeddedFile, is_compressed: bool, headers: &HeaderMap) -> Response {
+    let sends_brotli = is_compressed && accepts(headers, "br");
     let sha256 = shared::ids::to_hex(&file.metadata.sha256_hash());
     // The two forms of a file are two representations, so each has its own ETag.
-    let form = if compressed.is_some() { "-br" } else { "" };
+    let form = if sends_brotli { "-br" } else { "" };
     let etag = format!("\"{sha256}{form}\"");
     let is_known = has_etag(headers, &etag);
     let etag = HeaderValue::from_str(&etag).expect("hex in quotes is a header value");
@@ -175,14 +181,24 @@ fn serve(name: &str, file: &EmbeddedFile, headers: &HeaderMap) -> Response {
         return (StatusCode::NOT_MODIFIED, caching).into_response();
     }
     let content_type = [(header::CONTENT_TYPE, media_type(name))];
-    match compressed {
-        Some(compressed) => {
-            let coding = [(header::CONTENT_ENCODING, "br")];
-            let body = compressed.data.into_owned();
-            (caching, content_type, coding, body).into_response()
-        }
-        None => (caching, content_type, file.data.clone().into_owned()).into_response(),
+    if is_compressed && !sends_brotli {
+        return (caching, content_type, decompressed(name, &file)).into_response();
     }
+    let coding = sends_brotli.then_some([(header::CONTENT_ENCODING, "br")]);
+    (caching, content_type, coding, file.data).into_response()
+}
+
+/// Decompresses each file only once, so that requests cannot keep the server busy.
+fn decompressed(name: &str, file: &EmbeddedFile) -> Bytes {
+    static FILES: Mutex<BTreeMap<String, Bytes>> = Mutex::new(BTreeMap::new());
+    let mut files = FILES.lock().unwrap_or_else(PoisonError::into_inner);
+    let decompress = || {
+        let mut bytes = Vec::new();
+        BrotliDecompress(&mut &*file.data, &mut bytes).expect("the build has compressed it");
+        bytes.into()
+    };
+    let bytes = files.entry(name.to_owned()).or_insert_with(decompress);
+    bytes.clone()
 }
 
 fn media_type(name: &str) -> &'static str {
@@ -291,6 +307,7 @@ mod tests {
     async fn files_keep_their_names_for_ever_and_the_sandbox_has_a_policy_of_its_own() {
         assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
         for name in Web::iter().filter_map(|path| path.strip_prefix("assets/").map(str::to_owned)) {
+            let name = name.trim_end_matches(".br");
             let response = ask(Method::GET, &format!("/assets/{name}")).await;
             assert_eq!(response.headers()[header::CACHE_CONTROL], IMMUTABLE);
             let expected = if name.starts_with("sandbox-") {
@@ -300,10 +317,10 @@ mod tests {
             };
             assert_eq!(policy(&response), expected, "{name}");
             let found = &response.headers()[header::CONTENT_TYPE];
-            assert!(
-                found != "application/octet-stream" || name.rsplit('.').next() == Some("br"),
-                "{name}"
-            );
+            assert_ne!(found, "application/octet-stream", "{name}");
+            let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
+            let hash = Digest::of(&body).to_string();
+            assert!(name.contains(&hash[..16]), "{name} has the hash {hash}");
         }
     }
 
