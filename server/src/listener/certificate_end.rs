@@ -88,8 +88,11 @@ mod tests {
         let warning = |at| end.warning(UnixMs(at));
         assert_eq!(warning(ends_at - 8 * DAY_MS), None);
         let soon = warning(ends_at - 6 * DAY_MS).unwrap();
-        assert!(soon.contains("ends soon (2030-01-01 00:00 UTC)"), "{soon}");
+        assert!(
+            soon.contains("expires soon (2030-01-01 00:00 UTC)"),
+            "{soon}"
+        );
         let late = warning(ends_at).unwrap();
-        assert!(late.contains("has ended"), "{late}");
+        assert!(late.contains("has expired"), "{late}");
     }
 }
