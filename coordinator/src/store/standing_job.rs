@@ -201,7 +201,11 @@ impl Store {
         lease: &Lease,
         standing: &NewStandingJob,
     ) -> Result<()> {
-        let blobs = self.prepare_standing(standing).await?;
+        let blobs = match self.prepare_standing(standing).await {
+            // The rebuilding repairs the file list later, and then adds its blobs.
+            Err(error) if error.is_damage() => Vec::new(),
+            prepared => prepared?,
+        };
         let mut tx = self.tx("order_add_again").await?;
         lease.check(&mut tx).await?;
         add(&mut tx, standing, &blobs).await?;

@@ -68,12 +68,12 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
         signed: standing.encode(),
         ..naming
     };
-    let lease = take_lease(&store).await;
-    store.standing_add_again(&lease, &standing).await.unwrap();
-    let rebuilding = super::rebuilding(&world, &store).await;
     let folder = store.blob_store().unwrap().location().folder().unwrap();
     std::fs::remove_dir_all(folder).unwrap();
     std::fs::create_dir(folder).unwrap();
+    let lease = take_lease(&store).await;
+    store.standing_add_again(&lease, &standing).await.unwrap();
+    let rebuilding = super::rebuilding(&world, &store).await;
     rebuilding.fetch_inputs().await.unwrap();
     let found = store.job_get(id).await.unwrap().unwrap();
     assert_eq!(found.stage, JobStage::Running);
