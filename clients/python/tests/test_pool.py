@@ -20,7 +20,7 @@ import pytest
 
 import manyhands
 import without_server
-from manyhands import _batch, _pool_results
+from manyhands import _batch, _job_files, _pool_results
 from test_executor import UNMET_TRUST, until
 from travelling import inverse
 
@@ -141,7 +141,7 @@ def test_imap_waits_for_its_input_keeps_its_variables_and_survives_errors() -> N
 def test_imap_reads_an_endless_iterable_only_so_far_ahead(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _batch.TASKS)
+    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _job_files.TASKS)
     numbers = itertools.count()
     with manyhands.Pool() as pool:
         results = pool.imap_unordered(abs, numbers)

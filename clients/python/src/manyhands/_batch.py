@@ -12,29 +12,20 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
 
-from . import _answers, _imports, _progress, _seeds, _task
+from . import _answers, _imports, _job_files, _progress, _seeds, _task
 from ._answers import Call
 from ._changes import Changes
 from ._command import Command
-from ._errors import CannotTravel, Error
-from ._job import CALLS, JOB_ID, Job, Server
+from ._errors import Error
+from ._job import JOB_ID, Job, Server
 from ._pickling import PROTOCOL, Outdated, SentGenerator, Store
 from ._snapshot import Snapshot
 from ._values import text
 
 T = TypeVar("T")
 
-# Calls are spread over at least half as many tasks, and over more if they are heavy.
-TASKS = 64
 # Each task loads all snapshots of its job. So those after the first may add only this.
 MOST_CHANGED_BYTES = 8 << 20
-# Modules of this package that tasks get.
-TRAVELLING = ("_task.py", "_task_random.py", "_values.py")
-# The user's own modules may import this package.
-PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
-Executor = Job = Pool = local = object
-"""
-SCRIPT = "from manyhands import _task\n\n_task.start()\nmap = _task.run\n"
 # The modules of the standard library that are there to draw random numbers.
 RANDOM_MODULES = {"random", "secrets", "uuid"}
 
@@ -278,7 +269,8 @@ class Batch:
         """Returns None if all futures were cancelled meanwhile."""
         server = self.settings.server
         with tempfile.TemporaryDirectory() as folder:
-            args = ["job", "submit", *self.settings.flags, *self.write(Path(folder))]
+            named = _job_files.write(self, Path(folder))
+            args = ["job", "submit", *self.settings.flags, *named]
             with self.lock:
                 if self.is_unwanted():
                     return None
@@ -296,52 +288,6 @@ class Batch:
                 return job
         cancel_quietly(job)
         return None
-
-    def write(self, folder: Path) -> list[str]:
-        """Writes the job's files, and returns the flags that name them."""
-        settings, package = self.settings, folder / "manyhands"
-        modules = {name for one in self.snapshots for name in one.pickles.modules}
-        packages, own = _imports.sort(modules, settings.packages)
-        (folder / CALLS).mkdir(parents=True)
-        (package / "__init__.py").write_text(PACKAGE)
-        for name in TRAVELLING:
-            (package / name).write_bytes(Path(__file__).with_name(name).read_bytes())
-        (folder / _task.SETUP).write_bytes(self.setup)
-        links = {**{place.name: place for place in own.values()}, **settings.files}
-        for name, place in sorted(links.items()):
-            link = folder / name
-            if link.resolve() == place.resolve():
-                continue  # It lies in a folder that is linked already.
-            is_free = (
-                link.resolve().is_relative_to(folder.resolve()) and not link.exists()
-            )
-            if not is_free or link.is_relative_to(package):
-                raise CannotTravel(f"{place} cannot travel, because ./{name} is taken")
-            link.parent.mkdir(parents=True, exist_ok=True)
-            link.symlink_to(place)
-        # The command sends the modules that the script imports.
-        imports = "".join(f"if False: import {name}\n" for name in own)
-        (folder / "manyhands_job.py").write_text(imports + SCRIPT, "utf-8")
-        # No task has lines of two files. A power of two keeps the cuts as calls are added.
-        tasks = max(TASKS, 2 * settings.workers)
-        size = 1 << ((len(self.calls) - 1) // tasks).bit_length()
-        size = self.chunksize or min(size, settings.most_calls or size)
-        per_file = len(self.calls) if self.chunksize else size
-        for start in range(0, len(self.calls), per_file):
-            lines = (line + "\n" for line, _, _ in self.calls[start : start + per_file])
-            (folder / CALLS / f"{start:012}").write_text("".join(lines))
-        return [
-            "--function=manyhands_job.py",
-            f"--input={CALLS}",
-            *([f"--split=lines:count={size}"] if self.chunksize else []),
-            *(f"--files={name}" for name in [_task.SETUP, *settings.files]),
-            *(f"--with={requirement}" for requirement in packages),
-            *(
-                [f"--requirements={settings.requirements}"]
-                if settings.requirements
-                else []
-            ),
-        ]
 
 
 def cancel_quietly(job: Job) -> None:

@@ -10,8 +10,9 @@ from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ._answers import Call
-from ._batch import TASKS, Batch
+from ._batch import Batch
 from ._errors import Error
+from ._job_files import TASKS
 
 if TYPE_CHECKING:
     from ._pool import Pool

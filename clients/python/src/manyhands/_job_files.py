@@ -1,0 +1,62 @@
+"""The files of a job of calls: its script, modules, data and input lines."""
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from . import _imports, _task
+from ._errors import CannotTravel
+from ._job import CALLS
+
+if TYPE_CHECKING:
+    from ._batch import Batch
+
+# Calls are spread over at least half as many tasks, and over more if they are heavy.
+TASKS = 64
+# Modules of this package that tasks get.
+TRAVELLING = ("_task.py", "_task_random.py", "_values.py")
+# The user's own modules may import this package.
+PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
+Executor = Job = Pool = local = object
+"""
+SCRIPT = "from manyhands import _task\n\n_task.start()\nmap = _task.run\n"
+
+
+def write(batch: "Batch", folder: Path) -> list[str]:
+    """Writes the job's files, and returns the flags that name them."""
+    settings, package = batch.settings, folder / "manyhands"
+    modules = {name for one in batch.snapshots for name in one.pickles.modules}
+    packages, own = _imports.sort(modules, settings.packages)
+    (folder / CALLS).mkdir(parents=True)
+    (package / "__init__.py").write_text(PACKAGE)
+    for name in TRAVELLING:
+        (package / name).write_bytes(Path(__file__).with_name(name).read_bytes())
+    (folder / _task.SETUP).write_bytes(batch.setup)
+    links = {**{place.name: place for place in own.values()}, **settings.files}
+    for name, place in sorted(links.items()):
+        link = folder / name
+        if link.resolve() == place.resolve():
+            continue  # It lies in a folder that is linked already.
+        is_free = link.resolve().is_relative_to(folder.resolve()) and not link.exists()
+        if not is_free or link.is_relative_to(package):
+            raise CannotTravel(f"{place} cannot travel, because ./{name} is taken")
+        link.parent.mkdir(parents=True, exist_ok=True)
+        link.symlink_to(place)
+    # The command sends the modules that the script imports.
+    imports = "".join(f"if False: import {name}\n" for name in own)
+    (folder / "manyhands_job.py").write_text(imports + SCRIPT, "utf-8")
+    # No task has lines of two files. A power of two keeps the cuts as calls are added.
+    tasks = max(TASKS, 2 * settings.workers)
+    size = 1 << ((len(batch.calls) - 1) // tasks).bit_length()
+    size = batch.chunksize or min(size, settings.most_calls or size)
+    per_file = len(batch.calls) if batch.chunksize else size
+    for start in range(0, len(batch.calls), per_file):
+        lines = (line + "\n" for line, _, _ in batch.calls[start : start + per_file])
+        (folder / CALLS / f"{start:012}").write_text("".join(lines))
+    return [
+        "--function=manyhands_job.py",
+        f"--input={CALLS}",
+        *([f"--split=lines:count={size}"] if batch.chunksize else []),
+        *(f"--files={name}" for name in [_task.SETUP, *settings.files]),
+        *(f"--with={requirement}" for requirement in packages),
+        *([f"--requirements={settings.requirements}"] if settings.requirements else []),
+    ]
