@@ -27,6 +27,7 @@ mod heartbeats;
 mod keys;
 mod leading;
 mod lost_blobs;
+mod rate_limit;
 mod rebuilding;
 mod replicator;
 mod round;
@@ -47,6 +48,7 @@ use copying::InputCopier;
 use heartbeats::{Head, Heartbeats};
 use lost_blobs::Lacking;
 use platform::clock::Clock;
+use rate_limit::RateLimit;
 use replicator::{NodeAnswer, Replicator};
 use server::outage::{self, Outage};
 use shared::ids::{AckKey, ChainId, Digest};
@@ -70,7 +72,7 @@ const MAX_ANSWERS: usize = 1024;
 pub struct SealerConfig {
     /// SHA-256 of the ledger's origin.
     pub chain: ChainId,
-    /// How long an entry waits for others before its block is cut.
+    /// Longest time for which an entry waits for others before its block is cut.
     pub block_timeout: Duration,
     /// Longest time without new cosignatures of the last block.
     pub heartbeat: Duration,
@@ -192,6 +194,8 @@ pub struct Sealer {
     copying: InputCopier,
     /// Time since which entries wait for the next block.
     pending_since: Option<Instant>,
+    /// Counts all blocks, and limits those that are cut before their timeout.
+    block_rate: RateLimit,
     heartbeats: Heartbeats,
     /// The encoded Policy 0.
     policy_zero: Arc<[u8]>,
@@ -245,6 +249,7 @@ impl Sealer {
             every: config.heartbeat,
         });
         let copying = InputCopier::new(store.clone(), &members, policy.text.threshold());
+        let block_rate = RateLimit::new(config.block_timeout);
         Ok(Self {
             config,
             store: store.reserved(),
@@ -265,6 +270,7 @@ impl Sealer {
             answers,
             copying,
             pending_since: None,
+            block_rate,
             heartbeats,
             policy_zero,
             _replicas: replicas,

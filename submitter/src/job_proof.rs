@@ -27,8 +27,10 @@ use std::time::Duration;
 
 /// How long the newest checkpoint may lack entries that the server says are stored.
 const TIMEOUT: Duration = Duration::from_mins(2);
-/// Time between two polls. Storage nodes get a block's certificate about a second after it was
-/// made.
+/// Time before the second poll, which then doubles. A quiet ledger needs only a few milliseconds
+/// to give its storage nodes a block's certificate.
+const FIRST_PAUSE: Duration = Duration::from_millis(10);
+/// Longest time between two polls.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Wait this long before telling the user.
 const SILENCE: Duration = Duration::from_secs(5);
@@ -163,7 +165,7 @@ impl JobProof {
     ) -> Result<Proven, LedgerError> {
         let transport = client.transport();
         let began = transport.elapsed();
-        let mut is_announced = false;
+        let (mut is_announced, mut pause) = (false, FIRST_PAUSE);
         loop {
             // Reading the checkpoint costs less than a bundle that is too old.
             let (_, newest) = reader::newest(log.paths()).await?;
@@ -176,7 +178,8 @@ impl JobProof {
                 transport.notice("Waiting for the storage nodes' newest checkpoint");
                 is_announced = true;
             }
-            transport.wait(LOOK_EVERY).await;
+            transport.wait(pause).await;
+            pause = LOOK_EVERY.min(pause * 2);
         }
     }
 

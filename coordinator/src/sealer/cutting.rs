@@ -1,5 +1,6 @@
 //! Cuts the next block from the queue (LEDGER.md section 4): at 500 entries, at 2 MiB, or when the
-//! first entry has waited for the block timeout.
+//! first entry has waited for the block timeout. A quiet ledger records the start and the end of a
+//! job at once.
 
 use super::ban_evidence::BlockEvidence;
 use super::block::{Block, new_block};
@@ -50,6 +51,7 @@ impl Sealer {
                 let Some(block) = self.cut(queued).await? else {
                     continue;
                 };
+                self.block_rate.count(now);
                 // The entries that did not fit are already waiting.
                 self.pending_since = next.is_full.then_some(now);
                 return Ok(block);
@@ -70,17 +72,20 @@ impl Sealer {
     }
 
     /// Time for cutting the next block: at once if it is full, otherwise one block timeout after
-    /// its first entry came.
+    /// its first entry came. If a job waits for it, it is cut as early as `block_rate` allows.
     pub(super) fn cut_at(&mut self, next: Option<NextBlock>, now: Instant) -> Option<Instant> {
         let Some(next) = next else {
             self.pending_since = None;
             return None;
         };
         let since = *self.pending_since.get_or_insert(now);
+        let timeout_at = since + self.config.block_timeout;
         Some(if next.is_full {
             now
+        } else if next.is_awaited {
+            timeout_at.min(self.block_rate.next_at(now))
         } else {
-            since + self.config.block_timeout
+            timeout_at
         })
     }
 

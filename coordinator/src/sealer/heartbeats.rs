@@ -6,6 +6,7 @@
 //! keeps its old cosignature. If the new certificate cannot be stored, the old one stays in use
 //! until the next round.
 
+use super::rate_limit::RateLimit;
 use super::{Member, Policy};
 use crate::store::{Lease, Store};
 use platform::clock::Clock;
@@ -24,7 +25,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 const QUIET: Duration = Duration::from_secs(1);
 /// Time for their answers.
 const TIMEOUT: Duration = Duration::from_secs(2);
-/// Pause between two certificates for one storage node. If several blocks follow each other
+/// Average pause between two certificates for one storage node. If many blocks follow each other
 /// closely, it gets only the last one's.
 const REST: Duration = Duration::from_millis(250);
 /// Retry delay for a storage node that does not answer or lacks the block: the first one, which
@@ -226,6 +227,7 @@ struct Showing {
 
 impl Showing {
     async fn run(self, mut heads: watch::Receiver<Shown>, answers: mpsc::Sender<Cosignature>) {
+        let mut rate = RateLimit::new(REST);
         while heads.changed().await.is_ok() {
             let mut wait = RETRY.0;
             loop {
@@ -248,7 +250,9 @@ impl Showing {
                 }
                 wait = (wait * 2).min(RETRY.1);
             }
-            sleep(REST).await;
+            let now = Instant::now();
+            rate.count(now);
+            sleep_until(rate.next_at(now)).await;
         }
     }
 

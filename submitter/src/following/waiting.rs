@@ -37,9 +37,10 @@ impl<'a, T: Transport> Waiting<'a, T> {
         let transport = client.transport();
         if let Some(read_at) = self.read_at {
             self.until_changed(read_at + EVERY).await;
-            // Read the events that follow at once, so that they do not pile up.
+            // Read the events that follow at once, so that they do not pile up. None follows
+            // the end of the job.
             let end = read_at + LEAST_PAUSE;
-            while transport.elapsed() < end {
+            while transport.elapsed() < end && !self.events.has_ended() {
                 self.until_changed(end).await;
             }
         }

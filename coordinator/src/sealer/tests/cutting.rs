@@ -49,13 +49,37 @@ async fn a_few_entries_are_cut_a_time_after_the_first_of_them() {
     let (mut sealer, _reports) = world.sealer(timeout, world.links()).await;
     let began = Instant::now();
     let later = began + Duration::from_millis(200);
-    let next = |is_full| Some(NextBlock { last: 1, is_full });
+    let next = |is_full| {
+        Some(NextBlock {
+            last: 1,
+            is_full,
+            is_awaited: false,
+        })
+    };
     assert_eq!(sealer.cut_at(None, began), None);
     assert_eq!(sealer.cut_at(next(false), began), Some(began + timeout));
     assert_eq!(sealer.cut_at(next(false), later), Some(began + timeout));
     assert_eq!(sealer.cut_at(next(true), later), Some(later));
     assert_eq!(sealer.cut_at(None, later), None);
     assert_eq!(sealer.cut_at(next(false), later), Some(later + timeout));
+}
+
+#[tokio::test]
+async fn a_block_that_a_job_waits_for_is_cut_at_once_unless_the_ledger_is_busy() {
+    let world = World::new().await;
+    let timeout = Duration::from_millis(250);
+    let (mut sealer, _reports) = world.sealer(timeout, world.links()).await;
+    let now = Instant::now();
+    let next = Some(NextBlock {
+        last: 1,
+        is_full: false,
+        is_awaited: true,
+    });
+    assert_eq!(sealer.cut_at(next, now), Some(now));
+    for _ in 0..100 {
+        sealer.block_rate.count(now);
+    }
+    assert_eq!(sealer.cut_at(next, now), Some(now + timeout));
 }
 
 #[tokio::test]

@@ -1,8 +1,8 @@
 //! Blocks that the leader has cut. Each is recorded with its entries before it is sent to the
 //! storage nodes.
 
-use super::Queued;
 use super::read::{Query, select_queued, select_sizes};
+use super::{EntryKind, Queued};
 use crate::store::column::{concat, with_digests};
 use crate::store::{Lease, Result, Store, StoreError, Tx};
 use server::query::{Batch, Columns as _, big, bind, sql};
@@ -221,19 +221,30 @@ impl Store {
         let one_more = i64::from(max_entries).saturating_add(1);
         let sizes = bind!(with_ready(SIZES, ready), one_more);
         let (mut last, mut entries, mut bytes) = (None, 0, 0_u64);
+        let mut is_awaited = false;
         for row in sizes.fetch_all(&self.reader).await? {
             bytes = bytes.saturating_add(row.number("bytes")?);
             if let Some(last) = last
                 && (entries >= max_entries || bytes > max_bytes)
             {
                 let is_full = true;
-                return Ok(Some(NextBlock { last, is_full }));
+                return Ok(Some(NextBlock {
+                    last,
+                    is_full,
+                    is_awaited,
+                }));
             }
             last = Some(row.signed("num")?);
             entries += 1;
+            let kind = EntryKind::of_number(row.signed("kind")?);
+            is_awaited |= matches!(kind, Some(EntryKind::Job | EntryKind::Done));
         }
         let is_full = entries >= max_entries || bytes >= max_bytes;
-        Ok(last.map(|last| NextBlock { last, is_full }))
+        Ok(last.map(|last| NextBlock {
+            last,
+            is_full,
+            is_awaited,
+        }))
     }
 
     /// The entries of the next block: those up to queue number `last`.
@@ -301,6 +312,8 @@ pub struct NextBlock {
     pub last: i64,
     /// Whether no other entry fits, so that the block need not wait for more.
     pub is_full: bool,
+    /// Whether it has a Job or a Done, so that a job cannot start or end before it is stored.
+    pub is_awaited: bool,
 }
 
 /// Whose inputs storage nodes must hold before its entry is cut.
