@@ -22,6 +22,7 @@ mod shown_source;
 mod sources;
 pub(crate) mod staged;
 mod standing;
+mod streaming;
 mod trust;
 mod waiting;
 mod wrong_result;

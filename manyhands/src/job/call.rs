@@ -7,6 +7,7 @@ use super::result::OutputArgs;
 use super::reuse::ReuseArgs;
 use super::standing::StandingArgs;
 use super::submit::SubmitArgs;
+use super::trial::TrialArgs;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::own_function::FunctionArgs;
@@ -56,6 +57,7 @@ impl CallArgs {
             tool: self.tool,
             rerun: RerunArgs::default(),
             reuse: ReuseArgs::default(),
+            trial: TrialArgs::default(),
             standing: StandingArgs::default(),
             trust: self.trust,
             policy: None,

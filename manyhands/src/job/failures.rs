@@ -121,7 +121,7 @@ async fn add_labels(client: &ApiClient, id: JobId, groups: &mut [FailureGroup]) 
 }
 
 /// The log of a task that several of its volunteers, and most of them, have sent alike.
-async fn agreed_log(session: &Session, job: JobId, task: u32) -> Option<String> {
+pub(super) async fn agreed_log(session: &Session, job: JobId, task: u32) -> Option<String> {
     let log = session.client.task_log(job, task).await.ok()?;
     let texts = || log.entries.iter().map(|entry| &entry.stderr);
     let half = (log.entries.len() / 2).max(1);

@@ -3,9 +3,11 @@
 
 mod advice;
 mod output_args;
+mod stream;
 mod writing;
 
 pub(crate) use output_args::OutputArgs;
+pub(super) use stream::TaskStream;
 
 use super::failures::{OwnFiles, tell_failures};
 use super::progress::TaskBar;
@@ -22,12 +24,15 @@ use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{ChainId, JobId};
 use shared::job::{Job, SignedJob};
+use shared::program::manifest::Reduce;
 use shared::program::notes::Notes;
 use shared::submitter::equal_runs::EqualRuns;
+use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_results::{Incomplete, incomplete};
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
 use shared::text::plural::{counted, counted_as};
 use std::sync::Arc;
+use std::time::Instant;
 use submitter::collection::{Collection, Publication};
 use submitter::connection::ApiClient;
 use submitter::exported::Exported;
@@ -77,6 +82,19 @@ fn success_codes(
     (codes, program.notes.clone())
 }
 
+/// Prepares the reduce stage. A stream has none, so its program is not loaded.
+fn prepare_reduction(
+    args: &OutputArgs,
+    program: &JobProgram,
+    job: &Job,
+    success: SuccessCodes,
+) -> Result<SpooledReduction> {
+    if args.is_streamed {
+        return Ok(SpooledReduction::new(Reduce::None, Joining::Bytes, None));
+    }
+    Ok(program.reduction(job, success, || args.engine.for_reducing())?)
+}
+
 /// Fails early if the result can have no header. A job with files may turn out to be a sweep, whose
 /// table has its own.
 fn check_header(args: &OutputArgs, notes: &Notes, job: &Job) -> Result<()> {
@@ -119,13 +137,16 @@ impl ResultCollector {
         let client = &session.client;
         let view = client.job(id).await?;
         let job = Arc::new(verified_job(client, &view).await?);
-        let program = JobProgram::fetch(client, &view.program, id, job.job()).await?;
+        let program = if args.is_streamed {
+            JobProgram::fetch_notes(client, &view.program, job.job()).await?
+        } else {
+            JobProgram::fetch(client, &view.program, id, job.job()).await?
+        };
         let signed = (client.chain(), job.job());
         let about = read_notes(&program, signed, &session.console);
         check_header(args, &about, job.job())?;
         let (success, notes) = success_codes(args, &program, about.clone());
-        let reduction =
-            program.reduction(job.job(), success.clone(), || args.engine.for_reducing())?;
+        let reduction = prepare_reduction(args, &program, job.job(), success.clone())?;
         let mut collection = Collection::on(Spool::new(&session.scratch)?, job);
         collection.accept(success);
         if let Some(JobNotes { prog, index, .. }) = notes.clone() {
@@ -158,8 +179,7 @@ impl ResultCollector {
         let about = read_notes(&program, signed, console);
         check_header(args, &about, job.job())?;
         let (success, notes) = success_codes(args, &program, about.clone());
-        let reduction =
-            program.reduction(job.job(), success.clone(), || args.engine.for_reducing())?;
+        let reduction = prepare_reduction(args, &program, job.job(), success.clone())?;
         collection.accept(success);
         exported.read_into(&mut collection).await?;
         Ok(Self {
@@ -178,20 +198,30 @@ impl ResultCollector {
         self.jobs.as_ref().map(|jobs| &jobs.view)
     }
 
-    /// Collects results until the job and its reruns have ended.
-    pub(super) async fn wait(&mut self, session: &Session) -> Result<()> {
+    /// Collects results until the job and its reruns have ended. A `stream` gets them meanwhile,
+    /// except for the last ones, which [`finish`](Self::finish) prints.
+    pub(super) async fn wait(
+        &mut self,
+        session: &Session,
+        mut stream: Option<&mut TaskStream>,
+    ) -> Result<()> {
         let mut waited = Vec::new();
         loop {
             let mut jobs = self.collection.jobs();
             let next = jobs.find(|job| !waited.contains(&job.id())).cloned();
             drop(jobs);
             let Some(next) = next else { return Ok(()) };
-            self.wait_for(session, &next).await?;
+            self.wait_for(session, &next, stream.as_deref_mut()).await?;
             waited.push(next.id());
         }
     }
 
-    async fn wait_for(&mut self, session: &Session, job: &VerifiedJob) -> Result<()> {
+    async fn wait_for(
+        &mut self,
+        session: &Session,
+        job: &VerifiedJob,
+        mut stream: Option<&mut TaskStream>,
+    ) -> Result<()> {
         let client = &session.client;
         let mut bar = TaskBar::new(&session.console, job.job().task_count);
         let mut waiting = Waiting::new(client, job.id());
@@ -203,17 +233,43 @@ impl ResultCollector {
             jobs.update(view);
             if has_ended {
                 jobs.update_subsets(client, &mut self.collection).await?;
+                // Results must not wait for a rerun of other tasks.
+                let stream = stream.filter(|_| !jobs.has_ended());
                 bar.say("verifying");
-                self.fetch(session).await?;
+                self.fetch_into(session, stream).await?;
                 bar.finish();
                 break;
             }
-            let worth_fetching = jobs.worth_fetching(&self.collection, enough_results);
+            let is_due = stream.as_deref().is_some_and(TaskStream::is_due);
+            let enough = |tasks| if is_due { 1 } else { enough_results(tasks) };
+            let worth_fetching = jobs.worth_fetching(&self.collection, enough);
             if !worth_fetching.is_empty() {
-                self.fetch(session).await?;
+                self.fetch_into(session, stream.as_deref_mut()).await?;
             }
         }
         Ok(())
+    }
+
+    /// Like [`fetch`](Self::fetch). With a `stream`, also finds the new results on the ledger and
+    /// prints them.
+    async fn fetch_into(
+        &mut self,
+        session: &Session,
+        stream: Option<&mut TaskStream>,
+    ) -> Result<()> {
+        let began = Instant::now();
+        self.fetch(session).await?;
+        let Some(stream) = stream else { return Ok(()) };
+        if self.collection.used().open() > 0 {
+            Box::pin(proof::compare(session, &mut self.collection, None, "")).await?;
+        }
+        stream.pause_after(began.elapsed());
+        let printing = stream.print(
+            &mut self.collection,
+            (Some(session), &session.console),
+            false,
+        );
+        Box::pin(printing).await
     }
 
     /// Fetches, verifies and folds the results that are ready.
@@ -240,16 +296,31 @@ impl ResultCollector {
 
     /// Checks the certificates against the ledger, writes the reduced result and returns a JSON
     /// summary. Without a `session` there is no ledger to check against. `again` is the command to
-    /// repeat this, for error messages.
+    /// repeat this, for error messages. A `stream` gets the remaining tasks instead of a result.
     pub(super) async fn finish(
         mut self,
         args: &OutputArgs,
         session: Option<&Session>,
+        stream: Option<&mut TaskStream>,
         (json, console): (bool, &Console),
         again: &str,
     ) -> Result<Value> {
         let without = incomplete(self.collection.tasks());
-        if let Some(without) = without.as_ref().filter(|_| !args.partial) {
+        let fails = without.is_some() && !args.partial;
+        let has_lines = stream.is_some() && !self.collection.used().is_empty();
+        let on_ledger = match session.filter(|_| !fails || has_lines) {
+            Some(session) => {
+                // A result that was streamed may have been declared void since.
+                self.collection.used_mut().reopen();
+                let save = args.proof.as_deref().filter(|_| !fails);
+                Some(proof::compare(session, &mut self.collection, save, again).await?)
+            }
+            None => None,
+        };
+        if let Some(stream) = stream {
+            Box::pin(stream.print(&mut self.collection, (session, console), true)).await?;
+        }
+        if let Some(without) = without.as_ref().filter(|_| fails) {
             if let Some(session) = session
                 && !tell_failures(session, self.collection.job().id(), &self.own_files).await
             {
@@ -262,13 +333,6 @@ impl ResultCollector {
             };
             return Err(with_exit(exit, self.why_incomplete(without, session)));
         }
-        let on_ledger = match session {
-            Some(session) => {
-                let (collection, save) = (&mut self.collection, args.proof.as_deref());
-                Some(proof::compare(session, collection, save, again).await?)
-            }
-            None => None,
-        };
         let output = Output::of(args.output.as_deref(), json);
         let written = if args.wants_result() {
             Box::pin(self.fetch_files(session, console)).await?;

@@ -4,14 +4,15 @@
 use super::expired::explain_expired;
 use super::page::SharedPage;
 use super::program_notice::program_notice;
-use super::result::{OutputArgs, ResultCollector};
+use super::result::{OutputArgs, ResultCollector, TaskStream};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME, Session};
 use crate::failure::usage;
+use crate::print::line;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
-use serde_json::Value;
+use serde_json::{Value, json};
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
 use shared::ledger::bundle::VOID_CERT_RULE;
@@ -28,6 +29,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --wait --output counts.tsv\n  \
     manyhands job results JOB --output counts.tsv --proof counts.bundle\n  \
     manyhands job results JOB --output-dir results\n  \
+    manyhands job results JOB --wait --stream > tasks.jsonl\n  \
     manyhands job results JOB --partial > so-far.tsv\n  \
     manyhands job results JOB --success-exit-codes 10,20 --output answers.txt\n  \
     manyhands job results --from exported --output counts.tsv\n  \
@@ -50,6 +52,12 @@ pub(crate) struct ResultsArgs {
     /// Wait until the job ends
     #[arg(long, help_heading = "Result", conflicts_with = "from")]
     wait: bool,
+    /// Print a line of JSON for each task as soon as it is verified, instead of one result
+    #[arg(long, help_heading = "Result", conflicts_with_all = ["output", "output_dir", "format", "header", "engine"])]
+    stream: bool,
+    /// With --stream, also print the input of every task
+    #[arg(long, help_heading = "Result", conflicts_with_all = ["from", "link"])]
+    with_input: bool,
     /// Read the job offline from a directory written by `job export`
     #[arg(long, help_heading = "Result", value_name = "DIR")]
     from: Option<PathBuf>,
@@ -66,9 +74,14 @@ pub(crate) struct ResultsArgs {
 impl ResultsArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let print = self.coordinator.print();
-        self.output.check()?;
+        if self.with_input && !self.stream {
+            return Err(usage("--with-input needs --stream"));
+        }
+        let mut output = self.output.clone();
+        output.is_streamed = self.stream;
+        output.check()?;
         let summary = match (&self.from, &self.job) {
-            (Some(_), _) if self.output.proof.is_some() => {
+            (Some(_), _) if output.proof.is_some() => {
                 return Err(usage(
                     "--proof needs a coordinator and does not work with --from",
                 ));
@@ -82,47 +95,53 @@ impl ResultsArgs {
                 }
                 let spool = Spool::new(&self.coordinator.scratch()?)?;
                 let collection = Collection::on(spool, verified);
-                let reading =
-                    ResultCollector::offline(&exported, collection, &self.output, console);
+                let reading = ResultCollector::offline(&exported, collection, &output, console);
                 let directory = directory.display();
                 let again = format!("manyhands job results --from {directory} --output FILE");
                 let how = (print.is_json(), console);
-                let finishing = reading.await?.finish(&self.output, None, how, &again);
+                let mut stream = self.task_stream();
+                let collecting = reading.await?;
+                let finishing = collecting.finish(&output, None, stream.as_mut(), how, &again);
                 finishing.await?
             }
             (None, Some(job)) => {
                 let job = job.resolve(&self.coordinator, console).await?;
-                self.read_from_coordinator(job, console).await?
+                self.read_from_coordinator(job, &output, console).await?
             }
             (None, None) => match &self.link {
-                Some(shared) => self.read_from_coordinator(shared.job, console).await?,
+                Some(shared) => {
+                    self.read_from_coordinator(shared.job, &output, console)
+                        .await?
+                }
                 None => return Err(usage("give a JOB, --from DIR or --link URL")),
             },
         };
-        if print.is_json() {
-            return print.show(&summary, String::new);
+        if !print.is_json() {
+            return Ok(());
         }
-        Ok(())
+        if self.stream {
+            return line(&json!({ "summary": summary }).to_string());
+        }
+        print.show(&summary, String::new)
+    }
+
+    fn task_stream(&self) -> Option<TaskStream> {
+        self.stream.then(|| TaskStream::new(self.with_input))
     }
 
     /// Writes the result from a coordinator. Starts again if a certificate was declared void in the
     /// meantime.
-    async fn read_from_coordinator(&self, job: JobId, console: &Console) -> Result<Value> {
-        let is_json = self.coordinator.print().is_json();
+    async fn read_from_coordinator(
+        &self,
+        job: JobId,
+        output: &OutputArgs,
+        console: &Console,
+    ) -> Result<Value> {
+        let mut stream = self.task_stream();
         let mut tries = TRIES;
         loop {
-            let fetched = self.fetch(job, console).await;
-            let (collecting, session) =
-                fetched.inspect_err(|error| self.suggest_storage_node(job, error, console))?;
-            let again = match &self.link {
-                // Messages may be kept in a log, and the link is a secret.
-                Some(_) => "manyhands job results --link URL --output FILE".to_owned(),
-                None => again(job),
-            };
-            let how = (is_json, console);
-            let finishing = collecting.finish(&self.output, Some(&session), how, &again);
             tries -= 1;
-            match finishing.await {
+            match Box::pin(self.read_once(job, output, stream.as_mut(), console)).await {
                 Err(error) if is_void(&error) && tries > 0 => {
                     console.say(
                         "A certificate was declared void in the meantime: reading the results again.",
@@ -131,6 +150,28 @@ impl ResultsArgs {
                 finished => return finished,
             }
         }
+    }
+
+    async fn read_once(
+        &self,
+        job: JobId,
+        output: &OutputArgs,
+        mut stream: Option<&mut TaskStream>,
+        console: &Console,
+    ) -> Result<Value> {
+        let fetched = self
+            .fetch(job, output, stream.as_deref_mut(), console)
+            .await;
+        let (collecting, session) =
+            fetched.inspect_err(|error| self.suggest_storage_node(job, error, console))?;
+        let again = match &self.link {
+            // Messages may be kept in a log, and the link is a secret.
+            Some(_) => "manyhands job results --link URL --output FILE".to_owned(),
+            None => again(job),
+        };
+        let how = (self.coordinator.print().is_json(), console);
+        let finishing = collecting.finish(output, Some(&session), stream, how, &again);
+        finishing.await
     }
 
     /// If the coordinator is unreachable, suggests to ask a storage node.
@@ -151,7 +192,13 @@ impl ResultsArgs {
         ));
     }
 
-    async fn fetch(&self, job: JobId, console: &Console) -> Result<(ResultCollector, Session)> {
+    async fn fetch(
+        &self,
+        job: JobId,
+        output: &OutputArgs,
+        stream: Option<&mut TaskStream>,
+        console: &Console,
+    ) -> Result<(ResultCollector, Session)> {
         let retry_time = if self.wait {
             RETRY_TIME
         } else {
@@ -172,7 +219,7 @@ impl ResultsArgs {
         console.set(format!(
             "Job {job} continues without this program; run the same command again to get its result."
         ));
-        match self.collect(&session, job).await {
+        match self.collect(&session, job, output, stream).await {
             Ok(collecting) => Ok((collecting, session)),
             Err(error) => {
                 let error = explain_expired(&session.client, job, error).await;
@@ -185,13 +232,22 @@ impl ResultsArgs {
         }
     }
 
-    async fn collect(&self, session: &Session, job: JobId) -> Result<ResultCollector> {
-        let mut collecting = ResultCollector::begin(session, job, &self.output).await?;
+    async fn collect(
+        &self,
+        session: &Session,
+        job: JobId,
+        output: &OutputArgs,
+        mut stream: Option<&mut TaskStream>,
+    ) -> Result<ResultCollector> {
+        let mut collecting = ResultCollector::begin(session, job, output).await?;
+        if let Some(stream) = &mut stream {
+            stream.begin(&session.client, collecting.collection.job())?;
+        }
         if let Some(notice) = collecting.view().and_then(program_notice) {
             session.console.say(&notice);
         }
         if self.wait {
-            collecting.wait(session).await?;
+            collecting.wait(session, stream).await?;
         } else {
             collecting.fetch(session).await?;
         }

@@ -12,7 +12,7 @@ use super::results::{RETRY_TIME, again};
 use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
 use super::task_time::{advice, times};
-use super::trial::{TrialReport, try_job};
+use super::trial::{TrialArgs, TrialReport, try_job};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{unreadable, usage};
@@ -122,6 +122,8 @@ pub(crate) struct SubmitArgs {
     pub(super) limits: Vec<LimitArg>,
     #[command(flatten)]
     pub(super) reuse: ReuseArgs,
+    #[command(flatten)]
+    pub(super) trial: TrialArgs,
     /// Seed for the program's random numbers: a number or 64 hex digits
     #[arg(long, help_heading = "Job", default_value = "0", value_parser = job_request::seed)]
     pub(super) seed: JobSeed,
@@ -292,10 +294,10 @@ impl SubmitArgs {
         mut collecting: ResultCollector,
         console: &Console,
     ) -> Result<()> {
-        collecting.wait(session).await?;
+        collecting.wait(session, None).await?;
         let again = again(collecting.collection.job().id());
         let how = (session.print.is_json(), console);
-        let finishing = collecting.finish(&self.output, Some(session), how, &again);
+        let finishing = collecting.finish(&self.output, Some(session), None, how, &again);
         let summary = finishing.await?;
         if session.print.is_json() {
             return session.print.show(&summary, String::new);

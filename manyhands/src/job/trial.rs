@@ -9,6 +9,7 @@ use crate::own_function::OwnFunction;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
+use clap::Args;
 use guest_runner::local_run::{GuestFailed, LocalJob};
 use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
@@ -22,6 +23,13 @@ use std::sync::Arc;
 use submitter::local_trial::LocalTrial;
 use submitter::submission::{Submission, SubmissionInput};
 use submitter::trial::can_measure;
+
+#[derive(Debug, Default, Args)]
+pub(super) struct TrialArgs {
+    /// Skip the trial on this machine, which checks a function and sizes tasks
+    #[arg(long, help_heading = "Job")]
+    no_trial: bool,
+}
 
 /// What a trial has found.
 #[derive(Debug, Clone, Copy)]
@@ -59,7 +67,7 @@ pub(super) async fn try_job(
     args: &SubmitArgs,
 ) -> Result<TrialReport> {
     let measures = !args.is_one_task && !args.standing.is_given() && can_measure(program.rewriter);
-    if function.is_none() && !measures {
+    if args.trial.no_trial || (function.is_none() && !measures) {
         return Ok(NOT_TRIED);
     }
     let trying = async {

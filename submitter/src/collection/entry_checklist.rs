@@ -153,6 +153,11 @@ impl EntryChecklist {
         self.found.extend(&others);
     }
 
+    /// Marks the entries that were found in bundles as not found, so that they are looked up again.
+    pub fn reopen(&mut self) {
+        self.others.extend(&std::mem::take(&mut self.found));
+    }
+
     /// The next entry that must be looked up by itself.
     pub(crate) fn next_alone(&self) -> Option<&SeparateEntry> {
         self.alone.last()

@@ -85,6 +85,21 @@ impl JobProgram {
         Self::with_module(client, view, common, job).await
     }
 
+    /// Fetches only the manifest and the notes. The module and the common file are left empty, so
+    /// the program cannot reduce.
+    pub async fn fetch_notes(
+        client: &ApiClient,
+        name: &str,
+        job: &Job,
+    ) -> Result<Self, ClientError> {
+        let program = Self::without_files(client.program(name).await?);
+        let sha256 = job.manifest_sha256;
+        if Digest::of(&program.manifest) != sha256 {
+            return Err(ClientError::WrongBytes { sha256 });
+        }
+        Ok(program)
+    }
+
     /// Fetches the program of the job that made a version, as a reader of the source. `None` if the
     /// program was withdrawn.
     pub async fn of_source(
@@ -113,19 +128,28 @@ impl JobProgram {
         common: Option<Bytes>,
         job: &Job,
     ) -> Result<Self, ClientError> {
+        let module = client.module_of(job.module_sha256).await?;
+        let program = Self {
+            module,
+            common,
+            ..Self::without_files(view)
+        };
+        program.check(job)?;
+        Ok(program)
+    }
+
+    fn without_files(view: ProgramView) -> Self {
         let notes = view.notes.map(|signed| JobNotes {
             prog: view.prog,
             index: view.index,
             signed,
         });
-        let program = Self {
+        Self {
             manifest: view.manifest.into(),
-            module: client.module_of(job.module_sha256).await?,
-            common,
+            module: Bytes::new(),
+            common: None,
             notes,
-        };
-        program.check(job)?;
-        Ok(program)
+        }
     }
 
     /// Checks all files against the hashes in the job.

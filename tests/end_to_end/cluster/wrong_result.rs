@@ -77,4 +77,6 @@ async fn three_jobs_that_took_a_lie_are_right_once_another_job_contradicts_it() 
     let refused = cluster.user.run(&[&read[..], &[&url]].concat()).ended(7);
     let words = refused.stderr;
     assert!(words.contains("rule bundle_void: "), "{words}");
+    let stream = ["job", "results", &takers[0], "--stream", "--url", &url];
+    assert_eq!(cluster.user.run(&stream).ended(7).text(), "");
 }

@@ -42,6 +42,9 @@ pub(crate) struct OutputArgs {
     pub(in crate::job) success_exit_codes: Option<SuccessCodes>,
     #[command(flatten)]
     pub(in crate::job) engine: EngineArgs,
+    /// Whether each task is printed by itself, as for `job results --stream`.
+    #[arg(skip)]
+    pub(in crate::job) is_streamed: bool,
 }
 
 impl OutputArgs {
@@ -57,7 +60,7 @@ impl OutputArgs {
 
     /// Whether the outputs are to be joined or reduced to one result.
     pub(super) const fn wants_result(&self) -> bool {
-        self.output.is_some() || self.output_dir.is_none()
+        !self.is_streamed && (self.output.is_some() || self.output_dir.is_none())
     }
 
     /// The line to write above the result; empty if none is wanted, or if the program writes it

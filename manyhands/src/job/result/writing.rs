@@ -79,7 +79,7 @@ impl ResultCollector {
     ) -> Result<usize> {
         let again = again.replace("--output FILE", "--output-dir DIR");
         let Some(folder) = &args.output_dir else {
-            if self.collection.has_written_files() {
+            if self.collection.has_written_files() && !args.is_streamed {
                 console.say(&format!(
                     "Warning: tasks have also written files, which are not in the result. Get them with: {again}"
                 ));

@@ -1,0 +1,298 @@
+//! `job results --stream`: prints a line of JSON for each task, as soon as the task is verified.
+
+use crate::console::Console;
+use crate::coordinator_args::Session;
+use crate::failure::{Exit, usage, with_exit};
+use crate::job::failures::agreed_log;
+use crate::print::{line, plain_lines};
+use anyhow::{Context as _, Result};
+use serde::Serialize;
+use shared::api::bytes64;
+use shared::guest::files::TaskLabel;
+use shared::ids::Digest;
+use shared::job::Input;
+use shared::job::leaf::{Leaf, range_line};
+use shared::submitter::folding::joining::Joining;
+use shared::submitter::job_results::{NoOutput, TaskFate};
+use shared::submitter::output_tree::StoredOutput;
+use shared::submitter::verified_job::VerifiedJob;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use submitter::connection::ApiClient;
+use submitter::guest_reducer::SpooledCollection;
+use submitter::spool::{Piece, Spool};
+
+/// Each fetch reads again from the first open task on. So the next one for only a few results
+/// waits this many times as long as the last one took.
+const PAUSE_FACTOR: u32 = 3;
+
+/// Prints tasks, and remembers them. It outlives a collection that is read again after a Void.
+#[derive(Debug)]
+pub(in crate::job) struct TaskStream {
+    with_input: bool,
+    /// Hash of the line of each task whose output was printed.
+    outputs: BTreeMap<u32, Digest>,
+    /// Where the current collection has these outputs. A rerun may replace one.
+    pieces: BTreeMap<u32, Piece>,
+    failures: BTreeSet<u32>,
+    due_at: Instant,
+}
+
+/// docs/jobs.md describes the fields.
+#[derive(Debug, Serialize)]
+struct TaskLine {
+    task: u32,
+    task_count: u32,
+    state: TaskState,
+    name: Option<String>,
+    parameters: BTreeMap<String, String>,
+    stdout: Option<Content>,
+    files: BTreeMap<String, Content>,
+    error: Option<String>,
+    log: Option<String>,
+    input: Option<Content>,
+}
+
+#[derive(Debug, Clone, Copy, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum TaskState {
+    Ok,
+    Failed,
+    Undecided,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Content {
+    Text(String),
+    Base64(#[serde(serialize_with = "bytes64::serialize")] Vec<u8>),
+}
+
+impl TaskStream {
+    pub(in crate::job) fn new(with_input: bool) -> Self {
+        Self {
+            with_input,
+            outputs: BTreeMap::new(),
+            pieces: BTreeMap::new(),
+            failures: BTreeSet::new(),
+            due_at: Instant::now(),
+        }
+    }
+
+    /// Starts with a new, empty collection of `job`.
+    pub(in crate::job) fn begin(&mut self, client: &ApiClient, job: &VerifiedJob) -> Result<()> {
+        // The Python client relies on this: it unpickles the inputs.
+        if self.with_input && client.submitter_key() != Some(job.job().submitter_key) {
+            return Err(usage(
+                "--with-input needs the key that submitted the job: give it with --key FILE",
+            ));
+        }
+        self.pieces.clear();
+        Ok(())
+    }
+
+    /// Whether a single new result is worth a fetch.
+    pub(super) fn is_due(&self) -> bool {
+        Instant::now() >= self.due_at
+    }
+
+    /// Notes that fetching and verifying took so long.
+    pub(super) fn pause_after(&mut self, took: Duration) {
+        self.due_at = Instant::now() + took.saturating_mul(PAUSE_FACTOR);
+    }
+
+    /// Prints the decided tasks that are new. The caller must have found them on the ledger, unless
+    /// there is no `session`. The last call also prints the undecided tasks.
+    pub(super) async fn print(
+        &mut self,
+        collection: &mut SpooledCollection,
+        (session, console): (Option<&Session>, &Console),
+        is_last: bool,
+    ) -> Result<()> {
+        let job = Arc::clone(collection.job());
+        let show = |text: &str| console.bars().suspend(|| line(text));
+        let missing = without_output(collection.tasks());
+        let mut tasks = missing.iter().map(|(task, _)| *task);
+        if let Some(task) = tasks.find(|task| self.outputs.contains_key(task)) {
+            return Err(revoked(task));
+        }
+        for output in collection.outputs() {
+            let task = output.task;
+            if self.pieces.insert(task, output.stdout) == Some(output.stdout) {
+                continue;
+            }
+            let mut described = TaskLine::of_output(&job, output, collection.host())?;
+            if let Some(session) = session.filter(|_| self.with_input) {
+                described.add_input(&session.client, &job).await?;
+            }
+            let text = serde_json::to_string(&described)?;
+            if self.note_output(task, &text)? {
+                show(&text)?;
+            }
+        }
+        for (task, why) in missing {
+            let has_failed = why != NoOutput::Undecided;
+            let is_wanted = if has_failed {
+                self.failures.insert(task)
+            } else {
+                is_last
+            };
+            if is_wanted {
+                let described = self.describe_missing(&job, task, why, session).await?;
+                show(&serde_json::to_string(&described)?)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the line is new. Fails if another output was printed for the task.
+    fn note_output(&mut self, task: u32, text: &str) -> Result<bool> {
+        let sha256 = Digest::of(text.as_bytes());
+        match self.outputs.insert(task, sha256) {
+            Some(printed) if printed != sha256 => Err(revoked(task)),
+            printed => Ok(printed.is_none()),
+        }
+    }
+
+    async fn describe_missing(
+        &self,
+        job: &VerifiedJob,
+        task: u32,
+        why: NoOutput,
+        session: Option<&Session>,
+    ) -> Result<TaskLine> {
+        let has_failed = why != NoOutput::Undecided;
+        let state = if has_failed {
+            TaskState::Failed
+        } else {
+            TaskState::Undecided
+        };
+        let mut described = TaskLine::new(job, task, state);
+        described.error = Some(format!("task {task} {why}"));
+        let Some(session) = session.filter(|_| has_failed || self.with_input) else {
+            return Ok(described);
+        };
+        let added = described.add_input(&session.client, job).await;
+        // Only the submitter gets inputs. Other readers still learn of the failure.
+        if self.with_input {
+            added?;
+        }
+        if has_failed {
+            let log = agreed_log(session, job.id(), task).await;
+            described.log = log.map(|log| plain_lines(&log));
+        }
+        Ok(described)
+    }
+}
+
+impl TaskLine {
+    fn new(job: &VerifiedJob, task: u32, state: TaskState) -> Self {
+        Self {
+            task,
+            task_count: job.job().task_count,
+            state,
+            name: None,
+            parameters: BTreeMap::new(),
+            stdout: None,
+            files: BTreeMap::new(),
+            error: None,
+            log: None,
+            input: None,
+        }
+    }
+
+    fn of_output(job: &VerifiedJob, output: StoredOutput<Piece>, spool: &Spool) -> Result<Self> {
+        let read = |piece: Piece| spool.read(Joining::Bytes, &[piece]).map(Content::of);
+        let mut described = Self::new(job, output.task, TaskState::Ok);
+        described.set_label(output.label);
+        described.stdout = Some(read(output.stdout)?);
+        for (path, piece) in output.files {
+            described.files.insert(path, read(piece)?);
+        }
+        Ok(described)
+    }
+
+    fn set_label(&mut self, label: TaskLabel) {
+        self.name = Some(label.name).filter(|name| !name.is_empty());
+        self.parameters = label.parameters.into_iter().collect();
+    }
+
+    /// Downloads the task's input, which must have the hash that the submitter signed.
+    async fn add_input(&mut self, client: &ApiClient, job: &VerifiedJob) -> Result<()> {
+        let (task, max) = (self.task, client.status().limits.chunk_bytes);
+        let unknown = || format!("the input of task {task} is not known");
+        let sha256 = job.input_sha256(task).with_context(unknown)?;
+        let input = match job.job().input {
+            Input::Range(range) => match range.leaf(task) {
+                Some(Leaf::Range { start, end }) => range_line(start, end).into_bytes(),
+                _ => anyhow::bail!(unknown()),
+            },
+            Input::Source { source } => client.source_blob(source, sha256, max).await?.to_vec(),
+            Input::Chunks | Input::Subset { .. } => {
+                let blob = client.blob(job.id(), sha256, max).await?;
+                match TaskLabel::split(&blob) {
+                    Ok((label, data)) if job.job().files => {
+                        self.set_label(label);
+                        data.to_vec()
+                    }
+                    _ => blob.to_vec(),
+                }
+            }
+        };
+        self.input = Some(Content::of(input));
+        Ok(())
+    }
+}
+
+impl Content {
+    fn of(bytes: Vec<u8>) -> Self {
+        match String::from_utf8(bytes) {
+            Ok(text) => Self::Text(text),
+            Err(error) => Self::Base64(error.into_bytes()),
+        }
+    }
+}
+
+fn without_output(tasks: &[TaskFate<Piece>]) -> Vec<(u32, NoOutput)> {
+    let missing = tasks.iter().zip(0_u32..).filter_map(|(fate, task)| {
+        let why = match fate {
+            TaskFate::Ok(_) => return None,
+            TaskFate::Open => NoOutput::Undecided,
+            TaskFate::NotOk(outcome) => NoOutput::NotOk(*outcome),
+            TaskFate::Failed(reason) => NoOutput::Failed(*reason),
+        };
+        Some((task, why))
+    });
+    missing.collect()
+}
+
+fn revoked(task: u32) -> anyhow::Error {
+    let words = format!(
+        "the result of task {task} was revoked after it had been printed: discard it, and read the results again"
+    );
+    with_exit(Exit::VerificationFailed, words)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::failure::exit_of;
+
+    #[test]
+    fn an_output_is_printed_once_and_must_not_change_afterwards() {
+        let mut stream = TaskStream::new(false);
+        assert!(stream.note_output(3, "one").unwrap());
+        assert!(stream.note_output(4, "two").unwrap());
+        assert!(!stream.note_output(3, "one").unwrap());
+        let error = stream.note_output(3, "two").unwrap_err();
+        assert_eq!(exit_of(&error), Exit::VerificationFailed);
+    }
+
+    #[test]
+    fn bytes_that_are_not_utf8_are_printed_as_base64() {
+        let json = |bytes: &[u8]| serde_json::to_string(&Content::of(bytes.to_vec())).unwrap();
+        assert_eq!(json(b"a\n"), r#"{"text":"a\n"}"#);
+        assert_eq!(json(b"\xff"), r#"{"base64":"/w=="}"#);
+    }
+}
