@@ -15,6 +15,7 @@ import pytest
 import manyhands
 import travelling
 from manyhands._command import Command
+from manyhands._job import warning_in
 
 # Tasks wait, because this needs three volunteers.
 UNMET_TRUST = 5
@@ -66,12 +67,13 @@ def test_map_keeps_the_order_reads_files_and_gives_equal_calls_other_numbers(
 
 def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
     with manyhands.Executor(limits={"output": "4KiB"}) as pool:
-        fine, divides, is_odd, is_large = (
-            pool.submit(travelling.inverse, 4),
-            pool.submit(lambda n: travelling.inverse(n), 0),
-            pool.submit(object),
-            pool.submit(bytes, 5000),
-        )
+        with pool._changed:  # One job, even if this process stalls between the calls.
+            fine, divides, is_odd, is_large = (
+                pool.submit(travelling.inverse, 4),
+                pool.submit(lambda n: travelling.inverse(n), 0),
+                pool.submit(object),
+                pool.submit(bytes, 5000),
+            )
     assert fine.result() == 0.25
     error = divides.exception()
     assert type(error) is ZeroDivisionError and error.input == 0
@@ -85,6 +87,19 @@ def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
     assert "the type object cannot travel back" in str(is_odd.exception())
     assert type(is_large.exception()) is manyhands.Error
     assert "its task has failed" in str(is_large.exception())
+    elsewhere = manyhands.Executor().job(pool.jobs[0].id)
+    calls = elsewhere.finished()
+    assert [call.input for call in calls] == [4, 0, (), 5000]
+    assert calls[0].value == 0.25 and "its task has failed" in str(calls[3].error)
+    kinds = [float, ZeroDivisionError, TypeError, manyhands.Error]
+    assert list(map(type, elsewhere.values(errors="return"))) == kinds
+
+
+def test_a_warning_keeps_its_text_and_that_of_a_trial_is_not_repeated():
+    text = "<fit 0>:2: RuntimeWarning: did not converge"
+    of_tasks = f"Warnings in 1 of 2 tasks: {text}"
+    lines = [f"Warning: {text}", f"  {text}", of_tasks]
+    assert list(map(warning_in, lines)) == [text, None, of_tasks]
 
 
 def test_a_job_ends_when_its_last_future_is_cancelled():
@@ -95,6 +110,9 @@ def test_a_job_ends_when_its_last_future_is_cancelled():
         assert futures[0].cancel() and job.status()["state"] != "cancelled"
         assert futures[1].cancel()
         until(lambda: job.status()["state"] == "cancelled")
+        with pytest.raises(manyhands.Error, match="is cancelled.*partial=True"):
+            job.values()
+        assert job.values(partial=True) == []
         assert concurrent.futures.wait(futures, timeout=0).done == set(futures)
 
 
@@ -119,12 +137,12 @@ def test_ctrl_c_cancels_the_job():
     until(lambda: titled() == ["cancelled"])
 
 
-def test_joblib_posts_all_its_calls_as_one_job(monkeypatch):
-    # This process may stall between the calls.
-    monkeypatch.setattr(manyhands._executor, "QUIET", 5)
+def test_joblib_posts_all_its_calls_as_one_job():
     with manyhands.Executor() as pool, joblib.parallel_config(backend=pool.joblib()):
         calls = (joblib.delayed(travelling.inverse)(n=n) for n in [1, 2, 4])
-        assert joblib.Parallel()(calls) == [1, 0.5, 0.25]
+        with pool._changed:  # One job, even if this process stalls between the calls.
+            values = joblib.Parallel(return_as="generator")(calls)
+        assert list(values) == [1, 0.5, 0.25]
     assert len(pool.jobs) == 1
 
 

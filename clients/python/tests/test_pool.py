@@ -3,6 +3,7 @@
 Tests of what happens only in the client compute their jobs here, which is much faster.
 """
 
+import concurrent.futures
 import itertools
 import multiprocessing
 import os
@@ -37,6 +38,53 @@ def here(monkeypatch: pytest.MonkeyPatch) -> list[list[int]]:
 
     monkeypatch.setattr(_batch.Batch, "post", post)
     return jobs
+
+
+@pytest.fixture
+def gate(here: object, monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Event]:
+    """The first task of each job arrives last, once this event is set."""
+    event, tasks = threading.Event(), without_server.Job._tasks
+
+    def gated(*args: object) -> Iterator[object]:
+        first, *others = tasks(*args)
+        yield from others
+        event.wait()
+        yield first
+
+    monkeypatch.setattr(without_server.Job, "_tasks", gated)
+    yield event
+    event.set()
+
+
+def test_futures_end_with_their_tasks(gate: threading.Event) -> None:
+    executor = manyhands.Executor()
+    with executor._changed:  # One job, even if this process stalls.
+        slow, *quick = [executor.submit(inverse, n) for n in (1, 2, 0)]
+    waited = concurrent.futures.wait([slow, *quick], 240, "FIRST_EXCEPTION")
+    assert waited == (set(quick), {slow})
+    gate.set()
+    assert slow.result() == 1
+
+
+@pytest.mark.usefixtures("gate")
+def test_after_a_timeout_the_finished_calls_have_their_inputs() -> None:
+    with manyhands.Pool() as pool:
+        result = pool.map_async(inverse, [1, 2, 0])
+        until(lambda: pool.jobs and len(pool.jobs[0].finished()) == 2)
+        with pytest.raises(multiprocessing.TimeoutError):
+            result.get(0)
+    good, bad = pool.jobs[0].finished()
+    assert (good.index, good.input, good.value, good.error) == (1, 2, 0.5, None)
+    assert (bad.index, bad.input, type(bad.error)) == (2, 0, ZeroDivisionError)
+
+
+@pytest.mark.usefixtures("here")
+def test_an_exception_of_the_iterable_of_imap_replaces_its_chunk() -> None:
+    with manyhands.Pool() as pool:
+        results = pool.imap(abs, map(inverse, [1, 2, 4, 0]), 2)
+        assert [next(results), next(results)] == [1, 0.5]
+        with pytest.raises(ZeroDivisionError):
+            next(results)
 
 
 def test_an_unedited_script_runs_its_process_pools_on_volunteers() -> None:
@@ -166,14 +214,14 @@ def test_pools_draw_new_numbers_and_an_executor_warns_that_it_does_not(
 
 
 def test_counts_of_workers_never_hold_calls_back(
-    here: list[list[int]], monkeypatch: pytest.MonkeyPatch
+    here: list[list[int]],
 ) -> None:
-    # This process may stall between the calls.
-    monkeypatch.setattr(manyhands._executor, "QUIET", 2)
     with manyhands.Executor(100) as executor:
         list(executor.map(abs, range(200)))
-        with joblib.Parallel(n_jobs=1, backend=executor.joblib()) as parallel:
-            parallel(joblib.delayed(abs)(n) for n in range(5))
+        with joblib.Parallel(1, executor.joblib(), return_as="generator") as parallel:
+            with executor._changed:  # One job, even if this process stalls.
+                values = parallel(joblib.delayed(abs)(n) for n in range(5))
+            list(values)
     assert here == [[1] * 200, [1] * 5]
 
 

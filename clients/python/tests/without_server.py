@@ -1,12 +1,13 @@
 """Computes the jobs of executors in this machine's Python, with a process for each job."""
 
+import itertools
 import subprocess
 import sys
 import tempfile
 import warnings
 from pathlib import Path
 
-from manyhands import _answers
+from manyhands import _answers, _finished, _job, _job_files
 
 # Like the program python, it seeds `random` with each line.
 TASK = """
@@ -18,12 +19,12 @@ for file in sorted(pathlib.Path("manyhands/calls").iterdir()):
 """
 
 
-class Job:
-    _messages = ()
-
+class Job(_job.Job):
     def __init__(self, batch):
+        super().__init__(batch.settings.server, "0" * 64)
+        batch.job, self._finished = self, batch.finished
         with tempfile.TemporaryDirectory() as folder:
-            batch.write(Path(folder))
+            _job_files.write(batch, Path(folder))
             files = sorted(Path(folder, "manyhands/calls").iterdir())
             self.calls_per_file = [file.read_text().count("\n") for file in files]
             python = [sys.executable, "-B", "-c", TASK]
@@ -32,8 +33,13 @@ class Job:
             warnings.warn(ran.stderr.decode(), stacklevel=1)
         self.output = ran.stdout
 
-    def _answers(self, *_):
-        return _answers.by_key(self.output)
+    def _tasks(self, *_):
+        answers = iter(_answers.by_key(self.output).items())
+        for number, calls in enumerate(self.calls_per_file):
+            yield _finished.Task(number, dict(itertools.islice(answers, calls)), [])
+
+    def _why_unfinished(self):
+        return "the process of the job has failed"
 
 
 def post(batch, _):

@@ -1,6 +1,8 @@
 """Calls that travel as one job: its files, and the futures of its answers."""
 
 import concurrent.futures
+import contextlib
+import functools
 import hashlib
 import itertools
 import pickle
@@ -10,13 +12,14 @@ import warnings
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
-from . import _answers, _imports, _job_files, _progress, _seeds, _task
+from . import _finished, _imports, _job_files, _progress, _seeds, _task
 from ._answers import Call
 from ._changes import Changes
 from ._command import Command
-from ._errors import Error
+from ._errors import Error, VerificationFailed
+from ._finished import FinishedCall, Task
 from ._job import JOB_ID, Job, Server
 from ._pickling import PROTOCOL, Outdated, SentGenerator, Store
 from ._snapshot import Snapshot
@@ -83,16 +86,13 @@ class Future(concurrent.futures.Future[T]):
             self._batch.ended.wait()
             raise
 
-    def resolve(self, answer: Callable[[], T]) -> None:
-        try:
-            try:
-                value = answer()
-            except Exception as error:  # noqa: BLE001
-                self.set_exception(error.with_traceback(None))
+    def resolve(self, value: T | None, error: Exception | None) -> None:
+        # It may have been cancelled.
+        with contextlib.suppress(concurrent.futures.InvalidStateError):
+            if error is None:
+                self.set_result(cast(T, value))
             else:
-                self.set_result(value)
-        except concurrent.futures.InvalidStateError:
-            pass  # It was cancelled.
+                self.set_exception(error)
 
 
 class Batch:
@@ -114,6 +114,9 @@ class Batch:
         self.shared_generators: dict[str, tuple[str, bool]] = {}
         self.warned: set[str] = set()
         self.calls: list[tuple[str, Call, Future[Any]]] = []
+        # Positions of the calls that wait for their task, by their keys.
+        self.pending: dict[bytes, int] = {}
+        self.finished: list[FinishedCall] = []
         self.setup = b""
         self.job: Job | None = None
         self.ended = threading.Event()
@@ -241,29 +244,58 @@ class Batch:
             posting.interrupt()
 
     def run(self) -> None:
-        """Posts the job, waits for it, and resolves all futures."""
-        answers, problem = {}, None
+        """Posts the job, and resolves the futures of each task as it arrives."""
+        problem: Exception = Error("the job was cancelled")
         try:
             if not self.is_closed:
                 self.close()
             with _progress.bar(is_shown=self.settings.server.shows_progress) as bar:
-                if job := self.post(bar):
-                    answers = job._answers(bar, ["--partial"])
-                    problem = Error("\n".join(["its task has failed", *job._messages]))
+                job = self.post(bar)
+                last = job and self.follow(job, bar)
+            if last:
+                self.deliver(last)
+            if job and self.pending and not self.is_unwanted():
+                problem = Error(job._why_unfinished())
         except Exception as error:  # noqa: BLE001
-            problem = error  # type: ignore[assignment]
-
-        def answer(line: str, call: Call) -> object:
-            key = _task.key_of(line)
-            if found := answers.get(key.encode()):
-                snapshot = self.snapshots[self.snapshot_of.get(key, 0)]
-                return _answers.value_of(found, call, snapshot.pickles)
-            raise problem or Error("the job was cancelled")
-
-        for line, call, future in self.calls:
-            future.resolve(lambda: answer(line, call))  # noqa: B023
-        self.calls = []
+            problem = error.with_traceback(None)
+        if isinstance(problem, VerificationFailed):
+            self.finished.clear()
+        returned = sum(call.error is None for call in self.finished)
+        if self.job and returned == len(self.calls):
+            # The caller has all values. Keeping them would fill the memory of a long loop.
+            self.job._finished = None
+        for _, _, future in self.calls:
+            if not future.done():
+                future.resolve(None, problem)
+        self.calls, self.pending, self.finished = [], {}, []
         self.ended.set()
+
+    def follow(self, job: Job, bar: Any) -> Task | None:
+        """Delivers all tasks but the last, which it returns.
+
+        The last task waits for the job's final check and its summary.
+        """
+        keys = (_task.key_of(line).encode() for line, _, _ in self.calls)
+        self.pending, last = dict(zip(keys, itertools.count())), None
+        for task in job._tasks(bar, ["--wait"]):
+            if self.pending.keys() <= set(task.keys):
+                last = task
+            else:
+                self.deliver(task)
+        return last
+
+    def deliver(self, task: Task) -> None:
+        for key in task.keys:
+            if (index := self.pending.pop(key, None)) is None:
+                continue
+            _, call, future = self.calls[index]
+            if future.cancelled():
+                continue
+            pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
+            value = functools.partial(task.value, key, call, pickles)
+            finished = _finished.finish(index, call, value)
+            self.finished.append(finished)
+            future.resolve(finished.value, finished.error)
 
     def post(self, bar: Any) -> Job | None:
         """Returns None if all futures were cancelled meanwhile."""
@@ -271,6 +303,9 @@ class Batch:
         with tempfile.TemporaryDirectory() as folder:
             named = _job_files.write(self, Path(folder))
             args = ["job", "submit", *self.settings.flags, *named]
+            if len(self.calls) <= _job_files.TASKS:
+                # A trial would take longer than a small job, whose tasks it cannot cut.
+                args.append("--no-trial")
             with self.lock:
                 if self.is_unwanted():
                     return None
@@ -283,7 +318,7 @@ class Batch:
                     cancel_quietly(Job(server, found[1]))
                 raise
         with self.lock:
-            self.job = job
+            self.job, job._finished = job, self.finished
             if not self.is_unwanted():
                 return job
         cancel_quietly(job)

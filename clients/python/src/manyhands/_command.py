@@ -1,6 +1,7 @@
 """Runs the command `manyhands`, which signs, verifies and reduces."""
 
 import contextlib
+import io
 import json
 import os
 import shutil
@@ -9,7 +10,7 @@ import subprocess
 import sys
 import sysconfig
 import threading
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Generator, Iterable
 from pathlib import Path
 from typing import IO, Any
 
@@ -87,15 +88,16 @@ class Command:
     def interrupt(self) -> None:
         self.process.send_signal(signal.SIGINT)
 
-    def output(self) -> str:
-        """Waits for its end. Ends it if the wait is interrupted."""
+    def lines(self) -> Generator[str, None, None]:
+        """Its output, until it ends. Ends the command if the reading is interrupted."""
         if self.reader.ident is None:
             output, messages = self.process.communicate()
             self.note(messages.splitlines())
-            return output
+            yield from io.StringIO(output)
+            return
         try:
             with piped(self.process.stdout) as stdout:
-                return stdout.read()
+                yield from stdout
         except BaseException:
             self.interrupt()
             raise
@@ -104,15 +106,19 @@ class Command:
             self.reader.join()
 
     def answer(self) -> Any:
-        output = self.output()
-        if self.process.returncode == 0:
-            return json.loads(output) if output else None
-        error = self.error or {"kind": "", "message": "\n".join(self.messages)}
-        is_forged = error["kind"] == "verification_failed"
-        raise (VerificationFailed if is_forged else Error)(error["message"])
+        output = "".join(self.lines())
+        self.check()
+        return json.loads(output) if output else None
+
+    def check(self) -> None:
+        """Raises the error of a command that has ended, if it has failed."""
+        if self.process.returncode != 0:
+            error = self.error or {"kind": "", "message": "\n".join(self.messages)}
+            is_forged = error["kind"] == "verification_failed"
+            raise (VerificationFailed if is_forged else Error)(error["message"])
 
 
 def piped(stream: IO[str] | None) -> IO[str]:
     if stream is None:
-        raise ValueError("the stream is no pipe")
+        raise ValueError("the stream is not a pipe")
     return stream

@@ -166,7 +166,7 @@ class Executor(concurrent.futures.Executor):
     ) -> "concurrent.futures.Future[T]":
         """The call sees variables as they are now.
 
-        Calls that follow each other closely become one job, and end together.
+        Calls that follow each other closely become one job.
         """
         return self._add(Call(fn, args, kwargs), None)
 
@@ -198,12 +198,14 @@ class Executor(concurrent.futures.Executor):
         *iterables: Iterable[Any],
         chunksize: int | None = None,
     ) -> Job:
-        """Posts the job of `map` and returns at once. It goes on without this program."""
+        """Posts the job of `map` and returns at once. It runs without this program."""
         batch = self._batch_of(fn, zip(*iterables), chunksize)
         with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
             job = batch.post(bar)
         if not job:
-            raise Error("there is nothing to compute")
+            raise Error("the iterables are empty, so there is nothing to compute")
+        # Nothing in this process receives its calls.
+        job._finished = None
         return job
 
     def job(self, id: str) -> Job:
@@ -225,7 +227,7 @@ class Executor(concurrent.futures.Executor):
         Its input is bytes, files, a source or a range. `args` are named, or a tool's own.
         """
         if range is not None and range.step != 1:
-            raise ValueError("a range of a job has no step")
+            raise ValueError("the step of a job's range must be 1")
         flags = flags_of(
             program=program,
             source=source,

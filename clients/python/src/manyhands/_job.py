@@ -1,24 +1,25 @@
 """A posted job: its progress, its verified result, and cancelling it."""
 
+import contextlib
 import json
 import re
 import tempfile
 import threading
 import warnings
-from collections.abc import Iterable
+from collections.abc import Generator, Iterable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
-from . import _answers, _progress
-from ._command import Command, piped
+from . import _answers, _finished, _progress
+from ._command import Command
 from ._errors import Error
-from ._pickling import Pickles
+from ._finished import FinishedCall, Task
 
 if TYPE_CHECKING:
     from tqdm import tqdm
 
-# Folder of the files with the calls. The outputs of their tasks get the same names.
+# Folder of the files with the calls. Their tasks have the same names.
 CALLS = "manyhands/calls"
 # What the command line is busy with, or why a job waits.
 STATE = re.compile(r"(.*…)|Job \w{64}: (?!\d+ tasks?$)(.*)")
@@ -42,8 +43,8 @@ class Server:
         """The first two of `args` name the command."""
 
         def on_message(message: str) -> None:
-            if "Warning: " in message:
-                warnings.warn(message.replace("Warning: ", "", 1), stacklevel=1)
+            if warning := warning_in(message):
+                warnings.warn(warning, stacklevel=1)
             elif bar is not None and (found := STATE.fullmatch(message)):
                 bar.set_postfix_str(found[1] or found[2])
 
@@ -52,7 +53,7 @@ class Server:
 
 
 class Job:
-    """A job on the server. It goes on when this program ends."""
+    """A job on the server. It keeps running when this program ends."""
 
     def __init__(self, server: Server, id: str) -> None:
         self._server = server
@@ -60,7 +61,8 @@ class Job:
         self.id = id
         #: What was verified, once there is a result: `votes`, `task_count` and more.
         self.summary: dict[str, Any] | None = None
-        self._messages: list[str] = []
+        # The calls that this process has received, unless all of them have succeeded.
+        self._finished: list[FinishedCall] | None = None
 
     def __repr__(self) -> str:
         return f"<manyhands.Job {self.id}>"
@@ -77,38 +79,89 @@ class Job:
         """Waits for the job, and returns its verified result. Ctrl-C ends only the wait."""
         with self._bar() as bar, tempfile.TemporaryDirectory() as folder:
             file = Path(folder, "result")
-            self._collect(bar, [f"--output={file}"])
+            self._collect(bar, file)
             return file.read_bytes()
 
-    def values(self) -> list[Any]:
-        """The same for a job of `map` or `start`: what its function has returned."""
-        with self._bar() as bar:
-            answers = self._answers(bar, []).values()
-        if not answers:
-            raise Error("this job has no values of a function: call result()")
-        return [_answers.value_of(answer, None, Pickles()) for answer in answers]
+    def values(
+        self, *, partial: bool = False, errors: Literal["raise", "return"] = "raise"
+    ) -> list[Any]:
+        """Waits for a job of `map` or `start`, and returns the values of its calls.
+
+        With `partial`, it does not wait, and leaves out the calls that are not finished.
+        With `errors="return"`, a failed call's exception takes the place of its value.
+        """
+        if errors not in ("raise", "return"):
+            raise ValueError('errors must be "raise" or "return"')
+        tasks = self._all_tasks([] if partial else ["--wait"])
+        if not partial and not all(task.is_decided for task in tasks):
+            raise Error(
+                f"{self._why_unfinished()}; for the finished calls, "
+                "use values(partial=True) or finished()"
+            )
+        values = []
+        for call in _finished.calls_of(tasks, with_input=False):
+            if call.error is not None and errors == "raise":
+                raise call.error
+            values.append(call.value if call.error is None else call.error)
+        return values
+
+    def finished(self) -> list[FinishedCall]:
+        """The calls that are finished so far, in their order. It does not wait for others.
+
+        Each has `index`, `input`, `value` and `error`.
+        """
+        if (received := self._finished) is not None:
+            return sorted(received, key=lambda call: call.index)
+        tasks = self._all_tasks(["--with-input"])
+        return list(_finished.calls_of(tasks, with_input=True))
 
     def _bar(self) -> "tqdm[Any]":
         return _progress.bar(is_shown=self._server.shows_progress)
 
-    def _answers(self, bar: "tqdm[Any]", flags: list[str]) -> dict[bytes, bytes]:
-        """As files, the outputs need no reduce stage, which would fetch the packages."""
-        with tempfile.TemporaryDirectory() as folder:
-            self._collect(bar, [f"--output-dir={folder}", *flags])
-            files = sorted(Path(folder, CALLS).glob("*"))
-            return _answers.by_key(b"".join(file.read_bytes() for file in files))
+    def _why_unfinished(self) -> str:
+        status = self.status()
+        reason = f" ({status['reason']})" if status["reason"] else ""
+        why = f"not all calls have a result: the job is {status['state']}{reason}"
+        return _answers.printable(why)
 
-    def _collect(self, bar: "tqdm[Any]", flags: list[str]) -> None:
+    def _all_tasks(self, flags: list[str]) -> list[Task]:
+        """In their order. After a rerun, a task's last line counts."""
+        with self._bar() as bar:
+            tasks = {task.number: task for task in self._tasks(bar, flags)}
+        return [tasks[number] for number in sorted(tasks)]
+
+    def _tasks(self, bar: "tqdm[Any]", flags: list[str]) -> Generator[Task, None, None]:
+        """Yields each task as soon as the command has verified it."""
+        args = ["job", "results", "--stream", "--partial", *flags, "--", self.id]
+        command = self._server.command(args, bar=bar)
+        with contextlib.closing(command.lines()) as lines:
+            for line in lines:
+                if not line.endswith("\n"):
+                    continue  # The command was killed, which `check` reports.
+                printed = json.loads(line)
+                if "summary" in printed:
+                    self.summary = printed["summary"]
+                    continue
+                name = printed["name"] or ""
+                if printed["state"] == "ok" and not name.startswith(CALLS):
+                    raise Error("this job did not run a Python map: call result()")
+                task = _finished.task_of(printed)
+                bar.total = printed["task_count"]
+                bar.set_postfix_str("", refresh=False)
+                bar.update(int(task.is_decided))
+                yield task
+        command.check()
+        bar.set_postfix_str("verified")
+
+    def _collect(self, bar: "tqdm[Any]", file: Path) -> None:
         watch = None
         if not bar.disable:
             watch = self._server.command(["job", "watch", "--", self.id])
             counter = threading.Thread(target=count, args=[watch, bar], daemon=True)
             counter.start()
         try:
-            args = ["job", "results", "--wait", *flags, "--", self.id]
-            command = self._server.command(args, bar=bar)
-            self._messages = command.messages
-            self.summary = summary = command.answer()
+            args = ["job", "results", "--wait", f"--output={file}", "--", self.id]
+            self.summary = summary = self._server.command(args, bar=bar).answer()
         finally:
             if watch:
                 watch.interrupt()
@@ -117,9 +170,20 @@ class Job:
         bar.set_postfix_str("verified")
 
 
+def warning_in(message: str) -> str | None:
+    """The text of a warning, if this line of the command is one.
+
+    The indented log of a trial is left out, because the tasks report the same again.
+    """
+    if message.startswith("Warning: "):
+        return message.removeprefix("Warning: ")
+    is_of_tasks = message.startswith("Warnings in ") and "Warning: " in message
+    return message if is_of_tasks else None
+
+
 def count(watch: Command, bar: "tqdm[Any]") -> None:
     """Shows how many tasks have an answer. docs/api.md lists the events."""
-    for line in piped(watch.process.stdout):
+    for line in watch.lines():
         event = json.loads(line)
         if event["event"] == "job.state":
             tasks = event["tasks"]
@@ -129,4 +193,3 @@ def count(watch: Command, bar: "tqdm[Any]") -> None:
         elif event["event"] == "task.accepted" and bar.n < (bar.total or 0):
             bar.set_postfix_str("", refresh=False)
             bar.update()
-    watch.output()

@@ -42,7 +42,7 @@ def address_of(server: "subprocess.Popen[str]", log: Path) -> str:
     with piped(server.stdout) as lines:
         if url := lines.readline().strip():
             return url
-    raise Error("the server has not started:\n" + log.read_text("utf-8"))
+    raise Error("the server failed to start:\n" + log.read_text("utf-8"))
 
 
 def program(flags: list[str]) -> str:

@@ -96,7 +96,7 @@ class Pool:
         callback: Callable[[T], object] | None = None,
         error_callback: ErrorCallback | None = None,
     ) -> AsyncResult[T]:
-        """Calls that follow each other closely become one job, and end together."""
+        """Calls that follow each other closely become one job."""
         self._check_running()
         future = self._executor._add(Call(func, tuple(args), dict(kwds or {})), None)
         return AsyncResult(self, [future], next, callback, error_callback)
@@ -166,7 +166,7 @@ class Pool:
         return self._imap(func, iterable, chunksize, is_ordered=False)
 
     def close(self) -> None:
-        """Takes no more work. What the pool has got goes on."""
+        """Takes no more work. Work that the pool already has continues."""
         with self._changed:
             if self._state is State.RUNNING:
                 self._state = State.CLOSED

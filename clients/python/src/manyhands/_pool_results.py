@@ -2,6 +2,7 @@
 
 import enum
 import functools
+import itertools
 import multiprocessing
 import threading
 import traceback
@@ -112,7 +113,7 @@ class AsyncResult(Generic[T]):
 
 
 class IMapIterator(Generic[T]):
-    """The results of `imap` or `imap_unordered`. It goes on after an exception."""
+    """The results of `imap` or `imap_unordered`. It continues after an exception."""
 
     def __init__(
         self,
@@ -164,7 +165,7 @@ class IMapIterator(Generic[T]):
         fewest = MOST_AHEAD if isinstance(iterable, Sized) else FEWEST_AHEAD
         fewest = max(fewest, TASKS * (template.chunksize or 1))
         try:
-            for item in iterable:
+            for item in in_chunks(iterable, template.chunksize or 1):
                 try:
                     future = pool._executor._add(Call(None, (item,), {}), template)
                 except Exception as error:  # noqa: BLE001
@@ -212,6 +213,13 @@ class IMapIterator(Generic[T]):
                     lambda: ahead() <= limit // 2 or self not in pool._reading
                 )
             return self in pool._reading
+
+
+def in_chunks(iterable: Iterable[T], size: int) -> Iterator[T]:
+    """Reads whole chunks. As in multiprocessing, an exception replaces its whole chunk."""
+    items = iter(iterable)
+    while chunk := list(itertools.islice(items, size)):
+        yield from chunk
 
 
 def failed(error: BaseException) -> Future[Any]:

@@ -1,0 +1,117 @@
+"""Reads the lines of `job results --stream` (docs/jobs.md) as tasks and their calls."""
+
+import binascii
+import functools
+import io
+import pickle
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from . import _answers
+from ._answers import Call
+from ._errors import Error
+from ._pickling import Pickles
+from ._task import key_of
+
+
+@dataclass(frozen=True)
+class FinishedCall:
+    """A call that has returned `value`, or has failed with `error`."""
+
+    #: Its position among the calls of its job, counted from 0.
+    index: int
+    input: Any
+    value: Any = None
+    error: Exception | None = None
+
+
+@dataclass(frozen=True)
+class Task:
+    number: int
+    # By the keys of their calls.
+    answers: dict[bytes, bytes]
+    # The first two words of each input line, if the command has printed the input.
+    lines: list[str]
+    # Why the task has failed.
+    failure: str | None = None
+    is_decided: bool = True
+
+    @functools.cached_property
+    def keys(self) -> list[bytes]:
+        """Those of its calls, in their order."""
+        return [key_of(line).encode() for line in self.lines] or list(self.answers)
+
+    def value(self, key: bytes, call: Call | None, pickles: Pickles) -> Any:
+        if answer := self.answers.get(key):
+            return _answers.value_of(answer, call, pickles)
+        raise Error(self.failure or f"task {self.number} did not answer this call")
+
+
+class Unavailable:
+    """Stands for an input that cannot be rebuilt from the server's copy."""
+
+    def __init__(self, *_: object) -> None:
+        """Takes the arguments of the function that would rebuild it in a task."""
+
+    def __repr__(self) -> str:
+        return "<input not available>"
+
+
+class InputUnpickler(pickle.Unpickler):
+    def find_class(self, module: str, name: str) -> Any:
+        """This package's functions in a pickle work only in tasks."""
+        is_for_tasks = module.partition(".")[0] == "manyhands"
+        return Unavailable if is_for_tasks else super().find_class(module, name)
+
+
+def bytes_of(content: dict[str, str] | None) -> bytes:
+    if content is None:
+        return b""
+    if "text" in content:
+        return content["text"].encode()
+    return binascii.a2b_base64(content["base64"])
+
+
+def task_of(printed: dict[str, Any]) -> Task:
+    lines = bytes_of(printed["input"]).decode(errors="replace").splitlines()
+    failure = None
+    if printed["state"] == "failed":
+        failure = f"its task has failed: {printed['error']}\n{printed['log'] or ''}"
+    return Task(
+        printed["task"],
+        _answers.by_key(bytes_of(printed["stdout"])),
+        [" ".join(line.split(maxsplit=2)[:2]) for line in lines],
+        failure and _answers.printable(failure.rstrip()),
+        printed["state"] != "undecided",
+    )
+
+
+def finish(index: int, call: Call | None, value: Callable[[], Any]) -> FinishedCall:
+    given = call.input if call else Unavailable()
+    try:
+        return FinishedCall(index, given, value())
+    except Exception as error:  # noqa: BLE001
+        return FinishedCall(index, given, error=error.with_traceback(None))
+
+
+def call_of(line: str) -> Call | None:
+    """Only for the lines of `--with-input`: it checks that the user's key signed them."""
+    try:
+        pickled = io.BytesIO(binascii.a2b_base64(line.split()[1]))
+        return Call(*InputUnpickler(pickled).load())
+    except Exception:  # noqa: BLE001
+        return None
+
+
+def calls_of(tasks: Iterable[Task], *, with_input: bool) -> Iterator[FinishedCall]:
+    """Indexes are right only `with_input`, which also counts the undecided calls."""
+    first, pickles = 0, Pickles()
+    for task in tasks:
+        if task.failure and not task.keys:
+            raise Error(task.failure)
+        for place, key in enumerate(task.keys if task.is_decided else []):
+            call = call_of(task.lines[place]) if with_input else None
+            value = functools.partial(task.value, key, call, pickles)
+            yield finish(first + place, call, value)
+        first += len(task.keys)
