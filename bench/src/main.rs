@@ -39,7 +39,7 @@ enum Measurement {
     /// Votes and certificates a second, the coordinator's CPU for each, latency, memory of idle
     /// connections
     Dispatch(Measured<dispatch::Options>),
-    /// Trivial tasks a second from `job submit` to the verified file, beside Dask
+    /// Trivial tasks a second, and the time of a small and a large map in Python, beside Dask
     Throughput(Measured<throughput::Options>),
     /// The time of 1,000 tasks of a second on 64 volunteers behind a slow network
     Makespan(Measured<()>),

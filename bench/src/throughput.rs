@@ -1,23 +1,26 @@
-//! Trivial tasks a second, from `job submit` to the verified file with real volunteers, beside
-//! Dask's local cluster.
+//! Trivial tasks a second, from `job submit` to the verified file with real volunteers, and
+//! the time of a small and a large `map` of the Python client, beside Dask's local cluster.
 
 use crate::process::{Server, empty_folder};
 use crate::table::{row, write_rows};
 use ::tests::command_line::CommandLine;
-use ::tests::python_program::with_pip;
-use anyhow::{Result, ensure};
+use ::tests::python_program::{python_program, with_client};
+use anyhow::{Context as _, Result, ensure};
 use serde::Serialize;
 use std::fmt::{self, Display, Formatter, Write as _};
 use std::ops::Range;
+use std::path::Path;
 use std::process::Stdio;
 use std::time::Instant;
 
 /// Tasks of a first job, after which the volunteers have compiled the program.
 const WARM_UP: u32 = 500;
+/// Calls of the small `map`.
+const FEW_CALLS: u32 = 10;
 
 #[derive(Debug, Clone, clap::Args)]
 pub(crate) struct Options {
-    /// Lines of the input; each is a task
+    /// Lines of the input, each of which is a task, and calls of the large map
     #[arg(long, default_value_t = 5_000)]
     tasks: u32,
 }
@@ -29,6 +32,15 @@ pub(crate) struct Figures {
     dask_tasks_per_second: f64,
     /// With its storage nodes.
     coordinator_cpu_us_per_task: f64,
+    maps: MapSeconds,
+    dask_maps: MapSeconds,
+}
+
+/// Times of `map` with a trivial Python function.
+#[derive(Debug, Clone, Copy, Serialize)]
+struct MapSeconds {
+    small: f64,
+    large: f64,
 }
 
 impl Display for Figures {
@@ -42,21 +54,29 @@ impl Display for Figures {
             row("times Dask", own / dask, ""),
             row("coordinator CPU for a task", cpu, "µs"),
         ];
-        write_rows(f, &rows)
+        write_rows(f, &rows)?;
+        let maps = [
+            (FEW_CALLS, self.maps.small, self.dask_maps.small),
+            (self.tasks, self.maps.large, self.dask_maps.large),
+        ];
+        for (calls, own, dask) in maps {
+            writeln!(f, "a map of {calls} calls in Python")?;
+            let rows = [
+                row("Pool, up to the verified values", own * 1e3, "ms"),
+                row("Dask", dask * 1e3, "ms"),
+                row("speed, as a percentage of Dask's", dask / own * 100.0, "%"),
+            ];
+            write_rows(f, &rows)?;
+        }
+        Ok(())
     }
 }
 
 pub(crate) async fn run(&Options { tasks }: &Options) -> Result<Figures> {
-    let mut dask = with_pip("python3");
-    dask.arg(concat!(env!("CARGO_MANIFEST_DIR"), "/python/trivial.py"));
-    let ran = dask
-        .arg(tasks.to_string())
-        .stderr(Stdio::inherit())
-        .output()?;
-    ensure!(ran.status.success(), "Dask has failed");
-    let dask_seconds: f64 = String::from_utf8(ran.stdout)?.trim().parse()?;
+    let data = empty_folder("bench-throughput")?.join("data");
+    let dask_maps = time_maps(tasks, "dask", &data)?;
 
-    let server = Server::serve(&empty_folder("bench-throughput")?.join("data"), &[]).await?;
+    let server = Server::serve(&data, &[]).await?;
     let (user, url) = (
         CommandLine::default(),
         format!("http://{}", server.address()),
@@ -73,13 +93,42 @@ pub(crate) async fn run(&Options { tasks }: &Options) -> Result<Figures> {
     let cpu_before = server.cpu()?;
     let seconds = count_words(&user, &url, 0..tasks)?;
     let cpu = server.cpu()?.saturating_sub(cpu_before);
+    let mut add = user.command(&["program", "add", "--url", &url, "--data"]);
+    let added = add.arg(&data).arg(python_program()).stdout(Stdio::null());
+    ensure!(
+        added.status()?.success(),
+        "cannot publish the program python"
+    );
+    let maps = time_maps(tasks, &url, &data)?;
     drop(volunteers);
     server.stop().await?;
     Ok(Figures {
         tasks,
         tasks_per_second: f64::from(tasks) / seconds,
-        dask_tasks_per_second: f64::from(tasks) / dask_seconds,
+        dask_tasks_per_second: f64::from(tasks) / dask_maps.large,
         coordinator_cpu_us_per_task: cpu.as_secs_f64() * 1e6 / f64::from(tasks),
+        maps,
+        dask_maps,
+    })
+}
+
+/// `way` is `dask`, or the address of the server whose data directory is `data`.
+fn time_maps(calls: u32, way: &str, data: &Path) -> Result<MapSeconds> {
+    let ran = with_client()
+        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/python/trivial.py"))
+        .args([FEW_CALLS.to_string(), calls.to_string(), way.to_owned()])
+        .env("MANYHANDS_DATA", data)
+        .stderr(Stdio::inherit())
+        .output()?;
+    ensure!(ran.status.success(), "the maps on {way} have failed");
+    let printed = String::from_utf8(ran.stdout)?;
+    let (small, large) = printed
+        .trim()
+        .split_once(' ')
+        .context("two times are expected")?;
+    Ok(MapSeconds {
+        small: small.parse()?,
+        large: large.parse()?,
     })
 }
 

@@ -18,7 +18,7 @@ pub(crate) enum Bench {
     /// Votes and certificates a second, and what a vote costs the coordinator.
     #[command(disable_help_flag = true)]
     Dispatch(Flags),
-    /// Trivial tasks a second from `job submit` to the verified file, beside Dask.
+    /// Trivial tasks a second, and the time of a small and a large map in Python, beside Dask.
     #[command(disable_help_flag = true)]
     Throughput(Flags),
     /// The time of 1,000 tasks of a second on 64 volunteers behind a slow network.
@@ -125,7 +125,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
     let python = |flags| python::program(&release.join("manyhands"), &target, flags);
     if matches!(
         bench,
-        Bench::Functions(_) | Bench::Fuel(_) | Bench::Workloads(_)
+        Bench::Functions(_) | Bench::Fuel(_) | Bench::Workloads(_) | Bench::Throughput(_)
     ) {
         // It also installs npm, which brings node.
         step("zig and esbuild", || tools::compilers(&target))?;
