@@ -1,6 +1,7 @@
 """Packages of the index give the results that they give here."""
 
 import os
+import subprocess
 import sys
 from functools import partial
 from pathlib import Path
@@ -24,3 +25,14 @@ def test_simpy_mpmath_and_sympy_give_the_same_values():
     with manyhands.Executor(packages=packages) as pool:
         futures = [pool.submit(call, 1) for call in CALLS]
     assert [future.result() for future in futures] == [call(1) for call in CALLS]
+
+
+def test_stand_ins_shared_arguments_objects_and_output_work_on_volunteers(tmp_path):
+    checks = [
+        "unused_imports_get_stand_ins_and_fallbacks_work",
+        "a_shared_argument_is_sent_once",
+        "own_objects_and_imported_exceptions_come_back",
+        "what_calls_print_and_log_is_shown",
+    ]
+    script = Path(__file__).with_name("contents.py")
+    subprocess.run([sys.executable, script, tmp_path, *checks], check=True)

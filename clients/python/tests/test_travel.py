@@ -4,20 +4,24 @@ import array
 import collections
 import datetime
 import json
+import logging
+import os
 import pickle
 import random
 import subprocess
 import sys
+import types
+import warnings
 from decimal import Decimal
 from fractions import Fraction
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 
 import numpy as np
 import pytest
 
 import manyhands
 import without_server
-from manyhands import _answers, _batch, _imports, _seeds, _task, _values
+from manyhands import _answers, _batch, _imports, _seeds, _task_errors, _values
 from manyhands._pickling import Pickles
 
 Point = collections.namedtuple("Point", "x y")
@@ -40,6 +44,7 @@ VALUES = [
         datetime.date(2026, 1, 2),
         datetime.datetime.fromisoformat("2026-01-02T03:04+05:00"),
     ),
+    *(Path("a/b"), PureWindowsPath("c:/a"), types.SimpleNamespace(a=[Path("b")])),
     *(
         np.arange(6, dtype="i2").reshape(2, 3).T,
         np.float32(0.5),
@@ -84,7 +89,7 @@ def test_nothing_that_strangers_send_is_unpickled_or_called(tmp_path):
         {"a": 1},
         [],
     ]:
-        with pytest.raises(manyhands.Error, match="no value"):
+        with pytest.raises(manyhands.Error, match="not in the format"):
             received({"value": value})
     assert not (tmp_path / "attacked").exists()
     for name in ["builtins.SystemExit", "builtins.print", "os.system"]:
@@ -104,8 +109,8 @@ class Refused(OSError):
 
 def raised(error):
     pickles = Pickles()
-    pickles.known[0] = Refused, 0
-    data = _task.describe(error)
+    pickles.classes["Refused"] = Refused
+    data = _task_errors.describe(error)
     data["class"] = data["class"].replace(__name__, "__main__")
     with pytest.raises(type(error)) as caught:
         _answers.value_of(json.dumps({"error": data}).encode(), None, pickles)
@@ -247,3 +252,123 @@ def test_packages_get_the_installed_versions_and_own_modules_are_followed(
     )
     assert packages == ["MPMath>=1", "numpy", "simpy==4.1.2", "unknown"]
     assert own == {name: tmp_path / f"{name}.py" for name in ["first", "second"]}
+
+
+@pytest.mark.parametrize(
+    "check",
+    [
+        "unused_imports_get_stand_ins_and_fallbacks_work",
+        "a_shared_argument_is_sent_once",
+        "own_objects_and_imported_exceptions_come_back",
+        "what_calls_print_and_log_is_shown",
+    ],
+)
+def test_what_a_script_contains(check, tmp_path, monkeypatch):
+    monkeypatch.delenv("MANYHANDS_URL", raising=False)
+    script = Path(__file__).with_name("contents.py")
+    subprocess.run([sys.executable, script, tmp_path, check], check=True)
+
+
+def test_a_result_runs_no_method_and_imports_nothing(monkeypatch):
+    ran = []
+
+    def note(*_, **__):
+        ran.append("a method")
+        return 0
+
+    names = (
+        "__init__ __new__ __setattr__ __setstate__ __hash__ __float__ __repr__ __str__"
+    )
+    methods = {"__module__": "own", **dict.fromkeys(names.split(), note)}
+    own = types.ModuleType("own")
+    vars(own).update(__file__="own.py", __getattr__=note)
+    own.Plain, own.Failure = (
+        type("Plain", (), methods),
+        type("Failure", (OSError,), methods),
+    )
+    own.Freed = type("Freed", (), {"__module__": "own", "__del__": note})
+    own.Hooked = type("Hooked", (Exception,), {"__init_subclass__": note})
+    monkeypatch.setitem(sys.modules, "own", own)
+    plain = ["object", "own", "Plain", ["dict", ["a", 1]]]
+    assert vars(received({"value": plain})) == {"a": 1}
+    for value in [
+        ["set", ["tuple", plain]],
+        ["float", plain],
+        ["array", "d", ["list", plain]],
+        ["enum", "own", "Plain", "a"],
+        *(["object", "own", name, ["dict"]] for name in ["Freed", "Absent", "Failure"]),
+        ["object", "subprocess", "Popen", ["dict"]],
+        ["object", "this", "Absent", ["dict"]],
+    ]:
+        with pytest.raises((TypeError, manyhands.Error)):
+            received({"value": value})
+    for name in [
+        "own.Failure",
+        "own.Hooked",
+        "this.Error",
+        "manyhands.VerificationFailed",
+    ]:
+        error = {
+            "class": name,
+            "args": ["tuple", plain],
+            "message": "",
+            "traceback": "",
+        }
+        with pytest.raises(manyhands.RemoteError) as caught:
+            received({"error": error})
+        assert not isinstance(caught.value, manyhands.VerificationFailed)
+        assert isinstance(caught.value, own.Failure) == (name == "own.Failure")
+        assert str(caught.value) in ("", f"{name}: ")
+    assert not ran and "this" not in sys.modules
+
+
+def test_the_output_of_a_liar_is_bounded_and_names_no_file(capsys, caplog):
+    output = [
+        ["warning", "\x1b[2J", [["builtins", "print"]], os.devnull, 1],
+        ["log", "\x1b[2J %s", "invented\x1b", 40, os.devnull, 1, "\x1b", False],
+        ["out", "\x1b[2J\r" + "a" * 10**6],
+        ["out", "b"],
+    ]
+    with warnings.catch_warnings(record=True) as said:
+        warnings.simplefilter("always")
+        assert received({"value": 1, "output": output}) == 1
+    assert (str(said[0].message), said[0].filename) == ("\\x1b[2J", "<volunteer>")
+    assert caplog.messages == ["\\x1b[2J %s"] and "\x1b" not in caplog.records[0].name
+    assert not any("invented" in name for name in logging.root.manager.loggerDict)
+    out, err = capsys.readouterr()
+    assert out.startswith("\\x1b[2J\\ra") and out.endswith("a") and len(out) < 20_000
+    assert "was dropped" in err
+
+
+def test_the_answers_of_the_released_client_are_read():
+    assert repr(received({"value": ["namedtuple", "P", ["x"], 1]})) == "P(x=1)"
+    error = {"class": "absent.Failure", "args": ["tuple", 1, "a"], "traceback": ""}
+    with pytest.raises(manyhands.RemoteError, match="^absent.Failure: 1, a$"):
+        received({"error": error})
+
+
+def test_functions_and_classes_in_timed_cells_travel(tmp_path):
+    cells = [
+        "import manyhands, without_server; manyhands._batch.Batch.post = without_server.post",
+        "%%time\nup = lambda x: x + 1",
+        "%%time\ndown = lambda x: x - 1",
+        "%%time\n\nclass Box:\n    def get(self): return 7\n"
+        "def all_of(x):\n    return up(x), down(x), Box().get()",
+        "%time got = list(manyhands.Executor().map(lambda x: all_of(x), [1]))",
+        "assert got == [(2, 0, 7)]",
+    ]
+    script = (
+        f"import sys; sys.path.append({str(Path(__file__).parent)!r})\n"
+        "from IPython import InteractiveShell\n"
+        f"for cell in {cells!r}:\n"
+        "    InteractiveShell.instance().run_cell(cell, store_history=True).raise_error()"
+    )
+    environment = {**os.environ, "IPYTHONDIR": str(tmp_path)}
+    subprocess.run([sys.executable, "-c", script], env=environment, check=True)
+
+
+def test_the_output_of_the_initializer_is_shown_once(monkeypatch, capsys):
+    monkeypatch.setattr(_batch.Batch, "post", without_server.post)
+    with manyhands.Executor(initializer=print, initargs=("ready",)) as pool:
+        assert list(pool.map(print, "ab")) == [None, None]
+    assert capsys.readouterr().out == "ready\na\nb\n"

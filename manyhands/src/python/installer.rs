@@ -112,7 +112,7 @@ fn pin_numpy(scratch: &Path) -> Result<PathBuf> {
     archive.finish()?;
     let url = Url::from_file_path(&wheel)
         .ok()
-        .context("a path is no URL")?;
+        .context("cannot convert the path of a wheel to a URL")?;
     let constraints = scratch.join("constraints.txt");
     fs::write(&constraints, format!("numpy @ {url}\n"))?;
     Ok(constraints)

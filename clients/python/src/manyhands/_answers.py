@@ -1,23 +1,25 @@
 """Reads what `_task.run` has written. It comes from strangers."""
 
+import abc
 import builtins
 import contextlib
+import functools
 import json
-import re
 import reprlib
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+from . import _classes, _output, _packages, _source
+from ._decoding import Decoder, UnknownClass
 from ._errors import Error, RemoteError, RemoteTraceback
+from ._output import printable
 from ._pickling import Pickles
-from ._task import slots_of
-from ._values import decode
+from ._stand_ins import IN_SCRIPT
+from ._task_errors import slots_of
 
 SCALARS = (type(None), bool, int, float, str, bytes)
-# Control characters but tab and line feed, those that turn text around, and surrogates.
-UNPRINTABLE = re.compile(
-    r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]"
-)
+MALFORMED = "a result is not in the format that this client's tasks write"
 
 
 @dataclass(frozen=True)
@@ -40,65 +42,135 @@ def by_key(output: bytes) -> dict[bytes, bytes]:
     return {key: answer for key, _, answer in pairs}
 
 
-def printable(text: str) -> str:
-    """Without the characters that control a terminal."""
-    return UNPRINTABLE.sub(lambda found: ascii(found[0])[1:-1], text)
-
-
-def harmless(value: Any) -> Any:
-    """A part of an exception with printable texts. Any of them may be in its message."""
-    if isinstance(value, str):
-        return printable(value)
-    if type(value) in (list, tuple):
-        return type(value)(map(harmless, value))
-    if type(value) is dict:
-        return dict(map(harmless, value.items()))
+def value_of(answer: bytes, call: Call | None, pickles: Pickles) -> Any:
+    """Shows what the function has printed. Then returns its value, or raises its exception."""
+    value, error, output = read(answer, call, pickles)
+    for show in output:
+        show()
+    if error is not None:
+        raise error
     return value
 
 
-def value_of(answer: bytes, call: Call | None, pickles: Pickles) -> Any:
-    """Returns what the function has returned, or raises what it has raised."""
+def read(
+    answer: bytes, call: Call | None, pickles: Pickles
+) -> tuple[Any, Exception | None, list[Callable[[], object]]]:
+    """The value, the exception, and the functions that show the call's output."""
+    output: list[Callable[[], object]] = []
     try:
         data = json.loads(answer)
+        if "initializer" in data and not pickles.has_shown_initializer:
+            output.append(lambda: setattr(pickles, "has_shown_initializer", True))
+            output += _output.prepare(data["initializer"], pickles)
+        if "output" in data:
+            output += _output.prepare(data["output"], pickles)
         if "value" in data:
-            return decode(data["value"])
-        error = exception_of(data["error"], call, pickles)
+            return Decoder(pickles.classes).decode(data["value"]), None, output
+        return None, exception_of(data["error"], call, pickles), output
+    except UnknownClass as unknown:
+        return None, TypeError(printable(str(unknown))), output
     except ImportError as missing:
         raise Error(f"a result is an array: install {missing.name}") from missing
-    except Exception as wrong:
-        raise Error("a result is no value of a function of this client") from wrong
-    raise error
+    except Exception as wrong:  # noqa: BLE001
+        # The message of the cause may quote the result.
+        cause = ValueError(printable(f"{type(wrong).__name__}: {wrong}"[:500]))
+        raise Error(MALFORMED) from cause
 
 
 def exception_of(
     data: dict[str, Any], call: Call | None, pickles: Pickles
 ) -> Exception:
-    """Its class is one of Python's own, or one that was sent, whose `__init__` is not run."""
-    name, args = str(data["class"]), decode(data["args"])
-    if not isinstance(args, tuple):
-        raise TypeError("the arguments of an exception are a tuple")
-    known = {f"builtins.{one}": kind for one, kind in vars(builtins).items()}
-    kind = {**known, **pickles.exception_classes()}.get(name)
-    args = harmless(args)
-    error: Exception = RemoteError(f"{printable(name)}: {', '.join(map(str, args))}")
-    if isinstance(kind, type) and issubclass(kind, Exception):
-        # A constructor may go through an argument, such as a range of any length.
-        given = args[:1] if issubclass(kind, SyntaxError) else args
-        scalars = given if all(type(one) in SCALARS for one in given) else ()
-        is_own = kind.__module__ != "builtins"
+    """Its class is one that is loaded already. Only a built-in class has its `__init__` run."""
+    name, decoder = str(data["class"]), Decoder(pickles.classes, printable)
+    # Version 0.3.0 sent neither a message nor a qualified name.
+    message = printable(str(data.get("message", "")))
+    try:
+        args = decoder.decode(data["args"])
+    except UnknownClass:
+        args = (message,)
+    if type(args) is not tuple:
+        raise TypeError("the arguments of an exception must be a tuple")
+    # `str` would call the methods of the user's classes.
+    listed = message if decoder.instances else printable(", ".join(map(str, args)))
+    error: Exception = RemoteError(f"{printable(name)}: {listed}")
+    module, _, last = name.rpartition(".")
+    kind = _classes.find(module, data.get("qualname", last), pickles.classes)
+    kind = kind or _classes.find(module, last, pickles.classes)
+    if kind and issubclass(kind, Exception):
         with contextlib.suppress(TypeError, ValueError, OverflowError):
-            error = kind.__new__(kind, *scalars) if is_own else kind(*scalars)
-            error.args = args
-    for attribute, value in data.get("attributes", {}).items():
-        set_attribute(error, attribute, harmless(decode(value)))
+            shown = message if "message" in data else listed
+            error = rebuild(kind, args, shown, pickles.classes)
     text = "\n" + printable(pickles.translate(str(data["traceback"])))
+    for attribute, value in data.get("attributes", {}).items():
+        try:
+            set_attribute(error, attribute, decoder.decode(value))
+        except (UnknownClass, AttributeError):
+            text += f"Its attribute {printable(attribute)} cannot travel back.\n"
+    if type(error) in (ImportError, ModuleNotFoundError):
+        explain_import(error, pickles)
     if kind is MemoryError:
         text += 'Tasks get more memory with limits={"memory": "1GiB"}.\n'
     if call:
-        error.input = call.input  # type: ignore[attr-defined]
+        vars(error)["input"] = call.input
         text += f"The input was: {reprlib.repr(call.input)}"
-    error.__cause__ = RemoteTraceback(text)
+    object.__setattr__(error, "__cause__", RemoteTraceback(text))
     return error
+
+
+def rebuild(
+    kind: Any, args: tuple[Any, ...], message: str, sent: dict[str, type]
+) -> Exception:
+    """Raises `TypeError` if that would run code of the class."""
+    # A constructor may go through an argument, such as a range of any length.
+    given = args[:1] if issubclass(kind, SyntaxError) else args
+    scalars = given if all(type(one) in SCALARS for one in given) else ()
+    if any(one is kind for one in vars(builtins).values()):
+        error: Exception = kind(*scalars)
+    elif kind in sent.values():
+        error = _classes.new_exception(kind, scalars)
+    else:
+        error = _classes.new_exception(remote_class(kind), scalars)
+        vars(error)["__message__"] = message
+    vars(BaseException)["args"].__set__(error, args)
+    return error
+
+
+@functools.cache
+def remote_class(kind: type[Exception]) -> type[Exception]:
+    """A subclass of both an imported exception and `RemoteError`."""
+    has_no_hook = _classes.is_inherited(
+        kind, "__init_subclass__", ("builtins", "typing")
+    )
+    # A result must not pose as one of our own errors, such as `VerificationFailed`.
+    is_ours = kind.__module__.partition(".")[0] == "manyhands"
+    if is_ours or not has_no_hook or type(kind) not in (type, abc.ABCMeta):
+        raise TypeError(f"{kind.__name__} cannot be subclassed safely")
+    members = {
+        "__module__": kind.__module__,
+        "__qualname__": kind.__qualname__,
+        # The class's own method may need attributes that could not travel.
+        "__str__": lambda self: (
+            vars(self)["__message__"]
+            if "__message__" in vars(self)
+            else kind.__str__(self)
+        ),
+        # Pickle cannot find this class by its name.
+        "__reduce__": lambda self: (RemoteError, (f"{kind.__name__}: {self}",)),
+    }
+    return type(kind.__name__, (kind, RemoteError), members)
+
+
+def explain_import(error: Any, pickles: Pickles) -> None:
+    """Adds to the message where the user imports the module, and what to do."""
+    if type(error.name) is str and type(error.msg) is str:
+        message = printable(pickles.translate(error.msg))
+        if place := _source.place_of_import(error.name.partition(".")[0]):
+            message = message.replace(IN_SCRIPT, place, 1)
+        if type(error) is ModuleNotFoundError and (
+            advice := _packages.advice(error.name)
+        ):
+            message += f". {advice}"
+        error.msg, error.args = message, (message,)
 
 
 def set_attribute(error: Exception, name: str, value: Any) -> None:
@@ -116,5 +188,10 @@ def set_attribute(error: Exception, name: str, value: Any) -> None:
     elif name == "__notes__":
         if type(value) is list and all(type(note) is str for note in value):
             vars(error)[name] = value
-    elif not name.startswith("__") and not callable(getattr(kind, name, None)):
+    elif not name.startswith("__") and not is_method(kind, name):
         vars(error)[printable(name)] = value
+
+
+def is_method(kind: type, name: str) -> bool:
+    members = (vars(base).get(name) for base in kind.__mro__)
+    return any(callable(one) or type(one) is classmethod for one in members)

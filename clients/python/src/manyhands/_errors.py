@@ -14,7 +14,10 @@ class CannotTravel(Error):
 
 
 class RemoteError(Error):
-    """A function has raised an exception of a class that is not known here."""
+    """A function has raised an exception that is neither built in nor from the script.
+
+    If the script has imported the exception's class, it is an instance of that class too.
+    """
 
 
 class RemoteTraceback(Exception):

@@ -6,7 +6,7 @@ import importlib.metadata
 import importlib.util
 import re
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from . import _source
@@ -34,9 +34,17 @@ def pinned(requirement: str) -> str:
 
 
 @functools.cache
+def installed_modules() -> Mapping[str, list[str]]:
+    """The distributions of each module at the top level. Finding them reads many files."""
+    return importlib.metadata.packages_distributions()
+
+
+@functools.cache
 def distributions_of(module: str) -> list[str]:
     """Those that have the module and come from an index (PEP 610)."""
-    names = importlib.metadata.packages_distributions().get(module, [])
+    if module not in installed_modules():
+        installed_modules.cache_clear()  # A notebook may have installed it since.
+    names = installed_modules().get(module, [])
     installed = list(map(importlib.metadata.distribution, dict.fromkeys(names)))
     # Python 3.10 finds only those with a file top_level.txt, which numpy lacks.
     for one in [] if installed else importlib.metadata.distributions():
@@ -51,7 +59,7 @@ def place_of(module: str) -> Path | None:
         spec = importlib.util.find_spec(module)
     except ValueError:  # It was made in memory.
         return None
-    # The origin of a module that is built into Python is no path.
+    # The origin of a module that is built into Python is not a path.
     origin = spec.origin if spec and spec.has_location else None
     places = spec and [*(spec.submodule_search_locations or []), origin]
     return Path(places[0]) if places and places[0] else None
@@ -75,10 +83,10 @@ def sort(
         if is_installed and (found := distributions_of(name)):
             for one in found if is_certain else []:
                 packages.setdefault(normalized(one), pinned(one))
-        elif place:
+        elif place and (place.is_dir() or place.suffix == ".py"):
             own[name] = place
-            for file in sorted(place.rglob("*.py")) if place.is_dir() else [place]:
-                tree = _source.parse(file.read_bytes().decode("utf-8-sig", "replace"))
+            for file in sources_in(place):
+                tree = tree_of(file)
                 is_loaded = file == place or module_of(file, place) in sys.modules
                 waiting += [(one, is_loaded) for one in _source.imported(tree.body)]
                 waiting += [(one, False) for one in _source.imported(ast.walk(tree))]
@@ -88,3 +96,29 @@ def sort(
 def module_of(file: Path, package: Path) -> str:
     parts = file.relative_to(package.parent).with_suffix("").parts
     return ".".join(parts).removesuffix(".__init__")
+
+
+def sources_in(place: Path) -> list[Path]:
+    return sorted(place.rglob("*.py")) if place.is_dir() else [place]
+
+
+def tree_of(file: Path) -> ast.Module:
+    return _source.parse(file.read_bytes().decode("utf-8-sig", "replace"))
+
+
+def absent(modules: Iterable[str]) -> list[str]:
+    """The packages of these modules that this machine cannot import either."""
+    names = {module.partition(".")[0] for module in modules} - PRESENT
+    return sorted(name for name in names - sys.modules.keys() if not place_of(name))
+
+
+def public_names(own: Iterable[Path]) -> dict[str, list[str]]:
+    """What each `from module import *` in the user's own modules has given, by module."""
+    found = {}
+    for file in (file for place in own for file in sources_in(place)):
+        for node in tree_of(file).body:
+            if isinstance(node, ast.ImportFrom) and node.names[0].name == "*":
+                if not node.level and (module := sys.modules.get(node.module or "")):
+                    public = [name for name in vars(module) if not name.startswith("_")]
+                    found[module.__name__] = sorted(vars(module).get("__all__", public))
+    return found

@@ -1,9 +1,10 @@
 """The files of a job of calls: its script, modules, data and input lines."""
 
+import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from . import _imports, _task
+from . import _arguments, _imports, _output, _packages, _task
 from ._errors import CannotTravel
 from ._job import CALLS
 
@@ -13,12 +14,34 @@ if TYPE_CHECKING:
 # Calls are spread over at least half as many tasks, and over more if they are heavy.
 TASKS = 64
 # Modules of this package that tasks get.
-TRAVELLING = ("_task.py", "_task_random.py", "_values.py")
+TRAVELLING = (
+    "_objects.py",
+    "_stand_ins.py",
+    "_task.py",
+    "_task_arguments.py",
+    "_task_changes.py",
+    "_task_errors.py",
+    "_task_logging.py",
+    "_task_output.py",
+    "_task_random.py",
+    "_values.py",
+)
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
 Executor = Job = Pool = local = object
 """
-SCRIPT = "from manyhands import _task\n\n_task.start()\nmap = _task.run\n"
+SCRIPT = """import os, sys
+from manyhands import _task, _task_output
+
+sys.path += map(os.path.abspath, {folders!a})
+_task.absent_modules += {absent!a}
+_task.public_names.update({public!a})
+_task_output.logging_settings = {logging!a}
+_task.start()
+map = _task.run
+"""
+# Folder of the packages that are copied from this machine.
+COPIED = "manyhands-packages"
 
 
 def write(batch: "Batch", folder: Path) -> list[str]:
@@ -26,11 +49,22 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     settings, package = batch.settings, folder / "manyhands"
     modules = {name for one in batch.snapshots for name in one.pickles.modules}
     packages, own = _imports.sort(modules, settings.packages)
+    plan = _packages.Plan(packages, settings.packages)
     (folder / CALLS).mkdir(parents=True)
     (package / "__init__.py").write_text(PACKAGE)
     for name in TRAVELLING:
         (package / name).write_bytes(Path(__file__).with_name(name).read_bytes())
     (folder / _task.SETUP).write_bytes(batch.setup)
+    for name, file in plan.copied.items():
+        (folder / COPIED / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, folder / COPIED / name)
+    copied = [COPIED] if plan.copied else []
+    stored = {}
+    for snapshot in batch.snapshots:
+        stored.update(snapshot.pickles.arguments)
+    lines = [line for line, _, _ in batch.calls]
+    arguments = _arguments.Layout(lines, stored)
+    shared = arguments.write_shared(folder)
     links = {**{place.name: place for place in own.values()}, **settings.files}
     for name, place in sorted(links.items()):
         link = folder / name
@@ -43,20 +77,29 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         link.symlink_to(place)
     # The command sends the modules that the script imports.
     imports = "".join(f"if False: import {name}\n" for name in own)
-    (folder / "manyhands_job.py").write_text(imports + SCRIPT, "utf-8")
+    script = SCRIPT.format(
+        folders=copied,
+        absent=_imports.absent(modules),
+        public=_imports.public_names(own.values()),
+        logging=_output.logging_settings(),
+    )
+    (folder / "manyhands_job.py").write_text(imports + script, "utf-8")
     # No task has lines of two files. A power of two keeps the cuts as calls are added.
     tasks = max(TASKS, 2 * settings.workers)
     size = 1 << ((len(batch.calls) - 1) // tasks).bit_length()
     size = batch.chunksize or min(size, settings.most_calls or size)
     per_file = len(batch.calls) if batch.chunksize else size
     for start in range(0, len(batch.calls), per_file):
-        lines = (line + "\n" for line, _, _ in batch.calls[start : start + per_file])
-        (folder / CALLS / f"{start:012}").write_text("".join(lines))
+        with open(folder / CALLS / f"{start:012}", "w") as calls:
+            calls.writelines(map(arguments.input_line, lines[start : start + per_file]))
     return [
         "--function=manyhands_job.py",
         f"--input={CALLS}",
         *([f"--split=lines:count={size}"] if batch.chunksize else []),
-        *(f"--files={name}" for name in [_task.SETUP, *settings.files]),
-        *(f"--with={requirement}" for requirement in packages),
+        *(
+            f"--files={name}"
+            for name in [_task.SETUP, *copied, *shared, *settings.files]
+        ),
+        *(f"--with={requirement}" for requirement in plan.requirements),
         *([f"--requirements={settings.requirements}"] if settings.requirements else []),
     ]

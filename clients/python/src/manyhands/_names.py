@@ -12,9 +12,9 @@ MUTATORS = frozenset(
     "add append appendleft clear discard extend fill insert pop popitem popleft remove "
     "reverse seed setdefault setstate sort update".split()
 )
-# Stands for the value of an expression that is no literal.
+# Stands for the value of an expression that is not a literal.
 COMPUTED = object()
-# Stands for a name of an environment variable that is no literal.
+# Stands for a name of an environment variable that is not a literal.
 ANY_VARIABLE = "*"
 
 

@@ -14,11 +14,10 @@ import pickle
 import re
 import sys
 import types
-from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from . import _names, _seeds, _source, _task, _task_random
+from . import _arguments, _names, _seeds, _source, _task, _task_random
 from ._errors import CannotTravel
 from ._values import text
 
@@ -34,16 +33,10 @@ SHARING = re.compile(
 )
 
 
-def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, types.CodeType):
-            yield from codes_in(constant)
-
-
 @functools.lru_cache(maxsize=1024)
 def global_names(code: types.CodeType) -> set[str]:
-    steps = (step for one in codes_in(code) for step in dis.get_instructions(one))
+    codes = _source.codes_in(code)
+    steps = (step for one in codes for step in dis.get_instructions(one))
     return {
         step.argval for step in steps if step.opname in ("LOAD_GLOBAL", "LOAD_NAME")
     }
@@ -139,10 +132,15 @@ class Pickles:
         self.attributes: set[str] = set()
         # All names that they mention, and those of what is pickled by its name.
         self.names: set[str] = set()
+        # The classes of the user's script, by the names that they have in tasks.
+        self.classes: dict[str, type] = {}
+        # The pickles of large arguments, by their hashes.
+        self.arguments: dict[bytes, bytes] = {}
+        # Many answers have the initializer's output, and it is shown once.
+        self.has_shown_initializer = False
 
     def dumps(self, thing: object, name: str, *, is_call: bool = False) -> bytes:
         """`name` says in an error what the thing is. An error leaves nothing behind."""
-        file = io.BytesIO()
         tables: list[Any] = [
             self.definitions,
             self.sources,
@@ -155,7 +153,17 @@ class Pickles:
         ]
         lengths = [len(table) for table in tables]
         try:
-            Pickler(file, self, is_call).dump(thing)
+            generator_count = len(self.generators)
+            (pickled,) = self.dump_each([thing], is_call)
+            if is_call and len(pickled) >= _arguments.LARGE_CALL_BYTES:
+                parts = _arguments.large_parts(thing, self.size_of)
+                # Only the generators of the last pass count. Those of variables are met once.
+                met = self.generators[generator_count:]
+                self.generators[generator_count:] = [
+                    one for one in met if not one.is_argument
+                ]
+                pickles = self.dump_each([*parts, thing], is_call)
+                pickled = _arguments.store_parts(pickles, self.arguments)
         except Exception as error:
             for table, length in zip(tables, lengths):
                 while len(table) > length:
@@ -163,7 +171,21 @@ class Pickles:
             if isinstance(error, (CannotTravel, Outdated)):
                 raise
             raise CannotTravel(f"{name} cannot travel: {error}") from error
-        return file.getvalue()
+        return pickled
+
+    def dump_each(self, things: list[object], is_call: bool) -> list[bytes]:
+        """Later pickles refer to the objects of earlier ones, so one unpickler must load all."""
+        file, pickles = io.BytesIO(), []
+        pickler = Pickler(file, self, is_call)
+        for thing in things:
+            pickler.dump(thing)
+            pickles.append(file.getvalue())
+            file.seek(0)
+            file.truncate()
+        return pickles
+
+    def size_of(self, argument: object) -> int:
+        return len(self.dump_each([argument], True)[0])
 
     def reduce_generator(self, generator: Any, is_argument: bool) -> Any:
         """The task learns of each generator of random numbers that it unpickles."""
@@ -191,10 +213,13 @@ class Pickles:
         if isinstance(thing, types.FunctionType) and not is_importable(thing):
             return _task.build, (self.add_function(thing),)
         if isinstance(thing, type) and thing.__module__ == "__main__":
+            self.classes[thing.__name__] = thing
             if "_fields" in vars(thing) and not hasattr(thing, "__orig_bases__"):
                 made: Any = thing
                 defaults = list(made._field_defaults.values())
-                make = functools.partial(collections.namedtuple, defaults=defaults)
+                make = functools.partial(
+                    collections.namedtuple, defaults=defaults, module="__main__"
+                )
                 return make, (thing.__name__, made._fields)
             return _task.build, (self.add_class(thing),)
         refuse_if_shared(thing)
@@ -297,10 +322,6 @@ class Pickles:
             }
             self.set_parts(index, parts, is_new)
         return index
-
-    def exception_classes(self) -> dict[str, type]:
-        classes = (one for one, _ in self.known.values() if isinstance(one, type))
-        return {f"__main__.{kind.__name__}": kind for kind in classes}
 
     def translate(self, traceback: str) -> str:
         """Names the user's files and lines in a traceback from volunteers."""

@@ -88,7 +88,8 @@ class Snapshot:
             place = root if isinstance(root, type) else root.__name__
             name = ".".join([root.__name__, *change.path])
             try:
-                parts = place, change.path, change.value, change.is_in_place
+                value = self.pickles.dumps(change.value, "it")
+                parts = place, change.path, value, change.is_in_place
                 attributes.append(self.pickles.dumps(parts, "it"))
             except CannotTravel as error:
                 warning = (

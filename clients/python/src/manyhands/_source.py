@@ -4,6 +4,7 @@ Source travels instead of bytecode, because each version of Python has its own b
 """
 
 import ast
+import contextlib
 import linecache
 import re
 import sys
@@ -19,6 +20,9 @@ DEFS = (ast.FunctionDef, ast.AsyncFunctionDef)
 FUNCTIONS = (*DEFS, ast.Lambda)
 # A line of IPython, such as `%time f()` or `!ls`.
 MAGIC = re.compile(r"(?m)^([ \t]*)(?:[%!].*|\w+ *= *[%!].*)$")
+
+# IPython's `%time` compiles as `<timed exec>` or `<timed eval>` (core/magics/execution.py).
+TIMED = "<timed "
 
 
 @dataclass(frozen=True)
@@ -48,7 +52,56 @@ def main_files() -> list[str]:
     # IPython keeps each cell in linecache, without a time (`CachingCompiler.cache`).
     entries = list(linecache.cache.items())
     cells = [file for file, entry in entries if len(entry) > 1 and entry[1] is None]
+    cells = [file for file in cells if not file.startswith(TIMED)]
+    cells = [one for cell in cells for one in [cell, *timed_parts(cell)]]
     return [script, *cells] if script else cells
+
+
+def timed_parts(cell: str) -> Iterator[str]:
+    """Gives the code after each `%%time` or `%time` of a cell a file in linecache.
+
+    IPython keeps that code only as an argument of `run_cell_magic` or `run_line_magic`.
+    """
+    text, ipython = text_of(cell), sys.modules.get("IPython")
+    if "_magic('time'" not in text or not (shell := ipython and ipython.get_ipython()):
+        return
+    for node in ast.walk(parse(text)):
+        if isinstance(node, ast.Call) and ast.unparse(node.func).endswith("_magic"):
+            args = [one.value for one in node.args if isinstance(one, ast.Constant)]
+            if args[:1] == ["time"]:
+                file = f"{TIMED}at line {node.lineno} of {cell}>"
+                if file not in linecache.cache:
+                    code = shell.transform_cell(args[-1])
+                    linecache.cache[file] = len(code), None, code.splitlines(True), file
+                yield file
+
+
+def codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield from codes_in(constant)
+
+
+def fingerprint(code: types.CodeType) -> object:
+    """Equal only for functions that do the same, and begin in the same line."""
+    constants = [
+        fingerprint(one) if isinstance(one, types.CodeType) else (type(one), one)
+        for one in code.co_consts
+    ]
+    names = code.co_name, code.co_names, code.co_varnames
+    return code.co_firstlineno, code.co_code, names, constants
+
+
+def timed_file_of(code: types.CodeType) -> str:
+    """IPython compiles all timed code under the same name, so this compares the bytecode."""
+    for file in reversed(main_files()):
+        if file.startswith(TIMED):
+            with contextlib.suppress(SyntaxError):
+                whole = compile(text_of(file), file, "exec", dont_inherit=True)
+                if fingerprint(code) in map(fingerprint, codes_in(whole)):
+                    return file
+    return code.co_filename
 
 
 def text_of(file: str) -> str:
@@ -73,8 +126,8 @@ def signature(code: types.CodeType) -> object:
     return set(code.co_names), set(code.co_varnames), constants
 
 
-def candidates(code: types.CodeType) -> Iterator[Source]:
-    file, text = code.co_filename, text_of(code.co_filename)
+def candidates(code: types.CodeType, file: str) -> Iterator[Source]:
+    text = text_of(file)
     heading = f"def _({', '.join(code.co_freevars)}):"
     for node in ast.walk(parse(text)):
         if isinstance(node, ast.Lambda):
@@ -89,7 +142,9 @@ def candidates(code: types.CodeType) -> Iterator[Source]:
 @lru_cache(maxsize=1024)
 def of_function(code: types.CodeType, file: str) -> Source:
     """`file` is that of the code. Equal code of another file is not the same."""
-    found = {source.text: source for source in candidates(code)}
+    if file.startswith(TIMED):
+        file = timed_file_of(code)
+    found = {source.text: source for source in candidates(code, file)}
     compiled = {text: inner_code(text, "", code.co_name) for text in found}
     alike = [text for text in found if signature(compiled[text]) == signature(code)]
     if len(alike) > 1:
@@ -117,8 +172,8 @@ def of_class(kind: type) -> Source:
             first = first_line(node)
             return cut_out(file, node, first, "if True:\n")
     raise CannotTravel(
-        f"the class {kind.__name__} cannot travel, because no statement `class` in "
-        "your script or notebook defines it"
+        f"the class {kind.__name__} cannot travel, because it is not defined by a "
+        "`class` statement in your script or notebook"
     )
 
 
@@ -152,3 +207,20 @@ def settings() -> Iterator[list[str]]:
                 path = ast.unparse(target).split(".")
                 if len(path) > 1 and all(map(str.isidentifier, path)):
                     yield path
+
+
+def place_of_import(package: str) -> str | None:
+    """The first line of the user's script or notebook that imports from this package."""
+    return import_places(tuple(main_files())).get(package)
+
+
+@lru_cache(maxsize=1)
+def import_places(files: tuple[str, ...]) -> dict[str, str]:
+    places: dict[str, str] = {}
+    for file in files:
+        for node in ast.walk(parse(text_of(file))):
+            if isinstance(node, ast.stmt):
+                for module in imported([node]):
+                    place = f'File "{file}", line {node.lineno}'
+                    places.setdefault(module.partition(".")[0], place)
+    return places

@@ -1,22 +1,29 @@
 """What runs on volunteers: rebuilds the user's functions and calls them.
 
-A line of the input is a counter and a pickled call. A line of the output is the key of
-that line and, as JSON, {"value": …} or {"error": …}.
+A line of the input is a counter and a pickled call (see also `_task_arguments`). A line of
+the output is the key of these two and, as JSON, {"value": …} or {"error": …}, with "output"
+if the call has printed anything, and "initializer" if that has.
+
+Each task compiles this file. So what only some jobs need is in modules that are imported late.
 """
 
 from __future__ import annotations
 
 import binascii
 import builtins
-import hashlib
-import importlib
-import json
-import pickle
 import sys
 import types
 
-from . import _task_random
-from ._values import encode
+# `pickle` and `json` would import `re`, which takes longer than all the rest of a small task.
+from _json import encode_basestring_ascii
+from _pickle import loads
+
+from . import _task_output
+
+if sys.version_info >= (3, 12):
+    from _sha2 import sha256  # type: ignore[import-not-found, unused-ignore]
+else:
+    from hashlib import sha256
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:  # Each task would spend time on these imports.
@@ -25,20 +32,8 @@ if TYPE_CHECKING:  # Each task would spend time on these imports.
 
 # The job's file with all that calls see beside their arguments.
 SETUP = "manyhands/setup.pickle"
-# Characters of one attribute of an exception. The output of a task is limited.
-LARGEST_ATTRIBUTE = 1 << 16
-# The attributes of built-in exceptions. Those of others follow from their arguments.
-BUILT_IN_SLOTS: dict[type, dict[str, type]] = {
-    OSError: {"errno": int, "strerror": str, "filename": object, "filename2": object},
-    ImportError: {"name": str, "path": str},
-    NameError: {"name": str},
-    AttributeError: {"name": str},
-    StopIteration: {"value": object},
-    SyntaxError: {
-        **dict.fromkeys(["msg", "filename", "text"], str),
-        **dict.fromkeys(["lineno", "offset", "end_lineno", "end_offset"], int),
-    },
-}
+# A call whose large arguments are stored apart starts with this byte. No pickle does.
+HAS_PARTS = b"\0"
 
 # A job has a further snapshot for each change between two calls of `submit`.
 snapshots: list[Any] = []
@@ -56,6 +51,18 @@ scopes: dict[str, dict[str, Any]] = {}
 postponed: list[tuple[str, str]] = []
 # What `map` calls with each input.
 mapped: Any = None
+# The states of generators that several calls have got, by key. Each has the key of the
+# first of these calls, and whether the state has come from a seed.
+shared_generators: dict[str, tuple[str, bool]] = {}
+# The unpickled generators, each with the key of its state and whether it is an argument.
+generators: list[tuple[Any, str, bool]] = []
+# What follows from the user's `random.seed` and `numpy.random.seed`, by module.
+module_seeds: dict[str, str] = {}
+# Modules that the user's machine lacks too. They get no stand-ins.
+absent_modules: list[str] = []
+# What `from module import *` gives on the user's machine, by module.
+public_names: dict[str, list[str]] = {}
+real_import = builtins.__import__
 
 
 class Unfinished(Exception):
@@ -63,17 +70,65 @@ class Unfinished(Exception):
 
 
 def key_of(line: str) -> str:
-    return hashlib.sha256(line.encode()).hexdigest()[:32]
+    key: str = sha256(line.encode()).hexdigest()[:32]
+    return key
 
 
-def import_module(name: str, submodules: list[str]) -> types.ModuleType:
-    for submodule in submodules:
-        importlib.import_module(submodule)
-    return importlib.import_module(name)
+def import_or_stand_in(name: str, *args: Any, **kwargs: Any) -> Any:
+    """Takes the place of `__import__`."""
+    try:
+        module = real_import(name, *args, **kwargs)
+    except ImportError as error:
+        # The standard library and numpy know what they lack.
+        importer = sys._getframe(1).f_globals.get("__name__", "").partition(".")[0]
+        if importer in sys.stdlib_module_names or importer in ("numpy", "manyhands"):
+            raise
+        from . import _stand_ins
+
+        if (module := _stand_ins.for_statement(error, name, args)) is None:
+            raise
+    if name.startswith("logging"):
+        _task_output.connect_logging()
+    return module
+
+
+def import_module(name: str, submodules: list[str]) -> object:
+    """Pickles call this for a module that the user's script has imported."""
+    failed = {}
+    for one in [name, *submodules]:
+        try:
+            __import__(one)
+        except ImportError as error:
+            failed[one] = error
+    if not failed:
+        return sys.modules[name]
+    from . import _stand_ins
+
+    return _stand_ins.for_module(name, failed)
 
 
 def attribute_of(module: str, name: str) -> object:
-    return getattr(importlib.import_module(module), name)
+    return getattr(import_module(module, []), name)
+
+
+def load(pickled: bytes) -> Any:
+    """Functions and classes whose modules cannot be imported become stand-ins."""
+    try:
+        return loads(pickled)
+    except ImportError:
+        from . import _stand_ins
+
+    return _stand_ins.load(pickled)
+
+
+def load_variable(name: str, pickled: bytes) -> Any:
+    """A variable with an instance of such a class becomes a stand-in as a whole."""
+    try:
+        return load(pickled)
+    except ImportError as error:
+        from . import _stand_ins
+
+        return _stand_ins.for_variable(name, error)
 
 
 def inner_code(source: str, file: str, name: str) -> types.CodeType:
@@ -96,7 +151,7 @@ def load_variables(module: str, names: list[str]) -> None:
     for name in names:
         if name not in scope:
             try:
-                scope.setdefault(name, pickle.loads(variables[module, name]))  # noqa: S301
+                scope.setdefault(name, load_variable(name, variables[module, name]))
             except Unfinished:
                 postponed.append((module, name))
 
@@ -105,7 +160,12 @@ def build(index: int) -> Any:
     """The function or class with this index. Pickles of the job call this."""
     if index not in built:
         definition = definitions[index]
-        (build_class if "flags" in definition else build_function)(index, **definition)
+        make = build_class if "flags" in definition else build_function
+        try:
+            make(index, **definition)
+        except ImportError:
+            built.pop(index, None)  # `load` tries again.
+            raise
     if built[index] is None:
         raise Unfinished
     return built[index]
@@ -135,7 +195,7 @@ def build_function(
     function = built[index] = types.FunctionType(
         code, scope, name, None, (*cells.values(),)
     )
-    free, attributes = pickle.loads(state)  # noqa: S301
+    free, attributes = load(state)
     for variable, value in free.items():
         cells[variable].cell_contents = value
     for attribute, value in attributes.items():
@@ -160,11 +220,19 @@ def call_all(calls: list[tuple[Any, Any, Any]]) -> list[object]:
 
 def start() -> None:
     with open(SETUP, "rb") as file:
-        snapshots[:], indexes, shared = pickle.load(file)  # noqa: S301
+        snapshots[:], indexes, shared = loads(file.read())
     snapshot_of.update(indexes)
-    _task_random.shared.update(shared)
-    enter(0)
-    _task_random.end_top_level()
+    shared_generators.update(shared)
+    builtins.__import__ = import_or_stand_in
+    _task_output.install()
+    try:
+        enter(0)
+    finally:
+        _task_output.pause()
+    if generators:
+        from . import _task_random
+
+        _task_random.end_top_level()
 
 
 def enter(index: int) -> None:
@@ -173,135 +241,78 @@ def enter(index: int) -> None:
     entered = None
     while undoing:
         undoing.pop()()
-    tables: list[Any] = [built, variables, scopes, postponed, _task_random.generators]
+    tables: list[Any] = [built, variables, scopes, postponed, generators, module_seeds]
     for table in tables:
         table.clear()
     definitions[:], sent, changes, environment, seeds, pickled = snapshots[index]
     variables.update(sent)
-    _task_random.module_seeds = seeds
+    module_seeds.update(seeds)
     # Modules such as dataclasses look for the module of a class.
     main = sys.modules["__main__"] = types.ModuleType("__main__")
     vars(main).update(scope_of("__main__"))
     scopes["__main__"] = vars(main)
+    _task_output.discard()
+    if environment or changes:
+        from . import _task_changes
     if environment:
         import os
 
-        fill(os.environ, {**os.environ, **environment})
-    initializer, initargs, mapped = pickle.loads(pickled)  # noqa: S301
+        _task_changes.fill(os.environ, {**os.environ, **environment})
+    initializer, initargs, mapped = load(pickled)
     for change in changes:
-        apply(*pickle.loads(change))  # noqa: S301
+        _task_changes.apply(*load(change))
     if initializer:
+        _task_output.record()
         initializer(*initargs)
+    _task_output.end_initializer()
     entered = index
 
 
-def apply(root: Any, path: tuple[str, ...], value: Any, is_in_place: bool) -> None:
-    """Sets an attribute below a class, or below the module of this name."""
-    *outer, name = path
-    try:
-        owner = importlib.import_module(root) if isinstance(root, str) else root
-        for step in outer:
-            if not hasattr(owner, step):
-                importlib.import_module(f"{owner.__name__}.{step}")
-            owner = getattr(owner, step)
-    except ImportError:
-        return  # No call can use it either.
-    is_own = name in getattr(owner, "__dict__", {})
-    old = vars(owner)[name] if is_own else getattr(owner, name, None)
+def to_json(value: Any) -> str:
+    """The JSON of `_values.encode`, which the most common values do not need."""
     kind = type(value)
-    is_in_place = is_in_place and is_own and type(old) is kind
-    if is_in_place and isinstance(value, (dict, list, set)):
-        fill(old, value)
-    elif is_in_place and has_only_attributes(value):
-        fill(vars(old), vars(value))
-    else:
-        setattr(owner, name, value)
-        if is_own or name not in getattr(owner, "__dict__", {}):
-            undoing.append(lambda: setattr(owner, name, old))
-        else:
-            undoing.append(lambda: delattr(owner, name))
+    if kind is str:
+        return encode_basestring_ascii(value)
+    if value is None or kind is bool:
+        return "null" if value is None else "true" if value else "false"
+    if kind in (int, float) and abs(value) < 1 << 64:
+        return repr(value)
+    from . import _values
 
-
-def has_only_attributes(value: object) -> bool:
-    kind: Any = type(value)
-    is_simple = kind is types.SimpleNamespace or kind.__new__ is object.__new__
-    return is_simple and hasattr(value, "__dict__") and not hasattr(kind, "__slots__")
-
-
-def fill(container: Any, items: Any) -> None:
-    """Replaces the items of a list, a set or a mapping, until the next snapshot."""
-
-    def replace(new: Any) -> None:
-        container.clear()
-        (container.extend if isinstance(container, list) else container.update)(new)
-
-    old = dict(container) if hasattr(container, "keys") else list(container)
-    undoing.append(lambda: replace(old))
-    replace(items)
-
-
-def slots_of(kind: type) -> dict[str, type]:
-    """The attributes of its exceptions that are not in `__dict__`, with their types."""
-    slots: dict[str, type] = {}
-    for base in kind.__mro__:
-        if base.__module__ == "builtins":
-            slots |= BUILT_IN_SLOTS.get(base, {})
-        else:
-            for name, member in vars(base).items():
-                if isinstance(member, types.MemberDescriptorType):
-                    slots[name] = object
-    return slots
-
-
-def encode_attributes(error: BaseException) -> tuple[dict[str, object], list[str]]:
-    """Those that can travel back, and the names of the others."""
-    slots = {name: getattr(error, name, None) for name in slots_of(type(error))}
-    encoded, lost = {}, []
-    for name, value in {**slots, **vars(error)}.items():
-        try:
-            data = encode(value)
-        except (TypeError, RecursionError):
-            lost.append(name)
-            continue
-        if len(json.dumps(data)) > LARGEST_ATTRIBUTE:
-            lost.append(name)
-        else:
-            encoded[name] = data
-    return encoded, lost
-
-
-def describe(error: BaseException) -> dict[str, object]:
-    import linecache
-    import traceback
-
-    for index, definition in enumerate(definitions):
-        file, source = file_name(index, definition["name"]), definition["source"]
-        linecache.cache[file] = (len(source), None, source.splitlines(True), file)
-    trace = error.__traceback__ and error.__traceback__.tb_next
-    try:
-        args = encode(error.args)
-    except (TypeError, RecursionError):
-        args = encode((str(error),))
-    attributes, lost = encode_attributes(error)
-    lines = traceback.format_exception(type(error), error, trace)
-    lines += [f"Its attribute {name} cannot travel back.\n" for name in lost]
-    return {
-        "class": f"{type(error).__module__}.{type(error).__name__}",
-        "args": args,
-        "attributes": attributes,
-        "traceback": "".join(lines),
-    }
+    return _values.to_json(_values.encode_result(value))
 
 
 def run(line: str) -> str:
-    key, states = key_of(line), []
+    counter, encoded, *parts = line.split()
+    key, states = key_of(f"{counter} {encoded}"), []
     try:
         if entered != snapshot_of.get(key, 0):
+            from . import _task_random
+
             _task_random.without_seeding(lambda: enter(snapshot_of.get(key, 0)))
-        function, args, kwargs = pickle.loads(binascii.a2b_base64(line.split()[1]))  # noqa: S301
-        states = _task_random.begin(key)
-        answer = {"value": encode((function or mapped)(*args, **kwargs))}
+        # What modules print when they are imported, the user has seen at home.
+        _task_output.discard()
+        pickled = binascii.a2b_base64(encoded)
+        if pickled.startswith(HAS_PARTS):
+            from . import _task_arguments
+
+            function, args, kwargs = _task_arguments.load(pickled, parts, key)
+        else:
+            function, args, kwargs = load(pickled)
+        if generators or module_seeds:
+            from . import _task_random
+
+            states = _task_random.begin(key)
+        _task_output.record()
+        value = (mapped if function is None else function)(*args, **kwargs)
+        answer = f'"value":{to_json(value)}'
     except BaseException as error:  # noqa: BLE001
-        answer = {"error": describe(error)}
-    _task_random.end(states)
-    return f"{key} {json.dumps(answer, separators=(',', ':'))}"
+        from . import _task_errors, _values
+
+        answer = f'"error":{_values.to_json(_task_errors.describe(error))}'
+    answer += _task_output.end_call()
+    if generators:
+        from . import _task_random
+
+        _task_random.end(states)
+    return f"{key} {{{answer}}}"

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
 import importlib
-import pickle
 import sys
+from _pickle import dumps
+from hashlib import sha256
+
+from ._task import generators, module_seeds
+from ._task import shared_generators as shared
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:  # Each task would spend time on these imports.
@@ -17,13 +20,6 @@ WARNING = (
     "numbers: leave out its seed, or give each call a seed of its own"
 )
 
-# The states that several calls have got, by key. Each has the key of the first of these
-# calls, and whether the state has come from a seed.
-shared: dict[str, tuple[str, bool]] = {}
-# The unpickled generators, each with the key of its state and whether it is an argument.
-generators: list[tuple[Any, str, bool]] = []
-# What follows from the user's `random.seed` and `numpy.random.seed`, by module.
-module_seeds: dict[str, str] = {}
 has_warned = False
 
 
@@ -57,7 +53,7 @@ def is_shared_seed(key: str) -> bool:
 
 
 def number_of(*parts: object) -> int:
-    return int.from_bytes(hashlib.sha256(repr(parts).encode()).digest()[:16], "big")
+    return int.from_bytes(sha256(repr(parts).encode()).digest()[:16], "big")
 
 
 def seed_again(generator: Any, seed: int) -> None:
@@ -84,7 +80,7 @@ def begin(call: str) -> list[Any]:
         # The first call goes on as at home. The others depend on the state, so that a seed
         # counts even if the client has not recognised it.
         if not is_seeded and call != first:
-            seed_again(generator, number_of(pickle.dumps(state), call))
+            seed_again(generator, number_of(dumps(state), call))
     return states
 
 
@@ -93,7 +89,7 @@ def end(states: list[Any]) -> None:
     global has_warned
     for (generator, key, _), state in zip(generators, states):
         if is_shared_seed(key) and not has_warned:
-            if pickle.dumps(generator.__getstate__()) != pickle.dumps(state):
+            if dumps(generator.__getstate__()) != dumps(state):
                 print(WARNING, file=sys.stderr)
                 has_warned = True
         generator.__setstate__(state)

@@ -1,0 +1,132 @@
+"""Shows what a call has printed, logged and warned of (`_task_output`).
+
+It comes from strangers. So its text cannot control a terminal, and it can name only loggers,
+classes and files that this program has already.
+"""
+
+import functools
+import logging
+import re
+import sys
+import types
+import warnings
+from collections.abc import Callable
+from typing import Any
+
+from . import _classes, _objects
+from ._pickling import Pickles
+from ._task_output import CALL_BYTES, EVENT_BYTES, TASK_BYTES
+
+# Control characters but tab and line feed, those that turn text around, and surrogates.
+UNPRINTABLE = re.compile(
+    r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]"
+)
+CUT = (
+    f"manyhands: the rest of this call's output was dropped. The limit is {CALL_BYTES >> 10} KiB "
+    f"for a call, and {TASK_BYTES >> 10} KiB for all calls of a task.\n"
+)
+
+
+def printable(text: str) -> str:
+    """Without the characters that control a terminal."""
+    return UNPRINTABLE.sub(lambda found: ascii(found[0])[1:-1], text)
+
+
+def logging_settings() -> tuple[dict[str, int], bool]:
+    """The levels of this program's loggers, and whether the root has a handler."""
+    loggers = {**logging.root.manager.loggerDict, "": logging.root}
+    levels = {
+        name: int(getattr(one, "level", 0)) for name, one in sorted(loggers.items())
+    }
+    set_levels = {name: level for name, level in levels.items() if level or not name}
+    return set_levels, bool(logging.root.handlers)
+
+
+def prepare(events: list[Any], pickles: Pickles) -> list[Callable[[], object]]:
+    """Checks all events, and returns a function that shows each."""
+    steps: list[Callable[[], object]] = []
+    room = CALL_BYTES
+    for kind, whole, *details in list.copy(events):
+        room -= EVENT_BYTES
+        text = printable(whole[: max(0, room)].replace("\r\n", "\n"))
+        if kind in ("out", "err"):
+            steps.append(functools.partial(write, f"std{kind}", text))
+        elif kind == "warning":
+            steps.append(warning(text, pickles, *details))
+        elif kind == "log":
+            steps.append(log(text, pickles, *details))
+        elif kind != "cut":
+            raise ValueError("the kind of an event is unknown")
+        room -= len(whole)
+        if kind == "cut" or room < 0:
+            return [*steps, functools.partial(write, "stderr", "\n" + CUT)]
+    return steps
+
+
+def write(name: str, text: str) -> None:
+    """A closed stream must not cost the user the result."""
+    if stream := getattr(sys, name):
+        encoding = getattr(stream, "encoding", None) or "utf-8"
+        try:
+            stream.write(text.encode(encoding, "backslashreplace").decode(encoding))
+            stream.flush()
+        except (OSError, ValueError):
+            pass
+
+
+def place_at_home(file: str, line: int, pickles: Pickles) -> tuple[str, int, str]:
+    """The file, line and module. Python opens the file of a warning to show its line."""
+    if type(line) is not int or not 0 <= line < 1 << 30:
+        raise ValueError("the line number is not valid")
+    found = re.fullmatch(r"<\w+ (\d{1,9})>", file)
+    if found and int(found[1]) < len(pickles.sources):
+        source = pickles.sources[int(found[1])]
+        module = pickles.definitions[int(found[1])].get("module", "__main__")
+        return source.file, line + source.offset, module
+    steps = file[-500:].removesuffix(".py").removesuffix("/__init__").split("/")
+    for start in range(len(steps)):
+        loaded = sys.modules.get(name := ".".join(steps[start:]))
+        if type(loaded) is types.ModuleType:
+            if (path := vars(loaded).get("__file__") or "").endswith(".py"):
+                return path, line, name
+    return "<volunteer>", line, "volunteer"
+
+
+def warning(
+    text: str, pickles: Pickles, classes: list[Any], file: str, line: int
+) -> Callable[[], object]:
+    """`classes` are its category and the bases of that."""
+    message: Any = Warning(text)
+    for module, name in classes:
+        kind = _classes.find(module, name, pickles.classes)
+        if kind and issubclass(kind, Warning) and not _objects.defines(kind, "__del__"):
+            if _classes.is_inherited(kind, "__str__", ("builtins",)):
+                message = _classes.new_exception(kind, (text,))
+                break
+    place = place_at_home(file, line, pickles)
+    return functools.partial(warnings.warn_explicit, message, type(message), *place)
+
+
+def log(
+    text: str,
+    pickles: Pickles,
+    name: str,
+    level: int,
+    file: str,
+    line: int,
+    function: str | None,
+    is_handled: bool,
+) -> Callable[[], object]:
+    """If the handlers of its logger have run in the task, only those of the root get it."""
+    if type(level) is not int or not 0 <= level < 1 << 30:
+        raise ValueError("the level is not valid")
+    name, function = printable(name[:200]), printable((function or "")[:200])
+    file, line, _ = place_at_home(file, line, pickles)
+    record = logging.LogRecord(name, level, file, line, text, None, None, function)
+    # `getLogger` would keep a logger for each name that a stranger invents.
+    known = logging.root.manager.loggerDict
+    while name and not isinstance(known.get(name), logging.Logger):
+        name = name.rpartition(".")[0]
+    return functools.partial(
+        logging.getLogger("" if is_handled else name).handle, record
+    )

@@ -1,0 +1,85 @@
+"""What runs on volunteers: describes the exception of a call."""
+
+from __future__ import annotations
+
+import json
+import linecache
+import traceback
+import types
+
+from . import _task
+from ._values import encode
+
+# Characters of one attribute of an exception. The output of a task is limited.
+LARGEST_ATTRIBUTE = 1 << 16
+# The attributes of built-in exceptions. Those of others follow from their arguments.
+BUILT_IN_SLOTS: dict[type, dict[str, type]] = {
+    OSError: {"errno": int, "strerror": str, "filename": object, "filename2": object},
+    ImportError: {"name": str, "path": str},
+    NameError: {"name": str},
+    AttributeError: {"name": str},
+    StopIteration: {"value": object},
+    SyntaxError: {
+        **dict.fromkeys(["msg", "filename", "text"], str),
+        **dict.fromkeys(["lineno", "offset", "end_lineno", "end_offset"], int),
+    },
+}
+
+
+def slots_of(kind: type) -> dict[str, type]:
+    """The attributes of its exceptions that are not in `__dict__`, with their types."""
+    slots: dict[str, type] = {}
+    for base in kind.__mro__:
+        if base.__module__ == "builtins":
+            slots |= BUILT_IN_SLOTS.get(base, {})
+        else:
+            for name, member in vars(base).items():
+                if isinstance(member, types.MemberDescriptorType):
+                    slots[name] = object
+    return slots
+
+
+def encode_attributes(error: BaseException) -> tuple[dict[str, object], list[str]]:
+    """Those that can travel back, and the names of the others."""
+    slots = {name: getattr(error, name, None) for name in slots_of(type(error))}
+    encoded, lost = {}, []
+    for name, value in {**slots, **vars(error)}.items():
+        try:
+            data = encode(value)
+        except (TypeError, RecursionError):
+            lost.append(name)
+            continue
+        if len(json.dumps(data)) > LARGEST_ATTRIBUTE:
+            lost.append(name)
+        else:
+            encoded[name] = data
+    return encoded, lost
+
+
+def message_of(error: BaseException) -> str:
+    try:
+        return str(error)
+    except Exception:  # noqa: BLE001
+        return "its method __str__ has failed"
+
+
+def describe(error: BaseException) -> dict[str, object]:
+    for index, definition in enumerate(_task.definitions):
+        file, source = _task.file_name(index, definition["name"]), definition["source"]
+        linecache.cache[file] = (len(source), None, source.splitlines(True), file)
+    trace = error.__traceback__ and error.__traceback__.tb_next
+    try:
+        args = encode(error.args)
+    except (TypeError, RecursionError):
+        args = ["tuple", message_of(error)]
+    attributes, lost = encode_attributes(error)
+    lines = traceback.format_exception(type(error), error, trace)
+    lines += [f"Its attribute {name} cannot travel back.\n" for name in lost]
+    return {
+        "class": f"{type(error).__module__}.{type(error).__name__}",
+        "qualname": type(error).__qualname__,
+        "message": message_of(error)[:LARGEST_ATTRIBUTE],
+        "args": args,
+        "attributes": attributes,
+        "traceback": "".join(lines),
+    }
