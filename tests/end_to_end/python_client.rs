@@ -59,6 +59,11 @@ fn pools_and_unedited_scripts_run_on_volunteers() {
 }
 
 #[test]
+fn one_call_is_checked_on_the_machine_of_the_user() {
+    pytest("test_check.py", Some(&cluster(&["ann", "bob"])));
+}
+
+#[test]
 fn a_notebook_sweeps_and_plots() {
     pytest("test_notebook.py", Some(&cluster(&["ann", "bob"])));
 }

@@ -58,6 +58,13 @@ def make_parser() -> argparse.ArgumentParser:
     )
     add("--seed", type=int, help="seed for all random numbers (default: 0)")
     add("--fresh", action="store_true", help="do not reuse results of earlier jobs")
+    add(
+        "--check",
+        action=argparse.BooleanOptionalAction,
+        help="run one call of each job on this machine too, and warn if the results "
+        "differ (default: only where the call can be kept from the network and from "
+        "changing your files)",
+    )
     add("--title", help="title of the jobs, shown to volunteers")
     for flag in ("--data", "--key", "--token-file", "--ca"):
         add(flag, metavar="PATH", help="as for manyhands job submit")

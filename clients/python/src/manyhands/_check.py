@@ -1,0 +1,265 @@
+"""Runs one call of a job on the user's machine too, and warns if volunteers get another value."""
+
+import contextlib
+import copy
+import functools
+import json
+import os
+import subprocess
+import sys
+import threading
+import warnings
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from . import _check_process, _job_files, _task
+from ._answers import Call, printable
+from ._differences import Difference, brief, cut, first_difference, order, shown
+
+if TYPE_CHECKING:
+    from ._batch import Batch
+
+# Imports `_check_process` without the rest of the client. The name `manyhands` stays free
+# for the package among the job's files.
+BOOTSTRAP = """import sys
+package = sys.modules["manyhands_check"] = type(sys)("manyhands_check")
+package.__path__ = [sys.argv[1]]
+from manyhands_check import _check_process
+_check_process.main()
+"""
+# The confinement, the scratch folder or a package that only volunteers have may cause these.
+EXCUSED = ("PermissionError", "FileNotFoundError", "ModuleNotFoundError")
+CAUSES = (
+    "Likely causes: on volunteers, numpy's default integers have 32 bits (use "
+    "dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
+    "the other way, and the clock stands still. The page /docs/python-differences.md of "
+    "your server lists all known differences. check=False turns this check off."
+)
+
+# Each check that is running or has warned, by the name and the code of its function.
+claims: dict[tuple[str, object], "Check"] = {}
+
+
+@functools.cache
+def can_confine() -> bool:
+    """Tries it in another process, because a system may end one that even asks."""
+    script = Path(__file__).with_name("_confinement.py")
+    command = [sys.executable, "-I", "-S", str(script)]
+    # Ctrl-C must not look like a refusal.
+    ran = subprocess.run(command, capture_output=True, start_new_session=True)  # noqa: S603
+    return not ran.returncode
+
+
+class Check:
+    """The check of one job. No method waits for the call."""
+
+    def __init__(self) -> None:
+        self.name = self.line = ""
+        self.code: object = None
+        # Guards the four attributes below it.
+        self.lock = threading.RLock()
+        self.is_stopped = False
+        self.process: subprocess.Popen[bytes] | None = None
+        # The answers of the runs on this machine, and that of the volunteers.
+        self.ours: list[bytes] = []
+        self.theirs: bytes | None = None
+        self.thread = threading.Thread(target=self.run, name="manyhands", daemon=True)
+
+    def start(self, batch: "Batch") -> None:
+        """The batch must be closed."""
+        # The executable of a frozen application would start that application again.
+        has_python = sys.executable and not getattr(sys, "frozen", False)
+        if batch.settings.check is False or not batch.calls or not has_python:
+            return
+        chosen = self.line, call, _ = batch.calls[index_of_call(batch)]
+        function = function_of(call, batch.mapped)
+        self.name = str(getattr(function, "__qualname__", type(function).__qualname__))
+        self.code, self.input = getattr(function, "__code__", None), call.input
+        if claims.setdefault((self.name, self.code), self) is self:
+            # The job's thread empties the batch when it ends.
+            self.batch = copy.copy(batch)
+            self.batch.calls = [chosen]
+            # Python 3.12 starts no thread while it exits.
+            with contextlib.suppress(RuntimeError):
+                self.thread.start()
+
+    def compare(self, line: str, answer: bytes) -> None:
+        """Takes the volunteers' answer to any call of the job."""
+        if line == self.line:
+            with self.lock:
+                self.theirs = answer
+                self.judge()
+
+    def stop(self, *, has_warned: bool = False) -> None:
+        with self.lock:
+            key = self.name, self.code
+            if not self.is_stopped and not has_warned and claims.get(key) is self:
+                del claims[key]
+            self.is_stopped, self.ours, self.theirs = True, [], None
+            self.input = None
+            # Closing the pipe would not do, because a forked process may have it too.
+            self.send(b"\0")
+
+    def send(self, byte: bytes) -> None:
+        if self.process and self.process.stdin:
+            with contextlib.suppress(BrokenPipeError):
+                self.process.stdin.write(byte)
+
+    def run(self) -> None:
+        """The second run cannot wait for a difference: the job may end with that answer."""
+        is_demanded = self.batch.settings.check
+        try:
+            if not is_demanded and not can_confine():
+                return
+            # The first run has the volunteers' random numbers and key for hashing strings.
+            # The second has others, like any new process.
+            for seed, hash_seed in [(seed_of(self.batch), "0"), (None, "1")]:
+                answer = self.call(seed, hash_seed)
+                with self.lock:
+                    self.ours.append(answer)
+                    self.judge()
+                    if self.is_stopped:
+                        return
+        except Exception as error:  # noqa: BLE001
+            with self.lock:
+                if is_demanded and not self.is_stopped:
+                    self.warn(f"{self.name} was not checked on this machine: {error}")
+        finally:
+            del self.batch
+
+    def call(self, seed: str | None, hash_seed: str) -> bytes:
+        path = [os.path.abspath(one) for one in sys.path]
+        request: dict[str, object] = {
+            "path": path,
+            "argv": sys.argv,
+            "line": self.line,
+            "seed": seed,
+        }
+        request["is_confined"] = can_confine()
+        package = str(Path(__file__).absolute().parent)
+        with subprocess.Popen(  # noqa: S603
+            [sys.executable, "-B", "-c", BOOTSTRAP, package],
+            bufsize=0,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+            # Python looks for modules in this folder first.
+            cwd=package,
+            env={"PYTHONHASHSEED": hash_seed, **os.environ},
+        ) as process:
+            try:
+                return self.talk_to(process, json.dumps(request))
+            finally:
+                with self.lock:
+                    self.process = process
+                    self.send(b"\0")
+                    self.process = None
+
+    def talk_to(self, process: "subprocess.Popen[Any]", request: str) -> bytes:
+        """See `_check_process`."""
+        with open(process.stdout.fileno(), "rb", closefd=False) as output:  # type: ignore[union-attr]
+            if not (place := output.readline()[:-1]):
+                raise ChildProcessError("its process has not started")
+            folder = Path(os.fsdecode(place))
+            _job_files.write(self.batch, folder / _check_process.JOB)
+            (folder / _check_process.REQUEST).write_text(request)
+            with self.lock:
+                self.process = process
+                self.send(b"\0" if self.is_stopped else _check_process.START)
+            answer = output.readline()
+        if not answer.endswith(b"\n"):
+            raise ChildProcessError("its process has ended without a result")
+        return answer[:-1].partition(b" ")[2]
+
+    def judge(self) -> None:
+        """Warns or stops as soon as the answers so far allow it."""
+        if self.is_stopped or self.theirs is None or not self.ours:
+            return
+        try:
+            found = difference_of(self.ours[0], self.theirs)
+            if found and len(self.ours) == 1:
+                return
+            if found and not is_repeated(*self.ours):
+                found = None
+        except Exception:  # noqa: BLE001
+            found = None  # The call's future reports an answer that is not well formed.
+        if found:
+            place = f", first at result{found.place}" if found.place else ""
+            try:
+                given = f" for the input {brief(self.input)}"
+            except ValueError:  # An integer has too many digits to print.
+                given = ""
+            self.warn(
+                f"{self.name} gives different results{given}{place}:\n"
+                f"  this machine: {found.ours}\n"
+                f"  volunteers:   {found.theirs}\n{CAUSES}"
+            )
+        self.stop()
+
+    def warn(self, text: str) -> None:
+        self.stop(has_warned=True)
+        try:
+            warnings.warn_explicit(printable(text), RuntimeWarning, "manyhands", 0)
+        except RuntimeWarning as error:
+            # A filter has made it an error, which in this thread would lose the results.
+            warnings.showwarning(error, RuntimeWarning, "manyhands", 0)
+
+
+def index_of_call(batch: "Batch") -> int:
+    """A late call, because the first input is often trivial.
+
+    It is the first of its task (see `_job_files.write`), so it sees nothing that other
+    calls have left in variables.
+    """
+    last = len(batch.calls) - 1
+    if batch.chunksize:
+        return last - last % batch.chunksize
+    return 0 if batch.settings.most_calls else 1 << last.bit_length() >> 1
+
+
+def function_of(call: Call, mapped: object) -> object:
+    """The user's function, without the wrappers of joblib and `functools.partial`."""
+    function = mapped if call.function is None else call.function
+    if function is _task.call_all:
+        function = call.args[0][0][0]
+    while isinstance(function, functools.partial):
+        function = function.func
+    return function
+
+
+def seed_of(batch: "Batch") -> str:
+    """The argument `seed` that the command gives to the program (`complete_args`)."""
+    flags = dict(flag.partition("=")[::2] for flag in batch.settings.flags)
+    seed = flags.get("--seed", "0")
+    digits = seed.lower() if len(seed) == 64 else f"{int(seed):064x}"
+    return digits if digits.strip("0") else ""
+
+
+def difference_of(our_answer: bytes, their_answer: bytes) -> Difference | None:
+    """Of two exceptions only the classes count, because messages change with Python."""
+    if our_answer == their_answer:
+        return None
+    ours, theirs = json.loads(our_answer), json.loads(their_answer)
+    if "value" in ours and "value" in theirs:
+        return first_difference(ours["value"], theirs["value"])
+    if error := ours.get("error"):
+        if any(name in error["traceback"] for name in EXCUSED):
+            return None
+        if error["class"] == theirs.get("error", {}).get("class"):
+            return None
+    return Difference("", outcome_of(ours), outcome_of(theirs))
+
+
+def is_repeated(first_answer: bytes, second_answer: bytes) -> bool:
+    """Without a tolerance, which would take two readings of the clock for equal."""
+    first, second = json.loads(first_answer), json.loads(second_answer)
+    if "value" in first and "value" in second:
+        return order(first["value"]) == order(second["value"])
+    return outcome_of(first) == outcome_of(second)
+
+
+def outcome_of(answer: dict[str, Any]) -> str:
+    if "value" in answer:
+        return shown(answer["value"])
+    name = cut(answer["error"]["class"].removeprefix("builtins."))
+    return f"raises {name}{shown(answer['error']['args']).replace(',)', ')')}"

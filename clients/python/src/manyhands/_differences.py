@@ -1,0 +1,168 @@
+"""Finds the first difference between two values, in the form that `_values.encode` gives.
+
+One of them comes from strangers. No object of the user's classes is built, so none of
+their methods runs.
+"""
+
+import cmath
+import os
+import reprlib
+from dataclasses import dataclass
+from typing import Any
+
+from ._values import MAPPINGS, decode
+
+# The relative and the absolute tolerance. The second pair is for floats below 64 bits.
+TOLERANCE, SHORT_TOLERANCE = (1e-6, 1e-9), (1e-3, 1e-5)
+NUMBERS = ("int", "float", "complex")
+ARRAYS = ("ndarray", "scalar")
+SETS = ("set", "frozenset")
+LONGEST_TEXT = 100
+
+
+@dataclass(frozen=True)
+class Difference:
+    # Such as `[2]['total']`. It is empty for the whole value.
+    place: str
+    ours: str
+    theirs: str
+
+
+def first_difference(ours: Any, theirs: Any, place: str = "") -> Difference | None:
+    """Raises one of the usual exceptions if a value is not well formed."""
+    if ours == theirs:
+        return None
+    kind, other_kind = kind_of(ours), kind_of(theirs)
+    if kind in ARRAYS or other_kind in ARRAYS:
+        if {kind, other_kind} <= {*ARRAYS, *NUMBERS, None}:
+            return in_arrays(decode(ours), decode(theirs), place)
+    elif is_number(ours) and is_number(theirs):
+        if are_close(decode(ours), decode(theirs)):
+            return None
+    elif isinstance(ours, str) and isinstance(theirs, str):
+        if (start := len(os.path.commonprefix([ours, theirs]))) > LONGEST_TEXT // 2:
+            place, ours, theirs = f"{place}[{start}:]", ours[start:], theirs[start:]
+    elif kind is not None and kind == other_kind:
+        if len(ours) != len(theirs):
+            both = (f"{shown(x)} ({len(parts_of(x))} items)" for x in (ours, theirs))
+            return Difference(place, *both)
+        found = in_parts(ours, theirs, place)
+        # The parts of other kinds have no place that Python could name.
+        if not found or kind in ("list", "tuple", "namedtuple", *SETS, *MAPPINGS):
+            return found
+    return Difference(place, shown(ours), shown(theirs))
+
+
+def kind_of(data: Any) -> Any:
+    return data[0] if isinstance(data, list) and data else None
+
+
+def is_number(data: Any) -> bool:
+    return isinstance(data, (int, float)) or kind_of(data) in NUMBERS
+
+
+def are_close(ours: Any, theirs: Any) -> bool:
+    if isinstance(ours, int) and isinstance(theirs, int):
+        return ours == theirs
+    relative, absolute = TOLERANCE
+    try:
+        if cmath.isnan(ours) and cmath.isnan(theirs):
+            return True
+        return cmath.isclose(ours, theirs, rel_tol=relative, abs_tol=absolute)
+    except OverflowError:  # The integer is larger than any float.
+        return False
+
+
+def in_parts(ours: list[Any], theirs: list[Any], place: str) -> Difference | None:
+    """Both have the same kind and length."""
+    kind = ours[0]
+    for index, (one, other) in enumerate(zip(parts_of(ours), parts_of(theirs))):
+        if one == other:
+            continue
+        if kind in SETS:
+            found = first_difference(one, other) and Difference(
+                place, f"the item {shown(one)}", f"the item {shown(other)}"
+            )
+        elif kind not in MAPPINGS:
+            found = first_difference(one, other, f"{place}[{index}]")
+        elif first_difference(one[0], other[0]):
+            keys = (f"the key {shown(key)}" for key, _ in (one, other))
+            found = Difference(place, *keys)
+        else:
+            found = first_difference(one[1], other[1], f"{place}[{shown(one[0])}]")
+        if found:
+            return found
+    return None
+
+
+def parts_of(data: list[Any]) -> list[Any]:
+    """Sorted, where Python's `==` ignores their order."""
+    kind, *parts = data
+    if kind in SETS:
+        return sorted(parts, key=order)
+    if kind in MAPPINGS and kind != "OrderedDict":
+        return sorted(parts, key=lambda pair: order(pair[0]))
+    return parts[2:] if kind == "namedtuple" else parts
+
+
+def order(data: Any) -> tuple[int, Any]:
+    """A key for sorting. It ignores the width of scalars, and order in sets and mappings."""
+    if kind_of(data) == "scalar":
+        data = decode(data).item()
+    # Sorting these in `parts_of` first would double the time at each level.
+    if kind_of(data) in SETS:
+        return 3, sorted(map(order, data[1:]))
+    if kind_of(data) in MAPPINGS:
+        return 4, sorted((order(key), order(item)) for key, item in data[1:])
+    if isinstance(data, list) and data:
+        return 2, list(map(order, [data[0], *parts_of(data)]))
+    # NaN is not equal to itself, but its text is.
+    is_ordered = isinstance(data, (int, float)) and data == data
+    return (0, data) if is_ordered else (1, str(data))
+
+
+def in_arrays(ours: Any, theirs: Any, place: str) -> Difference | None:
+    import numpy
+
+    ours, theirs = numpy.asarray(ours), numpy.asarray(theirs)
+    types = ours.dtype, theirs.dtype
+    kinds = {one.kind for one in types}
+    if ours.shape != theirs.shape:
+        return Difference(place, f"the shape {ours.shape}", f"the shape {theirs.shape}")
+    if ours.dtype.names != theirs.dtype.names:
+        return Difference(place, *(cut(f"the type {one}") for one in types))
+    if names := ours.dtype.names:
+        fields = (in_arrays(ours[n], theirs[n], f"{place}[{n!r}]") for n in names)
+        return next(filter(None, fields), None)
+    if kinds <= set("biufc") and kinds & set("fc"):
+        is_short = any(one.char in "efF" for one in types)
+        tolerance = SHORT_TOLERANCE if is_short else TOLERANCE
+        with numpy.errstate(all="ignore"):
+            same = numpy.isclose(theirs, ours, *tolerance, equal_nan=True)
+    else:
+        # NaT is not equal to itself.
+        same = (ours == theirs) | ((ours != ours) & (theirs != theirs))
+    if numpy.all(same):
+        return None
+    index = numpy.unravel_index(numpy.argmin(same), ours.shape)
+    place += f"[{', '.join(map(str, index))}]" if index else ""
+    return Difference(place, cut(str(ours[index])), cut(str(theirs[index])))
+
+
+def shown(data: Any) -> str:
+    """A short text. It may still contain control characters."""
+    try:
+        return brief(decode(data))
+    except Exception:  # noqa: BLE001
+        # It contains an object of the user's classes, or an integer with too many digits.
+        return brief(data)
+
+
+def brief(value: object) -> str:
+    short = reprlib.Repr()
+    short.maxstring = short.maxlong = short.maxother = LONGEST_TEXT
+    return cut(short.repr(value))
+
+
+def cut(text: str) -> str:
+    return text if len(text) <= LONGEST_TEXT else text[:LONGEST_TEXT] + "…"
