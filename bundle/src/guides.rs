@@ -53,6 +53,7 @@ const PAGES: &[(&str, &str)] = pages![
     "programs/rust.md",
     "programs/tables.md",
     "python-client.md",
+    "python-differences.md",
     "sharing-data.md",
     "spec/GUEST.md",
     "spec/LEDGER.md",
