@@ -102,7 +102,7 @@ def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_shown(monkeyp
     monkeypatch.setattr(_batch.Batch, "post", post_after_the_check)
     with pytest.warns(RuntimeWarning) as caught:
         with manyhands.Executor(check=True, seed=7) as executor:
-            assert encode(executor.submit(draw, 0).result()) == ours[0]
+            assert encode(executor.submit(draw, bytes(5000)).result()) == ours[0]
             assert list(executor.map(largest, [5])) == [{"sizes": [1, 2**31 - 1]}]
     (text,) = [str(one.message) for one in caught]
     assert "largest gives different results for the input 5" in text

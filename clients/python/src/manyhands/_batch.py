@@ -17,6 +17,7 @@ from typing import Any, TypeVar, cast
 from . import _finished, _imports, _job_files, _progress, _seeds, _task
 from ._answers import Call
 from ._changes import Changes
+from ._check import Check
 from ._command import Command
 from ._errors import Error, VerificationFailed
 from ._finished import FinishedCall, Task
@@ -49,6 +50,8 @@ class Settings:
     workers: int = 1
     # Calls of one task, unless `chunksize` is given.
     most_calls: int | None = None
+    # Whether one call runs on this machine too. With None, only if it can be confined.
+    check: bool | None = False
 
 
 @dataclass
@@ -124,6 +127,7 @@ class Batch:
         self.cancelled = 0
         self.is_closed = False
         self.posting: Command | None = None
+        self.check = Check()
 
     def sibling(self) -> "Batch":
         """An empty batch of the same `map`, with the variables that `complete` has fixed."""
@@ -249,6 +253,7 @@ class Batch:
         try:
             if not self.is_closed:
                 self.close()
+            self.check.start(self)
             with _progress.bar(is_shown=self.settings.server.shows_progress) as bar:
                 job = self.post(bar)
                 last = job and self.follow(job, bar)
@@ -267,6 +272,7 @@ class Batch:
         for _, _, future in self.calls:
             if not future.done():
                 future.resolve(None, problem)
+        self.check.stop()
         self.calls, self.pending, self.finished = [], {}, []
         self.ended.set()
 
@@ -288,9 +294,11 @@ class Batch:
         for key in task.keys:
             if (index := self.pending.pop(key, None)) is None:
                 continue
-            _, call, future = self.calls[index]
+            line, call, future = self.calls[index]
             if future.cancelled():
                 continue
+            if answer := task.answers.get(key):
+                self.check.compare(line, answer)
             pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
             value = functools.partial(task.value, key, call, pickles)
             finished = _finished.finish(index, call, value)

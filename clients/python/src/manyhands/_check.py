@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from . import _check_process, _job_files, _task
-from ._answers import Call, printable
+from ._answers import Call
 from ._differences import Difference, brief, cut, first_difference, order, shown
+from ._output import printable
 
 if TYPE_CHECKING:
     from ._batch import Batch
@@ -132,7 +133,6 @@ class Check:
         request: dict[str, object] = {
             "path": path,
             "argv": sys.argv,
-            "line": self.line,
             "seed": seed,
         }
         request["is_confined"] = can_confine()

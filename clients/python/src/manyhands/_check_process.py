@@ -48,7 +48,6 @@ def main() -> None:
 
 def run(
     folder: Path,
-    line: str,
     path: list[str],
     argv: list[str],
     is_confined: bool,
@@ -71,6 +70,8 @@ def run(
         # The job's folder has links to the user's files, and the call may write to them.
         job = Path(shutil.copytree(job, folder / "copy"))
     os.chdir(job)
+    (calls,) = Path("manyhands/calls").iterdir()
+    line = calls.read_text().rstrip("\n")
     tempfile.tempdir = os.environ["TMPDIR"] = tempfile.mkdtemp(dir=folder)
     numbers = None if seed is None else Numbers(seed)
     # Only this package comes from the job. All else is what the user's script imports.

@@ -38,14 +38,17 @@ class Numbers:
         random.seed = seed_module
         random.Random.seed = seed_own  # type: ignore[method-assign, assignment]
         sys.meta_path.insert(0, self)
+        # `_task_arguments` calls `begin` through this name.
+        sys.modules["harness_random"] = self  # type: ignore[assignment]
 
     def begin(self, line: str) -> None:
-        self.line = line
+        is_first, self.line = not self.line, line
         self.seed_module(self.prefix + line)
         for generator in list(self.unseeded.values()):
             generator.seed()
         if numpy := sys.modules.get("numpy.random"):
-            self.numpy_prefix = numpy.bytes(16).hex()
+            if is_first:
+                self.numpy_prefix = numpy.bytes(16).hex()
             self.seed_numpy(numpy)
 
     def seed_numpy(self, numpy: Any) -> None:

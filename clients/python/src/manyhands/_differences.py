@@ -10,7 +10,8 @@ import reprlib
 from dataclasses import dataclass
 from typing import Any
 
-from ._values import MAPPINGS, decode
+from ._decoding import Decoder
+from ._values import MAPPINGS
 
 # The relative and the absolute tolerance. The second pair is for floats below 64 bits.
 TOLERANCE, SHORT_TOLERANCE = (1e-6, 1e-9), (1e-3, 1e-5)
@@ -28,6 +29,17 @@ class Difference:
     theirs: str
 
 
+class PlainDecoder(Decoder):
+    """Knows none of the user's classes."""
+
+    def own_class(self, module: str, name: str, is_key: bool) -> None:
+        return None
+
+
+def decode(data: Any) -> Any:
+    return PlainDecoder({}).decode(data)
+
+
 def first_difference(ours: Any, theirs: Any, place: str = "") -> Difference | None:
     """Raises one of the usual exceptions if a value is not well formed."""
     if ours == theirs:
@@ -42,13 +54,15 @@ def first_difference(ours: Any, theirs: Any, place: str = "") -> Difference | No
     elif isinstance(ours, str) and isinstance(theirs, str):
         if (start := len(os.path.commonprefix([ours, theirs]))) > LONGEST_TEXT // 2:
             place, ours, theirs = f"{place}[{start}:]", ours[start:], theirs[start:]
+    elif kind == other_kind == "object" and ours[:3] == theirs[:3]:
+        return first_difference(ours[3], theirs[3], f"{place}.__dict__")
     elif kind is not None and kind == other_kind:
         if len(ours) != len(theirs):
             both = (f"{shown(x)} ({len(parts_of(x))} items)" for x in (ours, theirs))
             return Difference(place, *both)
         found = in_parts(ours, theirs, place)
         # The parts of other kinds have no place that Python could name.
-        if not found or kind in ("list", "tuple", "namedtuple", *SETS, *MAPPINGS):
+        if not found or kind in ("list", "tuple", "record", *SETS, *MAPPINGS):
             return found
     return Difference(place, shown(ours), shown(theirs))
 
@@ -102,7 +116,7 @@ def parts_of(data: list[Any]) -> list[Any]:
         return sorted(parts, key=order)
     if kind in MAPPINGS and kind != "OrderedDict":
         return sorted(parts, key=lambda pair: order(pair[0]))
-    return parts[2:] if kind == "namedtuple" else parts
+    return parts[3:] if kind == "record" else parts
 
 
 def order(data: Any) -> tuple[int, Any]:

@@ -97,6 +97,9 @@ class Executor(concurrent.futures.Executor):
         limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
         seed: Changes all random numbers.
         fresh: Whether to compute again what earlier jobs have computed.
+        check: Whether to run one call of each job on this machine too, and to warn if
+            the results differ. By default only a `Pool` does, and only where the call
+            can be kept from the network and from changing your files.
         title: What volunteers see.
         initializer: Called with `initargs` at the start of each task.
         progress: Whether to show a bar. By default in terminals and notebooks.
@@ -115,6 +118,7 @@ class Executor(concurrent.futures.Executor):
         limits: Mapping[str, object] | None = None,
         seed: int = 0,
         fresh: bool = False,
+        check: bool | None = None,
         title: str | None = None,
         initializer: Callable[..., object] | None = None,
         initargs: tuple[Any, ...] = (),
@@ -145,7 +149,9 @@ class Executor(concurrent.futures.Executor):
             initializer,
             initargs,
             max_workers or 1,
+            check=bool(check),
         )
+        self._check = check
         self._changed = threading.Condition()
         self._batches: list[Batch] = []
         # The batches that take more calls, by the argument `template` of `_add`.

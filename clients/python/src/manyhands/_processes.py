@@ -43,6 +43,7 @@ class ProcessExecutor(Executor):
             settings,
             workers=max_workers or settings.workers,
             most_calls=max_tasks_per_child,
+            check=base._check,
         )
         self._history, self._base = HISTORY, base
 
