@@ -12,7 +12,7 @@ from manyhands import _answers, _finished, _job, _job_files
 # Like the program python, it seeds `random` with each line.
 TASK = """
 import pathlib, random, manyhands_job
-for file in sorted(pathlib.Path("manyhands/calls").iterdir()):
+for file in sorted(pathlib.Path(manyhands_job.__file__).parent.glob("manyhands/calls/*")):
     for line in file.read_text().splitlines():
         random.seed(line)
         print(manyhands_job.map(line))
@@ -21,7 +21,7 @@ for file in sorted(pathlib.Path("manyhands/calls").iterdir()):
 
 class Job(_job.Job):
     def __init__(self, batch):
-        super().__init__(batch.settings.server, "0" * 64)
+        super().__init__(batch.settings.server, "0" * 64, batch.settings.outputs)
         batch.job, self._finished = self, batch.finished
         with tempfile.TemporaryDirectory() as folder:
             _job_files.write(batch, Path(folder))
@@ -36,7 +36,8 @@ class Job(_job.Job):
     def _tasks(self, *_):
         answers = iter(_answers.by_key(self.output).items())
         for number, calls in enumerate(self.calls_per_file):
-            yield _finished.Task(number, dict(itertools.islice(answers, calls)), [])
+            own, records = _finished.split(dict(itertools.islice(answers, calls)))
+            yield _finished.Task(number, own, [], records=records)
 
     def _why_unfinished(self):
         return "the process of the job has failed"

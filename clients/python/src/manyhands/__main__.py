@@ -42,6 +42,7 @@ def make_parser() -> argparse.ArgumentParser:
     )
     for flag, name, metavar, text in [
         ("--files", "files", "PATH", "file or folder that functions can read"),
+        ("--outputs", "outputs", "FOLDER", "folder whose new files come back"),
         ("--with", "packages", "PACKAGE", "package that functions need"),
     ]:
         text += "; can be repeated"
@@ -144,6 +145,8 @@ def main() -> None:
     try:
         source = Path(script).read_bytes()
         base = Executor(**options)
+        base._settings.outputs.check([Path(script)])
+        base._settings.outputs.has_flags = True
     except (OSError, ValueError) as error:
         parser.error(str(error))
     print(

@@ -22,6 +22,7 @@ from ._command import Command
 from ._errors import Error, VerificationFailed
 from ._finished import FinishedCall, Task
 from ._job import JOB_ID, Job, Server
+from ._outputs import Outputs
 from ._pickling import PROTOCOL, Outdated, SentGenerator, Store
 from ._snapshot import Snapshot
 from ._values import text
@@ -44,6 +45,7 @@ class Settings:
     requirements: Path | None
     # The user's files, by the paths that tasks see.
     files: dict[str, Path]
+    outputs: Outputs
     initializer: Callable[..., object] | None
     initargs: tuple[Any, ...]
     # Calls are spread over at least so many tasks.
@@ -257,8 +259,8 @@ class Batch:
             with _progress.bar(is_shown=self.settings.server.shows_progress) as bar:
                 job = self.post(bar)
                 last = job and self.follow(job, bar)
-            if last:
-                self.deliver(last)
+            if job and last:
+                self.deliver(job, last)
             if job and self.pending and not self.is_unwanted():
                 problem = Error(job._why_unfinished())
         except Exception as error:  # noqa: BLE001
@@ -287,10 +289,10 @@ class Batch:
             if self.pending.keys() <= set(task.keys):
                 last = task
             else:
-                self.deliver(task)
+                self.deliver(job, task)
         return last
 
-    def deliver(self, task: Task) -> None:
+    def deliver(self, job: Job, task: Task) -> None:
         for key in task.keys:
             if (index := self.pending.pop(key, None)) is None:
                 continue
@@ -300,7 +302,7 @@ class Batch:
             if answer := task.answers.get(key):
                 self.check.compare(line, answer)
             pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
-            value = functools.partial(task.value, key, call, pickles)
+            value = functools.partial(job._delivery.value, task, key, call, pickles)
             finished = _finished.finish(index, call, value)
             self.finished.append(finished)
             future.resolve(finished.value, finished.error)
@@ -319,7 +321,7 @@ class Batch:
                     return None
                 self.posting = posting = server.command(args, Path(folder), bar)
             try:
-                job = Job(server, posting.answer()["job_id"])
+                job = Job(server, posting.answer()["job_id"], self.settings.outputs)
             except BaseException:
                 # It may have been posted before the command was ended.
                 if found := JOB_ID.search("\n".join(posting.messages)):

@@ -134,6 +134,7 @@ class Check:
             "path": path,
             "argv": sys.argv,
             "seed": seed,
+            "outputs": self.batch.settings.outputs.aliases(),
         }
         request["is_confined"] = can_confine()
         package = str(Path(__file__).absolute().parent)
@@ -169,7 +170,7 @@ class Check:
             answer = output.readline()
         if not answer.endswith(b"\n"):
             raise ChildProcessError("its process has ended without a result")
-        return answer[:-1].partition(b" ")[2]
+        return answer[:-1].partition(b" ")[2].partition(b"\t")[0]
 
     def judge(self) -> None:
         """Warns or stops as soon as the answers so far allow it."""

@@ -15,6 +15,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from . import _check_outputs
 from ._check_random import Numbers
 
 # The request has the arguments of `run` as JSON.
@@ -52,6 +53,7 @@ def run(
     argv: list[str],
     is_confined: bool,
     seed: str | None,
+    outputs: dict[str, str],
 ) -> None:
     """With a `seed`, random numbers are those of volunteers."""
     answer = os.dup(1)
@@ -77,6 +79,9 @@ def run(
     # Only this package comes from the job. All else is what the user's script imports.
     sys.path[:] = [str(job)]
     importlib.import_module("manyhands")
+    if outputs:
+        task = importlib.import_module("manyhands._task")
+        _check_outputs.redirect(outputs, str(job), task.WRITING)
     sys.path[:0] = path
     script = importlib.import_module("manyhands_job")
     if numbers:

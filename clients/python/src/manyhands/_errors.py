@@ -6,7 +6,7 @@ class Error(Exception):
 
 
 class VerificationFailed(Error):
-    """What the server has sent is not what was signed. None of it is used."""
+    """The server has sent something other than what was signed, or has revoked a result."""
 
 
 class CannotTravel(Error):

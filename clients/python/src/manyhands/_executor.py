@@ -18,6 +18,7 @@ from ._answers import Call
 from ._batch import Batch, History, Settings
 from ._errors import Error
 from ._job import Job, Server
+from ._outputs import Outputs
 from ._pickling import Outdated
 
 if TYPE_CHECKING:
@@ -93,6 +94,7 @@ class Executor(concurrent.futures.Executor):
             function imports are added, in the versions that are installed here.
         requirements: A file that lists more of them.
         files: Files and folders that functions can read under the same paths.
+        outputs: Folders. What functions write there appears on this machine.
         trust: Volunteers for each task: odd, 3 to 15.
         limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
         seed: Changes all random numbers.
@@ -114,6 +116,7 @@ class Executor(concurrent.futures.Executor):
         packages: Iterable[str] = (),
         requirements: PathLike | None = None,
         files: Iterable[PathLike] = (),
+        outputs: Iterable[PathLike] = (),
         trust: int = 3,
         limits: Mapping[str, object] | None = None,
         seed: int = 0,
@@ -138,6 +141,8 @@ class Executor(concurrent.futures.Executor):
             url=url, **{name: absolute(one) for name, one in paths.items()}
         )
         self.url = url
+        named = {task_path(one): os.fspath(one) for one in several(files)}
+        needed = [one for one in (requirements, *paths.values()) if one is not None]
         self._settings = Settings(
             Server(tuple(flags), _progress.is_wanted(progress)),
             tuple(
@@ -145,7 +150,8 @@ class Executor(concurrent.futures.Executor):
             ),
             tuple(map(requirement_of, several(packages))),
             absolute(requirements),
-            {task_path(one): Path(one).resolve(strict=True) for one in several(files)},
+            {name: Path(one).resolve(strict=True) for name, one in named.items()},
+            Outputs(several(outputs), named, needed),
             initializer,
             initargs,
             max_workers or 1,
@@ -215,8 +221,11 @@ class Executor(concurrent.futures.Executor):
         return job
 
     def job(self, id: str) -> Job:
-        """Returns to a job that was posted with the same key."""
-        return Job(self._settings.server, id)
+        """Returns to a job that was posted with the same key.
+
+        Its files arrive in those of its output folders that this executor names too.
+        """
+        return Job(self._settings.server, id, self._settings.outputs)
 
     def run(
         self,
@@ -232,6 +241,8 @@ class Executor(concurrent.futures.Executor):
 
         Its input is bytes, files, a source or a range. `args` are named, or a tool's own.
         """
+        if self._settings.outputs.folders:
+            raise ValueError("outputs= works only for functions, not for run()")
         if range is not None and range.step != 1:
             raise ValueError("the step of a job's range must be 1")
         flags = flags_of(

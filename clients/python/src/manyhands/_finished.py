@@ -5,14 +5,22 @@ import functools
 import io
 import pickle
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
-from typing import Any
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
 
 from . import _answers
 from ._answers import Call
 from ._errors import Error
 from ._pickling import Pickles
 from ._task import key_of
+
+if TYPE_CHECKING:
+    from ._delivery import Delivery
+
+TOO_MUCH_OUTPUT = (
+    "A task's output includes the values and files of all its calls. Pass chunksize=1, or "
+    'limits={"output": "64MiB"} if the server\'s --max-output allows it.'
+)
 
 
 @dataclass(frozen=True)
@@ -36,6 +44,8 @@ class Task:
     # Why the task has failed.
     failure: str | None = None
     is_decided: bool = True
+    # The records of `_task_files`, by the keys of their calls.
+    records: dict[bytes, bytes] = field(default_factory=dict)
 
     @functools.cached_property
     def keys(self) -> list[bytes]:
@@ -78,13 +88,27 @@ def task_of(printed: dict[str, Any]) -> Task:
     failure = None
     if printed["state"] == "failed":
         failure = f"its task has failed: {printed['error']}\n{printed['log'] or ''}"
+        if "output" in printed["error"]:
+            failure = f"{failure.rstrip()}\n{TOO_MUCH_OUTPUT}"
+    answers, records = split(_answers.by_key(bytes_of(printed["stdout"])))
     return Task(
         printed["task"],
-        _answers.by_key(bytes_of(printed["stdout"])),
+        answers,
         [" ".join(line.split(maxsplit=2)[:2]) for line in lines],
         failure and _answers.printable(failure.rstrip()),
         printed["state"] != "undecided",
+        records,
     )
+
+
+def split(lines: dict[bytes, bytes]) -> tuple[dict[bytes, bytes], dict[bytes, bytes]]:
+    """The answers, and the records of files that follow some of them."""
+    answers, records = {}, {}
+    for key, line in lines.items():
+        answers[key], _, record = line.partition(b"\t")
+        if record:
+            records[key] = record
+    return answers, records
 
 
 def finish(index: int, call: Call | None, value: Callable[[], Any]) -> FinishedCall:
@@ -104,7 +128,9 @@ def call_of(line: str) -> Call | None:
         return None
 
 
-def calls_of(tasks: Iterable[Task], *, with_input: bool) -> Iterator[FinishedCall]:
+def calls_of(
+    tasks: Iterable[Task], delivery: "Delivery", *, with_input: bool
+) -> Iterator[FinishedCall]:
     """Indexes are right only `with_input`, which also counts the undecided calls."""
     first, pickles = 0, Pickles()
     for task in tasks:
@@ -112,6 +138,6 @@ def calls_of(tasks: Iterable[Task], *, with_input: bool) -> Iterator[FinishedCal
             raise Error(task.failure)
         for place, key in enumerate(task.keys if task.is_decided else []):
             call = call_of(task.lines[place]) if with_input else None
-            value = functools.partial(task.value, key, call, pickles)
+            value = functools.partial(delivery.value, task, key, call, pickles)
             yield finish(first + place, call, value)
         first += len(task.keys)

@@ -13,8 +13,10 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from . import _answers, _finished, _progress
 from ._command import Command
+from ._delivery import Delivery
 from ._errors import Error
 from ._finished import FinishedCall, Task
+from ._outputs import Outputs
 
 if TYPE_CHECKING:
     from tqdm import tqdm
@@ -23,6 +25,8 @@ if TYPE_CHECKING:
 CALLS = "manyhands/calls"
 # What the command line is busy with, or why a job waits.
 STATE = re.compile(r"(.*…)|Job \w{64}: (?!\d+ tasks?$)(.*)")
+# The trial's advice does not apply to a job of calls, whose tasks report lost files themselves.
+LOST_FILES = "Warning: files that tasks write outside out/"
 # What the command line says of a job that it has posted.
 JOB_ID = re.compile(r"(?:Job |\"job_id\": ?\")([0-9a-f]{64})")
 
@@ -43,6 +47,8 @@ class Server:
         """The first two of `args` name the command."""
 
         def on_message(message: str) -> None:
+            if folder and message.startswith(LOST_FILES):
+                return
             if warning := warning_in(message):
                 warnings.warn(warning, stacklevel=1)
             elif bar is not None and (found := STATE.fullmatch(message)):
@@ -55,8 +61,8 @@ class Server:
 class Job:
     """A job on the server. It keeps running when this program ends."""
 
-    def __init__(self, server: Server, id: str) -> None:
-        self._server = server
+    def __init__(self, server: Server, id: str, outputs: Outputs | None = None) -> None:
+        self._server, self._delivery = server, Delivery(outputs or Outputs())
         #: With this, `Executor.job` returns to the job, from anywhere with the same key.
         self.id = id
         #: What was verified, once there is a result: `votes`, `task_count` and more.
@@ -99,7 +105,10 @@ class Job:
                 "use values(partial=True) or finished()"
             )
         values = []
-        for call in _finished.calls_of(tasks, with_input=False):
+        # The files of all calls arrive, even if an early one has failed.
+        for task in tasks:
+            self._delivery.receive(task)
+        for call in _finished.calls_of(tasks, self._delivery, with_input=False):
             if call.error is not None and errors == "raise":
                 raise call.error
             values.append(call.value if call.error is None else call.error)
@@ -113,7 +122,7 @@ class Job:
         if (received := self._finished) is not None:
             return sorted(received, key=lambda call: call.index)
         tasks = self._all_tasks(["--with-input"])
-        return list(_finished.calls_of(tasks, with_input=True))
+        return list(_finished.calls_of(tasks, self._delivery, with_input=True))
 
     def _bar(self) -> "tqdm[Any]":
         return _progress.bar(is_shown=self._server.shows_progress)

@@ -21,6 +21,7 @@ TRAVELLING = (
     "_task_arguments.py",
     "_task_changes.py",
     "_task_errors.py",
+    "_task_files.py",
     "_task_logging.py",
     "_task_output.py",
     "_task_random.py",
@@ -37,7 +38,7 @@ sys.path += map(os.path.abspath, {folders!a})
 _task.absent_modules += {absent!a}
 _task.public_names.update({public!a})
 _task_output.logging_settings = {logging!a}
-_task.start()
+_task.start({layout!a})
 map = _task.run
 """
 # Folder of the packages that are copied from this machine.
@@ -49,6 +50,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     settings, package = batch.settings, folder / "manyhands"
     modules = {name for one in batch.snapshots for name in one.pickles.modules}
     packages, own = _imports.sort(modules, settings.packages)
+    settings.outputs.check(own.values())
     plan = _packages.Plan(packages, settings.packages)
     (folder / CALLS).mkdir(parents=True)
     (package / "__init__.py").write_text(PACKAGE)
@@ -81,6 +83,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         folders=copied,
         absent=_imports.absent(modules),
         public=_imports.public_names(own.values()),
+        layout=settings.outputs.layout(own.values()),
         logging=_output.logging_settings(),
     )
     (folder / "manyhands_job.py").write_text(imports + script, "utf-8")

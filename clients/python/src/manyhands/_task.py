@@ -2,7 +2,8 @@
 
 A line of the input is a counter and a pickled call (see also `_task_arguments`). A line of
 the output is the key of these two and, as JSON, {"value": …} or {"error": …}, with "output"
-if the call has printed anything, and "initializer" if that has.
+if the call has printed anything, and "initializer" if that has. A tab and the record of
+`_task_files` may follow.
 
 Each task compiles this file. So what only some jobs need is in modules that are imported late.
 """
@@ -11,6 +12,7 @@ from __future__ import annotations
 
 import binascii
 import builtins
+import os
 import sys
 import types
 
@@ -34,6 +36,16 @@ if TYPE_CHECKING:  # Each task would spend time on these imports.
 SETUP = "manyhands/setup.pickle"
 # A call whose large arguments are stored apart starts with this byte. No pickle does.
 HAS_PARTS = b"\0"
+# The folder with the job's files. On volunteers it is "/".
+ROOT = os.getcwd()
+# The audit events that change files, with the positions of their paths among the arguments.
+# See "Audit events table" in Python's documentation.
+WRITING = {
+    **dict.fromkeys(["open", "os.mkdir", "os.remove", "os.rmdir"], (0,)),
+    **dict.fromkeys(["os.truncate", "sqlite3.connect"], (0,)),
+    **dict.fromkeys(["os.link", "os.symlink"], (1,)),
+    "os.rename": (0, 1),
+}
 
 # A job has a further snapshot for each change between two calls of `submit`.
 snapshots: list[Any] = []
@@ -62,6 +74,8 @@ module_seeds: dict[str, str] = {}
 absent_modules: list[str] = []
 # What `from module import *` gives on the user's machine, by module.
 public_names: dict[str, list[str]] = {}
+# Whether `_task_files` has anything to look at after the present call.
+has_written = False
 real_import = builtins.__import__
 
 
@@ -218,11 +232,30 @@ def call_all(calls: list[tuple[Any, Any, Any]]) -> list[object]:
     return [function(*args, **kwargs) for function, args, kwargs in calls]
 
 
-def start() -> None:
+def watch(event: str, args: tuple[Any, ...]) -> None:
+    """An audit hook."""
+    global has_written
+    if event in WRITING:
+        flags = args[2] if event == "open" else 0
+        # In WASI, O_RDONLY is a bit, which O_RDWR includes.
+        if event != "open" or flags & ~os.O_RDONLY & (os.O_WRONLY | os.O_RDWR):
+            from . import _task_files
+
+            has_written = True
+            for position in WRITING[event]:
+                _task_files.touch(args[position], flags, event)
+
+
+def start(layout: tuple[Any, ...] | None) -> None:
     with open(SETUP, "rb") as file:
         snapshots[:], indexes, shared = loads(file.read())
     snapshot_of.update(indexes)
     shared_generators.update(shared)
+    if layout:
+        from . import _task_files
+
+        _task_files.arrange(*layout)
+    sys.addaudithook(watch)
     builtins.__import__ = import_or_stand_in
     _task_output.install()
     try:
@@ -255,8 +288,6 @@ def enter(index: int) -> None:
     if environment or changes:
         from . import _task_changes
     if environment:
-        import os
-
         _task_changes.fill(os.environ, {**os.environ, **environment})
     initializer, initargs, mapped = load(pickled)
     for change in changes:
@@ -285,6 +316,7 @@ def to_json(value: Any) -> str:
 def run(line: str) -> str:
     counter, encoded, *parts = line.split()
     key, states = key_of(f"{counter} {encoded}"), []
+    missing, files = None, ""
     try:
         if entered != snapshot_of.get(key, 0):
             from . import _task_random
@@ -310,9 +342,14 @@ def run(line: str) -> str:
         from . import _task_errors, _values
 
         answer = f'"error":{_values.to_json(_task_errors.describe(error))}'
+        missing = error if isinstance(error, FileNotFoundError) else None
+    if has_written or missing:
+        from . import _task_files
+
+        files = _task_files.end_call(missing)
     answer += _task_output.end_call()
     if generators:
         from . import _task_random
 
         _task_random.end(states)
-    return f"{key} {{{answer}}}"
+    return f"{key} {{{answer}}}{files}"

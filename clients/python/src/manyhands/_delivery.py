@@ -1,0 +1,248 @@
+"""Writes the files of a job's calls on the user's machine.
+
+Their records (`_task_files`) come from strangers. So nothing is written outside the output
+folders, no link is followed, and no file is deleted or made executable.
+"""
+
+import binascii
+import contextlib
+import errno
+import hashlib
+import json
+import os
+import shutil
+import stat
+import threading
+import unicodedata
+import uuid
+import warnings
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ._answers import MALFORMED, Call
+from ._errors import Error
+from ._finished import Task
+from ._output import printable
+from ._outputs import Outputs
+from ._pickling import Pickles
+
+# Limits of a path. Each level costs a folder on the disk, but only two bytes of a result.
+LONGEST_PATH, MOST_LEVELS = 1024, 32
+# About lost files, for each job.
+MOST_WARNINGS = 10
+
+
+@dataclass
+class File:
+    """What all calls of one task have made of a path."""
+
+    # "write", "append", "folder" or "link".
+    kind: str
+    content: bytearray = field(default_factory=bytearray)
+    calls: list[bytes] = field(default_factory=list)
+
+
+class Delivery:
+    """That of one job."""
+
+    def __init__(self, outputs: Outputs) -> None:
+        self.outputs, self.lock = outputs, threading.RLock()
+        self.received: set[int] = set()
+        # The folders of the lost files so far.
+        self.lost: set[Path] = set()
+        # The spelling and the hash of each written file, by its `folded` path.
+        self.written: dict[str, tuple[Path, bytes]] = {}
+        # By the keys of calls: why a file has not arrived, and which one was not found.
+        self.errors: dict[bytes, Exception] = {}
+        self.missing: dict[bytes, tuple[str, str]] = {}
+
+    def value(self, task: Task, key: bytes, call: Call | None, pickles: Pickles) -> Any:
+        """Like `Task.value`, but the task's files arrive first."""
+        self.receive(task)
+        try:
+            return task.value(key, call, pickles)
+        except FileNotFoundError as error:
+            self.explain(error, key)
+            raise
+        finally:
+            if key in self.errors:
+                raise self.errors[key]
+
+    def receive(self, task: Task) -> None:
+        with self.lock:
+            if not task.records or task.number in self.received:
+                return
+            files: dict[Path, dict[Path, File]] = {}
+            for key, record in task.records.items():
+                try:
+                    for entry in json.loads(record):
+                        self.add(files, key, *entry)
+                except (Error, Warning) as error:
+                    self.errors[key] = error
+                except Exception:  # noqa: BLE001
+                    self.errors[key] = Error(MALFORMED)
+            for folder, inside in files.items():
+                for path, file in inside.items():
+                    try:
+                        self.store(folder, path, file)
+                    except (OSError, ValueError) as error:
+                        why = getattr(error, "strerror", None) or error
+                        shown = self.outputs.shown(folder / path)
+                        failure = Error(f"{shown} was not saved: {why}")
+                        self.errors |= dict.fromkeys(file.calls, failure)
+            self.received.add(task.number)
+
+    def add(
+        self,
+        files: dict[Path, dict[Path, File]],
+        key: bytes,
+        kind: str,
+        name: str,
+        path: str,
+        encoded: str,
+    ) -> None:
+        outputs = self.outputs
+        if max(len(name), len(path)) > LONGEST_PATH or path.count("/") > MOST_LEVELS:
+            raise Error(f"the path {printable(path[:80])}… is too long or too deep")
+        if kind == "missing":
+            self.missing[key] = name, printable(path)
+        elif kind == "lost":
+            self.warn(outputs.at_home(printable(path)), None)
+        elif name not in outputs.folders:
+            self.warn(outputs.working / name / path, printable(name))
+        elif not all(map(is_safe, path.split("/") if path else [])):
+            raise Error(f"the file name {path!a} is not allowed in an output folder")
+        elif kind == "remove":
+            files.get(outputs.folders[name], {}).pop(Path(path), None)
+        elif kind in ("write", "append", "folder", "link"):
+            inside = files.setdefault(outputs.folders[name], {})
+            file = inside.setdefault(Path(path), File(kind))
+            if kind != "append":
+                file.kind, file.content = kind, bytearray()
+            file.content += binascii.a2b_base64(encoded)
+            file.calls.append(key)
+        else:
+            raise ValueError("the kind of an entry is unknown")
+
+    def warn(self, path: Path, folder: str | None) -> None:
+        """`folder` is an output folder of the job that this executor does not name."""
+        outputs, warned = self.outputs, self.outputs.warned
+        # Finding the advice takes time, so each folder is looked at once.
+        if len(self.lost) >= MOST_WARNINGS or path.parent in self.lost:
+            return
+        self.lost.add(path.parent)
+        if folder is None:
+            advice = outputs.advice_to_write(path)
+        else:
+            advice = f"add {outputs.option('outputs', folder)}"
+        if advice not in warned:
+            warned.add(advice)
+            text = f"a call wrote {outputs.shown(path)}, which does not come back: {advice}"
+            warnings.warn_explicit(text, UserWarning, "manyhands", 0)
+
+    def store(self, folder: Path, path: Path, file: File) -> None:
+        if file.kind == "link":
+            raise ValueError("links do not come back")
+        if file.kind == "folder":
+            os.close(open_folder(folder, path))
+            return
+        this = folder / path, hashlib.sha256(file.kind.encode() + file.content).digest()
+        other = self.written.setdefault(folded(str(this[0])), this)
+        if other[0] != this[0]:
+            shown = self.outputs.shown(other[0])
+            raise ValueError(f"some systems take it for the same file as {shown}")
+        if other != this:
+            raise ValueError(
+                "another task wrote different bytes to it. Give each call its own file, "
+                "or return the data"
+            )
+        parent = open_folder(folder, path.parent)
+        try:
+            replace(parent, path.name or ".", file)
+        finally:
+            os.close(parent)
+
+    def explain(self, error: FileNotFoundError, key: bytes) -> None:
+        """Adds what to do, if the call would have found the file on this machine."""
+        outputs, advice = self.outputs, None
+        if key in self.missing:
+            use, spelled = self.missing[key]
+            path = outputs.at_home(spelled)
+            if use == "write" and os.path.isdir(path.parent):
+                advice = outputs.advice_to_write(path)
+            elif use == "read" and os.path.exists(path):
+                advice = f"add {outputs.option('files', outputs.shown(path))}"
+            elif use == "output" and os.path.exists(path):
+                advice = (
+                    "files in output folders are not sent; copy it elsewhere and add "
+                    + outputs.option("files", printable(path.name))
+                )
+        if error.errno is not None:
+            # The sandbox has other numbers.
+            error.errno = errno.ENOENT
+            error.strerror = (
+                f"{error.strerror} on volunteers ({advice})"
+                if advice
+                else error.strerror
+            )
+            error.args = error.errno, error.strerror
+        elif advice:
+            error.args = (f"{error} ({advice})",)
+
+
+def folded(text: str) -> str:
+    """Equal for names that macOS or Windows may take for the same."""
+    visible = (one for one in text if unicodedata.category(one) != "Cf")
+    return unicodedata.normalize("NFD", "".join(visible).casefold())
+
+
+def is_safe(name: str) -> bool:
+    """git would run commands that it finds in `.git`, which Windows also calls `git~1`."""
+    is_plain = name == printable(name) and not {*name} & {*"\\\t\n"}
+    stem = folded(name).partition(":")[0].rstrip(". ")
+    return is_plain and bool(folded(name).strip(". ")) and stem not in (".git", "git~1")
+
+
+def open_folder(folder: Path, path: Path) -> int:
+    """Creates what is missing. Each step starts at a descriptor, so no link is followed."""
+    flags = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
+    folder.mkdir(parents=True, exist_ok=True)
+    parent = os.open(folder, flags)
+    for name in path.parts:
+        try:
+            with contextlib.suppress(FileExistsError):
+                os.mkdir(name, dir_fd=parent)
+            inner = os.open(name, flags, dir_fd=parent)
+        except NotADirectoryError:
+            raise ValueError(f"{name} is a link or a file") from None
+        finally:
+            os.close(parent)
+        parent = inner
+    return parent
+
+
+def replace(parent: int, name: str, file: File) -> None:
+    """Renames a new file into place. So nobody sees half of it, and hard links keep theirs."""
+    try:
+        mode = os.stat(name, dir_fd=parent, follow_symlinks=False).st_mode
+    except FileNotFoundError:
+        mode = None
+    if mode is not None and not stat.S_ISREG(mode):
+        raise ValueError("it is a link, a folder or a special file on this machine")
+
+    def opener(path: str, flags: int) -> int:
+        permissions = 0o666 & (mode or 0o666)
+        return os.open(path, flags | os.O_NOFOLLOW, permissions, dir_fd=parent)
+
+    temporary = f".manyhands-{uuid.uuid4().hex}"
+    try:
+        with open(temporary, "xb", opener=opener) as new:
+            if file.kind == "append" and mode is not None:
+                with open(name, "rb", opener=opener) as old:
+                    shutil.copyfileobj(old, new)
+            new.write(file.content)
+        os.replace(temporary, name, src_dir_fd=parent, dst_dir_fd=parent)
+    finally:
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(temporary, dir_fd=parent)

@@ -1,0 +1,140 @@
+"""The files and output folders that the user has named, and their paths in tasks.
+
+Tasks have the job's files under their names, and links to them under the user's absolute paths.
+Output folders are under their absolute paths.
+"""
+
+import json
+import os
+import shlex
+import sys
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ._output import printable
+
+PathLike = str | os.PathLike[str]
+
+
+def in_task(path: PathLike) -> str:
+    return os.fspath(path).lstrip("/")
+
+
+def script() -> list[Path]:
+    file = getattr(sys.modules["__main__"], "__file__", None)
+    return [Path(file).absolute()] if file else []
+
+
+class Outputs:
+    def __init__(
+        self,
+        folders: Iterable[PathLike] = (),
+        files: Mapping[str, str] | None = None,
+        needed: Iterable[PathLike] = (),
+    ) -> None:
+        """`files` has the user's paths by their names in tasks. `needed` are other inputs."""
+        self.working = Path.cwd()
+        # A link that the user names is followed now. No other link ever is.
+        self.folders = {os.path.normpath(one): Path(one).resolve() for one in folders}
+        self.files = dict(files or {})
+        self.inputs = [Path(one).resolve() for one in self.files.values()]
+        self.needed = [Path(one).resolve() for one in needed]
+        # Whether advice names the flags of `python -m manyhands`.
+        self.has_flags = False
+        self.warned: set[str] = set()
+        self.check([])
+
+    def check(self, modules: Iterable[Path]) -> None:
+        """Refuses folders in which strangers could change what this program reads."""
+        for name, folder in self.folders.items():
+            if problem := self.problem(folder, modules):
+                raise ValueError(
+                    f"{name} cannot be an output folder, because {problem}: "
+                    "name a folder that has only results"
+                )
+
+    def problem(self, folder: Path, modules: Iterable[Path] = ()) -> str | None:
+        if folder.exists() and not folder.is_dir():
+            return "it is a file"
+        paths = [*script(), *modules, *self.inputs, *self.needed, self.working]
+        for path in [*paths, *map(Path, sys.path)]:
+            places = path.resolve(), path.parent.resolve() / path.name
+            if any(place.is_relative_to(folder) for place in places):
+                return f"it contains {path.absolute()}"
+        for module in list(sys.modules.values()):
+            file = vars(module).get("__file__") if type(module) is type(sys) else None
+            if isinstance(file, str) and file.startswith(f"{folder}/"):
+                return f"it contains {file}"
+        inputs = (one for one in self.inputs if folder.is_relative_to(one))
+        return next((f"it is inside the input {one}" for one in inputs), None)
+
+    def spellings(self, given: str) -> list[str]:
+        """The absolute paths by which a script may reach a named file or folder."""
+        path = self.working / given
+        return [os.path.normpath(path), str(path.resolve())]
+
+    def aliases(self) -> dict[str, str]:
+        """The path of each output folder in a task, by its absolute paths here."""
+        return {
+            path: in_task(folder)
+            for name, folder in self.folders.items()
+            for path in self.spellings(name)
+        }
+
+    def layout(self, modules: Iterable[Path]) -> tuple[Any, ...] | None:
+        """The arguments of `_task_files.arrange`, if any file or folder is named."""
+        targets = self.aliases()
+        for name, given in self.files.items():
+            targets |= dict.fromkeys(self.spellings(given), name)
+        if not targets:
+            return None
+        links = {in_task(path): target for path, target in targets.items()}
+        # Tasks have the user's modules at the top, and `__file__` leads there.
+        for parent in {module.parent for module in modules}:
+            for path, target in targets.items():
+                if Path(path).is_relative_to(parent):
+                    links.setdefault(os.path.relpath(path, parent), target)
+        # Otherwise tasks stay at the top, where the job's files have their names.
+        is_above = any(given.startswith("..") for given in self.files.values())
+        working = in_task(self.working) if self.folders or is_above else ""
+        for name, given in self.files.items():
+            if given.startswith(".."):
+                links.setdefault(os.path.join(working, name), name)
+        made = [working, *(in_task(file.parent) for file in script())]
+        for folder in self.folders.values():
+            made.append(in_task(folder))
+            made += sorted(
+                in_task(one) for one, inner, _ in os.walk(folder) if not inner
+            )
+        links = {link: one for link, one in sorted(links.items()) if link != one}
+        outputs = {name: in_task(folder) for name, folder in self.folders.items()}
+        return links, made, outputs, working
+
+    def at_home(self, spelled: str) -> Path:
+        """The file that a call has meant by this path."""
+        path = Path(os.path.normpath(self.working / spelled))
+        if len(path.parts) < 2 or os.path.exists(os.path.join(*path.parts[:2])):
+            return path
+        # It comes from the `__file__` of a module, or from `os.getcwd()`.
+        bases = [*(file.parent for file in script()), self.working]
+        places = [base / in_task(path) for base in bases]
+        return next((one for one in places if os.path.exists(one)), places[0])
+
+    def shown(self, path: Path) -> str:
+        is_inside = path.is_relative_to(self.working)
+        return printable(str(path.relative_to(self.working) if is_inside else path))
+
+    def option(self, name: str, path: str) -> str:
+        if self.has_flags:
+            return f"--{name} {shlex.quote(path)}"
+        return f"{name}=[{json.dumps(path, ensure_ascii=False)}]"
+
+    def advice_to_write(self, path: Path) -> str:
+        """Names the highest folder that is allowed, so that one option covers similar files."""
+        parents = [one for one in path.parents if one.is_relative_to(self.working)]
+        for folder in parents[::-1] or [path.parent]:
+            if not self.problem(folder.resolve()):
+                return f"add {self.option('outputs', self.shown(folder))}"
+        example = self.option("outputs", "results")
+        return f"write into a separate folder and name it, as in {example}"

@@ -1,0 +1,164 @@
+"""What runs on volunteers: gives files their paths from home, and records what calls write.
+
+The record of a call is a list of entries, for `_delivery`. Each is one of:
+
+    ["write" or "append", output folder, path in it, Base64]
+    ["folder", "remove" or "link", output folder, path in it, ""]
+    ["lost", "", path, ""]                          it was written outside the output folders
+    ["missing", "read", "write" or "output", path, ""]     the call has raised FileNotFoundError
+"""
+
+from __future__ import annotations
+
+import binascii
+import os
+import stat
+
+from . import _task
+
+# The names of the output folders, by their real paths in the task.
+folders: dict[str, str] = {}
+# The working directory at the start of each task.
+start = _task.ROOT
+# The real paths that may have changed since the last call, each as the call has spelled it.
+touched: dict[str, str] = {}
+# Paths that were created by appending. The user's machine may have their beginning.
+appended: set[str] = set()
+# The sources and destinations of renaming, since the last call.
+moved: set[str] = set()
+# The folders that may have been removed or renamed, since the last call.
+removed: set[str] = set()
+# The size and hash of each file that has been sent.
+sent: dict[str, tuple[int, bytes]] = {}
+# A call that keeps more files open than this is unusual, and each number costs time.
+MOST_DESCRIPTORS = 64
+
+
+def arrange(
+    links: dict[str, str], made: list[str], outputs: dict[str, str], working: str
+) -> None:
+    """The arguments come from `_outputs.Outputs.layout`."""
+    global start
+    for link, target in links.items():
+        link, target = (os.path.join(_task.ROOT, one) for one in (link, target))
+        try:
+            if link == "/out":  # The sandbox has made it, with empty folders in it.
+                os.rename(link, "/tmp/.out")  # noqa: S108
+            os.makedirs(parent := os.path.dirname(link), exist_ok=True)
+            os.symlink(os.path.relpath(target, os.path.realpath(parent)), link)
+        except OSError:
+            pass  # The path is taken, usually by the file itself.
+    for folder in made:
+        try:
+            os.makedirs(os.path.join(_task.ROOT, folder), exist_ok=True)
+        except (OSError, UnicodeError):
+            pass  # The sandbox does not allow this name.
+    for name, path in outputs.items():
+        folders[os.path.realpath(os.path.join(_task.ROOT, path))] = name
+    os.chdir(os.path.join(_task.ROOT, working))
+    start = os.getcwd()
+
+
+def spelled(path: str) -> str:
+    return path if os.path.isabs(path) else os.path.relpath(path, start)
+
+
+def touch(given: object, flags: int, event: str) -> None:
+    """Runs before the change, which may still fail."""
+    if isinstance(given, (str, bytes, os.PathLike)) and (text := os.fsdecode(given)):
+        path = os.path.realpath(text)
+        touched[path] = spelled(text)
+        if event == "os.rename":
+            moved.add(path)
+        if event in ("os.rename", "os.rmdir") and os.path.isdir(path):
+            removed.add(path)
+        if flags & os.O_TRUNC or event in ("os.rename", "os.remove"):
+            appended.discard(path)
+            sent.pop(path, None)
+        elif flags & os.O_APPEND and not os.path.exists(path):
+            appended.add(path)
+
+
+def place_of(path: str) -> tuple[str, str] | None:
+    for folder, name in folders.items():
+        if f"{path}/".startswith(f"{folder}/"):
+            return name, path[len(folder) + 1 :]
+    return None
+
+
+def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
+    """Of a file that has only grown, just the end is sent."""
+    if os.path.islink(path):
+        return [["link", name, inner, ""]]
+    if os.path.isdir(path):
+        below = []
+        for one in sorted(os.listdir(path)):
+            sent.pop(f"{path}/{one}", None)
+            below += entries_of(f"{path}/{one}", name, os.path.join(inner, one))
+        return below or [["folder", name, inner, ""]]
+    if not os.path.exists(path):
+        sent.pop(path, None)
+        return [["remove", name, inner, ""]]
+    with open(path, "rb") as file:
+        content = file.read()
+    size, digest = sent.get(path, (0, b""))
+    if digest and digest == _task.sha256(content[:size]).digest():
+        kind = "append"
+    else:
+        kind, size = "append" if path in appended else "write", 0
+    appended.discard(path)
+    sent[path] = len(content), _task.sha256(content).digest()
+    encoded = binascii.b2a_base64(content[size:], newline=False).decode()
+    return [[kind, name, inner, encoded]]
+
+
+def is_lost(path: str) -> bool:
+    """Not so the files of `tempfile`, nor those directly in /tmp."""
+    is_temporary = os.path.dirname(path) == "/tmp" or path.startswith("/tmp/tmp")  # noqa: S108
+    return os.path.isfile(path) and (not is_temporary or path.startswith(f"{start}/"))
+
+
+def open_inodes() -> set[int]:
+    inodes = set()
+    for descriptor in range(3, MOST_DESCRIPTORS):
+        try:
+            if stat.S_ISREG((found := os.fstat(descriptor)).st_mode):
+                inodes.add(found.st_ino)
+        except OSError:
+            pass
+    return inodes
+
+
+def missing(error: FileNotFoundError) -> list[list[str]]:
+    # `numpy.loadtxt` gives the name only in its message.
+    given = error.filename or str(error).rpartition(" not found.")[0]
+    if not given or not isinstance(given, (str, bytes, os.PathLike)):
+        return []
+    path = os.path.realpath(text := os.fsdecode(given))
+    use = "output" if place_of(path) else "write" if path in touched else "read"
+    return [["missing", use, spelled(text), ""]]
+
+
+def end_call(error: FileNotFoundError | None) -> str:
+    """The record as JSON after a tab, unless it is empty."""
+    entries, lost = missing(error) if error else [], {}
+    # Files go with their folder, without an event of their own.
+    if gone := tuple(f"{one}/" for one in removed if not os.path.lexists(one)):
+        touched.update({path: path for path in sent if path.startswith(gone)})
+    for path, given in touched.items():
+        if place := place_of(path):
+            # `makedirs` touches a folder whose files have been sent already.
+            if path in moved or not os.path.isdir(path) or not os.listdir(path):
+                entries += entries_of(path, *place)
+        elif is_lost(path):
+            lost[os.path.dirname(path)] = ["lost", "", given, ""]
+    # Later calls can write to a file that stays open, such as a log.
+    files = [path for path in touched if path in sent and os.path.isfile(path)]
+    inodes = open_inodes() if files else set()
+    kept = {path: touched[path] for path in files if os.stat(path).st_ino in inodes}
+    for table in (moved, removed, touched):
+        table.clear()
+    touched.update(kept)
+    _task.has_written = bool(kept)
+    rows = (",".join(map(_task.to_json, one)) for one in [*entries, *lost.values()])
+    return f"\t[[{'],['.join(rows)}]]" if entries or lost else ""

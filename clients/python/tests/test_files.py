@@ -1,0 +1,235 @@
+"""Files that calls read and write. Only the first test needs MANYHANDS_URL."""
+
+import base64
+import errno
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+import manyhands
+import without_server
+from manyhands import _batch, _check
+from manyhands._delivery import Delivery
+from manyhands._finished import Task
+from manyhands._outputs import Outputs
+from manyhands._pickling import Pickles
+
+SCRIPT = """
+import multiprocessing, os
+from pathlib import Path
+import helper
+
+HERE = Path(__file__).parent
+
+def work(step):
+    if step == "read":
+        places = ["../data", HERE / "../data"]
+        return [Path(place, "in").read_text() for place in places]
+    if step == "write":
+        Path("results/empty/a").write_bytes(bytes(range(256)))
+        (HERE / "results/b").write_text("b")
+        (helper.folder("out") / "c").write_text("c")
+        Path("out/d").write_text("d")
+        Path("results/same").write_text("same")
+        raise KeyError(step)
+    if step == "lose":
+        os.makedirs("plots/1")
+        Path("plots/1/e").write_text("e")
+        return Path("results/same").write_text("same")
+    return open(HERE / "unsent").read()
+
+os.makedirs("results/empty")
+with multiprocessing.Pool() as pool:
+    steps = ["read", "write", "lose", "miss"]
+    for result in [pool.apply_async(work, [step]) for step in steps]:
+        try:
+            print(result.get())
+        except (KeyError, FileNotFoundError) as error:
+            print(type(error).__name__, error)
+    print(pool.jobs[0].id)
+"""
+HELPER = """from pathlib import Path
+def folder(name):
+    return Path(__file__).parent / name
+"""
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    (tmp_path / "home").mkdir()
+    monkeypatch.chdir(tmp_path / "home")
+    return Path.cwd()
+
+
+@pytest.fixture
+def here(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_batch.Batch, "post", without_server.post)
+
+
+def tree(folder: str) -> dict[str, bytes]:
+    files = (one for one in Path(folder).rglob("*") if one.is_file())
+    return {str(one.relative_to(folder)): one.read_bytes() for one in files}
+
+
+def deliver(delivery: Delivery, number: int, *entries: tuple[str, str, bytes]) -> None:
+    """As a task with one call."""
+    rows = [
+        [kind, "results", path, base64.b64encode(content).decode()]
+        for kind, path, content in entries
+    ]
+    key, record = bytes([number]), json.dumps(rows).encode()
+    task = Task(number, {key: b'{"value":1}'}, [], records={key: record})
+    delivery.value(task, key, None, Pickles())
+
+
+def test_files_travel_both_ways_by_relative_and_absolute_paths(home: Path) -> None:
+    Path("../data").mkdir()
+    texts = {"../data/in": "in", "unsent": "", "run.py": SCRIPT, "helper.py": HELPER}
+    for name, text in texts.items():
+        Path(name).write_text(text)
+    flags = ["--files=../data", "--outputs=results", "--outputs=out"]
+    command = [sys.executable, "-m", "manyhands", *flags, "run.py"]
+    ran = subprocess.run(command, capture_output=True, text=True)
+    assert ran.returncode == 0, ran.stderr
+    *lines, job = ran.stdout.splitlines()
+    assert lines == [
+        "['in', 'in']",
+        "KeyError 'write'",
+        "4",
+        "FileNotFoundError [Errno 2] No such file or directory on volunteers "
+        f"(add --files unsent): '{home}/unsent'",
+    ]
+    assert ran.stderr.splitlines()[1:] == [
+        "manyhands:0: UserWarning: a call wrote plots/1/e, which does not come back: "
+        "add --outputs plots"
+    ]
+    expected = {"empty/a": bytes(range(256)), "b": b"b", "same": b"same"}
+    assert (tree("results"), tree("out")) == (expected, {"c": b"c", "d": b"d"})
+
+    Path("elsewhere").mkdir()
+    os.chdir("elsewhere")
+    with pytest.warns(UserWarning) as caught:
+        manyhands.Executor(outputs=["results"]).job(job).values(errors="return")
+    assert any('add outputs=["out"]' in str(one.message) for one in caught)
+    assert (os.listdir(), tree("results")) == (["results"], expected)
+
+
+def test_calls_of_one_task_append_rewrite_rename_and_delete(here: None) -> None:
+    def work(step: int) -> None:
+        with open("results/log", "a") as log:
+            log.write(str(step))
+        Path("results/last").write_text(str(step))
+        if step == 0:
+            os.makedirs("results/draft/empty")
+            Path("results/draft/a").write_text("a")
+            Path("results/scratch").write_text("x")
+            sys.kept = open("results/kept", "wb", buffering=0)
+        elif step == 1:
+            os.rename("results/draft", "results/final")
+            os.remove("results/scratch")
+        sys.kept.write(b"k")
+
+    Path("results").mkdir()
+    Path("results/log").write_text("old ")
+    with manyhands.Executor(outputs=["results"]) as pool:
+        list(pool.map(work, range(3), chunksize=3))
+    expected = {"log": b"old 012", "last": b"2", "final/a": b"a", "kept": b"kkk"}
+    assert tree("results") == expected
+    assert Path("results/final/empty").is_dir()
+
+
+def test_errors_and_warnings_name_the_option(here: None) -> None:
+    def use(path: str, mode: str) -> None:
+        os.makedirs("out", exist_ok=True)
+        open(path, mode).close()
+
+    for name in ("data/in", "results/old"):
+        Path(name).parent.mkdir()
+        Path(name).touch()
+    cases = {
+        ("data/in", "r"): 'add files=["data/in"]',
+        ("data/new", "w"): 'add outputs=["data"]',
+        ("results/old", "r"): "output folders are not sent",
+        ("nowhere", "r"): "No such file or directory: 'nowhere'",
+    }
+    with pytest.warns(UserWarning) as caught:
+        with manyhands.Executor(outputs="results") as pool:
+            futures = [pool.submit(use, *case) for case in cases]
+            pool.submit(use, "out/a", "w")
+            pool.submit(use, "out/b", "w")
+    assert [str(one.message) for one in caught] == [
+        'a call wrote out/a, which does not come back: add outputs=["out"]'
+    ]
+    for future, ((path, _), advice) in zip(futures, cases.items()):
+        error = future.exception()
+        assert type(error) is FileNotFoundError and advice in str(error)
+        assert (error.errno, error.filename) == (errno.ENOENT, path)
+
+
+def test_tasks_of_one_job_must_agree_on_a_file_but_a_later_job_replaces_it() -> None:
+    delivery = Delivery(Outputs(["results"]))
+    deliver(delivery, 0, ("write", "a", b"1"))
+    deliver(delivery, 1, ("write", "a", b"0"), ("write", "a", b"1"))
+    with pytest.raises(manyhands.Error, match="results/a was not saved: another task"):
+        deliver(delivery, 2, ("write", "a", b"2"))
+    with pytest.raises(manyhands.Error, match="the same file as results/a"):
+        deliver(delivery, 3, ("write", "A", b"1"))
+    assert tree("results") == {"a": b"1"}
+    deliver(Delivery(delivery.outputs), 0, ("write", "a", b"2"))
+    assert tree("results") == {"a": b"2"}
+
+
+@pytest.mark.parametrize("kind", ["write", "append"])
+def test_a_result_changes_nothing_outside_its_folder(home: Path, kind: str) -> None:
+    for folder in ("results", "private"):
+        Path(folder).mkdir()
+    Path("private/a").write_text("kept")
+    Path("private/a").chmod(0o755)
+    os.symlink("../private", "results/folder")
+    os.symlink("../private/a", "results/file")
+    os.link("private/a", "results/hard")
+    delivery = Delivery(Outputs(["results"]))
+    paths = ["../private/a", f"{home}/private/a", "folder/a", "folder/b/c", "file", ""]
+    paths += [".git/config", ".G\u200cit./x", "a\\b", "\x1b[2J", "a\0", "a/" * 99 + "a"]
+    for number, path in enumerate(paths):
+        with pytest.raises(manyhands.Error) as caught:
+            deliver(delivery, number, (kind, path, b"!"))
+        assert str(caught.value).isprintable()
+    deliver(delivery, 99, (kind, "hard", b"!"), ("remove", "file", b""))
+    assert tree("private") == {"a": b"kept"}
+    assert sorted(os.listdir("results")) == ["file", "folder", "hard"]
+    assert not os.stat("results/hard").st_mode & 0o111
+
+
+def test_a_folder_with_code_or_inputs_is_refused() -> None:
+    Path("data/raw").mkdir(parents=True)
+    os.symlink("data", "link")
+    package = Path(manyhands.__file__).parent
+    for folder in (".", "..", "data", "link", "data/raw/results", package):
+        with pytest.raises(ValueError, match="cannot be an output folder"):
+            manyhands.Pool(files=["data/raw"], outputs=[folder])
+
+
+@pytest.mark.parametrize("is_confined", [False, True])
+def test_the_check_writes_into_its_own_output_folders(
+    home: Path, monkeypatch: pytest.MonkeyPatch, is_confined: bool
+) -> None:
+    def work(folder: Path) -> list[str]:
+        Path("results/empty/a").write_text("a")
+        (folder / "empty/b").write_text("b")
+        return sorted(os.listdir(folder / "empty"))
+
+    Path("results/empty").mkdir(parents=True)
+    monkeypatch.setattr(_check, "claims", {})
+    if not is_confined:
+        monkeypatch.setattr(_check, "can_confine", lambda: False)
+    pool = manyhands.Pool(outputs=["results"], check=True)
+    check = _check.Check()
+    check.start(pool._executor._batch_of(work, [[home / "results"]], None))
+    check.thread.join()
+    assert list(map(json.loads, check.ours)) == [{"value": ["list", "a", "b"]}] * 2
+    assert tree("results") == {}
