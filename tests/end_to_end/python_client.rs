@@ -64,6 +64,11 @@ fn one_call_is_checked_on_the_machine_of_the_user() {
 }
 
 #[test]
+fn the_files_of_calls_come_back() {
+    pytest("test_files.py", Some(&cluster(&["ann", "bob"])));
+}
+
+#[test]
 fn a_notebook_sweeps_and_plots() {
     pytest("test_notebook.py", Some(&cluster(&["ann", "bob"])));
 }

@@ -8,6 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import numpy as np
 import pytest
 
 import manyhands
@@ -140,6 +141,25 @@ def test_calls_of_one_task_append_rewrite_rename_and_delete(here: None) -> None:
     expected = {"log": b"old 012", "last": b"2", "final/a": b"a", "kept": b"kkk"}
     assert tree("results") == expected
     assert Path("results/final/empty").is_dir()
+
+
+def test_numpy_saves_and_loads_without_the_dup_that_wasi_lacks(here: None) -> None:
+    def work() -> None:
+        del os.dup
+        np.save("results/b", np.load("a.npy") * 2)
+
+    np.save("a", [1, 2])
+    with manyhands.Executor(files=["a.npy"], outputs=["results"]) as pool:
+        pool.submit(work).result()
+    assert np.load("results/b.npy").tolist() == [2, 4]
+
+
+def test_an_input_may_have_the_name_of_a_folder_above(here: None, home: Path) -> None:
+    top = home.parts[1]
+    Path(top).mkdir()
+    Path(top, "a").touch()
+    with manyhands.Executor(files=[top]) as pool:
+        assert pool.submit(os.listdir, top).result() == ["a"]
 
 
 def test_errors_and_warnings_name_the_option(here: None) -> None:

@@ -29,7 +29,8 @@ from manyhands_check import _check_process
 _check_process.main()
 """
 # The confinement, the scratch folder or a package that only volunteers have may cause these.
-EXCUSED = ("PermissionError", "FileNotFoundError", "ModuleNotFoundError")
+# `shutil.copytree` keeps only the text of a `PermissionError`.
+EXCUSED = ("PermissionError", "[Errno 13]", "FileNotFoundError", "ModuleNotFoundError")
 CAUSES = (
     "Likely causes: on volunteers, numpy's default integers have 32 bits (use "
     "dtype=np.int64), sets have another order (use sorted), ties and rounding can go "

@@ -79,10 +79,10 @@ def run(
     # Only this package comes from the job. All else is what the user's script imports.
     sys.path[:] = [str(job)]
     importlib.import_module("manyhands")
+    sys.path[:0] = path
     if outputs:
         task = importlib.import_module("manyhands._task")
         _check_outputs.redirect(outputs, str(job), task.WRITING)
-    sys.path[:0] = path
     script = importlib.import_module("manyhands_job")
     if numbers:
         numbers.begin(line)

@@ -73,6 +73,13 @@ def task_path(path: PathLike) -> str:
     raise ValueError(f"files: instead of {path}, name the files and folders in it")
 
 
+def job_path(path: PathLike) -> str:
+    """Its name among a job's files. In /data/study, "data" must not get the name /data."""
+    seen = task_path(path)
+    is_in_the_way = Path.cwd().is_relative_to(f"/{seen}")
+    return task_path(os.path.abspath(path)) if is_in_the_way else seen
+
+
 def several(items: "Iterable[T] | str | os.PathLike[str]") -> list[Any]:
     return [items] if isinstance(items, (str, os.PathLike)) else list(items)
 
@@ -141,7 +148,7 @@ class Executor(concurrent.futures.Executor):
             url=url, **{name: absolute(one) for name, one in paths.items()}
         )
         self.url = url
-        named = {task_path(one): os.fspath(one) for one in several(files)}
+        named = {job_path(one): os.fspath(one) for one in several(files)}
         needed = [one for one in (requirements, *paths.values()) if one is not None]
         self._settings = Settings(
             Server(tuple(flags), _progress.is_wanted(progress)),
@@ -376,7 +383,11 @@ class Executor(concurrent.futures.Executor):
             self._map_digests.add(digest)
 
     def _given_files(self) -> list[str]:
-        files = self._settings.files.items()
+        given = self._settings.outputs.files
+        files = [
+            (task_path(given[name]), place)
+            for name, place in self._settings.files.items()
+        ]
         return [
             name if place == Path(name).resolve() else str(place)
             for name, place in files

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from . import _answers
 from ._answers import Call
 from ._errors import Error
+from ._output import printable
 from ._pickling import Pickles
 from ._task import key_of
 
@@ -95,7 +96,7 @@ def task_of(printed: dict[str, Any]) -> Task:
         printed["task"],
         answers,
         [" ".join(line.split(maxsplit=2)[:2]) for line in lines],
-        failure and _answers.printable(failure.rstrip()),
+        failure and printable(failure.rstrip()),
         printed["state"] != "undecided",
         records,
     )

@@ -11,11 +11,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _answers, _finished, _progress
+from . import _finished, _progress
 from ._command import Command
 from ._delivery import Delivery
 from ._errors import Error
 from ._finished import FinishedCall, Task
+from ._output import printable
 from ._outputs import Outputs
 
 if TYPE_CHECKING:
@@ -131,7 +132,7 @@ class Job:
         status = self.status()
         reason = f" ({status['reason']})" if status["reason"] else ""
         why = f"not all calls have a result: the job is {status['state']}{reason}"
-        return _answers.printable(why)
+        return printable(why)
 
     def _all_tasks(self, flags: list[str]) -> list[Task]:
         """In their order. After a rerun, a task's last line counts."""

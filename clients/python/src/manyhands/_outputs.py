@@ -96,11 +96,16 @@ class Outputs:
                 if Path(path).is_relative_to(parent):
                     links.setdefault(os.path.relpath(path, parent), target)
         # Otherwise tasks stay at the top, where the job's files have their names.
-        is_above = any(given.startswith("..") for given in self.files.values())
-        working = in_task(self.working) if self.folders or is_above else ""
+        is_elsewhere = any(
+            not os.path.isabs(given) and name != os.path.normpath(given)
+            for name, given in self.files.items()
+        )
+        working = in_task(self.working) if self.folders or is_elsewhere else ""
+        # As with `--files`, "../data" is also found as "data".
         for name, given in self.files.items():
-            if given.startswith(".."):
-                links.setdefault(os.path.join(working, name), name)
+            if given.startswith("..") and name != in_task(self.spellings(given)[0]):
+                if name not in self.folders:
+                    links.setdefault(os.path.join(working, name), name)
         made = [working, *(in_task(file.parent) for file in script())]
         for folder in self.folders.values():
             made.append(in_task(folder))

@@ -23,9 +23,9 @@ from _pickle import loads
 from . import _task_output
 
 if sys.version_info >= (3, 12):
-    from _sha2 import sha256  # type: ignore[import-not-found, unused-ignore]
+    from _sha2 import sha256 as sha256  # type: ignore[import-not-found, unused-ignore]
 else:
-    from hashlib import sha256
+    from hashlib import sha256 as sha256
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:  # Each task would spend time on these imports.
@@ -236,6 +236,9 @@ def watch(event: str, args: tuple[Any, ...]) -> None:
     """An audit hook."""
     global has_written
     if event in WRITING:
+        if npy := sys.modules.get("numpy.lib._format_impl"):
+            # For real files, `save` and `load` would need `os.dup`, which WASI lacks.
+            vars(npy)["isfileobj"] = lambda _: False
         flags = args[2] if event == "open" else 0
         # In WASI, O_RDONLY is a bit, which O_RDWR includes.
         if event != "open" or flags & ~os.O_RDONLY & (os.O_WRONLY | os.O_RDWR):
