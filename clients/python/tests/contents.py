@@ -254,7 +254,7 @@ def what_calls_print_and_log_is_shown(pool):
     )
     assert sorted(log.getvalue().splitlines()) == ["talk: half of 0", "talk: half of 1"]
     place = RuntimeWarning, __file__, talk.__code__.co_firstlineno + 5
-    assert [(one.category, one.filename, one.lineno) for one in said] == [place] * 2
+    assert [(one.category, one.filename, one.lineno) for one in said] == [place]
 
 
 if __name__ == "__main__":

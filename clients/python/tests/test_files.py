@@ -1,9 +1,11 @@
 """Files that calls read and write. Only the first test needs MANYHANDS_URL."""
 
 import base64
+import concurrent.futures
 import errno
 import json
 import os
+import queue
 import subprocess
 import sys
 from pathlib import Path
@@ -201,6 +203,27 @@ def test_tasks_of_one_job_must_agree_on_a_file_but_a_later_job_replaces_it() -> 
     assert tree("results") == {"a": b"1"}
     deliver(Delivery(delivery.outputs), 0, ("write", "a", b"2"))
     assert tree("results") == {"a": b"2"}
+
+
+def test_the_jobs_of_one_imap_must_agree_on_a_file(here: None) -> None:
+    texts: queue.Queue[str | None] = queue.Queue()
+    with manyhands.Pool(outputs=["results"], check=False) as pool:
+        results = pool.imap(Path("results/a").write_text, iter(texts.get, None))
+        texts.put("1")
+        assert next(results) == 1
+        texts.put("2")
+        texts.put(None)
+        with pytest.raises(manyhands.Error, match="another task"):
+            next(results)
+    assert len(pool.jobs) == 2 and tree("results") == {"a": b"1"}
+
+
+def test_jobs_that_append_at_once_lose_nothing() -> None:
+    outputs = Outputs(["results"])
+    with concurrent.futures.ThreadPoolExecutor(8) as threads:
+        for _ in range(200):
+            threads.submit(deliver, Delivery(outputs), 0, ("append", "log", b"x"))
+    assert tree("results") == {"log": b"x" * 200}
 
 
 @pytest.mark.parametrize("kind", ["write", "append"])

@@ -67,6 +67,41 @@ def test_futures_end_with_their_tasks(gate: threading.Event) -> None:
 
 
 @pytest.mark.usefixtures("gate")
+@pytest.mark.parametrize("is_cancelled_first", [False, True])
+def test_a_job_that_has_delivered_results_ends_when_no_future_waits(
+    monkeypatch: pytest.MonkeyPatch, is_cancelled_first: bool
+) -> None:
+    cancelled = threading.Event()
+    monkeypatch.setattr(without_server.Job, "cancel", lambda _: cancelled.set())
+    executor = manyhands.Executor()
+    with executor._changed:  # One job, even if this process stalls.
+        slow, quick = [executor.submit(inverse, n) for n in (1, 2)]
+        if is_cancelled_first:
+            slow.cancel()
+    assert quick.result() == 0.5 and slow.cancel()
+    assert cancelled.wait(60)
+
+
+@pytest.mark.usefixtures("here")
+def test_a_failed_call_does_not_lose_the_finished_calls_of_its_task() -> None:
+    with manyhands.Executor() as executor:
+        batch = executor._batch_of(inverse, [[0], [2]], 2)
+        # As `map` does, but before this thread could be too late for it.
+        batch.calls[0][2].add_done_callback(lambda _: batch.cancel())
+        executor._launch(batch)
+    assert [call.value for call in executor.jobs[0].finished()] == [None, 0.5]
+
+
+@pytest.mark.usefixtures("gate")
+def test_an_exit_in_the_thread_of_a_job_leaves_no_future_waiting() -> None:
+    executor = manyhands.Executor()
+    with executor._changed:  # One job, even if this process stalls.
+        slow, quick = [executor.submit(inverse, n) for n in (1, 2)]
+        quick.add_done_callback(lambda _: sys.exit())
+    assert "SystemExit" in str(slow.exception(60))
+
+
+@pytest.mark.usefixtures("gate")
 def test_after_a_timeout_the_finished_calls_have_their_inputs() -> None:
     with manyhands.Pool() as pool:
         result = pool.map_async(inverse, [1, 2, 0])

@@ -340,6 +340,33 @@ def test_the_output_of_a_liar_is_bounded_and_names_no_file(capsys, caplog):
     assert "was dropped" in err
 
 
+def test_an_array_of_a_liar_is_safe_to_print():
+    def error_with(value):
+        args = ["tuple", _values.encode(value)]
+        return {"error": {"class": "builtins.OSError", "args": args, "traceback": ""}}
+
+    for text in [np.str_("\x1b[2J"), np.array("\x1b[2J")]:
+        with pytest.raises(OSError) as caught:
+            received(error_with(text))
+        assert str(caught.value) == "\\x1b[2J"
+    shape = (2,) * 12
+    for empty in [np.zeros(shape, "V0"), np.zeros(1, [("a", "f8", (*shape, 0))])]:
+        with pytest.raises(manyhands.Error, match="not in the format"):
+            received(error_with(empty))
+
+
+def test_the_inputs_of_other_jobs_are_not_unpickled(monkeypatch):
+    line = "0 " + _values.text(pickle.dumps((None, (1,), {})))
+    printed = dict(task=0, task_count=1, state="failed", name=None, stdout=None)
+    printed.update(error="trapped", log=None, input={"text": line})
+    command = types.SimpleNamespace(
+        lines=lambda: (json.dumps(one) + "\n" for one in [printed]), check=lambda: None
+    )
+    monkeypatch.setattr(manyhands._job.Server, "command", lambda *_, **__: command)
+    with pytest.raises(manyhands.Error, match="did not run a Python map"):
+        manyhands.Executor().job("0" * 64).finished()
+
+
 def test_the_answers_of_the_released_client_are_read():
     assert repr(received({"value": ["namedtuple", "P", ["x"], 1]})) == "P(x=1)"
     error = {"class": "absent.Failure", "args": ["tuple", 1, "a"], "traceback": ""}
@@ -367,8 +394,9 @@ def test_functions_and_classes_in_timed_cells_travel(tmp_path):
     subprocess.run([sys.executable, "-c", script], env=environment, check=True)
 
 
-def test_the_output_of_the_initializer_is_shown_once(monkeypatch, capsys):
+def test_the_output_of_calls_and_of_the_initializer_is_shown_once(monkeypatch, capsys):
     monkeypatch.setattr(_batch.Batch, "post", without_server.post)
     with manyhands.Executor(initializer=print, initargs=("ready",)) as pool:
         assert list(pool.map(print, "ab")) == [None, None]
+    assert pool.jobs[0].values() == [None, None]
     assert capsys.readouterr().out == "ready\na\nb\n"

@@ -42,10 +42,12 @@ def by_key(output: bytes) -> dict[bytes, bytes]:
     return {key: answer for key, _, answer in pairs}
 
 
-def value_of(answer: bytes, call: Call | None, pickles: Pickles) -> Any:
-    """Shows what the function has printed. Then returns its value, or raises its exception."""
+def value_of(
+    answer: bytes, call: Call | None, pickles: Pickles, *, is_new: bool = True
+) -> Any:
+    """Returns the function's value, or raises its exception. A new answer shows its output."""
     value, error, output = read(answer, call, pickles)
-    for show in output:
+    for show in output if is_new else []:
         show()
     if error is not None:
         raise error

@@ -1,7 +1,6 @@
 """Calls that travel as one job: its files, and the futures of its answers."""
 
 import concurrent.futures
-import contextlib
 import functools
 import hashlib
 import itertools
@@ -91,13 +90,16 @@ class Future(concurrent.futures.Future[T]):
             self._batch.ended.wait()
             raise
 
-    def resolve(self, value: T | None, error: Exception | None) -> None:
-        # It may have been cancelled.
-        with contextlib.suppress(concurrent.futures.InvalidStateError):
+    def resolve(self, value: T | None, error: Exception | None) -> bool:
+        """Returns False if it has been cancelled."""
+        try:
             if error is None:
                 self.set_result(cast(T, value))
             else:
                 self.set_exception(error)
+        except concurrent.futures.InvalidStateError:
+            return False
+        return True
 
 
 class Batch:
@@ -122,11 +124,14 @@ class Batch:
         # Positions of the calls that wait for their task, by their keys.
         self.pending: dict[bytes, int] = {}
         self.finished: list[FinishedCall] = []
+        # See `Delivery`. The jobs of one `imap` share it.
+        self.written: dict[str, tuple[Path, bytes]] = {}
         self.setup = b""
         self.job: Job | None = None
         self.ended = threading.Event()
         self.lock = threading.Lock()
-        self.cancelled = 0
+        # The futures that are cancelled or have their answers.
+        self.settled = 0
         self.is_closed = False
         self.posting: Command | None = None
         self.check = Check()
@@ -135,6 +140,7 @@ class Batch:
         """An empty batch of the same `map`, with the variables that `complete` has fixed."""
         batch = Batch(self.settings, self.history, self.mapped, self.chunksize)
         batch.snapshots, batch.warned = [self.snapshots[0].copy()], self.warned
+        batch.written = self.written
         return batch
 
     def add(self, call: Call) -> Future[Any]:
@@ -235,12 +241,12 @@ class Batch:
             future.cancel()
 
     def is_unwanted(self) -> bool:
-        return self.is_closed and self.cancelled == len(self.calls)
+        return self.is_closed and self.settled == len(self.calls)
 
     def forget(self) -> None:
-        """Counts a cancelled future. The job ends with the last one."""
+        """Counts a cancelled future. The job ends when no future waits for it."""
         with self.lock:
-            self.cancelled += 1
+            self.settled += 1
             job, posting = self.job, self.posting
             if not self.is_unwanted():
                 return
@@ -265,6 +271,9 @@ class Batch:
                 problem = Error(job._why_unfinished())
         except Exception as error:  # noqa: BLE001
             problem = error.with_traceback(None)
+        except BaseException as error:  # noqa: BLE001
+            # Such as `sys.exit` in a callback or a log handler. No future may be left waiting.
+            problem = Error(f"{error!r} has ended the delivery of the job's results")
         if isinstance(problem, VerificationFailed):
             self.finished.clear()
         returned = sum(call.error is None for call in self.finished)
@@ -285,14 +294,19 @@ class Batch:
         """
         keys = (_task.key_of(line).encode() for line, _, _ in self.calls)
         self.pending, last = dict(zip(keys, itertools.count())), None
+        job._delivery.written = self.written
         for task in job._tasks(bar, ["--wait"]):
             if self.pending.keys() <= set(task.keys):
                 last = task
-            else:
+            elif not self.is_unwanted():
                 self.deliver(job, task)
+                if self.is_unwanted():
+                    cancel_quietly(job)
         return last
 
     def deliver(self, job: Job, task: Task) -> None:
+        """Reads all answers first, because an exception may cancel the other futures."""
+        arrived = []
         for key in task.keys:
             if (index := self.pending.pop(key, None)) is None:
                 continue
@@ -303,9 +317,12 @@ class Batch:
                 self.check.compare(line, answer)
             pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
             value = functools.partial(job._delivery.value, task, key, call, pickles)
-            finished = _finished.finish(index, call, value)
-            self.finished.append(finished)
-            future.resolve(finished.value, finished.error)
+            arrived.append((future, _finished.finish(index, call, value)))
+        self.finished += [finished for _, finished in arrived]
+        for future, finished in arrived:
+            if future.resolve(finished.value, finished.error):
+                with self.lock:
+                    self.settled += 1
 
     def post(self, bar: Any) -> Job | None:
         """Returns None if all futures were cancelled meanwhile."""

@@ -13,6 +13,7 @@ import enum
 import fractions
 import functools
 import io
+import math
 import operator
 import pathlib
 import types
@@ -81,12 +82,23 @@ class Decoder:
         if kind in ("enum", "object"):
             return self.decode_instance(kind == "enum", parts, is_key)
         if kind in ("ndarray", "scalar"):
-            import numpy
-
-            file = io.BytesIO(binascii.a2b_base64(*parts))
-            values = numpy.lib.format.read_array(file, allow_pickle=False)  # type: ignore[no-untyped-call, unused-ignore]
+            values = self.decode_array(*parts)
             return values if kind == "ndarray" else values[()]
         return self.construct(kind, parts, is_key)
+
+    def decode_array(self, encoded: str) -> Any:
+        import numpy
+
+        file = io.BytesIO(binascii.a2b_base64(encoded))
+        values = numpy.lib.format.read_array(file, allow_pickle=False)  # type: ignore[no-untyped-call, unused-ignore]
+        # Items without bytes cost the sender nothing, but printing them takes time.
+        if values.size * items_in(values.dtype) > 8 * len(encoded):
+            raise ValueError("the array has too many empty items")
+        # `str` escapes the texts of all other arrays.
+        if values.dtype.kind == "U" and not values.ndim:
+            if (cleaned := self.clean(values.item())) != values.item():
+                return numpy.array(cleaned)
+        return values
 
     def construct(self, kind: str, parts: list[Any], is_key: bool) -> Any:
         is_container = kind in CONTAINERS and parts[0][0] == CONTAINERS[kind]
@@ -145,6 +157,12 @@ class Decoder:
             else:
                 object.__getattribute__(instance, "__dict__")[attribute] = value
         return instance
+
+
+def items_in(dtype: Any) -> int:
+    """How many items numpy prints for one element of this type."""
+    fields = sum(items_in(dtype.base[name]) for name in dtype.base.names or ())
+    return max(1, fields) * math.prod(max(1, int(length)) for length in dtype.shape)
 
 
 @functools.lru_cache(maxsize=256)

@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ._answers import MALFORMED, Call
+from ._answers import MALFORMED, Call, value_of
 from ._errors import Error
 from ._finished import Task
 from ._output import printable
@@ -31,6 +31,8 @@ from ._pickling import Pickles
 LONGEST_PATH, MOST_LEVELS = 1024, 32
 # About lost files, for each job.
 MOST_WARNINGS = 10
+# Appending copies the file, so two jobs must not do it at once.
+REPLACING = threading.Lock()
 
 
 @dataclass
@@ -49,6 +51,8 @@ class Delivery:
     def __init__(self, outputs: Outputs) -> None:
         self.outputs, self.lock = outputs, threading.RLock()
         self.received: set[int] = set()
+        # The keys of the calls whose output has been shown.
+        self.shown: set[bytes] = set()
         # The folders of the lost files so far.
         self.lost: set[Path] = set()
         # The spelling and the hash of each written file, by its `folded` path.
@@ -58,10 +62,14 @@ class Delivery:
         self.missing: dict[bytes, tuple[str, str]] = {}
 
     def value(self, task: Task, key: bytes, call: Call | None, pickles: Pickles) -> Any:
-        """Like `Task.value`, but the task's files arrive first."""
+        """Like `value_of`, but the task's files arrive first."""
         self.receive(task)
+        if not (answer := task.answers.get(key)):
+            raise Error(task.failure or f"task {task.number} did not answer this call")
+        is_new = key not in self.shown
+        self.shown.add(key)
         try:
-            return task.value(key, call, pickles)
+            return value_of(answer, call, pickles, is_new=is_new)
         except FileNotFoundError as error:
             self.explain(error, key)
             raise
@@ -159,7 +167,8 @@ class Delivery:
             )
         parent = open_folder(folder, path.parent)
         try:
-            replace(parent, path.name or ".", file)
+            with REPLACING:
+                replace(parent, path.name or ".", file)
         finally:
             os.close(parent)
 

@@ -53,11 +53,6 @@ class Task:
         """Those of its calls, in their order."""
         return [key_of(line).encode() for line in self.lines] or list(self.answers)
 
-    def value(self, key: bytes, call: Call | None, pickles: Pickles) -> Any:
-        if answer := self.answers.get(key):
-            return _answers.value_of(answer, call, pickles)
-        raise Error(self.failure or f"task {self.number} did not answer this call")
-
 
 class Unavailable:
     """Stands for an input that cannot be rebuilt from the server's copy."""

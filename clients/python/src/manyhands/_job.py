@@ -153,7 +153,9 @@ class Job:
                     self.summary = printed["summary"]
                     continue
                 name = printed["name"] or ""
-                if printed["state"] == "ok" and not name.startswith(CALLS):
+                # `finished` unpickles inputs, and those of other jobs may be anybody's data.
+                has_data = printed["state"] == "ok" or printed["input"] is not None
+                if has_data and not name.startswith(CALLS):
                     raise Error("this job did not run a Python map: call result()")
                 task = _finished.task_of(printed)
                 bar.total = printed["task_count"]

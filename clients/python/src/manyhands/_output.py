@@ -104,7 +104,10 @@ def warning(
                 message = _classes.new_exception(kind, (text,))
                 break
     place = place_at_home(file, line, pickles)
-    return functools.partial(warnings.warn_explicit, message, type(message), *place)
+    registry = pickles.warning_registries.setdefault(place[0], {})
+    return functools.partial(
+        warnings.warn_explicit, message, type(message), *place, registry
+    )
 
 
 def log(

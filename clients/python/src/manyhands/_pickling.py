@@ -138,6 +138,8 @@ class Pickles:
         self.arguments: dict[bytes, bytes] = {}
         # Many answers have the initializer's output, and it is shown once.
         self.has_shown_initializer = False
+        # By file, the warnings of calls that Python's filters have seen.
+        self.warning_registries: dict[str, dict[Any, Any]] = {}
 
     def dumps(self, thing: object, name: str, *, is_call: bool = False) -> bytes:
         """`name` says in an error what the thing is. An error leaves nothing behind."""
