@@ -367,6 +367,27 @@ def test_the_inputs_of_other_jobs_are_not_unpickled(monkeypatch):
         manyhands.Executor().job("0" * 64).finished()
 
 
+def test_a_downloaded_input_can_only_be_plain_data(tmp_path):
+    class Trap:
+        def __reduce__(self):
+            return os.mkdir, (str(tmp_path / "made"),)
+
+    def downloaded(value):
+        line = "0 " + _values.text(pickle.dumps((None, (value,), {})))
+        return manyhands._finished.call_of(line).input
+
+    for value in [np.float64(0.5), np.arange(3), Fraction(1, 3), Path("a"), range(4)]:
+        assert repr(downloaded(value)) == repr(value)
+    assert repr(downloaded(Trap())) == "<input not available>"
+    assert not list(tmp_path.iterdir())
+
+
+def test_the_test_package_of_python_is_not_a_module_of_the_user():
+    stdlib = Path(os.__file__).parent
+    assert not _imports.is_own(stdlib / "json") and _imports.is_own(Path(__file__))
+    assert _imports.sort(["test.support"], []) == ([], {})
+
+
 def test_the_answers_of_the_released_client_are_read():
     assert repr(received({"value": ["namedtuple", "P", ["x"], 1]})) == "P(x=1)"
     error = {"class": "absent.Failure", "args": ["tuple", 1, "a"], "traceback": ""}

@@ -86,7 +86,7 @@ def several(items: "Iterable[T] | str | os.PathLike[str]") -> list[Any]:
 
 def check_count(name: str, count: int | None) -> None:
     if count is not None and count < 1:
-        raise ValueError(f"{name} must be at least 1")
+        raise ValueError(f"{name} must be greater than 0")
 
 
 class Executor(concurrent.futures.Executor):

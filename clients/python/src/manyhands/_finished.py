@@ -23,6 +23,21 @@ TOO_MUCH_OUTPUT = (
     'limits={"output": "64MiB"} if the server\'s --max-output allows it.'
 )
 
+# What the pickles of inputs may call, by module.
+DATA_TYPES = {
+    "builtins": "bytearray complex frozenset range set slice",
+    "collections": "Counter OrderedDict deque",
+    "datetime": "date datetime time timedelta timezone",
+    "decimal": "Decimal",
+    "fractions": "Fraction",
+    "numpy": "dtype ndarray",
+    **dict.fromkeys(
+        ["numpy.core.multiarray", "numpy._core.multiarray"], "_reconstruct scalar"
+    ),
+    **dict.fromkeys(["numpy.core.numeric", "numpy._core.numeric"], "_frombuffer"),
+    **dict.fromkeys(["pathlib", "pathlib._local"], "PosixPath PurePosixPath"),
+}
+
 
 @dataclass(frozen=True)
 class FinishedCall:
@@ -66,9 +81,9 @@ class Unavailable:
 
 class InputUnpickler(pickle.Unpickler):
     def find_class(self, module: str, name: str) -> Any:
-        """This package's functions in a pickle work only in tasks."""
-        is_for_tasks = module.partition(".")[0] == "manyhands"
-        return Unavailable if is_for_tasks else super().find_class(module, name)
+        """Only plain data: the user may have signed a job over a stranger's source."""
+        is_data = name in DATA_TYPES.get(module, "").split()
+        return super().find_class(module, name) if is_data else Unavailable
 
 
 def bytes_of(content: dict[str, str] | None) -> bytes:

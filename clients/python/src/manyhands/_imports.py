@@ -6,6 +6,7 @@ import importlib.metadata
 import importlib.util
 import re
 import sys
+import sysconfig
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
@@ -47,7 +48,8 @@ def distributions_of(module: str) -> list[str]:
     names = installed_modules().get(module, [])
     installed = list(map(importlib.metadata.distribution, dict.fromkeys(names)))
     # Python 3.10 finds only those with a file top_level.txt, which numpy lacks.
-    for one in [] if installed else importlib.metadata.distributions():
+    is_known = installed or sys.version_info >= (3, 11)
+    for one in [] if is_known else importlib.metadata.distributions():
         if any(file.parts[0] in (module, f"{module}.py") for file in one.files or []):
             installed.append(one)
     return [one.name for one in installed if not one.read_text("direct_url.json")]
@@ -83,14 +85,27 @@ def sort(
         if is_installed and (found := distributions_of(name)):
             for one in found if is_certain else []:
                 packages.setdefault(normalized(one), pinned(one))
-        elif place and (place.is_dir() or place.suffix == ".py"):
+        elif place and is_own(place):
             own[name] = place
             for file in sources_in(place):
-                tree = tree_of(file)
+                at_top, anywhere = imports_in(file.read_bytes())
                 is_loaded = file == place or module_of(file, place) in sys.modules
-                waiting += [(one, is_loaded) for one in _source.imported(tree.body)]
-                waiting += [(one, False) for one in _source.imported(ast.walk(tree))]
+                waiting += [(one, is_loaded) for one in at_top]
+                waiting += [(one, False) for one in anywhere]
     return sorted(packages.values()), own
+
+
+def is_own(place: Path) -> bool:
+    """Python's package `test` is not in `sys.stdlib_module_names`, says its documentation."""
+    is_standard = place.parent == Path(sysconfig.get_path("stdlib"))
+    return not is_standard and (place.is_dir() or place.suffix == ".py")
+
+
+@functools.lru_cache(maxsize=4096)
+def imports_in(source: bytes) -> tuple[list[str], list[str]]:
+    """Those at the top level, and all. Each job asks several times."""
+    tree = _source.parse(source.decode("utf-8-sig", "replace"))
+    return list(_source.imported(tree.body)), list(_source.imported(ast.walk(tree)))
 
 
 def module_of(file: Path, package: Path) -> str:

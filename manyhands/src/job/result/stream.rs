@@ -82,7 +82,7 @@ impl TaskStream {
 
     /// Starts with a new, empty collection of `job`.
     pub(in crate::job) fn begin(&mut self, client: &ApiClient, job: &VerifiedJob) -> Result<()> {
-        // The Python client relies on this: it unpickles the inputs.
+        // Callers rely on the inputs being their own.
         if self.with_input && client.submitter_key() != Some(job.job().submitter_key) {
             return Err(usage(
                 "--with-input needs the key that submitted the job: give it with --key FILE",
@@ -220,6 +220,9 @@ impl TaskLine {
 
     /// Downloads the task's input, which must have the hash that the submitter signed.
     async fn add_input(&mut self, client: &ApiClient, job: &VerifiedJob) -> Result<()> {
+        // Volunteers wrote the output's label. With an input, the name must be the one that the
+        // submitter signed.
+        self.set_label(TaskLabel::default());
         let (task, max) = (self.task, client.status().limits.chunk_bytes);
         let unknown = || format!("the input of task {task} is not known");
         let sha256 = job.input_sha256(task).with_context(unknown)?;
