@@ -171,6 +171,8 @@ class Pickles:
                 while len(table) > length:
                     table.pop() if isinstance(table, list) else table.popitem()
             if isinstance(error, (CannotTravel, Outdated)):
+                # The pickler of Python 3.14 adds notes about the client's own tuples.
+                vars(error).pop("__notes__", None)
                 raise
             raise CannotTravel(f"{name} cannot travel: {error}") from error
         return pickled
