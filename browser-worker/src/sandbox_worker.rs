@@ -88,7 +88,7 @@ impl SandboxWorker {
         let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
             on_report(match FullReport::read(&event.data()) {
                 Some(report) => FromSandbox::Report(report),
-                None => FromSandbox::Broken("it sent what is no report".into()),
+                None => FromSandbox::Broken("it sent an invalid report".into()),
             });
         });
         let on_error = Closure::<dyn FnMut(_)>::new(move |event: Event| {

@@ -51,7 +51,7 @@ pub async fn verify(
         contribution: None,
     };
     let Some((note, checkpoint)) = kept.checkpoint() else {
-        let fault = Fault::new("checkpoint", "what this browser keeps is no checkpoint");
+        let fault = Fault::new("checkpoint", "the checkpoint in this browser is damaged");
         return tell(nothing(VerificationState::Failed(fault.into())));
     };
     let verifiers = Verifiers::start().await.map_err(|error| match error {

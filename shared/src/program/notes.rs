@@ -119,7 +119,7 @@ pub fn check_range(names: &[String], whole: Option<i64>, range: RangeInput) -> R
         Some(end) if range.start < 0 || range.end > end => {
             let args = names.join(" × ");
             Err(format!(
-                "with these arguments the numbers are 0..{end} ({args})"
+                "with these arguments, the range must lie within 0..{end} ({args})"
             ))
         }
         _ => Ok(()),

@@ -114,7 +114,7 @@ fn a_program_without_an_input_says_which_it_takes() {
     let args = [
         "program", "run", "nqueens", "--arg", "n=6", "--range", "0..217",
     ];
-    let words = "with these arguments the numbers are 0..216 (n × n × n)";
+    let words = "with these arguments, the range must lie within 0..216 (n × n × n)";
     refused(&user, &args, 2, words);
 }
 

@@ -1,7 +1,7 @@
 """What runs on volunteers: loads a call whose large arguments are pickled apart from it.
 
 Such a call is `_task.HAS_PARTS`, the number of its parts, their hashes, and the last pickle.
-Its line goes on with a word for each part: the part in base64, or `SHARED`.
+Its line continues with a word for each part: the part in base64, or `SHARED`.
 """
 
 from __future__ import annotations

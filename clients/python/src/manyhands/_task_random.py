@@ -77,7 +77,7 @@ def begin(call: str) -> list[Any]:
     states = [generator.__getstate__() for generator, _, _ in generators]
     for (generator, key, _), state in zip(generators, states):
         first, is_seeded = shared.get(key, (call, True))
-        # The first call goes on as at home. The others depend on the state, so that a seed
+        # The first call continues as at home. The others depend on the state, so that a seed
         # counts even if the client has not recognised it.
         if not is_seeded and call != first:
             seed_again(generator, number_of(dumps(state), call))
