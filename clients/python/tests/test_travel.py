@@ -21,7 +21,15 @@ import pytest
 
 import manyhands
 import without_server
-from manyhands import _answers, _batch, _imports, _seeds, _task_errors, _values
+from manyhands import (
+    _answers,
+    _batch,
+    _imports,
+    _packages,
+    _seeds,
+    _task_errors,
+    _values,
+)
 from manyhands._pickling import Pickles
 
 Point = collections.namedtuple("Point", "x y")
@@ -236,6 +244,34 @@ def test_a_function_that_could_not_travel_leaves_nothing_behind():
         with pytest.raises(manyhands.CannotTravel, match="uses items, which"):
             pickles.dumps([np, lambda: items], "a call")
     assert not (pickles.definitions or pickles.modules or pickles.variables)
+
+
+def test_a_native_package_is_copied_only_if_it_works_without_native_code(
+    tmp_path, monkeypatch
+):
+    needs = "from . import _native"
+    sources = {
+        "optional": {"__init__": f"try: {needs}\nexcept ImportError: pass", "c": needs},
+        "required": {"__init__": needs},
+        "hollow": {"__init__": "", "a": needs, "b": "from . import a", "c": ""},
+        "on_optional": {"__init__": "import optional"},
+        "on_required": {"__init__": "import required"},
+    }
+    for name, modules in sources.items():
+        info = f"{name}-1.dist-info"
+        files = {f"{name}/{one}.py": text for one, text in modules.items()}
+        files[f"{name}/_native.so"] = ""
+        files[f"{info}/WHEEL"] = "Tag: cp313-cp313-linux_x86_64"
+        files[f"{info}/METADATA"] = f"Name: {name}\nVersion: 1\n"
+        if name.startswith("on_"):
+            files[f"{info}/METADATA"] += f"Requires-Dist: {name[3:]}\n"
+        files[f"{info}/RECORD"] = "\n".join(f"{path},," for path in files)
+        for path, text in files.items():
+            (tmp_path / path).parent.mkdir(exist_ok=True)
+            (tmp_path / path).write_text(text)
+    monkeypatch.syspath_prepend(tmp_path)
+    copied = [one for one in sources if _packages.Plan([f"{one}==1"], []).copied]
+    assert copied == ["optional", "on_optional"]
 
 
 def test_packages_get_the_installed_versions_and_own_modules_are_followed(

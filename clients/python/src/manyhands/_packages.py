@@ -109,9 +109,8 @@ def files_of(name: str) -> dict[str, Path]:
     }
 
 
-@functools.cache
-def has_fallback(name: str) -> bool:
-    """Whether one of its public packages can be imported without its native modules."""
+def modules_of(name: str) -> dict[str, Path | None]:
+    """The source of each module of a distribution, or None if it is native."""
     modules: dict[str, Path | None] = {}
     for path, file in all_files(name).items():
         module = path.partition(".")[0].replace("/", ".").removesuffix(".__init__")
@@ -119,6 +118,13 @@ def has_fallback(name: str) -> bool:
             modules[module] = file
         elif path.endswith((".so", ".pyd")):
             modules.setdefault(module, None)
+    return modules
+
+
+@functools.cache
+def has_fallback(name: str) -> bool:
+    """Whether its main package, and most modules in it, can be imported without native code."""
+    modules = modules_of(name)
     roots = [one for one in modules if one.rpartition(".")[0] not in modules]
     depth = min((one.count(".") for one in roots), default=0)
     public = [
@@ -130,27 +136,38 @@ def has_fallback(name: str) -> bool:
         key=lambda root: sum(one.startswith(root) for one in modules),
         default="",
     )
+    # The native code may be that of a dependency: cvxpy imports scipy.
+    for other in filter(is_native, dependencies(name)):
+        modules = modules_of(other) | modules
     if not main or imports_native_code(main, modules):
         return False
-    return (
-        sum(file.stat().st_size for file in files_of(name).values())
-        <= LARGEST_FALLBACK_BYTES
-    )
+    size_bytes = sum(file.stat().st_size for file in files_of(name).values())
+    if size_bytes > LARGEST_FALLBACK_BYTES:
+        return False
+    # The package itself may be almost empty: `PIL` can be imported, but `PIL.Image` cannot.
+    inner = [one for one in modules if one.rpartition(".")[0] == main and modules[one]]
+    failing = sum(imports_native_code(one, modules) for one in inner)
+    # One module may be there only to wrap the native code, as `yaml.cyaml` is.
+    return failing <= max(1, len(inner) // 2)
 
 
 def imports_native_code(root: str, modules: dict[str, Path | None]) -> bool:
-    """`modules` has the source of each module of a distribution, or None if it is native."""
     waiting = [root]
     for module in waiting:
         if (file := modules[module]) is None:
             return True
         package = module if file.name == "__init__.py" else module.rpartition(".")[0]
-        for name in certain_imports(_imports.tree_of(file).body, package):
+        for name in certain_imports_in(file, package):
             while name:
                 if name in modules and name not in waiting:
                     waiting.append(name)
                 name = name.rpartition(".")[0]
     return False
+
+
+@functools.cache
+def certain_imports_in(file: Path, package: str) -> list[str]:
+    return list(certain_imports(_imports.tree_of(file).body, package))
 
 
 def certain_imports(statements: list[ast.stmt], package: str) -> Iterator[str]:
