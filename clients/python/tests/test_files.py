@@ -192,6 +192,55 @@ def test_errors_and_warnings_name_the_option(here: None) -> None:
         assert (error.errno, error.filename) == (errno.ENOENT, path)
 
 
+def test_calls_have_the_working_directory_of_a_local_pool(
+    here: None, home: Path
+) -> None:
+    def work(name: str) -> list[str]:
+        Path(name).write_text(Path("../data/in").read_text())
+        return os.listdir()
+
+    for folder in ("data", "results", "other"):
+        Path(folder).mkdir()
+    Path("data/in").write_text("in")
+    Path("other/unsent").touch()
+    base = manyhands.Executor(files=["data"], outputs=["results"], check=False)
+    released = manyhands.Executor(files=["data"])
+    os.chdir("results")
+    with base, manyhands.Pool(executor=base) as pool:
+        assert list(base.map(work, "a")) == [["a"]]
+        os.chdir("../other")
+        assert (pool.map(work, "b"), base.submit(work, "c").result()) == (
+            [["b"]],
+            ["c"],
+        )
+    assert tree(f"{home}/results") == dict.fromkeys("abc", b"in")
+    with released:
+        paths = [Path("../data/in"), Path("data/in")]
+        assert list(released.map(Path.read_text, paths)) == ["in", "in"]
+        with pytest.raises(FileNotFoundError, match='"other/unsent"'):
+            released.submit(open, "unsent").result()
+
+
+def test_advice_for_an_appended_file_does_not_only_name_its_folder(here: None) -> None:
+    def log(path: str, row: str) -> None:
+        with open(path, "a") as file:
+            file.write(row)
+
+    Path("logs").mkdir()
+    advice = (
+        "return the rows and write them in your script, or give each call its own file"
+    )
+    with manyhands.Executor(outputs=["results"]) as pool:
+        with pytest.warns(UserWarning, match=f"{advice} and write into a separate"):
+            pool.submit(log, "all", "1").result()
+        with pytest.raises(FileNotFoundError, match=f"{advice} and add outputs"):
+            pool.submit(log, "logs/all", "1").result()
+    delivery = Delivery(Outputs(["results"]))
+    deliver(delivery, 0, ("append", "all", b"1"))
+    with pytest.raises(manyhands.Error, match=f"{advice}$"):
+        deliver(delivery, 1, ("append", "all", b"2"))
+
+
 def test_tasks_of_one_job_must_agree_on_a_file_but_a_later_job_replaces_it() -> None:
     delivery = Delivery(Outputs(["results"]))
     deliver(delivery, 0, ("write", "a", b"1"))

@@ -33,6 +33,11 @@ LONGEST_PATH, MOST_LEVELS = 1024, 32
 MOST_WARNINGS = 10
 # Appending copies the file, so two jobs must not do it at once.
 REPLACING = threading.Lock()
+# Naming the folder is not enough for a file that several tasks append to.
+APPENDING = (
+    "tasks cannot append to the same file, so return the rows and write them in your "
+    "script, or give each call its own file"
+)
 
 
 @dataclass
@@ -53,8 +58,8 @@ class Delivery:
         self.received: set[int] = set()
         # The keys of the calls whose output has been shown.
         self.shown: set[bytes] = set()
-        # The folders of the lost files so far.
-        self.lost: set[Path] = set()
+        # The folders of the lost files so far, each with whether a call has appended there.
+        self.lost: set[tuple[Path, bool]] = set()
         # The spelling and the hash of each written file, by its `folded` path.
         self.written: dict[str, tuple[Path, bytes]] = {}
         # By the keys of calls: why a file has not arrived, and which one was not found.
@@ -116,9 +121,9 @@ class Delivery:
         if kind == "missing":
             self.missing[key] = name, printable(path)
         elif kind == "lost":
-            self.warn(outputs.at_home(printable(path)), None)
+            self.warn(outputs.at_home(printable(path)), None, name == "append")
         elif name not in outputs.folders:
-            self.warn(outputs.working / name / path, printable(name))
+            self.warn(outputs.base / name / path, printable(name), False)
         elif not all(map(is_safe, path.split("/") if path else [])):
             raise Error(f"the file name {path!a} is not allowed in an output folder")
         elif kind == "remove":
@@ -133,17 +138,19 @@ class Delivery:
         else:
             raise ValueError("the kind of an entry is unknown")
 
-    def warn(self, path: Path, folder: str | None) -> None:
+    def warn(self, path: Path, folder: str | None, is_appended: bool) -> None:
         """`folder` is an output folder of the job that this executor does not name."""
         outputs, warned = self.outputs, self.outputs.warned
         # Finding the advice takes time, so each folder is looked at once.
-        if len(self.lost) >= MOST_WARNINGS or path.parent in self.lost:
+        if len(self.lost) >= MOST_WARNINGS or (path.parent, is_appended) in self.lost:
             return
-        self.lost.add(path.parent)
+        self.lost.add((path.parent, is_appended))
         if folder is None:
             advice = outputs.advice_to_write(path)
         else:
             advice = f"add {outputs.option('outputs', folder)}"
+        if is_appended:
+            advice = f"{APPENDING} and {advice}"
         if advice not in warned:
             warned.add(advice)
             text = f"a call wrote {outputs.shown(path)}, which does not come back: {advice}"
@@ -160,6 +167,8 @@ class Delivery:
         if other[0] != this[0]:
             shown = self.outputs.shown(other[0])
             raise ValueError(f"some systems take it for the same file as {shown}")
+        if other != this and file.kind == "append":
+            raise ValueError(APPENDING)
         if other != this:
             raise ValueError(
                 "another task wrote different bytes to it. Give each call its own file, "
@@ -180,6 +189,8 @@ class Delivery:
             path = outputs.at_home(spelled)
             if use == "write" and os.path.isdir(path.parent):
                 advice = outputs.advice_to_write(path)
+            elif use == "append" and os.path.isdir(path.parent):
+                advice = f"{APPENDING} and {outputs.advice_to_write(path)}"
             elif use == "read" and os.path.exists(path):
                 advice = f"add {outputs.option('files', outputs.shown(path))}"
             elif use == "output" and os.path.exists(path):

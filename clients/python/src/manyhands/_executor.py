@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import dataclasses
 import os
 import posixpath
 import tempfile
@@ -171,7 +172,7 @@ class Executor(concurrent.futures.Executor):
         self._open: dict[Batch | None, Batch] = {}
         self._history = History()
         self._map_digests: set[bytes] = set()
-        self._is_shut_down = False
+        self._has_started = self._is_shut_down = False
         # Whether Python may exit before the jobs end. None is as for the calling thread.
         self._is_daemon: bool | None = None
 
@@ -318,6 +319,15 @@ class Executor(concurrent.futures.Executor):
         if self._is_shut_down:
             raise RuntimeError("cannot schedule new futures after shutdown")
 
+    def _start(self) -> Settings:
+        """Calls keep the working directory in which worker processes would have started."""
+        with self._changed:
+            if not self._has_started:
+                outputs = self._settings.outputs.in_working_directory()
+                self._settings = dataclasses.replace(self._settings, outputs=outputs)
+                self._has_started = True
+            return self._settings
+
     def _add(
         self, call: Call, template: Batch | None
     ) -> "concurrent.futures.Future[Any]":
@@ -328,7 +338,7 @@ class Executor(concurrent.futures.Executor):
                 with contextlib.suppress(Outdated):
                     return self._open[template].add(call)
             batch = (
-                template.sibling() if template else Batch(self._settings, self._history)
+                template.sibling() if template else Batch(self._start(), self._history)
             )
             future = batch.add(call)
             self._open[template] = batch
@@ -366,7 +376,7 @@ class Executor(concurrent.futures.Executor):
     ) -> Batch:
         """Each row has the arguments of one call."""
         check_count("chunksize", chunksize)
-        batch = Batch(self._settings, self._history_of_map(), fn, chunksize)
+        batch = Batch(self._start(), self._history_of_map(), fn, chunksize)
         for args in rows:
             batch.add(Call(None, tuple(args), {}))
         batch.close()

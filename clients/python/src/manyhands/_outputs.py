@@ -4,6 +4,7 @@ Tasks have the job's files under their names, and links to them under the user's
 Output folders are under their absolute paths.
 """
 
+import copy
 import json
 import os
 import shlex
@@ -34,7 +35,8 @@ class Outputs:
         needed: Iterable[PathLike] = (),
     ) -> None:
         """`files` has the user's paths by their names in tasks. `needed` are other inputs."""
-        self.working = Path.cwd()
+        # The user's relative names start in `base`, and those of calls in `working`.
+        self.base = self.working = Path.cwd()
         # A link that the user names is followed now. No other link ever is.
         self.folders = {os.path.normpath(one): Path(one).resolve() for one in folders}
         self.files = dict(files or {})
@@ -44,6 +46,12 @@ class Outputs:
         self.has_flags = False
         self.warned: set[str] = set()
         self.check([])
+
+    def in_working_directory(self) -> "Outputs":
+        """The same files and folders, for calls that run in the present working directory."""
+        moved = copy.copy(self)
+        moved.working = Path.cwd()
+        return moved
 
     def check(self, modules: Iterable[Path]) -> None:
         """Refuses folders in which strangers could change what this program reads."""
@@ -57,7 +65,7 @@ class Outputs:
     def problem(self, folder: Path, modules: Iterable[Path] = ()) -> str | None:
         if folder.exists() and not folder.is_dir():
             return "it is a file"
-        paths = [*script(), *modules, *self.inputs, *self.needed, self.working]
+        paths = [*script(), *modules, *self.inputs, *self.needed, self.base]
         for path in [*paths, *map(Path, sys.path)]:
             places = path.resolve(), path.parent.resolve() / path.name
             if any(place.is_relative_to(folder) for place in places):
@@ -71,7 +79,7 @@ class Outputs:
 
     def spellings(self, given: str) -> list[str]:
         """The absolute paths by which a script may reach a named file or folder."""
-        path = self.working / given
+        path = self.base / given
         return [os.path.normpath(path), str(path.resolve())]
 
     def aliases(self) -> dict[str, str]:
@@ -100,12 +108,11 @@ class Outputs:
             not os.path.isabs(given) and name != os.path.normpath(given)
             for name, given in self.files.items()
         )
-        working = in_task(self.working) if self.folders or is_elsewhere else ""
-        # As with `--files`, "../data" is also found as "data".
+        needs_path = self.folders or is_elsewhere or self.working != self.base
+        working = in_task(self.working) if needs_path else ""
         for name, given in self.files.items():
-            if given.startswith("..") and name != in_task(self.spellings(given)[0]):
-                if name not in self.folders:
-                    links.setdefault(os.path.join(working, name), name)
+            if self.keeps_name(name, given):
+                links.setdefault(os.path.join(working, name), name)
         made = [working, *(in_task(file.parent) for file in script())]
         for folder in self.folders.values():
             made.append(in_task(folder))
@@ -115,6 +122,19 @@ class Outputs:
         links = {link: one for link, one in sorted(links.items()) if link != one}
         outputs = {name: in_task(folder) for name, folder in self.folders.items()}
         return links, made, outputs, working
+
+    def keeps_name(self, name: str, given: str) -> bool:
+        """Whether the working directory of calls gets a link to a file that lies elsewhere."""
+        if self.working == self.base:
+            # As with `--files`, "../data" is also found as "data".
+            is_above = given.startswith("..") and name not in self.folders
+            return is_above and name != in_task(self.spellings(given)[0])
+        # In version 0.3.0, "data" is still found after `os.chdir`. The link must not hide
+        # another file, or appear among the inputs or outputs.
+        named = [*self.inputs, *self.folders.values()]
+        is_taken = os.path.lexists(self.working / name)
+        is_inside = any(map(self.working.is_relative_to, named))
+        return not (os.path.isabs(given) or is_taken or is_inside)
 
     def at_home(self, spelled: str) -> Path:
         """The file that a call has meant by this path."""
@@ -127,8 +147,8 @@ class Outputs:
         return next((one for one in places if os.path.exists(one)), places[0])
 
     def shown(self, path: Path) -> str:
-        is_inside = path.is_relative_to(self.working)
-        return printable(str(path.relative_to(self.working) if is_inside else path))
+        is_inside = path.is_relative_to(self.base)
+        return printable(str(path.relative_to(self.base) if is_inside else path))
 
     def option(self, name: str, path: str) -> str:
         if self.has_flags:
@@ -137,7 +157,7 @@ class Outputs:
 
     def advice_to_write(self, path: Path) -> str:
         """Names the highest folder that is allowed, so that one option covers similar files."""
-        parents = [one for one in path.parents if one.is_relative_to(self.working)]
+        parents = [one for one in path.parents if one.is_relative_to(self.base)]
         for folder in parents[::-1] or [path.parent]:
             if not self.problem(folder.resolve()):
                 return f"add {self.option('outputs', self.shown(folder))}"

@@ -59,6 +59,8 @@ class Pool:
             max_tasks_per_child=maxtasksperchild,
         )
         self._executor._is_daemon = True
+        # A pool starts its processes at once, and an executor with its first call.
+        self._executor._start()
         self._state = State.RUNNING
         # Guards the state, and that of all results. No future is used while it is held.
         self._changed = threading.Condition()

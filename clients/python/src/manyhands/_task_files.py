@@ -4,8 +4,8 @@ The record of a call is a list of entries, for `_delivery`. Each is one of:
 
     ["write" or "append", output folder, path in it, Base64]
     ["folder", "remove" or "link", output folder, path in it, ""]
-    ["lost", "", path, ""]                          it was written outside the output folders
-    ["missing", "read", "write" or "output", path, ""]     the call has raised FileNotFoundError
+    ["lost", "write" or "append", path, ""]         it was written outside the output folders
+    ["missing", "read", "write", "append" or "output", path, ""]     for a FileNotFoundError
 """
 
 from __future__ import annotations
@@ -86,6 +86,10 @@ def place_of(path: str) -> tuple[str, str] | None:
     return None
 
 
+def kind_of(path: str) -> str:
+    return "append" if path in appended else "write"
+
+
 def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
     """Of a file that has only grown, just the end is sent."""
     if os.path.islink(path):
@@ -105,7 +109,7 @@ def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
     if digest and digest == _task.sha256(content[:size]).digest():
         kind = "append"
     else:
-        kind, size = "append" if path in appended else "write", 0
+        kind, size = kind_of(path), 0
     appended.discard(path)
     sent[path] = len(content), _task.sha256(content).digest()
     encoded = binascii.b2a_base64(content[size:], newline=False).decode()
@@ -135,7 +139,7 @@ def missing(error: FileNotFoundError) -> list[list[str]]:
     if not given or not isinstance(given, (str, bytes, os.PathLike)):
         return []
     path = os.path.realpath(text := os.fsdecode(given))
-    use = "output" if place_of(path) else "write" if path in touched else "read"
+    use = "output" if place_of(path) else kind_of(path) if path in touched else "read"
     return [["missing", use, spelled(text), ""]]
 
 
@@ -151,7 +155,8 @@ def end_call(error: FileNotFoundError | None) -> str:
             if path in moved or not os.path.isdir(path) or not os.listdir(path):
                 entries += entries_of(path, *place)
         elif is_lost(path):
-            lost[os.path.dirname(path)] = ["lost", "", given, ""]
+            kind = kind_of(path)
+            lost[os.path.dirname(path), kind] = ["lost", kind, given, ""]
     # Later calls can write to a file that stays open, such as a log.
     files = [path for path in touched if path in sent and os.path.isfile(path)]
     inodes = open_inodes() if files else set()
