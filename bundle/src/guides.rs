@@ -22,6 +22,7 @@ const PAGES: &[(&str, &str)] = pages![
     "glossary.md",
     "jobs.md",
     "ledger-rules.md",
+    "notices.md",
     "operations.md",
     "operations/access.md",
     "operations/admin-page.md",

@@ -55,11 +55,9 @@ pub(super) enum JobCommand {
     /// Show a job's purpose, progress and volunteers
     #[command(before_help = show::EXAMPLES)]
     Show(show::ShowArgs),
-    /// Print a job's events until it ends
-    #[command(
-        before_help = "Examples:\n  manyhands job watch JOB\n  manyhands job watch JOB --json"
-    )]
-    Watch(JobArgs),
+    /// Print a job's events, or run a command when jobs end or have waited long
+    #[command(before_help = watch::EXAMPLES)]
+    Watch(watch::WatchArgs),
     /// Verify the results of a job, reduce them and write the final result
     #[command(before_help = results::EXAMPLES)]
     Results(Box<results::ResultsArgs>),
@@ -113,7 +111,7 @@ impl JobCommand {
             Self::Submit(args) => args.run(console).await,
             Self::List(args) => args.run(console).await,
             Self::Show(args) => args.run(console).await,
-            Self::Watch(args) => args.watch(console).await,
+            Self::Watch(args) => Box::pin(args.run(console)).await,
             Self::Results(args) => args.run(console).await,
             Self::Log(args) => args.run(console).await,
             Self::Failures(args) => args.failures(console).await,

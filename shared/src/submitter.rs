@@ -11,6 +11,7 @@ pub mod output_tree;
 pub mod placeholders;
 pub mod rows;
 pub mod sizing;
+pub mod stall;
 pub mod subset;
 pub mod time_estimate;
 pub mod upload_list;

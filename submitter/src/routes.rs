@@ -37,6 +37,8 @@ use std::time::Duration;
 const PUBLISH_TIME: Duration = Duration::from_mins(10);
 /// Page size of lists.
 const PAGE_SIZE: u32 = 200;
+/// Page size of the list of jobs, for callers that ask often and expect few new ones.
+const NEW_JOBS_PAGE: u32 = 5;
 /// Page size of results. The coordinator sends fewer if they are large.
 pub(crate) const RESULTS_PAGE: u32 = 500;
 /// Page size of the task list.
@@ -83,11 +85,22 @@ impl<T: Transport> Client<T> {
         path: &str,
         are_enough: impl Fn(&[I]) -> bool,
     ) -> Result<Vec<I>, ClientError> {
+        self.list_in_pages(caller, path, PAGE_SIZE, are_enough)
+            .await
+    }
+
+    async fn list_in_pages<I: DeserializeOwned>(
+        &self,
+        caller: Caller,
+        path: &str,
+        page_size: u32,
+        are_enough: impl Fn(&[I]) -> bool,
+    ) -> Result<Vec<I>, ClientError> {
         let mut items = Vec::new();
         let mut token = String::new();
         let and = if path.contains('?') { '&' } else { '?' };
         loop {
-            let query = format!("{path}{and}page_size={PAGE_SIZE}&page_token={token}");
+            let query = format!("{path}{and}page_size={page_size}&page_token={token}");
             let page: Page<I> = self
                 .json(&Call::get(caller, query.trim_end_matches("&page_token=")))
                 .await?;
@@ -211,6 +224,18 @@ impl<T: Transport> Client<T> {
             states => format!("jobs?state={}", states.join(",")),
         };
         self.list(Caller::Submitter, &path).await
+    }
+
+    /// The jobs that this caller may see, newest first: those for which `is_new` holds, and perhaps
+    /// a few older ones.
+    pub async fn jobs_while(
+        &self,
+        is_new: impl Fn(&JobView) -> bool,
+    ) -> Result<Vec<JobView>, ClientError> {
+        let are_enough =
+            |read: &[JobView]| read.len() >= MAX_LIST || !read.last().is_some_and(&is_new);
+        self.list_in_pages(Caller::Submitter, "jobs", NEW_JOBS_PAGE, are_enough)
+            .await
     }
 
     /// The jobs of all submitters, for the operator.

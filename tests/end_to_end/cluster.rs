@@ -13,6 +13,7 @@ mod input_files;
 mod job_files;
 mod large_source;
 mod liars;
+mod notices;
 mod outages;
 mod proxies;
 mod published_results;

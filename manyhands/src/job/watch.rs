@@ -1,15 +1,26 @@
-//! `job watch`: prints one line for each event of a job, until the job ends.
+//! `job watch`: prints one line for each event of a job, or only notices, until the job ends.
 
-use super::JobArgs;
+mod command;
+mod notice;
+mod polling;
+
 use super::failures::{OwnFiles, tell_failures};
 use super::program_notice::{notice_of_event, program_notice};
 use super::reuse::reuse_words;
 use crate::console::Console;
+use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
+use crate::failure::{Exit, with_exit};
 use crate::print::{line, plain};
+use crate::short_id::{IdArg, ListedId as _};
 use anyhow::Result;
+use clap::Args;
+use polling::{Poller, Watched};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::crypto::codec::Canonical as _;
+use shared::ids::{JobId, StandingJobId};
+use shared::submitter::job_request;
+use shared::submitter::stall::LONG_STALL_MS;
 use shared::text::plural::counted_as;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Status;
@@ -19,9 +30,94 @@ use submitter::events::JobEvents;
 /// Retry an unreachable coordinator this long. Long enough to restart it.
 const RETRY_TIME: Duration = Duration::from_mins(10);
 
-impl JobArgs {
-    pub(super) async fn watch(&self, console: &Console) -> Result<()> {
-        let job = self.job.resolve(&self.coordinator, console).await?;
+pub(super) const EXAMPLES: &str = "Examples:\n  \
+    manyhands job watch JOB\n  \
+    manyhands job watch JOB --json\n  \
+    manyhands job watch JOB --run 'notify-send \"$MANYHANDS_MESSAGE\"'\n  \
+    manyhands job watch --all --waiting-after 1h --run ./notify.sh\n  \
+    manyhands job watch --standing ID --run ./notify.sh";
+
+#[derive(Debug, Args)]
+pub(crate) struct WatchArgs {
+    /// ID of the job
+    #[arg(required_unless_present_any = ["all", "standing"])]
+    job: Option<IdArg<JobId>>,
+    /// Print only notices: the job has ended, or has waited long. Each option in this section
+    /// implies this
+    #[arg(long, help_heading = "Notices")]
+    notices: bool,
+    /// Shell command to run for each notice. It gets the facts in MANYHANDS_EVENT,
+    /// MANYHANDS_MESSAGE, MANYHANDS_JOB_ID and other environment variables; see /docs/notices.md on
+    /// your server
+    #[arg(long, help_heading = "Notices", value_name = "COMMAND")]
+    run: Option<String>,
+    /// Watch all your jobs and standing jobs, including those that you post later
+    #[arg(long, help_heading = "Notices", conflicts_with_all = ["job", "standing"])]
+    all: bool,
+    /// Watch this standing job and its runs
+    #[arg(
+        long,
+        help_heading = "Notices",
+        value_name = "ID",
+        conflicts_with = "job"
+    )]
+    standing: Option<IdArg<StandingJobId>>,
+    /// How long a job must wait before it gets a notice; for example 30min, 6h, or 0 for at once
+    /// [default: 10min]
+    #[arg(long, help_heading = "Notices", value_name = "TIME", value_parser = waiting_ms)]
+    waiting_after: Option<u64>,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+fn waiting_ms(text: &str) -> Result<u64, String> {
+    match text {
+        "0" => Ok(0),
+        _ => job_request::duration_ms(text),
+    }
+}
+
+impl WatchArgs {
+    pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let coordinator = &self.coordinator;
+        let watched = match (&self.job, &self.standing) {
+            (Some(job), _) => Watched::Job(job.resolve(coordinator, console).await?),
+            (None, Some(id)) => Watched::Standing(id.resolve(coordinator, console).await?),
+            (None, None) => Watched::All,
+        };
+        let wants_notices = self.notices || self.run.is_some() || self.waiting_after.is_some();
+        match watched {
+            Watched::Job(job) if !wants_notices => self.print_events(job, console).await,
+            _ => self.give_notices(watched, console).await,
+        }
+    }
+
+    async fn give_notices(&self, watched: Watched, console: &Console) -> Result<()> {
+        let mut session = self
+            .coordinator
+            .connect_with_retries(RETRY_TIME, console)
+            .await?;
+        // Everybody may read a standing job, but only its submitter can list its runs as jobs.
+        if let Watched::Standing(id) = watched
+            && !StandingJobId::all(&session.client).await?.contains(&id)
+        {
+            let words = format!("you have no standing job {id}; see: manyhands standing list");
+            return Err(with_exit(Exit::NotFound, words));
+        }
+        // From here on, the poller retries without a limit.
+        session.retry_for(SHORT_RETRY_TIME);
+        console.set("Jobs continue without this program, but you get no more notices.");
+        console.say(&match watched {
+            Watched::Job(id) => format!("Watching job {id}"),
+            Watched::Standing(id) => format!("Watching standing job {id} and its runs"),
+            Watched::All => "Watching all your jobs and standing jobs".to_owned(),
+        });
+        let long_stall_ms = self.waiting_after.unwrap_or(u64::from(LONG_STALL_MS));
+        let mut poller = Poller::new(&session, watched, long_stall_ms);
+        poller.run(self.run.as_deref()).await
+    }
+
+    async fn print_events(&self, job: JobId, console: &Console) -> Result<()> {
         let session = self
             .coordinator
             .connect_with_retries(RETRY_TIME, console)

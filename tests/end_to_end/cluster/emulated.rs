@@ -43,6 +43,7 @@ fn the_client_for_windows_works_under_wine() {
     assert_guests_end_with_their_parent(&cluster, &windows);
     using(&mut cluster, &windows, |cluster| {
         assert_handles_special_names(cluster);
+        assert_cmd_gets_a_title_as_text(cluster);
         assert_owner_controls_a_volunteer(cluster);
         assert_ctrl_c_ends_the_wait_for_a_job(cluster);
     });
@@ -195,6 +196,15 @@ fn assert_handles_special_names(cluster: &Cluster) {
         let line = format!("job submit --wait --program wordcount {options}");
         let _ = cluster.run(&words(&line)).ended(code);
     }
+}
+
+fn assert_cmd_gets_a_title_as_text(cluster: &Cluster) {
+    let count = words("--program wordcount --input in/a --title");
+    let job = cluster.submit(&[&count[..], &["a&mkdir injected"]].concat());
+    let note = "echo %MANYHANDS_EVENT% %MANYHANDS_TITLE%>notice.txt";
+    let _ = cluster.run(&["job", "watch", &job, "--run", note]).ended(0);
+    assert_eq!(read(cluster, "notice.txt").trim(), "done a_mkdir injected");
+    assert!(!cluster.user.home().join("injected").exists());
 }
 
 /// Wine turns SIGINT into the console's Ctrl-C event.
