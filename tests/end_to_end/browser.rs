@@ -22,6 +22,7 @@ mod ledger_alarm;
 mod ledger_bundle;
 mod ledger_whole;
 mod machine;
+mod notifications;
 mod on_ledger;
 mod own_function;
 mod pages;

@@ -17,6 +17,7 @@ pub(crate) mod helpers;
 pub(crate) mod invitation;
 pub(crate) mod key_notice;
 pub(crate) mod known;
+pub(crate) mod notify;
 pub(crate) mod other_key;
 pub(crate) mod preview;
 pub(crate) mod progress;

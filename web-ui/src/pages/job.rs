@@ -23,6 +23,7 @@ use crate::components::job::{
     help::Help,
     key_notice::KeyNotice,
     known::KnownJob,
+    notify::Notify,
     other_key::{OtherKey, OwnKey},
     progress::ProgressSoFar,
     receipt::TaskReceipt,
@@ -95,7 +96,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
     }
     html! {
         <>
-            { head(&texts, *id, &state, title) }
+            { head(&texts, *id, &state, title.clone()) }
             if !is_broken {
                 <Help job={state.job.clone()} />
             }
@@ -108,7 +109,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
             } else {
                 { match &state.job.update {
                     Some(update) if is_broken => html! { <Broken update={update.clone()} /> },
-                    Some(update) => job(&state, update, &card, selected, &address),
+                    Some(update) => job(&state, update, &card, selected, &address, title),
                     None => visit(&state, &card, &address),
                 } }
                 { on_command_line(&texts, *id, &state, link.as_deref()) }
@@ -194,6 +195,7 @@ fn job(
     card: &KeyCard,
     selected: Option<u32>,
     address: &SiteAddress,
+    title: String,
 ) -> Html {
     let is_own = update.reader == JobReader::Owner;
     let is_at_storage_node = browser::is_at_storage_node();
@@ -223,6 +225,9 @@ fn job(
             { above }
             { early_result }
             <ProgressSoFar job={state.job.clone()} address={address.clone()} />
+            if update.reader != JobReader::Anyone {
+                <Notify job={state.job.clone()} {title} />
+            }
             { late_result }
             if let Some(facts) = card.key.clone().filter(|_| is_own && !is_at_storage_node) {
                 <KeyNotice {facts} />
