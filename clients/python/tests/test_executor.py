@@ -155,3 +155,15 @@ def test_built_in_programs_run_on_bytes_and_on_a_source(tmp_path):
     assert pool.run("wordcount", source="words").result() == counts
     with pytest.raises(manyhands.Error, match="no program"):
         pool.run("no-such", b"a")
+
+
+def test_notices_say_that_a_job_waits_and_how_it_ends():
+    pool = manyhands.Executor(trust=UNMET_TRUST, title="noticed")
+    job = pool.run("wordcount", b"never counted\n")
+    notices = pool.notices(job, waiting_after="0")
+    first = next(notices)
+    assert (first["event"], first["title"]) == ("waiting", "noticed")
+    job.cancel()
+    assert [(one["event"], one["job_id"]) for one in notices] == [("cancelled", job.id)]
+    with pytest.raises(manyhands.Error, match="not a duration"):
+        next(pool.notices(waiting_after="soon"))

@@ -3,13 +3,14 @@
 import concurrent.futures
 import contextlib
 import dataclasses
+import json
 import os
 import posixpath
 import tempfile
 import threading
 import time
 import warnings
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
@@ -249,6 +250,22 @@ class Executor(concurrent.futures.Executor):
         Its files arrive in those of its output folders that this executor names too.
         """
         return Job(self._settings.server, id, self._settings.outputs)
+
+    def notices(
+        self, job: Job | None = None, *, waiting_after: str | None = None
+    ) -> Generator[dict[str, Any], None, None]:
+        """Yields a notice whenever a job ends or has waited long, like `job watch`.
+
+        It ends with `job`. Without one, it watches all jobs and standing jobs of the key,
+        from the first `next` on. `waiting_after` is a time such as `"1h"`.
+        """
+        watched = ["--all"] if job is None else ["--notices", "--", job.id]
+        args = ["job", "watch", *flags_of(waiting_after=waiting_after), *watched]
+        command = self._settings.server.command(args)
+        with contextlib.closing(command.lines()) as lines:
+            # A command that was killed may end within a line, which `check` reports.
+            yield from (json.loads(line) for line in lines if line.endswith("\n"))
+        command.check()
 
     def run(
         self,
