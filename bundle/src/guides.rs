@@ -64,6 +64,7 @@ const PAGES: &[(&str, &str)] = pages![
     "spec/SOURCES.md",
     "spec/SUMS.md",
     "spec/TRUST.md",
+    "stages.md",
     "sweeps.md",
     "threat-model.md",
     "writing-programs.md",

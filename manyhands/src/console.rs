@@ -3,7 +3,8 @@
 use super::print::plain_lines;
 use indicatif::MultiProgress;
 use platform::signals::Signals;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use submitter::connection::Notice;
 
 /// Exit code of a program that SIGINT has ended: 128 + 2, as in shells.
@@ -14,12 +15,19 @@ pub(super) const INTERRUPTED: i32 = 130;
 pub(super) struct Console {
     words: Arc<Mutex<String>>,
     bars: MultiProgress,
+    temporary_folder: Arc<OnceLock<PathBuf>>,
 }
 
 impl Console {
     /// Sets what to tell the user after an interruption, such as how to continue.
     pub(super) fn set(&self, words: impl Into<String>) {
         *self.words.lock().unwrap_or_else(PoisonError::into_inner) = words.into();
+    }
+
+    /// Names the command's temporary folder, of which it has at most one. Ctrl-C ends the process
+    /// without dropping anything.
+    pub(super) fn remove_on_interrupt(&self, folder: &Path) {
+        self.temporary_folder.get_or_init(|| folder.to_owned());
     }
 
     pub(super) const fn bars(&self) -> &MultiProgress {
@@ -74,6 +82,10 @@ impl Console {
         let words = self.words.lock().unwrap_or_else(PoisonError::into_inner);
         // If the bar cannot be cleared, it only stays on the screen.
         let _ = self.bars.clear();
+        if let Some(folder) = self.temporary_folder.get() {
+            // The command may have removed it already.
+            let _ = std::fs::remove_dir_all(folder);
+        }
         eprintln!("Interrupted. {words}");
         std::process::exit(INTERRUPTED)
     }

@@ -8,6 +8,7 @@ mod export;
 mod failures;
 mod function_program;
 mod hide;
+mod input_from;
 mod list;
 mod listing;
 mod log;

@@ -100,6 +100,19 @@ impl InputArgs {
         }
     }
 
+    /// The same options, with these files as the input.
+    pub(super) fn with_input(self, input: Vec<PathBuf>) -> Self {
+        Self { input, ..self }
+    }
+
+    /// Fails if the program takes no data, or not with this split.
+    pub(super) fn check_split(&self, manifest: &Manifest) -> Result<()> {
+        let chosen = choose_split(&manifest.splits, self.split.clone());
+        chosen
+            .map(drop)
+            .map_err(|error| refused_choice(error, manifest))
+    }
+
     const fn has_files_or_sweep(&self) -> bool {
         !self.files.is_empty() || !self.sweep.is_empty()
     }

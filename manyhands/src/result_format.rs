@@ -22,7 +22,7 @@ enum ResultFormat {
     Csv,
 }
 
-#[derive(Debug, Clone, Copy, Args)]
+#[derive(Debug, Clone, Copy, Default, Args)]
 pub(crate) struct FormatArgs {
     /// Format of the result: its exact bytes, or its rows as an Excel workbook or as CSV [default:
     /// xlsx if the --output file ends in .xlsx, otherwise exact]

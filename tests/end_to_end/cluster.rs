@@ -10,6 +10,7 @@ mod frames;
 mod guest_processes;
 mod guests;
 mod input_files;
+mod input_from;
 mod job_files;
 mod large_source;
 mod liars;

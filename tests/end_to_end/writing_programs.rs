@@ -18,11 +18,13 @@ use tests::verifier::python;
 
 const API_PAGE: &str = include_str!("../../docs/api.md");
 const SWEEP_PAGE: &str = include_str!("../../docs/sweeps.md");
+const STAGES_PAGE: &str = include_str!("../../docs/stages.md");
 
 const JAVASCRIPT: &str = "## A function in JavaScript";
 const PYTHON: &str = "## A function in Python";
 const TABLE: &str = "## A function over a table";
 const SWEEP: &str = "## Sweep a function";
+const STAGES: &str = "## Group by key in two stages";
 const RUST: &str = "## In Rust, from nothing to a running job";
 const C: &str = "## In C";
 const RUST_TOOL: &str = "## A Rust tool as it is published";
@@ -31,7 +33,11 @@ const GO_TOOL: &str = "## A Go tool";
 const ANSWERING_TOOL: &str = "## A tool whose exit code is the answer";
 
 fn pages() -> String {
-    guide::read(tests::workspace()).expect("readable pages") + "\n#" + SWEEP_PAGE
+    guide::read(tests::workspace()).expect("readable pages")
+        + "\n#"
+        + SWEEP_PAGE
+        + "\n#"
+        + STAGES_PAGE
 }
 
 /// An example: its folder and what its commands see.
@@ -148,6 +154,13 @@ fn volunteers_compute_the_table_of_a_sweep() {
 }
 
 #[test]
+fn volunteers_group_by_key_in_two_stages() {
+    let mut example = Example::titled(STAGES);
+    let _cluster = example.starts_volunteers();
+    example.does_what_is_shown();
+}
+
+#[test]
 fn the_c_example_is_built_and_run() {
     Example::titled(C).does_what_is_shown();
 }
@@ -215,6 +228,7 @@ fn every_example_of_the_page_has_a_test() {
         RUST,
         TABLE,
         SWEEP,
+        STAGES,
     ];
     assert_eq!(guide::headings_with_commands(&pages()), tested);
 }

@@ -1,5 +1,6 @@
 //! `call`: posts a job of one task over standard input, and prints its verified result.
 
+use super::input_from::InputFromArgs;
 use super::listing::ListingArgs;
 use super::over_source::SourceArgs;
 use super::rerun::RerunArgs;
@@ -52,6 +53,7 @@ impl CallArgs {
             function: self.function,
             manifest: None,
             input: InputArgs::standard_input(),
+            earlier: InputFromArgs::default(),
             source: SourceArgs::default(),
             common: self.common,
             tool: self.tool,

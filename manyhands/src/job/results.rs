@@ -69,10 +69,47 @@ pub(crate) struct ResultsArgs {
     output: OutputArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
+    /// What to tell the user after an interruption, if this is a step of another command.
+    #[arg(skip)]
+    on_interrupt: Option<String>,
 }
 
 impl ResultsArgs {
+    /// Waits for a job whose result is the input of a job that is not submitted yet.
+    pub(super) fn for_next_stage(
+        job: JobId,
+        output: OutputArgs,
+        coordinator: CoordinatorArgs,
+    ) -> Self {
+        Self {
+            job: Some(IdArg::Whole(job)),
+            wait: true,
+            stream: false,
+            with_input: false,
+            from: None,
+            link: None,
+            output,
+            coordinator,
+            on_interrupt: Some(format!(
+                "Nothing was submitted. Job {job} continues; run the same command again to use its result."
+            )),
+        }
+    }
+
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let summary = Box::pin(self.read(console)).await?;
+        let print = self.coordinator.print();
+        if !print.is_json() {
+            return Ok(());
+        }
+        if self.stream {
+            return line(&json!({ "summary": summary }).to_string());
+        }
+        print.show(&summary, String::new)
+    }
+
+    /// Writes the result, and returns its summary.
+    pub(super) async fn read(&self, console: &Console) -> Result<Value> {
         let print = self.coordinator.print();
         if self.with_input && !self.stream {
             return Err(usage("--with-input needs --stream"));
@@ -116,13 +153,7 @@ impl ResultsArgs {
                 None => return Err(usage("give a JOB, --from DIR or --link URL")),
             },
         };
-        if !print.is_json() {
-            return Ok(());
-        }
-        if self.stream {
-            return line(&json!({ "summary": summary }).to_string());
-        }
-        print.show(&summary, String::new)
+        Ok(summary)
     }
 
     fn task_stream(&self) -> Option<TaskStream> {
@@ -216,9 +247,11 @@ impl ResultsArgs {
                     .await?
             }
         };
-        console.set(format!(
-            "Job {job} continues without this program; run the same command again to get its result."
-        ));
+        console.set(self.on_interrupt.clone().unwrap_or_else(|| {
+            format!(
+                "Job {job} continues without this program; run the same command again to get its result."
+            )
+        }));
         match self.collect(&session, job, output, stream).await {
             Ok(collecting) => Ok((collecting, session)),
             Err(error) => {

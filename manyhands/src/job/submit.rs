@@ -3,6 +3,7 @@
 
 use super::failures::OwnFiles;
 use super::function_program;
+use super::input_from::InputFromArgs;
 use super::listing::ListingArgs;
 use super::odds::odds;
 use super::over_source::{SourceArgs, input_of};
@@ -73,6 +74,8 @@ pub(super) const EXAMPLES: &str = "Examples:
   \
     manyhands job submit --program ./solver.wasm --input in --split files --success-exit-codes 10,20 --wait
   \
+    manyhands job submit --function totals.js --input-from JOB --wait --output totals.tsv
+  \
     manyhands job submit --rerun JOB --tasks failed --limit memory=512MiB --wait --output all.tsv";
 
 const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, even after `job delete`. Put private data into a file.";
@@ -94,6 +97,8 @@ pub(crate) struct SubmitArgs {
     pub(super) manifest: Option<PathBuf>,
     #[command(flatten)]
     pub(super) input: InputArgs,
+    #[command(flatten)]
+    pub(super) earlier: InputFromArgs,
     #[command(flatten)]
     pub(super) source: SourceArgs,
     /// File that every task can read as /common
@@ -221,8 +226,16 @@ impl SubmitArgs {
             }
         };
         let program = found?;
+        let earlier = Box::pin(self.earlier.fetch(&session, &program, self)).await?;
+        let mut input = self.input.clone();
+        if let Some(results) = &earlier {
+            input = input.with_input(results.paths.clone());
+            // The deadline and the estimates come from the coordinator's status, which is old now.
+            let connecting = self.coordinator.connect_with_retries(RETRY_TIME, console);
+            session = Box::pin(connecting).await?;
+        }
         let mut submission = self
-            .submission(&session, &program, function, source, plan)
+            .submission(&session, &program, function, (&input, source), plan)
             .await?;
         if !self.standing.is_given() {
             console.set("Nothing was submitted.");
@@ -239,6 +252,7 @@ impl SubmitArgs {
         let prepared = self
             .hand_over(&session, &program, submission, trial)
             .await?;
+        drop(earlier);
         let advice = advice(&session, &program, &prepared, trial);
         if let Some(advice) = advice.filter(|_| !self.is_one_task) {
             session.console.say(&advice);
@@ -291,7 +305,7 @@ impl SubmitArgs {
 
     /// Checks that need no coordinator.
     fn check(&self) -> Result<()> {
-        if self.rerun.job().is_none() && !self.source.is_given() {
+        if self.rerun.job().is_none() && !self.source.is_given() && !self.earlier.is_given() {
             self.input.check()?;
         }
         check_common_file(self.common.as_deref())?;
@@ -364,7 +378,7 @@ impl SubmitArgs {
         session: &Session,
         program: &ProgramView,
         function: Option<&OwnFunction>,
-        source: Option<VerifiedSource>,
+        (given, source): (&InputArgs, Option<VerifiedSource>),
         mut plan: Option<FilesPlan>,
     ) -> Result<Submission> {
         let mut manifest = Manifest::parse(&program.manifest)
@@ -374,7 +388,7 @@ impl SubmitArgs {
         let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
         let notes = notes.unwrap_or_default();
         // Fails before anything is posted if the result can have no header.
-        if self.input.for_function() != FunctionInput::Sweep {
+        if given.for_function() != FunctionInput::Sweep {
             self.output.header_line(&notes)?;
         }
         let (status, console) = (session.client.status(), &session.console);
@@ -387,12 +401,11 @@ impl SubmitArgs {
         crate::python::warn_if_outdated(&manifest, &session.console);
         let own = function.map(|function| &*function.source);
         let needs = FunctionNeeds::of(&manifest, &args, own.or(common.as_deref()));
-        let needs = needs.with_input(self.input.for_function());
-        self.input
-            .set_default_split(&mut manifest, (needs, &args), plan.is_some(), console);
+        let needs = needs.with_input(given.for_function());
+        given.set_default_split(&mut manifest, (needs, &args), plan.is_some(), console);
         let mut input = match source {
             Some(version) => input_of(version, &manifest)?,
-            None => self.open_input(&notes, &manifest, server)?,
+            None => self.open_input(given, &notes, &manifest, server)?,
         };
         if let (Some(plan), SubmissionInput::Files(files)) = (&mut plan, &mut input) {
             plan.label(Arc::make_mut(files), &manifest, &args, console)?;
@@ -441,15 +454,15 @@ impl SubmitArgs {
     /// Opens the files or the range of the job.
     fn open_input(
         &self,
+        given: &InputArgs,
         notes: &Notes,
         manifest: &Manifest,
         server: &ServerLimits,
     ) -> Result<SubmissionInput> {
         let mut input = if self.is_one_task {
-            self.input.open_one_task(manifest, server.chunk_bytes)?
+            given.open_one_task(manifest, server.chunk_bytes)?
         } else {
-            self.input
-                .open(manifest, server.chunk_bytes, server.tasks)?
+            given.open(manifest, server.chunk_bytes, server.tasks)?
         };
         input.leave_out_result(self.output.output.as_deref());
         if let Some(proof) = &self.output.proof {

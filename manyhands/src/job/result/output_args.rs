@@ -48,6 +48,21 @@ pub(crate) struct OutputArgs {
 }
 
 impl OutputArgs {
+    /// The exact and complete result, in one file.
+    pub(in crate::job) fn for_file(path: PathBuf, engine: EngineArgs) -> Self {
+        Self {
+            output: Some(path),
+            output_dir: None,
+            format: FormatArgs::default(),
+            partial: false,
+            header: false,
+            proof: None,
+            success_exit_codes: None,
+            engine,
+            is_streamed: false,
+        }
+    }
+
     /// Whether an option was given that only makes sense with a result.
     pub(in crate::job) fn is_given(&self) -> bool {
         self.output.is_some()

@@ -1,0 +1,75 @@
+//! `job submit --input-from`. `writing_programs.rs` runs the example of its guide.
+
+use std::fs;
+use tests::cluster::Cluster;
+use tests::command_line::words;
+
+fn count(cluster: &Cluster, text: &str) -> String {
+    cluster.user.file("input.txt", text);
+    cluster.count_words("lines:1KiB", &["--no-trial"])
+}
+
+fn read(cluster: &Cluster, file: &str) -> String {
+    fs::read_to_string(cluster.user.home().join(file)).unwrap_or_default()
+}
+
+fn until_waiting(cluster: &Cluster, log: &str) {
+    cluster.until("the command waits for the earlier job", |cluster| {
+        let is_waiting = read(cluster, log).contains("waiting for volunteers");
+        is_waiting.then_some(())
+    });
+}
+
+#[track_caller]
+fn assert_no_file_is_left(cluster: &Cluster) {
+    let left = fs::read_dir(cluster.user.data().join("spool")).expect("a folder");
+    assert_eq!(left.count(), 0);
+}
+
+#[test]
+fn a_job_waits_for_earlier_jobs_and_reads_their_results_in_the_given_order() {
+    let mut cluster = Cluster::start(&[]);
+    let (one, two) = (count(&cluster, "a b a\n"), count(&cluster, "c\n"));
+    let line = format!(
+        "job submit --program grep --arg pattern=[ac] --input-from {two} --input-from {one:.12} \
+         --wait --output found --url {}",
+        cluster.url()
+    );
+    let interrupted = cluster.user.start(&words(&line), "interrupted.log");
+    until_waiting(&cluster, "interrupted.log");
+    interrupted.interrupt(130);
+    let said = read(&cluster, "interrupted.log");
+    assert!(said.contains("Nothing was submitted."), "{said}");
+    assert_no_file_is_left(&cluster);
+
+    let submitting = cluster.user.start(&words(&line), "submit.log");
+    until_waiting(&cluster, "submit.log");
+    cluster.add_volunteers(&["ann", "bob"]);
+    let _ = submitting.until_done();
+    assert_eq!(read(&cluster, "found"), "c\t1\na\t2\n");
+    assert_no_file_is_left(&cluster);
+}
+
+#[test]
+fn mistakes_are_reported_before_the_wait_and_a_job_without_a_result_is_no_input() {
+    let cluster = Cluster::start(&[]);
+    let (waiting, cancelled) = (count(&cluster, "a\n"), count(&cluster, "b\n"));
+    let _ = cluster.run(&["job", "cancel", &cancelled]).ended(0);
+    let unknown = format!("wordcount --input-from {}", "7".repeat(64));
+    for (earlier, options, code, part) in [
+        (&waiting, "wordcount --arg colour=red", 2, "colour"),
+        (&waiting, "primes", 2, "computes a range"),
+        (&waiting, "wordcount --chunk 5", 2, "cannot be used with"),
+        (&waiting, "wordcount --standing", 2, "cannot be used with"),
+        (&waiting, unknown.as_str(), 3, "--input-from 7777"),
+        (&waiting, "wordcount --key other.key", 3, "--input-from"),
+        (&cancelled, "wordcount", 1, "nothing was submitted"),
+    ] {
+        let line = format!("job submit --input-from {earlier} --program {options}");
+        let said = cluster.run(&words(&line)).ended(code).stderr;
+        assert!(said.contains(part), "{options}: {said}");
+    }
+    let listed = cluster.run(&["job", "list"]).ended(0).json();
+    assert_eq!(listed.as_array().map(Vec::len), Some(2));
+    assert_no_file_is_left(&cluster);
+}
