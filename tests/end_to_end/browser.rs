@@ -11,6 +11,7 @@ mod followed_data;
 mod function_over_table;
 mod home;
 mod input_files;
+mod input_from;
 mod job_files;
 mod job_updates;
 mod joining;

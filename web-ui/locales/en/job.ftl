@@ -281,6 +281,7 @@ job-notify-on = Notifications are on for as long as this page stays open.
 job-notify-refused = This browser does not allow notifications here. Check its settings for this site. They need https, and most phones cannot show them.
 job-copy = Duplicate
 job-duplicate = Change and post again
+job-next-stage = Use the result in a new job
 job-copy-what = Starts a new job with the same program, data and settings, including who may see it. If the server no longer has the data, or it is larger than 256 MiB, choose it again.
 job-end = Cancel
 job-cancel = Cancel the job…

@@ -105,6 +105,11 @@ submit-input-example = Fill in an example
 submit-files-choose = Choose files
 submit-folder-choose = Choose a folder
 submit-files-drop = Or drop files or a folder here.
+submit-from = Or use the result of one of your jobs
+submit-from-choose = Choose a job
+submit-from-waiting = Tasks done: { $done } of { $count }. Keep this page open. When the job has ended, your browser verifies its result and adds it here as a file.
+submit-from-no-result = This job has no complete result. Its page says why.
+submit-from-open = Open that job
 submit-files-chosen =
     { $count ->
         [one] { $count } file, { $size }
@@ -312,6 +317,7 @@ submit-volunteers =
     }
 submit-lacks-program = Choose a program first.
 submit-lacks-data = Choose your data first.
+submit-lacks-result = The result of the earlier job is not here yet.
 submit-lacks-parameters = Enter the parameters first.
 submit-lacks-arg = Fill in “{ $name }” first.
 submit-wrong-arg = Correct “{ $name }”.

@@ -183,6 +183,7 @@ job-notify-on = 通知已开启，请保持本页打开。
 job-notify-refused = 此浏览器不允许在这里显示通知。请检查它对本站的设置。通知需要 https，大多数手机无法显示。
 job-copy = 复制
 job-duplicate = 修改后重新发布
+job-next-stage = 把结果用于新作业
 job-copy-what = 从相同的程序、数据和设置开始，包括谁可以查看。如果服务器已不再保留数据，或数据超过 256 MiB，请重新选择。
 job-end = 取消
 job-cancel = 取消作业…

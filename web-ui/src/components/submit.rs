@@ -8,6 +8,7 @@ pub(crate) mod files;
 mod function;
 mod function_trial;
 pub(crate) mod input;
+mod input_from;
 mod input_notes;
 pub(crate) mod key;
 mod limits;

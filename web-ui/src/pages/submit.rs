@@ -34,6 +34,7 @@ pub(crate) fn SubmitPage() -> Html {
     use_preparing(&form);
     use_status(&form);
     use_source_of_address(&form);
+    use_job_of_address(&form);
     use_example_of_address(&form);
     use_effect_with(form.submitted, move |submitted| {
         if let Some(id) = *submitted {
@@ -96,6 +97,23 @@ fn use_source_of_address(form: &UseReducerHandle<Form>) {
             let mut draft = form.draft.clone();
             draft.input = InputDraft::Source { source };
             form.dispatch(Change::Draft(Box::new(draft)));
+            // Otherwise it would come back when the page is loaded again.
+            navigator.replace(&Route::Submit);
+        }
+    });
+}
+
+/// Makes the result of the job in the page's address the input, as in `?from=ID`.
+#[hook]
+fn use_job_of_address(form: &UseReducerHandle<Form>) {
+    let job = use_query_value("from");
+    let navigator = use_navigator().expect("every page is drawn inside the router");
+    let dispatcher = form.dispatcher();
+    // The saved draft would replace it.
+    let job = job.filter(|_| form.is_loaded());
+    use_effect_with(job, move |job| {
+        if let Some(job) = job {
+            dispatcher.dispatch(Change::InputFrom(job.parse().ok()));
             // Otherwise it would come back when the page is loaded again.
             navigator.replace(&Route::Submit);
         }

@@ -48,6 +48,8 @@ pub(crate) struct Form {
     pub(crate) files: Vec<FileFacts>,
     /// Name of the folder that the files are from. Unknown once the page was loaded again.
     pub(crate) folder: Option<String>,
+    /// The job whose result will be the input file, until that result is here.
+    pub(crate) input_from: Option<JobId>,
     pub(crate) typed: TypedFunctions,
     pub(crate) common: Option<FileFacts>,
     /// Progress of splitting the input: bytes done, and all bytes.
@@ -96,6 +98,8 @@ pub(crate) enum Change {
         files: Vec<FileFacts>,
         folder: Option<String>,
     },
+    /// The user chose a job whose result will be the input, or none.
+    InputFrom(Option<JobId>),
     /// The user chose a common file, or none.
     Common(Option<FileFacts>),
     /// The user submits the job.
@@ -122,6 +126,9 @@ impl Reducible for Form {
                 if discriminant(&draft.input) != discriminant(&form.draft.input) {
                     Example::fit_to_input(&mut draft, true);
                 }
+                if !matches!(draft.input, InputDraft::Files { .. }) {
+                    form.input_from = None;
+                }
                 form.draft = *draft;
                 form.draft_changed();
             }
@@ -135,9 +142,11 @@ impl Reducible for Form {
             Change::Files { files, folder } => {
                 form.files = files;
                 form.folder = folder;
+                form.input_from = None;
                 form.draft.encoding.clear();
                 form.draft_changed();
             }
+            Change::InputFrom(job) => form.wait_for_result(job),
             Change::Common(common) => {
                 form.common = common;
                 form.draft_changed();
@@ -245,7 +254,34 @@ impl Form {
 
     /// Lets an example run at once: it gets its own data, unless the user has chosen some.
     fn use_example_input(&mut self) {
-        Example::fit_to_input(&mut self.draft, !self.files.is_empty());
+        let has_files = self.has_files();
+        Example::fit_to_input(&mut self.draft, has_files);
+    }
+
+    /// Whether the user has chosen input files, or a job whose result becomes one.
+    fn has_files(&self) -> bool {
+        !self.files.is_empty() || self.input_from.is_some()
+    }
+
+    /// The result replaces the input at once, so that the old one is not posted by mistake.
+    fn wait_for_result(&mut self, job: Option<JobId>) {
+        self.input_from = job;
+        if job.is_none() {
+            return;
+        }
+        if !matches!(self.draft.input, InputDraft::Files { .. }) {
+            self.draft.input = InputDraft::Files {
+                split: String::new(),
+            };
+            self.draft.sweep.clear();
+            self.draft.sweep_file = None;
+            self.draft.sweep_sheet.clear();
+            Example::fit_to_input(&mut self.draft, true);
+        }
+        self.files.clear();
+        self.folder = None;
+        self.draft.sheet.clear();
+        self.draft_changed();
     }
 
     /// Whether an answer is about the draft as it is now. Without a program there is none: the
@@ -401,7 +437,7 @@ impl Form {
     fn set_program(&mut self, program: ProgramFacts) {
         let before = self.program.as_ref().map(|before| before.module_sha256);
         let is_other = before != Some(program.module_sha256);
-        let is_untouched = self.files.is_empty() && self.draft.input == InputDraft::default();
+        let is_untouched = !self.has_files() && self.draft.input == InputDraft::default();
         // A range was made for the program before. Files and texts are the user's own and stay.
         let is_of_another = before.is_some()
             && self.draft.own_function().is_none()

@@ -6,6 +6,8 @@ use super::share::Share;
 use super::share::inputs::InputSharing;
 use super::visibility::Visibility;
 use crate::components::error::ErrorBox;
+use crate::route::Route;
+use crate::shell::link::PageLink;
 use crate::submitter::output_preview::preview_output;
 use crate::texts::use_texts;
 use shared::job::Shown;
@@ -34,6 +36,10 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
     let has_inputs = !view.outputs_expired && view.deleted_at_ms.is_none();
     let listing = props.update.listing.as_ref();
     let is_public = listing.is_some_and(|listing| listing.shown == Shown::Result);
+    let from = (
+        AttrValue::from("from"),
+        AttrValue::from(view.job_id.to_string()),
+    );
     html! {
         <section class="stack" aria-labelledby="acts">
             <h2 id="acts">{ texts.say("job-acts") }</h2>
@@ -49,6 +55,9 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
                         <p role="status">{ texts.say("reuse-copying") }</p>
                     }
                     <p class="note">{ texts.say("job-copy-what") }</p>
+                    if is_whole && has_inputs {
+                        <p id="next-stage"><PageLink to={Route::Submit} query={Some(from)}>{ texts.say("job-next-stage") }</PageLink></p>
+                    }
                 </li>
                 if !props.has_ended {
                     <Cancel />

@@ -292,7 +292,7 @@ fn download_named(texts: &Texts, update: &JobUpdate, blob: &Blob) -> Html {
 }
 
 /// File name of the result.
-pub(super) fn file_name(update: &JobUpdate) -> String {
+pub(crate) fn file_name(update: &JobUpdate) -> String {
     let id = short_id(update.view.job_id);
     format!("result-{id}.{}", ending(&update.media_type))
 }

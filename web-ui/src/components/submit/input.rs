@@ -3,6 +3,7 @@
 
 use super::args::Args;
 use super::files::Files;
+use super::input_from::InputFrom;
 use super::preview::Preview;
 use super::source::PublishedData;
 use super::sweep::Sweep;
@@ -129,7 +130,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
             <div class="two">
                 <div class="stack">
                     { match &form.draft.input {
-                        InputDraft::Files { .. } => html! { <Files form={form.clone()} /> },
+                        InputDraft::Files { .. } => files(form),
                         InputDraft::Text { text, .. } => text_field(props, &texts, text),
                         InputDraft::Range { .. } if has_own_range(form) => Html::default(),
                         InputDraft::Range { .. } => html! { <Range form={form.clone()} /> },
@@ -144,6 +145,18 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                     <Advice form={form.clone()} />
                 </div>
             </div>
+        </>
+    }
+}
+
+/// The user's files, or the result of a job. Removing `Files` also drops a workbook chosen earlier.
+fn files(form: &UseReducerHandle<Form>) -> Html {
+    html! {
+        <>
+            if form.input_from.is_none() {
+                <Files form={form.clone()} />
+            }
+            <InputFrom form={form.clone()} />
         </>
     }
 }

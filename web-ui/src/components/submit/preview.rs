@@ -72,6 +72,7 @@ pub(super) fn missing_input(texts: &Texts, form: &Form) -> String {
         (ErrorCode::NoInput, _) if form.draft.input == InputDraft::Parameters => {
             texts.say("submit-lacks-parameters")
         }
+        (ErrorCode::NoInput, _) if form.input_from.is_some() => texts.say("submit-lacks-result"),
         (ErrorCode::NoInput, _) => texts.say("submit-lacks-data"),
         (ErrorCode::NoArg, Some(name)) => {
             let label = label(texts, form, name);

@@ -197,3 +197,24 @@ fn data_that_could_not_be_read_is_tried_again_with_another_key() {
     assert_ne!(again.version, refused.version);
     assert!(again.error.is_none());
 }
+
+#[test]
+fn an_awaited_result_replaces_the_input_and_stays_until_files_are_there() {
+    let job = Some(JobId([7; 32]));
+    let files = || Change::Files {
+        files: vec![FileFacts {
+            name: "counts.tsv".to_owned(),
+            bytes: 9,
+        }],
+        folder: None,
+    };
+    let waiting = form([files(), Change::InputFrom(job), write(JAVASCRIPT)]);
+    assert!(matches!(waiting.draft.input, InputDraft::Files { .. }));
+    assert_eq!((waiting.files.len(), waiting.input_from), (0, job));
+    assert_eq!(waiting.reduce(files()).input_from, None);
+    let after_example = form([write(JAVASCRIPT), Change::InputFrom(job)]);
+    assert!(matches!(
+        after_example.draft.input,
+        InputDraft::Files { .. }
+    ));
+}

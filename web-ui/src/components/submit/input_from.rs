@@ -1,0 +1,209 @@
+//! The result of an earlier job as input: this browser waits for the job, verifies and reduces its
+//! result, and takes it like a file that the user has chosen.
+
+use super::PartProps;
+use super::files::use_take;
+use super::key::use_key;
+use super::select::Select;
+use crate::components::error::ErrorBox;
+use crate::components::job::result::file_name;
+use crate::components::short::short_id;
+use crate::components::waiting::waiting_sentence;
+use crate::route::Route;
+use crate::shell::link::PageLink;
+use crate::submitter::form::Change;
+use crate::submitter::{use_messages, use_submitter};
+use crate::texts::{Texts, use_texts};
+use js_sys::Array;
+use shared::api::jobs::{JobState, JobView, WaitingReason};
+use shared::ids::JobId;
+use shared::page::submit::{
+    ErrorCode, FromSubmitter, JobUpdate, PageError, RequestKind, ResultState, ToSubmitter,
+};
+use std::cell::Cell;
+use std::rc::Rc;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{Blob, File};
+use yew::prelude::*;
+
+/// What the worker has last said of the earlier job.
+type Report = Result<Rc<JobUpdate>, PageError>;
+
+/// Shows nothing to users who have no job with a result to come.
+#[component]
+pub(super) fn InputFrom(props: &PartProps) -> Html {
+    let texts = use_texts();
+    let jobs = use_own_jobs();
+    let take = use_take(&props.form);
+    let chosen = props.form.input_from;
+    let report = use_result(chosen, take.reform(|file: File| (vec![file], None)));
+    if jobs.is_empty() && chosen.is_none() {
+        return Html::default();
+    }
+    let mut options = vec![option(String::new(), texts.say("submit-from-choose"))];
+    for job in &*jobs {
+        let name = if job.title.is_empty() {
+            &job.program
+        } else {
+            &job.title
+        };
+        let text = format!("{name} · {}", short_id(job.job_id));
+        options.push(option(job.job_id.to_string(), text));
+    }
+    // The page's address may name a job that is not among the newest ones.
+    if let Some(id) = chosen.filter(|id| jobs.iter().all(|job| job.job_id != *id)) {
+        options.push(option(id.to_string(), short_id(id)));
+    }
+    let value = chosen.map(|id| id.to_string()).unwrap_or_default();
+    let dispatcher = props.form.dispatcher();
+    let on_choose = Callback::from(move |id: String| {
+        dispatcher.dispatch(Change::InputFrom(id.parse().ok()));
+    });
+    html! {
+        <div class="field">
+            <label for="input-from">{ texts.say("submit-from") }</label>
+            <Select id="input-from" {value} {options} {on_choose} />
+            if let Some(id) = chosen {
+                <div id="input-from-state" class="tight">
+                    { state(&texts, report.as_ref()) }
+                    <p><PageLink to={Route::Job { id }}>{ texts.say("submit-from-open") }</PageLink></p>
+                </div>
+            }
+        </div>
+    }
+}
+
+fn option(value: String, text: String) -> (AttrValue, AttrValue) {
+    (value.into(), text.into())
+}
+
+/// Why the result is not here yet, or will not come.
+fn state(texts: &Texts, report: Option<&Report>) -> Html {
+    let update = match report {
+        None => return html! { <p class="note" role="status">{ texts.say("job-loading") }</p> },
+        Some(Err(error)) => return html! { <ErrorBox error={error.clone()} /> },
+        Some(Ok(update)) => update,
+    };
+    let problem = |words: String| html! { <p role="alert" class="problem">{ words }</p> };
+    match (&update.result, &update.stale) {
+        (ResultState::Failed(error), _) | (_, Some((error, _))) => {
+            html! { <ErrorBox error={error.clone()} /> }
+        }
+        (ResultState::Broken(_), _) => problem(texts.say("error-tampered")),
+        (ResultState::Incomplete { .. } | ResultState::PartOf { .. }, _) => {
+            problem(texts.say("submit-from-no-result"))
+        }
+        _ => {
+            let (done, count) = (update.view.tasks.stored, update.view.task_count);
+            let progress = texts.say_with(
+                "submit-from-waiting",
+                [("done", done.into()), ("count", count.into())],
+            );
+            let standstill = update.view.waiting.filter(WaitingReason::is_standstill);
+            html! {
+                <>
+                    <p class="note">{ progress }</p>
+                    if let Some(reason) = standstill {
+                        <p class="note">{ waiting_sentence(texts, &reason) }</p>
+                    }
+                </>
+            }
+        }
+    }
+}
+
+/// The newest jobs of this browser's key that have a result, or may get one.
+#[hook]
+fn use_own_jobs() -> UseStateHandle<Vec<JobView>> {
+    let submitter = use_submitter();
+    let card = use_key();
+    let jobs = use_state(Vec::<JobView>::new);
+    let setter = jobs.setter();
+    use_messages(move |message, _| {
+        if let FromSubmitter::Jobs { jobs: listed, .. } = message {
+            let usable = listed.iter().filter(|job| may_have_result(job));
+            setter.set(usable.cloned().collect());
+        }
+    });
+    use_effect_with(card.key.as_ref().map(|facts| facts.key), move |key| {
+        if key.is_some() {
+            submitter.send(&ToSubmitter::Jobs);
+        }
+    });
+    jobs
+}
+
+/// The result of a rerun is part of its parent's.
+fn may_have_result(job: &JobView) -> bool {
+    let is_cut_short = job.state.has_ended() && job.state != JobState::Complete;
+    !is_cut_short && !job.outputs_expired && job.deleted_at_ms.is_none() && job.parent.is_none()
+}
+
+/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole.
+#[hook]
+fn use_result(job: Option<JobId>, on_result: Callback<File>) -> Option<Report> {
+    let submitter = use_submitter();
+    let report = use_state(|| None::<Report>);
+    let setter = report.setter();
+    use_effect_with(job, move |job| {
+        setter.set(None);
+        let subscription = job.map(|job_id| {
+            // The worker has its own list of the input files.
+            submitter.send(&ToSubmitter::InputFiles);
+            let number = submitter.next_number();
+            let subscription = submitter.subscribe(listener(number, setter, on_result));
+            submitter.send(&ToSubmitter::OpenJob {
+                number,
+                job_id,
+                link: None,
+            });
+            subscription
+        });
+        move || {
+            if subscription.is_some() {
+                submitter.send(&ToSubmitter::CloseJob);
+            }
+            drop(subscription);
+        }
+    });
+    (*report).clone()
+}
+
+/// Takes the worker's messages about the job that is opened with this number.
+fn listener(
+    number: u32,
+    setter: UseStateSetter<Option<Report>>,
+    on_result: Callback<File>,
+) -> impl Fn(&FromSubmitter, &JsValue) + 'static {
+    // Messages before `Opened` are about the job that was open before.
+    let is_open = Cell::new(false);
+    move |message: &FromSubmitter, attached: &JsValue| match message {
+        FromSubmitter::Opened { number: opened } => is_open.set(*opened == number),
+        FromSubmitter::Job(update) if is_open.get() => match whole_result(update, attached) {
+            Some(file) => on_result.emit(file),
+            None => setter.set(Some(Ok(Rc::new((**update).clone())))),
+        },
+        FromSubmitter::OnlyProgress if is_open.get() => {
+            setter.set(Some(Err(PageError::new(ErrorCode::NotFound, ""))));
+        }
+        FromSubmitter::Failed {
+            what: RequestKind::Job,
+            error,
+        } if is_open.get() => setter.set(Some(Err(error.clone()))),
+        _ => {}
+    }
+}
+
+/// The worker also sends partial results while a job stands still. Those are no input.
+fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
+    let ResultState::Ready {
+        missing: 0,
+        unvoted: 0,
+        ..
+    } = update.result
+    else {
+        return None;
+    };
+    let bytes = attached.dyn_ref::<Blob>()?;
+    File::new_with_blob_sequence(&Array::of1(bytes), &file_name(update)).ok()
+}
