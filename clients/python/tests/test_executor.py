@@ -148,8 +148,11 @@ def test_joblib_posts_all_its_calls_as_one_job():
 
 def test_built_in_programs_run_on_bytes_and_on_a_source(tmp_path):
     pool = manyhands.Executor()
-    counts = pool.run("wordcount", b"a b a\n").result()
+    first = pool.run("wordcount", b"a b a\n")
+    second = pool.run("grep", input_from=first, args={"pattern": "b"})
+    counts = first.result()
     assert counts == b"a\t2\nb\t1\n"
+    assert second.result() == b"b\t1\n"
     pool.publish("words", b"a b a\n")
     assert (pool.fetch("words", tmp_path / "copy") / "data").read_bytes() == b"a b a\n"
     assert pool.run("wordcount", source="words").result() == counts

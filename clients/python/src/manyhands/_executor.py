@@ -273,13 +273,15 @@ class Executor(concurrent.futures.Executor):
         input: bytes | PathLike | Iterable[PathLike] = (),
         *,
         source: str | None = None,
+        input_from: Job | Iterable[Job] = (),
         range: "range | None" = None,
         args: Mapping[str, object] | Iterable[str] = (),
         split: str | None = None,
     ) -> Job:
         """Posts a job of a built-in or published program, such as `wordcount`.
 
-        Its input is bytes, files, a source or a range. `args` are named, or a tool's own.
+        Its input is bytes, files, a source, a range, or the results of the jobs in
+        `input_from`, which it waits for. `args` are named, or a tool's own.
         """
         if self._settings.outputs.folders:
             raise ValueError("outputs= works only for functions, not for run()")
@@ -292,6 +294,8 @@ class Executor(concurrent.futures.Executor):
             split=split,
             arg=args if isinstance(args, Mapping) else None,
         )
+        earlier = [input_from] if isinstance(input_from, Job) else input_from
+        flags += [f"--input-from={job.id}" for job in earlier]
         flags += self._settings.flags
         flags += [f"--files={place}" for place in self._given_files()]
         plain = [] if isinstance(args, Mapping) else several(args)
