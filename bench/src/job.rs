@@ -155,6 +155,7 @@ async fn post(client: &ApiClient, request: JobRequest, input: SubmissionInput) -
         files: None,
         input,
         title: "measured".into(),
+        priority: None,
     };
     let prepared = PreparedJob::sign(client, submission, Arc::new(Unwatched)).await?;
     prepared.submit(client).await?;

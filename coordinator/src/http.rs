@@ -191,8 +191,9 @@ pub struct Api {
     deleting: Deleting,
     downloads: download::Downloads,
     sums: sums::SumsState,
-    /// Locked while a job is paused or resumed.
-    pausing: tokio::sync::Mutex<()>,
+    /// Locked while a job is paused or resumed, or gets another priority. The hub must hear of two
+    /// changes in the order in which they were stored.
+    job_control: tokio::sync::Mutex<()>,
 }
 
 impl Api {
@@ -238,7 +239,7 @@ impl Api {
             deleting: Deleting::default(),
             downloads: download::Downloads::default(),
             sums: sums::SumsState::default(),
-            pausing: tokio::sync::Mutex::default(),
+            job_control: tokio::sync::Mutex::default(),
         })
     }
 
@@ -377,6 +378,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(deletions::ask))
         .routes(routes!(deletions::one))
         .routes(routes!(jobs::control::pause))
+        .routes(routes!(jobs::control::set_priority))
         .routes(routes!(jobs::tasks::tasks))
         .routes(routes!(jobs::tasks::task))
         .routes(routes!(jobs::tasks::log))

@@ -170,6 +170,7 @@ impl Scheduler {
             Event::Held(held) => self.set_held(held),
             Event::JobHeld { job, hold } => self.hold_job(job, hold),
             Event::JobListed { job, is_private } => self.list_job(job, is_private),
+            Event::JobPrioritised { job, priority } => self.jobs.set_priority(job, priority),
             Event::StoreFailed => self.store_failed_at = Some(now),
             Event::Tick => self.tick(),
             Event::Refuted { keys } => {

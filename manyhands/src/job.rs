@@ -17,6 +17,7 @@ pub(super) mod outputs;
 pub(super) mod over_source;
 mod page;
 mod pause;
+mod priority;
 mod program_notice;
 pub(super) mod progress;
 mod proof;
@@ -91,6 +92,11 @@ pub(super) enum JobCommand {
     /// Resume a paused job
     #[command(before_help = "Examples:\n  manyhands job resume JOB")]
     Resume(JobArgs),
+    /// Change which of your jobs get volunteers first
+    #[command(
+        before_help = "Examples:\n  manyhands job priority JOB high\n  manyhands job priority JOB low"
+    )]
+    Priority(priority::PriorityArgs),
     /// Stop a job and delete its inputs, results and logs from all servers
     #[command(
         before_help = "Examples:\n  manyhands job delete JOB\n  manyhands job delete JOB --token-file admin.token"
@@ -123,6 +129,7 @@ impl JobCommand {
             Self::Cancel(args) => args.cancel(console).await,
             Self::Pause(args) => args.pause(true, console).await,
             Self::Resume(args) => args.pause(false, console).await,
+            Self::Priority(args) => args.run(console).await,
             Self::Delete(args) => args.delete(console).await,
         }
     }

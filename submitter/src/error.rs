@@ -197,5 +197,11 @@ fn in_words(problem: &Problem) -> String {
         text.push_str(": ");
         text.push_str(&fault.detail);
     }
+    // The words of `serde::de::Error::unknown_field`. Requests leave out options that are not used.
+    if problem.code == ProblemCode::InvalidRequest && problem.detail.contains("unknown field") {
+        text.push_str(
+            "\nThe coordinator is probably of an older release, which lacks this option.",
+        );
+    }
     text
 }

@@ -6,7 +6,7 @@ use crate::error::ClientError;
 use crate::transport::Transport;
 use shared::api::deletions::{Deletion, Target};
 use shared::api::health::Health;
-use shared::api::jobs::{JobView, PauseJob};
+use shared::api::jobs::{JobView, PauseJob, Priority, SetPriority};
 use shared::api::keys::ApprovedKey;
 use shared::api::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use shared::api::routes;
@@ -20,6 +20,16 @@ impl<T: Transport> Client<T> {
     /// Pauses a job, or resumes it.
     pub async fn pause(&self, job: JobId, paused: bool) -> Result<JobView, ClientError> {
         let request = routes::pause_job(job, &PauseJob { paused });
+        self.request(Caller::Submitter, request).await
+    }
+
+    /// Changes the priority of a job among the jobs of its key.
+    pub async fn set_priority(
+        &self,
+        job: JobId,
+        priority: Priority,
+    ) -> Result<JobView, ClientError> {
+        let request = routes::set_priority(job, &SetPriority { priority });
         self.request(Caller::Submitter, request).await
     }
 

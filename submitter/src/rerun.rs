@@ -3,7 +3,7 @@
 use crate::client::Client;
 use crate::transport::Transport;
 use crate::upload::{SubmitError, sign_job, submit};
-use shared::api::jobs::SubmitJob;
+use shared::api::jobs::{Priority, SubmitJob};
 use shared::ids::JobNonce;
 use shared::job::leaf::encode_list;
 use shared::job::{Limits, Policy};
@@ -22,6 +22,8 @@ pub struct RerunOptions {
     pub policy: Policy,
     /// Title for people, as plain text.
     pub title: String,
+    /// `None` takes the priority of the parent.
+    pub priority: Option<Priority>,
 }
 
 /// Signs, verifies and submits a job that runs `tasks` of `parent` again. Fails with
@@ -43,6 +45,7 @@ pub async fn rerun<T: Transport>(
         job: signed.encode(),
         leaves,
         title: otherwise.title,
+        priority: otherwise.priority,
     };
     let verified = parent.subset(signed.id(), &request.job, &request.leaves)?;
     let submitted = submit(client, signed.id(), &request).await?;

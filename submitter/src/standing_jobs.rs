@@ -16,7 +16,7 @@ use crate::upload::{SubmitError, upload_files};
 use bytes::Bytes;
 use http::Method;
 use shared::api::chain::ChainView;
-use shared::api::jobs::CancelJob;
+use shared::api::jobs::{CancelJob, Priority};
 use shared::api::programs::ProgramView;
 use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{
@@ -133,10 +133,11 @@ impl<T: Transport> Client<T> {
         &self,
         standing: &StandingJob,
         title: String,
+        priority: Option<Priority>,
         common: Option<&[u8]>,
     ) -> Result<StandingJobPosted, SubmitError> {
         let gone = |_| std::future::ready(Err(SubmitError::FilesGone));
-        self.post_standing_with_files(standing, title, common, gone, drop)
+        self.post_standing_with_files(standing, title, priority, common, gone, drop)
             .await
     }
 
@@ -146,6 +147,7 @@ impl<T: Transport> Client<T> {
         &self,
         standing: &StandingJob,
         title: String,
+        priority: Option<Priority>,
         common: Option<&[u8]>,
         read: impl Fn(usize) -> F,
         on_uploaded: impl Fn(u64),
@@ -162,6 +164,7 @@ impl<T: Transport> Client<T> {
         let request = PostStandingJob {
             standing: signed,
             title,
+            priority,
         };
         if let Some(list) = common.filter(|_| standing.job.files) {
             self.put_blob(Digest::of(list), Bytes::copy_from_slice(list))

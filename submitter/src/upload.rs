@@ -8,7 +8,7 @@ use crate::transport::Transport;
 use batches::Batches;
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _, TryStreamExt as _, stream};
-use shared::api::jobs::{JobSubmitted, SubmitJob};
+use shared::api::jobs::{JobSubmitted, Priority, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
 use shared::ids::{Digest, JobId, SubmitterKey};
@@ -160,6 +160,7 @@ impl JobUpload {
             job: signed.encode(),
             leaves: encode_list(&chunks),
             title,
+            priority: None,
         };
         let id = signed.id();
         Ok(Self {
@@ -169,6 +170,13 @@ impl JobUpload {
             request,
             common,
         })
+    }
+
+    /// Sets the priority that the job is submitted with. It is not signed.
+    #[must_use]
+    pub fn with_priority(mut self, priority: Option<Priority>) -> Self {
+        self.request.priority = priority;
+        self
     }
 
     /// Continues an upload that was interrupted.

@@ -43,6 +43,7 @@ mod notes;
 mod openapi;
 mod pictures;
 mod posting;
+mod priorities;
 mod programs;
 mod progress;
 mod public;

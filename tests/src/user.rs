@@ -385,6 +385,7 @@ impl JobBuilder {
             job: self.sign_unchecked(user),
             leaves: self.leaves.clone(),
             title: self.title.clone(),
+            priority: None,
         }
     }
 }

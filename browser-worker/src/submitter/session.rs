@@ -155,6 +155,7 @@ impl Session {
             ToSubmitter::DeleteJob => self.job.delete().await?,
             ToSubmitter::SaveFiles => self.job.save_files().await?,
             ToSubmitter::Cancel => self.job.cancel().await?,
+            ToSubmitter::SetPriority(priority) => self.job.set_priority(priority).await?,
             ToSubmitter::Publish { title, listing } => self.job.show_job(&title, &listing).await?,
             ToSubmitter::Share { shared } => self.job.link_job(shared).await?,
             ToSubmitter::Rerun { limits } => self.job.rerun(&limits).await?,
@@ -219,6 +220,7 @@ const fn is_about_job(kind: RequestKind) -> bool {
             | RequestKind::Link
             | RequestKind::Tasks
             | RequestKind::Cancel
+            | RequestKind::Priority
             | RequestKind::Duplicate
             | RequestKind::Rerun
     )
@@ -256,6 +258,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Jobs => RequestKind::Jobs,
         ToSubmitter::Tasks { .. } | ToSubmitter::Task { .. } => RequestKind::Tasks,
         ToSubmitter::Cancel => RequestKind::Cancel,
+        ToSubmitter::SetPriority(_) => RequestKind::Priority,
         ToSubmitter::Duplicate | ToSubmitter::Reuse(_) => RequestKind::Duplicate,
         ToSubmitter::Rerun { .. } => RequestKind::Rerun,
         ToSubmitter::OpenJob { .. }

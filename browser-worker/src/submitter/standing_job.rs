@@ -33,7 +33,8 @@ pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), Pag
     let bounds = resolve(api, draft.bounds, &newest.source);
     let standing =
         api.standing_job_over(&request, (newest.id, &newest.source), bounds, publishes)?;
-    api.post_standing(&standing, view.title, common.as_deref())
+    let priority = view.priority.unless_normal();
+    api.post_standing(&standing, view.title, priority, common.as_deref())
         .await?;
     Ok(())
 }

@@ -116,6 +116,18 @@ def test_a_job_ends_when_its_last_future_is_cancelled():
         assert concurrent.futures.wait(futures, timeout=0).done == set(futures)
 
 
+def test_a_job_is_posted_with_a_priority_that_can_be_changed():
+    def priority():
+        jobs = Command(["job", "list", "--json"]).answer()
+        return next(one["priority"] for one in jobs if one["job_id"] == job.id)
+
+    job = manyhands.Executor(trust=UNMET_TRUST, priority="low").run("wordcount", b"c\n")
+    assert priority() == "low"
+    job.set_priority("high")
+    assert priority() == "high"
+    job.cancel()
+
+
 def test_ctrl_c_cancels_the_job():
     def titled():
         jobs = Command(["job", "list", "--json"]).answer()

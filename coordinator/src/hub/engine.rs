@@ -39,6 +39,7 @@ use jobs::RunningJob;
 use nodes::NewBan;
 use referee_questions::Contradictions;
 use server::blob_store::BlobStore;
+use shared::api::jobs::Priority;
 use shared::ids::{JobId, NodeKey};
 use shared::volunteer::protocol::RefuseReason;
 use std::collections::{BTreeMap, HashMap};
@@ -143,6 +144,8 @@ pub(super) struct Engine {
     /// Jobs that are being loaded, each with the number of its last loading.
     loading: HashMap<JobId, u64>,
     last_load: u64,
+    /// Priorities that have changed while their jobs are being loaded.
+    newer_priorities: HashMap<JobId, Priority>,
     watchers: HashMap<JobId, watch::Sender<u64>>,
     outputs: Outputs,
     effects: Vec<Effect>,
@@ -188,6 +191,7 @@ impl Engine {
             jobs: HashMap::new(),
             loading: HashMap::new(),
             last_load: 0,
+            newer_priorities: HashMap::new(),
             watchers: HashMap::new(),
             outputs: Outputs::default(),
             effects: Vec::new(),

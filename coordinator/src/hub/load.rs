@@ -7,6 +7,7 @@ use super::reuse::Lookup;
 use crate::store::{JobRecord, JobStage, NewJob, Store};
 use anyhow::{Context as _, Result, bail, ensure};
 use server::outage::Outage;
+use shared::api::jobs::Priority;
 use shared::ids::{ChainId, JobId, UnixMs};
 use shared::job::leaf::{Leaf, decode_subset_list};
 use shared::job::{Input, Job, ReuseMode, SignedJob};
@@ -21,6 +22,7 @@ pub(super) struct LoadedJob {
     pub(super) failed: u32,
     pub(super) created_at_ms: UnixMs,
     pub(super) deadline_ms: UnixMs,
+    pub(super) priority: Priority,
 }
 
 /// Whether the tasks of a job may take results of earlier ones when it is loaded.
@@ -65,6 +67,7 @@ pub(super) async fn load(
         failed: record.failed,
         created_at_ms: record.job.created_at_ms,
         deadline_ms: record.job.deadline_ms,
+        priority: record.job.priority,
     }))
 }
 

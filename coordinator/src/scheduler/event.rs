@@ -3,7 +3,7 @@
 use super::jobs::{JobPlan, Needs};
 use super::reputation::Reputation;
 use serde::{Deserialize, Serialize};
-use shared::api::jobs::Hold;
+use shared::api::jobs::{Hold, Priority};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::ledger::entry::void::RefereeOutcome;
 use shared::volunteer::protocol::{Capacity, UnableReason};
@@ -136,6 +136,8 @@ pub enum Event {
     JobHeld { job: JobId, hold: Option<Hold> },
     /// A job has left the public list, or has come into it.
     JobListed { job: JobId, is_private: bool },
+    /// A job's priority among the jobs of its key from now on. A job is added with normal priority.
+    JobPrioritised { job: JobId, priority: Priority },
 }
 
 /// A seat that is assigned to a node.

@@ -20,7 +20,7 @@ pub use plan::{JobPlan, TaskSet};
 pub(super) use pool::Wants;
 pub(super) use table::Jobs;
 pub(super) use task::{OutputWait, Phase, Seat, SeatState, Task};
-pub(super) use turns::Turn;
+pub(super) use turns::{Offer, Turn};
 
 use super::effect::Effect;
 use super::nodes::Load;
@@ -116,7 +116,7 @@ impl Scheduler {
     /// Holds all new tasks back, or stops doing so.
     pub(super) fn set_held(&mut self, held: bool) {
         self.held = held;
-        for at in 0..self.jobs.places() {
+        for at in self.jobs.by_priority(0..self.jobs.places()) {
             if !held {
                 self.jobs.enlist(at);
                 self.assign_job(at);
@@ -128,7 +128,7 @@ impl Scheduler {
     /// Recounts the jobs after a change of the connected nodes or of what they may do.
     pub(super) fn roster_changed(&mut self) {
         if self.recounts.roster_changed(&self.roster, self.jobs.len()) {
-            for at in 0..self.jobs.places() {
+            for at in self.jobs.by_priority(0..self.jobs.places()) {
                 self.recount(at, Effort::Some);
             }
         }
@@ -189,7 +189,7 @@ impl Scheduler {
     pub(super) fn check_jobs(&mut self) {
         let jobs = self.jobs.next_round(JOBS_PER_TICK);
         let mut may_see_all = true;
-        for at in jobs.clone() {
+        for at in self.jobs.by_priority(jobs.clone()) {
             let job = self.jobs.get(at);
             let due = job.and_then(|job| self.recounts.is_due(&job.census, may_see_all));
             if let Some(effort) = due {

@@ -19,7 +19,7 @@ use super::disputes::TieBreaker;
 use super::draw::Draw;
 use super::effect::{Effect, NodeFact};
 use super::event::{NodeId, SeatRef};
-use super::jobs::{Depth, Job, SearchResult, SeatState, Task, Turn};
+use super::jobs::{Depth, Job, Offer, SearchResult, SeatState, Task, Turn};
 use super::nodes::{Load, Node};
 use super::reputation::Conduct;
 use super::votes::Holder;
@@ -77,7 +77,16 @@ impl Scheduler {
         };
         let draw = &mut self.draw;
         let mut is_shadow = false;
-        let found = self.jobs.offer_turn(|job_at, job| {
+        let found = self.jobs.offer_turn(|job_at, job, offer| {
+            if offer == Offer::ShadowSeat {
+                if job.shadows.is_empty() {
+                    return Turn::NoWork;
+                }
+                let task = job.find_shadow(rules, node);
+                let task = task.filter(|_| rules.admit(node, job));
+                is_shadow = task.is_some();
+                return task.map_or(Turn::NotForThisNode, |task| Turn::Taken((job_at, task)));
+            }
             let found = if !rules.admit(node, job) {
                 if job.has_work() {
                     SearchResult::NotForThisNode

@@ -7,6 +7,7 @@ mod defence;
 mod long_tasks;
 mod newcomers;
 mod preference;
+mod priorities;
 mod quotas;
 mod referee;
 mod replay;

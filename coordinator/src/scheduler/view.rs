@@ -4,7 +4,7 @@ use super::Scheduler;
 use super::event::NodeId;
 use super::jobs::{ASKED_WHY, Needs, Phase, Seat, SeatState, Task};
 use super::votes::SeatedVote;
-use shared::api::jobs::{SeatView, TaskCounts, TaskState, TaskView, WaitingReason};
+use shared::api::jobs::{Priority, SeatView, TaskCounts, TaskState, TaskView, WaitingReason};
 use shared::api::nodes::Supply;
 use shared::ids::{JobId, NodeKey};
 use shared::volunteer::protocol::Pause;
@@ -34,6 +34,17 @@ impl Scheduler {
         let job = self.jobs.by_id(job);
         let begun = job.map(|job| (0..count).map(|task| job.has_begun(task)).collect());
         begun.unwrap_or_default()
+    }
+
+    /// `None` for a job that is not scheduled here.
+    pub fn priority(&self, job: JobId) -> Option<Priority> {
+        Some(self.jobs.by_id(job)?.priority)
+    }
+
+    /// All jobs, in the order in which to release them from a hold.
+    pub fn jobs_by_priority(&self) -> Vec<JobId> {
+        let order = self.jobs.by_priority(0..self.jobs.places()).into_iter();
+        order.filter_map(|at| Some(self.jobs.get(at)?.id)).collect()
     }
 
     /// The reason for which a job waits or is slow; `None` if there is none.

@@ -1,6 +1,7 @@
 //! Fixture: a new store on SQLite, jobs, and versions of sources on their way to the ledger.
 
 use super::{CutEntry, Lease, NewBlock, NewJob, NewVersion, SourceAdded, Store, StoreTarget};
+use shared::api::jobs::Priority;
 use shared::ids::{Digest, JobId, SourceId, SubmitterKey, UnixMs};
 use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::ledger::fixture::{self, BEGAN};
@@ -99,6 +100,7 @@ pub(crate) fn job(number: u8) -> NewJob {
         created_at_ms: BEGAN,
         deadline_ms: BEGAN.plus(3_600_000),
         lasts_ms: None,
+        priority: Priority::Normal,
     }
 }
 

@@ -16,7 +16,7 @@ use blobs::{BlobRole, BlobUse};
 pub use read::SubsetRecord;
 use server::query::{Columns as _, sql};
 use shared::api::events::JobEvent;
-use shared::api::jobs::{Hold, JobState, ReuseView, TaskCounts};
+use shared::api::jobs::{Hold, JobState, Priority, ReuseView, TaskCounts};
 use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use shared::job::{read_job, standing_job_of};
 use shared::ledger::entry::done::DoneReason;
@@ -91,6 +91,7 @@ const END: &str = returning_job_state!(
 /// Only an admin changes the pause of an admin.
 const PAUSE: &str = "UPDATE jobs SET paused = $2 WHERE id = $1 AND state IN ('uploading', 'recording', 'running') \
      AND (paused <> 2 OR $3 = 1)";
+const SET_PRIORITY: &str = "UPDATE jobs SET priority = $2 WHERE id = $1 AND state IN ('uploading', 'recording', 'running')";
 
 /// A job to be recorded.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -117,6 +118,7 @@ pub struct NewJob {
     /// Set if the signed Job names no deadline. The job then expires this many ms after the time of
     /// its block, and `deadline_ms` is corrected when the Job is stored.
     pub lasts_ms: Option<u64>,
+    pub priority: Priority,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -194,9 +196,9 @@ pub enum JobAdded {
 /// A job is hidden in state `receiving` while its blobs are listed. After a crash it stays there.
 /// The same submission then continues, and renews the job's age for garbage collection.
 const ADD: &str = "INSERT INTO jobs (id, submitter_key, signed, title, program, state, task_count, leaves_sha256, \
-     parent, source, created_at_ms, deadline_ms, lasts_ms, computation, order_id, accepted, stored, failed, votes, \
-     dissent, last_seq, blobs_deleted) \
-     VALUES ($1, $2, $3, $4, $5, 'receiving', $6, $7, $8, $9, $10, $11, $12, $13, $14, 0, 0, 0, 0, 0, 0, 0) \
+     parent, source, created_at_ms, deadline_ms, lasts_ms, computation, order_id, priority, accepted, stored, failed, \
+     votes, dissent, last_seq, blobs_deleted) \
+     VALUES ($1, $2, $3, $4, $5, 'receiving', $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, 0, 0, 0, 0, 0, 0, 0) \
      ON CONFLICT (id) DO UPDATE SET created_at_ms = excluded.created_at_ms WHERE jobs.state = 'receiving'";
 const NUM: &str = "SELECT num, state FROM jobs WHERE id = $1";
 const RECEIVED: &str = "UPDATE jobs SET state = 'uploading', last_seq = last_seq + 1 \
@@ -231,7 +233,8 @@ impl Store {
             job.deadline_ms,
             job.lasts_ms,
             computation,
-            standing_job_of(&job.signed)
+            standing_job_of(&job.signed),
+            job.priority.as_str()
         );
         add.execute(&self.writer).await?;
         let row = sql!(NUM, id).fetch_one(&self.writer).await?;
@@ -337,6 +340,12 @@ impl Store {
         let pause = sql!(PAUSE, id, by, is_admin);
         let done = pause.execute(&self.writer).await?;
         Ok(done.rows_affected() == 1)
+    }
+
+    /// Changes the priority of a job. Returns `false` if it has ended.
+    pub async fn job_set_priority(&self, id: JobId, priority: Priority) -> Result<bool> {
+        let set = sql!(SET_PRIORITY, id, priority.as_str());
+        Ok(set.execute(&self.writer).await?.rows_affected() == 1)
     }
 
     /// Queues the Done of a job. No decisions on its tasks are committed afterwards.

@@ -7,6 +7,7 @@ use super::page::{Page, one_more};
 use super::{Lease, Result, Store, StoreError, Tx, ledger};
 use recording::release_file;
 use server::query::{Columns as _, bind, sql};
+use shared::api::jobs::Priority;
 use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem};
 use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use shared::standing_job::SignedStandingJob;
@@ -21,7 +22,7 @@ macro_rules! select_standing_jobs {
         concat!(
             "SELECT o.num, o.id, o.submitter_key, o.signed, o.title, o.program, o.reads, o.publishes, o.version, \
              o.created_at_ms, o.state, o.problem, o.end_reason, o.published_job, o.published_version, o.published_root, \
-             o.published_taken_back, o.stored_runs + (SELECT COUNT(*) FROM jobs j \
+             o.published_taken_back, o.priority, o.stored_runs + (SELECT COUNT(*) FROM jobs j \
              WHERE j.order_id = o.id AND j.idx IS NULL AND j.state IN ('recording', 'closing')) AS runs, \
              COALESCE((SELECT v.version FROM jobs j JOIN source_versions v ON v.id = j.source \
              WHERE j.order_id >= o.id AND j.order_id <= o.id AND (j.idx IS NOT NULL OR j.state IN ('recording', 'closing')) \
@@ -64,6 +65,8 @@ pub struct NewStandingJob {
     /// Number of the version before the first run.
     pub version: u64,
     pub created_at_ms: UnixMs,
+    /// The priority with which its runs begin.
+    pub priority: Priority,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -130,7 +133,7 @@ impl StandingJobStage {
 }
 
 const ADD: &str = "INSERT INTO orders (id, submitter_key, signed, title, program, reads, publishes, version, \
-     created_at_ms, state) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, 'uploading') \
+     created_at_ms, priority, state) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, 'uploading') \
      ON CONFLICT (id) DO NOTHING";
 const ADD_BLOBS: &str = with_digests!(
     "INSERT INTO order_blobs (order_num, sha256) SELECT o.num, d.sha256 FROM orders o, digests d WHERE o.id = $3 \
@@ -355,7 +358,8 @@ async fn add(tx: &mut Tx, standing: &NewStandingJob, blobs: &[Digest]) -> Result
         text(&standing.reads),
         standing.publishes.as_deref().map(text),
         standing.version,
-        standing.created_at_ms
+        standing.created_at_ms,
+        standing.priority.as_str()
     );
     add.execute(tx.conn()).await?;
     if !blobs.is_empty() {
@@ -384,6 +388,7 @@ fn json(value: &impl serde::Serialize) -> String {
 
 fn record(row: &AnyRow) -> Result<StandingJobRecord> {
     let stage = StandingJobStage::of_word(&row.string("state")?);
+    let priority = Priority::of_name(&row.string("priority")?);
     Ok(StandingJobRecord {
         posted: NewStandingJob {
             id: row.id("id")?,
@@ -395,6 +400,7 @@ fn record(row: &AnyRow) -> Result<StandingJobRecord> {
             publishes: row.string_or_null("publishes")?,
             version: row.number("version")?,
             created_at_ms: row.time("created_at_ms")?,
+            priority: priority.ok_or(StoreError::Corrupt("orders.priority"))?,
         },
         num: row.signed("num")?,
         stage: stage.ok_or(StoreError::Corrupt("orders.state"))?,

@@ -44,6 +44,7 @@ macro_rules! migrations_in {
                 "0017_lost_blobs.sql",
                 "0018_shared_inputs.sql",
                 "0019_invitations.sql",
+                "0020_priorities_and_expiry.sql",
             ]
         })
     };

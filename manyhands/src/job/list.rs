@@ -125,11 +125,16 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
     // Some programs answer with their exit code, as grep does.
     let done = job.tasks.stored.saturating_add(job.answers);
     let failed = job.tasks.failed.saturating_sub(job.answers);
+    let headline = Headline::of(job.state, failed, job.task_count).with_reason(job.waiting);
+    let state = match job.priority.unless_normal() {
+        Some(priority) if !job.state.has_ended() => {
+            format!("{} ({} priority)", headline.words(), priority.as_str())
+        }
+        _ => headline.words(),
+    };
     vec![
         ids.text(&job.job_id),
-        Headline::of(job.state, failed, job.task_count)
-            .with_reason(job.waiting)
-            .words(),
+        state,
         format!("{done}/{}", job.task_count),
         failed.to_string(),
         plain(&job.program),

@@ -90,6 +90,7 @@ fn standing_words(standing: &StandingJobView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use shared::api::jobs::Priority;
     use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem, StandingJobState};
     use shared::ids::{StandingJobId, SubmitterKey, UnixMs};
 
@@ -121,6 +122,7 @@ mod tests {
             most_runs: 9,
             until_ms: UnixMs(9),
             created_at_ms: UnixMs(1),
+            priority: Priority::Normal,
             newest_runs: Vec::new(),
             standing: Vec::new(),
         }

@@ -31,6 +31,9 @@ fn text(standing: &StandingJobView) -> String {
         "runs",
         &format!("{} of {}", standing.runs, standing.most_runs),
     );
+    if let Some(priority) = standing.priority.unless_normal() {
+        add("priority", &priority.as_str());
+    }
     add("until", &time(standing.until_ms));
     add("posted", &time(standing.created_at_ms));
     add("submitter", &standing.submitter_key);

@@ -146,6 +146,7 @@ impl<'a> Drawing<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::jobs::Priority;
     use crate::api::standing_jobs::StandingJobState;
     use crate::ids::StandingJobId;
 
@@ -177,6 +178,7 @@ mod tests {
             most_runs: 9,
             until_ms: UnixMs(9),
             created_at_ms: UnixMs(1),
+            priority: Priority::Normal,
             newest_runs: Vec::new(),
             standing: Vec::new(),
         }

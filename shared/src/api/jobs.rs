@@ -2,12 +2,14 @@
 
 mod headline;
 mod lacking;
+mod priority;
 mod reason;
 mod reuse;
 mod state;
 
 pub use headline::Headline;
 pub use lacking::Lacking;
+pub use priority::{Priority, SetPriority};
 pub use reason::JobReason;
 pub use reuse::{Computed, ReuseView};
 pub use state::JobState;
@@ -44,6 +46,10 @@ pub struct SubmitJob {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_length = 200))]
     pub title: String,
+    /// Its priority among the jobs of its key. If absent: that of the job whose tasks it reruns, or
+    /// `normal`. As with the title, only the first submission counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub priority: Option<Priority>,
 }
 
 /// Answer to a submission.
@@ -360,6 +366,9 @@ pub struct JobView {
     pub trust: u8,
     /// The selection policy.
     pub policy: String,
+    /// Its priority among the jobs of its key.
+    #[serde(default)]
+    pub priority: Priority,
     /// Limits of each task.
     pub limits: Limits,
     /// Votes counted in certificates so far.

@@ -7,7 +7,7 @@ use super::audit::AuditView;
 use super::deletions::{Deletion, Target};
 use super::health::{Health, History};
 use super::invitations::{AcceptInvitation, CreateInvitation, InvitationCreated, InvitationView};
-use super::jobs::{CancelJob, JobView, PauseJob};
+use super::jobs::{CancelJob, JobView, PauseJob, SetPriority};
 use super::keys::{ApproveKey, ApprovedKey, PostingRequest};
 use super::nodes::{BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode};
 use super::public::{Hide, JobProgress};
@@ -86,6 +86,7 @@ routes! {
     jobs(search: &str) = GET "jobs?search={search}" => Page<JobView>;
     running_jobs(search: &str) = GET "jobs?state=running&search={search}" => Page<JobView>;
     pause_job(id: JobId) = POST "jobs/{id}/pause" with PauseJob => JobView;
+    set_priority(id: JobId) = POST "jobs/{id}/priority" with SetPriority => JobView;
     cancel_job(id: JobId) = POST "jobs/{id}/cancel" with CancelJob => JobView;
     hide_job(id: JobId) = PUT "admin/jobs/{id}/hidden" with Hide => JobProgress;
 

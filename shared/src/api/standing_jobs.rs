@@ -1,6 +1,6 @@
 //! Standing jobs: the `orders` routes (docs/spec/SOURCES.md section 8).
 
-use super::jobs::JobState;
+use super::jobs::{JobState, Priority};
 use super::{bytes64, json_text};
 use crate::ids::{Digest, JobId, StandingJobId, SubmitterKey, UnixMs};
 use crate::text::plural::counted;
@@ -23,6 +23,9 @@ pub struct PostStandingJob {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_length = 200))]
     pub title: String,
+    /// Priority of its runs among the jobs of its key. If absent: `normal`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub priority: Option<Priority>,
 }
 
 /// Answer to a new standing job.
@@ -225,6 +228,9 @@ pub struct StandingJobView {
     pub until_ms: UnixMs,
     /// When it was posted.
     pub created_at_ms: UnixMs,
+    /// The priority with which its runs begin.
+    #[serde(default)]
+    pub priority: Priority,
     /// Its newest runs, the newest first; the first 20.
     pub newest_runs: Vec<RunView>,
     /// LEDGER.md's Order with its signature.

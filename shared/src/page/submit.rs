@@ -49,7 +49,7 @@ pub use trial::{FunctionReport, LikelyFault, TryReport};
 
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
-use crate::api::jobs::{JobView, TaskLog, TaskView};
+use crate::api::jobs::{JobView, Priority, TaskLog, TaskView};
 use crate::api::keys::PostingRight;
 use crate::api::public::JobProgress;
 use crate::ids::{JobId, SubmitterKey};
@@ -169,6 +169,8 @@ pub enum ToSubmitter {
     Task { task: u32 },
     /// Cancel the open job.
     Cancel,
+    /// Change the priority of the open job.
+    SetPriority(Priority),
     /// Say what everybody may see of the open job.
     Publish {
         title: String,
@@ -454,6 +456,8 @@ pub enum RequestKind {
     Tasks,
     /// A cancel.
     Cancel,
+    /// A change of priority.
+    Priority,
     /// A copy of a job.
     Duplicate,
     /// Failed tasks that run again.

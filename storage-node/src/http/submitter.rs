@@ -11,7 +11,7 @@ use axum::http::request::Parts;
 use axum::response::{IntoResponse as _, Response};
 use serde::Deserialize;
 use server::problem::ApiError;
-use shared::api::jobs::{JobState, JobView, ResultsPage, TaskCounts, TaskResult};
+use shared::api::jobs::{JobState, JobView, Priority, ResultsPage, TaskCounts, TaskResult};
 use shared::api::problem::ProblemCode;
 use shared::api::programs::ProgramView;
 use shared::api::status::{DayCounts, NodeCounts, ServerLimits, Status, Submitters};
@@ -124,6 +124,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
             .map(|ended| ended.plus(u64::from(keep_days).saturating_mul(DAY_MS))),
         outputs_expired: stored.expired,
         inputs_shared: false,
+        priority: Priority::Normal,
         seconds_left: None,
         leaves_sha256: stored.leaves_sha256,
         parent: stored.parent,

@@ -7,7 +7,7 @@ use crate::job_files::read_chunk;
 use crate::upload::JobUpload;
 use bytes::Bytes;
 use platform::entropy::random_bytes;
-use shared::api::jobs::JobSubmitted;
+use shared::api::jobs::{JobSubmitted, Priority};
 use shared::api::standing_jobs::StandingJobPosted;
 use shared::guest::files::JobFiles;
 use shared::ids::{JobId, JobNonce, SourceId};
@@ -34,6 +34,8 @@ pub struct Submission {
     pub input: SubmissionInput,
     /// Title for people, as plain text.
     pub title: String,
+    /// Its priority among the jobs of its key, if one was chosen.
+    pub priority: Option<Priority>,
 }
 
 impl Submission {
@@ -53,8 +55,9 @@ impl Submission {
     ) -> Result<StandingJobPosted, SubmitError> {
         let (title, common) = (self.title.clone(), self.signed_common());
         let read = |index| read_for_upload(self.files.clone(), index);
+        let (priority, common) = (self.priority, common.as_deref());
         client
-            .post_standing_with_files(standing, title, common.as_deref(), read, on_uploaded)
+            .post_standing_with_files(standing, title, priority, common, read, on_uploaded)
             .await
     }
 }
@@ -118,6 +121,7 @@ impl PreparedJob {
             files,
             input,
             title,
+            priority,
             ..
         } = submission;
         let leaves = match &input {
@@ -138,7 +142,7 @@ impl PreparedJob {
         let job = request.job(nonce, key, tasks);
         let upload = JobUpload::sign(client, job, leaves, title, common).await?;
         Ok(Self {
-            upload,
+            upload: upload.with_priority(priority),
             files,
             input,
         })

@@ -2,7 +2,7 @@
 
 use crate::collection::{Collection, Host, Received};
 use crate::error::ClientError;
-use shared::api::jobs::{JobState, JobView, TaskCounts, TaskResult};
+use shared::api::jobs::{JobState, JobView, Priority, TaskCounts, TaskResult};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, UnixMs};
 use shared::ledger::fixture::{add_votes, cert, chain, id_of, job, job_entry};
@@ -81,6 +81,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         kept_until_ms: None,
         outputs_expired: false,
         inputs_shared: false,
+        priority: Priority::Normal,
         seconds_left: None,
         job: job_entry(&job),
         leaves_sha256: None,

@@ -171,8 +171,9 @@ impl Renewal {
             Some(common) => Some(common.clone()),
             None => self.common_of_newest_run(client).await,
         };
+        let priority = self.view.priority.unless_normal();
         let mut posted = client
-            .post_standing(&standing, title, common.as_deref())
+            .post_standing(&standing, title, priority, common.as_deref())
             .await?;
         let (new, old) = (posted.standing_id, self.view.standing_id);
         posted.replaces = posted.replaces.filter(|id| *id != old);

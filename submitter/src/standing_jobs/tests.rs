@@ -52,7 +52,7 @@ fn the_common_file_is_uploaded_only_if_it_is_missing() {
         at_once(async {
             let client = client(answers).await;
             let posted = client
-                .post_standing(&standing, String::new(), Some(COMMON))
+                .post_standing(&standing, String::new(), None, Some(COMMON))
                 .await;
             assert_eq!(posted.unwrap().standing_id, standing.id(chain()));
             assert_eq!(client.transport().asked.borrow()[1..], expected);
@@ -89,7 +89,14 @@ fn only_missing_chunks_of_files_are_read_and_each_must_be_unchanged() {
             assert_eq!(chunk, 1);
             std::future::ready(Ok(on_disk.to_vec()))
         };
-        at_once(client.post_standing_with_files(&standing, String::new(), Some(&list), read, drop))
+        at_once(client.post_standing_with_files(
+            &standing,
+            String::new(),
+            None,
+            Some(&list),
+            read,
+            drop,
+        ))
     };
     post(b"new").unwrap();
     assert!(matches!(post(b"old"), Err(SubmitError::FilesChanged)));
@@ -101,7 +108,9 @@ fn a_common_file_that_the_coordinator_has_lost_must_be_given_again() {
     for common in [None, Some(&b"another file"[..])] {
         at_once(async {
             let client = client([posted(&standing, Some(standing.job.common_sha256))]).await;
-            let refused = client.post_standing(&standing, String::new(), common).await;
+            let refused = client
+                .post_standing(&standing, String::new(), None, common)
+                .await;
             assert!(matches!(refused, Err(SubmitError::CommonGone)));
         });
     }
@@ -112,7 +121,7 @@ fn a_coordinator_of_an_older_release_gets_no_standing_job() {
     at_once(async {
         let client = Client::open(Scripted::new([])).await.unwrap();
         let refused = client
-            .post_standing(&standing_job(), String::new(), None)
+            .post_standing(&standing_job(), String::new(), None, None)
             .await;
         assert!(matches!(refused, Err(SubmitError::NoStandingJobs)));
         assert_eq!(client.transport().asked.borrow().len(), 1, "the status");
@@ -127,7 +136,9 @@ fn a_standing_job_is_checked_before_it_is_sent() {
             runs: 0,
             ..standing_job()
         };
-        let refused = client.post_standing(&endless, String::new(), None).await;
+        let refused = client
+            .post_standing(&endless, String::new(), None, None)
+            .await;
         assert!(matches!(refused, Err(SubmitError::Job(_))));
         assert_eq!(client.transport().asked.borrow().len(), 1, "the status");
     });

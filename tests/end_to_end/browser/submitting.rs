@@ -106,6 +106,10 @@ fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
     cluster.until("the job is open", |cluster| {
         (open(cluster) == Some(1)).then_some(())
     });
+    browser.until_text("#priority-now", "normal priority");
+    browser.choose("#priority", "High");
+    browser.click("#set-priority");
+    browser.until_text("#priority-now", "high priority");
     browser.click("#cancel");
     browser.until_text("[role=alertdialog]", "Cancel this job?");
     browser.click("#cancel-no");

@@ -1,5 +1,6 @@
 //! Sources and standing jobs as a coordinator shows them.
 
+use shared::api::jobs::Priority;
 use shared::api::sources::{SourceView, VersionView};
 use shared::api::standing_jobs::{StandingJobState, StandingJobView};
 use shared::ids::{ChainId, Digest, UnixMs};
@@ -65,6 +66,7 @@ pub(crate) fn standing_view(signed: &SignedStandingJob) -> StandingJobView {
         most_runs: standing.runs,
         until_ms: standing.until_ms,
         created_at_ms: UnixMs(0),
+        priority: Priority::Normal,
         newest_runs: Vec::new(),
         standing: signed.encode(),
     }

@@ -1,6 +1,6 @@
 //! A finished job, signed correctly with keys of the test: two tasks, trust 3, two votes each.
 
-use shared::api::jobs::{JobState, JobView, TaskCounts, TaskResult};
+use shared::api::jobs::{JobState, JobView, Priority, TaskCounts, TaskResult};
 use shared::api::programs::ProgramView;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
@@ -128,6 +128,7 @@ impl SignedWork {
             kept_until_ms: None,
             outputs_expired: false,
             inputs_shared: false,
+            priority: Priority::Normal,
             parent: None,
             subsets: Vec::new(),
             reuse: None,

@@ -212,6 +212,7 @@ async fn jobs_of_stranger(
             job: job.sign(client.chain, key).unwrap().encode(),
             leaves: encode_list(&leaves),
             title: String::new(),
+            priority: None,
         };
         ask(key, Method::POST, "jobs")
             .json(&body)

@@ -201,6 +201,7 @@ impl Computation {
             job: entry.clone(),
             leaves: Vec::new(),
             title: String::new(),
+            priority: None,
         };
         let _: JobSubmitted = user.post("jobs", &posted).await.ok();
         let record = until_complete(server, id).await;

@@ -6,7 +6,7 @@ use coordinator::store::{
     Commit, Decided, Lease, NewDecision, NewJob, OutputPlace, Store, StoreTarget,
 };
 use platform::clock::Clock;
-use shared::api::jobs::WaitingReason;
+use shared::api::jobs::{Priority, WaitingReason};
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::leaf::{RangeInput, input_root};
@@ -49,6 +49,7 @@ async fn decided(store: &Store, lease: &Lease, clock: &Clock) -> JobId {
         created_at_ms: now,
         deadline_ms: now.plus(3_600_000),
         lasts_ms: None,
+        priority: Priority::Normal,
     };
     store.job_add(&new, &[]).await.expect("the store answers");
     store

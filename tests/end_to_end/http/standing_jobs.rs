@@ -72,6 +72,7 @@ pub(super) fn body(user: &TestUser, standing: &StandingJob) -> PostStandingJob {
     PostStandingJob {
         standing: signed,
         title: "a standing job of a test".to_owned(),
+        priority: None,
     }
 }
 
@@ -348,6 +349,7 @@ async fn no_client_posts_a_run_or_what_is_published_for_a_standing_job() {
         job: run.encode(server.chain),
         leaves: Vec::new(),
         title: String::new(),
+        priority: None,
     };
     let problem = bob.post("jobs", &body).await.problem();
     assert_eq!(problem.code, ProblemCode::JobInvalid);

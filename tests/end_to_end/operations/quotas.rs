@@ -1,8 +1,8 @@
-//! Fair use: quotas, pauses, revoked keys and a full disk.
+//! Fair use: quotas, pauses, priorities, revoked keys and a full disk.
 
 use super::{LARGE, deleted, words};
 use serde_json::json;
-use shared::api::jobs::{Hold, JobState, WaitingReason};
+use shared::api::jobs::{Hold, JobState, Priority, WaitingReason};
 use tests::cluster::Cluster;
 use tests::small_disk::SmallDisk;
 
@@ -103,6 +103,19 @@ fn a_paused_job_begins_nothing_also_after_a_restart_while_others_go_on() {
     let _ = cluster.run_as_admin(&["job", "resume", &job]).ended(0);
     cluster.assert_wordcount(&job);
     let _ = cluster.run(&["job", "pause", &job]).ended(5);
+}
+
+#[test]
+fn a_priority_is_chosen_with_the_job_and_a_later_one_holds_after_a_restart() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.text_file(100);
+    let job = cluster.count_words("lines:1KiB", &["--priority", "low"]);
+    assert_eq!(cluster.job(&job).priority, Priority::Low);
+    let _ = cluster.run(&["job", "priority", &job, "urgent"]).ended(2);
+    let _ = cluster.run(&["job", "priority", &job, "high"]).ended(0);
+    cluster.kill_server();
+    cluster.start_server();
+    assert_eq!(cluster.job(&job).priority, Priority::High);
 }
 
 #[test]

@@ -4,6 +4,7 @@ use coordinator::store::{
     BlobRole, BlobUse, Commit, Decided, JobAdded, JobClosed, JobEnd, JobRecord, Lease, NewDecision,
     NewJob, OutputPlace, ProgramRecord, Store, StoreError, StoreTarget, Stored,
 };
+use shared::api::jobs::Priority;
 use shared::ids::{Digest, JobId, NodeKey, Signature, SubmitterKey, UnixMs};
 use shared::ledger::entry::withdraw::{SignedWithdraw, Withdraw};
 use shared::program::Prog;
@@ -181,6 +182,7 @@ pub(crate) fn job(submitter_key: SubmitterKey, name: &str, task_count: u32) -> N
         created_at_ms: NOW,
         deadline_ms: NOW.plus(30 * DAY),
         lasts_ms: None,
+        priority: Priority::Normal,
     }
 }
 

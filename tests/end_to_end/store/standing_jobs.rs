@@ -6,6 +6,7 @@ use coordinator::store::{
     Dropped, EntryKind, GrantAdded, JobAdded, NewJob, NewStandingJob, NewVersion, PublishedRun,
     SourceAdded, StandingJobRecord, StandingJobStage, WhichStandingJobs,
 };
+use shared::api::jobs::Priority;
 use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, StandingJobId};
@@ -27,6 +28,7 @@ fn new_standing(standing: &StandingJob) -> NewStandingJob {
         publishes: Some("counts".to_owned()),
         version: 0,
         created_at_ms: NOW,
+        priority: Priority::Normal,
     }
 }
 

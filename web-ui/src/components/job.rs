@@ -20,6 +20,7 @@ pub(crate) mod known;
 pub(crate) mod notify;
 pub(crate) mod other_key;
 pub(crate) mod preview;
+pub(crate) mod priority;
 pub(crate) mod progress;
 mod proof;
 pub(crate) mod receipt;

@@ -16,7 +16,7 @@ use crate::submitter::prepare::limit_args;
 use crate::transport::FetchTransport;
 use gloo_timers::future::TimeoutFuture;
 use shared::api::deletions::Target;
-use shared::api::jobs::CancelJob;
+use shared::api::jobs::{CancelJob, Priority};
 use shared::api::public::ShareJob;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
@@ -257,6 +257,13 @@ impl JobPage {
         Ok(())
     }
 
+    pub(super) async fn set_priority(&self, priority: Priority) -> Result<(), PageError> {
+        let (open, api) = (self.open_job()?, self.account.api().await?);
+        api.set_priority(open.id, priority).await?;
+        open.changed(None);
+        Ok(())
+    }
+
     /// Runs the failed tasks of the open job again, as a new job. The page shows it at once.
     pub(super) async fn rerun(&self, limits: &LimitsDraft) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.account.api().await?);
@@ -345,6 +352,7 @@ async fn rerun_tasks(
         trust: job.trust,
         policy: job.policy.clone(),
         title: api.job(parent.id()).await?.title,
+        priority: None,
     };
     rerun(api, parent, tasks, options).await?;
     Ok(())

@@ -52,6 +52,11 @@ def make_parser() -> argparse.ArgumentParser:
     add("--wheels", metavar="DIR|URL", help="where the wheels of native packages are")
     add("--trust", type=int, metavar="K", help="volunteers for each task (default: 3)")
     add(
+        "--priority",
+        choices=["low", "normal", "high"],
+        help="which of your jobs get volunteers first (default: normal)",
+    )
+    add(
         "--limit",
         dest="limits",
         type=limit,

@@ -19,7 +19,7 @@ from . import _progress, _windows
 from ._answers import Call
 from ._batch import Batch, History, Settings
 from ._errors import Error
-from ._job import Job, Server
+from ._job import Job, Priority, Server
 from ._outputs import Outputs
 from ._pickling import Outdated
 
@@ -117,6 +117,8 @@ class Executor(concurrent.futures.Executor):
         files: Files and folders that functions can read under the same paths.
         outputs: Folders. What functions write there appears on this machine.
         trust: Volunteers for each task: odd, 3 to 15.
+        priority: `"low"`, `"normal"` or `"high"`. Among the jobs of your key, those of
+            a higher priority get volunteers first.
         limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
         seed: Changes all random numbers.
         fresh: Whether to compute again what earlier jobs have computed.
@@ -141,6 +143,7 @@ class Executor(concurrent.futures.Executor):
         files: Iterable[PathLike] = (),
         outputs: Iterable[PathLike] = (),
         trust: int = 3,
+        priority: Priority | None = None,
         limits: Mapping[str, object] | None = None,
         seed: int = 0,
         fresh: bool = False,
@@ -170,6 +173,7 @@ class Executor(concurrent.futures.Executor):
             Server(tuple(flags), _progress.is_wanted(progress)),
             tuple(
                 flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
+                + flags_of(priority=priority)
             ),
             tuple(map(requirement_of, several(packages))),
             absolute(requirements),

@@ -22,6 +22,8 @@ from ._outputs import Outputs
 if TYPE_CHECKING:
     from tqdm import tqdm
 
+Priority = Literal["low", "normal", "high"]
+
 # Folder of the files with the calls. Their tasks have the same names.
 CALLS = "manyhands/calls"
 # What the command line is busy with, or why a job waits.
@@ -81,6 +83,10 @@ class Job:
 
     def cancel(self) -> None:
         self._server.command(["job", "cancel", "--", self.id]).answer()
+
+    def set_priority(self, priority: Priority) -> None:
+        """Changes which of your jobs get volunteers first."""
+        self._server.command(["job", "priority", "--", self.id, priority]).answer()
 
     def result(self) -> bytes:
         """Waits for the job, and returns its verified result. Ctrl-C ends only the wait."""

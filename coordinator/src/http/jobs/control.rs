@@ -1,15 +1,16 @@
 //! Cancels a job (`POST jobs/{id}/cancel`), with the submitter's signature or as an admin. Pauses
-//! and resumes it (`POST jobs/{id}/pause`), for its submitter and for admins.
+//! and resumes it (`POST jobs/{id}/pause`) and changes its priority (`POST jobs/{id}/priority`),
+//! for its submitter and for admins.
 
 use super::super::auth::Caller;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
 use super::view::view;
-use crate::store::JobEnd;
+use crate::store::{JobEnd, JobRecord};
 use axum::Json;
 use axum::extract::State;
-use shared::api::jobs::{CancelJob, Hold, JobView, PauseJob};
+use shared::api::jobs::{CancelJob, Hold, JobView, PauseJob, SetPriority};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
 use shared::ids::{JobId, SubmitterKey};
@@ -52,8 +53,7 @@ pub(in super::super) async fn cancel(
     let now = api.clock.now();
     let closed = api.store.job_close(&api.lease, id, &end, None, now).await?;
     if closed.is_none() {
-        let detail = "the job has ended already, or its end is being stored";
-        return Err(ApiError::new(ProblemCode::JobEnded, detail));
+        return Err(has_ended());
     }
     api.audit(&caller.name(), "job.cancel", &id.to_string())
         .await?;
@@ -113,25 +113,18 @@ pub(in super::super) async fn pause(
     Path(id): Path<JobId>,
     Posted { caller, body }: Posted<PauseJob>,
 ) -> Result<Json<JobView>, ApiError> {
-    let own = async || {
-        let record = api.store.job_get(id).await?;
-        let record = record.filter(|record| caller.may_see(record.job.submitter_key));
-        record.ok_or_else(|| ApiError::not_found("job"))
-    };
-    own().await?;
+    controlled_job(&api, &caller, id).await?;
     caller.change_once(&api).await?;
     let is_admin = matches!(caller, Caller::Token(_));
-    // The hub must hear of two changes in the order in which they were stored.
-    let pausing = api.pausing.lock().await;
+    let pausing = api.job_control.lock().await;
     let is_changed = api.store.job_pause(id, body.paused, is_admin).await?;
-    let record = own().await?;
+    let record = controlled_job(&api, &caller, id).await?;
     if !is_changed {
         return Err(if record.paused == Some(Hold::PausedByAdmin) && !is_admin {
             let detail = "an admin has paused this job, and only an admin can resume it";
             ApiError::new(ProblemCode::Forbidden, detail)
         } else {
-            let detail = "the job has ended already, or its end is being stored";
-            ApiError::new(ProblemCode::JobEnded, detail)
+            has_ended()
         });
     }
     api.hub.pause(id, record.paused).await?;
@@ -143,4 +136,51 @@ pub(in super::super) async fn pause(
     };
     api.audit(&caller.name(), action, &id.to_string()).await?;
     Ok(Json(view(&api, record).await?))
+}
+
+impl PostedBody for SetPriority {
+    const SCOPE: Scope = Scope::Admin;
+    const MAX_BYTES: usize = 4096;
+    /// It only orders jobs that the key was allowed to post.
+    const IS_POSTING: bool = false;
+}
+
+/// Changes the priority of a job.
+///
+/// A volunteer that gets a task of this key gets one of the highest priority that it can run. Tasks
+/// that are running continue. The key's share of the volunteers does not change.
+#[utoipa::path(post, path = "/api/v1/jobs/{id}/priority", tag = "jobs", params(("id" = JobId, Path)), request_body = SetPriority,
+    security(("signature" = []), ("token" = ["admin"])), responses(
+    (status = 200, body = JobView), (status = 403, body = Problem), (status = 404, body = Problem),
+    (status = 409, body = Problem),
+))]
+pub(in super::super) async fn set_priority(
+    State(api): State<Arc<Api>>,
+    Path(id): Path<JobId>,
+    Posted { caller, body }: Posted<SetPriority>,
+) -> Result<Json<JobView>, ApiError> {
+    controlled_job(&api, &caller, id).await?;
+    caller.change_once(&api).await?;
+    let changing = api.job_control.lock().await;
+    if !api.store.job_set_priority(id, body.priority).await? {
+        return Err(has_ended());
+    }
+    api.hub.set_priority(id, body.priority).await?;
+    drop(changing);
+    let detail = format!("{id} {}", body.priority.as_str());
+    api.audit(&caller.name(), "job.priority", &detail).await?;
+    let record = controlled_job(&api, &caller, id).await?;
+    Ok(Json(view(&api, record).await?))
+}
+
+/// The job, if the caller is its submitter or has the token that the route requires.
+async fn controlled_job(api: &Api, caller: &Caller, id: JobId) -> Result<JobRecord, ApiError> {
+    let record = api.store.job_get(id).await?;
+    let record = record.filter(|record| caller.may_see(record.job.submitter_key));
+    record.ok_or_else(|| ApiError::not_found("job"))
+}
+
+fn has_ended() -> ApiError {
+    let detail = "the job has ended already, or its end is being stored";
+    ApiError::new(ProblemCode::JobEnded, detail)
 }

@@ -10,8 +10,9 @@ use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};
 use super::subset::{ParentInputs, check_subset};
 use crate::store::{BlobRole, BlobUse, NewJob, ProgramRecord};
+use shared::api::jobs::Priority;
 use shared::api::problem::ProblemCode;
-use shared::ids::{Digest, SourceId, UnixMs};
+use shared::ids::{Digest, JobId, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{DEFAULT_DEADLINE_MS, Job, ReuseMode, SignedJob};
 use shared::ledger::feature;
@@ -24,6 +25,7 @@ pub(in super::super) async fn record_signed(
     api: &Api,
     signed: &SignedJob,
     title: String,
+    priority: Option<Priority>,
     leaves: &CheckedLeaves,
     list: &[u8],
 ) -> Result<(), ApiError> {
@@ -39,6 +41,10 @@ pub(in super::super) async fn record_signed(
         CheckedLeaves::Chunks(_) | CheckedLeaves::Range => (None, ParentInputs::default()),
     };
     let program = offered_program(api, job).await?;
+    let priority = match priority {
+        Some(chosen) => chosen,
+        None => default_priority(api, parent).await?,
+    };
     let inputs = match leaves {
         CheckedLeaves::Chunks(chunks) => chunks.as_slice(),
         CheckedLeaves::Range | CheckedLeaves::Subset { .. } | CheckedLeaves::Source(_) => &[],
@@ -81,9 +87,19 @@ pub(in super::super) async fn record_signed(
             now.plus(DEFAULT_DEADLINE_MS)
         },
         lasts_ms: (!has_deadline).then_some(DEFAULT_DEADLINE_MS),
+        priority,
     };
     api.store.job_add(&new, &blobs).await?;
     Ok(())
+}
+
+/// A job that runs tasks of a `parent` again has its priority.
+async fn default_priority(api: &Api, parent: Option<JobId>) -> Result<Priority, ApiError> {
+    let Some(parent) = parent else {
+        return Ok(Priority::Normal);
+    };
+    let record = api.store.job_get(parent).await?;
+    Ok(record.map_or(Priority::Normal, |record| record.job.priority))
 }
 
 /// The program of a job. Fails unless it takes new jobs and the job fits its manifest.

@@ -45,7 +45,8 @@ pub(in super::super) async fn submit(
     let Checked { signed, leaves } = checked;
     let id = signed.id();
     if api.store.job_get(id).await?.is_none() {
-        record_signed(&api, &signed, body.title, &leaves, &body.leaves).await?;
+        let (title, priority) = (body.title, body.priority);
+        record_signed(&api, &signed, title, priority, &leaves, &body.leaves).await?;
     }
     Ok(Json(answer(&api, id).await?))
 }

@@ -117,6 +117,7 @@ async fn view_with(
         answers,
         trust: job.trust,
         policy: job.policy.to_string(),
+        priority: record.job.priority,
         limits: job.limits,
         votes: record.votes,
         dissent: record.dissent,

@@ -43,8 +43,9 @@ impl Admission for Api {
     ) -> Result<(), ApiError> {
         check_submitter(self, run.job().submitter_key).await?;
         check_limits(run.job(), &self.config.limits)?;
-        let title = of.posted.title.clone();
-        record_signed(self, run, title, &CheckedLeaves::Source(version), &[]).await
+        let (title, priority) = (of.posted.title.clone(), Some(of.posted.priority));
+        let leaves = CheckedLeaves::Source(version);
+        record_signed(self, run, title, priority, &leaves, &[]).await
     }
 
     async fn start_run(&self, run: JobId) -> Result<(), ApiError> {

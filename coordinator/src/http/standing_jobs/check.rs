@@ -10,6 +10,7 @@ use super::super::{Api, ApiError};
 use super::cycle::{Step, cycle};
 use crate::standing_jobs::writer::{repeated_conflict, taken_down_by_admin};
 use crate::store::{NewStandingJob, StandingJobRecord, VersionRecord, WhichSource};
+use shared::api::jobs::Priority;
 use shared::api::problem::ProblemCode;
 use shared::api::status::Submitters;
 use shared::ids::{SubmitterKey, UnixMs};
@@ -30,6 +31,7 @@ pub(super) async fn check(
     api: &Api,
     signed: &SignedStandingJob,
     title: String,
+    priority: Priority,
 ) -> Result<NewStandingJob, ApiError> {
     let standing = signed.standing_job();
     let key = standing.submitter_key();
@@ -76,6 +78,7 @@ pub(super) async fn check(
         publishes: standing.publishes.as_ref().map(|one| one.name.clone()),
         version: first.source.version.saturating_sub(1),
         created_at_ms: api.clock.now(),
+        priority,
     })
 }
 

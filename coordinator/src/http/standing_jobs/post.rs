@@ -40,7 +40,8 @@ pub(in super::super) async fn post(
     let signed = decode(&api, &caller, &body.standing)?;
     let standing_id = signed.id();
     if api.store.standing_get(standing_id).await?.is_none() {
-        let standing = check(&api, &signed, body.title).await?;
+        let priority = body.priority.unwrap_or_default();
+        let standing = check(&api, &signed, body.title, priority).await?;
         api.store.standing_add(&standing).await?;
     }
     let (missing, replaces) = match api.store.standing_get(standing_id).await? {

@@ -64,6 +64,7 @@ pub(in super::super) async fn view(
         most_runs: signed.standing_job().runs,
         until_ms: signed.standing_job().until_ms,
         created_at_ms: posted.created_at_ms,
+        priority: posted.priority,
         newest_runs,
         standing: posted.signed,
     })
@@ -131,6 +132,7 @@ mod tests {
     use super::*;
     use crate::store::fixture::job;
     use crate::store::{JobStage, NewStandingJob, PublishedRun};
+    use shared::api::jobs::Priority;
     use shared::ids::{Digest, StandingJobId};
     use shared::ledger::fixture::BEGAN;
 
@@ -147,6 +149,7 @@ mod tests {
                 publishes: Some("counts".to_owned()),
                 version: 0,
                 created_at_ms: BEGAN,
+                priority: Priority::Normal,
             },
             num: 1,
             stage: StandingJobStage::Open,

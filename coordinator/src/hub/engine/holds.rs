@@ -38,7 +38,7 @@ impl Engine {
     pub(super) fn on_holds(&mut self, keys: HashMap<SubmitterKey, Hold>, is_disk_full: bool) {
         if self.holds.keys != keys || self.holds.is_disk_full != is_disk_full {
             (self.holds.keys, self.holds.is_disk_full) = (keys, is_disk_full);
-            for job in self.jobs.keys().copied().collect::<Vec<_>>() {
+            for job in self.scheduler.jobs_by_priority() {
                 self.apply_hold(job);
             }
         }

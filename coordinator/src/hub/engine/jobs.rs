@@ -11,7 +11,7 @@ use crate::hub::referee_run::time_limit;
 use crate::scheduler::{Event, JobPlan};
 use crate::store::{Committed, ContradictionRecord, JobEnd, TaskLogRecord};
 use server::outage;
-use shared::api::jobs::JobReason;
+use shared::api::jobs::{JobReason, Priority};
 use shared::ids::{JobId, SeatNonce, UnixMs};
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{HashMap, HashSet};
@@ -106,6 +106,7 @@ impl Engine {
             return;
         }
         self.loading.remove(&id);
+        let newer_priority = self.newer_priorities.remove(&id);
         let Some(loaded) = loaded else {
             return;
         };
@@ -116,6 +117,7 @@ impl Engine {
             failed,
             created_at_ms,
             deadline_ms,
+            priority,
         } = loaded;
         let now = self.hub.clock.now();
         let plan = JobPlan::new(id, &context.job, decided).with_failed(failed);
@@ -140,9 +142,20 @@ impl Engine {
             },
         );
         self.event(Event::JobAddedWithNeeds(plan, needs));
+        self.on_priority(id, newer_priority.unwrap_or(priority));
         // It may have taken results of earlier jobs.
         self.wake(id);
         self.complete_if_done(id);
+    }
+
+    /// Applies a priority that is in the store. A job that is loaded later reads it from there.
+    pub(super) fn on_priority(&mut self, job: JobId, priority: Priority) {
+        let current = self.scheduler.priority(job);
+        if self.loading.contains_key(&job) {
+            self.newer_priorities.insert(job, priority);
+        } else if current.is_some_and(|current| current != priority) {
+            self.event(Event::JobPrioritised { job, priority });
+        }
     }
 
     /// Handles a committed batch. Its decisions may be reported from now on.

@@ -6,7 +6,7 @@ use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, repu
 use crate::scheduler::{Event, NodeId, Scheduler};
 use crate::scheduler::{NeededFiles, Needs};
 use crate::store::{Dropped, NodeRow, Store, Stored};
-use shared::api::jobs::{Hold, TaskCounts, TaskView, WaitingReason};
+use shared::api::jobs::{Hold, Priority, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
 use shared::api::nodes::{Supply, SupplyQuery};
 use shared::api::programs::ProgramSpeed;
@@ -64,6 +64,12 @@ impl Hub {
     /// Call this after a job was paused or resumed in the store.
     pub async fn pause(&self, job: JobId, paused: Option<Hold>) -> Result<(), HubStopped> {
         self.tell(move |engine| engine.on_pause(job, paused)).await
+    }
+
+    /// Call this after the priority of a job was changed in the store.
+    pub async fn set_priority(&self, job: JobId, priority: Priority) -> Result<(), HubStopped> {
+        self.tell(move |engine| engine.on_priority(job, priority))
+            .await
     }
 
     /// Holds the jobs of these keys back, or all jobs, in place of the last such call.

@@ -7,7 +7,7 @@ use crate::hub::load::LoadedJob;
 use crate::hub::reputation_record;
 use crate::store::ContradictionRecord;
 use crate::store::fixture::TestStore;
-use shared::api::jobs::{Computed, ReuseView};
+use shared::api::jobs::{Computed, Priority, ReuseView};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, NodeKey};
 use shared::job::{NotReused, ReuseMode};
@@ -135,6 +135,7 @@ async fn an_outdated_state_of_a_job_is_not_taken_up() {
         failed: 0,
         created_at_ms: BEGAN,
         deadline_ms: BEGAN.plus(DAY_MS),
+        priority: Priority::Normal,
     };
     let is_taken_up = world.ask(move |engine| {
         engine.drop_job(id);
@@ -146,6 +147,34 @@ async fn an_outdated_state_of_a_job_is_not_taken_up() {
     world.join(1..=3).await;
     world.ended(id).await;
     assert_eq!(world.runs(id).len(), 20);
+}
+
+#[tokio::test]
+async fn a_priority_holds_after_a_restart_and_can_change_while_the_job_is_loaded() {
+    let store = TestStore::new().await;
+    let job = sharing(1, 0, 20, ReuseMode::Fresh);
+    let id = id_of(&job);
+    submit(&store, &job, "").await;
+    store_queue(&store.store, &store.lease).await.unwrap();
+    let is_set = store.store.job_set_priority(id, Priority::Low).await;
+    assert!(is_set.unwrap());
+
+    let world = World::on(store).await;
+    let scheduled = async || {
+        world.begun(id).await;
+        world.ask(move |engine| engine.scheduler.priority(id)).await
+    };
+    assert_eq!(scheduled().await, Some(Priority::Low));
+    let changing = world.ask(move |engine| engine.on_priority(id, Priority::Normal));
+    changing.await;
+    assert_eq!(scheduled().await, Some(Priority::Normal));
+    let reloading = world.ask(move |engine| {
+        engine.drop_job(id);
+        engine.load_job(id);
+        engine.on_priority(id, Priority::High);
+    });
+    reloading.await;
+    assert_eq!(scheduled().await, Some(Priority::High));
 }
 
 async fn wrong_votes(world: &World, key: NodeKey) -> u32 {

@@ -11,7 +11,7 @@ use crate::scheduler::draw::Draw;
 use crate::scheduler::nodes::{Runs, Speed};
 use crate::scheduler::seats::Leavers;
 use rustc_hash::FxHashMap;
-use shared::api::jobs::{Hold, TaskCounts, WaitingReason};
+use shared::api::jobs::{Hold, Priority, TaskCounts, WaitingReason};
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
 use shared::job::Policy;
 use shared::vote::outcome::Status;
@@ -30,6 +30,8 @@ pub(crate) struct Job {
     pub(crate) submitter_key: SubmitterKey,
     /// Its number in [`super::turns::Turns`].
     pub(crate) submitter: usize,
+    /// Change it with [`super::table::Jobs::set_priority`].
+    pub(crate) priority: Priority,
     pub(crate) trust: u8,
     pub(crate) policy: Policy,
     pub(crate) module_sha256: Digest,
@@ -107,6 +109,7 @@ impl Job {
             id: plan.id,
             submitter_key: plan.submitter_key,
             submitter,
+            priority: Priority::Normal,
             trust: plan.trust,
             policy: plan.policy,
             module_sha256: plan.module_sha256,

@@ -7,9 +7,11 @@ use super::job::Job;
 use super::needs::Needs;
 use super::plan::JobPlan;
 use super::task::Task;
-use super::turns::{Turn, Turns};
+use super::turns::{Offer, Turn, Turns};
+use shared::api::jobs::Priority;
 use shared::ids::JobId;
 use slab::Slab;
+use std::cmp::Reverse;
 use std::collections::HashMap;
 
 #[derive(Debug, Default)]
@@ -103,13 +105,46 @@ impl Jobs {
 
     /// Adds a job to the turns if it has something to assign.
     pub(crate) fn enlist(&mut self, at: usize) {
-        if let Some(job) = self.slab.get_mut(at)
-            && !job.enlisted
-            && job.has_work()
-        {
+        let Some(job) = self.slab.get_mut(at) else {
+            return;
+        };
+        if !job.enlisted && job.has_work() {
             job.enlisted = true;
-            self.turns.enlist(job.submitter, at);
+            self.turns.enlist(job.submitter, at, job.priority);
         }
+        if !job.shadows.is_empty() {
+            self.turns.note_shadow(job.submitter, at);
+        }
+    }
+
+    /// Changes which of a submitter's jobs get its turns. Seats that are assigned stay so.
+    pub(crate) fn set_priority(&mut self, id: JobId, priority: Priority) {
+        if let Some(at) = self.find(id)
+            && let Some(job) = self.slab.get_mut(at)
+            && job.priority != priority
+        {
+            job.priority = priority;
+            if job.enlisted {
+                self.turns.set_priority(job.submitter, at, priority);
+            }
+        }
+    }
+
+    /// The jobs at these indexes, in the order in which to release them: the first one takes all
+    /// free nodes. The jobs of each submitter are sorted by priority, within the positions that
+    /// they have. So no submitter moves ahead of another.
+    pub(crate) fn by_priority(&self, places: impl Iterator<Item = usize>) -> Vec<usize> {
+        let jobs: Vec<(usize, &Job)> = places.filter_map(|at| Some((at, self.get(at)?))).collect();
+        let mut sorted: Vec<_> = jobs.iter().collect();
+        sorted.sort_by_key(|(_, job)| (job.submitter, Reverse(job.priority)));
+        let mut positions: Vec<_> = jobs.iter().enumerate().collect();
+        positions.sort_by_key(|(_, (_, job))| job.submitter);
+        let order = positions.into_iter().zip(sorted);
+        let mut order: Vec<(usize, usize)> = order
+            .map(|((position, _), (at, _))| (position, *at))
+            .collect();
+        order.sort_unstable();
+        order.into_iter().map(|(_, at)| at).collect()
     }
 
     /// Whether no job has anything to assign.
@@ -118,18 +153,20 @@ impl Jobs {
     }
 
     /// Offers the turn to one job after another until one takes it. A job that answers
-    /// [`Turn::NoWork`] leaves the turns until it is enlisted again.
+    /// [`Offer::AnySeat`] with [`Turn::NoWork`] leaves the turns until it is enlisted again.
     pub(crate) fn offer_turn<T>(
         &mut self,
-        mut visit: impl FnMut(usize, &mut Job) -> Turn<T>,
+        mut visit: impl FnMut(usize, &mut Job, Offer) -> Turn<T>,
     ) -> Option<T> {
         let slab = &mut self.slab;
-        self.turns.offer(|at| {
+        self.turns.offer(|at, offer| {
             let Some(job) = slab.get_mut(at) else {
                 return Turn::NoWork;
             };
-            let turn = visit(at, job);
-            job.enlisted = !matches!(turn, Turn::NoWork);
+            let turn = visit(at, job, offer);
+            if offer == Offer::AnySeat {
+                job.enlisted = !matches!(turn, Turn::NoWork);
+            }
             turn
         })
     }

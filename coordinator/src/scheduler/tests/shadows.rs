@@ -2,9 +2,11 @@
 
 use super::world::{JOB, World, accepted, job, key, lie, node, truth};
 use crate::scheduler::{
-    Defences, Effect, JobPlan, Network, NodeFact, NodeId, NodeInfo, Reputation, SchedulerConfig,
-    SeatRef, Source,
+    Defences, Effect, Event, JobPlan, Network, NodeFact, NodeId, NodeInfo, Reputation,
+    SchedulerConfig, SeatRef, Source,
 };
+use shared::api::jobs::Priority;
+use shared::ids::JobId;
 use shared::job::Policy;
 use shared::volunteer::protocol::Settlement;
 use std::collections::{BTreeMap, BTreeSet};
@@ -404,4 +406,26 @@ fn seat_task_and_progress_do_not_tell_a_node_that_it_has_a_shadow_seat() {
     println!("recognised: {copies:?} %, and {late:?} % if all come after the votes");
     assert!(copies.iter().all(|share| *share <= 3));
     assert!(late.iter().all(|share| *share >= 30));
+}
+
+#[test]
+fn a_shadow_seat_does_not_wait_behind_a_job_of_a_higher_priority() {
+    let mut world = shadowed();
+    let busy = (1..=2).map(|number| NodeInfo {
+        slots: 6,
+        ..node(number)
+    });
+    world.join(busy, 6);
+    world.submit(job(6));
+    world.join([node(3)], 0);
+    let (id, priority) = (JobId([2; 32]), Priority::High);
+    world.submit(JobPlan { id, ..job(100) });
+    world.tell(Event::JobPrioritised { job: id, priority });
+    for voter in voters(&world) {
+        world.vote(voter, truth());
+    }
+    assert!(world.decisions().is_empty() && shadows(&world).is_empty());
+    world.slots(NodeId(3), 1);
+    let (holder, seat) = shadows(&world)[0];
+    assert_eq!((holder, seat.job, seat.task), (NodeId(3), JOB, 0));
 }

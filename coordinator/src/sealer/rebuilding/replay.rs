@@ -15,7 +15,7 @@ use crate::store::{
     WhichSource,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
-use shared::api::jobs::JobReason;
+use shared::api::jobs::{JobReason, Priority};
 use shared::api::nodes::NodeRecord;
 use shared::api::standing_jobs::StandingJobEnd;
 use shared::ids::{Digest, LeaderKey, SourceId, UnixMs};
@@ -187,6 +187,7 @@ impl Rebuilding {
                 job.deadline_ms
             },
             lasts_ms: is_open.then_some(DEFAULT_DEADLINE_MS),
+            priority: Priority::Normal,
         };
         let uses = self.uses(job, list, source).await?;
         if let JobAdded::Existing(record) = store.job_add(&new, &uses).await? {
@@ -452,6 +453,7 @@ impl Rebuilding {
             publishes: publishes.map(|published| published.name.clone()),
             version: first.source.version.saturating_sub(1),
             created_at_ms: at.time,
+            priority: Priority::Normal,
         };
         Ok(self.store.standing_add_again(&self.lease, &new).await?)
     }

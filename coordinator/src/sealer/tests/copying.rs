@@ -3,6 +3,7 @@
 
 use super::world::{AT_ONCE, World, evidence};
 use crate::store::{BlobRole, BlobUse, NewJob, Stored};
+use shared::api::jobs::Priority;
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::job::{Input, Job, MAX_OUTPUT_BYTES};
@@ -41,6 +42,7 @@ async fn begin_with(world: &World, prog: &Prog, leaves: &[Leaf], role: BlobRole)
         created_at_ms: now,
         deadline_ms: now.plus(3_600_000),
         lasts_ms: None,
+        priority: Priority::Normal,
     };
     let inputs = leaves
         .iter()

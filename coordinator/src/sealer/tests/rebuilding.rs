@@ -11,6 +11,7 @@ use crate::store::{
     BlobRole, BlobUse, GrantAdded, JobStage, Lease, NewJob, NewVersion, SourceAdded, SourceRecord,
     Store, StoreTarget, WhichSource,
 };
+use shared::api::jobs::Priority;
 use shared::crypto::SecretKey;
 use shared::ids::{Digest, JobId, JobNonce, UnixMs};
 use shared::job::leaf::{Leaf, encode_list, input_root};
@@ -118,6 +119,7 @@ async fn record(
         created_at_ms: BEGAN,
         deadline_ms: BEGAN.plus(3_600_000),
         lasts_ms: None,
+        priority: Priority::Normal,
     };
     let of_source = |sha256| BlobUse {
         sha256,

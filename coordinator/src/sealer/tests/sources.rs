@@ -6,6 +6,7 @@ use super::world::{AT_ONCE, World, evidence};
 use crate::store::{
     BlobRole, BlobUse, NewJob, NewVersion, SourceAdded, SourceRecord, Stored, WhichSource,
 };
+use shared::api::jobs::Priority;
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::job::leaf::encode_list;
@@ -98,6 +99,7 @@ async fn a_reader_runs_a_job_over_a_source() {
         created_at_ms: now,
         deadline_ms: now.plus(3_600_000),
         lasts_ms: None,
+        priority: Priority::Normal,
     };
     let chunks = texts().map(|text| BlobUse {
         sha256: Digest::of(&text),

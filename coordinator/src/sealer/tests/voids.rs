@@ -8,6 +8,7 @@ use crate::store::{
     Commit, Committed, Contradicted, EntryKind, JobClosed, JobEnd, JobRecord, JobStage,
     NewDecision, NewJob, OutputPlace, Store, StoreTarget, Voided,
 };
+use shared::api::jobs::Priority;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, UnixMs};
 use shared::job::{DEFAULT_DEADLINE_MS, Job};
@@ -36,6 +37,7 @@ pub(super) async fn record(world: &World, sealing: &mut Sealing) -> Job {
         created_at_ms: BEGAN,
         deadline_ms: BEGAN.plus(DEFAULT_DEADLINE_MS),
         lasts_ms: Some(DEFAULT_DEADLINE_MS),
+        priority: Priority::Normal,
     };
     world.store.job_add(&new, &[]).await.unwrap();
     let begun = world.store.job_begin(&world.lease, new.id, BEGAN).await;

@@ -5,7 +5,7 @@ use crate::store::column::{concat, containing, text, with_digests};
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, StoreError};
 use server::query::{Columns as _, bind, sql};
-use shared::api::jobs::{Hold, JobState};
+use shared::api::jobs::{Hold, JobState, Priority};
 use shared::ids::{Digest, JobId, StandingJobId, SubmitterKey, UnixMs, from_hex};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
@@ -16,8 +16,8 @@ macro_rules! select_jobs {
         concat!(
             "SELECT num, id, submitter_key, signed, title, program, state, reason, task_count, leaves_sha256, parent, source, \
              created_at_ms, ended_at_ms, deadline_ms, lasts_ms, accepted, stored, failed, votes, dissent, last_seq, \
-             blobs_deleted, idx, done_idx, end_reason, helpers_seq, taken_back, reuse, order_id, deleted_at_ms, paused \
-             FROM jobs WHERE state <> 'receiving' ",
+             blobs_deleted, idx, done_idx, end_reason, helpers_seq, taken_back, reuse, order_id, deleted_at_ms, paused, \
+             priority FROM jobs WHERE state <> 'receiving' ",
             $($tail),+
         )
     };
@@ -203,6 +203,7 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
     let end_reason = row.number_or_null("end_reason")?;
     let end_reason = end_reason.map(|number| DoneReason::from_number(number).ok_or(()));
     let end_reason = end_reason.transpose();
+    let priority = Priority::of_name(&row.string("priority")?);
     Ok(JobRecord {
         job: NewJob {
             id: row.id("id")?,
@@ -217,6 +218,7 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
             created_at_ms: row.time("created_at_ms")?,
             deadline_ms: row.time("deadline_ms")?,
             lasts_ms: row.number_or_null("lasts_ms")?,
+            priority: priority.ok_or(StoreError::Corrupt("jobs.priority"))?,
         },
         num: row.signed("num")?,
         stage,

@@ -80,6 +80,7 @@ mod tests {
         Commit, Contradicted, JobEnd, NewDecision, NewJob, NewStandingJob, OutputPlace,
         StandingJobStage, Voided,
     };
+    use shared::api::jobs::Priority;
     use shared::api::standing_jobs::StandingJobEnd;
     use shared::crypto::codec::Canonical as _;
     use shared::job::SignedJob;
@@ -101,6 +102,7 @@ mod tests {
             publishes: Some("counts".to_owned()),
             version: 0,
             created_at_ms: BEGAN,
+            priority: Priority::Normal,
         };
         store.standing_add(&new).await.unwrap();
         assert!(store.standing_begin(lease, new.id).await.unwrap());

@@ -4,8 +4,8 @@ use super::*;
 use crate::api::chain::{ChainInput, ChainSource, ChainView};
 use crate::api::disputes::{Dispute, KeptOutput};
 use crate::api::jobs::{
-    Computed, JobState, JobView, JobWarnings, ReuseView, SeatView, TaskCounts, TaskState, TaskView,
-    WaitingReason,
+    Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts, TaskState,
+    TaskView, WaitingReason,
 };
 use crate::api::ledger::BlockView;
 use crate::api::public::{FailureGroup, Helper, JobProgress, PublicJob};
@@ -420,6 +420,7 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
         most_runs: 9,
         until_ms: UnixMs(4),
         created_at_ms: UnixMs(1),
+        priority: Priority::Normal,
         newest_runs: vec![run],
         standing: vec![1; 3],
     };

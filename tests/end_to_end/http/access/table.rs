@@ -352,6 +352,9 @@ impl Table<'_> {
         self.row("POST jobs/{id}/face", WRITERS)
             .of(id)
             .body(owner.listing(id, Shown::Progress));
+        self.row("POST jobs/{id}/priority", &[Owner, Admin])
+            .of(id)
+            .body(json!({"priority": "high"}));
         self.row("POST jobs/{id}/pause", &[Owner, Admin])
             .of(id)
             .body(json!({"paused": true}));

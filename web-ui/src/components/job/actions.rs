@@ -1,6 +1,8 @@
-//! What the submitter can do with a job: share it, post a changed copy, cancel it.
+//! What the submitter can do with a job: share it, post a changed copy, change its priority,
+//! cancel it.
 
 use super::cancel::Cancel;
+use super::priority::PriorityForm;
 use super::reuse::use_copying;
 use super::share::Share;
 use super::share::inputs::InputSharing;
@@ -65,6 +67,9 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
             </ul>
             if let Some(error) = props.error.clone() {
                 <ErrorBox {error} is_final=true />
+            }
+            if !view.state.has_ended() {
+                <PriorityForm current={view.priority} />
             }
             if is_whole {
                 <Visibility update={props.update.clone()} />

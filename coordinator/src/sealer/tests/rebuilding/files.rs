@@ -3,6 +3,7 @@
 use super::super::world::{AT_ONCE, World};
 use super::{new_store, rebuilding, record, signed, take_lease};
 use crate::store::{INLINE_BYTES, JobStage, NewStandingJob};
+use shared::api::jobs::Priority;
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::ledger::fixture::{self, BEGAN};
@@ -45,6 +46,7 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
         publishes: None,
         version: 0,
         created_at_ms: BEGAN,
+        priority: Priority::Normal,
     };
     store.standing_add(&naming).await.unwrap();
     let mut rebuilding = rebuilding(&world, &store).await;

@@ -6,6 +6,7 @@ use crate::store::{
     Commit, Committed, Contradicted, JobClosed, JobEnd, JobRecord, NewDecision, NewStandingJob,
     OutputPlace, StandingJobRecord, StandingJobStage, Store, Voided,
 };
+use shared::api::jobs::Priority;
 use shared::api::standing_jobs::StandingJobEnd;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, StandingJobId, UnixMs};
@@ -176,6 +177,7 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
             publishes: Some("counts".to_owned()),
             version: 0,
             created_at_ms: BEGAN,
+            priority: Priority::Normal,
         };
         store.standing_add(&new).await.unwrap();
         assert!(store.standing_begin(lease, new.id).await.unwrap());
