@@ -11,6 +11,7 @@ mod cursor;
 mod deletions;
 mod download;
 mod event_stream;
+mod expiry;
 mod extract;
 mod follower;
 mod health;

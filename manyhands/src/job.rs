@@ -74,7 +74,7 @@ pub(super) enum JobCommand {
     Publish(publish::PublishArgs),
     /// Print a link that lets others see a job and its result
     #[command(
-        before_help = "Examples:\n  manyhands job share JOB\n  manyhands job share JOB --take-back\n  manyhands job share JOB --inputs link"
+        before_help = "Examples:\n  manyhands job share JOB\n  manyhands job share JOB --days 7\n  manyhands job share JOB --take-back\n  manyhands job share JOB --inputs link"
     )]
     Share(share::ShareArgs),
     /// Hide a public job from everyone except its submitter (for admins)

@@ -6,6 +6,7 @@ pub(super) mod usage;
 
 use super::console::Console;
 use super::coordinator_args::{CoordinatorArgs, Session};
+use super::expiry::{days_parser, until};
 use super::failure::{Exit, unreadable, with_exit};
 use super::short_id::IdArg;
 use anyhow::{Context as _, Result};
@@ -46,7 +47,7 @@ pub(super) enum KeyCommand {
     Decline(requests::DeclineArgs),
     /// Allow a submitter key to post jobs on a coordinator with --submitters approved
     #[command(
-        before_help = "Examples:\n  manyhands key approve 1f2e…64 hex digits --note \"Ann, lab 3\""
+        before_help = "Examples:\n  manyhands key approve 1f2e…64 hex digits --note \"Ann, lab 3\"\n  manyhands key approve 1f2e…64 hex digits --days 90"
     )]
     Approve(ApproveArgs),
     /// Revoke the approval of a key
@@ -99,6 +100,10 @@ pub(super) struct ApproveArgs {
     /// Note, such as the name of the key's owner
     #[arg(long, default_value = "", hide_default_value = true)]
     note: String,
+    /// End the approval after this many days; its running jobs continue [default: no limit, or
+    /// unchanged if the key is already approved]
+    #[arg(long, value_name = "N", value_parser = days_parser())]
+    days: Option<u32>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -188,11 +193,16 @@ async fn approve(args: &ApproveArgs, console: &Console) -> Result<()> {
     let request = ApproveKey {
         key: args.public_key,
         note: args.note.clone(),
+        expires_in_days: args.days,
     };
     let approved = session.client.approve_key(&request).await?;
-    session
-        .print
-        .show(&approved, || format!("key {} may post jobs", approved.key))
+    if approved.expires_at_ms.is_some() && args.days.is_none() {
+        console.say("The approval keeps its time limit. To remove the limit, revoke the key and approve it again.");
+    }
+    session.print.show(&approved, || {
+        let until = until(approved.expires_at_ms);
+        format!("key {} may post jobs{until}", approved.key)
+    })
 }
 
 async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {

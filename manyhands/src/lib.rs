@@ -15,6 +15,7 @@ mod data_args;
 mod deletion;
 mod doctor;
 mod engine_args;
+mod expiry;
 mod failure;
 mod guest;
 mod help;

@@ -41,6 +41,9 @@ pub const ROOT: &str = "/api/v1";
 pub const DEFAULT_PAGE_SIZE: u32 = 50;
 /// Largest page size. A larger request is lowered to it.
 pub const MAX_PAGE_SIZE: u32 = 1000;
+/// Longest lifetime of a token, an approval or a share: a hundred years. A larger number is a
+/// typing error.
+pub const MAX_ACCESS_DAYS: u32 = 36_525;
 
 /// One page of a list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -208,7 +208,10 @@ mod tests {
             client.set_listing(job, &listing).await.unwrap_err();
             client.hide_job(job, &hide).await.unwrap_err();
             client.link(job).await.unwrap_err();
-            let share = ShareJob { shared: true };
+            let share = ShareJob {
+                shared: true,
+                expires_in_days: None,
+            };
             client.share(job, &share).await.unwrap_err();
             client.failures(job).await.unwrap_err();
             client.hide_name(node, &hide).await.unwrap_err();

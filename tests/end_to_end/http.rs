@@ -30,6 +30,7 @@ mod downloads;
 mod edits;
 mod errors;
 mod events;
+mod expiry;
 mod failures;
 mod files;
 mod guards;

@@ -231,7 +231,15 @@ impl TestUser {
     /// Makes the link of a job, or takes it back.
     pub async fn share(&self, job: JobId, shared: bool) -> JobLink {
         let path = format!("jobs/{job}/link");
-        self.post(&path, &ShareJob { shared }).await.ok()
+        self.post(
+            &path,
+            &ShareJob {
+                shared,
+                expires_in_days: None,
+            },
+        )
+        .await
+        .ok()
     }
 
     /// Sets the notes of a program that this user has published.

@@ -157,7 +157,7 @@ impl Session {
             ToSubmitter::Cancel => self.job.cancel().await?,
             ToSubmitter::SetPriority(priority) => self.job.set_priority(priority).await?,
             ToSubmitter::Publish { title, listing } => self.job.show_job(&title, &listing).await?,
-            ToSubmitter::Share { shared } => self.job.link_job(shared).await?,
+            ToSubmitter::Share { shared, days } => self.job.link_job(shared, days).await?,
             ToSubmitter::Rerun { limits } => self.job.rerun(&limits).await?,
             ToSubmitter::Duplicate => self.job.duplicate().await?,
             ToSubmitter::Reuse(request) => self.job.reuse(request, &self.stop).await,

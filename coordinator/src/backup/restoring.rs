@@ -386,6 +386,13 @@ fn permissions_of(database: &Path, now: UnixMs) -> Result<Option<Vec<Permission>
         if !store.table_exists(None, table)? {
             continue;
         }
+        if kind.expires() && !store.column_exists(None, table, "expires_at_ms")? {
+            // Up to version 0.3.0, approvals and links never expired. SQLite looks a name up among
+            // the temporary objects first (`sqlite.org/lang_naming.html`).
+            store.execute_batch(&format!(
+                "CREATE TEMP VIEW {table} AS SELECT *, NULL AS expires_at_ms FROM main.{table}"
+            ))?;
+        }
         let time = kind.expires().then_some(i64::try_from(now.0)?);
         let mut query = store.prepare(query)?;
         let mut rows = query.query(params_from_iter(time))?;

@@ -172,17 +172,25 @@ pub(super) async fn posting_refusal(
         },
         Submitters::Approved => None,
     };
-    if api.store.key_is_approved(key).await? {
-        return Ok(None);
-    }
-    Ok(Some(match elsewhere {
-        Some(elsewhere) => ApiError::new(
+    let expired_at = match api.store.key_approval(key).await? {
+        Some(approval) if approval.is_valid(api.clock.now()) => return Ok(None),
+        approval => approval.and_then(|approval| approval.expires_at_ms),
+    };
+    Ok(Some(match (elsewhere, expired_at) {
+        (Some(elsewhere), _) => ApiError::new(
             ProblemCode::ForeignOrigin,
             format!(
                 "posting is open to this machine only, and {elsewhere}; post from this machine, or have an admin run `manyhands key approve {key}`"
             ),
         ),
-        None => ApiError::new(
+        (None, Some(at)) => ApiError::new(
+            ProblemCode::NotApproved,
+            format!(
+                "the approval of the key {key} expired at {} UTC; an admin renews it with `manyhands key approve {key}`",
+                platform::clock::in_words(at)
+            ),
+        ),
+        (None, None) => ApiError::new(
             ProblemCode::NotApproved,
             format!(
                 "the key {key} may not post here; an admin allows it with `manyhands key approve {key}`"

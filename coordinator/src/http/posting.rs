@@ -139,7 +139,7 @@ pub(super) async fn approve(
     // Its nonce is not used up: anybody can make keys, and the code works only once.
     let key = signing_key(&caller)?;
     let right = Json(APPROVED);
-    if api.store.key_is_approved(key).await? {
+    if api.store.key_is_approved(key, api.clock.now()).await? {
         return Ok(right);
     }
     let is_right = api.config.approval_code == Digest::of(body.code.as_bytes());
@@ -151,7 +151,7 @@ pub(super) async fn approve(
     }
     let (store, now) = (api.store.clone(), api.clock.now());
     // Goes on if the browser leaves. Otherwise the code would be used up and approve no key.
-    let approving = tokio::spawn(async move { store.key_approve(key, NOTE, now).await });
+    let approving = tokio::spawn(async move { store.key_approve(key, NOTE, now, None).await });
     if let Err(error) = approving.await.map_err(ApiError::internal)? {
         // The same browser may try again.
         api.is_code_used.store(false, Ordering::Relaxed);

@@ -13,53 +13,73 @@ pub struct ApprovedKeyRecord {
     /// The owner, in the admin's words.
     pub note: String,
     pub approved_at_ms: UnixMs,
+    pub expires_at_ms: Option<UnixMs>,
 }
 
-const APPROVE: &str = "INSERT INTO approved_keys (submitter_key, note, approved_at_ms) VALUES ($1, $2, $3) \
-     ON CONFLICT (submitter_key) DO UPDATE SET note = excluded.note";
-const IS_APPROVED: &str = "SELECT 1 AS yes FROM approved_keys WHERE submitter_key = $1";
-const GET: &str =
-    "SELECT submitter_key, note, approved_at_ms FROM approved_keys WHERE submitter_key = $1";
-const PAGE: &str = "SELECT submitter_key, note, approved_at_ms FROM approved_keys \
-     WHERE submitter_key > $1 ORDER BY submitter_key LIMIT $2";
+impl ApprovedKeyRecord {
+    pub fn is_valid(&self, now: UnixMs) -> bool {
+        self.expires_at_ms.is_none_or(|end| now < end)
+    }
+}
+
+const DELETE_EXPIRED: &str =
+    "DELETE FROM approved_keys WHERE submitter_key = $1 AND expires_at_ms <= $2";
+const APPROVE: &str = "INSERT INTO approved_keys (submitter_key, note, approved_at_ms, expires_at_ms) \
+     VALUES ($1, $2, $3, $4) ON CONFLICT (submitter_key) DO UPDATE SET note = excluded.note, \
+     expires_at_ms = COALESCE(excluded.expires_at_ms, approved_keys.expires_at_ms)";
+const GET: &str = "SELECT submitter_key, note, approved_at_ms, expires_at_ms FROM approved_keys \
+     WHERE submitter_key = $1";
+const PAGE: &str = "SELECT submitter_key, note, approved_at_ms, expires_at_ms FROM approved_keys \
+     WHERE submitter_key > $1 AND (expires_at_ms IS NULL OR expires_at_ms > $3) \
+     ORDER BY submitter_key LIMIT $2";
 const REVOKE: &str = "DELETE FROM approved_keys WHERE submitter_key = $1";
 
 impl Store {
-    /// Approves a key. Approving it again only changes the note.
-    pub async fn key_approve(&self, key: SubmitterKey, note: &str, now: UnixMs) -> Result<()> {
-        let approve = sql!(APPROVE, key, text(note), now);
+    /// Approves a key. Approving it again changes the note, and the expiry time if one is given.
+    pub async fn key_approve(
+        &self,
+        key: SubmitterKey,
+        note: &str,
+        now: UnixMs,
+        expires_at_ms: Option<UnixMs>,
+    ) -> Result<()> {
+        sql!(DELETE_EXPIRED, key, now).execute(&self.writer).await?;
+        let approve = sql!(APPROVE, key, text(note), now, expires_at_ms);
         approve.execute(&self.writer).await?;
         self.posting_request_end(key).await?;
         Ok(())
     }
 
-    pub async fn key_is_approved(&self, key: SubmitterKey) -> Result<bool> {
-        let query = sql!(IS_APPROVED, key);
-        Ok(query.fetch_optional(&self.reader).await?.is_some())
+    pub async fn key_is_approved(&self, key: SubmitterKey, now: UnixMs) -> Result<bool> {
+        let approval = self.key_approval(key).await?;
+        Ok(approval.is_some_and(|approval| approval.is_valid(now)))
     }
 
+    /// The approval of a key, even if it has expired.
     pub async fn key_approval(&self, key: SubmitterKey) -> Result<Option<ApprovedKeyRecord>> {
         let row = sql!(GET, key).fetch_optional(&self.reader).await?;
         row.as_ref().map(record).transpose()
     }
 
-    /// Approved keys in byte order.
+    /// Keys that are approved now, in byte order.
     pub async fn keys_page(
         &self,
         after: Option<SubmitterKey>,
         limit: u32,
+        now: UnixMs,
     ) -> Result<Page<ApprovedKeyRecord, SubmitterKey>> {
         let query = sql!(
             PAGE,
             after.map_or_else(Vec::new, |key| key.0.to_vec()),
-            one_more(limit)
+            one_more(limit),
+            now
         );
         let rows = query.fetch_all(&self.reader).await?;
         let keys = rows.iter().map(record).collect::<Result<_>>()?;
         Ok(Page::cut(keys, limit, |last: &ApprovedKeyRecord| last.key))
     }
 
-    /// Revokes an approval. Returns `false` if the key was not approved.
+    /// Deletes an approval, also one that has expired. Returns `false` if there is none.
     pub async fn key_revoke(&self, key: SubmitterKey) -> Result<bool> {
         let revoke = sql!(REVOKE, key);
         Ok(revoke.execute(&self.writer).await?.rows_affected() == 1)
@@ -71,5 +91,6 @@ fn record(row: &sqlx::any::AnyRow) -> Result<ApprovedKeyRecord> {
         key: row.id("submitter_key")?,
         note: row.string("note")?,
         approved_at_ms: row.time("approved_at_ms")?,
+        expires_at_ms: row.time_or_null("expires_at_ms")?,
     })
 }

@@ -1,41 +1,61 @@
 //! Who may see a job: its link, which shows the job and its result and can be taken back, the
 //! readers of its inputs, and a count of the writes to these and to listings. The API keeps them in
 //! memory while the count stays the same.
+//!
+//! Sharing again keeps a link and its expiry time, unless another time is given. A link that has
+//! expired is never used again.
 
 use super::{Result, Store};
 use server::query::{Columns as _, sql};
-use shared::api::public::{InputReaders, SharedInputs};
-use shared::ids::JobId;
+use shared::api::public::{InputReaders, JobLink, SharedInputs};
+use shared::ids::{JobId, UnixMs};
 use sqlx::Any;
 use sqlx::any::AnyArguments;
 use sqlx::query::Query;
 use std::sync::atomic::Ordering;
 
-const GET: &str = "SELECT link FROM job_links WHERE job = (SELECT num FROM jobs WHERE id = $1)";
-const ADD: &str = "INSERT INTO job_links (job, link) VALUES ((SELECT num FROM jobs WHERE id = $1), $2) \
-     ON CONFLICT (job) DO NOTHING";
+const GET: &str = "SELECT link, expires_at_ms FROM job_links WHERE job = (SELECT num FROM jobs WHERE id = $1) \
+     AND (expires_at_ms IS NULL OR expires_at_ms > $2)";
+const DELETE_EXPIRED: &str = "DELETE FROM job_links WHERE job = (SELECT num FROM jobs WHERE id = $1) AND expires_at_ms <= $2";
+const ADD: &str = "INSERT INTO job_links (job, link, expires_at_ms) VALUES ((SELECT num FROM jobs WHERE id = $1), $2, $3) \
+     ON CONFLICT (job) DO UPDATE SET expires_at_ms = COALESCE(excluded.expires_at_ms, job_links.expires_at_ms)";
 const DELETE: &str = "DELETE FROM job_links WHERE job = (SELECT num FROM jobs WHERE id = $1)";
-const INPUTS: &str =
-    "SELECT link FROM job_shared_inputs WHERE job = (SELECT num FROM jobs WHERE id = $1)";
-const LINK_INPUTS: &str = "INSERT INTO job_shared_inputs (job, link) VALUES ((SELECT num FROM jobs WHERE id = $1), $2) \
-     ON CONFLICT (job) DO UPDATE SET link = COALESCE(job_shared_inputs.link, excluded.link)";
-const PUBLISH_INPUTS: &str = "INSERT INTO job_shared_inputs (job) VALUES ((SELECT num FROM jobs WHERE id = $1)) \
-     ON CONFLICT (job) DO UPDATE SET link = NULL";
+const INPUTS: &str = "SELECT link, expires_at_ms FROM job_shared_inputs WHERE job = (SELECT num FROM jobs WHERE id = $1) \
+     AND (expires_at_ms IS NULL OR expires_at_ms > $2)";
+const DELETE_EXPIRED_INPUTS: &str = "DELETE FROM job_shared_inputs WHERE job = (SELECT num FROM jobs WHERE id = $1) AND expires_at_ms <= $2";
+/// A link of NULL shares them with everybody.
+const SHARE_INPUTS: &str = "INSERT INTO job_shared_inputs (job, link, expires_at_ms) \
+     VALUES ((SELECT num FROM jobs WHERE id = $1), $2, $3) ON CONFLICT (job) DO UPDATE SET \
+     link = CASE WHEN excluded.link IS NOT NULL THEN COALESCE(job_shared_inputs.link, excluded.link) END, \
+     expires_at_ms = COALESCE(excluded.expires_at_ms, job_shared_inputs.expires_at_ms)";
 const UNSHARE_INPUTS: &str =
     "DELETE FROM job_shared_inputs WHERE job = (SELECT num FROM jobs WHERE id = $1)";
 const UNLINK_INPUTS: &str = "DELETE FROM job_shared_inputs WHERE job = (SELECT num FROM jobs WHERE id = $1) AND link IS NOT NULL";
 const UNPUBLISH_INPUTS: &str = "DELETE FROM job_shared_inputs WHERE job = (SELECT num FROM jobs WHERE id = $1) AND link IS NULL";
 
 impl Store {
-    /// The link of a job.
-    pub async fn job_link(&self, job: JobId) -> Result<Option<String>> {
-        let row = sql!(GET, job).fetch_optional(&self.reader).await?;
-        row.map(|row| row.string("link")).transpose()
+    /// The link of a job, unless it has expired.
+    pub async fn job_link(&self, job: JobId, now: UnixMs) -> Result<JobLink> {
+        let Some(row) = sql!(GET, job, now).fetch_optional(&self.reader).await? else {
+            return Ok(JobLink::default());
+        };
+        Ok(JobLink {
+            link: Some(row.string("link")?),
+            expires_at_ms: row.time_or_null("expires_at_ms")?,
+        })
     }
 
     /// Gives a recorded job this link, unless it has one.
-    pub async fn job_link_add(&self, job: JobId, link: &str) -> Result<()> {
-        let add = sql!(ADD, job, link);
+    pub async fn job_link_add(
+        &self,
+        job: JobId,
+        link: &str,
+        now: UnixMs,
+        expires_at_ms: Option<UnixMs>,
+    ) -> Result<()> {
+        let delete = sql!(DELETE_EXPIRED, job, now);
+        self.change_audience(delete).await?;
+        let add = sql!(ADD, job, link, expires_at_ms);
         self.change_audience(add).await?;
         Ok(())
     }
@@ -49,9 +69,9 @@ impl Store {
         Ok(())
     }
 
-    /// Who may read the inputs of a job, besides its submitter.
-    pub async fn job_shared_inputs(&self, job: JobId) -> Result<SharedInputs> {
-        let Some(row) = sql!(INPUTS, job).fetch_optional(&self.reader).await? else {
+    /// Who may read the inputs of a job now, besides its submitter.
+    pub async fn job_shared_inputs(&self, job: JobId, now: UnixMs) -> Result<SharedInputs> {
+        let Some(row) = sql!(INPUTS, job, now).fetch_optional(&self.reader).await? else {
             return Ok(SharedInputs::default());
         };
         let link = row.string_or_null("link")?;
@@ -60,19 +80,25 @@ impl Store {
         } else {
             InputReaders::Everybody
         };
-        Ok(SharedInputs { readers, link })
+        Ok(SharedInputs {
+            readers,
+            link,
+            expires_at_ms: row.time_or_null("expires_at_ms")?,
+        })
     }
 
-    /// Shares the inputs of a recorded job by this link only, or by the one that they have.
-    pub async fn job_inputs_link(&self, job: JobId, link: &str) -> Result<()> {
-        let write = sql!(LINK_INPUTS, job, link);
-        self.change_audience(write).await?;
-        Ok(())
-    }
-
-    /// Shares the inputs of a recorded job with everybody, instead of by a link.
-    pub async fn job_inputs_publish(&self, job: JobId) -> Result<()> {
-        let write = sql!(PUBLISH_INPUTS, job);
+    /// Shares the inputs of a recorded job by this link only, or by the one that they have. Without
+    /// a link, shares them with everybody instead.
+    pub async fn job_inputs_share(
+        &self,
+        job: JobId,
+        link: Option<&str>,
+        now: UnixMs,
+        expires_at_ms: Option<UnixMs>,
+    ) -> Result<()> {
+        let delete = sql!(DELETE_EXPIRED_INPUTS, job, now);
+        self.change_audience(delete).await?;
+        let write = sql!(SHARE_INPUTS, job, link, expires_at_ms);
         self.change_audience(write).await?;
         Ok(())
     }

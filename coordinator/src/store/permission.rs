@@ -54,9 +54,9 @@ impl PermissionKind {
         }
     }
 
-    /// Whether the query of this kind takes the time.
+    /// Whether the query of this kind takes the time, and compares it with `expires_at_ms`.
     pub(crate) const fn expires(self) -> bool {
-        matches!(self, Self::Token | Self::Invitation)
+        !matches!(self, Self::GroupMember | Self::PublicJob | Self::Admissions)
     }
 
     /// The table of this kind, and a query for `id` and `name`. That for tokens gives ids as text.
@@ -70,7 +70,8 @@ impl PermissionKind {
             ),
             Self::ApprovedKey => (
                 "approved_keys",
-                "SELECT submitter_key AS id, note AS name FROM approved_keys ORDER BY approved_at_ms",
+                "SELECT submitter_key AS id, note AS name FROM approved_keys \
+                 WHERE expires_at_ms IS NULL OR expires_at_ms > $1 ORDER BY approved_at_ms",
             ),
             Self::GroupMember => (
                 "pool_members",
@@ -83,7 +84,8 @@ impl PermissionKind {
             ),
             Self::JobLink => (
                 "job_links",
-                "SELECT j.id, j.title AS name FROM job_links l JOIN jobs j ON j.num = l.job ORDER BY l.job",
+                "SELECT j.id, j.title AS name FROM job_links l JOIN jobs j ON j.num = l.job \
+                 WHERE l.expires_at_ms IS NULL OR l.expires_at_ms > $1 ORDER BY l.job",
             ),
             Self::PublicJob => (
                 "job_faces",
@@ -92,7 +94,8 @@ impl PermissionKind {
             ),
             Self::SharedInputs => (
                 "job_shared_inputs",
-                "SELECT j.id, j.title AS name FROM job_shared_inputs s JOIN jobs j ON j.num = s.job ORDER BY s.job",
+                "SELECT j.id, j.title AS name FROM job_shared_inputs s JOIN jobs j ON j.num = s.job \
+                 WHERE s.expires_at_ms IS NULL OR s.expires_at_ms > $1 ORDER BY s.job",
             ),
             Self::Admissions => (
                 "studies",

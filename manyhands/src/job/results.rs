@@ -257,7 +257,7 @@ impl ResultsArgs {
             Err(error) => {
                 let error = explain_expired(&session.client, job, error).await;
                 if self.link.is_some() && is_unknown(&error) {
-                    let why = "this link does not work: it may have been revoked";
+                    let why = "this link does not work: it may have been revoked, or have expired";
                     return Err(error.context(why));
                 }
                 Err(error)

@@ -6,12 +6,13 @@ use super::page::{is_link, page_of};
 use super::shared_outputs::say_what_readers_get;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
+use crate::expiry::{days_parser, until};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use inputs::{ReadersArg, share_inputs};
 use serde_json::json;
-use shared::api::public::ShareJob;
+use shared::api::public::{JobLink, ShareJob};
 use shared::ids::JobId;
 
 #[derive(Debug, Args)]
@@ -21,6 +22,10 @@ pub(crate) struct ShareArgs {
     /// Revoke the link. It stops working, and sharing again creates a different one
     #[arg(long)]
     take_back: bool,
+    /// End the access after this many days [default: no limit, or unchanged if the job is already
+    /// shared]
+    #[arg(long, value_name = "N", value_parser = days_parser(), conflicts_with = "take_back")]
+    days: Option<u32>,
     /// Who else may read the job's inputs, to run its tasks or copy it
     #[arg(long, value_name = "READERS", conflicts_with = "take_back")]
     inputs: Option<ReadersArg>,
@@ -36,11 +41,18 @@ impl ShareArgs {
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         if let Some(readers) = self.inputs {
-            return share_inputs(&session, job, readers, self.yes).await;
+            return share_inputs(&session, job, readers, self.days, self.yes).await;
         }
         let client = &session.client;
         let shared = !self.take_back;
-        let link = client.share(job, &ShareJob { shared }).await?.link;
+        let request = ShareJob {
+            shared,
+            expires_in_days: self.days,
+        };
+        let JobLink {
+            link,
+            expires_at_ms,
+        } = client.share(job, &request).await?;
         let is_as_asked = match &link {
             Some(link) => shared && is_link(link),
             None => !shared,
@@ -53,10 +65,14 @@ impl ShareArgs {
             let undo = format!("manyhands job share {job} --take-back");
             say_what_readers_get(&session, job, "People with the link", &undo).await;
         }
+        if expires_at_ms.is_some() {
+            console.say(&format!("The link works{}.", until(expires_at_ms)));
+        }
         let url = link
             .as_ref()
             .map(|link| format!("{}#{link}", page_of(client, job)));
-        let answer = json!({ "job_id": job, "link": link, "url": url });
+        let answer =
+            json!({ "job_id": job, "link": link, "url": url, "expires_at_ms": expires_at_ms });
         session.print.show(&answer, || {
             url.unwrap_or_else(|| format!("the link of job {job} no longer works"))
         })

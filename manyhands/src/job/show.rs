@@ -61,7 +61,7 @@ impl ShowArgs {
     fn explain(&self, job: JobId, error: ClientError) -> anyhow::Error {
         let words = match error.code() {
             Some(ProblemCode::NotFound | ProblemCode::Unauthenticated) if self.link.is_some() => {
-                "this link does not work: it may have been revoked".to_owned()
+                "this link does not work: it may have been revoked, or have expired".to_owned()
             }
             Some(ProblemCode::NotFound | ProblemCode::Unauthenticated) => {
                 format!(

@@ -41,7 +41,8 @@ pub(crate) struct QuotaArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
-    /// Also list keys that are not approved but have a job, a source or a quota
+    /// Also list keys that are not approved but have a job, a source, a quota or an expired
+    /// approval
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -87,7 +88,7 @@ impl ListArgs {
             let ids = IdColumn::of(keys.iter().map(|key| key.key));
             let rows: Vec<_> = keys.iter().map(|key| row(key, ids)).collect();
             table(
-                &[&["KEY", "APPROVED"], &HEAD[..], &["NOTE"]].concat(),
+                &[&["KEY", "APPROVED", "EXPIRES"], &HEAD[..], &["NOTE"]].concat(),
                 &rows,
             )
         })
@@ -101,7 +102,16 @@ fn row(key: &ApprovedKey, ids: IdColumn) -> Vec<String> {
     };
     let [stored, tasks, fuel] = key.usage.as_ref().map(cells).unwrap_or_default();
     let note = plain(&key.note);
-    vec![ids.text(&key.key), approved, stored, tasks, fuel, note]
+    let expires = key.expires_at_ms.map_or_else(|| "-".to_owned(), time);
+    vec![
+        ids.text(&key.key),
+        approved,
+        expires,
+        stored,
+        tasks,
+        fuel,
+        note,
+    ]
 }
 
 fn cells(KeyUsage { used, quota }: &KeyUsage) -> [String; 3] {

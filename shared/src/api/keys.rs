@@ -2,6 +2,7 @@
 //! run with `--submitters approved`.
 
 use super::quotas::KeyUsage;
+use super::whole_number;
 use crate::ids::{SubmitterKey, UnixMs};
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +17,15 @@ pub struct ApproveKey {
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_length = 200))]
     pub note: String,
+    /// Days from now until the approval expires. If absent, a key that is approved keeps its expiry
+    /// time, and a new approval has none.
+    #[serde(
+        default,
+        deserialize_with = "whole_number::option",
+        skip_serializing_if = "Option::is_none"
+    )]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 36525))]
+    pub expires_in_days: Option<u32>,
 }
 
 /// An approved key.
@@ -28,6 +38,9 @@ pub struct ApprovedKey {
     pub note: String,
     /// When it was approved; 0 for a key that is not, which only `all=true` lists.
     pub approved_at_ms: UnixMs,
+    /// When the approval expires, or has expired. Absent if it never does.
+    #[serde(default)]
+    pub expires_at_ms: Option<UnixMs>,
     /// What it uses, and its quota. Only in lists with `usage=true`.
     #[serde(default)]
     pub usage: Option<KeyUsage>,

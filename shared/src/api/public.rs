@@ -2,7 +2,7 @@
 //! of volunteers. Also why the tasks of a job failed, which only its submitter sees.
 
 use super::jobs::{JobState, TaskCounts, WaitingReason};
-use super::{bytes64, json_text};
+use super::{bytes64, json_text, whole_number};
 use crate::ids::{JobId, UnixMs};
 use crate::job::Shown;
 use crate::program::picture::PictureShape;
@@ -110,14 +110,26 @@ pub struct SetListing {
 pub struct ShareJob {
     /// Whether there is a link from now on.
     pub shared: bool,
+    /// Days from now until the link expires. If absent, an existing link keeps its expiry time, and
+    /// a new one has none.
+    #[serde(
+        default,
+        deserialize_with = "whole_number::option",
+        skip_serializing_if = "Option::is_none"
+    )]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 36525))]
+    pub expires_in_days: Option<u32>,
 }
 
 /// The link of a job.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct JobLink {
     /// `mhl_` and 32 hex digits. Absent if the job has no link.
     pub link: Option<String>,
+    /// When the link expires. Absent if it never does.
+    #[serde(default)]
+    pub expires_at_ms: Option<UnixMs>,
 }
 
 /// Who may read the inputs of a job, besides its submitter.
@@ -139,6 +151,15 @@ pub enum InputReaders {
 pub struct ShareInputs {
     /// Who may read them from now on.
     pub readers: InputReaders,
+    /// Days from now until the sharing ends. If absent, inputs that are shared keep their expiry
+    /// time, and others get none.
+    #[serde(
+        default,
+        deserialize_with = "whole_number::option",
+        skip_serializing_if = "Option::is_none"
+    )]
+    #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 36525))]
+    pub expires_in_days: Option<u32>,
 }
 
 /// With whom the inputs of a job are shared.
@@ -149,6 +170,9 @@ pub struct SharedInputs {
     pub readers: InputReaders,
     /// The link that shows the job with its inputs. Absent unless `readers` is `link`.
     pub link: Option<String>,
+    /// When the sharing ends. Absent if it never does.
+    #[serde(default)]
+    pub expires_at_ms: Option<UnixMs>,
 }
 
 /// Why tasks of a job failed.

@@ -51,7 +51,7 @@ use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
 use crate::api::jobs::{JobView, Priority, TaskLog, TaskView};
 use crate::api::keys::PostingRight;
-use crate::api::public::JobProgress;
+use crate::api::public::{JobLink, JobProgress};
 use crate::ids::{JobId, SubmitterKey};
 use serde::{Deserialize, Serialize};
 
@@ -180,6 +180,8 @@ pub enum ToSubmitter {
     Share {
         /// Whether there is a link from now on. `None` only returns it.
         shared: Option<bool>,
+        /// Days until it expires. `None` keeps the expiry time that it has, if any.
+        days: Option<u32>,
     },
     /// Store a draft that is a copy of the open job.
     Duplicate,
@@ -342,7 +344,7 @@ pub enum FromSubmitter {
     /// The coordinator has recorded what everybody may see of the open job.
     ListingRecorded,
     /// The link of the open job, if it has one.
-    Link { link: Option<String> },
+    Link(JobLink),
     Tasks {
         tasks: Vec<TaskView>,
         /// Input and parameters of each of these tasks. They come with its output, so they are

@@ -125,6 +125,7 @@ async fn approved_keys_are_listed_page_by_page() {
         let request = ApproveKey {
             key,
             note: String::new(),
+            expires_in_days: None,
         };
         assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     }
@@ -153,6 +154,7 @@ async fn a_weak_key_is_not_approved() {
     let request = ApproveKey {
         key: SubmitterKey(identity),
         note: String::new(),
+        expires_in_days: None,
     };
     let problem = admin.post("admin/keys", &request).await.problem();
     assert_eq!(problem.errors[0].pointer, "/key");
@@ -244,6 +246,7 @@ async fn every_change_of_an_admin_is_in_the_audit() {
     let approve = ApproveKey {
         key,
         note: "ann".to_owned(),
+        expires_in_days: None,
     };
     let created: TokenCreated = admin
         .post("admin/tokens", &request(&[Scope::Admin], None))

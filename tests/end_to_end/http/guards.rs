@@ -126,6 +126,7 @@ async fn large_bodies_in_the_name_of_an_approved_key_take_nothing_from_it() {
     let request = ApproveKey {
         key: user.key(),
         note: String::new(),
+        expires_in_days: None,
     };
     let admin = server.token(&[Scope::Admin]).await;
     assert_eq!(admin.post("admin/keys", &request).await.status, 200);
@@ -180,6 +181,7 @@ async fn who_can_read_the_data_directory_is_an_admin_without_sending_the_token()
     let request = ApproveKey {
         key: server.submitter().key(),
         note: "by proof".to_owned(),
+        expires_in_days: None,
     };
     assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     let blob = server.submitter().upload(b"bytes").await;

@@ -109,6 +109,7 @@ async fn an_approved_key_posts_from_anywhere_until_it_is_revoked() {
         let request = ApproveKey {
             key: user.key(),
             note: "ann".to_owned(),
+            expires_in_days: None,
         };
         assert_eq!(admin.post("admin/keys", &request).await.status, 200);
         assert_eq!(put().await.status, 200);
@@ -139,6 +140,7 @@ async fn everybody_can_ask_whether_they_may_post_before_they_do() {
     let request = ApproveKey {
         key: user.key(),
         note: String::new(),
+        expires_in_days: None,
     };
     assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     assert!(may_post(&user).await && may_post(&admin).await);

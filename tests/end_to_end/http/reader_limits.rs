@@ -92,7 +92,7 @@ async fn one_network_keeps_no_other_from_asking() {
     let ann = server.submitter();
     server
         .store
-        .key_approve(ann.key(), "", server.clock.now())
+        .key_approve(ann.key(), "", server.clock.now(), None)
         .await
         .unwrap();
     ann.publish_source("air", &[b"one"]).await;

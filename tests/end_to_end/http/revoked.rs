@@ -19,7 +19,7 @@ async fn a_revoked_key_can_only_narrow_what_others_see() {
     let (ann, bob, eve) = (server.submitter(), server.submitter(), server.submitter());
     server
         .store
-        .key_approve(ann.key(), "", server.clock.now())
+        .key_approve(ann.key(), "", server.clock.now(), None)
         .await
         .unwrap();
     let first = VersionBuilder::first("air", &[b"one"]);

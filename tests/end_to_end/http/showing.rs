@@ -156,7 +156,15 @@ async fn tasks_logs_and_the_link_stay_the_submitters() {
     let link: JobLink = admin.get(&path).await.ok();
     assert!(link.link.is_some());
     let poster = server.token(&[Scope::JobsWrite]).await;
-    let refused = poster.post(&path, &ShareJob { shared: true }).await;
+    let refused = poster
+        .post(
+            &path,
+            &ShareJob {
+                shared: true,
+                expires_in_days: None,
+            },
+        )
+        .await;
     assert_eq!(refused.code(), ProblemCode::MissingScope);
 }
 
@@ -349,7 +357,7 @@ on_both_databases! {
         let second = ann.share(id, true).await.link;
         assert!(second.is_some() && second != first);
         let eve = server.submitter();
-        let foreign = eve.post(&path, &ShareJob { shared: true }).await;
+        let foreign = eve.post(&path, &ShareJob { shared: true, expires_in_days: None }).await;
         assert_eq!(foreign.code(), ProblemCode::NotFound);
     }
 
@@ -357,7 +365,7 @@ on_both_databases! {
         let (ann, program) = server.publisher().await;
         let id = post(&server, &ann, &program).await;
         let (job, path) = (format!("jobs/{id}"), format!("jobs/{id}/inputs"));
-        let share = async |readers| ann.post(&path, &ShareInputs { readers }).await;
+        let share = async |readers| ann.post(&path, &ShareInputs { readers, expires_in_days: None }).await;
         let is_told = async |user: &TestUser| user.get(&job).await.ok::<JobView>().inputs_shared;
         let earlier = ann.share(id, true).await.link.unwrap();
         let linked: SharedInputs = share(InputReaders::Link).await.ok();

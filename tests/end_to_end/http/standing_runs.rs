@@ -288,6 +288,7 @@ async fn a_standing_job_that_is_blocked_goes_on_when_the_reason_is_gone() {
         let request = ApproveKey {
             key: user.key(),
             note: String::new(),
+            expires_in_days: None,
         };
         assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     };

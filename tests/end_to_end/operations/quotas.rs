@@ -1,8 +1,10 @@
 //! Fair use: quotas, pauses, priorities, revoked keys and a full disk.
 
 use super::{LARGE, deleted, words};
-use serde_json::json;
+use platform::clock::Clock;
+use serde_json::{Value, json};
 use shared::api::jobs::{Hold, JobState, Priority, WaitingReason};
+use shared::ids::{DAY_MS, UnixMs};
 use tests::cluster::Cluster;
 use tests::small_disk::SmallDisk;
 
@@ -116,6 +118,35 @@ fn a_priority_is_chosen_with_the_job_and_a_later_one_holds_after_a_restart() {
     cluster.kill_server();
     cluster.start_server();
     assert_eq!(cluster.job(&job).priority, Priority::High);
+}
+
+#[test]
+fn approvals_and_shares_end_after_the_given_days() {
+    let cluster = Cluster::start(&["--submitters", "approved"]);
+    let days_of = |answer: Value| {
+        let end = UnixMs(answer["expires_at_ms"].as_u64().unwrap());
+        (end.since(Clock::System.now()) + DAY_MS / 2) / DAY_MS
+    };
+    let approve = format!("key approve {} --days 90", own_key(&cluster));
+    assert_eq!(
+        days_of(cluster.run_as_admin(&words(&approve)).ended(0).json()),
+        90
+    );
+    cluster.text_file(100);
+    let job = cluster.count_words("lines:1KiB", &[]);
+    let share = |flags: &str| cluster.run(&words(&format!("job share {job} {flags}")));
+    assert_eq!(days_of(share("--days 7").ended(0).json()), 7);
+    assert_eq!(
+        days_of(share("--days 3 --inputs link --yes").ended(0).json()),
+        3
+    );
+    for flags in [
+        "--days 0",
+        "--days 1 --take-back",
+        "--days 1 --inputs nobody",
+    ] {
+        let _ = share(flags).ended(2);
+    }
 }
 
 #[test]

@@ -47,16 +47,16 @@ on_both_databases! {
     }
 
     async fn approved_keys_may_post_until_they_are_revoked(db) {
-        db.store.key_approve(ANN, "Ann\0", NOW).await.unwrap();
-        db.store.key_approve(ANN, "Ann of the lab", NOW.plus(1)).await.unwrap();
-        db.store.key_approve(BOB, "", NOW).await.unwrap();
-        assert!(db.store.key_is_approved(ANN).await.unwrap());
-        let page = db.store.keys_page(None, 1).await.unwrap();
+        db.store.key_approve(ANN, "Ann\0", NOW, None).await.unwrap();
+        db.store.key_approve(ANN, "Ann of the lab", NOW.plus(1), None).await.unwrap();
+        db.store.key_approve(BOB, "", NOW, None).await.unwrap();
+        assert!(db.store.key_is_approved(ANN, NOW).await.unwrap());
+        let page = db.store.keys_page(None, 1, NOW).await.unwrap();
         assert_eq!((page.items[0].note.as_str(), page.items[0].approved_at_ms), ("Ann of the lab", NOW));
-        assert_eq!(db.store.keys_page(page.next, 5).await.unwrap().items[0].key, BOB);
+        assert_eq!(db.store.keys_page(page.next, 5, NOW).await.unwrap().items[0].key, BOB);
         assert!(db.store.key_revoke(ANN).await.unwrap());
         assert!(!db.store.key_revoke(ANN).await.unwrap());
-        assert!(!db.store.key_is_approved(ANN).await.unwrap());
+        assert!(!db.store.key_is_approved(ANN, NOW).await.unwrap());
     }
 
     async fn a_nonce_is_good_once_also_after_a_restart(db) {

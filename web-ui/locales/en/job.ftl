@@ -271,6 +271,10 @@ job-share = Share
 job-share-link = Link to this job
 job-share-make = Create a link
 job-share-end = Revoke the link
+job-share-days = Days until the access ends (optional)
+job-share-limit = Set the time limit
+job-share-until = The access ends on { $time }.
+job-share-no-end = The access has no time limit.
 job-share-outputs = Readers also get the output of every single task, because their browser verifies the result. These outputs are not combined yet, so they can reveal much more than the result.
 job-share-outputs-begin = The outputs begin with:
 job-share-what = People with the link can see this job and its result. The server also gives them the job’s common file or function. They can’t change anything.
@@ -328,7 +332,7 @@ job-other-key-what = Only its owner can see its result. The public ledger shows 
 job-other-key-ledger = See it in the ledger
 job-own-key = Is this your job?
 job-link-ended = This link doesn’t work
-job-link-ended-what = The person who posted the job may have revoked the link. Ask them for a new one.
+job-link-ended-what = The person who posted the job may have revoked the link, or it may have expired. Ask them for a new one.
 
 ## Tasks and results of volunteers
 

@@ -173,6 +173,10 @@ job-share = 分享
 job-share-link = 此作业的链接
 job-share-make = 生成链接
 job-share-end = 收回链接
+job-share-days = 多少天后失效（可不填）
+job-share-limit = 设置期限
+job-share-until = 访问权限将于 { $time } 失效。
+job-share-no-end = 访问权限没有期限。
 job-share-outputs = 读者的浏览器要验证结果，因此也会得到每个任务的输出。这些输出尚未合并，透露的信息可能远多于结果本身。
 job-share-outputs-begin = 输出的开头：
 job-share-what = 有此链接的人可以查看此作业及其结果，也能从服务器获取其共用文件或函数，但不能更改任何内容。
@@ -230,7 +234,7 @@ job-other-key-what = 只有发布者才能查看其结果。公开账本向所�
 job-other-key-ledger = 在账本中查看
 job-own-key = 这是您的作业吗？
 job-link-ended = 此链接无效
-job-link-ended-what = 发布者可能已收回链接。请向其索取新的链接。
+job-link-ended-what = 发布者可能已收回链接，或者链接已过期。请向其索取新的链接。
 
 ## 任务与志愿者的结果
 

@@ -308,14 +308,24 @@ impl JobPage {
     }
 
     /// Makes the link of the open job or takes it back, and tells the page. `None` only looks.
-    pub(super) async fn link_job(&self, shared: Option<bool>) -> Result<(), PageError> {
+    pub(super) async fn link_job(
+        &self,
+        shared: Option<bool>,
+        expires_in_days: Option<u32>,
+    ) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.account.api().await?);
         let id = shared_id(&open);
         let found = match shared {
-            Some(shared) => api.share(id, &ShareJob { shared }).await?,
+            Some(shared) => {
+                let request = ShareJob {
+                    shared,
+                    expires_in_days,
+                };
+                api.share(id, &request).await?
+            }
             None => api.link(id).await?,
         };
-        open.post(&FromSubmitter::Link { link: found.link });
+        open.post(&FromSubmitter::Link(found));
         Ok(())
     }
 }

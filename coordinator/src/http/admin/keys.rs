@@ -2,6 +2,7 @@
 //! ask for approval (`admin/requests`).
 
 use super::super::auth::Admin;
+use super::super::expiry::{audited, expiry};
 use super::super::extract::{Json, Path, Query};
 use super::super::quotas::usage_of;
 use super::super::{Api, ApiError, cursor};
@@ -23,7 +24,8 @@ const MAX_NOTE_CHARS: usize = 200;
 
 /// Approves a submitter key, so that it may post.
 ///
-/// Approving it again only changes the note.
+/// Approving it again changes the note, and the expiry time if `expires_in_days` is given. An empty
+/// note then keeps the earlier one. An approval that expires ends as if it were revoked.
 #[utoipa::path(post, path = "/api/v1/admin/keys", tag = "admin", request_body = ApproveKey,
     security(("token" = ["admin"])),
     responses((status = 200, body = ApprovedKey), (status = 400, body = Problem), (status = 403, body = Problem)))]
@@ -44,15 +46,25 @@ pub(in super::super) async fn approve(
         return Err(refused("/note", "plain text only"));
     }
     let now = api.clock.now();
+    let (key, days, mut note) = (request.key, request.expires_in_days, request.note);
+    let expires_at_ms = expiry(now, days)?;
+    if note.is_empty()
+        && days.is_some()
+        && let Some(earlier) = api.store.key_approval(key).await?
+    {
+        note = earlier.note;
+    }
     api.store
-        .key_approve(request.key, &request.note, now)
+        .key_approve(key, &note, now, expires_at_ms)
         .await?;
-    let detail = format!("{} {}", request.key, request.note);
+    let detail = format!("{key}{} {note}", audited(days));
     api.audit(&token.id, "key.approve", &detail).await?;
+    let stored = api.store.key_approval(key).await?;
     Ok(axum::Json(ApprovedKey {
-        key: request.key,
-        note: request.note,
+        key,
+        note,
         approved_at_ms: now,
+        expires_at_ms: stored.and_then(|stored| stored.expires_at_ms),
         usage: None,
     }))
 }
@@ -60,7 +72,7 @@ pub(in super::super) async fn approve(
 /// Which keys are listed.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 pub(in super::super) struct KeyFilter {
-    /// Also keys that are not approved, but have a job, a source or a quota.
+    /// Also keys that are not approved, but have a job, a source, a quota or an expired approval.
     #[serde(default)]
     all: bool,
     /// Also what each key uses. That takes longer the more it has stored.
@@ -78,6 +90,7 @@ pub(in super::super) async fn list(
     Query(filter): Query<KeyFilter>,
 ) -> Result<axum::Json<Page<ApprovedKey>>, ApiError> {
     let after = cursor::read(&query)?;
+    let now = api.clock.now();
     let (records, next) = if filter.all {
         let page = api.store.known_keys(after, query.size()).await?;
         let mut records = Vec::new();
@@ -90,12 +103,13 @@ pub(in super::super) async fn list(
                         key,
                         note: String::new(),
                         approved_at_ms: UnixMs(0),
+                        expires_at_ms: None,
                     }),
             );
         }
         (records, page.next)
     } else {
-        let page = api.store.keys_page(after, query.size()).await?;
+        let page = api.store.keys_page(after, query.size(), now).await?;
         (page.items, page.next)
     };
     let mut items = Vec::new();
@@ -105,11 +119,17 @@ pub(in super::super) async fn list(
         } else {
             None
         };
+        let approved_at_ms = if record.is_valid(now) {
+            record.approved_at_ms
+        } else {
+            UnixMs(0)
+        };
         items.push(ApprovedKey {
             usage,
             key: record.key,
             note: record.note,
-            approved_at_ms: record.approved_at_ms,
+            approved_at_ms,
+            expires_at_ms: record.expires_at_ms,
         });
     }
     Ok(axum::Json(Page {

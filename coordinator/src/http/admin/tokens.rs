@@ -3,6 +3,7 @@
 
 use super::super::auth::Admin;
 use super::super::cursor::{self, Pair};
+use super::super::expiry::check_days;
 use super::super::extract::{Json, Path, Query};
 use super::super::token::{mint, view};
 use super::super::{Api, ApiError};
@@ -16,8 +17,6 @@ use shared::text::plain::hidden_in;
 use std::sync::Arc;
 
 const MAX_NAME_CHARS: usize = 100;
-/// Maximum lifetime of a token: a hundred years. A larger number is a typing error.
-const MAX_DAYS: u32 = 36_525;
 
 /// Creates a token.
 ///
@@ -60,13 +59,7 @@ fn check(request: &CreateToken) -> Result<(), ApiError> {
     if request.scopes.is_empty() {
         return refused("/scopes", "give at least one scope");
     }
-    if request
-        .expires_in_days
-        .is_some_and(|days| days == 0 || days > MAX_DAYS)
-    {
-        return refused("/expires_in_days", "must be 1 to 36525 days");
-    }
-    Ok(())
+    check_days(request.expires_in_days)
 }
 
 /// All tokens, without their secrets.

@@ -1,18 +1,20 @@
 //! Who may see a job besides its submitter. Every request of a visitor asks this, so the listing
 //! and the link are kept in memory: for a second, and only until any listing or link changes.
+//! Expiry times are compared on every request.
 
 use super::super::auth::Viewer;
 use super::super::{Api, ApiError};
 use super::Sight;
 use crate::store::JobRecord;
-use shared::api::public::{InputReaders, SharedInputs};
+use shared::api::public::{InputReaders, JobLink, SharedInputs};
+use shared::ids::UnixMs;
 use shared::job::Shown;
 
 /// What a job shows to everybody, the link that shows its result, and who gets its inputs.
 #[derive(Debug, Default)]
 pub(in super::super) struct Audience {
     shown: Shown,
-    link: Option<String>,
+    link: JobLink,
     inputs: SharedInputs,
     /// [`crate::store::Store::audience_changes`] before these were read.
     changes: u64,
@@ -28,30 +30,36 @@ pub(in super::super) async fn is_shown(
 ) -> Result<bool, ApiError> {
     // A rerun has the link and the listing of the job whose tasks it runs again.
     let id = record.job.parent.unwrap_or(record.job.id);
-    let now = api.clock.steady_ms();
-    let mut slot = api.audiences.slot(id, 1, now).await;
+    let steady_ms = api.clock.steady_ms();
+    let mut slot = api.audiences.slot(id, 1, steady_ms).await;
+    let now = api.clock.now();
     let changes = api.store.audience_changes();
-    if !slot.is_recent(now) || slot.value.changes != changes {
+    if !slot.is_recent(steady_ms) || slot.value.changes != changes {
         let listing = api.store.job_listing(id).await?;
         let shown = listing
             .filter(|listing| !listing.hidden)
             .map(|listing| listing.listing.shown);
         slot.value = Audience {
             shown: shown.unwrap_or_default(),
-            link: api.store.job_link(id).await?,
-            inputs: api.store.job_shared_inputs(id).await?,
+            link: api.store.job_link(id, now).await?,
+            inputs: api.store.job_shared_inputs(id, now).await?,
             changes,
         };
-        slot.set_made(now);
+        slot.set_made(steady_ms);
     }
-    Ok(slot.value.sees(viewer, sight))
+    Ok(slot.value.sees(viewer, sight, now))
 }
 
 impl Audience {
-    fn sees(&self, viewer: &Viewer, sight: Sight) -> bool {
+    fn sees(&self, viewer: &Viewer, sight: Sight, now: UnixMs) -> bool {
+        let is_valid = |end: Option<UnixMs>| end.is_none_or(|end| now < end);
+        let shares_inputs = is_valid(self.inputs.expires_at_ms);
+        let shares_result = is_valid(self.link.expires_at_ms) && sight != Sight::Inputs;
         let has =
             |link: Option<&String>| matches!(viewer, Viewer::Link(sent) if link == Some(sent));
-        if has(self.inputs.link.as_ref()) || (has(self.link.as_ref()) && sight != Sight::Inputs) {
+        if (shares_inputs && has(self.inputs.link.as_ref()))
+            || (shares_result && has(self.link.link.as_ref()))
+        {
             return true;
         }
         match self.shown {
@@ -59,7 +67,7 @@ impl Audience {
             Shown::Progress => sight == Sight::Progress,
             Shown::Picture => matches!(sight, Sight::Progress | Sight::Result),
             Shown::Result => {
-                self.inputs.readers == InputReaders::Everybody
+                (shares_inputs && self.inputs.readers == InputReaders::Everybody)
                     || !matches!(sight, Sight::Files | Sight::Inputs)
             }
         }

@@ -2,6 +2,7 @@
 //! so that a link to the result never shows more than it did when it was handed out.
 
 use super::super::auth::{Caller, Reader};
+use super::super::expiry::expiry_of_share;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::{Api, ApiError};
@@ -37,7 +38,8 @@ pub(in super::super) async fn readers(
     }
     let id = shared_job(&api, &caller, id).await?;
     caller.read_once(&api)?;
-    Ok(Json(api.store.job_shared_inputs(id).await?))
+    let now = api.clock.now();
+    Ok(Json(api.store.job_shared_inputs(id, now).await?))
 }
 
 /// Shares the inputs of a job, or stops that.
@@ -46,6 +48,7 @@ pub(in super::super) async fn readers(
 /// function, all other files of the job, and its result. Shared data keeps its own readers. Only
 /// the submitter can share; an admin can stop it. `everybody` needs a face that shows the result,
 /// and ends with it. `link` makes a link of its own, which ends when the job's link is revoked.
+/// The inputs have their own expiry time.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/inputs", tag = "jobs", params(("id" = JobId, Path)), request_body = ShareInputs,
     security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = SharedInputs), (status = 403, body = Problem), (status = 404, body = Problem)))]
@@ -64,17 +67,21 @@ pub(in super::super) async fn set_readers(
         check_may_post(&api, &parts, &caller).await?;
         check_shows_result(&api, id).await?;
     }
+    let (now, is_shared) = (api.clock.now(), body.readers != InputReaders::Nobody);
+    let end = expiry_of_share(now, body.expires_in_days, is_shared)?;
     caller.change_once(&api).await?;
-    match body.readers {
-        InputReaders::Nobody => api.store.job_inputs_unshare(id).await?,
-        InputReaders::Link => api.store.job_inputs_link(id, &new_link()).await?,
-        InputReaders::Everybody => api.store.job_inputs_publish(id).await?,
+    if is_shared {
+        let link = (body.readers == InputReaders::Link).then(new_link);
+        let link = link.as_deref();
+        api.store.job_inputs_share(id, link, now, end).await?;
+    } else {
+        api.store.job_inputs_unshare(id).await?;
     }
     if let Caller::Token(token) = &caller {
         let detail = format!("{id} inputs=nobody");
         api.audit(&token.id, "job.share", &detail).await?;
     }
-    Ok(Json(api.store.job_shared_inputs(id).await?))
+    Ok(Json(api.store.job_shared_inputs(id, now).await?))
 }
 
 async fn check_shows_result(api: &Api, id: JobId) -> Result<(), ApiError> {

@@ -1,8 +1,9 @@
 //! Shows a job to others. Its listing (`POST jobs/{id}/face`) says what everybody may see of it.
 //! Its link (`GET` and `POST jobs/{id}/link`) shows the job and its result to those who have it,
-//! until it is taken back.
+//! until it is taken back or expires.
 
 use super::super::auth::{Caller, LINK_PREFIX, Reader};
+use super::super::expiry::{audited, expiry_of_share};
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::{Api, ApiError};
@@ -113,14 +114,13 @@ pub(in super::super) async fn link(
     }
     let id = shared_job(&api, &caller, id).await?;
     caller.read_once(&api)?;
-    let link = api.store.job_link(id).await?;
-    Ok(Json(JobLink { link }))
+    Ok(Json(api.store.job_link(id, api.clock.now()).await?))
 }
 
 /// Makes the link of a job, or takes it back.
 ///
-/// A job that has a link keeps it. Once it is taken back, it shows nothing any longer, and the next
-/// one differs. Jobs that run tasks of this one again have its link too.
+/// A job that has a link keeps it. Once it is taken back or has expired, it shows nothing any
+/// longer, and the next one differs. Jobs that run tasks of this one again have its link too.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/link", tag = "jobs", params(("id" = JobId, Path)), request_body = ShareJob,
     security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = JobLink), (status = 403, body = Problem), (status = 404, body = Problem)))]
@@ -130,18 +130,22 @@ pub(in super::super) async fn set_link(
     Posted { caller, body }: Posted<ShareJob>,
 ) -> Result<Json<JobLink>, ApiError> {
     let id = shared_job(&api, &caller, id).await?;
+    let (now, days) = (api.clock.now(), body.expires_in_days);
+    let expires_at_ms = expiry_of_share(now, days, body.shared)?;
     caller.change_once(&api).await?;
     if body.shared {
-        api.store.job_link_add(id, &new_link()).await?;
+        let link = new_link();
+        api.store
+            .job_link_add(id, &link, now, expires_at_ms)
+            .await?;
     } else {
         api.store.job_link_delete(id).await?;
     }
     if let Caller::Token(token) = &caller {
-        let detail = format!("{id} shared={}", body.shared);
+        let detail = format!("{id} shared={}{}", body.shared, audited(days));
         api.audit(&token.id, "job.share", &detail).await?;
     }
-    let link = api.store.job_link(id).await?;
-    Ok(Json(JobLink { link }))
+    Ok(Json(api.store.job_link(id, now).await?))
 }
 
 pub(super) fn new_link() -> String {

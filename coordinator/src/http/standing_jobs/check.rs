@@ -128,7 +128,8 @@ fn check_until(until: UnixMs, now: UnixMs) -> Result<(), ApiError> {
 /// Fails unless the coordinator runs standing jobs of this key. Nobody sends a request for a run,
 /// so a token with which the standing job was posted does not help.
 pub(super) async fn check_submitter(api: &Api, key: SubmitterKey) -> Result<(), ApiError> {
-    if api.config.submitters == Submitters::Open || api.store.key_is_approved(key).await? {
+    let now = api.clock.now();
+    if api.config.submitters == Submitters::Open || api.store.key_is_approved(key, now).await? {
         return Ok(());
     }
     let detail = format!(

@@ -2,6 +2,7 @@
 
 use super::super::page::{is_link, page_of};
 use crate::coordinator_args::Session;
+use crate::expiry::until;
 use crate::failure::usage;
 use crate::print::{excerpt, size};
 use anyhow::Result;
@@ -23,10 +24,14 @@ pub(super) async fn share_inputs(
     session: &Session,
     job: JobId,
     readers: ReadersArg,
+    expires_in_days: Option<u32>,
     is_confirmed: bool,
 ) -> Result<()> {
     let client = &session.client;
     let (readers, who) = match readers {
+        ReadersArg::Nobody if expires_in_days.is_some() => {
+            return Err(usage("--days cannot be used with --inputs nobody"));
+        }
         ReadersArg::Nobody => (InputReaders::Nobody, None),
         ReadersArg::Link => (InputReaders::Link, Some("Anyone with the new link")),
         ReadersArg::Everybody => (InputReaders::Everybody, Some("Everybody")),
@@ -43,11 +48,22 @@ pub(super) async fn share_inputs(
             ));
         }
     }
-    let shared = client.share_inputs(job, &ShareInputs { readers }).await?;
+    let request = ShareInputs {
+        readers,
+        expires_in_days,
+    };
+    let shared = client.share_inputs(job, &request).await?;
     let has_link = shared.link.as_deref().is_some_and(is_link);
     if shared.readers != readers || has_link != (readers == InputReaders::Link) {
         let reason = "the job's inputs are not shared as it was asked for";
         return Err(client.not_understood(reason).into());
+    }
+    let expires_at_ms = shared.expires_at_ms;
+    if expires_at_ms.is_some() {
+        let until = until(expires_at_ms);
+        session
+            .console
+            .say(&format!("The inputs are shared{until}."));
     }
     let page = page_of(client, job);
     let link = shared.link.filter(|_| has_link);
@@ -55,7 +71,7 @@ pub(super) async fn share_inputs(
         Some(link) => Some(format!("{page}#{link}")),
         None => who.map(|_| page),
     };
-    let answer = json!({ "job_id": job, "inputs": readers, "link": link, "url": url });
+    let answer = json!({ "job_id": job, "inputs": readers, "link": link, "url": url, "expires_at_ms": expires_at_ms });
     session.print.show(&answer, || {
         url.unwrap_or_else(|| format!("the inputs of job {job} are not shared"))
     })

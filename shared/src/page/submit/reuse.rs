@@ -14,8 +14,13 @@ pub enum ReuseRequest {
     RunTask(u32),
     /// Stop that run.
     StopTask,
-    /// Say who may read the inputs. `None` only asks.
-    ShareInputs(Option<InputReaders>),
+    /// Say who may read the inputs.
+    ShareInputs {
+        /// `None` only asks.
+        readers: Option<InputReaders>,
+        /// Days until that ends. `None` keeps the expiry time that it has, if any.
+        days: Option<u32>,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -98,7 +98,10 @@ fn what_a_page_asks_is_read_back() {
             job_id: JobId([1; 32]),
             link: Some("mhl_0f".into()),
         },
-        ToSubmitter::Share { shared: Some(true) },
+        ToSubmitter::Share {
+            shared: Some(true),
+            days: Some(7),
+        },
         ToSubmitter::Rows(RowsQuery {
             sort: Some((1, true)),
             search: "a".into(),

@@ -137,7 +137,9 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     let job = cluster.count_words("lines:16KiB", &["--title", "Words"]);
     let owner = owner_of(&cluster, &job);
     let result = owner.result_of(&job);
+    owner.fill("#link-days", "7");
     owner.click("#share");
+    owner.until_text("#link-expiry", "The access ends on");
     let link = owner.until("there is a link", |owner| {
         let value = "return document.querySelector('#job-link')?.value ?? null";
         let link = owner.script(value, &json!([]));

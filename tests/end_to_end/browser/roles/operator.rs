@@ -73,6 +73,13 @@ fn an_operator_lets_a_stranger_post_and_then_bounds_bans_and_deletes() {
     stranger.close();
 
     sets_a_quota(&admin);
+    asks(
+        &admin,
+        "#keys .approve-for-days",
+        "until these days are over",
+    );
+    confirms(&admin);
+    admin.until_text("#keys", "approved until");
     admin.click("#admin-jobs");
     admin.fill("#find-job", "tulips");
     admin.until_text("#jobs", "No jobs found");

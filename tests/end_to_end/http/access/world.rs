@@ -242,7 +242,16 @@ impl World {
     /// Returns the link, if there is one.
     async fn share_inputs(&self, state: &str, readers: InputReaders) -> Option<String> {
         let path = format!("jobs/{}/inputs", self.jobs[state]);
-        let answer = self.owner.post(&path, &ShareInputs { readers }).await;
+        let answer = self
+            .owner
+            .post(
+                &path,
+                &ShareInputs {
+                    readers,
+                    expires_in_days: None,
+                },
+            )
+            .await;
         answer.ok::<SharedInputs>().link
     }
 
@@ -297,7 +306,7 @@ async fn callers(server: &TestServer) -> BTreeMap<Caller, TestUser> {
         let key = callers[&caller].key();
         server
             .store
-            .key_approve(key, "", server.clock.now())
+            .key_approve(key, "", server.clock.now(), None)
             .await
             .unwrap();
     }

@@ -1,5 +1,6 @@
 //! Link with which others see a job and its result, but change nothing.
 
+mod expiry;
 pub(super) mod inputs;
 
 use crate::components::copy::CopyField;
@@ -9,7 +10,8 @@ use crate::components::shared_outputs::shared_outputs;
 use crate::route::Route;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::ids::JobId;
+use expiry::{expiry_in_words, use_days};
+use shared::ids::{JobId, UnixMs};
 use shared::page::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use std::cell::RefCell;
 use yew::prelude::*;
@@ -28,6 +30,7 @@ pub(crate) struct ShareProps {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct JobLinkState {
     link: Option<String>,
+    expires_at_ms: Option<UnixMs>,
     /// Whether the server was asked for it.
     is_known: bool,
     /// Why the last request failed.
@@ -47,26 +50,49 @@ pub(crate) fn Share(
     let state = use_link_state(*id);
     let place = use_node_ref();
     let pressed = use_focus_after_press(place.clone(), state.link.is_some());
-    let share = |shared: bool| {
+    let (days, days_field) = use_days("link-days");
+    let has_link = state.link.is_some();
+    let onsubmit = {
         let (submitter, pressed) = (submitter.clone(), pressed.clone());
-        let shared = Some(shared);
-        Callback::from(move |_: MouseEvent| {
-            pressed.emit(());
-            submitter.send(&ToSubmitter::Share { shared });
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            // Only a new link replaces the button.
+            if !has_link {
+                pressed.emit(());
+            }
+            let shared = Some(true);
+            submitter.send(&ToSubmitter::Share { shared, days });
         })
     };
+    let revoke = Callback::from(move |_: MouseEvent| {
+        pressed.emit(());
+        let (shared, days) = (Some(false), None);
+        submitter.send(&ToSubmitter::Share { shared, days });
+    });
     let body = if let Some(link) = &state.link {
         let path = Route::Job { id: *id }.to_path();
         let value = format!("{address}{path}#{link}");
         html! {
             <>
                 <CopyField id="job-link" label={texts.say("job-share-link")} {value} />
-                <button type="button" id="unshare" onclick={share(false)}>{ texts.say("job-share-end") }</button>
+                <p role="status" id="link-expiry">{ expiry_in_words(&texts, state.expires_at_ms) }</p>
+                <form class="stack" {onsubmit}>
+                    { days_field }
+                    <div class="row">
+                        <button type="submit" id="limit-link" disabled={days.is_none()}>{ texts.say("job-share-limit") }</button>
+                        <button type="button" id="unshare" onclick={revoke}>{ texts.say("job-share-end") }</button>
+                    </div>
+                </form>
             </>
         }
     } else {
         let disabled = !state.is_known;
-        html! { <button type="button" id="share" {disabled} onclick={share(true)}>{ texts.say("job-share-make") }</button> }
+        html! {
+            <form class="stack" {onsubmit}>
+                { days_field }
+                <div><button type="submit" id="share" {disabled}>{ texts.say("job-share-make") }</button></div>
+            </form>
+        }
     };
     html! {
         <li id="sharing" tabindex="-1" ref={place}>
@@ -92,8 +118,9 @@ fn use_link_state(id: JobId) -> JobLinkState {
         let subscription = submitter.subscribe(move |message, _| {
             let mut latest = latest.borrow_mut();
             match message {
-                FromSubmitter::Link { link } => {
-                    latest.link.clone_from(link);
+                FromSubmitter::Link(found) => {
+                    latest.link.clone_from(&found.link);
+                    latest.expires_at_ms = found.expires_at_ms;
                     latest.error = None;
                 }
                 FromSubmitter::Failed {
@@ -105,7 +132,10 @@ fn use_link_state(id: JobId) -> JobLinkState {
             latest.is_known = true;
             setter.set(latest.clone());
         });
-        submitter.send(&ToSubmitter::Share { shared: None });
+        submitter.send(&ToSubmitter::Share {
+            shared: None,
+            days: None,
+        });
         move || drop(subscription)
     });
     (*state).clone()

@@ -3,6 +3,7 @@
 use super::action::{Action, Field, use_admin};
 use super::deletion::delete;
 use super::list::{OFTEN_MS, section, show, table, two_lines, use_list, use_read};
+use super::volunteers::days;
 use crate::components::bytes::bytes;
 use crate::components::compute::counts::as_number;
 use crate::components::fuel::instructions;
@@ -11,7 +12,7 @@ use crate::texts::{Texts, use_texts};
 use shared::api::deletions::Target;
 use shared::api::keys::{ApproveKey, ApprovedKey, PostingRequest};
 use shared::api::quotas::{Limit, SetQuota, Used};
-use shared::api::routes;
+use shared::api::routes::{self, Request};
 use shared::ids::SubmitterKey;
 use shared::submitter::job_request;
 use yew::prelude::*;
@@ -36,7 +37,11 @@ pub(super) fn Requests() -> Html {
             texts.say("admin-decline"),
             routes::decline_posting(key),
         );
-        let actions = admin.buttons([Some(approve(&texts, key, note.clone())), Some(decline)]);
+        let actions = admin.buttons([
+            Some(approve(&texts, key, &note)),
+            Some(approve_for_days(&texts, key, &note)),
+            Some(decline),
+        ]);
         (
             key.to_string(),
             vec![
@@ -57,9 +62,48 @@ pub(super) fn Requests() -> Html {
     section("requests-heading", texts.say("admin-requests"), content)
 }
 
-fn approve(texts: &Texts, key: SubmitterKey, note: String) -> Action {
-    let request = routes::approve_key(&ApproveKey { key, note });
+fn approval(key: SubmitterKey, note: &str, expires_in_days: Option<u32>) -> Request<ApprovedKey> {
+    routes::approve_key(&ApproveKey {
+        key,
+        note: note.to_owned(),
+        expires_in_days,
+    })
+}
+
+fn approve(texts: &Texts, key: SubmitterKey, note: &str) -> Action {
+    let request = approval(key, note, None);
     Action::new("approve", texts.say("admin-approve"), request)
+}
+
+/// Also sets a new end for a key that is approved.
+fn approve_for_days(texts: &Texts, key: SubmitterKey, note: &str) -> Action {
+    let subject = format!("{} {note}", short(&key.to_string()));
+    let fields = [Field::Text(texts.say("admin-approve-days"), "30".into())];
+    let (verb, note) = (texts.say("admin-approve-for"), note.to_owned());
+    Action::with_fields("approve-for-days", verb, fields, move |[typed]| {
+        let count = days(typed)?.ok_or("write the days as a whole number")?;
+        Ok(approval(key, &note, Some(count)))
+    })
+    .asks(subject, texts.say("admin-approve-for-effect"))
+}
+
+/// The note of a key, and until when it is approved.
+fn note_with_expiry(texts: &Texts, key: &ApprovedKey) -> String {
+    let state = match (is_approved(key), key.expires_at_ms) {
+        (true, None) => return key.note.clone(),
+        (false, None) => return texts.say("admin-not-approved"),
+        (true, Some(at)) => {
+            texts.say_with("admin-approved-until", [("time", texts.time(at).into())])
+        }
+        (false, Some(at)) => {
+            texts.say_with("admin-approval-expired", [("time", texts.time(at).into())])
+        }
+    };
+    if key.note.is_empty() {
+        state
+    } else {
+        format!("{} · {state}", key.note)
+    }
 }
 
 #[component]
@@ -85,11 +129,7 @@ pub(super) fn Keys() -> Html {
             );
             two_lines(words(&texts, used), most)
         };
-        let note = if is_approved(key) {
-            key.note.clone()
-        } else {
-            texts.say("admin-not-approved")
-        };
+        let note = note_with_expiry(&texts, key);
         let cells = vec![
             two_lines(short(&key.key.to_string()), note),
             cell(used.stored_bytes, quota.stored_bytes, bytes),
@@ -104,12 +144,12 @@ pub(super) fn Keys() -> Html {
     let fields = [
         Field::Text(texts.say("admin-key"), String::new()),
         Field::Text(texts.say("admin-key-note"), String::new()),
+        Field::Text(texts.say("admin-days"), String::new()),
     ];
     let verb = texts.say("admin-approve-key");
-    let add = Action::with_fields("add-key", verb, fields, |[key, note]| {
+    let add = Action::with_fields("add-key", verb, fields, |[key, note, typed]| {
         let key = key.parse().map_err(|_| "a key has 64 hex digits")?;
-        let note = note.clone();
-        Ok(routes::approve_key(&ApproveKey { key, note }))
+        Ok(approval(key, note, days(typed)?))
     })
     .asks(texts.say("admin-key"), texts.say("admin-approve-effect"));
     html! {
@@ -124,7 +164,7 @@ const fn is_approved(key: &ApprovedKey) -> bool {
     key.approved_at_ms.0 > 0
 }
 
-fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 4] {
+fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 5] {
     let key = view.key;
     let subject = || format!("{} {}", short(&key.to_string()), view.note);
     let field = |label| Field::Text(label, String::new());
@@ -152,7 +192,7 @@ fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 4]
         Action::new("revoke", texts.say("admin-revoke"), routes::revoke_key(key))
             .destroys(subject(), texts.say("admin-revoke-key-effect"))
     } else {
-        approve(texts, key, String::new())
+        approve(texts, key, &view.note)
     };
     let stop = Action::new(
         "stop-jobs",
@@ -176,6 +216,7 @@ fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 4]
     [
         quota,
         right,
+        approve_for_days(texts, key, &view.note),
         stop,
         delete(texts, &Target::Key(key), subject(), &effect),
     ]

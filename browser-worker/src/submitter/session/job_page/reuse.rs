@@ -44,8 +44,8 @@ impl JobPage {
                 };
                 ReuseAnswer::TaskRun(ended)
             }
-            (ReuseRequest::ShareInputs(readers), Some(open)) => {
-                ReuseAnswer::Sharing(Box::pin(self.share_inputs(open, readers)).await)
+            (ReuseRequest::ShareInputs { readers, days }, Some(open)) => {
+                ReuseAnswer::Sharing(Box::pin(self.share_inputs(open, readers, days)).await)
             }
         };
         if let Some(open) = open {
@@ -57,11 +57,18 @@ impl JobPage {
         &self,
         open: &OpenJob,
         readers: Option<InputReaders>,
+        expires_in_days: Option<u32>,
     ) -> Result<(InputList, SharedInputs), PageError> {
         let api = self.account.api().await?;
         let list = api.input_list(open.id).await?;
         let shared = match readers {
-            Some(readers) => api.share_inputs(open.id, &ShareInputs { readers }).await?,
+            Some(readers) => {
+                let request = ShareInputs {
+                    readers,
+                    expires_in_days,
+                };
+                api.share_inputs(open.id, &request).await?
+            }
             None => api.shared_inputs(open.id).await?,
         };
         Ok((list, shared))

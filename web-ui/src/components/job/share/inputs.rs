@@ -1,12 +1,13 @@
 //! Shares the inputs of a job. The choice comes below the list of what readers get.
 
+use super::expiry::{expiry_in_words, use_days};
 use crate::components::bytes::bytes;
 use crate::components::copy::CopyField;
 use crate::components::error::ErrorBox;
 use crate::route::Route;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::api::public::{InputReaders, SharedInputs};
+use shared::api::public::{InputReaders, JobLink, SharedInputs};
 use shared::ids::JobId;
 use shared::page::submit::{
     FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, ToSubmitter,
@@ -51,6 +52,7 @@ fn ReadersForm(props: &InputSharingProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let (known, error) = use_sharing();
+    let (days, days_field) = use_days("inputs-days");
     // `None` until the submitter chooses.
     let chosen = use_state(|| None::<InputReaders>);
     {
@@ -79,7 +81,10 @@ fn ReadersForm(props: &InputSharingProps) -> Html {
     };
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
-        let request = ReuseRequest::ShareInputs(Some(readers));
+        let request = ReuseRequest::ShareInputs {
+            readers: Some(readers),
+            days: days.filter(|_| readers != InputReaders::Nobody),
+        };
         submitter.send(&ToSubmitter::Reuse(request));
     });
     let now = match shared.readers {
@@ -103,8 +108,16 @@ fn ReadersForm(props: &InputSharingProps) -> Html {
                     <p class="note">{ texts.say("inputs-needs-public") }</p>
                 }
             </fieldset>
+            if readers != InputReaders::Nobody {
+                { days_field }
+            }
             <p><button type="submit" id="apply-readers">{ texts.say("inputs-apply") }</button></p>
-            <p role="status" id="inputs-now">{ now }</p>
+            <p role="status" id="inputs-now">
+                { now }
+                if shared.readers != InputReaders::Nobody {
+                    { " " }{ expiry_in_words(&texts, shared.expires_at_ms) }
+                }
+            </p>
             if let Some(value) = link {
                 <CopyField id="inputs-address" label={texts.say("inputs-address")} {value} />
             }
@@ -150,7 +163,10 @@ fn use_sharing() -> Sharing {
     let submitter = use_submitter();
     let known = use_state(|| None::<(InputList, SharedInputs)>);
     let error = use_state(|| None::<PageError>);
-    let look = ToSubmitter::Reuse(ReuseRequest::ShareInputs(None));
+    let look = ToSubmitter::Reuse(ReuseRequest::ShareInputs {
+        readers: None,
+        days: None,
+    });
     {
         let (known, error) = (known.setter(), error.setter());
         let (submitter, look) = (submitter.clone(), look.clone());
@@ -164,7 +180,7 @@ fn use_sharing() -> Sharing {
                 ReuseAnswer::TaskRun(_) => {}
             },
             // Revoking the job's link, or hiding its result, also ends the sharing of its inputs.
-            FromSubmitter::Link { link: None } | FromSubmitter::ListingRecorded => {
+            FromSubmitter::Link(JobLink { link: None, .. }) | FromSubmitter::ListingRecorded => {
                 submitter.send(&look);
             }
             _ => {}
