@@ -326,6 +326,7 @@ impl Leader {
             hosts: self.config.hosts(),
             quota: self.config.quota,
             folders: blobs::folders(&self.config, &self.store, embedded),
+            data: self.config.data.clone(),
             ballast: self.config.ballast(),
             own_token: identity::own_token(&self.data)?,
             addresses: self.config.addresses(port),

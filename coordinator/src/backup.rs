@@ -3,16 +3,19 @@
 //!
 //! `layout` says what is copied, `snapshot` freezes databases that are in use, `archive` is the
 //! file format, `writing` and `restoring` are the two directions. By its `mark` a data directory
-//! knows that it is a copy.
+//! knows that it is a copy, and by `last` when it was saved. `rotation` keeps a folder of backups.
 
 mod archive;
+pub mod last;
 mod layout;
 pub mod mark;
 mod restoring;
+mod rotation;
 mod snapshot;
 mod writing;
 
 pub use restoring::{Next, NotEmpty, Restored, restore};
+pub use rotation::{Rotated, write_rotating};
 use std::path::{Path, PathBuf};
 pub use writing::{Written, write};
 

@@ -77,6 +77,7 @@ use shared::api::quotas::Quota;
 use shared::api::status::{DayCounts, Operator, ServerLimits, Submitters};
 use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, JobId};
+use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Once};
 use storage_node::reads::{self, LedgerReads};
@@ -120,6 +121,8 @@ pub struct ApiConfig {
     pub quota: Quota,
     /// The folders of this machine that uploads end up in.
     pub folders: Vec<Folder>,
+    /// The data directory, which records its last backup.
+    pub data: PathBuf,
     /// Disk space for admins, if the database is on this machine.
     pub ballast: Option<Ballast>,
     /// The admin token in the data directory.

@@ -129,7 +129,8 @@ impl Room {
     }
 }
 
-fn reserve(space: Space) -> u64 {
+/// Free space that uploads must leave on a disk, bytes.
+pub(crate) fn reserve(space: Space) -> u64 {
     MOST_KEPT_FREE.min(space.total / 20)
 }
 

@@ -90,17 +90,18 @@ const MODULES: &[(&str, &[&str])] = &[
     ("scheduler", &[]),
     ("referee", &[]),
     ("store", &[]),
+    ("space", &["store"]),
     // Copies a data directory while that is in use.
-    ("backup", &["store"]),
+    ("backup", &["space", "store"]),
     ("sealer", &["store"]),
     ("hub", &["scheduler", "referee", "store"]),
-    ("space", &["store"]),
     ("background", &["hub", "sealer", "space", "store"]),
     ("standing_jobs", &["background", "store"]),
     (
         "http",
         &[
             "background",
+            "backup",
             "hub",
             "sealer",
             "space",

@@ -289,7 +289,7 @@ impl TestServerBuilder {
         let origin = self.origin.clone();
         let origin = origin.unwrap_or_else(|| leader_key.leader_key().default_origin());
         let chain = ChainId::of_origin(&origin);
-        let config = self.api(&own_token);
+        let config = self.api(&own_token, dir.path());
         let stop = CancellationToken::new();
         let hub_config = self.hub(chain, &origin);
         let lease = store.lease_take("leader", "test", self.clock.now(), 3_600_000);
@@ -381,7 +381,7 @@ impl TestServerBuilder {
         (Store::open(&target).await.expect("a new database"), url)
     }
 
-    fn api(&self, own_token: &str) -> ApiConfig {
+    fn api(&self, own_token: &str, data: &Path) -> ApiConfig {
         ApiConfig {
             submitters: self.submitters,
             limits: self.limits,
@@ -394,6 +394,7 @@ impl TestServerBuilder {
                 uploads: Copies { large: 1, small: 1 },
                 copies: Copies::default(),
             })),
+            data: data.to_owned(),
             ballast: None,
             own_token: Some(OwnToken::new(own_token)),
             operator: Operator::default(),

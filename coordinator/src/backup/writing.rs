@@ -43,6 +43,19 @@ pub fn write(
     stop: &CancellationToken,
     progress: Progress<'_>,
 ) -> Result<Written> {
+    write_after(|_| Ok(()), data, database, to, now, stop, progress)
+}
+
+/// Like [`write()`], but calls `make_room` first, with the bytes that the backup needs on the disk.
+pub(super) fn write_after(
+    make_room: impl FnOnce(u64) -> Result<()>,
+    data: &Path,
+    database: Option<&Path>,
+    to: &Path,
+    now: UnixMs,
+    stop: &CancellationToken,
+    progress: Progress<'_>,
+) -> Result<Written> {
     let exists = || format!("{} exists already; name a new file", to.display());
     if fs::symlink_metadata(to).is_ok() {
         bail!(exists());
@@ -59,6 +72,9 @@ pub fn write(
         objects.extend(listed.with_context(|| format!("cannot read {}", store.path.display()))?);
     }
     let object_bytes: u64 = objects.iter().map(|(_, len)| len).sum();
+    let database_bytes: u64 = snapshots.iter().map(|one| one.bytes).sum();
+    let largest_copy = snapshots.iter().map(|one| one.bytes).max().unwrap_or(0);
+    make_room(database_bytes + largest_copy + object_bytes)?;
     let elsewhere = snapshots.iter().filter_map(Snapshot::blobs_elsewhere);
     let lacks_blobs = elsewhere.collect::<BTreeSet<_>>().into_iter().collect();
     let failed = || format!("cannot write {}", to.display());
@@ -73,7 +89,7 @@ pub fn write(
         progress,
         done: 0,
         // Twice, because each database is copied first and then added to the archive.
-        all: snapshots.iter().map(|one| one.bytes).sum::<u64>() * 2 + object_bytes,
+        all: database_bytes * 2 + object_bytes,
     };
     let written = Written {
         bytes: 0,

@@ -1,16 +1,20 @@
-//! Judges a coordinator's disk, clock, quorum, ledger, database, blobs and certificate.
+//! Judges a coordinator's disk, clock, quorum, ledger, database, blobs, certificate and backups.
 
 use super::probe::Probe;
 use crate::print::{size, time};
+use indicatif::HumanDuration;
 use platform::remote::address::Address;
 use serde::Serialize;
 use shared::api::health::{DiskHealth, Health};
 use shared::api::storage::{StorageNodeView, StorageView};
 use shared::ids::{DAY_MS, UnixMs};
+use std::time::Duration;
 
 /// Difference between two clocks from which on it is reported, well before signatures are refused.
 const MAX_SKEW_MS: u64 = 30_000;
 const CERTIFICATE_WARNING_DAYS: u64 = 14;
+/// With daily backups, one may be late or missed without a warning.
+const BACKUP_WARNING_DAYS: u64 = 2;
 /// A storage node may be so many blocks behind while the ledger grows.
 const MAX_BEHIND: u64 = 100;
 
@@ -87,6 +91,7 @@ pub(super) fn all(observed: &Observed) -> Vec<Finding> {
         ("store", stores(health)),
         ("data", vec![lost_data(health)]),
         ("certificate", vec![certificate(observed)]),
+        ("backup", vec![backup(health)]),
     ];
     let findings = checks.into_iter().flat_map(|(check, all)| {
         all.into_iter()
@@ -289,14 +294,57 @@ fn certificate(observed: &Observed) -> Judged {
     (verdict, format!("valid until {} UTC", time(end)), RENEW)
 }
 
+/// Never fails: the operator may save the disk in another way.
+fn backup(health: &Health) -> Judged {
+    let advice = "Run `manyhands backup` every day. If systemd should do that, read `journalctl -u manyhands-backup`.";
+    if !health.records_backups {
+        let found = "this release of the coordinator does not report its backups".to_owned();
+        return (
+            Verdict::Warning,
+            found,
+            "Check them yourself, or upgrade the coordinator.",
+        );
+    }
+    let Some(last) = health.last_backup else {
+        let found = "none is recorded in the coordinator's data directory".to_owned();
+        return (Verdict::Warning, found, advice);
+    };
+    let age_ms = health.clock_ms.since(last.made_at_ms);
+    let lacking = match (last.lacks_database, last.lacks_blobs) {
+        (false, false) => "",
+        (true, false) => "; save the database separately",
+        (false, true) => "; save the blob store separately",
+        (true, true) => "; save the database and the blob store separately",
+    };
+    let found = format!(
+        "the last one is {} old, from {} UTC{lacking}",
+        HumanDuration(Duration::from_millis(age_ms)),
+        time(last.made_at_ms)
+    );
+    let verdict = if age_ms > BACKUP_WARNING_DAYS * DAY_MS {
+        Verdict::Warning
+    } else {
+        Verdict::Ok
+    };
+    (verdict, found, advice)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::api::health::NodeClock;
+    use shared::api::health::{LastBackup, NodeClock};
     use shared::api::storage::PolicyView;
     use shared::ids::{AckKey, Digest};
 
     const NOW: UnixMs = UnixMs(1_800_000_000_000);
+
+    fn backup_of(age_ms: u64) -> LastBackup {
+        LastBackup {
+            made_at_ms: UnixMs(NOW.0 - age_ms),
+            lacks_database: false,
+            lacks_blobs: false,
+        }
+    }
 
     fn healthy() -> Observed {
         let node = |name: &str| StorageNodeView {
@@ -338,6 +386,8 @@ mod tests {
             storage: Some(storage),
             public_url: None,
             certificate_end_ms: Some(NOW.plus(90 * DAY_MS)),
+            records_backups: true,
+            last_backup: Some(backup_of(DAY_MS)),
         };
         Observed {
             health,
@@ -411,6 +461,22 @@ mod tests {
             faults(|it| it.health.certificate_end_ms = past),
             "certificate Failed"
         );
+    }
+
+    #[test]
+    fn a_backup_has_its_age_and_a_missing_or_old_one_is_a_warning() {
+        let mut health = healthy().health;
+        health.last_backup = Some(LastBackup {
+            lacks_database: true,
+            ..backup_of(5 * 3_600_000)
+        });
+        let (verdict, found, _) = backup(&health);
+        assert_eq!(verdict, Verdict::Ok);
+        assert!(found.starts_with("the last one is 5 hours old"), "{found}");
+        assert!(found.ends_with("save the database separately"), "{found}");
+        for last in [None, Some(backup_of(2 * DAY_MS + 1))] {
+            assert_eq!(faults(|it| it.health.last_backup = last), "backup Warning");
+        }
     }
 
     #[test]

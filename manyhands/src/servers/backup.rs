@@ -9,7 +9,7 @@ use crate::print::{Printer, size};
 use crate::signals::stop_on_signal;
 use anyhow::Result;
 use clap::Args;
-use coordinator::backup::{Written, write};
+use coordinator::backup::{Rotated, last, write, write_rotating};
 use coordinator::store::StoreTarget;
 use platform::clock::Clock;
 use serde_json::json;
@@ -17,13 +17,18 @@ use std::path::PathBuf;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands backup --data ./data /backup/manyhands-monday.tar\n  \
+    manyhands backup --data ./data --keep 7 /backup/daily\n  \
     manyhands backup --data ./s1 /backup/s1.tar";
 
 #[derive(Debug, Args)]
 pub(crate) struct BackupArgs {
-    /// Backup file to create. Anyone who can read it can sign blocks of the ledger, so protect it
-    /// as you would the server's private keys
+    /// Backup file to create, or a directory with --keep. Anyone who can read a backup can sign
+    /// blocks of the ledger, so protect it as you would the server's private keys
     file: PathBuf,
+    /// Treat FILE as a directory: add a backup that is named after the current time, and keep only
+    /// the newest N, or fewer if the disk is short of space
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    keep: Option<u16>,
     #[command(flatten)]
     data: DataArgs,
     #[command(flatten)]
@@ -47,7 +52,7 @@ impl BackupArgs {
             );
             return Err(with_exit(Exit::NotFound, words));
         }
-        if self.file.exists() {
+        if self.keep.is_none() && self.file.exists() {
             let file = self.file.display();
             let words = format!("{file} already exists; name a new file");
             return Err(with_exit(Exit::Conflict, words));
@@ -57,20 +62,36 @@ impl BackupArgs {
             Some(StoreTarget::Postgres(_)) | None => None,
         };
         let stop = stop_on_signal()?;
-        let (to, told) = (self.file.clone(), stop.clone());
+        let (from, to, told) = (data.clone(), self.file.clone(), stop.clone());
+        let (keep, now) = (self.keep.map(usize::from), Clock::System.now());
         let writing = tokio::task::spawn_blocking(move || {
-            let bar = Bar::new("saving");
-            let now = Clock::System.now();
-            write(&data, database.as_deref(), &to, now, &told, &|done, all| {
-                bar.set(done, all);
+            let (bar, database) = (Bar::new("saving"), database.as_deref());
+            let progress = |done: u64, all: u64| bar.set(done, all);
+            if let Some(keep) = keep {
+                return write_rotating(&from, database, &to, keep, now, &told, &progress);
+            }
+            let written = write(&from, database, &to, now, &told, &progress)?;
+            Ok(Rotated {
+                file: to,
+                written,
+                deleted: Vec::new(),
             })
         });
-        let written = interrupted(&stop, writing.await?);
-        self.tell(&written?)
+        let made = interrupted(&stop, writing.await?)?;
+        if let Err(error) = last::save(&data, now, &made.written) {
+            eprintln!(
+                "The backup is complete, but `manyhands doctor` will not know of it: cannot write to {}: {error:#}",
+                data.display()
+            );
+        }
+        self.tell(&made)
     }
 
-    fn tell(&self, written: &Written) -> Result<()> {
-        let file = self.file.display();
+    fn tell(&self, made: &Rotated) -> Result<()> {
+        let (file, written) = (made.file.display(), &made.written);
+        for old in &made.deleted {
+            eprintln!("Deleted the old backup {}", old.display());
+        }
         if written.lacks_database {
             eprintln!(
                 "This backup does not contain the coordinator's database, because it is not in the data directory. Save a PostgreSQL \
@@ -83,7 +104,8 @@ impl BackupArgs {
             );
         }
         let value = json!({
-            "file": self.file,
+            "file": made.file,
+            "deleted": made.deleted,
             "bytes": written.bytes,
             "databases": written.databases,
             "files": written.files,

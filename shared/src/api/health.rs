@@ -41,6 +41,24 @@ pub struct Health {
     pub public_url: Option<String>,
     /// When the coordinator's own TLS certificate ends.
     pub certificate_end_ms: Option<UnixMs>,
+    /// Whether it knows of its backups. Coordinators up to version 0.3.0 do not.
+    #[serde(default)]
+    pub records_backups: bool,
+    /// The last backup that `manyhands backup` has made of its data directory.
+    #[serde(default)]
+    pub last_backup: Option<LastBackup>,
+}
+
+/// The last backup of a data directory. The file may have been moved or deleted since.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct LastBackup {
+    /// When it began.
+    pub made_at_ms: UnixMs,
+    /// Whether it lacks the coordinator's database, because that is elsewhere.
+    pub lacks_database: bool,
+    /// Whether it lacks a blob store, because that is elsewhere.
+    pub lacks_blobs: bool,
 }
 
 /// A disk of the coordinator.

@@ -4,14 +4,16 @@ use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use tests::cluster::{Cluster, get};
-use tests::command_line::CommandLine;
+use tests::command_line::{CommandLine, words};
 
 /// Files of both packages besides the binary.
-const FILES: [&str; 10] = [
+const FILES: [&str; 12] = [
     "share/manyhands/python.wasm",
     "share/doc/manyhands/PYTHON-LICENSES",
     "lib/systemd/system/manyhands.service",
     STORAGE_UNIT,
+    "lib/systemd/system/manyhands-backup.timer",
+    "lib/systemd/system/manyhands-storage-backup.timer",
     "lib/systemd/system/manyhands-volunteer.service",
     "lib/sysusers.d/manyhands.conf",
     "share/bash-completion/completions/manyhands",
@@ -64,6 +66,27 @@ fn start_storage_node(user: &CommandLine, prefix: &Path) {
     assert_eq!(answer.map(|(code, _)| code), Some(200), "{command}");
 }
 
+/// Runs the command of the backup unit of a server, with directories of the test.
+fn back_up(user: &CommandLine, prefix: &Path, server: &str, data: &str) {
+    let read = |name: String| {
+        let unit = prefix.join("lib/systemd/system").join(name);
+        std::fs::read_to_string(unit).expect("the unit is there")
+    };
+    let timer = format!("\nWants={server}-backup.timer\n");
+    assert!(read(format!("{server}.service")).contains(&timer));
+    let unit = read(format!("{server}-backup.service"));
+    let value = |name: &str| {
+        let mut values = unit.lines().filter_map(|line| line.strip_prefix(name));
+        values.next().expect("the unit has this setting")
+    };
+    let flags = value("Environment=\"BACKUP_ARGS=").trim_end_matches('"');
+    let command = value("ExecStart=manyhands ").replace("$BACKUP_ARGS", flags);
+    let command = command.replace(&format!("/var/lib/{server}"), data);
+    let ran = user.run(&words(&command.replace("/var/", ""))).ended(0);
+    let file = format!("backups/{server}/manyhands-");
+    assert!(ran.text().starts_with(&file), "{ran:?}");
+}
+
 /// Counts words with an installation: a coordinator, three volunteers and a submitter.
 fn run_job(mut user: CommandLine, prefix: &Path, files: &[&str]) {
     for file in FILES.iter().chain(files) {
@@ -80,6 +103,7 @@ fn run_job(mut user: CommandLine, prefix: &Path, files: &[&str]) {
     }
     user.use_binary(Some(prefix.join("bin/manyhands")));
     start_storage_node(&user, prefix);
+    back_up(&user, prefix, "manyhands-storage", "manyhands-storage");
     let mut cluster = Cluster::start_in(user, &[]);
     for name in ["ann", "bob", "eve"] {
         cluster.volunteer(name, &[]);
@@ -87,6 +111,7 @@ fn run_job(mut user: CommandLine, prefix: &Path, files: &[&str]) {
     cluster.text_file(20_000);
     let job = cluster.count_words("lines:4KiB", &[]);
     cluster.assert_wordcount(&job);
+    back_up(&cluster.user, prefix, "manyhands", "coordinator");
 }
 
 #[test]

@@ -23,6 +23,32 @@ fn doctor_and_backup_find_the_coordinator_in_its_file() {
 }
 
 #[test]
+fn doctor_knows_the_last_backup_and_only_the_newest_are_kept() {
+    let cluster = Cluster::start(&[]);
+    let finding = || {
+        let findings = cluster.run_as_admin(&["doctor"]).ended(0).json();
+        let mut findings = findings.as_array().unwrap().iter();
+        findings
+            .find(|one| one["check"] == "backup")
+            .unwrap()
+            .clone()
+    };
+    assert_eq!(finding()["verdict"], "warning");
+    std::fs::create_dir(cluster.user.home().join("daily")).unwrap();
+    let old = ["01", "02"].map(|day| format!("daily/manyhands-2020-01-{day}T033000Z.tar"));
+    let files = old.each_ref().map(|name| cluster.user.file(name, "old"));
+    let backup = words("backup --data coordinator --keep 2 daily --json");
+    let made = cluster.user.run(&backup).ended(0).json();
+    assert_eq!(made["deleted"], serde_json::json!([old[0]]));
+    assert_eq!(files.map(|file| file.exists()), [false, true]);
+    let restore = ["restore", made["file"].as_str().unwrap(), "--data", "new"];
+    let _ = cluster.user.run(&restore).ended(0);
+    let after = finding();
+    assert_eq!(after["verdict"], "ok", "{after}");
+    assert!(after["found"].as_str().unwrap().contains("the last one is"));
+}
+
+#[test]
 fn empty_variables_do_not_name_the_data_directory() {
     let user = CommandLine::default();
     // `backup` names the directory that it does not find, and creates nothing.

@@ -18,7 +18,7 @@ const COMPLETIONS: [(&str, &str); 5] = [
 ];
 
 /// What is copied from the workspace.
-const COPIES: [(&str, &str); 10] = [
+const COPIES: [(&str, &str); 14] = [
     (
         "packaging/manyhands.service",
         "lib/systemd/system/manyhands.service",
@@ -30,6 +30,22 @@ const COPIES: [(&str, &str); 10] = [
     (
         "packaging/manyhands-volunteer.service",
         "lib/systemd/system/manyhands-volunteer.service",
+    ),
+    (
+        "packaging/manyhands-backup.service",
+        "lib/systemd/system/manyhands-backup.service",
+    ),
+    (
+        "packaging/manyhands-backup.timer",
+        "lib/systemd/system/manyhands-backup.timer",
+    ),
+    (
+        "packaging/manyhands-storage-backup.service",
+        "lib/systemd/system/manyhands-storage-backup.service",
+    ),
+    (
+        "packaging/manyhands-storage-backup.timer",
+        "lib/systemd/system/manyhands-storage-backup.timer",
     ),
     ("packaging/sysusers.conf", "lib/sysusers.d/manyhands.conf"),
     ("packaging/alerts.yml", "share/manyhands/alerts.yml"),

@@ -5,6 +5,7 @@ use super::super::auth::Admin;
 use super::super::{Api, ApiError};
 use crate::background::blob_health::check_store;
 use crate::background::history::sample;
+use crate::backup::last;
 use axum::Json;
 use axum::extract::State;
 use axum::http::Extensions;
@@ -23,7 +24,7 @@ use tokio::time::timeout;
 /// Time for the answer of a storage node or a blob store.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Disks, clocks, stores and certificate of the coordinator.
+/// Disks, clocks, stores, certificate and last backup of the coordinator.
 #[utoipa::path(get, path = "/api/v1/admin/health", tag = "admin", security(("token" = ["admin"])),
     responses((status = 200, body = Health), (status = 403, body = Problem)))]
 pub(in super::super) async fn health(
@@ -67,6 +68,8 @@ pub(in super::super) async fn health(
             .next()
             .cloned(),
         certificate_end_ms: certificate_end(&extensions),
+        records_backups: true,
+        last_backup: last::load(&api.config.data),
     }))
 }
 
