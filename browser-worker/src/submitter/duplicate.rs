@@ -64,6 +64,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
         trust: job.trust,
         policy: job.policy.to_string(),
         referee: job.referee_allowed,
+        priority: view.priority,
         fresh: job.reuse == ReuseMode::Fresh,
         limits,
         seed: job.seed.to_string(),

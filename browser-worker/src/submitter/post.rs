@@ -45,7 +45,8 @@ impl Posting {
         };
         let common = common.map(Into::into);
         let signing = JobUpload::sign(api, job, leaves, prepared.title.clone(), common);
-        let upload = signing.await?;
+        let priority = prepared.draft.priority.unless_normal();
+        let upload = signing.await?.with_priority(priority);
         let listing = if prepared.listing == ListingDraft::default() {
             None
         } else {

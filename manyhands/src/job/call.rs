@@ -63,6 +63,7 @@ impl CallArgs {
             standing: StandingArgs::default(),
             trust: self.trust,
             policy: None,
+            priority: None,
             referee: false,
             limits: Vec::new(),
             seed: JobSeed([0; 32]),

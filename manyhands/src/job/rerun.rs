@@ -68,6 +68,7 @@ impl RerunArgs {
             trust: args.trust.unwrap_or(signed.trust),
             policy: args.policy.clone().unwrap_or_else(|| signed.policy.clone()),
             title,
+            priority: args.priority.map(Into::into),
         };
         session.console.say(&odds(otherwise.trust));
         // Measured speeds do not apply: these tasks may have exceeded their limits.

@@ -7,6 +7,7 @@ use super::input_from::InputFromArgs;
 use super::listing::ListingArgs;
 use super::odds::odds;
 use super::over_source::{SourceArgs, input_of};
+use super::priority::Level;
 use super::progress::UploadBars;
 use super::rerun::{RerunArgs, summary};
 use super::result::{OutputArgs, ResultCollector};
@@ -118,6 +119,10 @@ pub(crate) struct SubmitArgs {
     /// balanced, or the original job's for a rerun]
     #[arg(long, help_heading = "Job")]
     pub(super) policy: Option<Policy>,
+    /// Among your own jobs, those of a higher priority get volunteers first [default: normal, or
+    /// the original job's for a rerun]
+    #[arg(long, help_heading = "Job", value_name = "LEVEL")]
+    pub(super) priority: Option<Level>,
     /// If even 15 volunteers cannot agree on a task, let the coordinator decide by running it; the
     /// certificate records this
     #[arg(long, help_heading = "Job")]
@@ -448,6 +453,7 @@ impl SubmitArgs {
             files,
             input,
             title: self.title.clone(),
+            priority: self.priority.map(Into::into),
         })
     }
 

@@ -114,6 +114,8 @@ fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes()
     browser.opens_until_text("#submit-line", "--source book");
     browser.click("#fresh");
     browser.until_text("#submit-line", "--fresh");
+    browser.choose("#priority", "Low");
+    browser.until_text("#submit-line", "--priority low");
 }
 
 /// Signs the standing job again, so that the data is too large for it, and ends it. In between,

@@ -508,6 +508,7 @@ impl Form {
             | RequestKind::Qr
             | RequestKind::Tasks
             | RequestKind::Cancel
+            | RequestKind::Priority
             | RequestKind::Duplicate
             | RequestKind::Rerun
             | RequestKind::Proof

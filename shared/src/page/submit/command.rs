@@ -60,6 +60,8 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     words.extend(args.map(|(name, value)| option("arg", &format!("{name}={value}"))));
     words.push(format!("--trust {}", draft.trust));
     words.extend(given("policy", &draft.policy));
+    let priority = draft.priority.unless_normal();
+    words.extend(priority.map(|priority| option("priority", priority.as_str())));
     words.extend(draft.referee.then(|| "--referee".to_owned()));
     words.extend(draft.fresh.then(|| "--fresh".to_owned()));
     let limits = draft.limits.named();

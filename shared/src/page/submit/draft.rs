@@ -1,6 +1,7 @@
 //! Draft of a job, and what the page knows about programs, files and tasks.
 
 use super::{ToolCommand, quoted};
+use crate::api::jobs::Priority;
 use crate::api::programs::ProgramSpeed;
 use crate::guest::rewrite::Changes;
 use crate::ids::Digest;
@@ -64,6 +65,9 @@ pub struct Draft {
     /// Whether a referee may settle disputes.
     #[serde(default)]
     pub referee: bool,
+    /// Its priority among the jobs of its key.
+    #[serde(default)]
+    pub priority: Priority,
     /// Whether all tasks are computed, also those whose results earlier jobs have.
     #[serde(default)]
     pub fresh: bool,

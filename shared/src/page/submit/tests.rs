@@ -34,6 +34,7 @@ fn a_draft_is_a_line_that_a_shell_reads_back() {
         title: "it's mine; $(rm)".into(),
         trust: 5,
         policy: "pool:my lab".into(),
+        priority: Priority::High,
         referee: true,
         fresh: true,
         limits: LimitsDraft {
@@ -51,7 +52,7 @@ fn a_draft_is_a_line_that_a_shell_reads_back() {
     assert_eq!(
         line.replace(" \\\n    ", " "),
         "manyhands job submit --url http://127.0.0.1:8080 --program wordcount@1.0.0 --input 'my book.txt' \
-         --split lines:64KiB --trust 5 --policy 'pool:my lab' --referee --fresh --limit memory=64MiB --title 'it'\\''s mine; $(rm)' --wait --output result"
+         --split lines:64KiB --trust 5 --policy 'pool:my lab' --priority high --referee --fresh --limit memory=64MiB --title 'it'\\''s mine; $(rm)' --wait --output result"
     );
 }
 

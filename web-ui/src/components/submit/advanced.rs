@@ -10,10 +10,12 @@ use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::command::Command;
 use crate::components::file_button::FileButton;
+use crate::components::job::priority::priority_field;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use shared::api::jobs::Priority;
 use shared::job::ReuseMode;
 use shared::page::submit::{DEFAULT_POLICY, ToSubmitter, command_line, top_name};
 use wasm_bindgen::JsValue;
@@ -24,11 +26,13 @@ pub(crate) fn Advanced(props: &PartProps) -> Html {
     let texts = use_texts();
     let card = use_key();
     let form = &props.form;
+    let prioritise = props.edit(|draft, priority: Priority| draft.priority = priority);
     html! {
         <details id="advanced">
             <summary>{ texts.say("submit-advanced") }{ " " }<small>{ chosen(&texts, form) }</small></summary>
             <div class="panel">
                 <Policy form={form.clone()} />
+                { priority_field(&texts, form.draft.priority, &prioritise) }
                 <section aria-labelledby="parts-heading" class="stack">
                     <h3 id="parts-heading">{ texts.say("submit-parts") }</h3>
                     if has_own_range(form) {
