@@ -55,8 +55,12 @@ pub(crate) fn Notify(props: &NotifyProps) -> Html {
         let (setter, title, words) = (setter.clone(), title.clone(), texts.say("job-notify-on"));
         spawn_local(async move {
             // A browser may grant the permission and still show none. The first one finds out.
-            let works = is_granted(asked).await && show(&title, &words);
-            setter.set(if works { Choice::On } else { Choice::Refused });
+            let is_shown = is_granted(asked).await && show(&title, &words);
+            setter.set(if is_shown {
+                Choice::On
+            } else {
+                Choice::Refused
+            });
         });
     });
     html! {

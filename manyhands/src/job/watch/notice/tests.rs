@@ -2,7 +2,7 @@
 
 use super::*;
 use serde_json::json;
-use shared::api::jobs::{JobState, TaskCounts, WaitingReason};
+use shared::api::jobs::{JobState, Priority, TaskCounts, WaitingReason};
 use shared::api::standing_jobs::StandingJobEnd;
 use shared::ids::SubmitterKey;
 use shared::job::Limits;
@@ -48,6 +48,7 @@ fn standing(state: StandingJobState, problem: Option<StandingJobProblem>) -> Sta
         most_runs: 1,
         until_ms: UnixMs(9_000),
         created_at_ms: UnixMs(1),
+        priority: Priority::Normal,
         newest_runs: Vec::new(),
         standing: Vec::new(),
     }
