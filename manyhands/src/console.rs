@@ -4,7 +4,7 @@ use super::print::plain_lines;
 use indicatif::MultiProgress;
 use platform::signals::Signals;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use submitter::connection::Notice;
 
 /// Exit code of a program that SIGINT has ended: 128 + 2, as in shells.
@@ -15,7 +15,8 @@ pub(super) const INTERRUPTED: i32 = 130;
 pub(super) struct Console {
     words: Arc<Mutex<String>>,
     bars: MultiProgress,
-    temporary_folder: Arc<OnceLock<PathBuf>>,
+    /// Temporary files and folders, each folder before what is in it.
+    temporaries: Arc<Mutex<Vec<PathBuf>>>,
 }
 
 impl Console {
@@ -24,10 +25,12 @@ impl Console {
         *self.words.lock().unwrap_or_else(PoisonError::into_inner) = words.into();
     }
 
-    /// Names the command's temporary folder, of which it has at most one. Ctrl-C ends the process
-    /// without dropping anything.
-    pub(super) fn remove_on_interrupt(&self, folder: &Path) {
-        self.temporary_folder.get_or_init(|| folder.to_owned());
+    /// Names a temporary file or folder, because Ctrl-C ends the process without dropping anything.
+    /// Name a folder before its files.
+    pub(super) fn remove_on_interrupt(&self, path: &Path) {
+        let paths = self.temporaries.lock();
+        let mut paths = paths.unwrap_or_else(PoisonError::into_inner);
+        paths.push(path.to_owned());
     }
 
     pub(super) const fn bars(&self) -> &MultiProgress {
@@ -82,9 +85,11 @@ impl Console {
         let words = self.words.lock().unwrap_or_else(PoisonError::into_inner);
         // If the bar cannot be cleared, it only stays on the screen.
         let _ = self.bars.clear();
-        if let Some(folder) = self.temporary_folder.get() {
-            // The command may have removed it already.
-            let _ = std::fs::remove_dir_all(folder);
+        let paths = self.temporaries.lock();
+        let paths = paths.unwrap_or_else(PoisonError::into_inner);
+        for path in paths.iter().rev() {
+            // It may not exist yet, or no longer.
+            let _ = std::fs::remove_file(path).or_else(|_| std::fs::remove_dir(path));
         }
         eprintln!("Interrupted. {words}");
         std::process::exit(INTERRUPTED)

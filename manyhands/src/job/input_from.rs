@@ -66,6 +66,7 @@ impl InputFromArgs {
 
         let folder = new_folder(session)?;
         let private = folder.path().join("input");
+        console.remove_on_interrupt(&private);
         platform::private_file::make_folder(&private)?;
         let mut paths = Vec::new();
         // Inputs are read in the order of their names. A name has no job id, because in a job with
@@ -74,6 +75,7 @@ impl InputFromArgs {
         for (number, job) in (1_usize..).zip(jobs) {
             console.say(&format!("Waiting for the result of job {job}"));
             let path = private.join(format!("result-{number:0digits$}"));
+            console.remove_on_interrupt(&path);
             let output = OutputArgs::for_file(path.clone(), args.output.engine.clone());
             let reading = ResultsArgs::for_next_stage(job, output, args.coordinator.clone());
             let written = Box::pin(reading.read(console)).await;
