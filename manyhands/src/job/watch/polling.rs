@@ -16,6 +16,7 @@ use shared::api::standing_jobs::StandingJobState;
 use shared::ids::{JobId, StandingJobId, UnixMs};
 use std::collections::BTreeMap;
 use std::time::Duration;
+use submitter::error::ClientError;
 use tokio::time::{Instant, sleep};
 
 const SHORTEST_PAUSE: Duration = Duration::from_secs(2);
@@ -109,7 +110,7 @@ impl<'a> Poller<'a> {
                 Ok(polled) => return Ok((polled, began.elapsed())),
                 Err(error) => error,
             };
-            if matches!(exit_of(&error), Exit::Auth | Exit::NotFound) {
+            if is_final(&error) {
                 return Err(error);
             }
             let words = in_words(&error);
@@ -183,5 +184,35 @@ impl<'a> Poller<'a> {
         let mut jobs: Vec<JobView> = jobs.into_values().collect();
         jobs.sort_by_key(|job| job.created_at_ms);
         Ok(jobs)
+    }
+}
+
+/// Whether asking again is useless. A signature is also stale if this machine was suspended while
+/// the request was on its way, or if a server that has just booted has not set its clock yet.
+fn is_final(error: &anyhow::Error) -> bool {
+    let code = error.downcast_ref().and_then(ClientError::code);
+    let is_temporary = matches!(
+        code,
+        Some(ProblemCode::StaleSignature | ProblemCode::ReplayedRequest)
+    );
+    !is_temporary && matches!(exit_of(error), Exit::Auth | Exit::NotFound)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::api::problem::Problem;
+
+    #[test]
+    fn a_refused_token_ends_the_watch_and_a_stale_signature_does_not() {
+        for (code, expected) in [
+            (ProblemCode::BadToken, true),
+            (ProblemCode::NotFound, true),
+            (ProblemCode::StaleSignature, false),
+            (ProblemCode::Busy, false),
+        ] {
+            let refusal = ClientError::Refused(Box::new(Problem::new(code, "")));
+            assert_eq!(is_final(&anyhow::Error::new(refusal)), expected, "{code:?}");
+        }
     }
 }
