@@ -83,6 +83,14 @@ fn after_backup_name(name: &str) -> Option<&str> {
     (pattern == NAME).then_some(rest)
 }
 
+/// Whether [`private_file::temporary_beside`] may have added this to a name. Its random part has
+/// six characters (`NUM_RAND_CHARS` in `tempfile`).
+fn is_temporary_ending(ending: &str) -> bool {
+    let rest = ending.strip_prefix('.');
+    let random = rest.and_then(|rest| rest.strip_suffix(".tmp"));
+    random.is_some_and(|random| random.len() == 6 && !random.contains('.'))
+}
+
 /// The earlier backups in a folder.
 #[derive(Debug, Default)]
 struct Backups {
@@ -108,7 +116,7 @@ impl Backups {
             }
             if rest.is_empty() && found.len() > 0 {
                 backups.kept.push((entry.path(), found.len()));
-            } else if rest.is_empty() || rest.contains(".tmp") {
+            } else if rest.is_empty() || is_temporary_ending(rest) {
                 delete(&entry.path())?;
             }
         }
@@ -185,7 +193,7 @@ mod tests {
         let first = back_up(&data, 0).unwrap().file;
         assert_eq!(names(&folder), ["manyhands-2026-11-21T054026Z.tar"]);
         back_up(&data, 5).unwrap();
-        let others = [name_on(0) + ".gpg", "monday.tar".to_owned()];
+        let others = [name_on(0) + ".gpg.tmp", "monday.tar".to_owned()];
         let leftover = name_on(6) + ".aB3xYz.tmp";
         for name in others.iter().chain([&leftover]) {
             fs::write(folder.join(name), "x").unwrap();
