@@ -165,7 +165,7 @@ enum InterruptibleCommand {
     /// List changes made by admins and with API tokens
     #[command(before_help = "Examples:\n  manyhands audit\n  manyhands audit --last 500 --json")]
     Audit(audit::AuditArgs),
-    /// Check a coordinator's disk, clock, quorum, ledger, database, blobs and certificate
+    /// Check a coordinator's disk, clock, quorum, ledger, database, blobs, certificate and backups
     #[command(before_help = doctor::EXAMPLES)]
     Doctor(doctor::DoctorArgs),
     /// Print a shell completion script
