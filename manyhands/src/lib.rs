@@ -210,6 +210,10 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return failure::tell_usage_error(error, form),
     };
+    // Before the runtime starts its threads.
+    if matches!(&cli.command, Command::Volunteer(args) if args.runs_at_lowest_priority()) {
+        platform::priority::continue_in_low_session();
+    }
     // These confine their own process, which needs a single thread and no open files.
     let is_confined = match &cli.command {
         Command::Server(command) => command.is_referee(),

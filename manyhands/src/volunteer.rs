@@ -150,6 +150,10 @@ fn name(text: &str) -> Result<String, String> {
 }
 
 impl VolunteerArgs {
+    pub(super) fn runs_at_lowest_priority(&self) -> bool {
+        self.action.is_none() && self.yielding.priority == Priority::Lowest
+    }
+
     pub(super) async fn run(self) -> Result<()> {
         if let Some(action) = self.action {
             return action.run().await;

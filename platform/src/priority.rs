@@ -2,9 +2,13 @@
 
 #[cfg(target_os = "linux")]
 mod linux;
+#[cfg(target_os = "linux")]
+mod session;
 
 #[cfg(target_os = "linux")]
 pub use linux::{competing_control_group, lower};
+#[cfg(target_os = "linux")]
+pub use session::continue_in_low_session;
 
 /// Gives this process the lowest priority.
 #[cfg(all(unix, not(target_os = "linux")))]
@@ -25,6 +29,10 @@ pub fn lower() {
     // SAFETY: the handle of the current process is always valid, and need not be closed.
     unsafe { SetPriorityClass(GetCurrentProcess(), IDLE_PRIORITY_CLASS) };
 }
+
+/// Only Linux divides the processor among sessions.
+#[cfg(not(target_os = "linux"))]
+pub const fn continue_in_low_session() {}
 
 /// Only Linux has control groups.
 #[cfg(not(target_os = "linux"))]

@@ -145,7 +145,7 @@ impl Program {
     }
 
     /// A process that has loaded this program, as machine code if possible. Calls `on_load` if none
-    /// is idle: at the lowest priority, Linux lets only ten processes start in a second.
+    /// is idle: at the lowest priority, a process can take long to start.
     fn process(
         &self,
         watch: &RunWatchdog,

@@ -1,61 +1,25 @@
 //! The lowest priority on Linux, where a priority counts only within a scheduling group.
 //!
 //! The processor is first divided among control groups that have the cpu controller. Outside of
-//! these, it is divided among sessions, which are called autogroups (sched(7)). A process can leave
-//! its autogroup, but its control group belongs to systemd or to a container runtime.
+//! these, it is divided among sessions. A process can leave its session (see `session`), but its
+//! control group belongs to systemd or to a container runtime.
 
-use std::fs::{self, OpenOptions};
-use std::io::{ErrorKind, Write as _};
+use std::fs;
 use std::path::Path;
-use std::time::Duration;
 
-/// All unprivileged processes together may change ten autogroups a second, and get `EAGAIN`
-/// otherwise (`proc_sched_autogroup_set_nice` in the kernel). The attempts suffice for 256 slots.
-const RETRY_EVERY: Duration = Duration::from_millis(25);
-const ATTEMPTS: u32 = 1_200;
 /// A control group with at most this weight takes under 5 % from one with the default of 100.
 const LOW_WEIGHT: u32 = 5;
 
 /// Gives this process the lowest priority, as far as the system allows. It must have no other
-/// thread, because each thread has its own priority. It loses its controlling terminal.
+/// thread, because each thread has its own priority.
 #[expect(unsafe_code, reason = "the standard library has no such calls")]
 pub fn lower() {
-    lower_autogroup();
     // SAFETY: `sched_param` consists of integers and outlives the call, which only reads it.
     unsafe {
         let parameters: libc::sched_param = std::mem::zeroed();
         // For sandboxes that refuse the idle policy.
         libc::setpriority(libc::PRIO_PROCESS, 0, 19);
         libc::sched_setscheduler(0, libc::SCHED_IDLE, &raw const parameters);
-    }
-}
-
-/// Moves this process to an autogroup of its own, with the lowest weight. Lowering the one that it
-/// was started in would slow down all programs of the owner's terminal.
-#[expect(unsafe_code, reason = "the standard library has no such calls")]
-fn lower_autogroup() {
-    let switch = fs::read_to_string("/proc/sys/kernel/sched_autogroup_enabled");
-    if switch.is_ok_and(|switch| switch.trim() == "0") {
-        return;
-    }
-    // Opened first, because a new autogroup that cannot be lowered would get a full share.
-    let Ok(mut autogroup) = OpenOptions::new().write(true).open("/proc/self/autogroup") else {
-        return;
-    };
-    // SAFETY: the calls take no pointers.
-    let session = unsafe {
-        // The leader of a process group cannot start a session (setsid(2)).
-        libc::setpgid(0, libc::getpgid(libc::getppid()));
-        libc::setsid()
-    };
-    if session == -1 {
-        return;
-    }
-    for _ in 0..ATTEMPTS {
-        match autogroup.write_all(b"19") {
-            Err(error) if error.kind() == ErrorKind::WouldBlock => std::thread::sleep(RETRY_EVERY),
-            _ => return,
-        }
     }
 }
 

@@ -104,16 +104,10 @@ impl Cluster {
         let mut all = self.volunteers.iter();
         let volunteer = all.find(|volunteer| volunteer.name == name);
         let parent = volunteer.expect("such a volunteer runs").process.id();
-        let parent = format!("PPid:\t{parent}");
-        let is_child = |id: &i32| {
-            let status = std::fs::read_to_string(format!("/proc/{id}/status"));
-            status.is_ok_and(|status| status.lines().any(|line| line == parent))
-        };
-        let processes = std::fs::read_dir("/proc").expect("Linux lists its processes");
-        let ids = processes
-            .flatten()
-            .filter_map(|entry| entry.file_name().to_str()?.parse::<i32>().ok());
-        ids.filter(is_child).collect()
+        let children = children_of(parent.cast_signed());
+        // At the lowest priority, the volunteer goes on in its only child.
+        let below: Vec<i32> = children.iter().copied().flat_map(children_of).collect();
+        if below.is_empty() { children } else { below }
     }
 
     /// Kills these processes with signal 9.
@@ -144,4 +138,17 @@ impl Cluster {
         let found = all.find(|volunteer| volunteer.name == name);
         &mut found.expect("such a volunteer runs").process
     }
+}
+
+fn children_of(parent: i32) -> Vec<i32> {
+    let parent = format!("PPid:\t{parent}");
+    let is_child = |id: &i32| {
+        let status = std::fs::read_to_string(format!("/proc/{id}/status"));
+        status.is_ok_and(|status| status.lines().any(|line| line == parent))
+    };
+    let processes = std::fs::read_dir("/proc").expect("Linux lists its processes");
+    let ids = processes
+        .flatten()
+        .filter_map(|entry| entry.file_name().to_str()?.parse::<i32>().ok());
+    ids.filter(is_child).collect()
 }
