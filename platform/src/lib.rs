@@ -27,7 +27,6 @@ pub mod clock;
 #[cfg(unix)]
 pub mod copied;
 pub mod data_dir;
-pub mod ended_children;
 pub mod entropy;
 pub mod files;
 #[cfg(unix)]
@@ -40,6 +39,7 @@ pub mod own_program;
 pub mod paths;
 pub mod priority;
 pub mod private_file;
+pub mod processor_time;
 pub mod remote;
 pub mod signals;
 pub mod tools;

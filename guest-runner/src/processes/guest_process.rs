@@ -251,6 +251,7 @@ impl Drop for GuestProcess {
         // Fails if it has ended already.
         let _ = self.child.kill();
         let _ = self.child.wait();
+        platform::processor_time::count_ended(&self.child);
     }
 }
 

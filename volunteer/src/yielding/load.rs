@@ -4,10 +4,12 @@
 //! the volunteers of one machine would pause for each other.
 
 use super::LOWEST_PRIORITY_FLAG;
-use platform::ended_children;
+use platform::processor_time::{self, MachineTimes};
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
-use sysinfo::{Pid, Process, ProcessRefreshKind, ProcessesToUpdate, System, UpdateKind};
+use sysinfo::{
+    CpuRefreshKind, Pid, Process, ProcessRefreshKind, ProcessesToUpdate, System, UpdateKind,
+};
 
 /// Least time between two measurements. Each one reads the list of all processes.
 const PERIOD: Duration = Duration::from_secs(2);
@@ -27,6 +29,8 @@ pub(super) struct LoadMeter {
     system: System,
     own: Pid,
     cores: f64,
+    /// The last reading, on Windows.
+    machine: MachineTimes,
     /// When the last measurement was made, and its result.
     last: Option<(Instant, Times)>,
 }
@@ -44,12 +48,13 @@ impl LoadMeter {
     /// `None` if the system hides its load, as systemd's `ProcSubset=pid` does.
     pub(super) fn new() -> Option<Self> {
         let mut system = System::new().ok()?;
-        system.refresh_cpu_usage();
+        system.refresh_cpu_list(CpuRefreshKind::nothing());
         let cores = u32::try_from(system.cpus().len()).ok();
         Some(Self {
             system,
             own: sysinfo::get_current_pid().ok()?,
             cores: cores.filter(|cores| *cores > 0)?.into(),
+            machine: MachineTimes::default(),
             last: None,
         })
     }
@@ -65,11 +70,10 @@ impl LoadMeter {
             return None;
         }
         let now = Instant::now();
-        self.system.refresh_cpu_usage();
-        let all = f64::from(self.system.global_cpu_usage()) / 100.0 * self.cores;
+        let all = self.busy_share() * self.cores;
         let times = Times {
             running: self.volunteer_times(),
-            ended: u64::try_from(ended_children::processor_time().as_millis()).unwrap_or(0),
+            ended: u64::try_from(processor_time::of_ended_children().as_millis()).unwrap_or(0),
         };
         let load = self.last.as_ref().map(|(at, before)| {
             let period = now.duration_since(*at);
@@ -82,6 +86,16 @@ impl LoadMeter {
         });
         self.last = Some((now, times));
         load
+    }
+
+    /// The share of all cores that was used since the last call. On Windows, `sysinfo` would read
+    /// performance counters, which can be disabled or damaged, and which crash under Wine 8.0.
+    fn busy_share(&mut self) -> f64 {
+        if let Some(now) = processor_time::of_machine() {
+            return now.busy_share_since(std::mem::replace(&mut self.machine, now));
+        }
+        self.system.refresh_cpu_usage();
+        f64::from(self.system.global_cpu_usage()) / 100.0
     }
 
     fn volunteer_times(&mut self) -> HashMap<Pid, u64> {
@@ -106,7 +120,7 @@ impl LoadMeter {
 }
 
 /// Processor time between two measurements. That of a process that ended meanwhile is missed if it
-/// was another volunteer's, and on Windows. So no decision rests on a single period.
+/// was another volunteer's. So no decision rests on a single period.
 fn used_ms(before: &Times, now: &Times) -> u64 {
     let (mut running, mut ended) = (0_u64, now.ended.saturating_sub(before.ended));
     for (id, ms) in &now.running {
