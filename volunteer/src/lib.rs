@@ -211,7 +211,15 @@ fn open_watcher(
              add --only-idle"
         ));
     }
-    Watcher::new(settings, config.slots, &config.data, clock.clone())
+    let watcher = Watcher::new(settings, config.slots, &config.data, clock.clone())?;
+    if let Some(error) = watcher.control_error() {
+        console.warn(&format!(
+            "cannot use the folder control in {}: {error}. `volunteer status`, `pause` and \
+             `resume` will not find this volunteer",
+            config.data.display()
+        ));
+    }
+    Ok(watcher)
 }
 
 /// A module comes in one download, so one above the daily limit would use that up every day.

@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 use shared::volunteer::protocol::Pause;
+use std::process::{Child, Command};
+use std::time::{Duration, Instant};
 use tests::cluster::Cluster;
 use tests::command_line::words;
 
@@ -69,6 +71,8 @@ fn guests_get_the_lowest_priority_and_the_owner_pauses_and_resumes_a_volunteer()
         "{autogroup}"
     );
     assert!(!has_autogroups || autogroup != read("/proc/self/autogroup"));
+    // Field 4 is the parent. All guests inherit its autogroup.
+    assert_eq!(read(&format!("/proc/{}/autogroup", fields[3])), autogroup);
 
     let paused = |action: &str| control(&cluster, action).ended(0).json()["paused"].clone();
     assert_eq!(paused("status"), json!([]));
@@ -77,5 +81,84 @@ fn guests_get_the_lowest_priority_and_the_owner_pauses_and_resumes_a_volunteer()
     assert_eq!(paused("resume"), json!([]));
     until_pause_is(&cluster, None);
     cluster.kill_volunteer("ann");
-    let _ = control(&cluster, "status").ended(3);
+    cluster.until("the volunteer and its guest have ended", |cluster| {
+        // A zombie has no command line.
+        let has_ended = read(&format!("/proc/{guest}/cmdline")).is_empty();
+        (has_ended && control(cluster, "status").code == 3).then_some(())
+    });
+}
+
+#[test]
+fn a_volunteer_without_a_control_folder_warns_and_ctrl_c_reaches_its_low_session() {
+    let cluster = Cluster::start(&[]);
+    let (user, url) = (&cluster.user, cluster.url());
+    std::fs::create_dir(user.home().join("ann")).unwrap();
+    // Permissions would not stop root.
+    user.file("ann/control", "");
+    let line = format!("volunteer --data ann --priority lowest --url {url}");
+    let ann = user.start(&words(&line), "ann.log");
+    let log = || std::fs::read_to_string(user.home().join("ann.log")).unwrap();
+    cluster.until("ann has joined", |_| {
+        log().contains("joined the ledger").then_some(())
+    });
+    assert!(log().contains("cannot use the folder control"), "{}", log());
+    // The exit code comes out of that session too.
+    let _ = user.run(&words(&line)).ended(1);
+    ann.interrupt(0);
+    assert!(log().contains("Stopping."), "{}", log());
+}
+
+/// A program of the machine's owner that uses one core until it is dropped.
+struct BusyProgram(Child);
+
+impl Drop for BusyProgram {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
+    let spin = r#"(module (memory (export "memory") 1) (func (export "_start") (loop (br 0))))"#;
+    let mut cluster = Cluster::start(&[]);
+    cluster
+        .user
+        .file("spin.wasm", wat::parse_str(spin).unwrap());
+    cluster.user.file("input", "x");
+    cluster.volunteer("ann", &words("--priority lowest --engine wasmi"));
+    // A task needs two volunteers.
+    cluster.volunteer("bob", &words("--engine wasmi"));
+    let job = "--program spin.wasm --input input --no-trial --limit fuel=1e12";
+    let _ = cluster.submit(&words(job));
+    cluster.until("ann has the task", |cluster| {
+        cluster.node("ann").filter(|node| node.record.assigned > 0)
+    });
+
+    // The volunteer measures all cores, even those that this test may not use.
+    let stat = std::fs::read_to_string("/proc/stat").unwrap();
+    let cores = stat.lines().filter(|line| line.starts_with("cpu")).skip(1);
+    let start = |_| {
+        Command::new("sh")
+            .args(["-c", "while :; do :; done"])
+            .spawn()
+    };
+    let began = Instant::now();
+    let programs: Vec<_> = cores
+        .map(start)
+        .map(|child| BusyProgram(child.unwrap()))
+        .collect();
+    let node = cluster.until("ann has handed the task back", |cluster| {
+        let node = cluster.node("ann")?;
+        (node.pause.is_some() && node.running == 0).then_some(node)
+    });
+    // The rule takes 10 s. The rest is for other tests, which slow the volunteer down.
+    assert!(began.elapsed() < Duration::from_mins(1));
+    drop(programs);
+    assert_eq!([node.record.unable, node.record.expired], [1, 0]);
+    let status = cluster
+        .user
+        .run(&words("volunteer status --data ann --json"));
+    assert_eq!(status.ended(0).json()["paused"], json!(["starved"]));
 }

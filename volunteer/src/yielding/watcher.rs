@@ -4,12 +4,13 @@ use super::contention::Contention;
 use super::load::LoadMeter;
 use super::{PauseReason, Yielding};
 use crate::control::{Control, Status};
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 use chrono::{DateTime, Local, Timelike as _};
 use platform::battery::is_on_battery;
 use platform::clock::Clock;
 use shared::ids::UnixMs;
 use std::fs::File;
+use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -31,7 +32,8 @@ pub(crate) struct Watcher {
     settings: Yielding,
     clock: Clock,
     control: Control,
-    _running: File,
+    /// The lock that marks the volunteer as running. Without it, no status is published.
+    running: io::Result<File>,
     meter: Option<LoadMeter>,
     contention: Contention,
     /// When the power source was read, and whether it was a battery.
@@ -48,18 +50,20 @@ impl Watcher {
             "--only-idle cannot be used, because this system does not show its processor load"
         );
         let control = Control::of(data);
-        let running = control
-            .mark_running()
-            .with_context(|| format!("cannot use the folder control in {}", data.display()))?;
         Ok(Self {
             settings,
             clock,
+            running: control.mark_running(),
             control,
-            _running: running,
             meter,
             contention: Contention::new(slots),
             battery: None,
         })
+    }
+
+    /// Why the owner cannot control the volunteer, as in a read-only data directory.
+    pub(crate) fn control_error(&self) -> Option<&io::Error> {
+        self.running.as_ref().err()
     }
 
     /// Watches until the sender of `status` is dropped. This blocks.
@@ -72,7 +76,7 @@ impl Watcher {
             }
             let current = status.borrow().clone();
             report(self.look(current.running + current.preparing));
-            if published.as_ref() != Some(&current) {
+            if self.running.is_ok() && published.as_ref() != Some(&current) {
                 match self.control.publish(&current) {
                     Ok(()) => published = Some(current),
                     // Windows cannot replace a file that is being read. The next turn tries again.
