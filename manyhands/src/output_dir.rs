@@ -7,6 +7,7 @@ use crate::job::progress::byte_bar;
 use crate::print::size;
 use anyhow::{Context as _, Result};
 use platform::output_folder::OutputFolder;
+use platform::paths::check_folder_names;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::output_tree::{Destination, StoredOutput, lay_out};
 use shared::text::plural::counted;
@@ -18,7 +19,8 @@ use submitter::spool::{Piece, Spool};
 pub(super) fn check_output_dir(folder: &Path) -> Result<()> {
     let existing = folder.ancestors().find(|path| path.exists());
     let existing = existing.unwrap_or(Path::new("."));
-    OutputFolder::check(existing).map_err(|error| {
+    let checked = check_folder_names(folder).and_then(|()| OutputFolder::check(existing));
+    checked.map_err(|error| {
         let words = format!("cannot write to --output-dir {}: {error}", folder.display());
         with_exit(Exit::Failed, words)
     })

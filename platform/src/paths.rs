@@ -1,7 +1,7 @@
 //! Spells paths as Linux does, so that a job has the same hashes wherever it is prepared.
 
 use std::io::{self, ErrorKind};
-use std::path::Path;
+use std::path::{Component, Path, Prefix};
 
 /// The path with `/` between its names.
 pub fn with_slashes(path: &str) -> String {
@@ -36,10 +36,35 @@ pub fn is_missing(error: &io::Error) -> bool {
         || (cfg!(windows) && error.kind() == ErrorKind::InvalidFilename)
 }
 
-/// Whether this is `NUL` on Windows, which discards what is written to it. Unlike `/dev/null`, it
-/// has no metadata that shows it to be a device.
-pub fn is_nul_device(path: &Path) -> bool {
-    cfg!(windows) && path.as_os_str().eq_ignore_ascii_case("NUL")
+/// Whether this is a device of Windows, such as `NUL` or `CON`. Unlike `/dev/null`, it has no
+/// metadata that shows this. Which names are devices depends on the version, so Windows is asked:
+/// it makes them absolute as `\\.\NUL` ("File path formats on Windows systems").
+pub fn is_windows_device(path: &Path) -> bool {
+    let is_device = |part: Component<'_>| match part {
+        Component::Prefix(prefix) => matches!(prefix.kind(), Prefix::DeviceNS(_)),
+        _ => false,
+    };
+    cfg!(windows)
+        && std::path::absolute(path)
+            .is_ok_and(|path| path.file_name().is_none() && path.components().any(is_device))
+}
+
+/// Fails if Windows could not create a folder with this path, because of a name in it.
+pub fn check_folder_names(path: &Path) -> io::Result<()> {
+    let is_refused = |folder: &&Path| {
+        let name = folder.file_name().unwrap_or_default().to_string_lossy();
+        // `\\.\C:` is a device too, but it has folders.
+        let is_root_above = name.is_empty() && *folder != path;
+        (is_windows_device(folder) && !is_root_above)
+            || (cfg!(windows) && name.contains(['<', '>', ':', '"', '|', '?', '*']))
+    };
+    match path.ancestors().find(is_refused) {
+        Some(folder) => Err(io::Error::new(
+            ErrorKind::InvalidFilename,
+            format!("Windows allows no folder named {}", folder.display()),
+        )),
+        None => Ok(()),
+    }
 }
 
 /// Also drops the prefix of verbatim paths (see [`std::path::Prefix`]).
@@ -103,5 +128,6 @@ mod tests {
     fn elsewhere_colons_and_backslashes_are_parts_of_names() {
         assert_eq!(without_drive(r"C:\a"), r"C:\a");
         assert_eq!(sort_key(Path::new(r"a\z")), br"a\z");
+        check_folder_names(Path::new("NUL/a:b")).unwrap();
     }
 }

@@ -95,6 +95,10 @@ impl Output {
                 Err(error) if is_closed(&error) && before.is_some() => open(&path, false).map(drop),
                 Err(error) => Err(error),
             },
+            // Most machines have no `PRN` or `COM1`.
+            Destination::Open { path, .. } if platform::paths::is_windows_device(&path) => {
+                open(&path, false).map(drop)
+            }
             // Opening a pipe would wait for its reader.
             Destination::Open { .. } | Destination::Stdout => Ok(()),
         }
@@ -125,7 +129,7 @@ impl Destination {
         if is_stdout(&path) {
             return Ok(Self::Stdout);
         }
-        if platform::paths::is_nul_device(&path) {
+        if platform::paths::is_windows_device(&path) {
             let is_file = false;
             return Ok(Self::Open { path, is_file });
         }
