@@ -117,6 +117,14 @@ pub fn nameless(directory: &Path) -> io::Result<File> {
     temporary_beside(&directory.join("unnamed")).map(NamedTempFile::into_file)
 }
 
+/// The user who owns the private files of this process: a number, or on Windows a SID.
+pub fn user_id() -> io::Result<String> {
+    #[cfg(unix)]
+    return Ok(rustix::process::geteuid().as_raw().to_string());
+    #[cfg(windows)]
+    windows::own_id()
+}
+
 /// Whether every user of the machine can read the file.
 #[cfg(unix)]
 pub fn is_open_to_others(path: &Path) -> bool {

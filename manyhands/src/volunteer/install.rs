@@ -5,6 +5,7 @@
 
 mod launchd;
 mod options;
+mod program_file;
 mod service;
 mod systemd;
 mod task_scheduler;
@@ -15,11 +16,12 @@ use crate::print::Printer;
 use crate::small_file;
 use anyhow::{Context as _, Result};
 use clap::Args;
+use platform::private_file::user_id;
 use serde_json::json;
-use service::{Service, Step, text_of};
+use service::{Service, text_of};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use submitter::connection::check_is_coordinator;
+use submitter::connection::check_is_reachable;
 
 pub(super) const INSTALL_EXAMPLES: &str = "Examples:\n  \
     manyhands volunteer install --url https://hands.example.org -- --slots 2 --name Ana\n  \
@@ -65,15 +67,20 @@ impl InstallArgs {
         let certificates = ca.as_deref().map(read_certificates).transpose()?;
         let program = own_program()?;
         if self.system {
-            check_is_shared(&program)?;
+            program_file::check(&program)?;
         }
         let service = service_of(&program, self.system)?;
         service.check_is_not_foreign()?;
+        if cfg!(windows) {
+            task_scheduler::check_is_literal(&program)?;
+            task_scheduler::check_is_literal(&service.config())?;
+        }
         let data = match &service.data {
             Some(data) => data.clone(),
             None => text_of(&target.data()?)?,
         };
-        check_is_coordinator(&target.url, ca.as_deref()).await?;
+        // The service would report a wrong address or an untrusted certificate only in its log.
+        check_is_reachable(&target.url, ca.as_deref()).await?;
 
         service.make_folder()?;
         let key = node_key(Path::new(&data))?;
@@ -152,16 +159,10 @@ fn service_of(program: &str, is_system: bool) -> Result<Service> {
     Ok(match (std::env::consts::OS, is_system) {
         ("linux", false) => systemd::of_user(program, &home()?),
         ("linux", true) => systemd::of_machine(program, systemd::is_packaged(program)),
-        ("macos", false) => {
-            let user = Step::new(&["id", "-u"]).run()?;
-            launchd::of_user(program, &home()?, user.trim())
-        }
+        ("macos", false) => launchd::of_user(program, &home()?, &user_id()?),
         ("macos", true) => launchd::of_machine(program),
-        ("windows", false) => task_scheduler::of_user(program, &home()?, &task_scheduler::user()?),
-        ("windows", true) => {
-            let programs = std::env::var_os("ProgramFiles").context("ProgramFiles is not set")?;
-            task_scheduler::of_machine(program, &text_of(Path::new(&programs))?)
-        }
+        ("windows", false) => task_scheduler::of_user(program, &home()?, &user_id()?),
+        ("windows", true) => task_scheduler::of_machine(program, &program_files()?),
         (other, _) => {
             return Err(usage(format!(
                 "no service manager is known on {other}; have yours run: manyhands volunteer"
@@ -170,17 +171,9 @@ fn service_of(program: &str, is_system: bool) -> Result<Service> {
     })
 }
 
-/// The service's account cannot reach a program among a user's own or temporary files.
-fn check_is_shared(program: &str) -> Result<()> {
-    let private = ["home", "root", "Users", "tmp", "var/tmp"];
-    let is_below = |folder: &&str| Path::new(program).starts_with(Path::new("/").join(folder));
-    if private.iter().any(is_below) || program.to_lowercase().contains(":\\users\\") {
-        return Err(usage(format!(
-            "a service of the machine cannot run {program}; copy it to /usr/local/bin, or on \
-             Windows to a folder in Program Files, and run that copy"
-        )));
-    }
-    Ok(())
+fn program_files() -> Result<String> {
+    let folder = std::env::var_os("ProgramFiles").context("ProgramFiles is not set")?;
+    text_of(Path::new(&folder))
 }
 
 /// Reads `--ca`, of which the service gets a copy that other users may be able to read.
@@ -198,16 +191,6 @@ fn read_certificates(path: &Path) -> Result<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_service_of_the_machine_runs_no_program_of_a_user() {
-        for program in ["/usr/bin/manyhands", r"C:\Program Files\m\manyhands.exe"] {
-            check_is_shared(program).unwrap();
-        }
-        for program in ["/home/ana/bin/manyhands", r"C:\Users\Ana\manyhands.exe"] {
-            assert!(check_is_shared(program).is_err(), "{program}");
-        }
-    }
 
     #[test]
     fn a_private_key_is_not_copied_with_certificates() {

@@ -6,7 +6,7 @@ use rustix::fs::{Timespec, Timestamps, UTIME_NOW, futimens, statvfs};
 use std::fs::{self, File, Permissions};
 use std::io;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Two numbers that are equal for all paths of a file or folder, and for no other.
 pub fn identity(path: &Path) -> io::Result<(u64, u64)> {
@@ -16,6 +16,20 @@ pub fn identity(path: &Path) -> io::Result<(u64, u64)> {
 /// Number of hard links of a file.
 pub fn name_count(path: &Path) -> io::Result<u64> {
     fs::metadata(path).map(|about| about.nlink())
+}
+
+/// The file or a folder above it, if a user other than root can change that one. The path must be
+/// absolute. Links are checked where they are and where they lead. On Linux, the group's bits also
+/// cover access control lists (acl(5)).
+pub fn changeable_by_users(path: &Path) -> io::Result<Option<PathBuf>> {
+    let real = fs::canonicalize(path)?;
+    for part in real.ancestors().chain(path.ancestors()) {
+        let about = fs::metadata(part)?;
+        if about.uid() != 0 || about.mode() & 0o022 != 0 {
+            return Ok(Some(part.to_owned()));
+        }
+    }
+    Ok(None)
 }
 
 /// Lets the owner write to a write-protected file.

@@ -5,7 +5,7 @@ use crate::paths::wide;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::os::windows::fs::{FileExt as _, OpenOptionsExt as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::ptr::null_mut;
 use std::time::SystemTime;
 use winapi_util::file::{Information, information};
@@ -72,6 +72,11 @@ fn describe(path: &Path) -> io::Result<Information> {
         .custom_flags(FILE_FLAG_BACKUP_SEMANTICS)
         .open(path)?;
     information(&file)
+}
+
+/// Access control lists are not examined.
+pub fn changeable_by_users(_path: &Path) -> io::Result<Option<PathBuf>> {
+    Err(ErrorKind::Unsupported.into())
 }
 
 #[expect(

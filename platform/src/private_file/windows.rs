@@ -135,7 +135,7 @@ fn attributes_with(descriptor: &Allocated) -> io::Result<SECURITY_ATTRIBUTES> {
 }
 
 /// The security identifier (SID) of this process's user, such as `S-1-5-18`.
-fn own_id() -> io::Result<String> {
+pub(super) fn own_id() -> io::Result<String> {
     // Room for a `TOKEN_USER` and the SID behind it, which has at most 68 bytes.
     let mut buffer = [0_u64; 16];
     let mut len = u32::try_from(size_of_val(&buffer)).map_err(io::Error::other)?;

@@ -320,6 +320,14 @@ fn innermost_cause(error: &dyn std::error::Error) -> String {
 /// Fails if something else than a coordinator answers at the address. An address that does not
 /// answer passes.
 pub async fn check_is_coordinator(address: &Address, ca: Option<&Path>) -> Result<(), ClientError> {
+    match check_is_reachable(address, ca).await {
+        Err(ClientError::Unreachable { .. }) => Ok(()),
+        checked => checked,
+    }
+}
+
+/// Fails unless a coordinator answers at the address, with a certificate that is trusted.
+pub async fn check_is_reachable(address: &Address, ca: Option<&Path>) -> Result<(), ClientError> {
     let ca = ca.map(Path::to_owned);
     let notice = Arc::new(|_: &str| {});
     let settings = Settings::anonymous(address.clone(), ca, Duration::ZERO, notice);
@@ -329,8 +337,10 @@ pub async fn check_is_coordinator(address: &Address, ca: Option<&Path>) -> Resul
         .json::<serde_json::Map<String, serde_json::Value>>(&status)
         .await
     {
-        Err(error @ ClientError::NotUnderstood { .. }) => Err(error),
-        // It may be offline, busy or of another version.
+        Err(error @ (ClientError::NotUnderstood { .. } | ClientError::Unreachable { .. })) => {
+            Err(error)
+        }
+        // It may be busy or of another version.
         _ => Ok(()),
     }
 }

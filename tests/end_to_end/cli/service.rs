@@ -101,3 +101,18 @@ fn an_installed_volunteer_joins_its_group_by_an_invitation_that_is_stored_nowher
     assert!(user.data().join("volunteer/node.key").exists());
     let _ = volunteer(user, "uninstall", 0).0.ended(3);
 }
+
+#[test]
+fn no_service_is_installed_that_could_not_reach_its_coordinator() {
+    let mut cluster = Cluster::start(&["--tls", "self-signed"]);
+    let install = format!("install --url {}", cluster.url());
+    let (ran, calls) = volunteer(&cluster.user, &install, 0);
+    let untrusted = ran.ended(6).stderr;
+    assert!(untrusted.contains("--ca"), "{untrusted}");
+    assert!(calls.is_empty() && !cluster.user.home().join(CONFIG).exists());
+
+    let install = format!("{install} --ca coordinator/tls.pem");
+    let _ = volunteer(&cluster.user, &install, 0).0.ended(0);
+    cluster.kill_server();
+    let _ = volunteer(&cluster.user, &install, 0).0.ended(6);
+}

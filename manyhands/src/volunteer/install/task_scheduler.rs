@@ -2,8 +2,9 @@
 //! Microsoft's "Task Scheduler Schema".
 
 use super::service::{Service, Step, config_in, xml_text};
+use crate::failure::usage;
 use crate::volunteer::join::NODE_KEY;
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 
 const NAME: &str = "Manyhands volunteer";
 /// Well-known SIDs. The names of these accounts depend on the language of Windows.
@@ -48,17 +49,16 @@ pub(super) fn of_machine(program: &str, program_files: &str) -> Service {
     }
 }
 
-/// The SID of this user.
-pub(super) fn user() -> Result<String> {
-    let line = Step::new(&["whoami", "/user", "/fo", "csv", "/nh"]).run()?;
-    let id = sid_in(&line).context("whoami does not print this user's SID")?;
-    Ok(id.to_owned())
-}
-
-/// The last field of `"MACHINE\name","S-1-…"`.
-fn sid_in(line: &str) -> Option<&str> {
-    let id = line.trim().rsplit(',').next()?.trim_matches('"');
-    id.starts_with("S-1-").then_some(id)
+/// The Task Scheduler replaces `%NAME%` and `$(NAME)` in a command, and documents no way to escape
+/// them ("Exec (actionGroup) Element", "Task Actions"). A single `%` stays as it is.
+pub(super) fn check_is_literal(path: &str) -> Result<()> {
+    if path.matches('%').count() > 1 || path.contains("$(") {
+        return Err(usage(format!(
+            "a scheduled task cannot use {path}, because Windows would take a part of it for a \
+             variable; use a folder without % and $( in its path"
+        )));
+    }
+    Ok(())
 }
 
 /// By default, a task would end after three days, and on battery. It would also run below normal
@@ -123,9 +123,16 @@ mod tests {
     }
 
     #[test]
+    fn a_path_that_windows_would_expand_is_refused() {
+        check_is_literal(r"C:\100%\$a (b)\manyhands.exe").unwrap();
+        for path in [r"C:\%TEMP%\manyhands.exe", r"C:\$(Arg0)\volunteer.toml"] {
+            assert!(check_is_literal(path).is_err(), "{path}");
+        }
+    }
+
+    #[test]
     fn a_task_starts_at_its_users_login_or_at_boot_without_privileges() {
-        let user = sid_in("\"pc\\ana, b\",\"S-1-5-21-7\"\r\n").unwrap();
-        assert_eq!(sid_in("ana\n"), None);
+        let user = "S-1-5-21-7";
         let own = text(&of_user(r"C:\R&D\manyhands.exe", r"C:\Users\Zoë", user));
         for part in [
             "<UserId>S-1-5-21-7</UserId></LogonTrigger>",
