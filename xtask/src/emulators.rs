@@ -131,8 +131,8 @@ fn wine_prefix(target: &Path) -> PathBuf {
 /// `mscoree` and `mshtml`, Wine does not offer to download .NET and a browser engine.
 fn wine_variables(target: &Path) -> String {
     format!(
-        "export PATH=/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8\n\
-         export WINEPREFIX={} WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml='\n\
+        "export PATH=/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8 WINEDEBUG=\"${{WINEDEBUG:--all}}\"\n\
+         export WINEPREFIX={} WINEDLLOVERRIDES='mscoree,mshtml='\n\
          export MANYHANDS_DATA=\"Z:$HOME/.local/share/manyhands\" MANYHANDS_CACHE=\"Z:$HOME/cache\"\n",
         quote(&wine_prefix(target))
     )

@@ -41,10 +41,13 @@ fn the_client_for_windows_works_under_wine() {
     assert_shares_data(&mut cluster, &windows);
     assert_contributes(&cluster, &windows);
     assert_guests_end_with_their_parent(&cluster, &windows);
+    assert_a_guest_limits_its_memory(&windows);
     using(&mut cluster, &windows, |cluster| {
         assert_handles_special_names(cluster);
         assert_cmd_gets_a_title_as_text(cluster);
         assert_owner_controls_a_volunteer(cluster);
+        assert_measures_the_load(cluster);
+        assert_installs_a_task_for_the_user(cluster);
         assert_ctrl_c_ends_the_wait_for_a_job(cluster);
     });
 }
@@ -192,9 +195,16 @@ fn assert_contributes(cluster: &Cluster, binary: &Path) {
 }
 
 fn assert_handles_special_names(cluster: &Cluster) {
-    for (options, code) in [("--input *.none", 3), ("--input in/a -o NUL", 0)] {
+    let submit = |options: &str| {
         let line = format!("job submit --wait --program wordcount {options}");
-        let _ = cluster.run(&words(&line)).ended(code);
+        cluster.run(&words(&line))
+    };
+    let _ = submit("--input *.none").ended(3);
+    let _ = submit("--input in/a -o NUL").ended(0);
+    for folder in ["NUL", r"con\results", r"new\a|b"] {
+        let refusal = submit(&format!("--input in/a --output-dir {folder}"));
+        let refusal = refusal.ended(1).stderr;
+        assert!(refusal.contains("allows no folder named"), "{refusal}");
     }
 }
 
@@ -205,6 +215,29 @@ fn assert_cmd_gets_a_title_as_text(cluster: &Cluster) {
     let _ = cluster.run(&["job", "watch", &job, "--run", note]).ended(0);
     assert_eq!(read(cluster, "notice.txt").trim(), "done a_mkdir injected");
     assert!(!cluster.user.home().join("injected").exists());
+}
+
+/// Wine registers a task, but never starts it.
+fn assert_installs_a_task_for_the_user(cluster: &Cluster) {
+    let run = |line: &str| cluster.user.run(&words(&format!("volunteer {line}")));
+    let install = format!("install --json --url {}", cluster.url());
+    let installed = run(&install).ended(0).json();
+    let _ = run("uninstall").ended(0);
+    let name = installed["service"].as_str().unwrap();
+    assert!(name.starts_with("Manyhands volunteer S-1-5-"), "{name}");
+    let refusal = run(&format!("{install} --system")).ended(2).stderr;
+    assert!(refusal.contains("Program Files"), "{refusal}");
+}
+
+/// Whether it then pauses depends on the other tests. Its status follows its first measurement.
+fn assert_measures_the_load(cluster: &Cluster) {
+    let url = cluster.url();
+    let line = format!("volunteer --data idle --only-idle --priority lowest --url {url}");
+    let volunteer = cluster.user.start(&words(&line), "idle.log");
+    until_logged(cluster, "idle.log", "joined the ledger");
+    let status = cluster.user.run(&words("volunteer status --data idle"));
+    let _ = status.ended(0);
+    volunteer.interrupt(0);
 }
 
 /// Wine turns SIGINT into the console's Ctrl-C event.
@@ -243,6 +276,27 @@ fn until_logged(cluster: &Cluster, log: &str, text: &str) {
     cluster.until(text, |cluster| {
         read(cluster, log).contains(text).then_some(())
     });
+}
+
+/// Wine accepts a memory limit, but neither keeps nor enforces it (`NtSetInformationJobObject` in
+/// its ntdll). Its trace shows that the compiler's process sets extended limits, which are class 9,
+/// and then puts itself into that job object.
+fn assert_a_guest_limits_its_memory(binary: &Path) {
+    let mut user = CommandLine::default();
+    user.use_binary(Some(binary.to_owned()));
+    user.file("input", "x");
+    let mut run = user.command(&words("program run wordcount --input input --engine jit"));
+    let ran = run.env("WINEDEBUG", "-all,trace+sync").output().unwrap();
+    assert!(ran.status.success());
+    let trace = String::from_utf8_lossy(&ran.stderr);
+    let calls = trace.lines().filter(|line| line.contains("JobObject"));
+    let calls: Vec<&str> = calls.collect();
+    let thread = |call: &str| call.split(':').next().map(str::to_owned);
+    // The handle -1 is the calling process.
+    let is_own = |call: &&&str| call.contains("0xffffffffffffffff)");
+    let own = calls.iter().find(is_own).expect("a process joins a job");
+    let sets_limits = |call: &&str| thread(call) == thread(own) && call.contains(", 9, ");
+    assert!(calls.iter().any(sets_limits), "{calls:#?}");
 }
 
 /// A busy guest does not read its input, so only its job object can end it.
