@@ -1,8 +1,9 @@
 //! One run in one engine, from an instance to an outcome. [`GuestInstance`] is all that differs
 //! between engines.
 
+use super::crash::read_trace;
 use super::host::RunState;
-use super::run::RunWatchdog;
+use super::run::{RunWatchdog, Trace, TrapKind};
 use super::{RunEnd, RunSpec};
 use shared::guest::files::LostFiles;
 use shared::guest::halt::{Counters, Halt, outcome_of};
@@ -16,6 +17,8 @@ use shared::vote::outcome::{Outcome, Status};
 pub(crate) enum Stop {
     /// The guest ended. The outcome also depends on its counters.
     Guest(Halt),
+    /// The same with [`Halt::Trapped`].
+    Trap(TrapKind),
     /// The run has no outcome.
     Unable(UnableReason),
 }
@@ -37,7 +40,7 @@ pub(crate) trait GuestInstance: Sized {
     /// The engine's handles of memory and fuel counter.
     type Handles;
 
-    /// Instantiates a program and sets its counters. [`Stop::Guest`] means that a data or element
+    /// Instantiates a program and sets its counters. [`Stop::Trap`] means that a data or element
     /// segment does not fit.
     fn new(
         program: &Self::Program,
@@ -47,6 +50,9 @@ pub(crate) trait GuestInstance: Sized {
 
     /// Runs `_start` until it stops.
     fn execute(&mut self) -> Stop;
+
+    /// Bits of an exported i32 or v128 global. Those of other types read as 0.
+    fn global(&mut self, name: &str) -> Option<u128>;
 
     /// The counters after the run, and what the guest wrote.
     fn finish(self) -> (Counters, Written);
@@ -88,14 +94,18 @@ pub(crate) fn run<Instance: GuestInstance>(
     };
     let stop = match Instance::new(program, state, counters) {
         Ok(mut instance) => match instance.execute() {
-            Stop::Guest(halt) => return finished(halt, limit, instance.finish()),
+            Stop::Guest(halt) => return finished(halt, limit, instance.finish(), None),
+            Stop::Trap(trap) => {
+                let trace = read_trace(trap, |name| instance.global(name));
+                return finished(Halt::Trapped, limit, instance.finish(), trace);
+            }
             stop @ Stop::Unable(_) => stop,
         },
         Err(stop) => stop,
     };
     match stop {
         // A data or element segment does not fit.
-        Stop::Guest(_) => failed_before_start(Status::Trap),
+        Stop::Guest(_) | Stop::Trap(_) => failed_before_start(Status::Trap),
         Stop::Unable(reason) => RunEnd::Unable(reason),
     }
 }
@@ -107,10 +117,16 @@ fn failed_before_start(status: Status) -> RunEnd {
         output: Vec::new(),
         stderr_tail: Vec::new(),
         lost_files: LostFiles::default(),
+        trace: None,
     }
 }
 
-fn finished(halt: Halt, limit: u64, (counters, written): (Counters, Written)) -> RunEnd {
+fn finished(
+    halt: Halt,
+    limit: u64,
+    (counters, written): (Counters, Written),
+    trace: Option<Trace>,
+) -> RunEnd {
     let halt = halt.with_output(&written);
     let Ok(outcome) = outcome_of(halt, counters, limit, &written.stdout) else {
         return RunEnd::Unable(UnableReason::HostMemory);
@@ -121,5 +137,6 @@ fn finished(halt: Halt, limit: u64, (counters, written): (Counters, Written)) ->
         output: if counts { written.stdout } else { Vec::new() },
         stderr_tail: written.stderr_tail,
         lost_files: written.lost_files,
+        trace,
     }
 }

@@ -170,7 +170,7 @@ pub fn config() -> Config {
         // Joins the data segments into one image. Otherwise each becomes machine code, and Go
         // programs have up to 100,000 (`try_static_init` in wasmtime-environ).
         .memory_init_cow(true)
-        // Nobody reads where a guest trapped.
+        // `crash` finds where a guest trapped, in the same way for both engines.
         .wasm_backtrace_max_frames(None)
         .wasm_backtrace_details(WasmBacktraceDetails::Disable)
         // wasmtime refuses to turn this off on Windows (`build_compiler` in its `config.rs`).

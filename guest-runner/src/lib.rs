@@ -5,6 +5,7 @@
 //! call, and `instance` turns the end of a run into an outcome.
 
 pub mod confinement;
+pub mod crash;
 mod host;
 mod instance;
 mod interpreter;
@@ -18,7 +19,7 @@ mod tests;
 
 pub use jit::config as jit_config;
 pub use processes::{ModuleCache, ProcessSettings, serve_requests};
-pub use run::{RunEnd, RunPhase, RunSpec};
+pub use run::{RunEnd, RunPhase, RunSpec, Trace};
 
 use interpreter::InterpretedInstance;
 use jit::{CompiledInstance, Jit};

@@ -63,12 +63,18 @@ pub struct LocalJob {
     pub reduce_warning: OnceLock<Vec<u8>>,
     /// Files that successful runs, also those of a trial, have written in vain.
     pub lost_files: Mutex<LostByStage>,
+    /// See [`LocalJob::failed_run`].
+    pub failed_run: Mutex<Option<RunSpec>>,
 }
 
 /// A finished task. Tasks are reported in their order.
 #[derive(Debug, Clone, Copy)]
 pub struct TaskDone<'a> {
     pub task: u32,
+    /// What the task was given.
+    pub spec: &'a RunSpec,
+    /// 0, or another code that counts as success.
+    pub exit_code: u32,
     /// What volunteers would vote on. In a job with files it is a [`TaskOutput`].
     pub output: &'a [u8],
     /// End of the task's stderr.
@@ -149,6 +155,7 @@ pub struct RunOver;
 
 struct FinishedTask {
     task: u32,
+    spec: RunSpec,
     end: RunEnd,
 }
 
@@ -176,6 +183,7 @@ impl LocalJob {
             stop: Arc::default(),
             reduce_warning: OnceLock::new(),
             lost_files: Mutex::default(),
+            failed_run: Mutex::default(),
         }
     }
 
@@ -260,32 +268,33 @@ impl LocalJob {
         loop {
             let chunk = chunks.lock().unwrap_or_else(PoisonError::into_inner).recv();
             let Ok((task, chunk)) = chunk else { return };
-            let end = self.map(chunk, self.limits.fuel, Duration::MAX);
-            if ran.send(FinishedTask { task, end }).is_err() {
+            let spec = RunSpec {
+                compiler_wait: Duration::MAX,
+                ..self.map_spec(chunk)
+            };
+            let end = self.run_stage(Stage::Map, &spec);
+            if ran.send(FinishedTask { task, spec, end }).is_err() {
                 return;
             }
         }
     }
 
-    fn map(&self, chunk: Vec<u8>, fuel: u64, compiler_wait: Duration) -> RunEnd {
+    fn map_spec(&self, chunk: Vec<u8>) -> RunSpec {
         let argv = argv(self.argv_mode, Stage::Map, &self.args);
         let wall = u64::from(self.limits.wall_ms) * u64::from(MAX_WALL_FACTOR);
         // As in a job that shares results, random numbers follow the input.
         let seed = seed_for_input(self.seed, Digest::of(&chunk));
-        let spec = RunSpec {
+        RunSpec {
             common: self.common.clone(),
             files: self.files.clone(),
             wall: Some(Duration::from_millis(wall)),
-            fuel,
-            compiler_wait,
             stop: Arc::clone(&self.stop),
             ..RunSpec::task(argv, chunk, seed, 0, &self.limits)
-        };
-        self.run_stage(Stage::Map, spec)
+        }
     }
 
-    fn run_stage(&self, stage: Stage, spec: RunSpec) -> RunEnd {
-        let end = self.engine.run(&self.program, spec);
+    fn run_stage(&self, stage: Stage, spec: &RunSpec) -> RunEnd {
+        let end = self.engine.run(&self.program, spec.clone());
         // A run that has failed could not remove its temporary files.
         if let RunEnd::Finished {
             outcome,
@@ -306,6 +315,17 @@ impl LocalJob {
             .unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The run that has made the job fail, or the last one that has trapped in a trial.
+    pub fn failed_run(&self) -> Option<RunSpec> {
+        let failed = self.failed_run.lock();
+        failed.unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    fn keep_failed_run(&self, spec: &RunSpec) {
+        let failed = self.failed_run.lock();
+        *failed.unwrap_or_else(PoisonError::into_inner) = Some(spec.clone());
+    }
+
     /// Receives finished tasks in any order and folds their outputs in the order of the tasks.
     fn fold<E: std::error::Error>(
         &self,
@@ -316,13 +336,16 @@ impl LocalJob {
     ) -> Result<Fold<'_>, LocalRunError<E>> {
         let mut fold = Fold::new(self);
         let mut early = BTreeMap::new();
-        while let Ok(FinishedTask { task, end }) = ends.recv() {
-            early.insert(task, end);
-            while let Some(end) = early.remove(&fold.tasks()) {
+        while let Ok(FinishedTask { task, spec, end }) = ends.recv() {
+            early.insert(task, (spec, end));
+            while let Some((spec, end)) = early.remove(&fold.tasks()) {
                 let task = fold.tasks();
-                let (output, stderr_tail) = self.output(|| format!("task {task}"), end)?;
+                let (exit_code, output, stderr_tail) =
+                    self.output(|| format!("task {task}"), &spec, end)?;
                 observe(TaskDone {
                     task,
+                    spec: &spec,
+                    exit_code,
                     output: &output,
                     stderr_tail: &stderr_tail,
                 });
@@ -350,20 +373,22 @@ impl LocalJob {
 
     /// Runs the reduce stage over joined outputs.
     fn reduce(&self, outputs: Stdin) -> Result<Vec<u8>, GuestFailed> {
-        let end = self.run_stage(Stage::Reduce, self.reduce_spec(outputs));
-        let (output, stderr_tail) = self.output(|| "the reduce stage".to_owned(), end)?;
+        let spec = self.reduce_spec(outputs);
+        let end = self.run_stage(Stage::Reduce, &spec);
+        let (_, output, stderr_tail) = self.output(|| "the reduce stage".to_owned(), &spec, end)?;
         if !stderr_tail.trim_ascii().is_empty() {
             self.reduce_warning.get_or_init(|| stderr_tail);
         }
         Ok(output)
     }
 
-    /// Returns the output and stderr of a successful guest, and an error for any other.
+    /// Returns the exit code, output and stderr of a successful guest, and an error for any other.
     fn output(
         &self,
         what: impl FnOnce() -> String,
+        spec: &RunSpec,
         end: RunEnd,
-    ) -> Result<(Vec<u8>, Vec<u8>), GuestFailed> {
+    ) -> Result<(u32, Vec<u8>, Vec<u8>), GuestFailed> {
         match end {
             RunEnd::Finished {
                 outcome,
@@ -372,9 +397,10 @@ impl LocalJob {
                 ..
             } => {
                 if !self.success.accept(&outcome) {
+                    self.keep_failed_run(spec);
                     return Err(GuestFailed::ended(what(), &outcome, stderr_tail));
                 }
-                Ok((output, stderr_tail))
+                Ok((outcome.code, output, stderr_tail))
             }
             RunEnd::Unable(reason) => Err(GuestFailed::unable(what(), reason)),
         }
@@ -382,11 +408,16 @@ impl LocalJob {
 
     /// Runs a stage once with so much fuel, for a trial.
     pub fn try_stage(&self, stage: Stage, input: Vec<u8>, fuel: u64) -> RunEnd {
-        if stage == Stage::Map {
-            return self.map(input, fuel, Duration::ZERO);
+        let mut spec = match stage {
+            Stage::Map => self.map_spec(input),
+            Stage::Reduce => self.reduce_spec(input.into()),
+        };
+        spec.fuel = fuel;
+        let end = self.run_stage(stage, &spec);
+        if matches!(&end, RunEnd::Finished { outcome, .. } if outcome.status == Status::Trap) {
+            self.keep_failed_run(&spec);
         }
-        let spec = self.reduce_spec(input.into());
-        self.run_stage(stage, RunSpec { fuel, ..spec })
+        end
     }
 
     fn reduce_spec(&self, outputs: Stdin) -> RunSpec {

@@ -1,5 +1,6 @@
 //! What a run gets, and how it ends.
 
+use serde::{Deserialize, Serialize};
 use shared::guest::files::{JobFiles, LostFiles};
 use shared::guest::wasi::{REDUCE_RANDOM_TASK, Stdin};
 use shared::ids::JobSeed;
@@ -104,9 +105,30 @@ pub enum RunEnd {
         /// Last part of the guest's stderr.
         stderr_tail: Vec<u8>,
         lost_files: LostFiles,
+        /// Only after a trap in a module that [`crate::crash`] has traced.
+        trace: Option<Trace>,
     },
     /// The run could not be completed, so it has no outcome.
     Unable(UnableReason),
+}
+
+/// What a traced module has left when it trapped. It is no part of the outcome.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trace {
+    pub(crate) trap: TrapKind,
+    /// Bits of the globals that tracing exports.
+    pub(crate) globals: Vec<u128>,
+}
+
+/// The trap that an engine reports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum TrapKind {
+    Unreachable,
+    OutOfBounds,
+    DivisionByZero,
+    IntegerOverflow,
+    InvalidCall,
+    WrongSignature,
 }
 
 /// Ends a run at its wall-clock limit, or when the stop flag is set.

@@ -155,6 +155,7 @@ fn failed(status: Status) -> RunEnd {
         output: Vec::new(),
         stderr_tail: Vec::new(),
         lost_files: LostFiles::default(),
+        trace: None,
     }
 }
 
@@ -171,6 +172,7 @@ fn a_guest_that_returns_is_ok_with_its_output_and_the_end_of_its_stderr() {
         output: b"hello\n".to_vec(),
         stderr_tail: b"hello".to_vec(),
         lost_files: LostFiles::default(),
+        trace: None,
     };
     assert_eq!(end, expected);
 }

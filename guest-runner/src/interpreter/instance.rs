@@ -4,6 +4,7 @@ use super::thread_time::thread_time;
 use super::{Program, TimeCounter};
 use crate::host::{GuestAccess, RunEnded, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
+use crate::run::TrapKind;
 use shared::guest::halt::{Counters, Halt};
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
@@ -60,6 +61,15 @@ impl GuestInstance for InterpretedInstance {
         let stop = self.interpret();
         self.count_time(Duration::ZERO);
         stop
+    }
+
+    fn global(&mut self, name: &str) -> Option<u128> {
+        let global = self.instance.get_global(&self.store, name)?;
+        Some(match global.get(&self.store) {
+            Val::I32(value) => value.cast_unsigned().into(),
+            Val::V128(value) => value.as_u128(),
+            _ => 0,
+        })
     }
 
     fn finish(self) -> (Counters, Written) {
@@ -156,10 +166,19 @@ fn stop_of(error: &Error, store: &Store<State>) -> Stop {
         // The program has its own stack budget, which is smaller than this engine's. An overflow
         // here says nothing about the program.
         (Some(TrapCode::StackOverflow), _) => Stop::Unable(UnableReason::Engine),
-        (Some(_), _)
+        (Some(TrapCode::MemoryOutOfBounds), _)
         | (_, ErrorKind::Instantiation(InstantiationError::ElementSegmentDoesNotFit { .. })) => {
-            Stop::Guest(Halt::Trapped)
+            Stop::Trap(TrapKind::OutOfBounds)
         }
+        (Some(TrapCode::IntegerDivisionByZero), _) => Stop::Trap(TrapKind::DivisionByZero),
+        (Some(TrapCode::IntegerOverflow | TrapCode::BadConversionToInteger), _) => {
+            Stop::Trap(TrapKind::IntegerOverflow)
+        }
+        (Some(TrapCode::TableOutOfBounds | TrapCode::IndirectCallToNull), _) => {
+            Stop::Trap(TrapKind::InvalidCall)
+        }
+        (Some(TrapCode::BadSignature), _) => Stop::Trap(TrapKind::WrongSignature),
+        (Some(_), _) => Stop::Trap(TrapKind::Unreachable),
         _ => Stop::Unable(UnableReason::Engine),
     }
 }

@@ -3,6 +3,7 @@
 use super::Program;
 use crate::host::{GuestAccess, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
+use crate::run::TrapKind;
 use shared::guest::halt::{Counters, Halt};
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
@@ -59,6 +60,15 @@ impl GuestInstance for CompiledInstance {
         }
     }
 
+    fn global(&mut self, name: &str) -> Option<u128> {
+        let global = self.instance.get_global(&mut self.store, name)?;
+        Some(match global.get(&mut self.store) {
+            Val::I32(value) => value.cast_unsigned().into(),
+            Val::V128(value) => value.as_u128(),
+            _ => 0,
+        })
+    }
+
     fn finish(mut self) -> (Counters, Written) {
         let counters = Counters {
             // `set_counters` has checked both types.
@@ -100,16 +110,16 @@ fn stop_of(error: &Error, store: &Store<State>) -> Stop {
         return end;
     }
     match error.downcast_ref::<Trap>() {
-        Some(
-            Trap::MemoryOutOfBounds
-            | Trap::TableOutOfBounds
-            | Trap::IndirectCallToNull
-            | Trap::BadSignature
-            | Trap::IntegerOverflow
-            | Trap::IntegerDivisionByZero
-            | Trap::BadConversionToInteger
-            | Trap::UnreachableCodeReached,
-        ) => Stop::Guest(Halt::Trapped),
+        Some(Trap::UnreachableCodeReached) => Stop::Trap(TrapKind::Unreachable),
+        Some(Trap::MemoryOutOfBounds) => Stop::Trap(TrapKind::OutOfBounds),
+        Some(Trap::IntegerDivisionByZero) => Stop::Trap(TrapKind::DivisionByZero),
+        Some(Trap::IntegerOverflow | Trap::BadConversionToInteger) => {
+            Stop::Trap(TrapKind::IntegerOverflow)
+        }
+        Some(Trap::TableOutOfBounds | Trap::IndirectCallToNull) => {
+            Stop::Trap(TrapKind::InvalidCall)
+        }
+        Some(Trap::BadSignature) => Stop::Trap(TrapKind::WrongSignature),
         None if error.is::<OutOfMemory>() => Stop::Unable(UnableReason::HostMemory),
         // Also an overflow of this engine's stack: the program's own budget is smaller, so this
         // says nothing about the program.

@@ -64,6 +64,7 @@ fn job_on(engine: Engine, module: &str, reduce: Reduce) -> LocalJob {
         common: None,
         files: None,
         seed: JobSeed([0; 32]),
+        failed_run: Mutex::default(),
         limits: Limits::default(),
         slots: NonZero::new(3).unwrap(),
         stop: Arc::default(),

@@ -183,6 +183,7 @@ impl GuestProcess {
                     outcome,
                     stderr_tail,
                     lost_files,
+                    trace,
                     output_bytes,
                 } if output_bytes <= spec.output_limit => {
                     let output = read_bytes(&mut reports, output_bytes)?;
@@ -191,6 +192,7 @@ impl GuestProcess {
                         output,
                         stderr_tail,
                         lost_files,
+                        trace,
                     }));
                 }
                 _ => return Err(unexpected()),

@@ -1,6 +1,7 @@
 //! Messages between a guest process and the one that started it: the length in 4 bytes, then
 //! postcard. Modules, inputs and outputs follow as plain bytes, which is much faster.
 
+use crate::Trace;
 use crate::confinement::Sandbox;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -110,6 +111,7 @@ pub(super) enum Report {
         outcome: Outcome,
         stderr_tail: Vec<u8>,
         lost_files: LostFiles,
+        trace: Option<Trace>,
         output_bytes: u64,
     },
     /// The run has no outcome.

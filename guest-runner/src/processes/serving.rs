@@ -239,11 +239,13 @@ fn run(mut channel: &GuestEnd, program: Option<&CompiledProgram>, spec: RunSpec)
             output,
             stderr_tail,
             lost_files,
+            trace,
         } => {
             let report = Report::Finished {
                 outcome,
                 stderr_tail,
                 lost_files,
+                trace,
                 output_bytes: output.len() as u64,
             };
             send(&mut channel, &report)?;
