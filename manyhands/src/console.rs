@@ -4,11 +4,16 @@ use super::print::plain_lines;
 use indicatif::MultiProgress;
 use platform::signals::Signals;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::{RecvTimeoutError, sync_channel};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 use submitter::connection::Notice;
 
 /// Exit code of a program that SIGINT has ended: 128 + 2, as in shells.
 pub(super) const INTERRUPTED: i32 = 130;
+
+/// The user hears of silent work once it has taken this long.
+const NOTICE_AFTER: Duration = Duration::from_secs(2);
 
 /// Prints messages on stderr, and knows what to tell the user if the command is interrupted.
 #[derive(Debug, Clone, Default)]
@@ -42,6 +47,21 @@ impl Console {
     pub(super) fn say(&self, words: &str) {
         let words = plain_lines(words);
         self.bars.suspend(|| eprintln!("{words}"));
+    }
+
+    /// Does `work` on this thread, and prints a message if it takes long.
+    pub(super) fn say_if_slow<T>(&self, words: &str, work: impl FnOnce() -> T) -> T {
+        let (done, is_done) = sync_channel::<()>(0);
+        std::thread::scope(|scope| {
+            scope.spawn(move || {
+                if is_done.recv_timeout(NOTICE_AFTER) == Err(RecvTimeoutError::Timeout) {
+                    self.say(words);
+                }
+            });
+            let result = work();
+            drop(done);
+            result
+        })
     }
 
     /// A callback that prints what the client waits for. It skips a message that repeats the last

@@ -11,6 +11,7 @@ mod completions;
 mod config_file;
 mod console;
 mod coordinator_args;
+mod crash;
 mod data_args;
 mod deletion;
 mod doctor;

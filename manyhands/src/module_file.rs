@@ -24,6 +24,15 @@ pub(super) fn read_module(path: &Path, manifest: Option<&Path>) -> Result<LocalP
     LocalProgram::new(module, manifest).with_context(|| path.display().to_string())
 }
 
+/// The module of a file or a built-in program as it was built. Unlike a [`LocalProgram`], a large
+/// one keeps its custom sections.
+pub(super) fn original_module(program: &str) -> Option<Vec<u8>> {
+    if is_module_path(program) {
+        return read_at_most(Path::new(program), MAX_FILE_BYTES as u64, "").ok();
+    }
+    Some(builtin::built_in(program)?.module.into_owned())
+}
+
 /// The built-in program `name`.
 pub(super) fn built_in_program(name: &str) -> Result<LocalProgram> {
     let Some(found) = builtin::built_in(name) else {

@@ -4,13 +4,8 @@ use crate::console::Console;
 use guest_runner::local_run::GuestFailed;
 use shared::submitter::sizing::{TaskFuel, TaskSize};
 use shared::text::fuel_words::instructions;
-use std::sync::mpsc::{RecvTimeoutError, sync_channel};
-use std::time::Duration;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::trial::{InputCut, Sizing};
-
-/// The user hears of the trial once it has taken this long.
-const NOTICE_AFTER: Duration = Duration::from_secs(2);
 
 /// Measures the tasks, and says if they should be cut otherwise. Blocks. Without `max_tasks` they
 /// stay as they are.
@@ -19,17 +14,8 @@ pub(super) fn size_tasks(
     max_tasks: Option<u32>,
     console: &Console,
 ) -> Sizing<GuestFailed> {
-    let (done, is_done) = sync_channel::<()>(0);
-    let sizing = std::thread::scope(|scope| {
-        scope.spawn(move || {
-            if is_done.recv_timeout(NOTICE_AFTER) == Err(RecvTimeoutError::Timeout) {
-                console.say("Measuring the work on this machine…");
-            }
-        });
-        let sizing = blocking(trial.size_tasks(max_tasks));
-        drop(done);
-        sizing
-    });
+    let notice = "Measuring the work on this machine…";
+    let sizing = console.say_if_slow(notice, || blocking(trial.size_tasks(max_tasks)));
     let (option, before) = match &trial.input.cut {
         InputCut::Split(split) => ("--split", split.to_string()),
         InputCut::Range(range) => ("--chunk", range.chunk.to_string()),

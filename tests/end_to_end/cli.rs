@@ -8,6 +8,7 @@ mod call;
 mod certificates;
 mod client_only;
 mod coordinators;
+mod debugging;
 mod failures;
 pub(crate) mod fake;
 mod following;

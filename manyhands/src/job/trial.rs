@@ -5,6 +5,8 @@ mod function;
 use super::submit::SubmitArgs;
 use crate::console::Console;
 use crate::coordinator_args::Session;
+use crate::crash::Debuggee;
+use crate::module_file::{is_module_path, original_module};
 use crate::own_function::OwnFunction;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
@@ -100,6 +102,7 @@ pub(super) async fn try_job(
             files,
             ..
         } = submission.clone();
+        let original = original_reader(session, program, args);
         let running = tokio::task::spawn_blocking(move || {
             let engine = engine.for_trial()?;
             let compiled = engine.compile(&module)?;
@@ -111,7 +114,13 @@ pub(super) async fn try_job(
                 success,
                 ..LocalJob::new(engine, compiled, &options.manifest, request.args)
             };
-            options.run(&LocalTrial::of_job(&job, &input), measures)
+            let original: &dyn Fn() -> _ = &original;
+            let debuggee = Debuggee {
+                job: &job,
+                rewritten: &module,
+                original: options.function.is_none().then_some(original),
+            };
+            options.run(&LocalTrial::of_job(&job, &input), &debuggee, measures)
         });
         let report = running.await.context("the trial has panicked")??;
         if let TaskSize::Units(units) = report.size {
@@ -134,6 +143,22 @@ pub(super) async fn try_job(
     }
 }
 
+/// Gets the module as it was built, for the names of its functions. Call it on a thread that may
+/// block.
+fn original_reader(
+    session: &Session,
+    program: &ProgramView,
+    args: &SubmitArgs,
+) -> impl Fn() -> Option<Vec<u8>> + Send + use<> {
+    let file = args.program.clone().filter(|name| is_module_path(name));
+    let (client, sha256) = (Arc::clone(&session.client), program.original_sha256);
+    let runtime = tokio::runtime::Handle::current();
+    move || match &file {
+        Some(file) => original_module(file),
+        None => Some(runtime.block_on(client.module_of(sha256)).ok()?.to_vec()),
+    }
+}
+
 fn success_codes(program: &ProgramView, args: &SubmitArgs) -> SuccessCodes {
     args.output.success_exit_codes.clone().unwrap_or_else(|| {
         let notes = program
@@ -145,13 +170,18 @@ fn success_codes(program: &ProgramView, args: &SubmitArgs) -> SuccessCodes {
 }
 
 impl TrialOptions {
-    fn run(&self, trial: &LocalTrial<'_>, measures: bool) -> Result<TrialReport> {
+    fn run(
+        &self,
+        trial: &LocalTrial<'_>,
+        debuggee: &Debuggee<'_>,
+        measures: bool,
+    ) -> Result<TrialReport> {
         let mut report = NOT_TRIED;
         if let Some(function) = &self.function {
-            report.task = self.check_function(trial, function)?;
+            report.task = self.check_function(trial, debuggee, function)?;
         }
         if measures && report.task.is_none() {
-            (report.size, report.task) = self.measure(trial);
+            (report.size, report.task) = self.measure(trial, debuggee);
         }
         for warning in trial.sandbox.lost_files().warnings() {
             self.console.say(&warning);
@@ -160,16 +190,21 @@ impl TrialOptions {
     }
 
     /// Chooses the size of tasks, and finds the fuel of one.
-    fn measure(&self, trial: &LocalTrial<'_>) -> (TaskSize, Option<TaskFuel>) {
+    fn measure(
+        &self,
+        trial: &LocalTrial<'_>,
+        debuggee: &Debuggee<'_>,
+    ) -> (TaskSize, Option<TaskFuel>) {
         let sizing = size_tasks(trial, self.max_tasks, &self.console);
         let mut failures = sizing
             .failed
             .map(GuestFailed::from)
             .into_iter()
             .chain(sizing.errors);
-        if let Some(failed) = failures.next()
+        if let Some(mut failed) = failures.next()
             && sizing.fuel.is_none_or(|task| task.is_lower_bound)
         {
+            let details = debuggee.explain(&mut failed, &self.console);
             let why = match &self.function {
                 Some(function) => function.explain(&failed, trial.input.first.place.as_ref()),
                 None => format!(
@@ -177,7 +212,8 @@ impl TrialOptions {
                     failed.how
                 ),
             };
-            self.console.say(&format!("Warning: in the trial, {why}"));
+            self.console
+                .say(&format!("Warning: in the trial, {why}{details}"));
         }
         if let Some(task) = sizing.fuel {
             let is_uncut = sizing.size == TaskSize::Default && !self.is_source;

@@ -1,12 +1,14 @@
 //! `program run`: runs a whole job on this machine, without a coordinator.
 
+mod compare;
 mod task_outputs;
 
 use crate::console::Console;
+use crate::crash::Debuggee;
 use crate::data_args::DataArgs;
 use crate::engine_args::EngineArgs;
 use crate::failure::{Exit, usage, with_exit};
-use crate::module_file::{built_in_program, is_module_path, read_module};
+use crate::module_file::{built_in_program, is_module_path, original_module, read_module};
 use crate::output_check::{check_writable, write_error};
 use crate::output_dir::check_output_dir;
 use crate::own_function::python::PythonNeeds;
@@ -25,6 +27,7 @@ use anyhow::{Context as _, Result};
 use bundle::builtin;
 use bytes::Bytes;
 use clap::Args;
+use compare::{CompareArgs, Comparison};
 use guest_runner::local_run::{GuestFailed, LocalJob, LocalRunError, TaskDone};
 use serde_json::json;
 use shared::guest::exit_codes::SuccessCodes;
@@ -46,7 +49,6 @@ use shared::submitter::output_tree::label_text;
 use shared::submitter::rows::Layout;
 use shared::submitter::sizing::TaskSize;
 use shared::vote::outcome::Status;
-use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
@@ -64,7 +66,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program run wordcount --input book.txt --whole\n  \
     manyhands program run --function cities.js --input people.jsonl\n  \
     manyhands program run ./draw.wasm --input svg --files fonts --output-dir png -- {} out/{}.png\n  \
-    manyhands program run ./tool.wasm --input data.txt -- --verbose";
+    manyhands program run ./tool.wasm --input data.txt --compare ./tool -- --verbose";
 
 /// Largest common file of a run on this machine, which keeps it in memory.
 const MAX_COMMON_BYTES: u64 = 1 << 30;
@@ -115,6 +117,8 @@ pub(crate) struct RunArgs {
     /// Exit codes other than 0 that count as success: a list such as 10,20, or any
     #[arg(long, help_heading = "Result", value_name = "CODES")]
     success_exit_codes: Option<SuccessCodes>,
+    #[command(flatten, next_help_heading = "Result")]
+    compare: CompareArgs,
     /// Print JSON
     #[arg(long, help_heading = "Result")]
     json: bool,
@@ -155,6 +159,7 @@ impl RunArgs {
     fn run_here(&self, console: &Console) -> Result<()> {
         let function = self.function.read(console)?;
         let name = program_name(function.as_ref(), self.program.as_deref())?;
+        let native_tool = self.compare.find_tool(name)?;
         let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
         let mut plan = self
             .input
@@ -182,15 +187,24 @@ impl RunArgs {
         let output = Output::of(self.output.as_deref(), self.json || !wants_result);
         self.format.check(&output, wants_result)?;
         let layout = Layout::of(&notes(name)?, is_sweep, "en");
+        let wall_ms = job_request::limits(program.manifest.limits, &self.limits).wall_ms;
+        let mut comparison = native_tool.map(|tool| self.compare.begin(tool, wall_ms));
+        let original: &dyn Fn() -> _ = &|| original_module(name);
+        let debuggee = Debuggee {
+            job: &job,
+            rewritten: &program.module,
+            original: function.is_none().then_some(original),
+        };
         let ran = write_result(&output, |out| {
             self.format
                 .convert(&layout, (&output, out), console, |out| {
                     let mut nowhere = io::sink();
                     let joined: &mut dyn Write = if is_sweep { &mut nowhere } else { &mut *out };
                     let tasks = self.perform(
-                        &job,
+                        &debuggee,
                         &input,
                         (joined, &mut kept),
+                        comparison.as_mut(),
                         function.as_ref(),
                         console,
                     )?;
@@ -206,8 +220,16 @@ impl RunArgs {
                 console.say(&note);
             }
         }
+        let name = &program.manifest.name;
+        if let Some(comparison) = comparison
+            .as_ref()
+            .filter(|one| self.json && one.has_difference())
+        {
+            let summary = json!({ "program": name, "comparison": comparison.to_json() });
+            Printer::new(true).show(&summary, String::new)?;
+        }
         let (tasks, written) = ran?;
-        let (name, written) = (&program.manifest.name, wants_result.then_some(written));
+        let written = wants_result.then_some(written);
         let result = written.map_or_else(String::new, |written| {
             let (bytes, replaced) = (size(written.bytes), written.replaced_words());
             format!("; result: {bytes} to {output}{replaced}")
@@ -216,7 +238,7 @@ impl RunArgs {
         let file_count = kept.write_files(tasks, job.joining, console)?;
         tell_warnings(&job, &kept, console);
         if self.json {
-            let summary = json!({
+            let mut summary = json!({
                 "program": name,
                 "task_count": tasks,
                 "output": self.output,
@@ -225,6 +247,9 @@ impl RunArgs {
                 "output_dir": self.output_dir,
                 "output_files": file_count,
             });
+            if let (Some(fields), Some(comparison)) = (summary.as_object_mut(), &comparison) {
+                fields.insert("comparison".to_owned(), comparison.to_json());
+            }
             Printer::new(true).show(&summary, String::new)?;
         }
         Ok(())
@@ -351,43 +376,45 @@ impl RunArgs {
 
     fn perform(
         &self,
-        job: &LocalJob,
+        debuggee: &Debuggee<'_>,
         input: &ProgramInput,
         (out, kept): (&mut dyn Write, &mut TaskOutputs<'_>),
+        mut comparison: Option<&mut Comparison>,
         function: Option<&OwnFunction>,
         console: &Console,
     ) -> Result<u32> {
-        let tasks_done = Cell::new(0);
+        let (job, mut tasks_done) = (debuggee.job, 0);
         // Labels of the tasks that are not reported yet.
         let labels = Mutex::new(VecDeque::new());
         let open_labels = || labels.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut keeping = Ok(());
-        // Tasks are reported in their order, so a failed one is the next.
-        let failed_place = || input.place(tasks_done.get());
+        let mut observed = Ok(());
         let mut observe = |done: TaskDone<'_>| {
-            tasks_done.set(done.task.saturating_add(1));
+            tasks_done = done.task.saturating_add(1);
             let what = with_label(format!("task {}", done.task), open_labels().pop_front());
-            if job.files.is_some() && keeping.is_ok() {
-                keeping = kept.push(done.task, done.output, console);
-                job.stop.fetch_or(keeping.is_err(), Ordering::Relaxed);
+            if observed.is_err() {
+                return;
             }
             let log = String::from_utf8_lossy(done.stderr_tail);
             let log = with_file_names(&log, function, input.place(done.task).as_ref());
             if !log.trim().is_empty() {
                 console.say(&format!("{what}: {}", log.trim_end()));
             }
+            if let Some(comparison) = &mut comparison {
+                observed = comparison.check(&what, done, console);
+            }
+            if job.files.is_some() && observed.is_ok() {
+                let pushed = kept.push(done.task, done.output, console);
+                observed = pushed.context("cannot keep the output of a task");
+            }
+            job.stop.fetch_or(observed.is_err(), Ordering::Relaxed);
         };
         let tasks = match input {
-            ProgramInput::Range(range) => {
-                let ran = job.run_range(*range, out, &mut observe);
-                ran.map_err(|error| why(error, function, failed_place().as_ref()))
-            }
+            ProgramInput::Range(range) => job.run_range(*range, out, &mut observe).map_err(why),
             ProgramInput::Files(files) if self.whole => {
                 let chunks = |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| {
                     feed(files.read_whole()?).map_err(|_| InputError::Stopped)
                 };
-                let ran = job.run(chunks, out, &mut observe);
-                ran.map_err(|error| why(error, function, failed_place().as_ref()))
+                job.run(chunks, out, &mut observe).map_err(why)
             }
             ProgramInput::Files(files) => {
                 let chunks = |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| {
@@ -407,17 +434,29 @@ impl RunArgs {
                     );
                     read.map(drop)
                 };
-                let mut ran = job.run(chunks, out, &mut observe);
-                if let Err(LocalRunError::Guest(failed)) = &mut ran
-                    && failed.what.starts_with("task")
-                {
-                    failed.what = with_label(failed.what.clone(), open_labels().pop_front());
-                }
-                ran.map_err(|error| why(error, function, failed_place().as_ref()))
+                job.run(chunks, out, &mut observe).map_err(why)
             }
         };
-        keeping.context("cannot keep the output of a task")?;
-        tasks
+        observed?;
+        let mut failed = match tasks.map_err(anyhow::Error::downcast::<GuestFailed>) {
+            Ok(tasks) => {
+                if let Some(comparison) = comparison {
+                    comparison.finish(console);
+                }
+                return Ok(tasks);
+            }
+            Err(error) => error?,
+        };
+        let mut details = debuggee.explain(&mut failed, console);
+        // Tasks are reported in their order, so a failed one is the next.
+        if failed.what.starts_with("task") {
+            failed.what = with_label(failed.what, open_labels().pop_front());
+            if let Some((comparison, spec)) = comparison.zip(job.failed_run()) {
+                details += &comparison.check_failed(&failed, &spec, console);
+            }
+        }
+        let words = failure_words(&failed, function, input.place(tasks_done).as_ref());
+        Err(with_exit(Exit::Failed, words + &details))
     }
 }
 
@@ -477,26 +516,25 @@ fn notes(program: &str) -> Result<Notes> {
 }
 
 /// Error of a failed run. Unsuitable input has the same exit code as in `job submit`.
-fn why<E: std::error::Error + Send + Sync + 'static>(
-    error: LocalRunError<E>,
-    function: Option<&OwnFunction>,
-    place: Option<&ChunkPlace>,
-) -> anyhow::Error {
+fn why<E: std::error::Error + Send + Sync + 'static>(error: LocalRunError<E>) -> anyhow::Error {
     match error {
         LocalRunError::Input(error) => error.into(),
         LocalRunError::Empty => usage(error.to_string()),
-        LocalRunError::Guest(failed) => {
-            let has_exited = matches!(failed.ended, Some((Status::Exit, _)));
-            let words = match function.filter(|_| has_exited) {
-                Some(function) => format!("{}: {}", failed.what, function.explain(&failed, place)),
-                None => match advice(&failed) {
-                    Some(advice) => format!("{failed}; {advice}"),
-                    None => failed.to_string(),
-                },
-            };
-            with_exit(Exit::Failed, words)
-        }
+        LocalRunError::Guest(failed) => failed.into(),
         LocalRunError::Output(error) => error.into(),
+    }
+}
+
+fn failure_words(
+    failed: &GuestFailed,
+    function: Option<&OwnFunction>,
+    place: Option<&ChunkPlace>,
+) -> String {
+    let has_exited = matches!(failed.ended, Some((Status::Exit, _)));
+    match (function.filter(|_| has_exited), advice(failed)) {
+        (Some(function), _) => format!("{}: {}", failed.what, function.explain(failed, place)),
+        (None, Some(advice)) => format!("{failed}; {advice}"),
+        (None, None) => failed.to_string(),
     }
 }
 

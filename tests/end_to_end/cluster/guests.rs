@@ -21,6 +21,8 @@ fn guests_that_end_badly_or_time_out_fail_visibly_and_the_volunteers_go_on() {
         let (code, said) = run(&cluster, end.module(), &LIMITS);
         assert_eq!(code, 1, "{}: {said}", end.name);
         assert!(said.contains(end.words), "{}: {said}", end.name);
+        let diagnosis = "in the trial, the program trapped in deep: stack exhausted";
+        assert_eq!(said.contains(diagnosis), end.name == "deep", "{said}");
     }
     let (code, said) = run(&cluster, endless(), &["--limit=wall=1", ENDLESS_FUEL]);
     assert_eq!(code, 1, "{said}");

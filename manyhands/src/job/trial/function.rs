@@ -2,13 +2,16 @@
 
 use super::TrialOptions;
 use crate::console::Console;
+use crate::crash::Debuggee;
 use crate::failure::usage;
 use crate::job::shared_outputs::say_first_lines;
 use crate::own_function::OwnFunction;
 use anyhow::Result;
+use guest_runner::local_run::GuestFailed;
 use shared::page::submit::LikelyFault;
 use shared::submitter::sizing::TaskFuel;
 use submitter::local_trial::{LocalTrial, blocking};
+use submitter::trial::Run;
 
 /// Of a long log, this many lines from the beginning and from the end are shown. The warnings of
 /// a function, at most five, are the last ones.
@@ -27,14 +30,20 @@ impl TrialOptions {
     pub(super) fn check_function(
         &self,
         trial: &LocalTrial<'_>,
+        debuggee: &Debuggee<'_>,
         function: &OwnFunction,
     ) -> Result<Option<TaskFuel>> {
         let (console, program) = (&self.console, &self.manifest.name);
         let place = trial.input.first.place.as_ref();
+        let explain = |run: Run, place| {
+            let mut failed = GuestFailed::from(run);
+            let details = debuggee.explain(&mut failed, console);
+            function.explain(&failed, place) + &details
+        };
         let found = match blocking(trial.check_function_quickly(program)) {
             Ok(found) if found.map.is_success => found,
             Ok(found) if found.map.has_failed() => {
-                let why = function.explain(&found.map.into(), place);
+                let why = explain(found.map, place);
                 return Err(usage(format!("{why}\nNothing was posted.")));
             }
             // Neither too little fuel nor a limit of this machine says anything about the function.
@@ -58,7 +67,7 @@ impl TrialOptions {
             }
             // Without results there is nothing that reduce must be able to read.
             Some(run) if run.has_failed() && !found.map.output.is_empty() => {
-                let (why, path) = (function.explain(&run.into(), None), function.path.display());
+                let (why, path) = (explain(run, None), function.path.display());
                 return Err(usage(format!(
                     "{why}\nNothing was posted: reduce failed on the results of the first lines. \
                      If it needs those of more lines, use the program {program} with --common {path}"
