@@ -54,7 +54,8 @@ impl<'a> FunctionNames<'a> {
         Some(match *self.names.get(&index)? {
             // clang renames `main` after its parameters.
             "__main_argc_argv" | "__main_void" | "__original_main" => "main".to_owned(),
-            name => name.to_owned(),
+            // Other names than those of Rust stay as they are. `#` leaves out the hash.
+            name => format!("{:#}", rustc_demangle::demangle(name)),
         })
     }
 }

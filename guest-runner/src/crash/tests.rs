@@ -142,6 +142,18 @@ fn a_stub_of_the_linker_and_a_segment_that_does_not_fit_are_no_abort() {
 }
 
 #[test]
+fn names_of_rust_are_demangled() {
+    let (legacy, v0) = (
+        "$_ZN2ex1m4pick17h53304aed066c7fd7E",
+        "$_RNvNtCsdHhIpgkcIfN_4core9panicking9panic_fmt",
+    );
+    let functions = format!("(func {legacy} (call {v0})) (func {v0} unreachable)");
+    let crash = crash(&format!("(call {legacy})"), &functions);
+    let expected = ["core::panicking::panic_fmt", "ex::m::pick"];
+    assert_eq!(names(&crash)[..2], expected);
+}
+
+#[test]
 fn a_confined_process_reports_the_indices_of_a_module_without_names() {
     let original = without_custom_sections(module("unreachable", ""));
     let rewritten = rewrite(&original).unwrap().module;
