@@ -49,6 +49,7 @@ const PAGES: &[(&str, &str)] = pages![
     "programs/build.md",
     "programs/built-in.md",
     "programs/c.md",
+    "programs/debugging.md",
     "programs/existing-tools.md",
     "programs/javascript.md",
     "programs/publishing.md",
