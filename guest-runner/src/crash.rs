@@ -134,8 +134,8 @@ impl Crash {
     }
 }
 
-/// The cause of an `unreachable` in the function with this name. wasm-ld and LLVM replace calls that
-/// cannot work with functions that only trap, and name them after the reason.
+/// The cause of an `unreachable` in the function with this name. wasm-ld and LLVM replace calls
+/// that cannot work with functions that only trap, and name them after the reason.
 fn cause_in(name: &str) -> Cause {
     if name.starts_with("undefined_weak:") {
         Cause::MissingFunction

@@ -77,7 +77,7 @@ impl CompareArgs {
 }
 
 impl Comparison {
-    /// Compares the next task, which is called `what`, if it is among the first. Fails if it differs.
+    /// Compares the next task, called `what`, if it is among the first. Fails if it differs.
     pub(super) fn check(
         &mut self,
         what: &str,

@@ -62,6 +62,8 @@ impl NativeTool {
         if is_name {
             let search = std::env::var_os("PATH").unwrap_or_default();
             folders = std::env::split_paths(&search).collect();
+            // An empty or missing PATH would stand for this directory.
+            folders.retain(|folder| !folder.as_os_str().is_empty());
         }
         let paths = folders.iter().map(|folder| folder.join(given));
         let suffix = std::env::consts::EXE_EXTENSION;
