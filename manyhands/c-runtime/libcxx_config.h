@@ -17,3 +17,9 @@
 #define _LIBCPP_HAS_UNICODE 1
 #define _LIBCPP_HAS_WIDE_CHARACTERS 1
 #define _LIBCPP_PSTL_BACKEND_SERIAL
+
+/* libc++ is compiled without our other headers, so that it outlasts changes to them. */
+#if defined _LIBCPP_BUILDING_LIBRARY && defined __cplusplus
+#pragma redefine_extname pthread_cond_wait __manyhands_pthread_cond_wait
+extern "C" long copy_file_range(int, long long *, int, long long *, unsigned long, unsigned);
+#endif

@@ -1,6 +1,6 @@
 /* Threads, one after the other. A new thread runs to its end as soon as another one waits. */
 
-#include <errno.h>
+#include "runtime.h"
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdio.h>
@@ -72,7 +72,7 @@ void pthread_exit(void *result) {
 }
 
 /* POSIX allows a wait to end without a signal, so callers test their condition again. */
-int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex) {
+int OWN(pthread_cond_wait)(pthread_cond_t *condition, pthread_mutex_t *mutex) {
     (void)condition;
     pthread_mutex_unlock(mutex);
     run_next();
@@ -81,7 +81,7 @@ int pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex) {
 
 int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
                            const struct timespec *until) {
-    if (queue) return pthread_cond_wait(condition, mutex);
+    if (queue) return OWN(pthread_cond_wait)(condition, mutex);
     clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, until, NULL);
     return ETIMEDOUT;
 }

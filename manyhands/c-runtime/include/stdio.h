@@ -1,4 +1,4 @@
-/* Adds what posix.c defines. */
+/* Adds what the runtime defines. */
 
 #pragma once
 #include_next <stdio.h>
@@ -10,6 +10,9 @@ extern "C" {
 #define TMP_MAX 1000000
 FILE *popen(const char *, const char *);
 int pclose(FILE *);
+void flockfile(FILE *);
+void funlockfile(FILE *);
+int ftrylockfile(FILE *);
 #ifdef __cplusplus
 }
 #endif

@@ -1,6 +1,8 @@
 //! Compiles C and C++ against `manyhands/c-runtime`, which adds what ordinary tools miss in WASI.
 //! The data directory keeps its files, and the libraries that are made of them.
 
+mod zlib;
+
 use super::zig::{self, Compilation, Zig};
 use anyhow::{Context as _, Result};
 use platform::private_file;
@@ -15,20 +17,53 @@ macro_rules! embedded {
     };
 }
 
-const FILES: &[(&str, &str)] = embedded![
+const HEADERS: &[(&str, &str)] = embedded![
+    "include/__typedef_sigset_t.h",
+    "include/arpa/inet.h",
     "include/immintrin.h",
+    "include/omp.h",
     "include/pthread.h",
+    "include/signal.h",
     "include/stdio.h",
     "include/stdlib.h",
     "include/sys/resource.h",
+    "include/sys/socket.h",
+    "include/sys/stat.h",
+    "include/time.h",
     "include/unistd.h",
-    "include/zlib.h",
-    "libcxx_config.h",
+    "renames.h",
+    "runtime.h",
+];
+/// Sources that every module links. They replace symbols of zig's libraries, which the members of
+/// an archive would not.
+const OBJECTS: &[(&str, &str)] = embedded![
+    "clock.c",
+    "descriptors.c",
     "malloc.c",
-    "posix.c",
+    "start.c",
     "tags.s",
     "threads.c",
 ];
+/// Sources of an archive, so that a program may use their names for other things. Functions of
+/// different headers should be in different files.
+const MEMBERS: &[(&str, &str)] = embedded![
+    "files.c",
+    "getopt.c",
+    "mmap.c",
+    "openmp.c",
+    "printf.c",
+    "process.c",
+    "qsort.c",
+    "random.c",
+    "signals.c",
+    "sockets.c",
+    "strerror.c",
+    "syslog.c",
+    "time.c",
+    "times.c",
+];
+const LIBCXX_CONFIG: &[(&str, &str)] = embedded!["libcxx_config.h"];
+const FILES: [&[(&str, &str)]; 5] = [HEADERS, OBJECTS, MEMBERS, LIBCXX_CONFIG, zlib::FILES];
 
 /// Flags of every call. With -O2 zig defines NDEBUG, which other compilers do not. LLVM uses the
 /// standard encoding of exceptions only on request (wasi-sdk, SetjmpLongjmp.md).
@@ -64,7 +99,14 @@ const SSE: [(&str, &str, &str); 6] = [
     ("-msse4.2", "-D__SSE4_2__", "nmmintrin.h"),
 ];
 /// Flags that ask for what the runtime always has.
-const BUILT_IN: [&str; 4] = ["-lpthread", "-lstdc++", "-lz", "-pthread"];
+const BUILT_IN: [&str; 6] = [
+    "-lgomp",
+    "-lomp",
+    "-lpthread",
+    "-lstdc++",
+    "-lz",
+    "-pthread",
+];
 
 #[derive(Debug)]
 pub(crate) struct Runtime {
@@ -77,7 +119,7 @@ pub(crate) struct Runtime {
 impl Runtime {
     /// Hash of all that the runtime's objects depend on.
     pub(crate) fn name(zig_version: &str) -> Digest {
-        let recipe = (zig_version, FILES, FLAGS, OWN_FLAGS, LIBCXX_FLAGS);
+        let recipe = (zig_version, FILES, FLAGS, OWN_FLAGS, zlib::FLAGS);
         Digest::of(format!("{recipe:?}").as_bytes())
     }
 
@@ -90,6 +132,19 @@ impl Runtime {
         Ok(Self { zig, folder, lock })
     }
 
+    pub(crate) fn zig(&self) -> &Zig {
+        &self.zig
+    }
+
+    pub(crate) fn folder(&self) -> &Path {
+        &self.folder
+    }
+
+    /// Lets other builds go on. Call it after [`Self::libraries`].
+    pub(crate) fn unlock(&self) -> Result<()> {
+        Ok(self.lock.unlock()?)
+    }
+
     /// Compiles and links the user's files.
     pub(super) fn build(
         self,
@@ -98,26 +153,53 @@ impl Runtime {
         flags: &[String],
         output: &Path,
     ) -> Result<()> {
-        let mut libraries = self.own_objects(&["malloc.c", "posix.c", "tags.s", "threads.c"])?;
-        if has_cpp {
-            libraries.push(self.libcxx()?);
-        }
-        self.lock.unlock()?;
-        let mut compiler = self.compiler(flags.iter().flat_map(|flag| translate(flag)), has_cpp);
-        if let Some(header) = simde() {
-            compiler.arg(format!("-DMANYHANDS_SIMDE=\"{}\"", header.display()));
-        }
+        let libraries = self.libraries(has_cpp)?;
+        self.unlock()?;
+        let mut compiler = self.compiler_for_tool(flags.iter().map(String::as_str), has_cpp);
         // With `./` no name is taken for a flag.
         compiler.args(files.iter().map(|file| Path::new(".").join(file)));
         zig::run(compiler.args(libraries).arg("-o").arg(output))
     }
 
-    /// `flags` override ours, and their folders are searched first.
-    pub(crate) fn compiler<'a>(
+    /// The compiler for the user's sources. `flags` are those of an ordinary build.
+    pub(crate) fn compiler_for_tool<'a>(
         &self,
         flags: impl Iterator<Item = &'a str>,
         has_cpp: bool,
     ) -> Command {
+        let mut compiler = self.compiler(flags.flat_map(translate), has_cpp);
+        compiler.arg("-I").arg(self.folder.join("include"));
+        // Without this flag, clang warns about each variable or method with one of these names.
+        compiler.args(["-Wno-pragmas", "-include"]);
+        compiler.arg(self.folder.join("renames.h"));
+        if let Some(header) = simde() {
+            compiler.arg(format!("-DMANYHANDS_SIMDE=\"{}\"", header.display()));
+        }
+        compiler
+    }
+
+    /// What a module links after its own objects. Makes those files that are missing.
+    pub(crate) fn libraries(&self, has_cpp: bool) -> Result<Vec<PathBuf>> {
+        let mut libraries = self.own_objects(OBJECTS, OWN_FLAGS)?;
+        let archives = [
+            ("runtime.a", MEMBERS, OWN_FLAGS),
+            ("zlib.a", zlib::FILES, zlib::FLAGS),
+        ];
+        for (name, files, flags) in archives {
+            let archive = self.folder.join(name);
+            if !archive.exists() {
+                self.archive(&archive, self.own_objects(files, flags)?)?;
+            }
+            libraries.push(archive);
+        }
+        if has_cpp {
+            libraries.push(self.libcxx()?);
+        }
+        Ok(libraries)
+    }
+
+    /// `flags` override ours, and their folders are searched first.
+    fn compiler<'a>(&self, flags: impl Iterator<Item = &'a str>, has_cpp: bool) -> Command {
         let mut compiler = self.zig.tool("cc");
         compiler
             .args(FLAGS.split(' '))
@@ -131,19 +213,31 @@ impl Runtime {
                 compiler.arg("-I").arg(self.zig.lib.join(headers));
             }
         }
-        compiler.arg("-I").arg(self.folder.join("include"));
         compiler
     }
 
-    /// They are no archive, because the linker would then keep zig's functions of the same names.
-    pub(crate) fn own_objects(&self, names: &[&str]) -> Result<Vec<PathBuf>> {
-        let sources: Vec<_> = names.iter().map(|name| self.folder.join(name)).collect();
-        self.objects(&sources, |_| self.compiler(OWN_FLAGS.split(' '), false))
+    fn own_objects(&self, files: &[(&str, &str)], flags: &str) -> Result<Vec<PathBuf>> {
+        let paths = files.iter().map(|(name, _)| self.folder.join(name));
+        let sources = paths.filter(|path| path.extension() != Some("h".as_ref()));
+        objects(&self.folder, sources, |_| {
+            let mut compiler = self.compiler(flags.split(' '), false);
+            compiler.arg("-I").arg(self.folder.join("include"));
+            compiler
+        })
     }
 
-    /// zig's own libc++ for WASI has no exceptions, so we compile its sources again.
+    fn archive(&self, path: &Path, objects: Vec<PathBuf>) -> Result<()> {
+        zig::run(self.zig.tool("ar").arg("rcs").arg(path).args(objects))
+    }
+
+    /// zig's own libc++ for WASI has no exceptions, so we compile its sources again. That takes
+    /// minutes, so it has a folder of its own, which outlasts changes to the rest of the runtime.
     pub(crate) fn libcxx(&self) -> Result<PathBuf> {
-        let (archive, lib) = (self.folder.join("cxx.a"), &self.zig.lib);
+        let recipe = (&self.zig.version, LIBCXX_CONFIG, FLAGS, LIBCXX_FLAGS);
+        let name = Digest::of(format!("{recipe:?}").as_bytes());
+        let own = self.folder.with_file_name(format!("libcxx-{name}"));
+        let _lock = lock_folder(&own).with_context(|| format!("cannot write {}", own.display()))?;
+        let (archive, lib) = (own.join("cxx.a"), &self.zig.lib);
         if archive.exists() {
             return Ok(archive);
         }
@@ -158,7 +252,7 @@ impl Runtime {
             }
         }
         sources.sort();
-        let objects = self.objects(&sources, |source| {
+        let objects = objects(&own, sources.into_iter(), |source| {
             let standard = is_cpp(source).then_some("-std=c++23");
             let mut compiler = self.compiler(LIBCXX_FLAGS.split(' ').chain(standard), true);
             for headers in ["libcxx/src", "libcxx/libc", "libunwind/include"] {
@@ -166,40 +260,50 @@ impl Runtime {
             }
             compiler
         })?;
-        zig::run(self.zig.tool("ar").arg("rcs").arg(&archive).args(objects))?;
+        self.archive(&archive, objects)?;
         Ok(archive)
     }
+}
 
-    fn objects(
-        &self,
-        sources: &[PathBuf],
-        compiler: impl Fn(&Path) -> Command,
-    ) -> Result<Vec<PathBuf>> {
-        let compilations = sources.iter().map(|source| {
-            let name = source.file_name().unwrap_or_default();
-            Compilation {
-                compiler: compiler(source),
-                source: source.clone(),
-                object: self.folder.join(name).with_added_extension("o"),
-            }
-        });
-        zig::compile_all(compilations.collect(), || ())
-    }
+/// Compiles the sources whose objects are not yet in `folder`.
+fn objects(
+    folder: &Path,
+    sources: impl Iterator<Item = PathBuf>,
+    compiler: impl Fn(&Path) -> Command,
+) -> Result<Vec<PathBuf>> {
+    let compilations = sources.map(|source| {
+        let name = source.file_name().unwrap_or_default();
+        Compilation {
+            compiler: compiler(&source),
+            object: folder.join(name).with_added_extension("o"),
+            source,
+        }
+    });
+    zig::compile_all(compilations.collect(), || ())
+}
+
+/// Makes a folder, and waits until no other build works in it.
+fn lock_folder(folder: &Path) -> std::io::Result<fs::File> {
+    private_file::make_folder(folder)?;
+    let lock = private_file::open_lock(&folder.join("lock"))?;
+    lock.lock()?;
+    Ok(lock)
 }
 
 /// Writes the files that are missing, and returns the folder's lock.
 fn write_files(folder: &Path) -> std::io::Result<fs::File> {
-    private_file::make_folder(&folder.join("include/sys"))?;
-    let lock = private_file::open_lock(&folder.join("lock"))?;
-    lock.lock()?;
-    let own = FILES.iter().map(|(name, text)| (folder.join(name), *text));
-    let sse = SSE.map(|(_, _, name)| {
+    let lock = lock_folder(folder)?;
+    let own = FILES.into_iter().flatten();
+    let own = own.map(|(name, text)| (folder.join(name), *text));
+    let sse = SSE.into_iter().map(|(_, _, name)| name);
+    let sse = sse.chain(["mmintrin.h", "x86intrin.h"]).map(|name| {
         (
             folder.join("include").join(name),
             "#include <immintrin.h>\n",
         )
     });
     for (path, text) in own.chain(sse).filter(|(path, _)| !path.exists()) {
+        private_file::make_folder(path.parent().unwrap_or(folder))?;
         private_file::replace(&path, text.as_bytes())?;
     }
     Ok(lock)
@@ -213,6 +317,8 @@ fn translate(flag: &str) -> Vec<&str> {
             .take(last + 1)
             .map(|(_, define, _)| *define)
             .collect(),
+        // zig would look for LLVM's library. Our `openmp.c` takes its place.
+        None if flag == "-fopenmp" || flag.starts_with("-fopenmp=") => vec!["-Xclang", "-fopenmp"],
         None if BUILT_IN.contains(&flag) => Vec::new(),
         None => vec![flag],
     }
