@@ -169,6 +169,8 @@ impl Runtime {
     ) -> Command {
         let mut compiler = self.compiler(flags.flat_map(translate), has_cpp);
         compiler.arg("-I").arg(self.folder.join("include"));
+        // Tools that find no system they know often refuse to compile, as HMMER does.
+        compiler.args(["-D__unix__", "-D__unix"]);
         // Without this flag, clang warns about each variable or method with one of these names.
         compiler.args(["-Wno-pragmas", "-include"]);
         compiler.arg(self.folder.join("renames.h"));
