@@ -1,5 +1,6 @@
 //! `program build` and functions with imports, with the real compilers.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 use tests::command_line::CommandLine;
@@ -36,11 +37,56 @@ fn c_gets_an_allocator_threads_setjmp_zlib_and_sse() {
 }
 
 #[test]
+fn c_that_relies_on_glibc_and_openmp_prints_what_the_build_of_gcc_does() {
+    let user = CommandLine::default();
+    user.file("tool.c", include_str!("build/glibc.c"));
+    with_tools(&user, "program build tool.c -o tool.wasm -- -fopenmp -w").unwrap();
+    user.file("input.txt", "input\n");
+    let line = "program run tool.wasm --input input.txt --files tool.c --output-dir result";
+    with_tools(&user, line).unwrap();
+    let printed = fs::read_to_string(user.home().join("result/input.txt/stdout")).unwrap();
+    assert_eq!(printed, include_str!("build/glibc.txt"));
+}
+
+#[test]
+fn a_seed_from_the_clock_follows_the_point_and_the_seed_of_the_job() {
+    let user = CommandLine::default();
+    user.file("tool.c", include_str!("build/clock_seed.c"));
+    with_tools(&user, "program build tool.c -o tool.wasm").unwrap();
+    let run = |seed: u32| {
+        let line = format!("program run tool.wasm --sweep run=0..3 --seed {seed}");
+        with_tools(&user, &line).unwrap()
+    };
+    let (first, second) = (run(1), run(2));
+    assert_eq!(first, run(1));
+    let words = first.split_whitespace().chain(second.split_whitespace());
+    let drawn: BTreeSet<_> = words.filter(|word| word.starts_with("drawn")).collect();
+    assert_eq!(drawn.len(), 2 * 3 * 3, "{first}{second}");
+}
+
+#[test]
+fn a_job_without_files_has_devices_and_a_tool_keeps_its_own_names() {
+    let user = CommandLine::default();
+    user.file("tool.c", include_str!("build/own_names.c"));
+    assert_eq!(build_and_run(&user, "tool.c", "7\n"), "7 4 1 2\n");
+    user.file(
+        "tool.c",
+        "int fork(void);\nint main(void) { return fork(); }",
+    );
+    let said = with_tools(&user, "program build tool.c -o tool.wasm").unwrap_err();
+    assert!(said.contains("undefined symbol: fork"), "{said}");
+}
+
+#[test]
 #[ignore = "slow: cargo xtask test --full"]
 fn cpp_catches_what_its_library_throws() {
     let user = CommandLine::default();
     user.file("tool.cpp", include_str!("build/throwing.cpp"));
-    let printed = build_and_run(&user, "tool.cpp -- -Wall -Wextra -Werror", "7\nseven\n");
+    let printed = build_and_run(
+        &user,
+        "tool.cpp -- -fopenmp -Wall -Wextra -Werror",
+        "7\nseven\n",
+    );
     assert_eq!(printed, "left 7\nleft no number\n");
 }
 

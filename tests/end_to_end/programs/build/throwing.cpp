@@ -1,8 +1,10 @@
-// An exception of the standard library passes a destructor and a thread.
+// An exception of the standard library passes a destructor and a thread, in a region of OpenMP.
 
 #include <future>
 #include <iostream>
 #include <string>
+
+static_assert(_OPENMP);
 
 struct Guard {
     ~Guard() { std::cout << "left "; }
@@ -14,6 +16,7 @@ static int parse(const std::string &line) {
 }
 
 int main() {
+#pragma omp parallel num_threads(4)
     for (std::string line; std::getline(std::cin, line);) {
         try {
             std::cout << std::async(std::launch::async, parse, line).get() << '\n';
