@@ -2,6 +2,7 @@
  * filled by the generator of Park and Miller. The tests compare them with glibc. */
 
 #include "runtime.h"
+#include <stdlib.h>
 
 /* By the size of the state: words of the table, and the distance of the two that are added. The
  * smallest state holds a linear congruential generator. */
@@ -94,3 +95,6 @@ WEAK int OWN(rand_r)(unsigned *seed) {
     }
     return result;
 }
+
+/* zig's version differs for negative seeds. POSIX states these three parts of the state. */
+WEAK void OWN(srand48)(long seed) { seed48((unsigned short[]){0x330e, seed, seed >> 16}); }

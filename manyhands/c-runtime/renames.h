@@ -3,6 +3,7 @@
 
 #ifndef __ASSEMBLER__
 #pragma redefine_extname asprintf __manyhands_asprintf
+#pragma redefine_extname atoi __manyhands_atoi
 #pragma redefine_extname clock __manyhands_clock
 #pragma redefine_extname fprintf __manyhands_fprintf
 #pragma redefine_extname getopt __manyhands_getopt
@@ -24,9 +25,14 @@
 #pragma redefine_extname snprintf __manyhands_snprintf
 #pragma redefine_extname sprintf __manyhands_sprintf
 #pragma redefine_extname srand __manyhands_srand
+#pragma redefine_extname srand48 __manyhands_srand48
 #pragma redefine_extname srandom __manyhands_srandom
 #pragma redefine_extname strerror __manyhands_strerror
+#pragma redefine_extname strtod __manyhands_strtod
+#pragma redefine_extname strtof __manyhands_strtof
 #pragma redefine_extname times __manyhands_times
+#pragma redefine_extname tolower __manyhands_tolower
+#pragma redefine_extname toupper __manyhands_toupper
 #pragma redefine_extname vasprintf __manyhands_vasprintf
 #pragma redefine_extname vfprintf __manyhands_vfprintf
 #pragma redefine_extname vprintf __manyhands_vprintf

@@ -42,9 +42,8 @@ fn c_that_relies_on_glibc_and_openmp_prints_what_the_build_of_gcc_does() {
     user.file("tool.c", include_str!("build/glibc.c"));
     with_tools(&user, "program build tool.c -o tool.wasm -- -fopenmp -w").unwrap();
     user.file("input.txt", "input\n");
-    let line = "program run tool.wasm --input input.txt --files tool.c --output-dir result";
-    with_tools(&user, line).unwrap();
-    let printed = fs::read_to_string(user.home().join("result/input.txt/stdout")).unwrap();
+    let line = "program run tool.wasm --input input.txt --files tool.c";
+    let printed = with_tools(&user, line).unwrap();
     assert_eq!(printed, include_str!("build/glibc.txt"));
 }
 

@@ -40,6 +40,7 @@ const OBJECTS: &[(&str, &str)] = embedded![
     "clock.c",
     "descriptors.c",
     "malloc.c",
+    "math.c",
     "start.c",
     "tags.s",
     "threads.c",
@@ -47,6 +48,7 @@ const OBJECTS: &[(&str, &str)] = embedded![
 /// Sources of an archive, so that a program may use their names for other things. Functions of
 /// different headers should be in different files.
 const MEMBERS: &[(&str, &str)] = embedded![
+    "conversions.c",
     "files.c",
     "getopt.c",
     "mmap.c",

@@ -2,6 +2,7 @@
  * gcc -O2 -fopenmp glibc.c -lm && mkdir out && echo input | OMP_NUM_THREADS=1 ./a.out | cat */
 
 #define _GNU_SOURCE
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <math.h>
@@ -26,7 +27,19 @@ static void formats(void) {
     for (int i = 0; i < 500; i++) sprintf(text, "%s,%d", text, i);
     printf("long append: %zu %.20s\n", strlen(text), text);
     printf("lenient: %Ld %qx %Zu %d%) 5%\n", 1LL << 40, 255LL, sizeof(int), 3);
-    printf("numbers: %g %.3Lf %5.1f|%-4d|%'d %s\n", 1e-5, 2.5L, INFINITY, 1, 1234, strerror(ERANGE));
+    printf("numbers: %g %.3Lf %5.1f|%-4d|%'d", 1e-5, 2.5L, INFINITY, 1, 1234);
+    printf(" %s\n", strerror(ERANGE));
+}
+
+static void conversions(void) {
+    volatile int end = EOF;
+    char *volatile large = "3000000000";
+    errno = 0;
+    strtod("NA", NULL);
+    printf("converted: %d %d %d %d\n", errno, tolower(end), toupper(end), atoi(large));
+    printf("floats:");
+    for (volatile float x = 0.37f; x < 9; x += 0.71f) printf(" %a %a", expf(x), logf(x));
+    puts("");
 }
 
 static void random_numbers(void) {
@@ -48,7 +61,7 @@ static void random_numbers(void) {
         setstate(own);
         printf("state %d: %ld %ld %ld\n", kind, first, between, random());
     }
-    srand48(42);
+    srand48(-42);
     printf("lrand48: %ld\n", lrand48());
 }
 
@@ -200,7 +213,8 @@ static void openmp(void) {
         for (int i = 0; i < 5; i++) tasks += i, count = i;
         omp_set_lock(&lock);
 #pragma omp master
-        printf("team: %d %d %d\n", omp_get_thread_num(), omp_get_num_threads(), omp_test_lock(&lock));
+        printf("team: %d %d %d\n", omp_get_thread_num(), omp_get_num_threads(),
+               omp_test_lock(&lock));
     }
     printf("openmp: %d %d %d %.0f %d", _OPENMP >= 201511, kept, last, sum, order);
     printf(" %d %d %d %d\n", count, sections, tasks, fibonacci(10));
@@ -209,6 +223,7 @@ static void openmp(void) {
 int main(int count, char **arguments, char **environment) {
     printf("main: %d %d\n", count, environment == environ);
     formats();
+    conversions();
     random_numbers();
     sorting();
     options();
