@@ -96,5 +96,5 @@ WEAK int OWN(rand_r)(unsigned *seed) {
     return result;
 }
 
-/* zig's version differs for negative seeds. POSIX states these three parts of the state. */
+/* zig's version loses the upper 16 bits of the seed (lib/c/stdlib/drand48.zig). */
 WEAK void OWN(srand48)(long seed) { seed48((unsigned short[]){0x330e, seed, seed >> 16}); }
