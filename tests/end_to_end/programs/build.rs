@@ -53,7 +53,7 @@ fn a_seed_from_the_clock_follows_the_point_and_the_seed_of_the_job() {
     user.file("tool.c", include_str!("build/clock_seed.c"));
     with_tools(&user, "program build tool.c -o tool.wasm").unwrap();
     let run = |seed: u32| {
-        let line = format!("program run tool.wasm --sweep run=0..3 --seed {seed}");
+        let line = format!("program run tool.wasm --sweep run=0..3 --seed {seed} -- {{run}}");
         with_tools(&user, &line).unwrap()
     };
     let (first, second) = (run(1), run(2));
