@@ -32,8 +32,11 @@ fn build_and_run(user: &CommandLine, files: &str, input: &str) -> String {
 fn c_gets_an_allocator_threads_setjmp_zlib_and_sse() {
     let user = CommandLine::default();
     user.file("tool.c", include_str!("build/runtime.c"));
-    let files = "tool.c -- -msse2 -lz -pthread -Wall -Wextra -Werror";
-    assert_eq!(build_and_run(&user, files, "21\n"), "42 22\n");
+    let line = "program build tool.c -o tool.wasm -- -msse2 -lz -pthread -Wall -Wextra -Werror";
+    with_tools(&user, line).unwrap();
+    user.file("input.txt", "21\n");
+    let line = "program run tool.wasm --input input.txt --files tool.c";
+    assert_eq!(with_tools(&user, line).unwrap(), "42 22\n");
 }
 
 #[test]

@@ -46,10 +46,29 @@ static void blocks_keep_their_bytes_and_are_joined_when_free(void) {
     assert(!blocks[1]);
 }
 
+static void gzip_is_read_and_written(void) {
+    /* The output of `echo ACGT | gzip -n`. */
+    static unsigned char packed[] = {
+        31, 139, 8, 0, 0, 0, 0, 0, 0, 3, 115, 116, 118,
+        15, 225, 2, 0, 60, 155, 199, 97, 5, 0, 0, 0,
+    };
+    FILE *file = fopen("/tmp/a.gz", "w");
+    fwrite(packed, sizeof packed, 1, file);
+    fclose(file);
+    gzFile more = gzopen("/tmp/a.gz", "a");
+    for (int line = 0; line < 1000; line++) gzprintf(more, "%s\n", "TTTT");
+    assert(gzclose(more) == Z_OK);
+    static char text[6000];
+    gzFile all = gzopen("/tmp/a.gz", "r");
+    assert(gzread(all, text, sizeof text) == 5005 && memcmp(text, "ACGT\nTTTT\n", 10) == 0);
+    assert(gzoffset(all) < 200 && gzseek(all, 1, SEEK_SET) == 1 && gzgetc(all) == 'C');
+}
+
 static void *twice(void *number) { pthread_exit((void *)(2 * (intptr_t)number)); }
 
 int main(void) {
     blocks_keep_their_bytes_and_are_joined_when_free();
+    gzip_is_read_and_written();
     char line[16];
     int number = atoi(gzgets(gzdopen(0, "r"), line, sizeof line));
 
