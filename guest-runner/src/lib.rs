@@ -13,6 +13,7 @@ mod jit;
 pub mod local_run;
 mod processes;
 mod run;
+pub mod unconfined;
 
 #[cfg(test)]
 mod tests;
