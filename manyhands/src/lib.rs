@@ -105,6 +105,9 @@ enum Command {
     /// Run programs for the process that started this one
     #[command(hide = true, before_help = guest::EXAMPLES)]
     Guest(guest::GuestArgs),
+    /// Compile, link or run a program for the build that started this process
+    #[command(hide = true, before_help = program::build::toolchain::EXAMPLES)]
+    Toolchain(program::build::toolchain::ToolchainArgs),
     #[command(flatten)]
     Interruptible(Box<InterruptibleCommand>),
 }
@@ -246,6 +249,7 @@ async fn perform(command: Command) -> Result<()> {
         Command::Server(command) => return command.run().await,
         Command::Volunteer(args) => return args.run().await,
         Command::Guest(args) => return guest::run(&args),
+        Command::Toolchain(args) => return args.run(),
         Command::Interruptible(command) => *command,
     };
     let console = Console::default();

@@ -21,7 +21,7 @@ pub(super) enum ProgramCommand {
     /// Publish the python program, which runs Python functions
     #[command(before_help = add_python::EXAMPLES)]
     AddPython(add_python::AddPythonArgs),
-    /// Compile C or C++ files, or a Cargo project, into a module
+    /// Build a module from C or C++ files, with a tool's own build system, or from a Cargo project
     #[command(before_help = build::EXAMPLES)]
     Build(build::BuildArgs),
     /// List published programs

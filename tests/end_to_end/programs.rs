@@ -2,6 +2,7 @@
 
 mod align;
 mod build;
+mod build_systems;
 mod csv_stats;
 mod examples;
 mod fractal;

@@ -146,6 +146,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
     }
     if matches!(bench, Bench::Workloads(_)) {
         step("zlib", tools::zlib)?;
+        step("build systems for C", tools::build_systems)?;
         step("the program python-numpy", || python(&["--numpy"]))?;
         let has_analysis = chooses_analysis(flags);
         let wheels = step("Pyodide and wheels", || wheels::fill(&target, has_analysis))?;

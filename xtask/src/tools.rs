@@ -168,6 +168,34 @@ pub(crate) fn compilers(target: &Path) -> Result<()> {
     install_package(target, npm, ESBUILD, "node_modules/.bin/esbuild")
 }
 
+/// Installs the build systems that `program build --run` is tested with.
+pub(crate) fn build_systems() -> Result<()> {
+    let advice = "a build system is missing: install them (Debian: apt-get install make autoconf \
+        cmake meson ninja-build pkgconf patch bzip2)";
+    let programs = [
+        "make",
+        "autoconf",
+        "cmake",
+        "meson",
+        "ninja",
+        "pkg-config",
+        "patch",
+        "bzip2",
+    ];
+    let packages = [
+        "make",
+        "autoconf",
+        "cmake",
+        "meson",
+        "ninja-build",
+        "pkgconf",
+        "patch",
+        "bzip2",
+    ];
+    let is_there = || programs.iter().all(|name| runs(name, &["--version"]));
+    install_missing(is_there, &packages, advice)
+}
+
 fn zig(target: &Path) -> Result<()> {
     let advice = "pip is missing: install it (Debian: apt-get install python3-pip)";
     let is_there = || runs("python3", &["-m", "pip", "--version"]);

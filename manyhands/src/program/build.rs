@@ -1,7 +1,10 @@
 //! `program build`: makes a module of C, C++ or Rust, with a compiler that the user has.
 
+mod build_system;
 pub(crate) mod c_runtime;
 mod cargo;
+mod debug_info;
+pub(crate) mod toolchain;
 pub(crate) mod zig;
 
 use crate::console::Console;
@@ -18,17 +21,32 @@ use zig::Zig;
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program build tool.c --output tool.wasm\n  \
     manyhands program build src/*.cpp --output tool.wasm -- -Iinclude -std=c++20 -msse2\n  \
+    manyhands program build --run './configure && make' --from src/tool --output tool.wasm\n  \
     manyhands program build Cargo.toml --output tool.wasm -- --bin tool";
+
+const COMPILING: &str = "Compiling. The first build also compiles libraries, for a minute or two.";
 
 #[derive(Debug, Args)]
 pub(crate) struct BuildArgs {
     /// C (.c) or C++ (.cc, .cpp, .cxx) files, or one Cargo project (its Cargo.toml or its
     /// directory)
-    #[arg(required = true)]
+    #[arg(required_unless_present = "run")]
     files: Vec<PathBuf>,
+    /// Run this shell command, such as 'make', with a C and C++ compiler that makes modules.
+    /// Without --from, it can install a library for later builds
+    #[arg(long, value_name = "COMMAND", conflicts_with_all = ["files", "flags"])]
+    run: Option<String>,
+    /// The program that the command of --run builds
+    #[arg(
+        long,
+        value_name = "PATH",
+        requires = "output",
+        conflicts_with = "files"
+    )]
+    from: Option<PathBuf>,
     /// Write the module to this file
-    #[arg(short, long, value_name = "FILE.wasm")]
-    output: PathBuf,
+    #[arg(short, long, value_name = "FILE.wasm", required_unless_present = "run")]
+    output: Option<PathBuf>,
     /// Additional flags for the compiler, or for cargo build
     #[arg(last = true)]
     flags: Vec<String>,
@@ -65,39 +83,76 @@ impl Source {
 
 impl BuildArgs {
     pub(super) fn run(&self, console: &Console) -> Result<()> {
-        let output = self.output.display();
+        let Some(path) = &self.output else {
+            let command = self.run.as_deref().unwrap_or_default();
+            self.run_build(command, console)?;
+            console.say("The command has succeeded. Later builds find the libraries it installed.");
+            return Ok(());
+        };
+        let output = path.display();
         // Also keeps `--output *.c` from replacing a source.
-        if self.output.extension() != Some("wasm".as_ref()) {
+        if path.extension() != Some("wasm".as_ref()) {
             return Err(usage(format!("--output {output} must end in .wasm")));
         }
+        let module = match (&self.run, &self.from) {
+            (Some(command), Some(from)) => {
+                self.run_build(command, console)?;
+                build_system::module_from(from)?
+            }
+            (Some(_), None) => {
+                return Err(usage(
+                    "give --from with the program that the command builds",
+                ));
+            }
+            (None, _) => self.compile_files(path, console)?,
+        };
+        std::fs::write(path, &module).with_context(|| format!("cannot write {output}"))?;
+        read_module(path, None)?;
+        for function in debug_info::mismatched_functions(&module) {
+            console.say(&format!(
+                "warning: {function} is called with other types than it is defined with, so a task \
+                 crashes at that call. Declare it correctly, or include its header."
+            ));
+        }
+        let size = print::size(module.len() as u64);
+        console.say(&format!(
+            "{output} has {size}. Try it: manyhands program run {output} --input FILE -- ARGS\n\
+             Before a large job, add --compare NATIVE_TOOL to check that it gives the same output \
+             as the native tool."
+        ));
+        Ok(())
+    }
+
+    fn run_build(&self, command: &str, console: &Console) -> Result<()> {
+        if cfg!(windows) {
+            return Err(usage(
+                "--run needs a POSIX shell: use it in WSL, or on Linux or macOS",
+            ));
+        }
+        let zig = Zig::find()?;
+        console.say(COMPILING);
+        build_system::run(command, zig, &std::path::absolute(self.data.directory()?)?)
+    }
+
+    /// Returns the module. The compiler for C and C++ first writes it to `output`.
+    fn compile_files(&self, output: &Path, console: &Console) -> Result<Vec<u8>> {
         let sources = self.files.iter().map(|file| Source::of(file));
         match sources.collect::<Result<Vec<_>>>()?.as_slice() {
             [Source::Cargo(manifest)] => {
-                let module = std::fs::read(cargo::build(
-                    manifest,
-                    &self.flags,
-                    self.rustflags.as_deref(),
-                )?)?;
-                let written = std::fs::write(&self.output, module);
-                written.with_context(|| format!("cannot write {output}"))?;
+                let built = cargo::build(manifest, &self.flags, self.rustflags.as_deref())?;
+                Ok(std::fs::read(built)?)
             }
             sources if sources.iter().any(|one| matches!(one, Source::Cargo(_))) => {
-                return Err(usage("give a Cargo project without other files"));
+                Err(usage("give a Cargo project without other files"))
             }
             sources => {
                 let runtime = Runtime::unpack(Zig::find()?, &self.data.directory()?)?;
-                console.say(
-                    "Compiling. The first build also compiles libraries, for a minute or two.",
-                );
+                console.say(COMPILING);
                 let has_cpp = sources.contains(&Source::Cpp);
-                runtime.build(&self.files, has_cpp, &self.flags, &self.output)?;
+                runtime.build(&self.files, has_cpp, &self.flags, output)?;
+                let linked = std::fs::read(output)?;
+                Ok(debug_info::remove(&linked).unwrap_or(linked))
             }
         }
-        read_module(&self.output, None)?;
-        let size = print::size(std::fs::metadata(&self.output)?.len());
-        console.say(&format!(
-            "{output} has {size}. Try it: manyhands program run {output} --input FILE -- ARGS"
-        ));
-        Ok(())
     }
 }

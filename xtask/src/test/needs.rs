@@ -26,6 +26,7 @@ pub(super) enum Need {
     PythonEnvironment,
     Clang,
     Compilers,
+    BuildSystems,
     Go,
     Programs,
     Examples,
@@ -48,7 +49,7 @@ pub(super) enum Need {
 }
 
 /// Parts of the names of the end-to-end tests that have each need, separated by spaces.
-const END_TO_END: [(Need, &str); 17] = [
+const END_TO_END: [(Need, &str); 18] = [
     (
         Need::Postgres,
         "postgres ::takeover:: a_coordinator_that_stands_by a_result_is_behind_new_data \
@@ -75,6 +76,7 @@ const END_TO_END: [(Need, &str); 17] = [
         Need::Compilers,
         "::the_c_ ::a_c_tool ::a_tool_whose_exit_code ::programs::build::",
     ),
+    (Need::BuildSystems, "::programs::build_systems::"),
     (Need::ClientOnly, "::client_only::"),
     (Need::Wine, "_under_wine"),
     (Need::PythonUnderWine, "_python_maps_under_wine"),
@@ -104,6 +106,7 @@ impl Need {
             (Self::Qemu, Self::PythonProgram),
             (Self::Packages, Self::PythonProgram),
             (Self::PythonProgram, Self::Compilers),
+            (Self::BuildSystems, Self::Compilers),
             (Self::Javascript, Self::Clang),
             (Self::Browsers, Self::Pages),
             (Self::Pages, Self::Embedding),
@@ -176,6 +179,7 @@ impl Supplies {
                 step("zig and esbuild", || tools::compilers(target))?;
                 self.variables.insert("MANYHANDS_EXAMPLES", examples);
             }
+            Need::BuildSystems => step("build systems for C", tools::build_systems)?,
             Need::Go => step("Go", || tools::go(target))?,
             Need::Programs => build::guest_programs()?,
             Need::Examples => {

@@ -65,7 +65,16 @@ const MEMBERS: &[(&str, &str)] = embedded![
     "times.c",
 ];
 const LIBCXX_CONFIG: &[(&str, &str)] = embedded!["libcxx_config.h"];
-const FILES: [&[(&str, &str)]; 5] = [HEADERS, OBJECTS, MEMBERS, LIBCXX_CONFIG, zlib::FILES];
+/// What a program also links if it can run during a build.
+const FOR_BUILDS: &[(&str, &str)] = embedded!["working_directory.c"];
+const FILES: [&[(&str, &str)]; 6] = [
+    HEADERS,
+    OBJECTS,
+    MEMBERS,
+    FOR_BUILDS,
+    LIBCXX_CONFIG,
+    zlib::FILES,
+];
 
 /// Flags of every call. With -O2 zig defines NDEBUG, which other compilers do not. LLVM uses the
 /// standard encoding of exceptions only on request (wasi-sdk, SetjmpLongjmp.md).
@@ -76,7 +85,7 @@ const FLAGS: &str = "-target wasm32-wasi \
     -D_WASI_EMULATED_GETPID -D_WASI_EMULATED_MMAN -D_WASI_EMULATED_PROCESS_CLOCKS \
     -D_WASI_EMULATED_SIGNAL";
 /// The stack is as large as that of Linux.
-const LINKER_FLAGS: [&str; 2] = ["-s", "-Wl,-z,stack-size=8388608"];
+const LINKER_FLAGS: [&str; 1] = ["-Wl,-z,stack-size=8388608"];
 /// With builtins the compiler could turn the body of calloc into a call of calloc.
 const OWN_FLAGS: &str = "-std=gnu23 -fno-builtin-malloc -fno-builtin-calloc -Wall -Wextra -Werror";
 const LIBCXX_FLAGS: &str = "-w -DNDEBUG -D_LIBCPP_BUILDING_LIBRARY -D_LIBCXXABI_BUILDING_LIBRARY \
@@ -200,6 +209,15 @@ impl Runtime {
             libraries.push(self.libcxx()?);
         }
         Ok(libraries)
+    }
+
+    /// Like [`Self::libraries`], for a program that can run during a build.
+    pub(crate) fn libraries_for_build(&self, has_cpp: bool) -> Result<Vec<PathBuf>> {
+        Ok([
+            self.own_objects(FOR_BUILDS, OWN_FLAGS)?,
+            self.libraries(has_cpp)?,
+        ]
+        .concat())
     }
 
     /// `flags` override ours, and their folders are searched first.

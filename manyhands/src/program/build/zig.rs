@@ -13,7 +13,7 @@ const INSTALL: &str = "pip install 'ziglang==0.17.*'";
 
 #[derive(Debug)]
 pub(crate) struct Zig {
-    binary: PathBuf,
+    pub(crate) binary: PathBuf,
     /// Folder with the sources of its libraries.
     pub(crate) lib: PathBuf,
     pub(crate) version: String,

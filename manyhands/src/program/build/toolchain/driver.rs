@@ -1,0 +1,281 @@
+//! Stands in for gcc: compiles and links with zig and our runtime, and never uses a header or a
+//! library of this machine, so that the checks of a build get true answers.
+
+use super::gcc_flags::{Call, Input, Product};
+use super::launcher;
+use crate::failure::unreadable;
+use crate::program::build::c_runtime::Runtime;
+use crate::program::build::debug_info::{self, MODULE_START};
+use anyhow::{Context as _, Result, bail};
+use std::fs;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use tempfile::TempDir;
+
+/// Variable with the name of a file, to which each missing library or header adds a line. Build
+/// systems hide the compiler's messages during their checks.
+pub(crate) const MISSING_LIST: &str = "MANYHANDS_MISSING";
+/// Values of `-l` for what every module can use.
+pub(crate) const BUILT_IN_LIBRARIES: [&str; 16] = [
+    "atomic", "c", "c++", "c++abi", "c++fs", "dl", "gcc", "gcc_s", "gomp", "m", "omp", "pthread",
+    "rt", "stdc++", "stdc++fs", "z",
+];
+pub(crate) const HOW_TO_BUILD_A_LIBRARY: &str = "A module cannot use the libraries of this \
+    machine. Build and install the library first, in the folder with its sources, for example with \
+    manyhands program build --run './configure && make install'";
+/// Folders with the headers of this machine's C library.
+const NATIVE_HEADERS: [&str; 2] = ["/usr/include", "/usr/local/include"];
+/// clang refuses code about which gcc 12 only warns. Our own headers use `#include_next`, which
+/// `-pedantic` reports.
+const AS_LENIENT_AS_GCC: &str = "-Wno-error=implicit-function-declaration -Wno-error=implicit-int \
+    -Wno-error=int-conversion -Wno-error=incompatible-pointer-types -Wno-error=c++11-narrowing \
+    -Wno-error=incompatible-function-pointer-types -Wno-error=register -Wno-gnu-include-next";
+const ARCHIVE_START: &[u8] = b"!<arch>\n";
+/// Such an archive has only the paths of its members.
+const THIN_ARCHIVE_START: &[u8] = b"!<thin>\n";
+
+pub(super) struct Driver {
+    pub(super) runtime: Runtime,
+    /// Where libraries are installed.
+    pub(super) prefix: PathBuf,
+    pub(super) scratch: TempDir,
+}
+
+impl Driver {
+    /// Returns whether the call has succeeded. If not, the compiler has said why.
+    pub(super) fn run(&self, call: &Call) -> Result<bool> {
+        let is_linked = call.product <= Product::SharedLibrary && !call.inputs.is_empty();
+        let libraries = if is_linked {
+            self.runtime.libraries_for_build(call.has_cpp)?
+        } else {
+            Vec::new()
+        };
+        self.runtime.unlock()?;
+        let output = call.output.as_deref();
+        let mut stdout = std::io::stdout();
+        match call.product {
+            // Meson chooses its flags by this answer, and older releases do not know zig's.
+            Product::LinkerVersion => writeln!(stdout, "LLD 22.1.0 (compatible with GNU linkers)")?,
+            Product::SearchFolders => {
+                writeln!(stdout, "libraries: ={}", self.prefix.join("lib").display())?;
+            }
+            // Questions such as `--version`.
+            _ if call.inputs.is_empty() => return run_noting_headers(&mut self.compiler(call)),
+            Product::Program => return self.link(call, output.unwrap_or("a.out"), &libraries),
+            Product::SharedLibrary => return self.archive(call, output.unwrap_or("a.out")),
+            Product::Objects => return self.compile_each(call, "-c", output.map(Path::new)),
+            Product::Assembly => return self.compile_each(call, "-S", output.map(Path::new)),
+            Product::Text => return self.compile_each(call, "-E", output.map(Path::new)),
+            // zig fails if the compiler writes no file.
+            Product::Nothing => return self.compile_each(call, "-c", Some(&self.scratch("a.o"))),
+        }
+        Ok(true)
+    }
+
+    fn scratch(&self, name: &str) -> PathBuf {
+        self.scratch.path().join(name)
+    }
+
+    fn compiler(&self, call: &Call) -> Command {
+        // As a system folder, that of the runtime would be searched after zig's.
+        let own = self.runtime.folder().join("include");
+        let folders = call.header_folders.iter().filter(|(_, folder)| {
+            let folder = Path::new(folder);
+            folder != own
+                && !NATIVE_HEADERS
+                    .iter()
+                    .any(|native| folder == Path::new(native))
+        });
+        let flags = AS_LENIENT_AS_GCC
+            .split(' ')
+            .chain(folders.flat_map(|(flag, folder)| [*flag, folder.as_str()]))
+            .chain(call.flags.iter().flatten().map(String::as_str));
+        let mut compiler = self.runtime.compiler_for_tool(flags, call.has_cpp);
+        compiler.arg("-isystem").arg(self.prefix.join("include"));
+        compiler
+    }
+
+    /// One call for each source, because zig would join several into one object.
+    fn compile_each(&self, call: &Call, stage: &str, output: Option<&Path>) -> Result<bool> {
+        let sources: Vec<_> = call.inputs.iter().filter_map(source_args).collect();
+        match sources.len() {
+            0 => bail!("there is no source file to compile"),
+            2.. if call.output.is_some() => bail!("-o cannot be used with several source files"),
+            _ => {}
+        }
+        let mut has_succeeded = true;
+        for source in sources {
+            let mut compiler = self.compiler(call);
+            compiler.arg(stage).args(source);
+            if let Some(output) = output {
+                compiler.arg("-o").arg(output);
+            }
+            has_succeeded &= run_noting_headers(&mut compiler)?;
+        }
+        Ok(has_succeeded)
+    }
+
+    /// Compiles the sources and finds the libraries. Returns the objects and archives, with the
+    /// linker's flags in their places, or `None` if the compiler has failed.
+    fn objects(&self, call: &Call) -> Result<Option<Vec<Input>>> {
+        let mut objects = Vec::new();
+        for (number, input) in call.inputs.iter().enumerate() {
+            if let Some(source) = source_args(input) {
+                let object = self.scratch(&format!("{number}.o"));
+                let mut compiler = self.compiler(call);
+                if !run_noting_headers(compiler.arg("-c").args(source).arg("-o").arg(&object))? {
+                    return Ok(None);
+                }
+                objects.push(Input::File(object));
+            } else if matches!(input, Input::LinkerFlag(_)) {
+                objects.push(input.clone());
+            } else {
+                objects.extend(self.binary(call, number, input)?.map(Input::File));
+            }
+        }
+        Ok(Some(objects))
+    }
+
+    fn link(&self, call: &Call, output: &str, libraries: &[PathBuf]) -> Result<bool> {
+        let Some(objects) = self.objects(call)? else {
+            return Ok(false);
+        };
+        // zig would compile its libraries again for flags such as -Os and -fomit-frame-pointer.
+        let is_for_code = |flag: &String| flag.starts_with("-f") || flag.starts_with("-O");
+        let flags = call.flags.iter();
+        let flags = flags.filter(|flag| !flag.first().is_some_and(is_for_code));
+        let flags = flags.flatten().map(String::as_str);
+        let mut compiler = self.runtime.compiler_for_tool(flags, false);
+        for object in objects {
+            if let Input::File(path) = object {
+                compiler.arg(path);
+            } else if let Input::LinkerFlag(flag) = object {
+                compiler.arg(flag);
+            }
+        }
+        // The module contains the name of this file.
+        let linked = self.scratch("tool.wasm");
+        if !run_noting_headers(compiler.args(libraries).arg("-o").arg(&linked))? {
+            return Ok(false);
+        }
+        let module = debug_info::remove(&fs::read(linked)?).context("zig has made no module")?;
+        let written = launcher::write_executable(Path::new(output), &launcher::wrap(&module)?);
+        written.with_context(|| format!("cannot write {output}"))?;
+        Ok(true)
+    }
+
+    /// A module cannot load a shared library, so it becomes an archive under the same name. The
+    /// archive also has the libraries that it needs, because its users do not name those.
+    fn archive(&self, call: &Call, output: &str) -> Result<bool> {
+        let Some(objects) = self.objects(call)? else {
+            return Ok(false);
+        };
+        let archive = self.scratch("shared.a");
+        let mut archiver = self.runtime.zig().tool("ar");
+        // `L` adds the members of an archive instead of the archive (llvm-ar's manual).
+        archiver.arg("qcsL").arg(&archive);
+        for object in objects {
+            if let Input::File(path) = object {
+                archiver.arg(path);
+            }
+        }
+        if call.has_cpp {
+            archiver.arg(self.runtime.libcxx()?);
+        }
+        if !archiver.status().context("cannot start zig")?.success() {
+            return Ok(false);
+        }
+        fs::write(output, fs::read(archive)?).with_context(|| format!("cannot write {output}"))?;
+        Ok(true)
+    }
+
+    /// The object or archive that an input stands for, if any.
+    fn binary(&self, call: &Call, number: usize, input: &Input) -> Result<Option<PathBuf>> {
+        let path = match input {
+            Input::File(path) => path.clone(),
+            Input::Library(name) => match self.find_library(call, name) {
+                Some(path) => path,
+                None if BUILT_IN_LIBRARIES.contains(&name.as_str()) => return Ok(None),
+                None => {
+                    note_missing(&format!("-l{name}"));
+                    bail!("cannot find the library -l{name}. {HOW_TO_BUILD_A_LIBRARY}");
+                }
+            },
+            Input::Source { .. } | Input::LinkerFlag(_) => return Ok(None),
+        };
+        let bytes = fs::read(&path).map_err(|error| unreadable(&path, &error))?;
+        let Some(ending) = ending_for(&bytes) else {
+            bail!(
+                "{} was not compiled for WebAssembly. If an earlier build has left it, remove it \
+                 (make clean). {HOW_TO_BUILD_A_LIBRARY}",
+                path.display()
+            );
+        };
+        if path.extension() == Some(ending.as_ref()) {
+            return Ok(Some(path));
+        }
+        // zig goes by the ending.
+        let copy = self.scratch(&format!("{number}.{ending}"));
+        fs::write(&copy, bytes)?;
+        Ok(Some(copy))
+    }
+
+    /// Passes over libraries for this machine, as GNU ld does with those for other processors.
+    fn find_library(&self, call: &Call, name: &str) -> Option<PathBuf> {
+        let names = match name.strip_prefix(':') {
+            Some(exact) => vec![exact.to_owned()],
+            None => vec![format!("lib{name}.a"), format!("lib{name}.so")],
+        };
+        let installed = self.prefix.join("lib");
+        let folders = call.library_folders.iter().chain([&installed]);
+        let mut paths = folders.flat_map(|folder| names.iter().map(|name| folder.join(name)));
+        paths.find(|path| fs::read(path).is_ok_and(|bytes| ending_for(&bytes).is_some()))
+    }
+}
+
+fn source_args(input: &Input) -> Option<Vec<&str>> {
+    let Input::Source { path, language } = input else {
+        return None;
+    };
+    Some(match language {
+        Some(language) => vec!["-x", language, path, "-x", "none"],
+        None => vec![path],
+    })
+}
+
+/// The usual ending of an object or archive for WebAssembly. `None` for all other files.
+fn ending_for(bytes: &[u8]) -> Option<&'static str> {
+    let has_module = |members: &[u8]| {
+        let mut places = members.windows(MODULE_START.len());
+        members.is_empty() || places.any(|place| place == MODULE_START)
+    };
+    let is_archive = bytes.strip_prefix(ARCHIVE_START).is_some_and(has_module);
+    if is_archive || bytes.starts_with(THIN_ARCHIVE_START) {
+        return Some("a");
+    }
+    bytes.starts_with(MODULE_START).then_some("o")
+}
+
+/// Runs the compiler, passes on its messages, and returns whether it has succeeded.
+fn run_noting_headers(compiler: &mut Command) -> Result<bool> {
+    let compiler = compiler.stdin(Stdio::inherit()).stdout(Stdio::inherit());
+    let ran = compiler.output().context("cannot start zig")?;
+    std::io::stderr().write_all(&ran.stderr)?;
+    for line in String::from_utf8_lossy(&ran.stderr).lines() {
+        let before = line.split_once("' file not found");
+        if let Some((_, header)) = before.and_then(|(before, _)| before.rsplit_once('\'')) {
+            note_missing(header);
+        }
+    }
+    Ok(ran.status.success())
+}
+
+fn note_missing(name: &str) {
+    let list = std::env::var_os(MISSING_LIST);
+    let list = list.and_then(|list| fs::File::options().append(true).open(list).ok());
+    // The list only improves a message, so a failure does not matter.
+    if let Some(mut list) = list {
+        let _ = list.write_all(format!("{name}\n").as_bytes());
+    }
+}

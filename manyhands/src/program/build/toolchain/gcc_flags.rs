@@ -1,0 +1,249 @@
+//! Reads a command line that was written for gcc on Linux, and drops the flags that mean nothing
+//! for a module. The compiler gets all other flags, and refuses those that it cannot honour.
+
+use crate::failure::usage;
+use anyhow::Result;
+use std::path::{Path, PathBuf};
+
+/// In these lists, a final `*` stands for any text.
+///
+/// Flags for the processor, for debugging and hardening, and for the kinds of native executables.
+/// Without optimisation, zig would build its libraries again, with a sanitizer.
+const DROPPED: &str = "-march=* -mtune=* -mcpu=* -m32 -m64 -mfpmath=* -mpc64 -mpopcnt -mmmx \
+    -mno-avx* -mno-sse* -mno-omit-leaf-frame-pointer -mcmodel=* -O0 -Og -g -g0 -g1 -g2 -g3 -ggdb* \
+    -gdwarf* -gsplit-dwarf -s -pipe -flto* -fno-fat-lto-objects -ffat-lto-objects \
+    -fuse-linker-plugin -fuse-ld=* -fwhole-program -fipa-* -fstack-protector* \
+    -fstack-clash-protection -fcf-protection* -fno-plt -fPIC -fpic -fPIE -fpie -pie -no-pie \
+    -rdynamic -static -static-pie -static-libgcc -static-libstdc++ -stdlib=*";
+/// Flags of the linker for dynamic linking, stripping and the order of archives, which does not
+/// matter to wasm-ld.
+const DROPPED_FOR_LINKER: &str = "--as-needed --no-as-needed --start-group --end-group -( -) \
+    --no-undefined --allow-shlib-undefined --export-dynamic -export-dynamic -E -B* -static -s -S \
+    -x --strip-* -O* -v --enable-new-dtags --disable-new-dtags --build-id* --hash-style=* \
+    --sort-common --warn-common --push-state --pop-state --dependency-file=* -rpath=* \
+    -rpath-link=* -soname=* --version-script=* --exclude-libs=*";
+/// The same, with a value in the next word.
+const DROPPED_FOR_LINKER_WITH_VALUE: &str = "-z -R -h -rpath --rpath -rpath-link -soname --soname \
+    --version-script -version-script --exclude-libs";
+/// Flags for the compiler whose value is the next word.
+const WITH_VALUE: &str = "-D -U -MF -MT -MQ -include -imacros -iquote -idirafter -u --param -mllvm \
+    -Xclang -Xpreprocessor";
+const CPP_ENDINGS: [&str; 7] = ["C", "c++", "cc", "cp", "cpp", "cxx", "ii"];
+const OTHER_SOURCE_ENDINGS: [&str; 7] = ["c", "h", "hh", "hpp", "i", "s", "S"];
+
+/// What a call makes. If it has several flags, the last variant counts.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Product {
+    #[default]
+    Program,
+    SharedLibrary,
+    Objects,
+    Assembly,
+    /// `-fsyntax-only`
+    Nothing,
+    /// Preprocessed text, or a rule for Make.
+    Text,
+    LinkerVersion,
+    SearchFolders,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Input {
+    Source {
+        path: String,
+        /// Value of `-x`.
+        language: Option<String>,
+    },
+    /// An object or a library.
+    File(PathBuf),
+    /// Value of `-l`.
+    Library(String),
+    /// It keeps its place, which matters for `--whole-archive`.
+    LinkerFlag(String),
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Call {
+    pub(super) product: Product,
+    pub(super) has_cpp: bool,
+    pub(super) output: Option<String>,
+    pub(super) inputs: Vec<Input>,
+    /// Values of `-I` and `-isystem`, each with its flag.
+    pub(super) header_folders: Vec<(&'static str, String)>,
+    /// Values of `-L`.
+    pub(super) library_folders: Vec<PathBuf>,
+    /// All other flags, each with its value if that is a word of its own.
+    pub(super) flags: Vec<Vec<String>>,
+}
+
+/// `is_cpp` says that the compiler was called as `g++`, which also takes `.c` files for C++.
+pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
+    let mut call = Call {
+        has_cpp: is_cpp,
+        ..Call::default()
+    };
+    let (mut language, mut drops_linker_word) = (None, false);
+    let mut args = args.iter().map(String::as_str);
+    while let Some(arg) = args.next() {
+        let mut value = |joined: &str| match joined {
+            "" => args
+                .next()
+                .map(str::to_owned)
+                .ok_or_else(|| usage(format!("{arg} needs a value"))),
+            _ => Ok(joined.to_owned()),
+        };
+        if let Some(product) = product_of(arg) {
+            call.product = call.product.max(product);
+            if product == Product::Text {
+                call.flags.push(vec![arg.to_owned()]);
+            }
+        } else if arg == "-r" {
+            return Err(usage("objects cannot be joined with -r: use ar"));
+        } else if arg == "-Xlinker" {
+            call.add_linker_word(&value("")?, &mut drops_linker_word);
+        } else if let Some(words) = arg.strip_prefix("-Wl,") {
+            for word in words.split(',') {
+                call.add_linker_word(word, &mut drops_linker_word);
+            }
+        } else if let Some((flag, joined)) = split_flag(arg) {
+            let value = value(joined)?;
+            match flag {
+                "-o" => call.output = Some(value),
+                "-l" => call.add_library(value),
+                "-L" => call.library_folders.push(value.into()),
+                "-x" => language = (value != "none").then_some(value),
+                // Hardening, as with the same flag after `-Wl,`.
+                "-z" => {}
+                _ => call.header_folders.push((flag, value)),
+            }
+        } else if is_in(WITH_VALUE, arg) {
+            call.flags.push(vec![arg.to_owned(), value("")?]);
+        } else if arg == "-" || !arg.starts_with(['-', '@']) {
+            call.add_file(arg, language.as_deref(), is_cpp);
+        } else if !is_in(DROPPED, arg) {
+            call.flags.push(vec![arg.to_owned()]);
+        }
+    }
+    // CMake would read zig's own libraries from the verbose output, and link them a second time.
+    if !call.inputs.is_empty() && call.product != Product::Text {
+        call.flags.retain(|flag| flag != &["-v"]);
+    }
+    Ok(call)
+}
+
+fn product_of(flag: &str) -> Option<Product> {
+    Some(match flag {
+        "-shared" => Product::SharedLibrary,
+        "-c" => Product::Objects,
+        "-S" => Product::Assembly,
+        "-fsyntax-only" => Product::Nothing,
+        "-E" | "-M" | "-MM" => Product::Text,
+        "-Wl,--version" => Product::LinkerVersion,
+        "-print-search-dirs" | "--print-search-dirs" => Product::SearchFolders,
+        _ => return None,
+    })
+}
+
+/// A flag that the driver handles itself, and the value that is joined to it.
+fn split_flag(arg: &str) -> Option<(&'static str, &str)> {
+    let mut flags = ["-o", "-l", "-L", "-x", "-z", "-I", "-isystem"].into_iter();
+    flags.find_map(|flag| Some((flag, arg.strip_prefix(flag)?)))
+}
+
+fn is_in(list: &str, flag: &str) -> bool {
+    list.split(' ').any(|entry| match entry.strip_suffix('*') {
+        Some(start) => flag.starts_with(start),
+        None => flag == entry,
+    })
+}
+
+impl Call {
+    fn add_file(&mut self, path: &str, language: Option<&str>, is_cpp: bool) {
+        let ending = Path::new(path)
+            .extension()
+            .and_then(|ending| ending.to_str());
+        let ending = ending.unwrap_or_default();
+        let language = match language {
+            None if CPP_ENDINGS.contains(&ending) || is_cpp && ending == "c" => Some("c++"),
+            // gcc preprocesses standard input as C.
+            None if path == "-" => Some(if is_cpp { "c++" } else { "c" }),
+            None if !OTHER_SOURCE_ENDINGS.contains(&ending) => {
+                return self.inputs.push(Input::File(path.into()));
+            }
+            language => language,
+        };
+        self.has_cpp |= language.is_some_and(|language| language.starts_with("c++"));
+        self.inputs.push(Input::Source {
+            path: path.to_owned(),
+            language: language.map(str::to_owned),
+        });
+    }
+
+    fn add_library(&mut self, name: String) {
+        self.has_cpp |= matches!(name.as_str(), "stdc++" | "c++");
+        self.inputs.push(Input::Library(name));
+    }
+
+    /// `is_dropped` says that the word is the value of a dropped flag, and is set for the next one.
+    fn add_linker_word(&mut self, word: &str, is_dropped: &mut bool) {
+        if std::mem::take(is_dropped) || word.is_empty() || is_in(DROPPED_FOR_LINKER, word) {
+            return;
+        }
+        match split_flag(word) {
+            _ if is_in(DROPPED_FOR_LINKER_WITH_VALUE, word) => *is_dropped = true,
+            Some(("-l", name)) => self.add_library(name.to_owned()),
+            Some(("-L", folder)) => self.library_folders.push(folder.into()),
+            _ if Path::new(word).is_file() => self.inputs.push(Input::File(word.into())),
+            _ => self.inputs.push(Input::LinkerFlag(format!("-Wl,{word}"))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn call(line: &str, is_cpp: bool) -> Call {
+        let args: Vec<_> = line.split(' ').map(str::to_owned).collect();
+        parse(&args, is_cpp).unwrap()
+    }
+
+    #[test]
+    fn flags_for_native_programs_are_dropped_and_others_are_kept() {
+        let line = "-march=native -O3 -g -static -fPIC -mavx2 -MT -g -D X -c -I inc -oa.o a.c";
+        let call = call(line, false);
+        assert_eq!(
+            call.flags.concat(),
+            ["-O3", "-mavx2", "-MT", "-g", "-D", "X"]
+        );
+        assert_eq!(call.header_folders, [("-I", "inc".to_owned())]);
+        assert_eq!(call.output.as_deref(), Some("a.o"));
+        assert_eq!((call.product, call.has_cpp), (Product::Objects, false));
+    }
+
+    #[test]
+    fn a_linker_flag_is_dropped_with_its_value_and_others_keep_their_place() {
+        let line = "-Wl,-rpath -Wl,/lib -Wl,-z,relro,--whole-archive a.a -Xlinker -soname \
+            -Xlinker x.so -l gsl -Wl,-lm";
+        let inputs = [
+            Input::LinkerFlag("-Wl,--whole-archive".into()),
+            Input::File("a.a".into()),
+            Input::Library("gsl".into()),
+            Input::Library("m".into()),
+        ];
+        assert_eq!(call(line, false).inputs, inputs);
+    }
+
+    #[test]
+    fn cpp_is_recognised_as_gcc_does() {
+        for line in ["a.cc", "-x c++ a.txt", "a.o -lstdc++"] {
+            assert!(call(line, false).has_cpp, "{line}");
+        }
+        let source = Input::Source {
+            path: "a.c".into(),
+            language: Some("c++".into()),
+        };
+        assert_eq!(call("a.c", true).inputs, [source]);
+        assert_eq!(call("-E -c a.c", false).product, Product::Text);
+    }
+}

@@ -1,0 +1,144 @@
+//! `program build --run`, with the real build systems. All of them build `build/project`.
+
+use std::fs;
+use std::path::PathBuf;
+use tests::command_line::CommandLine;
+
+/// What the project's tool prints if every check of its build has got a true answer.
+const TRUE_ANSWERS: &str = "generated, long has 4 bytes, 42, strdup, zlib\n";
+
+fn user_with_project() -> CommandLine {
+    let user = CommandLine::default();
+    let project = tests::workspace().join("tests/end_to_end/programs/build/project");
+    for entry in fs::read_dir(project).expect("the project is in the repository") {
+        let entry = entry.expect("it can be listed");
+        fs::copy(entry.path(), user.home().join(entry.file_name())).expect("it can be copied");
+    }
+    user
+}
+
+/// Returns the messages, as an error if the build has failed. The runtime outlasts the test.
+fn build(user: &CommandLine, command: &str, from: Option<&str>) -> Result<String, String> {
+    let data = PathBuf::from(tests::prepared("MANYHANDS_EXAMPLES")).join("data");
+    let mut build = user.command(&["program", "build", "--run", command]);
+    if let Some(from) = from {
+        build.args(["--from", from, "--output", "tool.wasm"]);
+    }
+    build.envs(std::env::vars_os()).env("MANYHANDS_DATA", data);
+    let ran = build.output().expect("manyhands starts");
+    let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
+    if ran.status.success() {
+        Ok(said)
+    } else {
+        Err(said)
+    }
+}
+
+fn build_and_run(user: &CommandLine, command: &str, from: &str) -> String {
+    if let Err(said) = build(user, command, Some(from)) {
+        panic!("{said}");
+    }
+    let ran = user.run(&["program", "run", "tool.wasm", "--input", "words.txt"]);
+    ran.ended(0).text().to_owned()
+}
+
+#[test]
+fn a_makefile_that_names_gcc_runs_its_generator_and_keeps_the_names_of_functions() {
+    let user = user_with_project();
+    assert_eq!(
+        build_and_run(&user, "make -f plain.mk", "tool"),
+        TRUE_ANSWERS
+    );
+    let module = fs::read(user.home().join("tool.wasm")).unwrap();
+    let module = String::from_utf8_lossy(&module);
+    assert!(module.contains("\x05twice") && !module.contains(".debug_info"));
+}
+
+#[test]
+fn autoconf_gets_true_answers() {
+    let command = "autoheader && autoconf && ./configure && make";
+    assert_eq!(
+        build_and_run(&user_with_project(), command, "tool"),
+        TRUE_ANSWERS
+    );
+}
+
+#[test]
+fn cmake_gets_true_answers() {
+    let command = "cmake -B build && cmake --build build";
+    assert_eq!(
+        build_and_run(&user_with_project(), command, "build/tool"),
+        TRUE_ANSWERS
+    );
+}
+
+#[test]
+fn meson_gets_true_answers() {
+    let command = "meson setup build && meson compile -C build";
+    assert_eq!(
+        build_and_run(&user_with_project(), command, "build/tool"),
+        TRUE_ANSWERS
+    );
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn a_makefile_that_names_gxx_gets_the_library_of_cpp() {
+    let user = user_with_project();
+    user.file(
+        "a.cpp",
+        "#include <iostream>\nint main() { std::cout << 42; }",
+    );
+    user.file(
+        "Makefile",
+        "a.out: a.cpp\n\tg++ -c a.cpp\n\tg++ a.o\n\ttest `./a.out` = 42\n",
+    );
+    assert_eq!(build_and_run(&user, "make", "a.out"), "42");
+}
+
+#[test]
+fn a_missing_library_is_named_and_is_found_once_a_build_has_installed_it() {
+    let user = user_with_project();
+    user.file("a.c", "int twice(int); int main(void) { return twice(0); }");
+    // Earlier runs of this test have installed it. `configure` also hides the compiler's messages.
+    let link = "cc a.c -linstalled 2> /dev/null";
+    let first = format!(r#"rm -f "$MANYHANDS_PREFIX/lib/libinstalled.a"; {link}"#);
+    let said = build(&user, &first, Some("a.out")).unwrap_err();
+    assert!(said.contains("did not find: -linstalled."), "{said}");
+    assert!(
+        said.contains("--run './configure && make install'"),
+        "{said}"
+    );
+    let install = r#"cc -c twice.c && mkdir -p "$MANYHANDS_PREFIX/lib" &&
+        ar rc "$MANYHANDS_PREFIX/lib/libinstalled.a" twice.o"#;
+    build(&user, install, None).unwrap();
+    build(&user, link, Some("a.out")).unwrap();
+
+    user.file("b.c", "#include <gsl/gsl_math.h>");
+    let said = build(&user, "cc -c b.c", None).unwrap_err();
+    assert!(said.contains("did not find: gsl/gsl_math.h."), "{said}");
+}
+
+#[test]
+fn a_native_program_is_refused_and_a_call_with_wrong_types_is_reported() {
+    let user = user_with_project();
+    let said = build(&user, "cp /bin/true tool", Some("tool")).unwrap_err();
+    assert!(said.contains("make clean"), "{said}");
+    user.file(
+        "a.c",
+        "int twice(double); int main(void) { return twice(0); }",
+    );
+    let said = build(&user, "cc a.c twice.c", Some("a.out")).unwrap();
+    assert!(said.contains("twice is called with other types"), "{said}");
+}
+
+#[test]
+fn a_program_of_the_build_has_real_files_streams_and_variables() {
+    let user = user_with_project();
+    user.file("files.c", include_str!("build/real_files.c"));
+    let command = "cc files.c && mkdir work && cd work && echo piped | WORD=set ../a.out > said";
+    build(&user, command, None).unwrap();
+    let read = |name| fs::read_to_string(user.home().join("work").join(name)).unwrap();
+    assert_eq!(read("said"), "piped set 300 files\n");
+    assert_eq!(read("made/renamed"), "aXcd");
+}
