@@ -30,18 +30,24 @@ pub(super) enum Tasks {
     Files(&'static str, fn(u64) -> String),
 }
 
-/// Defines a command that unpacks the authors' sources of a Debian package into `src`.
+/// Defines a command that unpacks the authors' sources of a Debian package into `src`, or into
+/// the folder in its second argument.
 const UPSTREAM: &str = r#"upstream() {
-    mkdir -p lists/partial src
+    mkdir -p lists/partial "${2-src}"
     sed 's/^Types: deb$/Types: deb-src/' /etc/apt/sources.list.d/debian.sources > debian.sources
     for command in update "source --download-only $1"; do
         apt-get -qq -o "Dir::Etc::SourceList=$PWD/debian.sources" -o Dir::Etc::SourceParts=- \
             -o "Dir::State::Lists=$PWD/lists" $command
     done
-    tar xf ./*.orig.tar.?z --strip-components 1 -C src
+    tar xf "$(ls "$1"_*.orig.tar.* | grep -v 'asc$')" --strip-components 1 -C "${2-src}"
+}"#;
+/// Defines a command that unpacks binary packages of Debian, which gcc has built, into `debian`.
+const BINARIES: &str = r#"binaries() {
+    apt-get -qq download "$@"
+    for package in ./*.deb; do dpkg --extract "$package" debian; done
 }"#;
 
-pub(super) const TOOLS: [Tool; 5] = [
+pub(super) const TOOLS: [Tool; 9] = [
     Tool {
         name: "lua",
         install: &[
@@ -71,6 +77,89 @@ pub(super) const TOOLS: [Tool; 5] = [
         ordinary: "./minimap2",
         flags: "--files reference.fa --limit memory=1GiB",
         args: "-t 1 -c reference.fa {}",
+    },
+    // Debian's sources lack `configure` and HMMER's copy of libdivsufsort. Sequences from the model
+    // fn3 are the bulk of the database, and match neither of the two models that are searched for.
+    Tool {
+        name: "hmmer",
+        install: &[
+            UPSTREAM,
+            BINARIES,
+            "upstream hmmer",
+            "upstream libdivsufsort divsufsort",
+            "binaries hmmer",
+            "tar xf hmmer_*.debian.tar.xz -C src",
+            "(cd src && patch -p1 < debian/patches/use_debian_packaged_libdivsufsort.patch && autoconf)",
+            "cat src/tutorial/Pkinase.hmm src/tutorial/globins4.hmm > models.hmm",
+            "cp src/tutorial/globins45.fa proteins.fa",
+            "debian/usr/bin/hmmemit --seed 1 -p -N 100 src/tutorial/Pkinase.hmm >> proteins.fa",
+            "debian/usr/bin/hmmemit --seed 1 -p -N 100000 src/tutorial/fn3.hmm >> proteins.fa",
+            "mkdir tmp",
+        ],
+        module: r#"(cd divsufsort && "$MANYHANDS" program build --run 'cmake -B build && make -C build install')
+            cd src && "$MANYHANDS" program build --run './configure --disable-threads && make -j2' \
+                --from src/hmmsearch --output ../tool.wasm"#,
+        made_file: None,
+        tasks: Tasks::Seeds,
+        ordinary: "debian/usr/bin/hmmsearch --cpu 0",
+        flags: "--files models.hmm --files proteins.fa",
+        // The report has times in it, so the alignment of the hits is compared.
+        args: "--seed {seed} -o tmp/report -A out/hits.sto models.hmm proteins.fa",
+    },
+    // Without the macro `linux`, its sources lack a function. The input is from HMMER's tutorial.
+    Tool {
+        name: "muscle",
+        install: &[
+            UPSTREAM,
+            BINARIES,
+            "upstream muscle",
+            "upstream hmmer hmmer",
+            "binaries muscle",
+            "cp hmmer/tutorial/globins45.fa .",
+        ],
+        module: r#"cd src/src && "$MANYHANDS" program build --run 'CPPFLAGS=-Dlinux make -j2' \
+            --from Linux/muscle --output ../../tool.wasm"#,
+        made_file: None,
+        tasks: Tasks::Seeds,
+        ordinary: "debian/usr/bin/muscle",
+        flags: "--files globins45.fa",
+        args: "-align globins45.fa -perturb {seed} -threads 1 -output out/aligned.afa",
+    },
+    // It exits with 20, because the formula has no solution. The proof records its whole search.
+    Tool {
+        name: "cadical",
+        install: &[
+            UPSTREAM,
+            BINARIES,
+            "upstream cadical",
+            "binaries cadical",
+            "cp src/test/cnf/prime4294967297.cnf formula.cnf",
+        ],
+        module: r#"cd src && "$MANYHANDS" program build --run './configure && make -j2 cadical' \
+            --from build/cadical --output ../tool.wasm"#,
+        made_file: None,
+        tasks: Tasks::Seeds,
+        ordinary: "! debian/usr/bin/cadical",
+        flags: "--files formula.cnf --success-exit-codes 10,20",
+        args: "-q --seed={seed} formula.cnf out/proof",
+    },
+    Tool {
+        name: "qhull",
+        install: &[
+            UPSTREAM,
+            BINARIES,
+            "upstream qhull",
+            "binaries qhull-bin libqhull-r8.0",
+            "mv debian/usr/lib/*/libqhull_r.so.* .",
+            "LD_LIBRARY_PATH=. debian/usr/bin/rbox 10000 s D5 t1 > points",
+        ],
+        module: r#"cd src && "$MANYHANDS" program build --run 'cmake -B made && make -j2 -C made qhull' \
+            --from made/qhull --output ../tool.wasm"#,
+        made_file: None,
+        tasks: Tasks::Seeds,
+        ordinary: "LD_LIBRARY_PATH=. debian/usr/bin/qhull",
+        flags: "--files points --limit memory=512MiB",
+        args: "QR{seed} Qt FS Fs TI points",
     },
     Tool {
         name: "resvg",
