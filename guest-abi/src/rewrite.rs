@@ -10,6 +10,7 @@ mod files;
 mod floats;
 mod injected;
 mod lowering;
+mod optimiser;
 mod reading;
 mod runnable;
 mod sections;
@@ -22,6 +23,7 @@ mod tests;
 pub use injected::{
     FLAG_GROW_REFUSED, FLAG_HOST_REFUSED, FLAG_NOTHING, FLAG_OUT_OF_FUEL, InjectedNames,
 };
+pub use optimiser::{OPTIMISER, optimise};
 pub use runnable::{RunnableModule, RunnableModuleError};
 
 use crate::module_check::{

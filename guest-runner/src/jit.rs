@@ -7,6 +7,8 @@ pub(crate) use instance::CompiledInstance;
 
 use instance::State;
 use rayon_core::{ThreadPool, ThreadPoolBuilder};
+use shared::guest::rewrite::{OPTIMISER, optimise};
+use std::borrow::Cow;
 use std::fs::File;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io;
@@ -72,8 +74,7 @@ impl Jit {
 
     /// Compiles a whole module, which can take minutes. Fails if it would take much longer.
     pub(crate) fn compile(&self, module: &[u8]) -> Result<Program, String> {
-        limits::check(module).map_err(|error| error.to_string())?;
-        self.link(Module::from_binary(self.linker.engine(), module))
+        self.link(Module::from_binary(self.linker.engine(), &prepare(module)?))
     }
 
     /// Compiles a module for other processes of this program, on these threads or else on this one.
@@ -82,7 +83,7 @@ impl Jit {
         module: &[u8],
         threads: Option<&ThreadPool>,
     ) -> Result<Vec<u8>, String> {
-        limits::check(module).map_err(|error| error.to_string())?;
+        let module = &*prepare(module)?;
         let code = match threads {
             // wasmtime uses the pool of the calling thread (`run_maybe_parallel` in its source).
             // The setting is no part of the fingerprint.
@@ -124,6 +125,18 @@ impl Jit {
     }
 }
 
+/// The module to compile for a program. Fails if compiling would take too long.
+fn prepare(module: &[u8]) -> Result<Cow<'_, [u8]>, String> {
+    limits::check(module).map_err(|error| error.to_string())?;
+    let optimised = optimise(module).map_err(|error| error.to_string())?;
+    // Unrolled loops can take a module past the limits. It means the same without them.
+    Ok(if limits::check(&optimised).is_ok() {
+        optimised.into()
+    } else {
+        module.into()
+    })
+}
+
 /// Starts threads for [`Jit::precompile`]. All of them exist when this returns. `None` if the
 /// calling thread is enough.
 pub(crate) fn start_threads(count: usize) -> io::Result<Option<ThreadPool>> {
@@ -141,12 +154,14 @@ fn text(error: &Error) -> String {
     format!("{error:#}")
 }
 
-/// Hash of all that machine code depends on beside its module: the version of wasmtime, its
-/// settings and the features of this processor (`HashedEngineCompileEnv` in its source).
+/// Hash of all that machine code depends on beside its module: our optimiser, the version of
+/// wasmtime, its settings and the features of this processor (`HashedEngineCompileEnv` in its
+/// source).
 pub(crate) fn fingerprint() -> Option<u64> {
     let engine = Engine::new(&config()).ok()?;
     let mut hasher = DefaultHasher::new();
     engine.precompile_compatibility_hash().hash(&mut hasher);
+    OPTIMISER.hash(&mut hasher);
     Some(hasher.finish())
 }
 

@@ -12,6 +12,9 @@ use wasmparser::{FunctionBody, Operator};
 /// Bits of the canonical NaNs.
 pub(super) const NAN32: u32 = 0x7fc0_0000;
 pub(super) const NAN64: u64 = 0x7ff8_0000_0000_0000;
+/// Bits of infinity, shifted left by one to drop the sign. Those of all NaNs are greater.
+pub(super) const INFINITY32: u32 = f32::INFINITY.to_bits() << 1;
+pub(super) const INFINITY64: u64 = f64::INFINITY.to_bits() << 1;
 /// From this offset on, wasmi takes another code path for memory access.
 const LARGE_OFFSET: u64 = 1 << 16;
 
@@ -92,6 +95,11 @@ impl Locals {
         }
         first
     }
+
+    /// Begins a function with these locals.
+    pub(super) fn into_function(self) -> Function {
+        Function::new(self.groups)
+    }
 }
 
 /// Code of one function.
@@ -122,7 +130,7 @@ impl<'a> Code<'a> {
         let v128 = add(&[Lane::F32x4, Lane::F64x2], ValType::V128);
         Self {
             context,
-            function: Function::new(locals.groups),
+            function: locals.into_function(),
             nan_test,
             f32,
             f64,

@@ -5,6 +5,7 @@ mod atomics;
 mod exceptions;
 mod hostile;
 mod nans;
+mod optimiser;
 mod paths;
 mod vectors;
 

@@ -4,7 +4,7 @@ use super::{PLENTY, Trace};
 use crate::random_modules::{LOOKER, MAX_PAGES, SEEN_BYTES};
 use guest_runner::jit_config;
 use sha2::{Digest as _, Sha256};
-use shared::guest::rewrite::RunnableModule;
+use shared::guest::rewrite::{RunnableModule, optimise};
 use wasmtime::{Engine, Instance, Linker, Module, Store, Val};
 
 impl Trace {
@@ -13,7 +13,8 @@ impl Trace {
     pub fn compiled(module: &[u8], runnable: &RunnableModule) -> Option<Self> {
         let engine = Engine::new(&jit_config()).expect("this machine has the JIT");
         let mut store = Store::new(&engine, ());
-        let module = Module::from_binary(&engine, module).expect("wasmtime takes it");
+        let module = optimise(module).expect("it is valid");
+        let module = Module::from_binary(&engine, &module).expect("wasmtime takes it");
         let mut linker = Linker::new(&engine);
         let guest = linker.instantiate(&mut store, &module).ok()?;
         let names = &runnable.names;

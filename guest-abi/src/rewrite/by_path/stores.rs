@@ -7,14 +7,10 @@
 
 use super::super::RewriteError;
 use super::super::canonical::Lane;
-use super::super::code::{Code, Indices, Locals, NAN32, NAN64};
+use super::super::code::{Code, INFINITY32, INFINITY64, Indices, Locals, NAN32, NAN64};
 use wasm_encoder::reencode::Reencode as _;
 use wasm_encoder::{BlockType, Instruction as I, ValType};
 use wasmparser::Operator;
-
-/// Bits of infinity, shifted left by one to drop the sign. Those of all NaNs are greater.
-const INFINITY32: u32 = f32::INFINITY.to_bits() << 1;
-const INFINITY64: u64 = f64::INFINITY.to_bits() << 1;
 
 /// Indices of the locals that such stores need.
 pub(super) struct CanonicalStores {
