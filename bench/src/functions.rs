@@ -129,6 +129,28 @@ fn python() -> Result<&'static Path> {
     made.context("there is no program python: `cargo xtask bench` makes it")
 }
 
+/// Jobs in Python, for counting instructions. A unit of `primes` would take minutes in valgrind.
+#[derive(Debug)]
+pub(crate) struct PythonJobs {
+    pub(crate) module: &'static Path,
+    /// The common file.
+    pub(crate) script: &'static str,
+    /// One unit of input, by the job's name.
+    pub(crate) inputs: [(&'static str, String); 2],
+    /// Input of a task that has nothing to do.
+    pub(crate) idle_input: &'static str,
+}
+
+pub(crate) fn python_jobs() -> Result<PythonJobs> {
+    Ok(PythonJobs {
+        module: python()?,
+        script: PYTHON.script,
+        inputs: [Job::Words, Job::Table]
+            .map(|job| (job.name(), format!("{}\n{}", job.name(), job.input(1)))),
+        idle_input: NOTHING,
+    })
+}
+
 /// Measures one way after the other.
 pub(crate) fn run() -> Result<Figures> {
     let (javascript, python) = (javascript(), python()?);

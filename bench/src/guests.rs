@@ -2,6 +2,7 @@
 //! by turns in the same engine.
 
 mod browser;
+pub(crate) mod instructions;
 mod native;
 mod shown;
 mod sizes;
@@ -14,7 +15,6 @@ use serde::Serialize;
 use shared::guest::rewrite::{InjectedNames, RunnableModule, rewrite};
 use sizes::Size;
 use std::collections::BTreeMap;
-use std::path::Path;
 use wasmi::InWasmi;
 use wasmtime::InWasmtime;
 
@@ -48,6 +48,12 @@ pub(crate) struct Options {
     /// The kinds of browsers, beside wasmi and wasmtime
     #[arg(long, value_enum, default_value_t = Browsers::Chromium)]
     engines: Browsers,
+    /// Count machine instructions in wasmtime instead of timing, also for Python. Needs valgrind
+    #[arg(long, conflicts_with = "engines")]
+    pub(crate) instructions: bool,
+    /// The process that --instructions starts under valgrind
+    #[arg(long, hide = true, exclusive = true)]
+    pub(crate) run_task: bool,
 }
 
 /// Kinds of browsers.
@@ -155,8 +161,7 @@ trait Runner {
 
 /// Measures one engine after the other.
 pub(crate) fn run(options: &Options) -> Figures {
-    let folder = ::tests::workspace().join("target/programs/wasm32-wasip1/release");
-    let kernels = KERNELS.map(|name| kernel(&folder, name));
+    let kernels = KERNELS.map(kernel);
     let mut engines = BTreeMap::new();
     engines.insert("wasmi".to_owned(), measure(&mut InWasmi::new(), &kernels));
     let compiled = measure(&mut InWasmtime::new(), &kernels);
@@ -172,10 +177,14 @@ pub(crate) fn run(options: &Options) -> Figures {
     Figures { engines, sizes }
 }
 
-fn kernel(folder: &Path, name: &'static str) -> Kernel {
+fn kernel_module(name: &str) -> Vec<u8> {
+    let folder = ::tests::workspace().join("target/programs/wasm32-wasip1/release");
     let path = folder.join(format!("kernel-{name}.wasm"));
-    let original =
-        std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+fn kernel(name: &'static str) -> Kernel {
+    let original = kernel_module(name);
     let rewritten = rewrite(&original).expect("a kernel can be rewritten");
     let runnable = RunnableModule::read(&rewritten.module).expect("what is rewritten can be run");
     Kernel {
@@ -198,9 +207,13 @@ fn measure(runner: &mut impl Runner, kernels: &[Kernel]) -> EngineFigures {
 
 /// Additional time of the rewritten forms, percent: the geometric mean.
 fn overhead_percent<'a>(kernels: impl Iterator<Item = &'a KernelFigures>) -> f64 {
+    mean_overhead_percent(kernels.map(|kernel| kernel.run_ms))
+}
+
+/// How much the second of each pair exceeds the first, percent: the geometric mean.
+fn mean_overhead_percent(pairs: impl Iterator<Item = [f64; 2]>) -> f64 {
     let (mut sum, mut count) = (0.0, 0.0);
-    for kernel in kernels {
-        let [original, rewritten] = kernel.run_ms;
+    for [original, rewritten] in pairs {
         sum += (rewritten / original).ln();
         count += 1.0;
     }

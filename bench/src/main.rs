@@ -124,6 +124,12 @@ fn main() -> Result<()> {
             measured.show(|options| runtime.block_on(ledger::run(options)))
         }
         Measurement::Browser(measured) => measured.show(|()| browser::run()),
+        Measurement::Guests(measured) if measured.options.run_task => {
+            guests::instructions::run_task()
+        }
+        Measurement::Guests(measured) if measured.options.instructions => {
+            measured.show(|_| guests::instructions::run())
+        }
         Measurement::Guests(measured) => measured.show(|options| Ok(guests::run(options))),
         Measurement::Functions(measured) => measured.show(|()| functions::run()),
         Measurement::Fuel(measured) => measured.show(|()| functions::fuel::run()),

@@ -100,6 +100,8 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         Bench::Yielding(flags) => ("yielding", flags),
     };
     let starts_processes = !matches!(bench, Bench::Trust(_) | Bench::Scheduler(_));
+    let counts_instructions =
+        matches!(bench, Bench::Guests(_)) && flags.iter().any(|flag| flag == "--instructions");
     let needs_browser = matches!(
         bench,
         Bench::Ledger(_)
@@ -122,7 +124,9 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
     let mut measure = Command::new(release.join("bench"));
     measure.arg(name).args(flags).stdin(Stdio::null());
     measure.env("MANYHANDS_BINARY", release.join("manyhands"));
-    if needs_browser {
+    if counts_instructions {
+        step("valgrind", tools::valgrind)?;
+    } else if needs_browser {
         let is_all = |flag: &String| flag == "all" || flag == "--engines=all";
         let engines = if flags.iter().any(is_all) {
             Engines::All
@@ -133,10 +137,12 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         engines.tell(&mut measure, &target)?;
     }
     let python = |flags| python::program(&release.join("manyhands"), &target, flags);
-    if matches!(
-        bench,
-        Bench::Functions(_) | Bench::Fuel(_) | Bench::Workloads(_) | Bench::Throughput(_)
-    ) {
+    if counts_instructions
+        || matches!(
+            bench,
+            Bench::Functions(_) | Bench::Fuel(_) | Bench::Workloads(_) | Bench::Throughput(_)
+        )
+    {
         // It also installs npm, which brings node.
         step("zig and esbuild", || tools::compilers(&target))?;
         measure.env(

@@ -127,6 +127,12 @@ pub(crate) fn curl() -> Result<()> {
     install_missing(|| runs("curl", &["--version"]), &["curl"], advice)
 }
 
+/// Installs valgrind, with which a benchmark counts instructions.
+pub(crate) fn valgrind() -> Result<()> {
+    let advice = "valgrind is missing: install it (Debian: apt-get install valgrind)";
+    install_missing(|| runs("valgrind", &["--version"]), &["valgrind"], advice)
+}
+
 /// The search path with this folder in front.
 pub(crate) fn path_with(folder: &Path) -> Result<OsString> {
     let path = std::env::var_os("PATH").unwrap_or_default();

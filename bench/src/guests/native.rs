@@ -16,7 +16,11 @@ pub(super) fn timed<T>(what: impl FnOnce() -> T) -> (T, f64) {
 
 /// WASI state for a run with this number of rounds.
 pub(super) fn wasi(rounds: u32) -> Wasi {
-    Wasi::new(WasiConfig {
+    Wasi::new(config(rounds))
+}
+
+pub(super) fn config(rounds: u32) -> WasiConfig {
+    WasiConfig {
         argv: vec![b"program".to_vec(), rounds.to_string().into_bytes()],
         stdin: Stdin::default(),
         common: None,
@@ -24,8 +28,8 @@ pub(super) fn wasi(rounds: u32) -> Wasi {
         memory_pages: 16,
         seed: [0; 32],
         random_task: 0,
-        output_limit: 1 << 10,
-    })
+        output_limit: 1 << 20,
+    }
 }
 
 /// Answers a call of the host. `params` are the bits of its parameters.

@@ -1,20 +1,31 @@
-//! Runs kernels in wasmtime: originals with its default settings, rewritten ones with those of
-//! native volunteers.
+//! Runs kernels in wasmtime: originals with its default settings, rewritten ones optimised and
+//! with the settings of native volunteers.
 
 use super::native::{self, LOADS, timed, wasi_linker};
 use super::{Kernel, Loading, Run, Runner};
 use ::wasmtime::{
-    Caller, Config, Engine, Extern, FuncType, Instance, Linker, Module, Store, Val, ValType,
+    Caller, Config, Engine, Error, Extern, FuncType, Instance, Linker, Module, Store, Val, ValType,
 };
 use guest_runner::jit_config;
-use shared::guest::rewrite::InjectedNames;
+use shared::guest::rewrite::{InjectedNames, optimise};
 use shared::guest::wasi::{ValueType, Wasi, WasiFunction};
+use std::fmt::{self, Display, Formatter};
 
 /// One form, ready to run.
 struct Form {
     module: Module,
     linker: Linker<Wasi>,
     names: Option<InjectedNames>,
+}
+
+/// Ends a run that has called `proc_exit(0)`, as Python does.
+#[derive(Debug)]
+struct Exited;
+
+impl Display for Exited {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str("the program has exited")
+    }
 }
 
 pub(super) struct InWasmtime {
@@ -48,7 +59,9 @@ impl Runner for InWasmtime {
             ];
             let compile_ms = loaded.each_ref().map(|(_, ms)| *ms);
             let loaded = loaded.map(|(form, _)| form);
-            let instantiate_ms = loaded.each_ref().map(|form| timed(|| form.instance(1)).1);
+            let instantiate_ms = loaded
+                .each_ref()
+                .map(|form| timed(|| form.instance(native::wasi(1))).1);
             loading.keep_shorter(compile_ms, instantiate_ms);
             self.loaded = Some(loaded);
         }
@@ -57,30 +70,54 @@ impl Runner for InWasmtime {
 
     fn run(&mut self, rounds: u32) -> [Run; 2] {
         let loaded = self.loaded.as_ref().expect("a kernel is loaded first");
-        loaded.each_ref().map(|form| form.run(rounds))
+        loaded.each_ref().map(|form| form.run(native::wasi(rounds)))
     }
+}
+
+/// Runs a compiled module. `names` are those of its counters, if it is rewritten.
+pub(super) fn run_module(module: Module, names: Option<InjectedNames>, wasi: Wasi) -> Run {
+    Form::link(module, names).run(wasi)
 }
 
 impl Form {
     /// Compiles a form. Returns it and the time that this took, ms.
     fn new(engine: &Engine, module: &[u8], names: Option<&InjectedNames>) -> (Self, f64) {
-        let (module, ms) = timed(|| Module::from_binary(engine, module));
-        let form = Self {
-            module: module.expect("wasmtime takes it"),
-            linker: wasi_linker!(engine, first: engine),
-            names: names.cloned(),
-        };
-        (form, ms)
+        let (module, ms) = timed(|| {
+            let optimised = names.map(|_| optimise(module).expect("it is valid"));
+            Module::from_binary(engine, optimised.as_deref().unwrap_or(module))
+        });
+        (
+            Self::link(module.expect("wasmtime takes it"), names.cloned()),
+            ms,
+        )
     }
 
-    fn instance(&self, rounds: u32) -> (Store<Wasi>, Instance) {
-        let mut store = Store::new(self.module.engine(), native::wasi(rounds));
+    fn link(module: Module, names: Option<InjectedNames>) -> Self {
+        let engine = module.engine();
+        let mut linker = wasi_linker!(engine, first: engine);
+        let exit = |code: i32| -> Result<(), Error> {
+            assert_eq!(code, 0, "the program's exit code");
+            Err(Error::msg(Exited))
+        };
+        linker
+            .allow_shadowing(true)
+            .func_wrap(WasiFunction::MODULE, "proc_exit", exit)
+            .expect("it may be replaced");
+        Self {
+            module,
+            linker,
+            names,
+        }
+    }
+
+    fn instance(&self, wasi: Wasi) -> (Store<Wasi>, Instance) {
+        let mut store = Store::new(self.module.engine(), wasi);
         let instance = self.linker.instantiate(&mut store, &self.module);
         (store, instance.expect("it can be instantiated"))
     }
 
-    fn run(&self, rounds: u32) -> Run {
-        let (mut store, instance) = self.instance(rounds);
+    fn run(&self, wasi: Wasi) -> Run {
+        let (mut store, instance) = self.instance(wasi);
         if let Some(names) = &self.names {
             for (name, value) in [
                 (&names.fuel, Val::I64(1 << 60)),
@@ -95,7 +132,9 @@ impl Form {
             .get_typed_func::<(), ()>(&mut store, "_start")
             .expect("a command");
         let (ended, ms) = timed(|| start.call(&mut store, ()));
-        ended.expect("it ends well");
+        if let Err(error) = ended {
+            assert!(error.is::<Exited>(), "{error:?}");
+        }
         native::run_of(ms, store.into_data().finish())
     }
 }
