@@ -18,6 +18,7 @@ macro_rules! embedded {
 }
 
 const HEADERS: &[(&str, &str)] = embedded![
+    "checks.h",
     "include/__typedef_sigset_t.h",
     "include/arpa/inet.h",
     "include/immintrin.h",

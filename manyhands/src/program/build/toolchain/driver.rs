@@ -93,6 +93,10 @@ impl Driver {
             .chain(call.flags.iter().flatten().map(String::as_str));
         let mut compiler = self.runtime.compiler_for_tool(flags, call.has_cpp);
         compiler.arg("-isystem").arg(self.prefix.join("include"));
+        if call.is_check() {
+            let header = self.runtime.folder().join("checks.h");
+            compiler.arg("-include").arg(header);
+        }
         compiler
     }
 

@@ -30,6 +30,9 @@ const WITH_VALUE: &str = "-D -U -MF -MT -MQ -include -imacros -iquote -idirafter
     -Xclang -Xpreprocessor";
 const CPP_ENDINGS: [&str; 7] = ["C", "c++", "cc", "cp", "cpp", "cxx", "ii"];
 const OTHER_SOURCE_ENDINGS: [&str; 7] = ["c", "h", "hh", "hpp", "i", "s", "S"];
+/// Names of files and folders that only checks use: those of Autoconf (`ac_compile` in `c.m4`), the
+/// targets of CMake's `try_compile`, and Meson's `Environment.scratch_dir`.
+const CHECK_NAMES: &str = "conftest.* cmTC_* meson-private";
 
 /// What a call makes. If it has several flags, the last variant counts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -158,6 +161,16 @@ fn is_in(list: &str, flag: &str) -> bool {
 }
 
 impl Call {
+    /// Whether a build system only wants to find out what compiles and links.
+    pub(super) fn is_check(&self) -> bool {
+        let sources = self.inputs.iter().filter_map(|input| match input {
+            Input::Source { path, .. } => Some(path),
+            _ => None,
+        });
+        let mut names = sources.chain(&self.output).flat_map(|path| path.split('/'));
+        names.any(|name| is_in(CHECK_NAMES, name))
+    }
+
     fn add_file(&mut self, path: &str, language: Option<&str>, is_cpp: bool) {
         let ending = Path::new(path)
             .extension()
@@ -232,6 +245,19 @@ mod tests {
             Input::Library("m".into()),
         ];
         assert_eq!(call(line, false).inputs, inputs);
+    }
+
+    #[test]
+    fn checks_are_told_from_the_programs_of_a_project() {
+        for (line, is_check) in [
+            ("-o conftest conftest.cpp", true),
+            ("-o CMakeFiles/cmTC_52601.dir/a.c.o -c /src/a.c", true),
+            ("/src/a.c -o /b/meson-private/tmp1/output.exe", true),
+            ("-o CMakeFiles/tool.dir/a.c.o -c /src/a.c", false),
+            ("-o conftests conftests.c", false),
+        ] {
+            assert_eq!(call(line, false).is_check(), is_check, "{line}");
+        }
     }
 
     #[test]

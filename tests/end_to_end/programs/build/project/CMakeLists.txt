@@ -4,6 +4,7 @@ project(tool C)
 include(CheckFunctionExists)
 check_function_exists(strdup HAVE_STRDUP)
 check_function_exists(fork HAVE_FORK)
+check_function_exists(popen HAVE_POPEN)
 find_library(HAVE_NATIVE_LIBRARY resolv)
 find_package(ZLIB REQUIRED)
 file(WRITE "${CMAKE_BINARY_DIR}/long.c" "int main(void) { return sizeof(long); }")
@@ -11,6 +12,7 @@ try_run(LONG_BYTES IS_COMPILED "${CMAKE_BINARY_DIR}" "${CMAKE_BINARY_DIR}/long.c
 file(CONFIGURE OUTPUT config.h CONTENT [[
 #cmakedefine HAVE_STRDUP
 #cmakedefine HAVE_FORK
+#cmakedefine HAVE_POPEN
 #cmakedefine HAVE_NATIVE_LIBRARY
 #define LONG_BYTES @LONG_BYTES@
 ]])

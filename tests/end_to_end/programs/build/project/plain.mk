@@ -16,4 +16,5 @@ words.h: generate.c
 	./a.out words.txt $@
 
 config.h:
+	echo ZLIB_VERSION | gcc -E -include zlib.h - | grep -Fx "\"$$(pkg-config --modversion zlib)\""
 	printf '#define LONG_BYTES __SIZEOF_LONG__\n#define HAVE_STRDUP\n' > $@

@@ -16,6 +16,11 @@ int main(void) {
 #ifdef HAVE_FORK
     printf(", fork");
 #endif
+#ifdef HAVE_POPEN
+    printf(", popen");
+#endif
+    /* A call links although the check has failed. */
+    if (popen("true", "r")) printf(", a child process");
 #ifdef HAVE_NATIVE_LIBRARY
     printf(", a library of this machine");
 #endif
