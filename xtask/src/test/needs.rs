@@ -71,7 +71,7 @@ const END_TO_END: [(Need, &str); 18] = [
     ),
     (Need::Numpy, "_with_numpy"),
     (Need::PythonEnvironment, "::python_"),
-    (Need::Clang, "::a_c_program"),
+    (Need::Clang, "::a_c_program ::cli::debugging::"),
     (
         Need::Compilers,
         "::the_c_ ::a_c_tool ::a_tool_whose_exit_code ::programs::build::",
