@@ -48,6 +48,7 @@ const PAGES: &[(&str, &str)] = pages![
     "private-sums.md",
     "programs/build.md",
     "programs/built-in.md",
+    "programs/c-library.md",
     "programs/c.md",
     "programs/debugging.md",
     "programs/existing-tools.md",
