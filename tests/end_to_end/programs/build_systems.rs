@@ -133,6 +133,21 @@ fn a_native_program_is_refused_and_a_call_with_wrong_types_is_reported() {
 }
 
 #[test]
+fn cpuid_names_sse_but_not_avx_and_a_check_finds_no_assembly() {
+    let user = user_with_project();
+    let source = r#"#include <stdio.h>
+        int main(void) {
+            unsigned a = 1, b, c = 0, d;
+            __asm__("cpuid" : "+a" (a), "=b" (b), "+c" (c), "=d" (d));
+            printf("SSE2 %d, SSE4.2 %d, AVX %d", d >> 26 & 1, c >> 20 & 1, c >> 28 & 1);
+        }"#;
+    user.file("a.c", source);
+    let command = "cp a.c conftest.c && ! cc -c conftest.c && echo a.c > list && cc @list";
+    let said = build_and_run(&user, command, "a.out");
+    assert_eq!(said, "SSE2 1, SSE4.2 1, AVX 0");
+}
+
+#[test]
 fn a_program_of_the_build_has_real_files_streams_and_variables() {
     let user = user_with_project();
     user.file("files.c", include_str!("build/real_files.c"));

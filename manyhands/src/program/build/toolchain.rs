@@ -1,6 +1,7 @@
 //! `toolchain`: what the compiler and the programs of a `program build --run` really execute. Not
 //! for users.
 
+mod cpuid;
 mod driver;
 mod gcc_flags;
 pub(super) mod launcher;
@@ -62,7 +63,7 @@ impl ToolchainArgs {
             prefix: prefix(data),
             scratch: tempfile::tempdir()?,
         };
-        let call = gcc_flags::parse(&self.args, self.cpp)?;
+        let call = gcc_flags::parse(&gcc_flags::expand(&self.args)?, self.cpp)?;
         Ok(i32::from(!driver.run(&call)?))
     }
 }

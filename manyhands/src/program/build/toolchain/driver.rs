@@ -2,7 +2,7 @@
 //! library of this machine, so that the checks of a build get true answers.
 
 use super::gcc_flags::{Call, Input, Product};
-use super::launcher;
+use super::{cpuid, launcher};
 use crate::failure::unreadable;
 use crate::program::build::c_runtime::Runtime;
 use crate::program::build::debug_info::{self, MODULE_START};
@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, bail};
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use tempfile::TempDir;
 
 /// Variable with the name of a file, to which each missing library or header adds a line. Build
@@ -115,9 +115,39 @@ impl Driver {
             if let Some(output) = output {
                 compiler.arg("-o").arg(output);
             }
-            has_succeeded &= run_noting_headers(&mut compiler)?;
+            has_succeeded &= self.compile(call, &mut compiler)?;
         }
         Ok(has_succeeded)
+    }
+
+    /// Runs the compiler. If it refuses `cpuid`, it runs again with copies of the files that do
+    /// without. A check is not helped, because it would conclude that all assembly works.
+    fn compile(&self, call: &Call, compiler: &mut Command) -> Result<bool> {
+        let ran = start(compiler)?;
+        if ran.status.success() || call.is_check() {
+            return report(&ran);
+        }
+        let messages = String::from_utf8_lossy(&ran.stderr);
+        let mut has_copies = false;
+        for (number, path) in cpuid::suspects(&messages).into_iter().enumerate() {
+            // Each byte becomes one character, so that any encoding survives.
+            let bytes = fs::read(path).unwrap_or_default();
+            let source: String = bytes.into_iter().map(char::from).collect();
+            if let Some(replaced) = cpuid::replace(&source) {
+                let bytes = replaced.chars().filter_map(|byte| u8::try_from(byte).ok());
+                let copy = self.scratch(&format!("cpuid-{number}"));
+                fs::write(&copy, bytes.collect::<Vec<_>>())?;
+                // clang reads the second file in place of the first (`remap_file` in Options.td).
+                compiler.args(["-Xclang", "-remap-file", "-Xclang"]);
+                compiler.arg(format!("{path};{}", copy.display()));
+                has_copies = true;
+            }
+        }
+        if has_copies {
+            run_noting_headers(compiler)
+        } else {
+            report(&ran)
+        }
     }
 
     /// Compiles the sources and finds the libraries. Returns the objects and archives, with the
@@ -128,7 +158,7 @@ impl Driver {
             if let Some(source) = source_args(input) {
                 let object = self.scratch(&format!("{number}.o"));
                 let mut compiler = self.compiler(call);
-                if !run_noting_headers(compiler.arg("-c").args(source).arg("-o").arg(&object))? {
+                if !self.compile(call, compiler.arg("-c").args(source).arg("-o").arg(&object))? {
                     return Ok(None);
                 }
                 objects.push(Input::File(object));
@@ -263,12 +293,22 @@ fn ending_for(bytes: &[u8]) -> Option<&'static str> {
 
 /// Runs the compiler, passes on its messages, and returns whether it has succeeded.
 fn run_noting_headers(compiler: &mut Command) -> Result<bool> {
+    report(&start(compiler)?)
+}
+
+fn start(compiler: &mut Command) -> Result<Output> {
     let compiler = compiler.stdin(Stdio::inherit()).stdout(Stdio::inherit());
-    let ran = compiler.output().context("cannot start zig")?;
+    compiler.output().context("cannot start zig")
+}
+
+fn report(ran: &Output) -> Result<bool> {
     std::io::stderr().write_all(&ran.stderr)?;
     for line in String::from_utf8_lossy(&ran.stderr).lines() {
         let before = line.split_once("' file not found");
-        if let Some((_, header)) = before.and_then(|(before, _)| before.rsplit_once('\'')) {
+        // Autoconf includes this one to see the compiler fail.
+        if let Some((_, header)) = before.and_then(|(before, _)| before.rsplit_once('\''))
+            && header != "ac_nonexistent.h"
+        {
             note_missing(header);
         }
     }

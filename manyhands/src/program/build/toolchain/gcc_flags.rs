@@ -1,7 +1,7 @@
 //! Reads a command line that was written for gcc on Linux, and drops the flags that mean nothing
 //! for a module. The compiler gets all other flags, and refuses those that it cannot honour.
 
-use crate::failure::usage;
+use crate::failure::{unreadable, usage};
 use anyhow::Result;
 use std::path::{Path, PathBuf};
 
@@ -77,6 +77,41 @@ pub(super) struct Call {
     pub(super) library_folders: Vec<PathBuf>,
     /// All other flags, each with its value if that is a word of its own.
     pub(super) flags: Vec<Vec<String>>,
+}
+
+/// Replaces each `@FILE` with the words in that file. CMake and Meson pass long lists this way.
+pub(super) fn expand(args: &[String]) -> Result<Vec<String>> {
+    let mut expanded = Vec::new();
+    for arg in args {
+        match arg.strip_prefix('@').map(Path::new) {
+            Some(file) if file.is_file() => {
+                let text = std::fs::read_to_string(file);
+                expanded.extend(words_of(&text.map_err(|error| unreadable(file, &error))?));
+            }
+            _ => expanded.push(arg.clone()),
+        }
+    }
+    Ok(expanded)
+}
+
+/// Splits a response file as gcc does (`@file` in "Overall Options" of its manual).
+fn words_of(text: &str) -> Vec<String> {
+    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut letters = text.chars();
+    while let Some(letter) = letters.next() {
+        match letter {
+            '\\' => word.get_or_insert_default().extend(letters.next()),
+            _ if quote == Some(letter) => quote = None,
+            '"' | '\'' if quote.is_none() => {
+                word.get_or_insert_default();
+                quote = Some(letter);
+            }
+            _ if quote.is_none() && letter.is_ascii_whitespace() => words.extend(word.take()),
+            _ => word.get_or_insert_default().push(letter),
+        }
+    }
+    words.extend(word);
+    words
 }
 
 /// `is_cpp` says that the compiler was called as `g++`, which also takes `.c` files for C++.
@@ -258,6 +293,12 @@ mod tests {
         ] {
             assert_eq!(call(line, false).is_check(), is_check, "{line}");
         }
+    }
+
+    #[test]
+    fn a_response_file_has_quotes_and_backslashes() {
+        let words = words_of("a.o  'b c.o'\n-DX=\\\"d\\ e\\\" \"it's\" ''");
+        assert_eq!(words, ["a.o", "b c.o", "-DX=\"d e\"", "it's", ""]);
     }
 
     #[test]
