@@ -1,6 +1,6 @@
 //! Finds repeated runs of a sweep that should differ and are all equal (docs/sweeps.md, "Repeated
-//! runs"). Most often their random numbers are seeded with the clock, which is the same in each
-//! task.
+//! runs"). Most often their random numbers are seeded with a constant, or with the clock, which
+//! most programs find the same in each task.
 //!
 //! Only labels and outputs are compared, so this works wherever the tasks have run.
 
@@ -164,8 +164,8 @@ impl EqualRuns {
         match self {
             Self::Parameter(name) => format!(
                 "Warning: all runs that differ only in the parameter {name} gave the same result. \
-                 If they should differ, seed their random numbers with that parameter and not \
-                 with the time: the clock is the same in every task."
+                 If they should differ, seed their random numbers with that parameter, and not \
+                 with a constant or the time."
             ),
             Self::RepeatedPoints(count) => format!(
                 "Warning: the sweep repeats {count} of its points, and equal points give the same \
