@@ -183,10 +183,11 @@ fn a_trial_runs_each_stage_with_the_fuel_that_it_is_given() {
     let job = job(Reduce::Final);
     let run = |stage, input: &str| {
         let end = job.try_stage(stage, input.into(), 1_000_000);
-        job.output(String::new, end).map_err(|failed| failed.ended)
+        let output = job.output(String::new, &job.map_spec(input.into()), end);
+        output.map_err(|failed| failed.ended)
     };
     for (stage, output) in [(Stage::Map, "a"), (Stage::Reduce, "ra")] {
-        assert_eq!(run(stage, "a").unwrap().0, output.as_bytes());
+        assert_eq!(run(stage, "a").unwrap().1, output.as_bytes());
         assert_eq!(run(stage, "?"), Err(Some((Status::OutOfFuel, 0))));
         assert_eq!(run(stage, "!why"), Err(Some((Status::Exit, 3))));
     }

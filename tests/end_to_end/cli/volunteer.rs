@@ -137,8 +137,8 @@ fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
     });
 
     // The volunteer measures all cores, even those that this test may not use.
-    let stat = std::fs::read_to_string("/proc/stat").unwrap();
-    let cores = stat.lines().filter(|line| line.starts_with("cpu")).skip(1);
+    let times = std::fs::read_to_string("/proc/stat").unwrap();
+    let cores = times.lines().filter(|line| line.starts_with("cpu")).skip(1);
     let start = |_| {
         Command::new("sh")
             .args(["-c", "while :; do :; done"])
