@@ -15,6 +15,10 @@ const DROPPED: &str = "-march=* -mtune=* -mcpu=* -m32 -m64 -mfpmath=* -mpc64 -mp
     -fuse-linker-plugin -fuse-ld=* -fwhole-program -fipa-* -fstack-protector* \
     -fstack-clash-protection -fcf-protection* -fno-plt -fPIC -fpic -fPIE -fpie -pie -no-pie \
     -rdynamic -static -static-pie -static-libgcc -static-libstdc++ -stdlib=*";
+/// Flags that allow other floating-point results. clang uses that freedom differently from gcc,
+/// with which the tool was tested, and MUSCLE then orders its sequences differently.
+const FAST_MATH: &str = "-ffast-math -funsafe-math-optimizations -fassociative-math \
+    -freciprocal-math -ffinite-math-only -fno-signed-zeros";
 /// Flags of the linker for dynamic linking, stripping and the order of archives, which does not
 /// matter to wasm-ld.
 const DROPPED_FOR_LINKER: &str = "--as-needed --no-as-needed --start-group --end-group -( -) \
@@ -158,7 +162,10 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
             call.flags.push(vec![arg.to_owned(), value("")?]);
         } else if arg == "-" || !arg.starts_with(['-', '@']) {
             call.add_file(arg, language.as_deref(), is_cpp);
-        } else if !is_in(DROPPED, arg) {
+        } else if arg == "-Ofast" {
+            // It stands for -O3 with -ffast-math.
+            call.flags.push(vec!["-O3".to_owned()]);
+        } else if !is_in(DROPPED, arg) && !is_in(FAST_MATH, arg) {
             call.flags.push(vec![arg.to_owned()]);
         }
     }
@@ -267,6 +274,12 @@ mod tests {
         assert_eq!(call.header_folders, [("-I", "inc".to_owned())]);
         assert_eq!(call.output.as_deref(), Some("a.o"));
         assert_eq!((call.product, call.has_cpp), (Product::Objects, false));
+    }
+
+    #[test]
+    fn floating_point_results_are_not_left_to_the_compiler() {
+        let line = "-Ofast -ffast-math -ffinite-math-only -fno-math-errno -c a.c";
+        assert_eq!(call(line, false).flags.concat(), ["-O3", "-fno-math-errno"]);
     }
 
     #[test]
