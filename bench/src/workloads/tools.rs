@@ -97,16 +97,18 @@ pub(super) const TOOLS: [Tool; 9] = [
             "mkdir tmp",
         ],
         module: r#"(cd divsufsort && "$MANYHANDS" program build --run 'cmake -B build && make -C build install')
-            cd src && "$MANYHANDS" program build --run './configure --disable-threads && make -j2' \
+            cd src && "$MANYHANDS" program build --run './configure && make -j2' \
                 --from src/hmmsearch --output ../tool.wasm"#,
         made_file: None,
         tasks: Tasks::Seeds,
-        ordinary: "debian/usr/bin/hmmsearch --cpu 0",
+        ordinary: "debian/usr/bin/hmmsearch",
         flags: "--files models.hmm --files proteins.fa",
         // The report has times in it, so the alignment of the hits is compared.
-        args: "--seed {seed} -o tmp/report -A out/hits.sto models.hmm proteins.fa",
+        args: "--cpu 0 --seed {seed} -o tmp/report -A out/hits.sto models.hmm proteins.fa",
     },
     // Without the macro `linux`, its sources lack a function. The input is from HMMER's tutorial.
+    // The tasks differ in their rounds of refinement, because the random generator behind `-perturb`
+    // needs a `long` of 64 bits.
     Tool {
         name: "muscle",
         install: &[
@@ -123,7 +125,7 @@ pub(super) const TOOLS: [Tool; 9] = [
         tasks: Tasks::Seeds,
         ordinary: "debian/usr/bin/muscle",
         flags: "--files globins45.fa",
-        args: "-align globins45.fa -perturb {seed} -threads 1 -output out/aligned.afa",
+        args: "-align globins45.fa -refineiters {seed} -threads 1 -output out/aligned.afa",
     },
     // It exits with 20, because the formula has no solution. The proof records its whole search.
     Tool {
