@@ -22,6 +22,10 @@
 #define SIMDE_ENABLE_NATIVE_ALIASES 1
 #include MANYHANDS_SIMDE
 
+/* SIMDe 0.7.4 extends the sign of the byte, which x86 does not. */
+#undef _mm_extract_epi8
+#define _mm_extract_epi8(a, index) (simde_mm_extract_epi8(a, index) & 255)
+
 #pragma pop_macro("__SSE__")
 #pragma pop_macro("__SSE2__")
 #pragma pop_macro("__SSE3__")

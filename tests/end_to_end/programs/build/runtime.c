@@ -80,6 +80,7 @@ int main(void) {
     static jmp_buf back;
     if (!setjmp(back)) longjmp(back, 1);
 
+    assert(_mm_extract_epi8(_mm_set1_epi8(-2), 3) == 254);
     __m128i sum = _mm_add_epi32(_mm_set1_epi32(number), _mm_set1_epi32(__SSE2__));
     printf("%d %d\n", (int)(intptr_t)result, _mm_cvtsi128_si32(sum));
 }
