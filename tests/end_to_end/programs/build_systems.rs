@@ -148,6 +148,21 @@ fn cpuid_names_sse_but_not_avx_and_a_check_finds_no_assembly() {
 }
 
 #[test]
+fn a_negative_float_wraps_around_in_an_unsigned_integer_as_on_x86() {
+    let user = user_with_project();
+    let source = r#"#include <stdio.h>
+        volatile float small = -5;
+        volatile double large = 4e9;
+        int main(void) {
+            printf("%u %u %u", (unsigned char)small, (unsigned)small, (unsigned)large);
+        }"#;
+    user.file("a.c", source);
+    let command = "cc -O3 -MD -MF a.d -c a.c && grep -q stdio.h a.d && cc a.o";
+    let said = build_and_run(&user, command, "a.out");
+    assert_eq!(said, "251 4294967291 4000000000");
+}
+
+#[test]
 fn a_program_of_the_build_has_real_files_streams_and_variables() {
     let user = user_with_project();
     user.file("files.c", include_str!("build/real_files.c"));

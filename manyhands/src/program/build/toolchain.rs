@@ -5,6 +5,7 @@ mod cpuid;
 mod driver;
 mod gcc_flags;
 pub(super) mod launcher;
+mod negative_floats;
 
 use super::c_runtime::Runtime;
 use super::zig::Zig;

@@ -2,7 +2,7 @@
 //! library of this machine, so that the checks of a build get true answers.
 
 use super::gcc_flags::{Call, Input, Product};
-use super::{cpuid, launcher};
+use super::{cpuid, launcher, negative_floats};
 use crate::failure::unreadable;
 use crate::program::build::c_runtime::Runtime;
 use crate::program::build::debug_info::{self, MODULE_START};
@@ -110,6 +110,12 @@ impl Driver {
         }
         let mut has_succeeded = true;
         for source in sources {
+            if stage == "-c" {
+                let name = Path::new(path_of(&source)).with_extension("o");
+                let usual = Path::new(name.file_name().unwrap_or_default());
+                has_succeeded &= self.compile_object(call, &source, output.unwrap_or(usual))?;
+                continue;
+            }
             let mut compiler = self.compiler(call);
             compiler.arg(stage).args(source);
             if let Some(output) = output {
@@ -118,6 +124,44 @@ impl Driver {
             has_succeeded &= self.compile(call, &mut compiler)?;
         }
         Ok(has_succeeded)
+    }
+
+    /// Compiles a source, and does so again if [`negative_floats`] has to change its code.
+    fn compile_object(&self, call: &Call, source: &[&str], object: &Path) -> Result<bool> {
+        let mut compiler = self.compiler(call);
+        if !self.compile(call, compiler.arg("-c").args(source).arg("-o").arg(object))? {
+            return Ok(false);
+        }
+        let path = Path::new(path_of(source));
+        let is_assembly = path
+            .extension()
+            .is_some_and(|ending| ending.eq_ignore_ascii_case("s"))
+            || source.contains(&"assembler")
+            || source.contains(&"assembler-with-cpp");
+        // Standard input cannot be read twice.
+        let can_repeat = path.is_file() && object.is_file() && !is_assembly;
+        if !can_repeat || !negative_floats::may_convert(&fs::read(object)?) {
+            return Ok(true);
+        }
+        // The warnings and the rules for Make have been written.
+        let is_for_make = |flag: &String| flag.starts_with("-M") || flag.starts_with("-Wp,-M");
+        let mut again = call.clone();
+        again
+            .flags
+            .retain(|flag| !flag.first().is_some_and(is_for_make));
+        again.flags.push(vec!["-w".to_owned()]);
+        let code = self.scratch("code.ll");
+        let mut compiler = self.compiler(&again);
+        compiler.args(["-S", "-emit-llvm", "-Xclang", "-disable-llvm-passes"]);
+        if !self.compile(&again, compiler.args(source).arg("-o").arg(&code))? {
+            return Ok(false);
+        }
+        let Some(wrapped) = negative_floats::wrap(&fs::read_to_string(&code)?) else {
+            return Ok(true);
+        };
+        fs::write(&code, wrapped)?;
+        let mut compiler = self.compiler(&again);
+        run_noting_headers(compiler.arg("-c").arg(code).arg("-o").arg(object))
     }
 
     /// Runs the compiler. If it refuses `cpuid`, it runs again with copies of the files that do
@@ -157,8 +201,7 @@ impl Driver {
         for (number, input) in call.inputs.iter().enumerate() {
             if let Some(source) = source_args(input) {
                 let object = self.scratch(&format!("{number}.o"));
-                let mut compiler = self.compiler(call);
-                if !self.compile(call, compiler.arg("-c").args(source).arg("-o").arg(&object))? {
+                if !self.compile_object(call, &source, &object)? {
                     return Ok(None);
                 }
                 objects.push(Input::File(object));
@@ -276,6 +319,14 @@ fn source_args(input: &Input) -> Option<Vec<&str>> {
         Some(language) => vec!["-x", language, path, "-x", "none"],
         None => vec![path],
     })
+}
+
+/// The path in the result of [`source_args`].
+fn path_of<'a>(source: &[&'a str]) -> &'a str {
+    match *source {
+        [path] | [_, _, path, ..] => path,
+        _ => "",
+    }
 }
 
 /// The usual ending of an object or archive for WebAssembly. `None` for all other files.

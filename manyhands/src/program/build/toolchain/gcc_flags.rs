@@ -69,7 +69,7 @@ pub(super) enum Input {
     LinkerFlag(String),
 }
 
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Call {
     pub(super) product: Product,
     pub(super) has_cpp: bool,
