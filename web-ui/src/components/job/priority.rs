@@ -75,14 +75,14 @@ pub(crate) fn priority_field(
         option(Priority::High, texts.say("job-priority-high")),
     ];
     let on_choose = on_choose.reform(|name: String| Priority::of_name(&name).unwrap_or_default());
-    let (value, note) = (
+    let (value, described_by) = (
         AttrValue::from(chosen.as_str()),
         Some(AttrValue::from("priority-note")),
     );
     html! {
         <div class="field">
             <label for="priority">{ texts.say("job-priority") }</label>
-            <div><Select id="priority" {value} {options} {on_choose} {note} /></div>
+            <div><Select id="priority" {value} {options} {on_choose} note={described_by} /></div>
             <span id="priority-note" class="note">{ texts.say("job-priority-what") }</span>
         </div>
     }
