@@ -90,7 +90,8 @@ fn deep_recursion_is_told_from_an_abort_with_every_rewriter() {
         for (module, cause) in [(&endless, Cause::CallDepth), (&aborting, Cause::Abort)] {
             let crash = crash_by(version, module);
             assert_eq!(crash.cause, cause, "version {version}");
-            assert_eq!(names(&crash)[..20], ["failing"; 20]);
+            // The stack may also run out in the call of `$returning`.
+            assert_eq!(names(&crash)[1..21], ["failing"; 20]);
             assert!(crash.has_more_calls);
         }
     }
