@@ -98,7 +98,7 @@ pub use sum::{Closing, QuestionRecord, ReportAdded, StudyRecord};
 pub use target::StoreTarget;
 pub use team::TeamJoined;
 pub use token::{NewToken, TokenRecord};
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, RwLock, watch};
 use tracing::Span;
 pub use usage::BlobBytes;
 
@@ -208,6 +208,8 @@ pub struct Store {
     probe: Arc<database::Probe>,
     /// Uploads that were dropped unfinished. Their bytes are deleted when the next upload begins.
     abandoned: Arc<Mutex<Vec<blob::upload::UploadId>>>,
+    /// Locked for reading while an output is written, so that a deletion can wait for it.
+    output_writes: Arc<RwLock<()>>,
     repairs: Arc<blob::repair::Repairs>,
     /// Wakes the sealer when entries are queued.
     queue_grew: Arc<Notify>,
@@ -376,6 +378,7 @@ impl Store {
             volunteers: chosen.volunteers.map(Arc::from),
             probe: Arc::default(),
             abandoned: Arc::default(),
+            output_writes: Arc::default(),
             repairs: Arc::default(),
             queue_grew: Arc::default(),
             source_changes: Arc::default(),

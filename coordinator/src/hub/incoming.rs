@@ -9,7 +9,7 @@ use super::engine::ToEngine;
 use super::verify::Unverified;
 use crate::scheduler::{Event, NodeId};
 use crate::store::{BlobError, BlobWriter};
-use shared::ids::{Digest, NodeKey, SeatNonce};
+use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{
     MAX_FILE_LISTS, MAX_STDERR_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, Settlement, SignedVote,
     ToCoordinator, ToNode, UnableReason,
@@ -296,7 +296,10 @@ impl Incoming {
         let Some(Receiving { sha256, writer, .. }) = self.receiving.take() else {
             return Ok(());
         };
-        if let Err(error) = writer.finish(sha256).await {
+        let waiting = self.wanted.get(&sha256).into_iter().flatten();
+        let mut jobs: Vec<JobId> = waiting.map(|wanted| wanted.job).collect();
+        jobs.dedup();
+        if let Err(error) = writer.finish_output(&jobs, sha256).await {
             return self.refuse_output(error).await;
         }
         for WantedOutput { job, task, .. } in self.wanted.remove(&sha256).unwrap_or_default() {

@@ -61,7 +61,7 @@ pub(super) async fn judge(
     truth.signature = key.sign(&ruling.encode_for_referee(hub.config.chain));
     let is_small = output.len() <= MAX_INLINE_BYTES;
     if !is_small {
-        let put = || hub.store.blob_put(&output, hub.clock.now());
+        let put = || hub.store.output_put(job.id, &output, hub.clock.now());
         outage::retry("store the referee's output", put).await?;
     }
     Ok(Judged {

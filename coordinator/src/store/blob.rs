@@ -9,6 +9,7 @@
 mod instance;
 mod lost;
 pub(super) mod objects;
+mod output;
 mod read;
 pub(super) mod repair;
 pub(super) mod upload;

@@ -1,10 +1,12 @@
 //! Blobs: they are read back unchanged, and cannot be read before their hash is checked.
 
 use crate::store::fixture::{ANN, BOB, NOW, on_both_databases};
-use coordinator::store::{BlobError, INLINE_BYTES, StoreError, Usage};
-use futures_util::TryStreamExt as _;
+use coordinator::store::{BlobError, INLINE_BYTES, JobEnd, StoreError, Usage};
+use futures_util::{FutureExt as _, TryStreamExt as _};
 use server::download;
+use shared::api::deletions::Target;
 use shared::ids::{Digest, UnixMs};
+use std::pin::pin;
 
 /// What a blob store reads at once. That is two rows of a blob in the database.
 const PIECE_BYTES: usize = 512 << 10;
@@ -62,6 +64,51 @@ on_both_databases! {
             assert_eq!(db.store.blob_info(Digest::of(b"promised")).await.unwrap(), None);
         }
         assert_eq!(db.count("SELECT COUNT(*) FROM uploads").await, 0);
+    }
+
+    async fn a_deletion_leaves_no_output_of_an_undecided_task(db) {
+        let (store, output) = (&db.store, bytes(INLINE_BYTES + 1));
+        let sha256 = Digest::of(&output);
+        let job = db.running_job("stopped", 2).await;
+        let deliver = async || {
+            let mut writer = store.blob_writer(u64::MAX, NOW);
+            writer.push(&output).await.unwrap();
+            writer.finish_output(&[job], sha256).await.unwrap();
+            store.blob_info(sha256).await.unwrap()
+        };
+        assert!(deliver().await.is_some());
+
+        db.end(job, JobEnd::Stopped).await;
+        let num = store.deletion_add(&Target::Job(job), ANN, NOW).await.unwrap();
+        store.purge_job(num, job, NOW).await.unwrap();
+        let deletion = store.deletion_get(num).await.unwrap().unwrap();
+        store.purge_blobs(&deletion).await.unwrap();
+        assert_eq!(store.blob_info(sha256).await.unwrap(), None);
+
+        assert_eq!(deliver().await, None, "a volunteer is late");
+        store.output_put(job, &output, NOW).await.unwrap();
+        assert_eq!(store.blob_info(sha256).await.unwrap(), None, "the referee is late");
+    }
+
+    async fn a_deletion_waits_for_an_output_that_is_being_written(db) {
+        let output = bytes(INLINE_BYTES + 1);
+        let job = db.running_job("writing", 1).await;
+        let mut writing = pin!(db.store.output_put(job, &output, NOW));
+        assert!(writing.as_mut().now_or_never().is_none());
+        assert!(db.store.wait_for_outputs().now_or_never().is_none());
+        writing.await.unwrap();
+        db.store.wait_for_outputs().await;
+        assert!(db.store.blob_info(Digest::of(&output)).await.unwrap().is_some());
+    }
+
+    async fn an_output_with_a_wrong_hash_gives_no_access_to_that_blob(db) {
+        let (secret, _) = db.upload(BOB, b"secret").await;
+        let job = db.running_job("guessing", 1).await;
+        let mut writer = db.store.blob_writer(u64::MAX, NOW);
+        writer.push(b"guess").await.unwrap();
+        let error = writer.finish_output(&[job], secret).await.unwrap_err();
+        assert!(matches!(error, BlobError::HashMismatch { .. }));
+        assert!(!db.store.blob_is_readable(ANN, secret).await.unwrap());
     }
 
     async fn an_upload_stops_at_its_limit(db) {

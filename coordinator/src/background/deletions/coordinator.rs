@@ -94,6 +94,7 @@ async fn purge(
     if !stop_users(cx, sources, &deletion.target, &scope).await? {
         return Ok(false);
     }
+    store.wait_for_outputs().await;
     for job in &scope.jobs {
         store.purge_job(num, *job, cx.clock.now()).await?;
     }

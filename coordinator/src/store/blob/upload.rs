@@ -9,7 +9,7 @@ use bytes::Bytes;
 use platform::entropy::random_bytes;
 use server::blob_store::{Incoming, Object, checksums};
 use server::query::{Columns as _, sql};
-use shared::ids::{Digest, SubmitterKey, UnixMs, to_hex};
+use shared::ids::{Digest, JobId, SubmitterKey, UnixMs, to_hex};
 
 pub(in crate::store) type UploadId = [u8; 16];
 
@@ -184,11 +184,7 @@ impl BlobWriter {
         owner: Option<SubmitterKey>,
         expected: Digest,
     ) -> Result<BlobInfo, BlobError> {
-        let (found, len) = (self.incoming.sha256(), self.received());
-        if found != expected {
-            return Err(BlobError::HashMismatch { expected, found });
-        }
-        let blob = BlobInfo { sha256: found, len };
+        let blob = self.check(expected)?;
         let received = self.incoming.finish().await.map_err(StoreError::Spool)?;
         let (store, bytes) = (&self.store, received.bytes.clone());
         if bytes.len() > INLINE_BYTES {
@@ -196,13 +192,32 @@ impl BlobWriter {
             writing.await?;
         } else {
             let mut tx = store.tx("blob_finish").await?;
-            put_inline(&mut tx, &[(found, &bytes)], self.now).await?;
+            put_inline(&mut tx, &[(expected, &bytes)], self.now).await?;
             if let Some(owner) = owner {
                 own(&mut tx, owner, &[blob], self.now).await?;
             }
             tx.commit().await?;
         }
         Ok(blob)
+    }
+
+    /// Like [`BlobWriter::finish`], for an output of `jobs`. Nothing is stored if all of them
+    /// have stopped.
+    pub async fn finish_output(self, jobs: &[JobId], expected: Digest) -> Result<(), BlobError> {
+        self.check(expected)?;
+        let store = self.store.clone();
+        if let Some(_writing) = store.begin_output(jobs, expected).await? {
+            self.finish(expected).await?;
+        }
+        Ok(())
+    }
+
+    fn check(&self, expected: Digest) -> Result<BlobInfo, BlobError> {
+        let (found, len) = (self.incoming.sha256(), self.received());
+        if found != expected {
+            return Err(BlobError::HashMismatch { expected, found });
+        }
+        Ok(BlobInfo { sha256: found, len })
     }
 }
 

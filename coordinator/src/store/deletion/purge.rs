@@ -38,8 +38,9 @@ const LIST: &str = with_digests!(
 );
 /// Each reads a page of the blobs of the job `$1`, behind the position `$2`. A leaf list has only
 /// hashes, and a source keeps its own chunks. A job that is not on the ledger may name anybody's.
+/// The outputs (role 3) include those that no decision names.
 const USED_BY_JOB: &str = "SELECT b.sha256 FROM jobs j CROSS JOIN job_blobs b WHERE j.num = $1 AND b.job = $1 \
-     AND b.sha256 > $2 AND b.role IN (0, 1) AND (j.idx IS NOT NULL \
+     AND b.sha256 > $2 AND b.role IN (0, 1, 3) AND (j.idx IS NOT NULL \
      OR EXISTS (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256)) \
      ORDER BY b.sha256 LIMIT 4096";
 const OUTPUTS: &str = "SELECT task, output_sha256, output_len FROM decisions WHERE job = $1 AND task > $2 \
