@@ -38,6 +38,7 @@ fn assert_all_were_right(volunteers: &[Browser], cluster: &Cluster) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn a_job_posted_on_a_page_is_computed_on_three_others_and_verified_and_reduced_where_it_was_posted()
 {
     for engine in Engine::wanted() {

@@ -81,6 +81,7 @@ fn every_call_of_wasi_answers_alike_in_every_engine() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn real_programs_use_the_same_fuel_in_every_engine() {
     let built_in = programs::built_in_cases();
     assert!(!built_in.is_empty(), "{MISSING}");

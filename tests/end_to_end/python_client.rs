@@ -59,6 +59,7 @@ fn values_and_functions_travel() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn frames_matrices_and_estimators_travel() {
     pytest("test_science.py", None);
 }
@@ -74,6 +75,7 @@ fn the_code_for_windows_and_for_builds_without_a_server_works() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn the_executor_does_what_its_guide_says() {
     pytest("test_executor.py", Some(&cluster(&["ann", "bob"])));
 }
@@ -84,11 +86,13 @@ fn pools_and_unedited_scripts_run_on_volunteers() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn one_call_is_checked_on_the_machine_of_the_user() {
     pytest("test_check.py", Some(&cluster(&["ann", "bob"])));
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn the_files_of_calls_come_back() {
     pytest("test_files.py", Some(&cluster(&["ann", "bob"])));
 }
@@ -100,6 +104,7 @@ fn a_notebook_sweeps_and_plots() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn packages_give_the_results_of_python3_in_a_browser_and_on_a_native_volunteer() {
     let cluster = cluster(&["ann"]);
     let browser = Browser::start();

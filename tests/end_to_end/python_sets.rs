@@ -58,6 +58,7 @@ fn run(cluster: &Cluster, args: &str, cache: PathBuf) -> Ran {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn a_package_in_cpp_is_linked_and_gives_the_same_with_and_without_a_snapshot() {
     let mut cluster = Cluster::start(&["--submitters", "open"]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);

@@ -134,6 +134,7 @@ fn a_function_in_javascript_is_tried_here_and_computed_by_volunteers() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn a_function_in_python_is_tried_here_and_computed_by_volunteers() {
     let mut example = Example::titled(PYTHON);
     let cluster = example.starts_volunteers();
@@ -176,6 +177,7 @@ fn a_c_tool_that_others_wrote_runs_as_it_is() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn a_go_tool_that_others_wrote_runs_as_it_is() {
     Example::titled(GO_TOOL).does_what_is_shown();
 }

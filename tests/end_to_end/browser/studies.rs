@@ -126,6 +126,7 @@ fn a_study_goes_the_whole_way_and_no_request_carries_the_file() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn anybody_types_an_answer_to_a_function_and_the_total_states_its_noise() {
     let (cluster, _nodes) = with_helper(&[]);
     let browser = drafts(&cluster.url(), "habits", ["sleep", "0", "24", "1"]);

@@ -86,6 +86,7 @@ fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
     let cluster = cluster();
     let at = |path: &str| cluster.user.home().join(path);
@@ -149,6 +150,7 @@ fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn the_pages_warn_of_lost_files_and_equal_runs() {
     let cluster = cluster();
     let function =

@@ -133,6 +133,7 @@ fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn later_volunteers_finish_the_job_of_a_browser_that_was_killed() {
     let mut cluster = Cluster::start(&[]);
     let [first, second] = browsers(&cluster);

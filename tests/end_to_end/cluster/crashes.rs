@@ -162,6 +162,7 @@ fn survives_outages(cluster: &mut Cluster, words: &str, begin: impl Fn(u32), end
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn jobs_survive_restarts_and_crashes_of_postgresql() {
     let database = OwnServer::start();
     let mut cluster = Cluster::start(&["--database", &database.url]);

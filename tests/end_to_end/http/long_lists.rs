@@ -303,6 +303,7 @@ async fn a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite() {
 }
 
 #[tokio::test]
+#[ignore = "slow: cargo xtask test --full"]
 async fn a_page_takes_no_longer_with_ten_thousand_rows_in_postgres() {
     // The server runs on the thread of the test.
     let builder = || TestServer::builder().on_postgres();

@@ -145,6 +145,13 @@ async fn a_range_that_is_reversed_empty_or_too_long_is_refused() {
             problem.detail
         );
     }
+}
+
+#[tokio::test]
+#[ignore = "slow: cargo xtask test --full"]
+async fn the_longest_range_is_accepted() {
+    let server = TestServer::start().await;
+    let (user, program) = server.publisher().await;
     let whole = JobBuilder::range(&program, 0, 1_048_576, 1);
     assert_eq!(user.submit(&whole).await.missing_total, 0);
 }

@@ -97,6 +97,7 @@ fn a_leader_that_was_paused_is_fenced_off_when_it_wakes_and_the_job_goes_on_unde
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn both_coordinators_outlive_their_database_and_a_former_leader_leads_again() {
     let database = OwnServer::start();
     let (mut cluster, _nodes) = Cluster::start_with_storage(3, &["--database", &database.url]);

@@ -13,6 +13,7 @@ fn file_of(folder: &Path, blob: &[u8]) -> Option<PathBuf> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn with_storage_nodes_inside_an_input_takes_little_more_than_twice_its_size() {
     const INPUT: u64 = 12 << 20;
     let mut cluster = Cluster::start(&[]);

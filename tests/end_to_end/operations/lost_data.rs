@@ -227,6 +227,7 @@ fn a_run_of_a_standing_job_stops_at_a_lost_chunk_and_the_next_version_runs() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn a_storage_node_and_source_publish_report_a_loss_with_its_exit_code() {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     // The first version on a ledger is taken only while all storage nodes answer.

@@ -128,6 +128,7 @@ fn a_function_in_typescript_imports_a_package() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test --full"]
 fn a_function_loads_a_package_in_every_usual_way() {
     let user = CommandLine::default();
     fs::create_dir_all(user.home().join("node_modules/twice")).unwrap();

@@ -129,11 +129,12 @@ impl Need {
         }
     }
 
-    /// All that are neither part of the binary nor made of it. Only a slow test needs the rules
-    /// in wasm.
+    /// All that are neither part of the binary nor made of it. Only slow tests need Go and the
+    /// rules in wasm.
     pub(super) fn beside_the_binary(is_full: bool) -> impl Iterator<Item = Self> {
         let all = END_TO_END.into_iter().map(|(need, _)| need);
-        all.filter(move |need| *need < Self::Embedding && (is_full || *need != Self::RulesInWasm))
+        let is_slow = |need| matches!(need, Self::Go | Self::RulesInWasm);
+        all.filter(move |need| *need < Self::Embedding && (is_full || !is_slow(*need)))
     }
 }
 
