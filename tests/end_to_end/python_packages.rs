@@ -4,12 +4,12 @@
 use crate::cli::fake::Fake;
 use shared::ids::Digest;
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran, manyhands};
+use tests::files::write_script;
 use tests::python_program::{copy_python_program, python_program, with_pip};
 
 const GREET: &str = "import greet\ndef map(line): return greet.greet(line)\n";
@@ -309,8 +309,7 @@ fn nothing_in_the_working_directory_runs_outside_the_sandbox() {
     let user = CommandLine::default();
     let home = user.home();
     let executable = |path: &str, line: &str| {
-        write(&home.join(path), &format!("#!/bin/sh\n{line}\n"));
-        fs::set_permissions(home.join(path), fs::Permissions::from_mode(0o755)).unwrap();
+        write_script(&home.join(path), &format!("#!/bin/sh\n{line}\n"));
     };
     // Like Python 3.10, this one ignores the variable. No zig is found before it.
     executable(

@@ -1,7 +1,22 @@
-//! Searches and measures what servers have written.
+//! Files of tests: writes scripts, and searches and measures what servers have written.
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Writes a script that can be executed at once.
+///
+/// A shell writes it. If this process did, a child that another test starts just then would have
+/// the file open until its own `exec`, and the script could not start (`ETXTBSY` in execve(2)).
+pub fn write_script(path: &Path, script: &str) {
+    let folder = path.parent().expect("a script lies in a folder");
+    fs::create_dir_all(folder).expect("the test's folder is writable");
+    let mut shell = Command::new("sh");
+    shell.args(["-c", r#"printf %s "$1" > "$2" && chmod 755 "$2""#, "sh"]);
+    let status = shell.arg(script).arg(path).status();
+    let is_written = status.expect("there is a shell").success();
+    assert!(is_written, "cannot write {}", path.display());
+}
 
 /// All files in a folder and below it. A running server may delete some of them at any time.
 pub fn files_below(folder: &Path) -> Vec<PathBuf> {

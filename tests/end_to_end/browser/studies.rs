@@ -84,8 +84,10 @@ fn a_study_goes_the_whole_way_and_no_request_carries_the_file() {
     browser.until_text(".own-report", "Your answer counts");
     browser.close();
     asked.extend(requests.try_iter());
+    let writes = sends(&asked);
     assert!(
-        matches!(&sends(&asked)[..], [one] if one.starts_with("PUT ") && one.ends_with("/report"))
+        matches!(&writes[..], [one] if one.starts_with("PUT ") && one.ends_with("/report")),
+        "{writes:?}"
     );
     let (_, invitation) = links[0].split_once("#invitation=").unwrap();
     for one in &asked {

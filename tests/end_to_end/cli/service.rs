@@ -1,10 +1,10 @@
 //! `volunteer install`, `uninstall` and `join`. The only `systemctl` in the search path is a script
 //! that records its arguments, so no real service is installed.
 
-use std::fs::{Permissions, read_to_string, set_permissions};
-use std::os::unix::fs::PermissionsExt as _;
+use std::fs::read_to_string;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran, words};
+use tests::files::write_script;
 
 const UNIT: &str = ".config/systemd/user/manyhands-volunteer.service";
 const CONFIG: &str = ".config/manyhands-volunteer/volunteer.toml";
@@ -14,14 +14,7 @@ const CONFIG: &str = ".config/manyhands-volunteer/volunteer.toml";
 fn volunteer(user: &CommandLine, line: &str, exit: u8) -> (Ran, String) {
     let calls = user.file("calls", "");
     let script = format!("#!/bin/sh\necho \"$*\" >> calls\necho no bus >&2\nexit {exit}\n");
-    user.file("script", script);
-    // Another process writes the executable. A file that this one had open for writing could be
-    // inherited by another test's child, and would then be busy.
-    let mut copy = std::process::Command::new("cp");
-    copy.args(["script", "systemctl"]).current_dir(user.home());
-    assert!(copy.status().expect("there is cp").success());
-    let mode = Permissions::from_mode(0o755);
-    set_permissions(user.home().join("systemctl"), mode).expect("our own file");
+    write_script(&user.home().join("systemctl"), &script);
     let mut command = user.command(&words(&format!("volunteer {line}")));
     let output = command.env("PATH", user.home()).output();
     let output = output.expect("manyhands starts");

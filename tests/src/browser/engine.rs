@@ -1,9 +1,8 @@
 //! Kinds of browsers: how each is started, and what WebDriver must know about it.
 
 use super::{Profile, Settings};
+use crate::files::write_script;
 use serde_json::{Value, json};
-use std::fs::Permissions;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 /// Flags of every Chromium. Only names of this machine resolve, so the browser's own services reach
@@ -170,9 +169,7 @@ impl Engine {
 /// Writes the script that starts the headless shell.
 fn start_of_headless_shell(profile: &Profile) -> PathBuf {
     let script = profile.folder("headless-shell");
-    std::fs::write(&script, START_HEADLESS_SHELL).expect("the profile's folder takes files");
-    let executable = Permissions::from_mode(0o755);
-    std::fs::set_permissions(&script, executable).expect("our own file");
+    write_script(&script, START_HEADLESS_SHELL);
     script
 }
 
