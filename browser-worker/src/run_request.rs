@@ -2,8 +2,8 @@
 //!
 //! Request: [`RunRequest`] as JSON, bridge, guest, input pieces, common file or null, and for a
 //! job with files their list and chunks. Report: [`Report`] as JSON, output, end of stderr, the
-//! sandbox's memory, lost files as JSON. Bytes stay outside the JSON, so that they can be
-//! transferred.
+//! sandbox's memory, lost files as JSON, [`Trap`] as JSON. Bytes stay outside the JSON, so that
+//! they can be transferred.
 
 use js_sys::{Array, Uint8Array};
 use serde::{Deserialize, Serialize};
@@ -14,6 +14,10 @@ use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;
+
+/// Names of the globals that the trial of a job also exports from its module.
+pub const STACK_BUDGET: &str = "manyhands_trial_stack_budget";
+pub const STACK_POINTER: &str = "manyhands_trial_stack_pointer";
 
 /// Settings of one run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +52,19 @@ pub enum Report {
     },
     /// The guest could not run to its end. The sandbox must not be used again.
     Unable(UnableReason),
+}
+
+/// What the browser says about a trap. It differs between browsers, and is never part of a vote.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trap {
+    /// `message` of the engine's error.
+    pub message: String,
+    /// `stack` of the engine's error.
+    pub stack: String,
+    /// Value of [`STACK_BUDGET`], words.
+    pub stack_budget: i64,
+    /// Values of [`STACK_POINTER`] before and after the run, if it is a number.
+    pub stack_pointer: Option<(i64, i64)>,
 }
 
 /// A request with its module and data.
@@ -95,6 +112,8 @@ pub struct FullReport {
     pub lost_files: LostFiles,
     /// The sandbox's own memory, pages of 64 KiB. Written files enlarge it, and it never shrinks.
     pub sandbox_pages: u32,
+    /// Only if the guest has trapped, and exports [`STACK_BUDGET`].
+    pub trap: Option<Box<Trap>>,
 }
 
 impl FullRequest {
@@ -147,6 +166,7 @@ impl FullReport {
             &self.sandbox_pages.to_string().into(),
             &serde_json::to_string(&self.lost_files).ok()?.into(),
         );
+        message.push(&serde_json::to_string(&self.trap).ok()?.into());
         Some((message, Array::of1(&self.output.buffer())))
     }
 
@@ -158,6 +178,7 @@ impl FullReport {
             stderr_tail: parts.get(2).dyn_into::<Uint8Array>().ok()?.to_vec(),
             sandbox_pages: parts.get(3).as_string()?.parse().ok()?,
             lost_files: serde_json::from_str(&parts.get(4).as_string()?).ok()?,
+            trap: serde_json::from_str(&parts.get(5).as_string()?).ok()?,
         })
     }
 }

@@ -6,6 +6,7 @@
 
 mod blob_reader;
 mod run;
+mod trap;
 
 use crate::run_request::{FullReport, FullRequest, Report};
 use js_sys::{Object, Reflect, Uint8Array, WebAssembly};
@@ -71,6 +72,7 @@ fn unable(reason: UnableReason) -> FullReport {
         stderr_tail: Vec::new(),
         lost_files: LostFiles::default(),
         sandbox_pages: 0,
+        trap: None,
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod api;
 mod chunks;
+mod crash;
 mod draft;
 mod duplicate;
 mod file_list;

@@ -1,6 +1,7 @@
 //! Runs one guest, from its request to its report.
 
 use super::blob_reader::job_files;
+use super::trap::TrapWatch;
 use super::{Counter, GuestView, HOST_STATE, HostState, INSIDE, unable};
 use crate::clock;
 use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
@@ -60,6 +61,7 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         fuel,
         flag,
     } = parts;
+    let watch = TrapWatch::of(&instance.exports());
     INSIDE.set(false);
     HOST_STATE.set(Some(HostState {
         wasi,
@@ -82,7 +84,7 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         guest_us,
         memory_pages: world.memory.pages(),
     };
-    let halt = match world.end.unwrap_or_else(|| halt_of(result)) {
+    let halt = match world.end.unwrap_or_else(|| halt_of(result.as_ref().err())) {
         Ok(halt) => halt,
         Err(reason) => return unable(reason),
     };
@@ -96,7 +98,13 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
     let written = world.wasi.finish();
     let halt = halt.with_output(&written);
     match outcome_of(halt, counters, request.fuel, &written.stdout) {
-        Ok(outcome) => finished(outcome, written, cost),
+        Ok(outcome) => {
+            let error = result.err().filter(|_| outcome.status == Status::Trap);
+            FullReport {
+                trap: watch.and_then(|watch| watch.trap(&error?)).map(Box::new),
+                ..finished(outcome, written, cost)
+            }
+        }
         Err(_) => unable(UnableReason::HostMemory),
     }
 }
@@ -168,11 +176,11 @@ fn not_instantiated(error: &JsValue, wasi: Wasi) -> FullReport {
 
 /// How `_start` ended. Only the type of an error is used, never its text. An error that is not a
 /// `RuntimeError`, such as an exhausted engine stack, gives no outcome.
-fn halt_of(result: Result<JsValue, JsValue>) -> Result<Halt, UnableReason> {
-    match result {
-        Ok(_) => Ok(Halt::Returned),
-        Err(error) if error.is_instance_of::<WebAssembly::RuntimeError>() => Ok(Halt::Trapped),
-        Err(_) => Err(UnableReason::Engine),
+fn halt_of(thrown: Option<&JsValue>) -> Result<Halt, UnableReason> {
+    match thrown {
+        None => Ok(Halt::Returned),
+        Some(error) if error.is_instance_of::<WebAssembly::RuntimeError>() => Ok(Halt::Trapped),
+        Some(_) => Err(UnableReason::Engine),
     }
 }
 
@@ -189,5 +197,6 @@ fn finished(outcome: Outcome, written: Written, cost: Cost) -> FullReport {
         stderr_tail: written.stderr_tail,
         lost_files: written.lost_files,
         sandbox_pages: GuestView::new(wasm_bindgen::memory().unchecked_into()).pages(),
+        trap: None,
     }
 }

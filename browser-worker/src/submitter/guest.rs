@@ -3,7 +3,7 @@
 use super::stop::Stop;
 use super::task_files::TaskFiles;
 use crate::program::{Program, ProgramError};
-use crate::run_request::{FullReport, FullRequest, Report, RequestFiles, RunRequest};
+use crate::run_request::{FullReport, FullRequest, Report, RequestFiles, RunRequest, Trap};
 use crate::sandbox_worker::{FromSandbox, SandboxCode, SandboxCodeError, SandboxWorker};
 use gloo_timers::callback::Timeout;
 use js_sys::{Function, Promise, Uint8Array};
@@ -61,6 +61,7 @@ pub(super) struct Run {
     pub(super) output: Uint8Array,
     pub(super) stderr: String,
     pub(super) lost_files: LostFiles,
+    pub(super) trap: Option<Trap>,
 }
 
 impl Runner {
@@ -204,6 +205,7 @@ fn finished(report: FullReport) -> Result<Run, PageError> {
             memory_pages,
             output: report.output,
             lost_files: report.lost_files,
+            trap: report.trap.map(|trap| *trap),
             stderr: String::from_utf8_lossy(&report.stderr_tail).into_owned(),
         }),
         Report::Unable(UnableReason::Fetch) => Err(PageError::new(

@@ -2,6 +2,7 @@
 //! published with the job.
 
 use super::api::Api;
+use super::crash::with_stack_exports;
 use super::guest::made_ready;
 use crate::program::Program;
 use crate::sandbox_worker::SandboxCode;
@@ -22,6 +23,7 @@ use shared::program::notes::Notes;
 use shared::program::notes::PictureNotes;
 use shared::program::picture::PictureShape;
 use shared::submitter::job_files::{Unsupported, check_server};
+use std::borrow::Cow;
 use std::cell::OnceCell;
 use submitter::publication::{publish, publish_for_files};
 
@@ -34,6 +36,7 @@ pub(super) struct ChosenProgram {
     pub(super) manifest: Manifest,
     pub(super) manifest_sha256: Digest,
     pub(super) module_sha256: Digest,
+    original_sha256: Digest,
     module_bytes: u64,
     name: String,
     /// The publisher's notes. They only help to fill in the form, so their signature is not
@@ -56,6 +59,7 @@ impl ChosenProgram {
             manifest,
             manifest_sha256: Digest::of(&view.manifest),
             module_sha256: view.module_sha256,
+            original_sha256: view.original_sha256,
             module_bytes: view.module_bytes,
             name: format!("{}@{}", view.name, view.version),
             notes: {
@@ -84,6 +88,7 @@ impl ChosenProgram {
             manifest: program.manifest.clone(),
             manifest_sha256: Digest::of(&program.manifest_bytes),
             module_sha256: Digest::of(&program.module),
+            original_sha256: Digest::of(&program.original),
             module_bytes: program.module.len() as u64,
             name: file.name.clone(),
             notes: Notes::default(),
@@ -99,11 +104,23 @@ impl ChosenProgram {
         if let Some(compiled) = self.compiled.get() {
             return Ok(compiled.clone());
         }
-        let compiled = match &self.upload {
-            Some(program) => made_ready(&program.module).await?,
-            None => made_ready(&api.module_of(self.module_sha256).await?).await?,
+        // The checker says what is wrong with a module that cannot get the exports.
+        let for_trial = |bytes: &[u8]| with_stack_exports(bytes).unwrap_or_else(|| bytes.to_vec());
+        let module = match &self.upload {
+            Some(program) => for_trial(&program.module),
+            None => for_trial(&api.module_of(self.module_sha256).await?),
         };
+        let compiled = made_ready(&module).await?;
         Ok(self.compiled.get_or_init(|| compiled).clone())
+    }
+
+    /// The module as it was built, which has the names of its functions. `None` if the server does
+    /// not give it.
+    pub(super) async fn original(&self, api: &Api) -> Option<Cow<'_, [u8]>> {
+        Some(match &self.upload {
+            Some(program) => Cow::Borrowed(program.original.as_slice()),
+            None => Cow::Owned(api.module_of(self.original_sha256).await.ok()?.to_vec()),
+        })
     }
 
     /// Fails unless it can run in a job with files on this server.
@@ -150,7 +167,7 @@ impl ChosenProgram {
                 let imports = program.facts.imports.iter();
                 imports.map(|import| import.name().to_owned()).collect()
             },
-            original_sha256: Digest::of(&program.original),
+            original_sha256: self.original_sha256,
             original_bytes: program.original.len() as u64,
             changes: program.changes,
             caveats: Caveat::all(program),

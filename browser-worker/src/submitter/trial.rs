@@ -1,10 +1,12 @@
 //! Tries a draft in this browser: the sandbox for [`Trial`], and the report for the page.
 
 use super::api::Api;
+use super::crash::describe;
 use super::guest::Runner;
 use super::prepare::Prepared;
 use super::stop::Stop;
 use crate::clock;
+use crate::run_request::Trap;
 use js_sys::Uint8Array;
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, UnixMs};
@@ -13,9 +15,11 @@ use shared::job::{Limits, ReuseMode, seed_for_input};
 use shared::page::submit::{PageError, TryReport};
 use shared::program::manifest::Reduce;
 use shared::submitter::lost_files::LostByStage;
+use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
 use submitter::input::TaskInput;
 use submitter::trial::{Run, Sandbox, Trial};
+use wasm_bindgen::JsValue;
 
 /// What messages call data that is no file.
 pub(super) const DATA: &str = "your data";
@@ -31,6 +35,7 @@ pub(super) struct WorkerSandbox<'a> {
     first_run_ms: OnceCell<u64>,
     most_memory_pages: Cell<u32>,
     lost_files: RefCell<LostByStage>,
+    last_trap: RefCell<Option<Trap>>,
 }
 
 pub(super) async fn trial_of<'a>(
@@ -45,6 +50,7 @@ pub(super) async fn trial_of<'a>(
         first_run_ms: OnceCell::new(),
         most_memory_pages: Cell::new(0),
         lost_files: RefCell::default(),
+        last_trap: RefCell::default(),
     };
     Ok(Trial {
         sandbox,
@@ -56,12 +62,12 @@ pub(super) async fn trial_of<'a>(
 }
 
 /// Checks the user's own function, or runs the first task of a program. Also returns the output of
-/// the last run.
+/// the last run as bytes, or a text that [describes](describe) its crash.
 pub(super) async fn try_draft(
     api: &Api,
     prepared: &Prepared,
     stop: Stop,
-) -> Result<(TryReport, Uint8Array), PageError> {
+) -> Result<(TryReport, JsValue), PageError> {
     let trial = trial_of(api, prepared, stop).await?;
     let (program, began) = (&prepared.program.manifest.name, clock::now());
     let mut found = match prepared.draft.own_function() {
@@ -91,7 +97,22 @@ pub(super) async fn try_draft(
         lost_files: sandbox.lost_files.into_inner(),
         function: found.function,
     };
-    Ok((report, last.output.as_slice().into()))
+    let attached = match sandbox.last_trap.into_inner() {
+        Some(trap) if report.outcome.status == Status::Trap => {
+            describe_crash(api, prepared, trap).await.into()
+        }
+        _ => Uint8Array::from(last.output.as_slice()).into(),
+    };
+    Ok((report, attached))
+}
+
+async fn describe_crash(api: &Api, prepared: &Prepared, mut trap: Trap) -> String {
+    // With the user's own function, the calls are those of its interpreter.
+    if prepared.draft.own_function().is_some() {
+        trap.stack.clear();
+        return describe(&trap, None);
+    }
+    describe(&trap, prepared.program.original(api).await.as_deref())
 }
 
 /// The messages of a run. Those of a task name the user's file and line.
@@ -138,6 +159,7 @@ impl Sandbox for WorkerSandbox<'_> {
         self.first_run_ms.get_or_init(|| ms_since(began));
         self.most_memory_pages
             .update(|most| most.max(run.memory_pages));
+        self.last_trap.replace(run.trap);
         let is_success = self.prepared.program.success_codes().accept(&run.outcome);
         // A run that has failed could not remove its temporary files.
         if is_success {

@@ -2,6 +2,7 @@
 //! and the same from a shell.
 
 use shared::api::jobs::JobView;
+use shared::guest::custom_sections::with_manifest;
 use shared::ids::{JobNonce, SubmitterKey};
 use shared::job::{Job, SignedJob};
 use std::path::Path;
@@ -10,6 +11,46 @@ use tests::cluster::Cluster;
 use tests::command_line::manyhands;
 use tests::guests::Guest;
 use tests::programs::everything;
+
+/// Crashes in the way that the first digit of its input chooses. It leaves its memory with
+/// `memory.fill`, because a store outside of it crashes the tab of Debian's headless shell.
+const CRASHING: &str = r#"(module
+    (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+    (memory (export "memory") 1)
+    (global $sp (mut i32) (i32.const 8192))
+    (func $<b>divide</b> (i32.store (i32.const 0) (i32.div_u (i32.const 1) (i32.load (i32.const 32)))))
+    (func $recurse (call $recurse))
+    (func $large_frame
+        (global.set $sp (i32.sub (global.get $sp) (i32.const 9000)))
+        (memory.fill (global.get $sp) (i32.const 0) (i32.const 9000)))
+    (func $main (export "_start") (local $digit i32)
+        (i64.store (i32.const 0) (i64.const 0x100000010))
+        (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 8)))
+        (local.set $digit (i32.sub (i32.load8_u (i32.const 16)) (i32.const 48)))
+        (if (i32.eq (local.get $digit) (i32.const 1)) (then (call $<b>divide</b>)))
+        (if (i32.eq (local.get $digit) (i32.const 2)) (then (call $recurse)))
+        (call $large_frame)))"#;
+
+/// Tries [`CRASHING`] on the submit page.
+fn assert_crashes_are_explained(cluster: &Cluster, browser: &Browser) {
+    let module = wat::parse_str(CRASHING).expect("the test's own module is valid");
+    let module = with_manifest(module, Guest::Text.manifest().as_bytes());
+    browser.upload("#module", &cluster.user.file("crashing.wasm", module));
+    browser.press("Numbers");
+    browser.fill("#range-end", "9");
+    browser.fill("#range-chunk", "3");
+    for (digit, cause, function) in [
+        ("1", "Division by zero", "<b>divide</b>"),
+        ("2", "Stack exhausted: calls are nested", "recurse"),
+        ("3", "Stack exhausted: local variables", "large_frame"),
+    ] {
+        browser.fill("#range-start", digit);
+        browser.click("#try-first");
+        browser.until_text("#crash", cause);
+        assert_eq!(browser.text("#crash code").as_deref(), Some(function));
+    }
+    browser.until_text("#crash dd:last-child", "main");
+}
 
 /// The newest job of the key in a file, without what differs from signing to signing.
 fn newest_job(cluster: &Cluster, key: &Path) -> (Job, String) {
@@ -96,7 +137,9 @@ fn an_uploaded_program_is_tried_here_kept_over_a_reload_and_its_line_posts_the_s
     let browser = Browser::start();
     browser.open(&format!("{}/jobs/new", cluster.url()));
     browser.opens_all_details();
+    assert_crashes_are_explained(&cluster, &browser);
     browser.upload("#module", &module);
+    browser.until_text(".facts-card", "copying.wasm");
     browser.press("Numbers");
     for (field, value) in [
         ("#range-start", "-3"),

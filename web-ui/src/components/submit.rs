@@ -4,6 +4,7 @@ pub(crate) mod advanced;
 pub(crate) mod approval;
 mod args;
 mod convert;
+mod crash;
 pub(crate) mod files;
 mod function;
 mod function_trial;

@@ -77,6 +77,9 @@ fn use_worker(form: &UseReducerHandle<Form>) {
                 _ => String::new(),
             };
             dispatcher.dispatch(Change::Message(Box::new(message.clone()), output));
+            if let (FromSubmitter::Tried(_), Some(described)) = (message, attached.as_string()) {
+                dispatcher.dispatch(Change::Crash(described));
+            }
         });
         submitter.send(&ToSubmitter::LoadDraft);
         submitter.send(&ToSubmitter::Programs);

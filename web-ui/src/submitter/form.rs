@@ -62,6 +62,8 @@ pub(crate) struct Form {
     pub(crate) is_trying: bool,
     /// Report of that run, and the start of its output.
     pub(crate) tried: Option<(TryReport, String)>,
+    /// The worker's description of a crash in that run. Empty without one.
+    pub(crate) crash: String,
     /// Why that run failed.
     pub(crate) try_error: Option<PageError>,
     /// Progress of the submission: bytes done, and all bytes.
@@ -109,6 +111,8 @@ pub(crate) enum Change {
     AbleVolunteers(u32),
     /// A message of the worker, and the start of an output if one came with it.
     Message(Box<FromSubmitter>, String),
+    /// The description of a crash, which came with the report of a trial.
+    Crash(String),
 }
 
 impl Reducible for Form {
@@ -158,6 +162,7 @@ impl Reducible for Form {
             Change::Status(status) => form.status = Some(status),
             Change::AbleVolunteers(count) => form.able_volunteers = Some(count),
             Change::Message(message, output) => form.apply_message(*message, output),
+            Change::Crash(described) => form.crash = described,
         }
         Rc::new(form)
     }
@@ -419,6 +424,7 @@ impl Form {
             FromSubmitter::Tried(report) => {
                 self.is_trying = false;
                 self.tried = Some((*report, output));
+                self.crash.clear();
             }
             FromSubmitter::Submitting {
                 done_bytes,

@@ -333,9 +333,9 @@ impl JobForm {
             Either::Right(_) => return stop.check(),
         };
         let api = self.account.api().await?;
-        let (report, output) = try_draft(&api, &prepared, stop).await?;
+        let (report, attached) = try_draft(&api, &prepared, stop).await?;
         self.port
-            .post_with(&FromSubmitter::Tried(Box::new(report)), &output);
+            .post_with(&FromSubmitter::Tried(Box::new(report)), &attached);
         Ok(())
     }
 

@@ -1,6 +1,7 @@
 //! Trial run in this browser before the job is posted, and what came of it.
 
 use super::PartProps;
+use super::crash::crash;
 use super::function::EDITOR;
 use super::function_trial::{has_reduce_failed, hints, mapped};
 use super::program_messages::for_page;
@@ -86,6 +87,7 @@ pub(super) fn TryResult(props: &PartProps) -> Html {
                         { " " }{ texts.say_with("submit-try-why", [("why", outcome_words(&texts, &report.outcome).into())]) }
                     }
                 </p>
+                { crash(&texts, &form.crash) }
                 { error_line(&texts, form) }
                 { lost_files(&texts, report) }
                 { stderr }
