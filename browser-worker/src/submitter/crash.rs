@@ -42,15 +42,17 @@ const CAUSES: [(&str, &[&str]); 5] = [
     ("bounds", &["out of bounds"]),
 ];
 
-/// Beginnings of the names of C and C++ functions that only carry out an abort.
-const LIBRARY_PREFIXES: [&str; 4] = [
+/// Beginnings of the names of functions that only carry out an abort.
+const LIBRARY_PREFIXES: [&str; 8] = [
     "_",
     "abort_message",
     "demangling_terminate_handler",
     "std::",
+    "core::",
+    "alloc::",
+    "panic_abort::",
+    "rust_",
 ];
-/// The same for Rust: parts of mangled names, in which each word follows its length.
-const RUST_LIBRARIES: [&str; 5] = ["4core", "3std", "5alloc", "__rustc", "11panic_abort"];
 
 /// Describes a trap for the page. The first line is the key of its cause, or empty if that is
 /// unknown. Each further line is an active function, beginning with the one to look at first.
@@ -118,6 +120,8 @@ fn name(functions: &Functions<'_>, index: u32) -> String {
         // clang renames `main` after its parameters.
         Some("__main_argc_argv" | "__main_void" | "__original_main") => "main".to_owned(),
         Some(name) => {
+            // Other names than those of Rust stay as they are. `#` leaves out the hash.
+            let name = format!("{:#}", rustc_demangle::demangle(name));
             let mut shown: String = name.chars().take(MAX_NAME_CHARS).collect();
             if shown.len() < name.len() {
                 shown.push('…');
@@ -128,8 +132,6 @@ fn name(functions: &Functions<'_>, index: u32) -> String {
 }
 
 fn is_library(name: &str) -> bool {
-    if name.starts_with("_ZN") || name.starts_with("_R") {
-        return RUST_LIBRARIES.iter().any(|part| name.contains(part));
-    }
+    let name = name.trim_start_matches('<');
     name == "abort" || LIBRARY_PREFIXES.iter().any(|start| name.starts_with(start))
 }

@@ -73,7 +73,8 @@ impl Engine {
             .collect()
     }
 
-    /// The browser that runs guests in the same way and starts with the least work.
+    /// The browser of the same engine that starts with the least work. Unlike Chromium, Debian's
+    /// headless shell loses its tab when a guest stores a value out of bounds.
     #[must_use]
     pub const fn lightest(self) -> Self {
         match self {

@@ -90,7 +90,7 @@ fn an_abort_is_placed_in_the_program_and_not_in_its_libraries() {
     ]);
     for (calls, expected) in [
         (&[0, 1, 4, 4, 5][..], "abort\ntwo\u{fffd}lines\nmain"),
-        (&[0, 2, 3], "abort\n_ZN4tool4pick17h0123456789abcdefE"),
+        (&[0, 2, 3], "abort\ntool::pick"),
         (&[0], "abort\nabort"),
         (&[6], "missing\nundefined_weak:run"),
         (&[7], "exception"),
