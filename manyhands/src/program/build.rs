@@ -13,7 +13,6 @@ use crate::failure::{unreadable, usage};
 use crate::module_file::read_module;
 use crate::print;
 use anyhow::{Context as _, Result};
-use c_runtime::Runtime;
 use clap::Args;
 use std::path::{Path, PathBuf};
 use zig::Zig;
@@ -56,10 +55,10 @@ pub(crate) struct BuildArgs {
     data: DataArgs,
 }
 
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug)]
 enum Source {
+    /// C or C++.
     C,
-    Cpp,
     /// With the path of its `Cargo.toml`.
     Cargo(PathBuf),
 }
@@ -71,8 +70,7 @@ impl Source {
         match path.extension().and_then(|ending| ending.to_str()) {
             _ if manifest.is_file() => Ok(Self::Cargo(manifest)),
             _ if path.ends_with("Cargo.toml") => Ok(Self::Cargo(path.to_owned())),
-            Some("c") => Ok(Self::C),
-            Some("C" | "cc" | "cpp" | "cxx") => Ok(Self::Cpp),
+            Some("c" | "C" | "cc" | "cpp" | "cxx") => Ok(Self::C),
             _ => Err(usage(format!(
                 "{} is not a C file (.c), a C++ file (.cc, .cpp, .cxx) or a Cargo project",
                 path.display()
@@ -104,7 +102,7 @@ impl BuildArgs {
                     "give --from with the program that the command builds",
                 ));
             }
-            (None, _) => self.compile_files(path, console)?,
+            (None, _) => self.compile_files(console)?,
         };
         std::fs::write(path, &module).with_context(|| format!("cannot write {output}"))?;
         read_module(path, None)?;
@@ -134,8 +132,8 @@ impl BuildArgs {
         build_system::run(command, zig, &std::path::absolute(self.data.directory()?)?)
     }
 
-    /// Returns the module. The compiler for C and C++ first writes it to `output`.
-    fn compile_files(&self, output: &Path, console: &Console) -> Result<Vec<u8>> {
+    /// Returns the module.
+    fn compile_files(&self, console: &Console) -> Result<Vec<u8>> {
         let sources = self.files.iter().map(|file| Source::of(file));
         match sources.collect::<Result<Vec<_>>>()?.as_slice() {
             [Source::Cargo(manifest)] => {
@@ -145,13 +143,10 @@ impl BuildArgs {
             sources if sources.iter().any(|one| matches!(one, Source::Cargo(_))) => {
                 Err(usage("give a Cargo project without other files"))
             }
-            sources => {
-                let runtime = Runtime::unpack(Zig::find()?, &self.data.directory()?)?;
+            _ => {
+                let (zig, data) = (Zig::find()?, self.data.directory()?);
                 console.say(COMPILING);
-                let has_cpp = sources.contains(&Source::Cpp);
-                runtime.build(&self.files, has_cpp, &self.flags, output)?;
-                let linked = std::fs::read(output)?;
-                Ok(debug_info::remove(&linked).unwrap_or(linked))
+                toolchain::build_files(&self.files, &self.flags, zig, &data, console)
             }
         }
     }

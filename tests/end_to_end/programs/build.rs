@@ -43,7 +43,8 @@ fn c_gets_an_allocator_threads_setjmp_zlib_and_sse() {
 fn c_that_relies_on_glibc_and_openmp_prints_what_the_build_of_gcc_does() {
     let user = CommandLine::default();
     user.file("tool.c", include_str!("build/glibc.c"));
-    with_tools(&user, "program build tool.c -o tool.wasm -- -fopenmp -w").unwrap();
+    let line = "program build tool.c -o tool.wasm -- -fopenmp -w -ffast-math -lwasi-emulated-mman";
+    with_tools(&user, line).unwrap();
     user.file("input.txt", "input\n");
     let line = "program run tool.wasm --input input.txt --files tool.c";
     let printed = with_tools(&user, line).unwrap();

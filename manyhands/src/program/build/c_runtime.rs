@@ -110,15 +110,6 @@ const SSE: [(&str, &str, &str); 6] = [
     ("-msse4.1", "-D__SSE4_1__", "smmintrin.h"),
     ("-msse4.2", "-D__SSE4_2__", "nmmintrin.h"),
 ];
-/// Flags that ask for what the runtime always has.
-const BUILT_IN: [&str; 6] = [
-    "-lgomp",
-    "-lomp",
-    "-lpthread",
-    "-lstdc++",
-    "-lz",
-    "-pthread",
-];
 
 #[derive(Debug)]
 pub(crate) struct Runtime {
@@ -155,22 +146,6 @@ impl Runtime {
     /// Lets other builds go on. Call it after [`Self::libraries`].
     pub(crate) fn unlock(&self) -> Result<()> {
         Ok(self.lock.unlock()?)
-    }
-
-    /// Compiles and links the user's files.
-    pub(super) fn build(
-        self,
-        files: &[PathBuf],
-        has_cpp: bool,
-        flags: &[String],
-        output: &Path,
-    ) -> Result<()> {
-        let libraries = self.libraries(has_cpp)?;
-        self.unlock()?;
-        let mut compiler = self.compiler_for_tool(flags.iter().map(String::as_str), has_cpp);
-        // With `./` no name is taken for a flag.
-        compiler.args(files.iter().map(|file| Path::new(".").join(file)));
-        zig::run(compiler.args(libraries).arg("-o").arg(output))
     }
 
     /// The compiler for the user's sources. `flags` are those of an ordinary build.
@@ -302,7 +277,7 @@ fn objects(
             source,
         }
     });
-    zig::compile_all(compilations.collect(), || ())
+    zig::compile_all(compilations.collect())
 }
 
 /// Makes a folder, and waits until no other build works in it.
@@ -342,7 +317,8 @@ fn translate(flag: &str) -> Vec<&str> {
             .collect(),
         // zig would look for LLVM's library. Our `openmp.c` takes its place.
         None if flag == "-fopenmp" || flag.starts_with("-fopenmp=") => vec!["-Xclang", "-fopenmp"],
-        None if BUILT_IN.contains(&flag) => Vec::new(),
+        // The runtime always has threads.
+        None if flag == "-pthread" => Vec::new(),
         None => vec![flag],
     }
 }

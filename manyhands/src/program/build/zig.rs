@@ -85,23 +85,28 @@ impl Compilation {
     }
 }
 
-/// Makes the objects that are missing, on all cores, and returns all.
-pub(crate) fn compile_all(
-    compilations: Vec<Compilation>,
-    on_done: impl Fn() + Sync,
-) -> Result<Vec<PathBuf>> {
+/// Makes the objects that are missing, and returns all.
+pub(crate) fn compile_all(compilations: Vec<Compilation>) -> Result<Vec<PathBuf>> {
     let objects = compilations.iter().map(|one| one.object.clone()).collect();
-    let waiting = Mutex::new(compilations.into_iter());
+    on_all_cores(compilations, Compilation::run)?;
+    Ok(objects)
+}
+
+/// Calls `step` for each item, with one thread for each core.
+pub(crate) fn on_all_cores<T: Send>(
+    items: Vec<T>,
+    step: impl Fn(T) -> Result<()> + Sync,
+) -> Result<()> {
+    let waiting = Mutex::new(items.into_iter());
     let next = || waiting.lock().ok()?.next();
-    let work = || std::iter::from_fn(next).try_for_each(|one| one.run().map(|()| on_done()));
+    let work = || std::iter::from_fn(next).try_for_each(&step);
     let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
     std::thread::scope(|scope| {
         let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
         threads
             .into_iter()
             .try_for_each(|thread| thread.join().ok().context("a thread has panicked")?)
-    })?;
-    Ok(objects)
+    })
 }
 
 /// zig writes bytes outside ASCII as `\xHH` (`stringEscape` in lib/std/zig.zig).

@@ -37,6 +37,15 @@ static void conversions(void) {
     errno = 0;
     strtod("NA", NULL);
     printf("converted: %d %d %d %d\n", errno, tolower(end), toupper(end), atoi(large));
+    volatile float negative = -5;
+    volatile double billions = 4e9;
+    printf("unsigned: %u %u", (unsigned char)negative, (unsigned)negative);
+    printf(" %u\n", (unsigned)billions);
+    unsigned leaf = 1, b, c = 0, d;
+    __asm__("cpuid" : "+a"(leaf), "=b"(b), "+c"(c), "=d"(d));
+    volatile double zero = 0;
+    double undefined = zero / zero;
+    printf("SSE2: %u, not a number: %d\n", d >> 26 & 1, undefined != undefined);
     printf("floats:");
     for (volatile float x = 0.37f; x < 9; x += 0.71f) printf(" %a %a", expf(x), logf(x));
     puts("");

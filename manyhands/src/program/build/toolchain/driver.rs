@@ -1,16 +1,18 @@
-//! Stands in for gcc: compiles and links with zig and our runtime, and never uses a header or a
-//! library of this machine, so that the checks of a build get true answers.
+//! Stands in for gcc, both for a list of files and in a tool's own build: compiles and links with
+//! zig and our runtime, and never uses a library of this machine.
 
 use super::gcc_flags::{Call, Input, Product};
 use super::{cpuid, launcher, negative_floats};
 use crate::failure::unreadable;
 use crate::program::build::c_runtime::Runtime;
 use crate::program::build::debug_info::{self, MODULE_START};
+use crate::program::build::zig::{self, Zig};
 use anyhow::{Context as _, Result, bail};
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
 use tempfile::TempDir;
 
 /// Variable with the name of a file, to which each missing library or header adds a line. Build
@@ -21,10 +23,14 @@ pub(crate) const BUILT_IN_LIBRARIES: [&str; 16] = [
     "atomic", "c", "c++", "c++abi", "c++fs", "dl", "gcc", "gcc_s", "gomp", "m", "omp", "pthread",
     "rt", "stdc++", "stdc++fs", "z",
 ];
+/// Further values of `-l` that zig takes for parts of its C library. A list of files may name them,
+/// but a build would conclude that it has these libraries.
+const LIBRARIES_OF_ZIG: &str = "crypt resolv setjmp unwind util wasi-emulated-getpid \
+    wasi-emulated-mman wasi-emulated-process-clocks wasi-emulated-signal xnet";
 pub(crate) const HOW_TO_BUILD_A_LIBRARY: &str = "A module cannot use the libraries of this \
     machine. Build and install the library first, in the folder with its sources, for example with \
     manyhands program build --run './configure && make install'";
-/// Folders with the headers of this machine's C library.
+/// Folders with the headers of this machine's C library. A user may name them for other headers.
 const NATIVE_HEADERS: [&str; 2] = ["/usr/include", "/usr/local/include"];
 /// clang refuses code about which gcc 12 only warns. Our own headers use `#include_next`, which
 /// `-pedantic` reports.
@@ -35,15 +41,44 @@ const ARCHIVE_START: &[u8] = b"!<arch>\n";
 /// Such an archive has only the paths of its members.
 const THIN_ARCHIVE_START: &[u8] = b"!<thin>\n";
 
+/// Who calls the compiler.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Caller {
+    /// With a list of files, and flags that are meant for a module.
+    User,
+    /// A tool's own build, with flags that are meant for this machine.
+    Build,
+    /// A build that only wants to find out what compiles and links.
+    Check,
+}
+
 pub(super) struct Driver {
-    pub(super) runtime: Runtime,
+    runtime: Runtime,
     /// Where libraries are installed.
-    pub(super) prefix: PathBuf,
-    pub(super) scratch: TempDir,
+    prefix: PathBuf,
+    caller: Caller,
+    scratch: TempDir,
 }
 
 impl Driver {
-    /// Returns whether the call has succeeded. If not, the compiler has said why.
+    pub(super) fn new(zig: Zig, data: &Path, caller: Caller) -> Result<Self> {
+        Ok(Self {
+            runtime: Runtime::unpack(zig, data)?,
+            prefix: super::prefix(data),
+            caller,
+            scratch: tempfile::tempdir()?,
+        })
+    }
+
+    /// The module that a call makes. `None` if the compiler has failed, and has said why.
+    pub(super) fn module(&self, call: &Call) -> Result<Option<Vec<u8>>> {
+        let libraries = self.runtime.libraries(call.has_cpp)?;
+        self.runtime.unlock()?;
+        self.link(call, &libraries)
+    }
+
+    /// Writes what gcc would, and returns whether the call has succeeded. If not, the compiler has
+    /// said why.
     pub(super) fn run(&self, call: &Call) -> Result<bool> {
         let is_linked = call.product <= Product::SharedLibrary && !call.inputs.is_empty();
         let libraries = if is_linked {
@@ -62,7 +97,14 @@ impl Driver {
             }
             // Questions such as `--version`.
             _ if call.inputs.is_empty() => return run_noting_headers(&mut self.compiler(call)),
-            Product::Program => return self.link(call, output.unwrap_or("a.out"), &libraries),
+            Product::Program => {
+                let Some(module) = self.link(call, &libraries)? else {
+                    return Ok(false);
+                };
+                let (path, program) = (output.unwrap_or("a.out"), launcher::wrap(&module)?);
+                let written = launcher::write_executable(Path::new(path), &program);
+                written.with_context(|| format!("cannot write {path}"))?;
+            }
             Product::SharedLibrary => return self.archive(call, output.unwrap_or("a.out")),
             Product::Objects => return self.compile_each(call, "-c", output.map(Path::new)),
             Product::Assembly => return self.compile_each(call, "-S", output.map(Path::new)),
@@ -82,10 +124,8 @@ impl Driver {
         let own = self.runtime.folder().join("include");
         let folders = call.header_folders.iter().filter(|(_, folder)| {
             let folder = Path::new(folder);
-            folder != own
-                && !NATIVE_HEADERS
-                    .iter()
-                    .any(|native| folder == Path::new(native))
+            let is_native = NATIVE_HEADERS.map(Path::new).contains(&folder);
+            folder != own && (!is_native || self.caller == Caller::User)
         });
         let flags = AS_LENIENT_AS_GCC
             .split(' ')
@@ -93,7 +133,7 @@ impl Driver {
             .chain(call.flags.iter().flatten().map(String::as_str));
         let mut compiler = self.runtime.compiler_for_tool(flags, call.has_cpp);
         compiler.arg("-isystem").arg(self.prefix.join("include"));
-        if call.is_check() {
+        if self.caller == Caller::Check {
             let header = self.runtime.folder().join("checks.h");
             compiler.arg("-include").arg(header);
         }
@@ -121,7 +161,7 @@ impl Driver {
             if let Some(output) = output {
                 compiler.arg("-o").arg(output);
             }
-            has_succeeded &= self.compile(call, &mut compiler)?;
+            has_succeeded &= self.compile(&mut compiler)?;
         }
         Ok(has_succeeded)
     }
@@ -129,7 +169,7 @@ impl Driver {
     /// Compiles a source, and does so again if [`negative_floats`] has to change its code.
     fn compile_object(&self, call: &Call, source: &[&str], object: &Path) -> Result<bool> {
         let mut compiler = self.compiler(call);
-        if !self.compile(call, compiler.arg("-c").args(source).arg("-o").arg(object))? {
+        if !self.compile(compiler.arg("-c").args(source).arg("-o").arg(object))? {
             return Ok(false);
         }
         let path = Path::new(path_of(source));
@@ -150,10 +190,12 @@ impl Driver {
             .flags
             .retain(|flag| !flag.first().is_some_and(is_for_make));
         again.flags.push(vec!["-w".to_owned()]);
-        let code = self.scratch("code.ll");
+        // Other sources are compiled at the same time.
+        let folder = tempfile::tempdir()?;
+        let code = folder.path().join("code.ll");
         let mut compiler = self.compiler(&again);
         compiler.args(["-S", "-emit-llvm", "-Xclang", "-disable-llvm-passes"]);
-        if !self.compile(&again, compiler.args(source).arg("-o").arg(&code))? {
+        if !self.compile(compiler.args(source).arg("-o").arg(&code))? {
             return Ok(false);
         }
         let Some(wrapped) = negative_floats::wrap(&fs::read_to_string(&code)?) else {
@@ -166,20 +208,20 @@ impl Driver {
 
     /// Runs the compiler. If it refuses `cpuid`, it runs again with copies of the files that do
     /// without. A check is not helped, because it would conclude that all assembly works.
-    fn compile(&self, call: &Call, compiler: &mut Command) -> Result<bool> {
+    fn compile(&self, compiler: &mut Command) -> Result<bool> {
         let ran = start(compiler)?;
-        if ran.status.success() || call.is_check() {
+        if ran.status.success() || self.caller == Caller::Check {
             return report(&ran);
         }
         let messages = String::from_utf8_lossy(&ran.stderr);
-        let mut has_copies = false;
+        let (copies, mut has_copies) = (tempfile::tempdir()?, false);
         for (number, path) in cpuid::suspects(&messages).into_iter().enumerate() {
             // Each byte becomes one character, so that any encoding survives.
             let bytes = fs::read(path).unwrap_or_default();
             let source: String = bytes.into_iter().map(char::from).collect();
             if let Some(replaced) = cpuid::replace(&source) {
                 let bytes = replaced.chars().filter_map(|byte| u8::try_from(byte).ok());
-                let copy = self.scratch(&format!("cpuid-{number}"));
+                let copy = copies.path().join(number.to_string());
                 fs::write(&copy, bytes.collect::<Vec<_>>())?;
                 // clang reads the second file in place of the first (`remap_file` in Options.td).
                 compiler.args(["-Xclang", "-remap-file", "-Xclang"]);
@@ -197,13 +239,11 @@ impl Driver {
     /// Compiles the sources and finds the libraries. Returns the objects and archives, with the
     /// linker's flags in their places, or `None` if the compiler has failed.
     fn objects(&self, call: &Call) -> Result<Option<Vec<Input>>> {
-        let mut objects = Vec::new();
+        let (mut objects, mut sources) = (Vec::new(), Vec::new());
         for (number, input) in call.inputs.iter().enumerate() {
             if let Some(source) = source_args(input) {
                 let object = self.scratch(&format!("{number}.o"));
-                if !self.compile_object(call, &source, &object)? {
-                    return Ok(None);
-                }
+                sources.push((source, object.clone()));
                 objects.push(Input::File(object));
             } else if matches!(input, Input::LinkerFlag(_)) {
                 objects.push(input.clone());
@@ -211,15 +251,26 @@ impl Driver {
                 objects.extend(self.binary(call, number, input)?.map(Input::File));
             }
         }
-        Ok(Some(objects))
+        let has_succeeded = AtomicBool::new(true);
+        zig::on_all_cores(sources, |(source, object)| {
+            if !self.compile_object(call, &source, &object)? {
+                has_succeeded.store(false, Ordering::Relaxed);
+            }
+            Ok(())
+        })?;
+        Ok(has_succeeded.into_inner().then_some(objects))
     }
 
-    fn link(&self, call: &Call, output: &str, libraries: &[PathBuf]) -> Result<bool> {
+    /// Returns the module, or `None` if the compiler has failed.
+    fn link(&self, call: &Call, libraries: &[PathBuf]) -> Result<Option<Vec<u8>>> {
         let Some(objects) = self.objects(call)? else {
-            return Ok(false);
+            return Ok(None);
         };
         // zig would compile its libraries again for flags such as -Os and -fomit-frame-pointer.
-        let is_for_code = |flag: &String| flag.starts_with("-f") || flag.starts_with("-O");
+        // A sanitizer needs its library.
+        let is_for_code = |flag: &String| {
+            (flag.starts_with("-f") || flag.starts_with("-O")) && !flag.starts_with("-fsanitize")
+        };
         let flags = call.flags.iter();
         let flags = flags.filter(|flag| !flag.first().is_some_and(is_for_code));
         let flags = flags.flatten().map(String::as_str);
@@ -234,12 +285,10 @@ impl Driver {
         // The module contains the name of this file.
         let linked = self.scratch("tool.wasm");
         if !run_noting_headers(compiler.args(libraries).arg("-o").arg(&linked))? {
-            return Ok(false);
+            return Ok(None);
         }
         let module = debug_info::remove(&fs::read(linked)?).context("zig has made no module")?;
-        let written = launcher::write_executable(Path::new(output), &launcher::wrap(&module)?);
-        written.with_context(|| format!("cannot write {output}"))?;
-        Ok(true)
+        Ok(Some(module))
     }
 
     /// A module cannot load a shared library, so it becomes an archive under the same name. The
@@ -273,7 +322,7 @@ impl Driver {
             Input::File(path) => path.clone(),
             Input::Library(name) => match self.find_library(call, name) {
                 Some(path) => path,
-                None if BUILT_IN_LIBRARIES.contains(&name.as_str()) => return Ok(None),
+                None if self.is_built_in(name) => return Ok(None),
                 None => {
                     note_missing(&format!("-l{name}"));
                     bail!("cannot find the library -l{name}. {HOW_TO_BUILD_A_LIBRARY}");
@@ -296,6 +345,11 @@ impl Driver {
         let copy = self.scratch(&format!("{number}.{ending}"));
         fs::write(&copy, bytes)?;
         Ok(Some(copy))
+    }
+
+    fn is_built_in(&self, library: &str) -> bool {
+        let is_of_zig = LIBRARIES_OF_ZIG.split(' ').any(|name| name == library);
+        BUILT_IN_LIBRARIES.contains(&library) || is_of_zig && self.caller == Caller::User
     }
 
     /// Passes over libraries for this machine, as GNU ld does with those for other processors.

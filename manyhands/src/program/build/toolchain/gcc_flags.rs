@@ -26,12 +26,12 @@ const DROPPED_FOR_LINKER: &str = "--as-needed --no-as-needed --start-group --end
     -x --strip-* -O* -v --enable-new-dtags --disable-new-dtags --build-id* --hash-style=* \
     --sort-common --warn-common --push-state --pop-state --dependency-file=* -rpath=* \
     -rpath-link=* -soname=* --version-script=* --exclude-libs=*";
-/// The same, with a value in the next word.
+/// The same, with a value in the next word. `-z stack-size=…` is kept.
 const DROPPED_FOR_LINKER_WITH_VALUE: &str = "-z -R -h -rpath --rpath -rpath-link -soname --soname \
     --version-script -version-script --exclude-libs";
 /// Flags for the compiler whose value is the next word.
 const WITH_VALUE: &str = "-D -U -MF -MT -MQ -include -imacros -iquote -idirafter -u --param -mllvm \
-    -Xclang -Xpreprocessor";
+    -Xclang -Xpreprocessor -e -target -isysroot --sysroot";
 const CPP_ENDINGS: [&str; 7] = ["C", "c++", "cc", "cp", "cpp", "cxx", "ii"];
 const OTHER_SOURCE_ENDINGS: [&str; 7] = ["c", "h", "hh", "hpp", "i", "s", "S"];
 /// Names of files and folders that only checks use: those of Autoconf (`ac_compile` in `c.m4`), the
@@ -81,6 +81,8 @@ pub(super) struct Call {
     pub(super) library_folders: Vec<PathBuf>,
     /// All other flags, each with its value if that is a word of its own.
     pub(super) flags: Vec<Vec<String>>,
+    /// The flags that are left out, for a message.
+    pub(super) dropped: Vec<String>,
 }
 
 /// Replaces each `@FILE` with the words in that file. CMake and Meson pass long lists this way.
@@ -124,7 +126,7 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
         has_cpp: is_cpp,
         ..Call::default()
     };
-    let (mut language, mut drops_linker_word) = (None, false);
+    let (mut language, mut linker_flag) = (None, None);
     let mut args = args.iter().map(String::as_str);
     while let Some(arg) = args.next() {
         let mut value = |joined: &str| match joined {
@@ -142,10 +144,10 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
         } else if arg == "-r" {
             return Err(usage("objects cannot be joined with -r: use ar"));
         } else if arg == "-Xlinker" {
-            call.add_linker_word(&value("")?, &mut drops_linker_word);
+            call.add_linker_word(&value("")?, &mut linker_flag);
         } else if let Some(words) = arg.strip_prefix("-Wl,") {
             for word in words.split(',') {
-                call.add_linker_word(word, &mut drops_linker_word);
+                call.add_linker_word(word, &mut linker_flag);
             }
         } else if let Some((flag, joined)) = split_flag(arg) {
             let value = value(joined)?;
@@ -154,8 +156,7 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
                 "-l" => call.add_library(value),
                 "-L" => call.library_folders.push(value.into()),
                 "-x" => language = (value != "none").then_some(value),
-                // Hardening, as with the same flag after `-Wl,`.
-                "-z" => {}
+                "-z" => call.add_linker_pair(flag, &value),
                 _ => call.header_folders.push((flag, value)),
             }
         } else if is_in(WITH_VALUE, arg) {
@@ -165,13 +166,12 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
         } else if arg == "-Ofast" {
             // It stands for -O3 with -ffast-math.
             call.flags.push(vec!["-O3".to_owned()]);
-        } else if !is_in(DROPPED, arg) && !is_in(FAST_MATH, arg) {
+            call.dropped.push("-Ofast (replaced by -O3)".to_owned());
+        } else if is_in(DROPPED, arg) || is_in(FAST_MATH, arg) {
+            call.dropped.push(arg.to_owned());
+        } else {
             call.flags.push(vec![arg.to_owned()]);
         }
-    }
-    // CMake would read zig's own libraries from the verbose output, and link them a second time.
-    if !call.inputs.is_empty() && call.product != Product::Text {
-        call.flags.retain(|flag| flag != &["-v"]);
     }
     Ok(call)
 }
@@ -239,17 +239,29 @@ impl Call {
         self.inputs.push(Input::Library(name));
     }
 
-    /// `is_dropped` says that the word is the value of a dropped flag, and is set for the next one.
-    fn add_linker_word(&mut self, word: &str, is_dropped: &mut bool) {
-        if std::mem::take(is_dropped) || word.is_empty() || is_in(DROPPED_FOR_LINKER, word) {
-            return;
+    /// `waiting` is the flag whose value this word is, and is set for the next word.
+    fn add_linker_word(&mut self, word: &str, waiting: &mut Option<String>) {
+        if let Some(flag) = waiting.take() {
+            return self.add_linker_pair(&flag, word);
         }
         match split_flag(word) {
-            _ if is_in(DROPPED_FOR_LINKER_WITH_VALUE, word) => *is_dropped = true,
+            _ if word.is_empty() => {}
+            _ if is_in(DROPPED_FOR_LINKER, word) => self.dropped.push(format!("-Wl,{word}")),
+            _ if is_in(DROPPED_FOR_LINKER_WITH_VALUE, word) => *waiting = Some(word.to_owned()),
             Some(("-l", name)) => self.add_library(name.to_owned()),
             Some(("-L", folder)) => self.library_folders.push(folder.into()),
             _ if Path::new(word).is_file() => self.inputs.push(Input::File(word.into())),
             _ => self.inputs.push(Input::LinkerFlag(format!("-Wl,{word}"))),
+        }
+    }
+
+    /// `flag` is one of [`DROPPED_FOR_LINKER_WITH_VALUE`].
+    fn add_linker_pair(&mut self, flag: &str, value: &str) {
+        let pair = format!("-Wl,{flag},{value}");
+        if pair.starts_with("-Wl,-z,stack-size=") {
+            self.inputs.push(Input::LinkerFlag(pair));
+        } else {
+            self.dropped.push(pair);
         }
     }
 }
@@ -271,6 +283,7 @@ mod tests {
             call.flags.concat(),
             ["-O3", "-mavx2", "-MT", "-g", "-D", "X"]
         );
+        assert_eq!(call.dropped, ["-march=native", "-g", "-static", "-fPIC"]);
         assert_eq!(call.header_folders, [("-I", "inc".to_owned())]);
         assert_eq!(call.output.as_deref(), Some("a.o"));
         assert_eq!((call.product, call.has_cpp), (Product::Objects, false));
@@ -293,6 +306,20 @@ mod tests {
             Input::Library("m".into()),
         ];
         assert_eq!(call(line, false).inputs, inputs);
+    }
+
+    #[test]
+    fn the_size_of_the_stack_reaches_the_linker_in_each_spelling() {
+        for line in [
+            "-Wl,-z,now,-z,stack-size=65536",
+            "-z now -z stack-size=65536",
+            "-Wl,-z,now -Xlinker -z -Xlinker stack-size=65536",
+        ] {
+            let call = call(line, false);
+            let kept = Input::LinkerFlag("-Wl,-z,stack-size=65536".into());
+            assert_eq!(call.inputs, [kept], "{line}");
+            assert_eq!(call.dropped, ["-Wl,-z,now"], "{line}");
+        }
     }
 
     #[test]
