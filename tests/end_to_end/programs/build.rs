@@ -81,6 +81,21 @@ fn a_job_without_files_has_devices_and_a_tool_keeps_its_own_names() {
 }
 
 #[test]
+fn with_fcommon_two_files_share_a_variable() {
+    let user = CommandLine::default();
+    user.file(
+        "a.c",
+        "int unset, set; void start(void) { unset = set + 1; }",
+    );
+    let source = r#"#include <stdio.h>
+        int unset, set = 4;
+        void start(void);
+        int main(void) { start(); printf("%d", unset); }"#;
+    user.file("b.c", source);
+    assert_eq!(build_and_run(&user, "a.c b.c -- -fcommon", "a\n"), "5");
+}
+
+#[test]
 #[ignore = "slow: cargo xtask test --full"]
 fn cpp_catches_what_its_library_throws() {
     let user = CommandLine::default();

@@ -1,6 +1,7 @@
 //! The compiler for C and C++. `program build` calls it for a list of files. With `--run`, the
 //! build calls it and its own programs through the command `toolchain`, which is not for users.
 
+mod common_symbols;
 mod cpuid;
 mod driver;
 mod gcc_flags;

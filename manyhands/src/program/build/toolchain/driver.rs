@@ -2,7 +2,7 @@
 //! zig and our runtime, and never uses a library of this machine.
 
 use super::gcc_flags::{Call, Input, Product};
-use super::{cpuid, launcher, negative_floats};
+use super::{common_symbols, cpuid, launcher, negative_floats};
 use crate::failure::unreadable;
 use crate::program::build::c_runtime::Runtime;
 use crate::program::build::debug_info::{self, MODULE_START};
@@ -166,7 +166,8 @@ impl Driver {
         Ok(has_succeeded)
     }
 
-    /// Compiles a source, and does so again if [`negative_floats`] has to change its code.
+    /// Compiles a source, and does so again if [`negative_floats`] or [`common_symbols`] has to
+    /// change its code.
     fn compile_object(&self, call: &Call, source: &[&str], object: &Path) -> Result<bool> {
         let mut compiler = self.compiler(call);
         if !self.compile(compiler.arg("-c").args(source).arg("-o").arg(object))? {
@@ -180,7 +181,9 @@ impl Driver {
             || source.contains(&"assembler-with-cpp");
         // Standard input cannot be read twice.
         let can_repeat = path.is_file() && object.is_file() && !is_assembly;
-        if !can_repeat || !negative_floats::may_convert(&fs::read(object)?) {
+        if !can_repeat
+            || !(call.has_common_symbols || negative_floats::may_convert(&fs::read(object)?))
+        {
             return Ok(true);
         }
         // The warnings and the rules for Make have been written.
@@ -195,13 +198,16 @@ impl Driver {
         let code = folder.path().join("code.ll");
         let mut compiler = self.compiler(&again);
         compiler.args(["-S", "-emit-llvm", "-Xclang", "-disable-llvm-passes"]);
+        compiler.args(call.has_common_symbols.then_some("-fcommon"));
         if !self.compile(compiler.args(source).arg("-o").arg(&code))? {
             return Ok(false);
         }
-        let Some(wrapped) = negative_floats::wrap(&fs::read_to_string(&code)?) else {
+        let original = fs::read_to_string(&code)?;
+        let changed = common_symbols::make_weak(&negative_floats::wrap(&original));
+        if changed == original {
             return Ok(true);
-        };
-        fs::write(&code, wrapped)?;
+        }
+        fs::write(&code, changed)?;
         let mut compiler = self.compiler(&again);
         run_noting_headers(compiler.arg("-c").arg(code).arg("-o").arg(object))
     }

@@ -73,6 +73,8 @@ pub(super) enum Input {
 pub(super) struct Call {
     pub(super) product: Product,
     pub(super) has_cpp: bool,
+    /// `-fcommon`
+    pub(super) has_common_symbols: bool,
     pub(super) output: Option<String>,
     pub(super) inputs: Vec<Input>,
     /// Values of `-I` and `-isystem`, each with its flag.
@@ -163,6 +165,8 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
             call.flags.push(vec![arg.to_owned(), value("")?]);
         } else if arg == "-" || !arg.starts_with(['-', '@']) {
             call.add_file(arg, language.as_deref(), is_cpp);
+        } else if matches!(arg, "-fcommon" | "-fno-common") {
+            call.has_common_symbols = arg == "-fcommon";
         } else if arg == "-Ofast" {
             // It stands for -O3 with -ffast-math.
             call.flags.push(vec!["-O3".to_owned()]);

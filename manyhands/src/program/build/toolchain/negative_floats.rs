@@ -16,12 +16,11 @@ pub(super) fn may_convert(object: &[u8]) -> bool {
     object.starts_with(MODULE_START) && INSTRUCTIONS.into_iter().any(has)
 }
 
-/// Takes IR that is not yet optimised. Returns `None` if it has no such conversion.
-pub(super) fn wrap(code: &str) -> Option<String> {
+/// Takes IR that is not yet optimised.
+pub(super) fn wrap(code: &str) -> String {
     let lines = code.split('\n');
     let lines = lines.map(|line| wrap_line(line).unwrap_or_else(|| line.to_owned()));
-    let wrapped = lines.collect::<Vec<_>>().join("\n");
-    (wrapped != code).then_some(wrapped)
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 /// Such a line is `%5 = fptoui float %4 to i8`, perhaps with metadata after a comma.
