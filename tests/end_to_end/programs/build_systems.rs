@@ -64,6 +64,17 @@ fn autoconf_gets_true_answers() {
 }
 
 #[test]
+fn a_handwritten_configure_does_not_find_a_function_that_only_fails() {
+    let user = CommandLine::default();
+    let source = r#"#include <stdio.h>
+        int main(void) { return popen("true", "r") != NULL; }"#;
+    user.file("a.c", source);
+    user.file("configure", "cc a.c 2> log\nmake a");
+    let command = "sh configure && ./a && ! test -e a.out && grep -q lacks_popen log";
+    build(&user, command, None).unwrap();
+}
+
+#[test]
 fn cmake_gets_true_answers() {
     let command = "cmake -B build && cmake --build build";
     assert_eq!(

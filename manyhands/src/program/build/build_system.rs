@@ -4,7 +4,9 @@
 
 use super::c_runtime::Runtime;
 use super::toolchain::launcher::{module_in, quoted, script, write_executable};
-use super::toolchain::{BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST, prefix};
+use super::toolchain::{
+    BUILD_PROCESS, BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST, prefix,
+};
 use super::zig::Zig;
 use crate::failure::{unreadable, usage};
 use anyhow::{Context as _, Result, bail};
@@ -72,6 +74,7 @@ pub(super) fn run(command: &str, zig: Zig, data: &Path) -> Result<()> {
         .env("PATH", std::env::join_paths(path)?)
         .env("MANYHANDS_NATIVE_PATH", &native_path)
         .env("MANYHANDS_PREFIX", &prefix)
+        .env(BUILD_PROCESS, std::process::id().to_string())
         .env(MISSING_LIST, missing.path())
         .env("CONFIG_SITE", folder.join("config.site"))
         .env("CMAKE_TOOLCHAIN_FILE", folder.join("toolchain.cmake"))

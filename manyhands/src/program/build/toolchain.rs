@@ -2,6 +2,7 @@
 //! build calls it and its own programs through the command `toolchain`, which is not for users.
 
 mod common_symbols;
+mod configure_script;
 mod cpuid;
 mod driver;
 mod gcc_flags;
@@ -13,6 +14,7 @@ use crate::console::Console;
 use crate::failure::usage;
 use anyhow::{Context as _, Result};
 use clap::Args;
+pub(super) use configure_script::BUILD_PROCESS;
 pub(super) use driver::{BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST};
 use driver::{Caller, Driver};
 use gcc_flags::Product;
@@ -67,7 +69,7 @@ impl ToolchainArgs {
         if !call.inputs.is_empty() && call.product != Product::Text {
             call.flags.retain(|flag| flag != &["-v"]);
         }
-        let caller = if call.is_check() {
+        let caller = if call.is_check() || configure_script::is_running() {
             Caller::Check
         } else {
             Caller::Build
