@@ -1,6 +1,7 @@
 //! `program build`: makes a module of C, C++ or Rust, with a compiler that the user has.
 
 mod build_system;
+mod built_program;
 pub(crate) mod c_runtime;
 mod cargo;
 mod debug_info;
@@ -95,7 +96,7 @@ impl BuildArgs {
         let module = match (&self.run, &self.from) {
             (Some(command), Some(from)) => {
                 self.run_build(command, console)?;
-                build_system::module_from(from)?
+                built_program::module_from(from)?
             }
             (Some(_), None) => {
                 return Err(usage(
@@ -104,7 +105,11 @@ impl BuildArgs {
             }
             (None, _) => self.compile_files(console)?,
         };
-        std::fs::write(path, &module).with_context(|| format!("cannot write {output}"))?;
+        let written = std::fs::write(path, &module);
+        if written.is_err() && self.run.is_some() {
+            console.say(built_program::HOW_TO_SKIP_THE_BUILD);
+        }
+        written.with_context(|| format!("cannot write {output}"))?;
         read_module(path, None)?;
         for function in debug_info::mismatched_functions(&module) {
             console.say(&format!(

@@ -144,6 +144,18 @@ fn a_native_program_is_refused_and_a_call_with_wrong_types_is_reported() {
 }
 
 #[test]
+fn a_wrong_path_is_answered_with_the_programs_of_the_build_which_is_not_lost() {
+    let user = user_with_project();
+    let command = "mkdir made CMakeFiles && cc -c generate.c && cc generate.o && \
+        cp a.out made/tool && cp a.out CMakeFiles";
+    let said = build(&user, command, Some("src/tool")).unwrap_err();
+    assert!(said.contains("/src/tool: No such file"), "{said}");
+    assert!(said.contains("name:\n  made/tool\n  a.out\nThe"), "{said}");
+    assert!(said.contains("--run true"), "{said}");
+    build(&user, "true", Some("made/tool")).unwrap();
+}
+
+#[test]
 fn cpuid_names_sse_but_not_avx_and_a_check_finds_no_assembly() {
     let user = user_with_project();
     let source = r#"#include <stdio.h>

@@ -3,12 +3,11 @@
 //! libraries.
 
 use super::c_runtime::Runtime;
-use super::toolchain::launcher::{module_in, quoted, script, write_executable};
+use super::toolchain::launcher::{quoted, script, write_executable};
 use super::toolchain::{
     BUILD_PROCESS, BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST, prefix,
 };
 use super::zig::Zig;
-use crate::failure::{unreadable, usage};
 use anyhow::{Context as _, Result, bail};
 use platform::private_file;
 use std::fs;
@@ -85,27 +84,6 @@ pub(super) fn run(command: &str, zig: Zig, data: &Path) -> Result<()> {
         bail!("the build has failed ({status}): see above.\n{missing} {HOW_TO_BUILD_A_LIBRARY}");
     }
     Ok(())
-}
-
-/// The module of the program that a build has left at `path`.
-pub(super) fn module_from(path: &Path) -> Result<Vec<u8>> {
-    let mut file = fs::read(path).map_err(|error| unreadable(path, &error))?;
-    // For a program that uses its project's shared libraries, libtool leaves a script here.
-    if module_in(&file).is_none()
-        && let Some(name) = path.file_name()
-        && let Ok(real) = fs::read(path.with_file_name(".libs").join(name))
-    {
-        file = real;
-    }
-    let module = module_in(&file).ok_or_else(|| {
-        usage(format!(
-            "{} is not a program that this build has linked. If an earlier build has left it, \
-             remove that build's files (make clean). If the build names its compiler with a folder \
-             or a version, override that (make CC=cc CXX=c++)",
-            path.display()
-        ))
-    })?;
-    Ok(module.to_vec())
 }
 
 /// Writes the tools and settings into the runtime's folder. Their paths stay the same from one

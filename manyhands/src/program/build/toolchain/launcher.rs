@@ -7,9 +7,12 @@ use crate::program::build::debug_info::MODULE_START;
 use anyhow::{Context as _, Result};
 use shared::guest::rewrite::rewrite;
 use std::fs;
+use std::io::Read as _;
 use std::path::Path;
 
 const SHEBANG: &str = "#!/bin/sh\n";
+/// More than the script can have, with a path of the greatest length.
+const MAX_SCRIPT_BYTES: u64 = 8192;
 /// What shells report for a program that has aborted: 128 + SIGABRT.
 const CRASHED: i32 = 134;
 
@@ -26,6 +29,14 @@ pub(crate) fn module_in(file: &[u8]) -> Option<&[u8]> {
     let (script, module) = file.split_at(start);
     let is_ours = script.is_empty() || script.starts_with(SHEBANG.as_bytes());
     (is_ours && module.starts_with(MODULE_START)).then_some(module)
+}
+
+/// Whether a file was made by [`wrap`]. Reads only its beginning.
+pub(crate) fn is_executable_module(path: &Path) -> bool {
+    let mut start = Vec::new();
+    let file = fs::File::open(path);
+    let read = file.and_then(|file| file.take(MAX_SCRIPT_BYTES).read_to_end(&mut start));
+    read.is_ok() && start.starts_with(SHEBANG.as_bytes()) && module_in(&start).is_some()
 }
 
 /// Runs an executable module and returns its exit code.
