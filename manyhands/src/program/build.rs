@@ -15,6 +15,7 @@ use crate::module_file::read_module;
 use crate::print;
 use anyhow::{Context as _, Result};
 use clap::Args;
+use shared::page::submit::quoted;
 use std::path::{Path, PathBuf};
 use zig::Zig;
 
@@ -117,9 +118,12 @@ impl BuildArgs {
                  crashes at that call. Declare it correctly, or include its header."
             ));
         }
-        let size = print::size(module.len() as u64);
+        let (size, word) = (
+            print::size(module.len() as u64),
+            quoted(&output.to_string()),
+        );
         console.say(&format!(
-            "{output} has {size}. Try it: manyhands program run {output} --input FILE -- ARGS\n\
+            "{output} has {size}. Try it: manyhands program run {word} --input FILE -- ARGS\n\
              Before a large job, add --compare NATIVE_TOOL to check that it gives the same output \
              as the native tool."
         ));

@@ -7,7 +7,8 @@ use std::collections::VecDeque;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-pub(super) const HOW_TO_SKIP_THE_BUILD: &str = "The build's files are kept. To use them without building again, replace its command: --run true";
+pub(super) const HOW_TO_SKIP_THE_BUILD: &str = "The build's files are kept. To use them without \
+    building again, replace the build's command with --run true";
 /// Folders with the programs of checks, and one that is large and has none.
 const SKIPPED_FOLDERS: [&str; 3] = ["CMakeFiles", "meson-private", ".git"];
 /// Keeps the search short in a folder such as the user's home.

@@ -181,9 +181,9 @@ impl Driver {
             || source.contains(&"assembler-with-cpp");
         // Standard input cannot be read twice.
         let can_repeat = path.is_file() && object.is_file() && !is_assembly;
-        if !can_repeat
-            || !(call.has_common_symbols || negative_floats::may_convert(&fs::read(object)?))
-        {
+        let may_change = can_repeat
+            && (call.has_common_symbols || negative_floats::may_convert(&fs::read(object)?));
+        if !may_change {
             return Ok(true);
         }
         // The warnings and the rules for Make have been written.
