@@ -1,6 +1,6 @@
 //! Honours `-fcommon`, with which several files may define the same variable without a value. Older
-//! tools need it. LLVM crashes on such "common" symbols for WebAssembly, so we make them weak in its
-//! intermediate code. The linker then keeps the definition that has a value, or else the first.
+//! tools need it. LLVM crashes on such "common" symbols for WebAssembly, so we make them weak in
+//! its intermediate code. The linker then keeps the definition with a value, or else the first.
 
 /// Takes IR with lines such as `@count = common hidden global i32 0`.
 pub(super) fn make_weak(code: &str) -> String {

@@ -12,7 +12,9 @@ const ANSWERS: [(char, &str); 3] = [
 
 /// The files that the compiler's messages name, if it has refused inline assembly.
 pub(super) fn suspects(messages: &str) -> Vec<&str> {
-    let lines = messages.lines().filter(|_| messages.contains(" in asm"));
+    // With `-fopenmp`, clang may leave the assembly to LLVM, which refuses it in other words.
+    let is_refused = messages.contains(" in asm") || messages.contains(" for constraint '");
+    let lines = messages.lines().filter(|_| is_refused);
     let places = lines.filter_map(|line| {
         let parts = line.split_once(": error: ");
         parts.or_else(|| line.split_once(": note: "))
@@ -138,6 +140,8 @@ mod tests {
         let messages = "a.c:3:5: error: invalid output constraint '=a' in asm\n\
             ./b c.h:1:9: note: expanded from macro 'ID'\n1 error generated.";
         assert_eq!(suspects(messages), ["./b c.h", "a.c"]);
+        let late = "a.c:2:38: error: couldn't allocate output register for constraint 'a'";
+        assert_eq!(suspects(late), ["a.c"]);
         assert!(suspects("a.c:3:5: error: expected ';'").is_empty());
     }
 }

@@ -161,7 +161,7 @@ impl Driver {
             if let Some(output) = output {
                 compiler.arg("-o").arg(output);
             }
-            has_succeeded &= self.compile(&mut compiler)?;
+            has_succeeded &= self.compile(&mut compiler, self.scratch.path())?.is_some();
         }
         Ok(has_succeeded)
     }
@@ -169,10 +169,13 @@ impl Driver {
     /// Compiles a source, and does so again if [`negative_floats`] or [`common_symbols`] has to
     /// change its code.
     fn compile_object(&self, call: &Call, source: &[&str], object: &Path) -> Result<bool> {
+        // Other sources are compiled at the same time.
+        let folder = tempfile::tempdir()?;
         let mut compiler = self.compiler(call);
-        if !self.compile(compiler.arg("-c").args(source).arg("-o").arg(object))? {
+        compiler.arg("-c").args(source).arg("-o").arg(object);
+        let Some(remapping) = self.compile(&mut compiler, folder.path())? else {
             return Ok(false);
-        }
+        };
         let path = Path::new(path_of(source));
         let is_assembly = path
             .extension()
@@ -193,13 +196,12 @@ impl Driver {
             .flags
             .retain(|flag| !flag.first().is_some_and(is_for_make));
         again.flags.push(vec!["-w".to_owned()]);
-        // Other sources are compiled at the same time.
-        let folder = tempfile::tempdir()?;
         let code = folder.path().join("code.ll");
         let mut compiler = self.compiler(&again);
         compiler.args(["-S", "-emit-llvm", "-Xclang", "-disable-llvm-passes"]);
         compiler.args(call.has_common_symbols.then_some("-fcommon"));
-        if !self.compile(compiler.args(source).arg("-o").arg(&code))? {
+        compiler.args(remapping).args(source).arg("-o").arg(&code);
+        if !run_noting_headers(&mut compiler)? {
             return Ok(false);
         }
         let original = fs::read_to_string(&code)?;
@@ -212,34 +214,34 @@ impl Driver {
         run_noting_headers(compiler.arg("-c").arg(code).arg("-o").arg(object))
     }
 
-    /// Runs the compiler. If it refuses `cpuid`, it runs again with copies of the files that do
-    /// without. A check is not helped, because it would conclude that all assembly works.
-    fn compile(&self, compiler: &mut Command) -> Result<bool> {
-        let ran = start(compiler)?;
+    /// Runs the compiler. If it refuses `cpuid`, it runs again with copies of the files, made in
+    /// `folder`, that do without. A check is not helped, because it would conclude that all
+    /// assembly works. Returns the flags that select the copies, or `None` after a failure.
+    fn compile(&self, compiler: &mut Command, folder: &Path) -> Result<Option<Vec<String>>> {
+        let (ran, mut remapping) = (start(compiler)?, Vec::new());
         if ran.status.success() || self.caller == Caller::Check {
-            return report(&ran);
+            return Ok(report(&ran)?.then_some(remapping));
         }
         let messages = String::from_utf8_lossy(&ran.stderr);
-        let (copies, mut has_copies) = (tempfile::tempdir()?, false);
         for (number, path) in cpuid::suspects(&messages).into_iter().enumerate() {
             // Each byte becomes one character, so that any encoding survives.
             let bytes = fs::read(path).unwrap_or_default();
             let source: String = bytes.into_iter().map(char::from).collect();
             if let Some(replaced) = cpuid::replace(&source) {
                 let bytes = replaced.chars().filter_map(|byte| u8::try_from(byte).ok());
-                let copy = copies.path().join(number.to_string());
+                let copy = folder.join(format!("cpuid-{number}"));
                 fs::write(&copy, bytes.collect::<Vec<_>>())?;
                 // clang reads the second file in place of the first (`remap_file` in Options.td).
-                compiler.args(["-Xclang", "-remap-file", "-Xclang"]);
-                compiler.arg(format!("{path};{}", copy.display()));
-                has_copies = true;
+                remapping.extend(["-Xclang", "-remap-file", "-Xclang"].map(str::to_owned));
+                remapping.push(format!("{path};{}", copy.display()));
             }
         }
-        if has_copies {
-            run_noting_headers(compiler)
+        let has_succeeded = if remapping.is_empty() {
+            report(&ran)?
         } else {
-            report(&ran)
-        }
+            run_noting_headers(compiler.args(&remapping))?
+        };
+        Ok(has_succeeded.then_some(remapping))
     }
 
     /// Compiles the sources and finds the libraries. Returns the objects and archives, with the
