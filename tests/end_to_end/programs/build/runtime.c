@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <tmmintrin.h>
 #include <zlib.h>
 
 enum { MIB = 1 << 20, BLOCKS = 200 };
@@ -64,11 +65,65 @@ static void gzip_is_read_and_written(void) {
     assert(gzoffset(all) < 200 && gzseek(all, 1, SEEK_SET) == 1 && gzgetc(all) == 'C');
 }
 
+typedef union {
+    __m128i all;
+    uint8_t u8[16];
+    int8_t i8[16];
+    int16_t i16[8];
+    uint32_t u32[4];
+    int64_t i64[2];
+} Vector;
+
+/* Vectors of extreme bytes make sums overflow. */
+static Vector random_vector(void) {
+    static const uint8_t extremes[] = {0, 127, 128, 255};
+    Vector vector;
+    int is_extreme = rand() % 2;
+    for (int i = 0; i < 16; i++) vector.u8[i] = is_extreme ? extremes[rand() % 4] : rand();
+    return vector;
+}
+
+#define LANES(result) ((Vector){.all = (result)})
+#define ALIGNS(count)                                     \
+    (LANES(_mm_alignr_epi8(a.all, b.all, count)).u8[i] == \
+     (i + count < 16 ? b.u8[(i + count) % 16] : i + count < 32 ? a.u8[(i + count) % 16] : 0))
+
+static void our_own_intrinsics_compute_what_x86_does(void) {
+    for (int round = 0; round < 200; round++) {
+        Vector a = random_vector(), b = random_vector();
+        int signs = 0, float_signs = 0, double_signs = 0, distances[2] = {0};
+        for (int i = 0; i < 16; i++) {
+            signs |= (a.i8[i] < 0) << i;
+            float_signs |= (a.i8[i | 3] < 0) << i / 4;
+            double_signs |= (a.i8[i | 7] < 0) << i / 8;
+            distances[i / 8] += abs(a.u8[i] - b.u8[i]);
+            int picked = b.i8[i] < 0 ? 0 : a.u8[b.u8[i] % 16];
+            assert(LANES(_mm_shuffle_epi8(a.all, b.all)).u8[i] == picked);
+            assert(ALIGNS(0) && ALIGNS(3) && ALIGNS(16) && ALIGNS(21) && ALIGNS(32) && ALIGNS(255));
+        }
+        assert(_mm_movemask_epi8(a.all) == signs);
+        assert(_mm_movemask_ps(_mm_castsi128_ps(a.all)) == float_signs);
+        assert(_mm_movemask_pd(_mm_castsi128_pd(a.all)) == double_signs);
+        Vector sad = LANES(_mm_sad_epu8(a.all, b.all));
+        assert(sad.i64[0] == distances[0] && sad.i64[1] == distances[1]);
+        for (int i = 0; i < 16; i += 2) {
+            int sum = a.u8[i] * b.i8[i] + a.u8[i + 1] * b.i8[i + 1];
+            sum = sum < INT16_MIN ? INT16_MIN : sum > INT16_MAX ? INT16_MAX : sum;
+            assert(LANES(_mm_maddubs_epi16(a.all, b.all)).i16[i / 2] == sum);
+        }
+        for (int i = 0; i < 8; i += 2) {
+            uint32_t first = a.i16[i] * b.i16[i], second = a.i16[i + 1] * b.i16[i + 1];
+            assert(LANES(_mm_madd_epi16(a.all, b.all)).u32[i / 2] == first + second);
+        }
+    }
+}
+
 static void *twice(void *number) { pthread_exit((void *)(2 * (intptr_t)number)); }
 
 int main(void) {
     blocks_keep_their_bytes_and_are_joined_when_free();
     gzip_is_read_and_written();
+    our_own_intrinsics_compute_what_x86_does();
     char line[16];
     int number = atoi(gzgets(gzdopen(0, "r"), line, sizeof line));
 
