@@ -158,6 +158,9 @@ impl Runtime {
         compiler.arg("-I").arg(self.folder.join("include"));
         // Tools that find no system they know often refuse to compile, as HMMER does.
         compiler.args(["-D__unix__", "-D__unix"]);
+        // After LLVM's loop strength reduction, each load from `pointer + constant` needs its own
+        // addition. Without it the constant is part of the load, and HMMER is 5 % faster.
+        compiler.args(["-mllvm", "-disable-lsr"]);
         // Without this flag, clang warns about each variable or method with one of these names.
         compiler.args(["-Wno-pragmas", "-include"]);
         compiler.arg(self.folder.join("renames.h"));
