@@ -166,11 +166,16 @@ fn measure(tool: &Tool, tasks: u8) -> Result<Measured> {
 /// Keeps what the same commands have installed before.
 fn install(tool: &Tool, folder: &Path) -> Result<()> {
     let (commands, mark) = (tool.install.join("\n"), folder.join("installed"));
-    if fs::read_to_string(&mark).ok().as_ref() != Some(&commands) {
+    let mut state = commands.clone();
+    if tool.module.contains("--run") {
+        // Make would keep the objects of another version of our compiler.
+        state.push_str(&Digest::of(&fs::read(manyhands())?).to_string());
+    }
+    if fs::read_to_string(&mark).ok().as_ref() != Some(&state) {
         eprintln!("{}: installing", tool.name);
         make_empty(folder)?;
         shell(folder, &commands)?;
-        fs::write(mark, commands)?;
+        fs::write(mark, state)?;
     }
     shell(folder, tool.module)?;
     if let Some((name, content)) = tool.made_file {
