@@ -19,8 +19,9 @@ pub(crate) fn wine(native: &Path, target: &Path) -> Result<PathBuf> {
     cross::wine()?;
     let binary = install(System::Windows, native, target)?;
     let script = binary.with_file_name("start");
+    // A service of the machine has its own folders, and refuses any others.
     let lines = format!(
-        "{}exec wine {} \"$@\"",
+        "{}case \"$*\" in *--system*) unset MANYHANDS_DATA MANYHANDS_CACHE;; esac\nexec wine {} \"$@\"",
         wine_variables(target),
         quote(&binary)
     );
