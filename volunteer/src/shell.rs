@@ -357,7 +357,10 @@ impl Shell {
         {
             liar.settled(*assignment, *verdict);
         }
-        self.parts.console.report(report);
+        // The line with the reasons of a pause stays the last word on why nothing runs.
+        if self.pauses.is_empty() || !matches!(report, Report::Idle(_)) {
+            self.parts.console.report(report);
+        }
         if let Report::Joined { origin } = report
             && let Some(introduction) = self.parts.introduction.take()
         {

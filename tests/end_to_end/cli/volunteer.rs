@@ -155,10 +155,15 @@ fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
     });
     // The rule takes 10 s. The rest is for other tests, which slow the volunteer down.
     assert!(began.elapsed() < Duration::from_mins(1));
-    drop(programs);
     assert_eq!([node.record.unable, node.record.expired], [1, 0]);
-    let status = cluster
-        .user
-        .run(&words("volunteer status --data ann --json"));
-    assert_eq!(status.ended(0).json()["paused"], json!(["starved"]));
+    // The coordinator hears of the pause before the status is written.
+    cluster.until("the status names the cause", |cluster| {
+        let line = words("volunteer status --data ann --json");
+        let status = cluster.user.run(&line).ended(0).json();
+        (status["paused"] == json!(["starved"])).then_some(())
+    });
+    drop(programs);
+    let log = std::fs::read_to_string(cluster.user.home().join("ann.log")).unwrap();
+    let (_, after) = log.split_once("paused: other programs").unwrap();
+    assert!(!after.contains("waiting:"), "{log}");
 }
