@@ -1,5 +1,6 @@
 //! How much longer the owner's own program takes beside a volunteer on all cores.
 
+use crate::process_tree::Process;
 use crate::table::{row, write_rows};
 use ::tests::cluster::Cluster;
 use ::tests::command_line::words;
@@ -29,6 +30,10 @@ pub(crate) struct Figures {
 struct Times {
     one_core_s: f64,
     all_cores_s: f64,
+    /// Elapsed time for each second of CPU time. Unlike the times themselves, it does not depend on
+    /// the speed of the machine, which can drift by more than the target.
+    one_core_stretch: f64,
+    all_cores_stretch: f64,
 }
 
 impl Display for Figures {
@@ -42,11 +47,14 @@ impl Display for Figures {
                 f,
                 "beside volunteers on {cores} cores at {priority} priority"
             )?;
-            let one = (beside.one_core_s / self.alone.one_core_s - 1.0) * 100.0;
-            let all = (beside.all_cores_s / self.alone.all_cores_s - 1.0) * 100.0;
+            let more = |of: fn(&Times) -> f64| (of(beside) / of(&self.alone) - 1.0) * 100.0;
+            let (one, all) = (more(|t| t.one_core_s), more(|t| t.all_cores_s));
+            let waiting = "  of which waiting for the processor";
             let rows = [
                 row("a program on one core takes", one, "% longer"),
+                row(waiting, more(|t| t.one_core_stretch), "%"),
                 row("a program on all cores takes", all, "% longer"),
+                row(waiting, more(|t| t.all_cores_stretch), "%"),
             ];
             write_rows(f, &rows)?;
         }
@@ -93,14 +101,21 @@ fn measure(cores: usize, before_each_run: impl Fn()) -> Result<Times> {
         }
     }
     Ok(Times {
-        one_core_s: median(one),
-        all_cores_s: median(all),
+        one_core_s: median(one.iter().map(|run| run.elapsed_s)),
+        all_cores_s: median(all.iter().map(|run| run.elapsed_s)),
+        one_core_stretch: median(one.iter().map(|run| run.stretch)),
+        all_cores_stretch: median(all.iter().map(|run| run.stretch)),
     })
+}
+
+struct Run {
+    elapsed_s: f64,
+    stretch: f64,
 }
 
 /// The copies share a session of their own, like the programs of another terminal. A priority alone
 /// does not protect these, because Linux first divides the processor among sessions.
-fn time_owners_program(copies: usize) -> Result<f64> {
+fn time_owners_program(copies: usize) -> Result<Run> {
     let script = r#"seq "$0" | xargs -P "$0" -n 1 awk "$1""#;
     let mut command = Command::new("setsid");
     command.args([
@@ -111,13 +126,20 @@ fn time_owners_program(copies: usize) -> Result<f64> {
         &copies.to_string(),
         OWNERS_PROGRAM,
     ]);
-    let began = Instant::now();
+    let used_cpu_s = || Process::read(std::process::id()).map(|own| own.children_cpu_s);
+    let (before, began) = (used_cpu_s()?, Instant::now());
     let status = command.status().context("cannot run setsid")?;
     ensure!(status.success(), "the owner's program ended with {status}");
-    Ok(began.elapsed().as_secs_f64())
+    let elapsed_s = began.elapsed().as_secs_f64();
+    let cpu_s = (used_cpu_s()? - before) / f64::from(u16::try_from(copies)?);
+    Ok(Run {
+        elapsed_s,
+        stretch: elapsed_s / cpu_s,
+    })
 }
 
-fn median(mut times: Vec<f64>) -> f64 {
+fn median(times: impl Iterator<Item = f64>) -> f64 {
+    let mut times: Vec<f64> = times.collect();
     times.sort_by(f64::total_cmp);
     times.get(times.len() / 2).copied().unwrap_or_default()
 }
