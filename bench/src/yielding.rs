@@ -49,12 +49,12 @@ impl Display for Figures {
             )?;
             let more = |of: fn(&Times) -> f64| (of(beside) / of(&self.alone) - 1.0) * 100.0;
             let (one, all) = (more(|t| t.one_core_s), more(|t| t.all_cores_s));
-            let waiting = "  of which waiting for the processor";
+            let waiting = "  for the same CPU time";
             let rows = [
                 row("a program on one core takes", one, "% longer"),
-                row(waiting, more(|t| t.one_core_stretch), "%"),
+                row(waiting, more(|t| t.one_core_stretch), "% longer"),
                 row("a program on all cores takes", all, "% longer"),
-                row(waiting, more(|t| t.all_cores_stretch), "%"),
+                row(waiting, more(|t| t.all_cores_stretch), "% longer"),
             ];
             write_rows(f, &rows)?;
         }
