@@ -50,6 +50,7 @@ fn assert_crashes_are_explained(cluster: &Cluster, browser: &Browser) {
         assert_eq!(browser.text("#crash code").as_deref(), Some(function));
     }
     browser.until_text("#crash dd:last-child", "main");
+    browser.assert_state_is_in_order("trial-crash");
 }
 
 /// The newest job of the key in a file, without what differs from signing to signing.
