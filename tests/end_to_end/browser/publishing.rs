@@ -38,7 +38,6 @@ const PUBLISHES_AND_TYPES_ON: &str = "const button = document.querySelector('#pu
     return true";
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn an_edit_uploads_few_chunks_and_page_and_command_line_run_the_same_job_over_them() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);

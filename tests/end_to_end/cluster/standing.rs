@@ -81,7 +81,6 @@ fn survives_ten_kills(serve_args: &[&str]) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_standing_job_survives_ten_kills_of_the_coordinator_on_sqlite() {
     survives_ten_kills(&[]);
 }

@@ -25,7 +25,6 @@ fn bars(browser: &Browser) -> Vec<Value> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_table_begins_with_the_highest_values_and_can_be_sorted_and_searched() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
