@@ -5,23 +5,7 @@ use crate::print::{plain, size};
 use guest_runner::crash::{Cause, Crash, Function};
 use guest_runner::local_run::{GuestFailed, LocalJob};
 use shared::vote::outcome::Status;
-
-/// Names of templates can fill a screen.
-const MAX_NAME_CHARS: usize = 160;
-
-/// Beginnings of the names of library functions that only carry out an abort or a throw.
-const LIBRARY_PREFIXES: [&str; 10] = [
-    "_",
-    "abort_message",
-    "demangling_terminate_handler",
-    "std::",
-    "core::",
-    "alloc::",
-    "rust_panic",
-    "rust_begin_unwind",
-    "<std::",
-    "<core::",
-];
+use submitter::crash::{MAX_NAME_CHARS, only_aborts};
 
 const NO_NAMES: &str = "The module has no function names. To get them, build it with \
     `manyhands program build`, or link it without -s and do not strip it.";
@@ -103,11 +87,7 @@ const fn advice(cause: Cause) -> Option<&'static str> {
 
 /// The function to look at first.
 fn culprit(crash: &Crash) -> Option<&Function> {
-    let is_library = |function: &Function| {
-        let name = function.name.as_deref().unwrap_or_default();
-        let has_prefix = |prefix: &&str| name.starts_with(prefix);
-        name == "abort" || LIBRARY_PREFIXES.iter().any(has_prefix)
-    };
+    let is_library = |function: &Function| function.name.as_deref().is_some_and(only_aborts);
     let is_abort = matches!(crash.cause, Cause::Abort | Cause::UncaughtException);
     let mut calls = crash.calls.iter();
     let own = calls.find(|function| !(is_abort && is_library(function)));

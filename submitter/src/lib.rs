@@ -12,6 +12,7 @@
 pub mod call;
 pub mod client;
 pub mod collection;
+pub mod crash;
 pub mod error;
 pub mod events;
 pub mod following;

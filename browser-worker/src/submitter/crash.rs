@@ -11,11 +11,10 @@ pub(super) use module::with_stack_exports;
 use crate::run_request::Trap;
 use module::Functions;
 use shared::text::plain::plain;
+use submitter::crash::{MAX_NAME_CHARS, only_aborts};
 
 /// Functions that the page gets.
 const MAX_CALLS: usize = 8;
-/// Names of templates can fill a screen.
-const MAX_NAME_CHARS: usize = 160;
 
 /// An exhausted stack budget is a plain `unreachable`, and leaves less than the frame needs, which
 /// is unknown here. So any `unreachable` in the last sixteenth of the budget counts as one
@@ -42,18 +41,6 @@ const CAUSES: [(&str, &[&str]); 5] = [
     ("bounds", &["out of bounds"]),
 ];
 
-/// Beginnings of the names of functions that only carry out an abort.
-const LIBRARY_PREFIXES: [&str; 8] = [
-    "_",
-    "abort_message",
-    "demangling_terminate_handler",
-    "std::",
-    "core::",
-    "alloc::",
-    "panic_abort::",
-    "rust_",
-];
-
 /// Describes a trap for the page. The first line is the key of its cause, or empty if that is
 /// unknown. Each further line is an active function, beginning with the one to look at first.
 /// `original` is the module as it was built.
@@ -75,7 +62,7 @@ pub(super) fn describe(trap: &Trap, original: Option<&[u8]>) -> String {
         }
         (cause, _) => cause,
     };
-    let is_culprit = |name: &String| cause != "abort" || !is_library(name);
+    let is_culprit = |name: &String| cause != "abort" || !only_aborts(name);
     let first = calls.iter().position(is_culprit).unwrap_or(0);
     let shown = calls.iter().skip(first).take(MAX_CALLS);
     let lines: Vec<&str> = [cause]
@@ -129,9 +116,4 @@ fn name(functions: &Functions<'_>, index: u32) -> String {
             plain(&shown)
         }
     }
-}
-
-fn is_library(name: &str) -> bool {
-    let name = name.trim_start_matches('<');
-    name == "abort" || LIBRARY_PREFIXES.iter().any(|start| name.starts_with(start))
 }
