@@ -13,12 +13,12 @@ pub mod sweep;
 
 pub use cancel::Cancel;
 pub use listing::{Listing, MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
-pub use policy::Policy;
+pub use policy::{Policy, PolicyProgram};
 pub use reuse::{NotReused, ReuseMode, seed_for_input};
 pub use signed::{SignedError, SignedJob, read_job, standing_job_of};
 pub(crate) use signed::{check_size, read_signed, sign_structure, split_signature, verify_signer};
 
-use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var8, put_var16};
+use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var16};
 use crate::ids::{DAY_MS, Digest, JobId, JobNonce, JobSeed, SourceId, SubmitterKey, UnixMs};
 use leaf::RangeInput;
 use serde::{Deserialize, Serialize};
@@ -191,8 +191,7 @@ impl Canonical for Job {
         out.extend_from_slice(&self.task_count.to_be_bytes());
         out.extend_from_slice(&self.input_root.0);
         out.push(self.trust);
-        out.push(self.policy.number());
-        put_var8(out, self.policy.pool().as_bytes());
+        self.policy.encode(out);
         let referee = if self.referee_allowed {
             FLAG_REFEREE
         } else {
@@ -227,7 +226,7 @@ impl Canonical for Job {
         let task_count = reader.u32("task_count")?;
         let input_root = Digest(reader.array("input_root")?);
         let trust = reader.u8("trust")?;
-        let policy = Policy::from_parts(reader.u8("policy")?, reader.text8("pool")?)?;
+        let policy = Policy::decode(reader)?;
         let flags = reader.u16("flags")?;
         if flags & !(FLAG_REFEREE | ReuseMode::FLAGS | FLAG_FILES) != 0 {
             let rule = "only bits 0 to 3 are known";

@@ -13,6 +13,7 @@ pub mod job;
 pub mod ledger;
 pub mod page;
 pub mod program;
+pub mod selection;
 pub mod source;
 pub mod standing_job;
 pub mod submitter;

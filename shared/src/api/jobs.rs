@@ -2,6 +2,7 @@
 
 mod headline;
 mod lacking;
+mod policy_wait;
 mod priority;
 mod reason;
 mod reuse;
@@ -9,6 +10,7 @@ mod state;
 
 pub use headline::Headline;
 pub use lacking::Lacking;
+pub use policy_wait::PolicyWait;
 pub use priority::{Priority, SetPriority};
 pub use reason::JobReason;
 pub use reuse::{Computed, ReuseView};
@@ -106,6 +108,10 @@ pub enum WaitingReason {
         /// volunteer is left to try it. It fails in ten seconds unless another one joins.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         timed_out: bool,
+        /// Set if the job's policy program keeps volunteers from taking it. Released clients could
+        /// not read a reason of its own.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        policy: Option<PolicyWait>,
     },
     /// Tasks run, but one more volunteer is needed if the first votes differ.
     OneMoreIfDisagree {
@@ -202,6 +208,14 @@ impl WaitingReason {
         }
     }
 
+    /// How the job's policy program keeps volunteers from taking it, if it does.
+    pub const fn policy(&self) -> Option<PolicyWait> {
+        match self {
+            Self::TooFewVolunteers { policy, .. } => *policy,
+            _ => None,
+        }
+    }
+
     /// Whether a task is about to fail because it takes longer than its limit.
     pub const fn is_timeout(&self) -> bool {
         matches!(
@@ -220,6 +234,7 @@ impl WaitingReason {
                 eligible: there,
                 needed,
                 timed_out: false,
+                policy: None | Some(PolicyWait::Excludes { .. }),
                 ..
             }
             | Self::TooFewNetworks {
@@ -248,7 +263,9 @@ impl WaitingReason {
     /// be done.
     pub const fn is_standstill(&self) -> bool {
         match self {
-            Self::TooFewVolunteers { timed_out, .. } => !*timed_out,
+            Self::TooFewVolunteers {
+                timed_out, policy, ..
+            } => !*timed_out && !matches!(policy, Some(PolicyWait::Starting)),
             Self::Inputs { .. }
             | Self::TooFewNetworks { .. }
             | Self::TooFewProven { .. }
@@ -276,6 +293,10 @@ impl std::fmt::Display for WaitingReason {
             Self::TooFewVolunteers { timed_out: true, .. } => f.write_str(
                 "a task took longer than its time limit (wall), and no volunteer is left to try it. It fails unless another one joins now",
             ),
+            Self::TooFewVolunteers {
+                policy: Some(wait @ (PolicyWait::Starting | PolicyWait::Failed)),
+                ..
+            } => return write!(f, "{wait}"),
             Self::TooFewVolunteers {
                 eligible, needed, ..
             } => write!(
@@ -320,6 +341,9 @@ impl std::fmt::Display for WaitingReason {
                 f.write_str("the coordinator is stopping; the job continues when it is back")
             }
         }?;
+        if let Some(wait) = self.policy() {
+            write!(f, "; {wait}")?;
+        }
         match self.lacking() {
             Some(lacking) => write!(f, "; {lacking}"),
             None => Ok(()),
@@ -364,8 +388,11 @@ pub struct JobView {
     pub answers: u32,
     /// The trust level.
     pub trust: u8,
-    /// The selection policy.
+    /// The selection policy. A program is `program:MODULE_SHA256:MANIFEST_SHA256`.
     pub policy: String,
+    /// The selection policy as `name@version`, if it is a program.
+    #[serde(default)]
+    pub policy_program: Option<String>,
     /// Its priority among the jobs of its key.
     #[serde(default)]
     pub priority: Priority,

@@ -47,6 +47,7 @@ mod tests {
                 needed,
                 lacking: None,
                 timed_out: false,
+                policy: None,
             },
             WaitingReason::OneMoreIfDisagree {
                 eligible: 2,

@@ -1,8 +1,9 @@
 //! Programs: `POST programs`, `GET programs`, `GET programs/{name}[@version]`, and the routes
-//! `withdraw` and `notes` of a version.
+//! `withdraw`, `notes` and `volunteers` of a version.
 
 use super::bytes64;
 use crate::ids::{Digest, Signature, SubmitterKey, UnixMs};
+use crate::job::PolicyProgram;
 use serde::{Deserialize, Serialize};
 
 /// Request to publish a program. Upload the module as a blob first.
@@ -88,6 +89,26 @@ pub struct ProgramView {
     /// The publisher's notes. Absent when there are none.
     #[serde(default)]
     pub notes: Option<SignedNotes>,
+}
+
+impl ProgramView {
+    /// The hashes by which a job names this program as its selection policy.
+    pub const fn as_policy(&self) -> PolicyProgram {
+        PolicyProgram {
+            module_sha256: self.module_sha256,
+            manifest_sha256: self.manifest_sha256,
+        }
+    }
+}
+
+/// How many volunteers a selection policy admits now. The caller's own volunteers do not count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct PolicyReach {
+    /// Connected volunteers that may work.
+    pub connected: u32,
+    /// How many of these have a weight above 0.
+    pub admitted: u32,
 }
 
 /// How fast volunteers ran a program, measured on the accepted tasks of its newest jobs.

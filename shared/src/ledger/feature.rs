@@ -16,8 +16,11 @@ pub const FILES: &str = "files";
 /// Private sums: Study, Question and Total.
 pub const SUMS: &str = "sums";
 
+/// Jobs and standing jobs whose selection policy is a program.
+pub const POLICIES: &str = "policies";
+
 /// All features that this version knows.
-pub const KNOWN: &[&str] = &[SOURCES, REUSE, EMPTY, FILES, SUMS];
+pub const KNOWN: &[&str] = &[SOURCES, REUSE, EMPTY, FILES, SUMS, POLICIES];
 
 /// The features that this version knows, as a status lists them.
 pub fn known() -> Vec<String> {

@@ -12,12 +12,14 @@ mod splits;
 mod tests;
 
 pub use args::{ArgError, ArgKind, ArgSpec};
+pub(crate) use check::check_heading;
 pub use json::{MediaType, Reduce};
 pub use splits::{AcceptedSplits, DefaultSplit, SplitKind};
 
 use crate::guest::module_check::ModuleFacts;
 use crate::job::leaf::RangeInput;
 use crate::job::{ArgvMode, Limits};
+use crate::selection::PolicyManifest;
 use crate::text::plain::hidden_in;
 
 /// Largest manifest, bytes.
@@ -88,6 +90,8 @@ pub enum ManifestError {
     TooLarge(usize),
     #[error("the manifest cannot be read: {0}")]
     Json(String),
+    #[error("this is a selection policy, not a program for jobs: use it with --policy")]
+    Policy,
     #[error("the manifest's field {field}: {problem}")]
     Field {
         /// The field, such as `args[2].default`.
@@ -98,7 +102,7 @@ pub enum ManifestError {
 }
 
 impl ManifestError {
-    fn field(field: impl Into<String>, problem: impl Into<String>) -> Self {
+    pub(crate) fn field(field: impl Into<String>, problem: impl Into<String>) -> Self {
         Self::Field {
             field: field.into(),
             problem: problem.into(),
@@ -111,8 +115,13 @@ impl Manifest {
         if bytes.len() > MAX_MANIFEST_BYTES {
             return Err(ManifestError::TooLarge(bytes.len()));
         }
-        let json: json::ManifestJson = serde_json::from_slice(bytes)
-            .map_err(|error| ManifestError::Json(error.to_string()))?;
+        let json: json::ManifestJson = serde_json::from_slice(bytes).map_err(|error| {
+            if PolicyManifest::is_policy(bytes) {
+                ManifestError::Policy
+            } else {
+                ManifestError::Json(error.to_string())
+            }
+        })?;
         check::check(json)
     }
 

@@ -75,6 +75,7 @@ fn the_last_results_of_a_job_that_stands_still_are_fetched() {
         needed,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     assert_eq!(fetched(alone), [collection.job().id()]);
 }

@@ -71,6 +71,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         answers: 0,
         trust: job.trust,
         policy: "balanced".to_owned(),
+        policy_program: None,
         limits: job.limits,
         votes: 0,
         dissent: 0,

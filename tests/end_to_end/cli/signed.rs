@@ -118,6 +118,7 @@ impl SignedWork {
             answers: 0,
             trust: 3,
             policy: "balanced".into(),
+            policy_program: None,
             limits: job.limits,
             votes: 4,
             dissent: 0,

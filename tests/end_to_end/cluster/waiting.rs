@@ -25,6 +25,7 @@ fn a_job_with_fewer_volunteers_than_a_majority_says_so_and_goes_on_when_another_
         needed: 2,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     cluster.until("it says what it waits for", |cluster| {
         (cluster.job(&job).waiting == Some(wanted)).then_some(())
@@ -168,6 +169,7 @@ fn a_volunteer_never_computes_for_its_owner() {
         needed: 2,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     cluster.until("its own volunteer does not count", |cluster| {
         (cluster.job(&job).waiting == Some(wanted)).then_some(())

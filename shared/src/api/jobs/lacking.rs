@@ -92,6 +92,7 @@ mod tests {
             needed: 2,
             lacking,
             timed_out: false,
+            policy: None,
         }
     }
 

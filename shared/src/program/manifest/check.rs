@@ -19,20 +19,7 @@ const MAX_EXAMPLE_BYTES: usize = 16 * 1024;
 type Result<T> = std::result::Result<T, ManifestError>;
 
 pub(super) fn check(json: ManifestJson) -> Result<Manifest> {
-    if !is_program_name(&json.name) {
-        return Err(ManifestError::field(
-            "name",
-            format!(
-                "{:?} must be 2 to 40 of a-z, 0-9 and -, beginning with a letter",
-                json.name
-            ),
-        ));
-    }
-    if !is_version(&json.version) {
-        let problem = format!("{:?} must be a version such as 1.0.0", json.version);
-        return Err(ManifestError::field("version", problem));
-    }
-    line("summary", &json.summary, MAX_SENTENCE_CHARS)?;
+    check_heading(&json.name, &json.version, &json.summary)?;
     line("licence", &json.licence, MAX_LICENCE_CHARS)?;
     if let Some(source) = &json.source {
         check_source(source)?;
@@ -57,6 +44,20 @@ pub(super) fn check(json: ManifestJson) -> Result<Manifest> {
     };
     manifest.example = check_example(&manifest, json.example)?;
     Ok(manifest)
+}
+
+/// Checks the fields that the manifests of programs and of selection policies both have.
+pub(crate) fn check_heading(name: &str, version: &str, summary: &str) -> Result<()> {
+    if !is_program_name(name) {
+        let problem =
+            format!("{name:?} must be 2 to 40 of a-z, 0-9 and -, beginning with a letter");
+        return Err(ManifestError::field("name", problem));
+    }
+    if !is_version(version) {
+        let problem = format!("{version:?} must be a version such as 1.0.0");
+        return Err(ManifestError::field("version", problem));
+    }
+    line("summary", summary, MAX_SENTENCE_CHARS)
 }
 
 /// `MAJOR.MINOR.PATCH`, with the suffixes that semantic versions allow.
