@@ -237,6 +237,7 @@ def job_fields(
     trust=3,
     policy=0,
     pool=b"",
+    policy_hashes=b"",
     flags=1,
     pages=4096,
     deadline=0,
@@ -245,7 +246,7 @@ def job_fields(
     body = nonce + SUBMITTER.public
     body += MODULE + MANIFEST + u8(argv_mode) + u8(len(args)) + b"".join(var16(arg) for arg in args)
     body += common + u8(kind) + i64(start) + i64(end) + u64(chunk) + parent
-    body += u32(count) + root + u8(trust) + u8(policy) + var8(pool) + u16(flags)
+    body += u32(count) + root + u8(trust) + u8(policy) + var8(pool) + policy_hashes + u16(flags)
     return body + u64(10**12) + u32(pages) + u32(16 << 20) + u32(120_000) + bytes([0x5E]) * 32 + u64(deadline)
 
 
@@ -274,6 +275,7 @@ job("fast", policy=2)
 job("proven", policy=3)
 job("diverse", policy=4)
 job("pool", policy=5, pool="lab-ä".encode())
+job("program", policy=6, policy_hashes=sha256(b"policy module") + sha256(b"policy manifest"))
 LENDS = job("lends", flags=3)
 job("takes", flags=7)
 file_list = b"manyhands/file/1" + u8(0) + u32(1) + u32(10) + b"data/model" + u64(7)

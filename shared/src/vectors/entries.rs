@@ -5,7 +5,9 @@ use crate::crypto::Strict;
 use crate::crypto::codec::Reader;
 use crate::ids::{JobNonce, JobSeed, UnixMs};
 use crate::job::leaf::{Leaf, RangeInput, decode_chunk_list, encode_list, input_root};
-use crate::job::{ArgvMode, Cancel, Input, Job, Limits, Policy, ReuseMode, SignedJob};
+use crate::job::{
+    ArgvMode, Cancel, Input, Job, Limits, Policy, PolicyProgram, ReuseMode, SignedJob,
+};
 use crate::program::{AD_HOC_VERSION, Prog, ad_hoc_name};
 use crate::vote::cert::{Cert, Dissent, RefereeVote, Relaxed, SeatVote};
 use crate::vote::fail::{Fail, FailReason};
@@ -148,6 +150,10 @@ fn jobs() -> Vec<(&'static str, Job)> {
         policy,
         ..chunks_job()
     };
+    let program = PolicyProgram {
+        module_sha256: Digest::of(b"policy module"),
+        manifest_sha256: Digest::of(b"policy manifest"),
+    };
     let sharing = |reuse| Job {
         reuse,
         ..chunks_job()
@@ -173,6 +179,7 @@ fn jobs() -> Vec<(&'static str, Job)> {
         ("proven", with_policy(Policy::Proven)),
         ("diverse", with_policy(Policy::Diverse)),
         ("pool", with_policy(Policy::Pool("lab-ä".to_owned()))),
+        ("program", with_policy(Policy::Program(program))),
     ]
 }
 
