@@ -226,7 +226,7 @@ mod tests {
     use super::*;
     use crate::ids::{JobId, SubmitterKey};
     use crate::job::tests::job;
-    use crate::job::{ArgvMode, Policy};
+    use crate::job::{ArgvMode, Policy, PolicyProgram};
 
     fn with(change: impl FnOnce(&mut Job)) -> Job {
         let mut job = Job {
@@ -284,6 +284,23 @@ mod tests {
         assert_eq!(easier.computation(), earlier.computation());
         assert!(easier.computes_as(&earlier) && earlier.computes_as(&easier));
         assert!(!with(|job| job.args.clear()).computes_as(&earlier));
+    }
+
+    #[test]
+    fn results_are_taken_only_under_the_same_policy_program() {
+        let under = |module: u8, manifest: u8| {
+            let program = PolicyProgram {
+                module_sha256: Digest([module; 32]),
+                manifest_sha256: Digest([manifest; 32]),
+            };
+            with(|job| job.policy = Policy::Program(program))
+        };
+        let earlier = under(1, 1);
+        assert_eq!(under(1, 1).difference(&earlier), None);
+        for other in [under(2, 1), under(1, 2), with(|_| {})] {
+            assert_eq!(other.difference(&earlier), Some(NotReused::Policy));
+            assert_ne!(other.computation(), earlier.computation());
+        }
     }
 
     #[test]

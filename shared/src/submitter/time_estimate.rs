@@ -54,9 +54,12 @@ pub struct VolunteerCapacity {
 
 impl VolunteerCapacity {
     /// Volunteers for a new job. `None` while too few are connected to decide a task, and when the
-    /// policy excludes some, because it is not known how many remain.
+    /// policy may exclude some, because it is not known how many remain.
     pub fn of(status: &Status, policy: &Policy, trust: u8) -> Option<Self> {
-        let takes_all = !matches!(policy, Policy::Proven | Policy::Pool(_));
+        let takes_all = !matches!(
+            policy,
+            Policy::Proven | Policy::Pool(_) | Policy::Program(_)
+        );
         let is_enough = status.nodes.connected >= majority(trust).into();
         (takes_all && is_enough).then_some(Self {
             slots: status.nodes.slots,
@@ -227,6 +230,10 @@ fn better_size(size: u64, most: u64, task_ms: [u64; 2], tasks: u32, slots: u64) 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::jobs::TaskCounts;
+    use crate::api::status::{DayCounts, NodeCounts, ServerLimits, Submitters};
+    use crate::ids::{ChainId, Digest, LeaderKey, UnixMs};
+    use crate::job::PolicyProgram;
 
     const SPEED: ProgramSpeed = ProgramSpeed {
         fuel_per_second: 1_000_000,
@@ -250,6 +257,39 @@ mod tests {
         assert_eq!(job(crew(10, 1)), Some([15, 123]), "another job may end");
         // However many volunteers there are, one task takes its time.
         assert_eq!(job(crew(100_000, 0)), Some([0, 6]));
+    }
+
+    #[test]
+    fn there_is_no_estimate_under_a_policy_program() {
+        let status = Status {
+            version: String::new(),
+            origin: String::new(),
+            chain_id: ChainId([0; 32]),
+            leader_key: LeaderKey([0; 32]),
+            server_time_ms: UnixMs(0),
+            leading: true,
+            submitters: Submitters::Approved,
+            nodes: NodeCounts {
+                connected: 3,
+                ..NodeCounts::default()
+            },
+            networks: 0,
+            jobs_open: 0,
+            tasks: TaskCounts::default(),
+            limits: ServerLimits::default(),
+            waiting: Vec::new(),
+            rewriter: 0,
+            ledger_features: Vec::new(),
+            addresses: Vec::new(),
+            last_day: DayCounts::default(),
+            own_volunteers: 0,
+        };
+        let program = Policy::Program(PolicyProgram {
+            module_sha256: Digest::NONE,
+            manifest_sha256: Digest::NONE,
+        });
+        assert!(VolunteerCapacity::of(&status, &Policy::Balanced, 3).is_some());
+        assert_eq!(VolunteerCapacity::of(&status, &program, 3), None);
     }
 
     #[test]
