@@ -315,6 +315,14 @@ impl Job {
         self.args.iter().filter_map(pair).collect()
     }
 
+    /// Module and manifest of the programs that must be published: first the one that tasks run,
+    /// then the selection policy if that is a program.
+    pub fn programs(&self) -> impl Iterator<Item = (Digest, Digest)> {
+        let policy = self.policy.program();
+        let policy = policy.map(|policy| (policy.module_sha256, policy.manifest_sha256));
+        std::iter::once((self.module_sha256, self.manifest_sha256)).chain(policy)
+    }
+
     /// SHA-256 of the file list, if this is a job with files.
     pub fn file_list_sha256(&self) -> Option<Digest> {
         self.files.then_some(self.common_sha256)

@@ -22,6 +22,7 @@ mod reads;
 mod recovery;
 mod refusals;
 mod reuse;
+mod selection;
 mod sources;
 mod standing;
 mod taken_bundles;

@@ -104,7 +104,7 @@ class Reuse:
         job, source = order["job"], order["job"]["source"]
         need(order["id"] not in self.orders, "order_once", "the standing job is there")
         need(self.time < order["until"] <= self.time + YEAR, "order_until", "it ends too early or too late")
-        need(self.offered(job["module"], job["manifest"]), "job_program", "no program has its module and manifest")
+        self.check_programs(job)
         need(source in self.versions, "job_source", "its first version is not there")
         self.check_reader(source, job["submitter"])
         first = self.versions[source]

@@ -181,8 +181,10 @@ class Ledger(Sources, Reuse, Sums):
         job["args"] = [reader.var16() for _ in range(reader.u8())]
         job["common"], kind = reader.hash(), reader.one_of((0, 1, 2, 3))
         start, end, chunk, job["at"], parent = reader.i64(), reader.i64(), reader.u64(), reader.at, reader.hash()
-        job["tasks"], job["root"], trust, policy = reader.u32(), reader.hash(), reader.u8(), reader.one_of(range(6))
-        pool, flags, job["fuel"], job["pages"] = reader.text8(), reader.u16(), reader.u64(), reader.u32()
+        job["tasks"], job["root"], trust, policy = reader.u32(), reader.hash(), reader.u8(), reader.one_of(range(7))
+        pool = reader.text8()
+        job["policy_program"] = (reader.hash(), reader.hash()) if policy == 6 else None
+        flags, job["fuel"], job["pages"] = reader.u16(), reader.u64(), reader.u32()
         job["output"], _wall, job["seed"], job["deadline"] = reader.u32(), reader.u32(), reader.hash(), reader.u64()
         fits = len(job["args"]) <= 64 and all(len(arg) <= 4096 and 0 not in arg for arg in job["args"])
         need(fits, "canonical", "the args")
@@ -196,7 +198,7 @@ class Ledger(Sources, Reuse, Sums):
         if kind == 1:
             need(chunk and end > start and job["tasks"] == -(-(end - start) // chunk), "canonical", "the range")
         job["source"], job["parent"] = (parent, ZERO) if kind == 3 else (None, parent)
-        job.update(trust=trust, policy=(policy, pool), referee=flags & 1, flags=flags)
+        job.update(trust=trust, policy=(policy, pool, job["policy_program"]), referee=flags & 1, flags=flags)
         job["range"] = (start, end, chunk) if kind == 1 else None
         return job
 
@@ -205,7 +207,7 @@ class Ledger(Sources, Reuse, Sums):
         need(job_id not in self.jobs, "job_once", "the job is there")
         if order:
             self.check_run(order, job)
-        need(self.offered(job["module"], job["manifest"]), "job_program", "no program has its module and manifest")
+        self.check_programs(job)
         job["deadline"] = job["deadline"] or self.time + THIRTY_DAYS
         need(job["deadline"] > self.time, "job_deadline", "not later than the block")
         job.update(index=self.index, done=False, accepted=0, failed=0)
@@ -231,6 +233,11 @@ class Ledger(Sources, Reuse, Sums):
         self.jobs[job_id] = job
         if order:
             self.count_run(order, job)
+
+    def check_programs(self, job: dict) -> None:
+        need(self.offered(job["module"], job["manifest"]), "job_program", "no program has its module and manifest")
+        policy = job["policy_program"]
+        need(policy is None or self.offered(*policy), "job_policy", "no program has the hashes of its policy")
 
     def offered(self, module, manifest):
         return any(p["offers"] == (module, manifest) and not p["withdrawn"] for p in self.programs.values())

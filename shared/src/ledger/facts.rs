@@ -435,9 +435,7 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
             Entry::Job(signed) => {
                 let (id, job) = (signed.id(), signed.job());
                 needs.jobs.insert(id);
-                needs
-                    .offered
-                    .insert((job.module_sha256, job.manifest_sha256));
+                needs.offered.extend(job.programs());
                 if let Input::Subset { parent } = job.input {
                     needs.jobs.insert(parent);
                     needs.subset_lists.insert(id);
@@ -491,9 +489,7 @@ pub fn needs(facts: &Facts, entries: &[Entry]) -> Needs {
             Entry::StandingJob(signed) => {
                 let (id, job) = (signed.id(), &signed.standing_job().job);
                 needs.standing_jobs.insert(id);
-                needs
-                    .offered
-                    .insert((job.module_sha256, job.manifest_sha256));
+                needs.offered.extend(job.programs());
             }
             Entry::Source(source) => {
                 needs.sources.insert(source.name.clone());

@@ -2,6 +2,7 @@
 
 pub mod broken;
 mod referee;
+mod selection;
 mod shown;
 mod sources;
 mod standing_jobs;
@@ -35,6 +36,7 @@ use crate::vote::counted::{Decided, Dissent, SeatVote, chosen_seats};
 use crate::vote::fail::{Fail, FailReason};
 use crate::vote::outcome::Outcome;
 pub use referee::{referee_says, refereed, void};
+pub use selection::{policy_prog, policy_withdrawal, with_policy};
 pub use shown::ShownLedger;
 pub use sources::{chunks, grant, grant_entry, job_over, owner, source, source_entry, taken_down};
 pub use standing_jobs::{

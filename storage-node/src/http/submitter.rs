@@ -112,7 +112,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
         answers: 0,
         trust: job.trust,
         policy: job.policy.to_string(),
-        policy_program: None,
+        policy_program: stored.policy_program,
         limits: job.limits,
         votes: 0,
         dissent: 0,

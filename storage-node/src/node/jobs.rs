@@ -17,6 +17,8 @@ pub(crate) struct StoredJob {
     pub(crate) signed: SignedJob,
     /// `NAME@VERSION`.
     pub(crate) program: String,
+    /// `NAME@VERSION` of the selection policy, if that is a program.
+    pub(crate) policy_program: Option<String>,
     pub(crate) leaves_sha256: Option<Digest>,
     pub(crate) recorded_at: UnixMs,
     pub(crate) deadline_ms: UnixMs,
@@ -69,6 +71,13 @@ impl Jobs {
         }
         let job = signed.job();
         let program = self.db.program_of(job.module_sha256, job.manifest_sha256);
+        let policy_program = match job.policy.program() {
+            Some(policy) => {
+                let (module, manifest) = (policy.module_sha256, policy.manifest_sha256);
+                self.db.program_of(module, manifest).await?
+            }
+            None => None,
+        };
         let subsets = self.db.subset_places(id).await?;
         let lost = match job.reuse {
             ReuseMode::Full => self.db.lost_results(&place).await?,
@@ -79,6 +88,7 @@ impl Jobs {
         let last_end = ends.fold(place.done_at_ms, |last, end| Some(last?.max(end?)));
         Ok(Some(StoredJob {
             program: program.await?.unwrap_or_default(),
+            policy_program,
             leaves_sha256: self.db.leaf_list(job.input_root).await?,
             signed,
             recorded_at,

@@ -50,6 +50,8 @@ async fn a_header_that_does_not_continue_the_log_is_told_where_the_log_ends() {
 async fn world_with(blocks: &[Vec<Vec<u8>>], leaf_lists: &[(Digest, Vec<u8>)]) -> World {
     let mut world = World::of_helper().await;
     world.blobs = vec![b"original".to_vec(), b"manifest".to_vec(), vec![0]];
+    // Manifests of the fixture's selection policies.
+    world.blobs.extend([b"careful".to_vec(), b"hasty".to_vec()]);
     for (input_root, list) in leaf_lists {
         world.blobs.push(list.clone());
         world.leaf_lists.push(LeafList {

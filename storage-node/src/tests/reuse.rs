@@ -74,7 +74,7 @@ pub(super) fn over_equal_chunks(job: Job, count: u32) -> (Job, Vec<Leaf>) {
 }
 
 /// What the first node answers to the submitter.
-async fn read<T: DeserializeOwned>(world: &World, target: String) -> T {
+pub(super) async fn read<T: DeserializeOwned>(world: &World, target: String) -> T {
     let request = Http {
         method: "GET".to_owned(),
         target,

@@ -156,10 +156,11 @@ impl<'a> RecordReader<'a> {
             self.facts.subset_lists.insert(id, tasks.clone());
         }
         // The rules for programs, sources, standing jobs and times need the whole log. Here the
-        // quorum's word counts: the program is taken as published, the source as readable, and a
-        // run as within its bounds.
-        let program = (job.module_sha256, job.manifest_sha256);
-        self.facts.offered.insert(program, 1);
+        // quorum's word counts: the program and the selection policy are taken as published, the
+        // source as readable, and a run as within its bounds.
+        for program in job.programs() {
+            self.facts.offered.insert(program, 1);
+        }
         if let Input::Source { source } = job.input {
             self.facts.trust_source(source, job);
         }

@@ -72,6 +72,22 @@ fn a_finished_job_is_proven_with_the_pinned_policy_alone() {
 }
 
 #[test]
+fn a_job_with_a_policy_program_is_proven_without_its_publication() {
+    let mut book = TestLedger::with_job();
+    let careful = with_policy("careful", job());
+    let answer = cert(&careful, 0, &[0, 0, 1]).encode(chain());
+    let published = prog_entry(&policy_prog("careful"));
+    book.add(&[published, job_entry(&careful), answer]);
+    let verified = verified(BundleParts {
+        job_id: id_of(&careful),
+        partial: true,
+        ..book.bundle(&[0, 6, 7])
+    });
+    assert_eq!(verified.jobs[&id_of(&careful)].signed.job(), &careful);
+    assert_eq!(verified.tasks[&0].index, 7);
+}
+
+#[test]
 fn outputs_are_checked_against_what_counts() {
     let verified = verified(finished().bundle(&FINISHED));
     verified.check_output(2, &[0]).unwrap();

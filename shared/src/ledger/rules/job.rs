@@ -51,18 +51,19 @@ impl<S: Signatures> At<'_, S> {
         Ok(())
     }
 
-    /// Checks that the program is on offer.
+    /// Checks that the job's program is on offer, and its selection policy if that is a program.
     pub(super) fn offered(&self, job: &Job) -> Result<(), LedgerRule> {
-        let program = (job.module_sha256, job.manifest_sha256);
-        let count = self.facts.offered.get(&program);
-        if count.is_some_and(|count| *count > 0) {
-            return Ok(());
+        let rules = ["job_program", "job_policy"];
+        for (rule, (module, manifest)) in rules.into_iter().zip(job.programs()) {
+            let count = self.facts.offered.get(&(module, manifest));
+            if count.is_none_or(|count| *count == 0) {
+                let words = format!(
+                    "no earlier program that is not withdrawn has module {module} with manifest {manifest}"
+                );
+                return broken(rule, words);
+            }
         }
-        let words = format!(
-            "no earlier program that is not withdrawn has module {} with manifest {}",
-            program.0, program.1
-        );
-        broken("job_program", words)
+        Ok(())
     }
 
     fn subset(&self, id: JobId, job: &Job, parent_id: JobId) -> Result<(), LedgerRule> {

@@ -6,6 +6,7 @@ mod jobs;
 mod nodes;
 mod programs;
 mod reuse;
+mod selection;
 mod sources;
 mod standing_jobs;
 mod sums;
