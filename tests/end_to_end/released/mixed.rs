@@ -3,6 +3,7 @@
 
 mod capacity;
 mod files;
+mod policies;
 mod reuse;
 mod sources;
 mod standing;
