@@ -378,6 +378,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         // Submitters
         .routes(routes!(jobs::show::list, jobs::submit::submit))
         .routes(routes!(blobs::put::post))
+        .routes(routes!(programs::policies::volunteers))
         .routes(routes!(quotas::usage))
         .routes(routes!(deletions::ask))
         .routes(routes!(deletions::one))

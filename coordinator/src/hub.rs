@@ -24,6 +24,7 @@ mod network;
 mod network_limits;
 mod node_kinds;
 mod outputs;
+mod policy_runs;
 mod program_speed;
 mod referee_run;
 mod reputation_record;
@@ -33,6 +34,8 @@ mod tasks;
 mod verify;
 mod void_certificate;
 
+pub use policy_runs::PolicyError;
+pub use referee_run::RunTask;
 pub use reputation_record::{node_reputation, with_ban};
 pub use tasks::HubTasks;
 
@@ -46,7 +49,7 @@ use handover::Handovers;
 use inputs::Inputs;
 use network_limits::{NetworkLimits, NetworkSlot};
 use platform::clock::{Clock, TrustedTime};
-use referee_run::RunTask;
+use policy_runs::PolicyRuns;
 use server::signatures::SignatureMemory;
 use shared::api::jobs::{TaskCounts, WaitingReason};
 use shared::api::nodes::NodeState;
@@ -107,6 +110,7 @@ struct HubContext {
     engine: mpsc::Sender<ToEngine>,
     /// Runs tasks for the referee.
     run_task: RunTask,
+    policies: Arc<PolicyRuns>,
     seats: Arc<Semaphore>,
     crowding: Arc<NetworkLimits>,
     last_node: AtomicU64,
@@ -139,6 +143,7 @@ impl HubContext {
 pub struct Hub {
     engine: mpsc::Sender<ToEngine>,
     tokens: Arc<BlobTokens>,
+    policies: Arc<PolicyRuns>,
     quorum_missing: Arc<AtomicBool>,
     blob_store_down: Arc<AtomicBool>,
     time: Arc<TrustedTime>,
@@ -233,8 +238,8 @@ impl Hub {
         Self::start_with(run_task, config, store, clock, lease, stop).await
     }
 
-    /// As [`Hub::start`], with another way to run tasks for the referee.
-    async fn start_with(
+    /// As [`Hub::start`], with another way to run selection policies and the referee's tasks.
+    pub async fn start_with(
         run_task: RunTask,
         config: HubConfig,
         store: Store,
@@ -276,6 +281,7 @@ impl Hub {
             lease: lease.clone(),
             engine: engine.clone(),
             run_task,
+            policies: Arc::new(PolicyRuns::new(run_task)),
             last_node: AtomicU64::new(0),
         });
 
@@ -294,6 +300,7 @@ impl Hub {
         let hub = Self {
             engine,
             tokens,
+            policies: context.policies.clone(),
             quorum_missing: Arc::default(),
             blob_store_down: Arc::default(),
             time,

@@ -1,4 +1,4 @@
-//! Referee process: runs a contested task on the coordinator's own machine.
+//! Referee process: runs a contested task or a selection policy on the coordinator's own machine.
 //!
 //! The coordinator starts `manyhands referee` for each task and kills it when it takes too long.
 //! That process has no keys, and runs the guest in a confined process (`guest_runner`).
@@ -41,6 +41,9 @@ pub struct RefereeTask {
     pub random_task: u32,
     /// Limits of the run. The wall-clock limit is ignored: the coordinator sets a timeout.
     pub limits: Limits,
+    /// Whether it is a selection policy. Somebody waits for that short run, so it keeps the normal
+    /// priority, and is interpreted: compiling would take longer than the run.
+    pub is_policy: bool,
 }
 
 /// Result of a run.
@@ -50,6 +53,8 @@ pub struct RefereeResult {
     pub outcome: Outcome,
     /// The output to which the outcome refers.
     pub output: Vec<u8>,
+    /// Last part of the guest's stderr.
+    pub stderr_tail: Vec<u8>,
 }
 
 /// From the referee process.
@@ -69,14 +74,26 @@ pub fn encode(message: &impl Serialize) -> Result<Vec<u8>> {
     Ok([&(bytes.len() as u64).to_le_bytes(), bytes.as_slice()].concat())
 }
 
-/// Logs why the referee is not safe on this system, or cannot run.
+/// Logs why the referee's process is not safe on this system, or cannot run.
 pub fn warn_of(problem: &str) {
-    tracing::warn!("referee: {problem}. With --referee off, no programs run here");
+    tracing::warn!("referee: {problem}. With --referee off, only selection policies run here");
 }
 
 /// Runs the task in another process, for at most the time `most`. Dropping the future kills that
 /// process.
 pub async fn ask(task: RefereeTask, most: Duration, read: ReadChunk) -> Result<RefereeResult> {
+    let command = own_program::command(&[COMMAND]).context("this program's own file")?;
+    ask_process(command, task, most, read).await
+}
+
+/// The same with any `command` that starts the referee process. The program of a test is not the
+/// binary that has it.
+pub async fn ask_process(
+    command: std::process::Command,
+    task: RefereeTask,
+    most: Duration,
+    read: ReadChunk,
+) -> Result<RefereeResult> {
     let list = task
         .file_list
         .as_deref()
@@ -84,7 +101,7 @@ pub async fn ask(task: RefereeTask, most: Duration, read: ReadChunk) -> Result<R
         .transpose()?;
     let list = list.unwrap_or_default();
     let request = tokio::task::spawn_blocking(move || encode(&(task, most))).await??;
-    let run = exchange(start()?, request, &list, &read);
+    let run = exchange(start(command)?, request, &list, &read);
     let ended = tokio::time::timeout(most, run).await;
     ended.context("it took too long")?
 }
@@ -129,8 +146,7 @@ async fn exchange(
     }
 }
 
-fn start() -> Result<Child> {
-    let command = own_program::command(&[COMMAND]).context("this program's own file")?;
+fn start(command: std::process::Command) -> Result<Child> {
     let child = Command::from(command)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())

@@ -43,6 +43,7 @@ mod names;
 mod notes;
 mod openapi;
 mod pictures;
+mod policies;
 mod posting;
 mod priorities;
 mod programs;

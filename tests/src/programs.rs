@@ -2,8 +2,10 @@
 
 use shared::guest::rewrite::{REWRITER, rewrite};
 use shared::ids::{Digest, SubmitterKey};
+use shared::job::{Policy, PolicyProgram};
 use shared::program::Prog;
 use shared::program::manifest::Manifest;
+use shared::selection::{Class, Facts, PolicyManifest};
 
 /// The args of [`Program::from_text`]'s manifest with their defaults.
 pub const DEFAULT_ARGS: [&str; 2] = ["width=3", "title=none"];
@@ -58,6 +60,28 @@ impl Program {
         }
     }
 
+    /// A selection policy from WebAssembly text.
+    pub fn policy_from_text(name: &str, text: &str) -> Self {
+        let manifest = PolicyManifest {
+            name: name.to_owned(),
+            version: "1.0.0".to_owned(),
+            summary: "A policy of a test.".to_owned(),
+            script: None,
+        };
+        Self {
+            manifest: manifest.to_bytes(),
+            ..Self::from_text(name, &manifest.version, text)
+        }
+    }
+
+    /// How a job names it as its selection policy.
+    pub fn as_policy(&self) -> Policy {
+        Policy::Program(PolicyProgram {
+            module_sha256: Digest::of(&self.running()),
+            manifest_sha256: Digest::of(&self.manifest),
+        })
+    }
+
     /// The publication by `publisher`.
     pub fn prog(&self, publisher: SubmitterKey) -> Prog {
         Prog {
@@ -81,6 +105,26 @@ impl Program {
 pub fn nothing(name: &str, version: &str) -> Program {
     let text = r#"(module (memory (export "memory") 1) (func (export "_start")))"#;
     Program::from_text(name, version, text)
+}
+
+/// A selection policy that prints these weights, without reading its input.
+pub fn policy(name: &str, weight: impl Fn(Facts) -> u16) -> Program {
+    let lines: Vec<String> = Class::all()
+        .map(|class| format!("{}\n", weight(class.facts())))
+        .collect();
+    let output = lines.concat();
+    let len = output.len();
+    let text = format!(
+        r#"(module
+    (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+    (memory (export "memory") 1)
+    (data (i32.const 1024) {output:?})
+    (func (export "_start")
+        (i32.store (i32.const 0) (i32.const 1024))
+        (i32.store (i32.const 4) (i32.const {len}))
+        (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 12)))))"#
+    );
+    Program::policy_from_text(name, &text)
 }
 
 /// Copies its input and adds eight random bytes. An input that begins with an x needs a hundred

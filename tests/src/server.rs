@@ -1,6 +1,7 @@
 //! A real server on a free port, with a real database in a directory of its own.
 
 use crate::asked::Who;
+use crate::command_line::manyhands;
 use crate::peer::Peer;
 use crate::playing_sealer;
 use crate::postgres;
@@ -12,10 +13,12 @@ use coordinator::http::{
     self, Api, ApiConfig, DownloadFolder, Hosts, Ledger, OwnToken, TrustedProxy,
 };
 use coordinator::hub::{Hub, HubConfig};
+use coordinator::referee::{self, ReadChunk, RefereeResult, RefereeTask};
 use coordinator::scheduler::SchedulerConfig;
 use coordinator::sealer::StorageMembership;
 use coordinator::space::{Copies, Folder};
 use coordinator::store::{Lease, Store, StoreTarget};
+use futures_util::future::BoxFuture;
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
 use server::listener::{self, ConnectionLimits, IdleLimits, Server};
@@ -27,6 +30,7 @@ use shared::crypto::http_auth::token_key;
 use shared::ids::{ChainId, Digest};
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::reads::LedgerReads;
@@ -60,6 +64,8 @@ pub struct TestServer {
     pub postgres: Option<String>,
     /// Its leader lease.
     pub lease: Lease,
+    /// The leader's key, which publishes the built-in programs of a real server.
+    pub leader: SecretKey,
     own_token: String,
     pub(crate) http: reqwest::Client,
     serving: Server,
@@ -295,7 +301,8 @@ impl TestServerBuilder {
         let lease = store.lease_take("leader", "test", self.clock.now(), 3_600_000);
         let lease = lease.await.expect("the store works");
         let lease = lease.expect("nobody else leads a new ledger");
-        let started = Hub::start(
+        let started = Hub::start_with(
+            run_in_binary,
             hub_config,
             store.clone(),
             self.clock.clone(),
@@ -330,7 +337,7 @@ impl TestServerBuilder {
         let reach = RemoteAccess {
             ca: None,
             chain,
-            key: leader_key,
+            key: leader_key.clone(),
         };
         let nobody = Links::new(Vec::new());
         let desk = StorageMembership::new(store.clone(), lease.clone(), reach, nobody);
@@ -358,6 +365,7 @@ impl TestServerBuilder {
             store,
             postgres,
             lease,
+            leader: leader_key,
             own_token,
             http: reqwest::Client::new(),
             serving,
@@ -423,6 +431,17 @@ impl TestServerBuilder {
             event_log: None,
         }
     }
+}
+
+/// Runs a selection policy in the referee process of the real binary.
+fn run_in_binary(
+    task: RefereeTask,
+    most: Duration,
+    read: ReadChunk,
+) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
+    let mut command = Command::new(manyhands());
+    command.arg(referee::COMMAND).env_clear();
+    Box::pin(referee::ask_process(command, task, most, read))
 }
 
 /// Secret of a new token with every scope.

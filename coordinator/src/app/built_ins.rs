@@ -1,4 +1,4 @@
-//! Publishes the built-in programs under the leader's key when a coordinator starts.
+//! Publishes the built-in programs and policies under the leader's key when a coordinator starts.
 
 use crate::store::{Lease, ProgramAdded, ProgramRecord, Store};
 use anyhow::{Context as _, Result};
@@ -6,11 +6,29 @@ use shared::api::programs::SignedNotes;
 use shared::crypto::SecretKey;
 use shared::guest::rewrite::REWRITER;
 use shared::ids::{ChainId, Digest, UnixMs};
-use shared::program::Prog;
 use shared::program::built_in::{BuiltIn, MISSING};
 use shared::program::manifest::Manifest;
 use shared::program::notes::NotesStatement;
+use shared::program::{JAVASCRIPT, Prog};
+use shared::selection::PolicyManifest;
 use storage_node::Checks;
+
+/// The selection policies that are shipped as examples: name, version, summary and script. A
+/// published version never changes, so raise it with every change.
+const POLICIES: [[&str; 4]; 2] = [
+    [
+        "careful",
+        "1.0.0",
+        "Prefers proven volunteers with a long record, and excludes only unknown engines.",
+        include_str!("../../../programs/policies/careful.js"),
+    ],
+    [
+        "workstations",
+        "1.0.0",
+        "Admits only native volunteers that are not slow and offer at least 1 GiB for a task.",
+        include_str!("../../../programs/policies/workstations.js"),
+    ],
+];
 
 /// What publishing needs.
 struct Publisher<'a> {
@@ -60,6 +78,37 @@ impl Publisher<'_> {
             }
             self.annotate(program, &prog).await?;
         }
+        self.publish_policies().await
+    }
+
+    /// Publishes the scripts with the module of `javascript`. One that is published already keeps
+    /// the module that it has, so a newer `javascript` or rewriter needs no new version of it.
+    async fn publish_policies(&self) -> Result<()> {
+        let javascript = self.store.program_by_name(JAVASCRIPT, None).await?;
+        let key = self.leader.submitter_key();
+        let Some(javascript) = javascript.filter(|one| one.prog.publisher_key == key) else {
+            return Ok(());
+        };
+        for [name, version, summary, script] in POLICIES {
+            let manifest = PolicyManifest {
+                name: name.to_owned(),
+                version: version.to_owned(),
+                summary: summary.to_owned(),
+                script: Some(script.to_owned()),
+            };
+            let bytes = manifest.to_bytes();
+            let known = self.store.program_by_name(name, Some(version)).await?;
+            if known.is_some_and(|known| known.manifest == bytes) {
+                continue;
+            }
+            let prog = Prog {
+                name: manifest.name,
+                version: manifest.version,
+                manifest_sha256: Digest::of(&bytes),
+                ..javascript.prog.clone()
+            };
+            self.add(&prog, bytes, javascript.module_len).await?;
+        }
         Ok(())
     }
 
@@ -86,13 +135,19 @@ impl Publisher<'_> {
     }
 
     async fn publish(&self, program: &BuiltIn, prog: &Prog) -> Result<()> {
-        let name = &prog.name;
         self.store.blob_put(&program.module, self.now).await?;
+        let module = self.store.blob_put(&program.rewritten, self.now).await?;
+        self.add(prog, program.manifest.to_vec(), module.len).await
+    }
+
+    /// Records a program whose modules are stored.
+    async fn add(&self, prog: &Prog, manifest: Vec<u8>, module_len: u64) -> Result<()> {
+        let name = &prog.name;
         let record = ProgramRecord {
             signed: prog.sign(self.chain, self.leader)?,
             prog: prog.clone(),
-            module_len: self.store.blob_put(&program.rewritten, self.now).await?.len,
-            manifest: program.manifest.to_vec(),
+            module_len,
+            manifest,
             added_at_ms: self.now,
             index: None,
             refused: None,
@@ -211,6 +266,38 @@ mod tests {
             let stored = store.blob_bytes(sha256, 1000).await.unwrap();
             assert_eq!(stored.as_deref(), Some(bytes));
         }
+    }
+
+    #[tokio::test]
+    async fn the_policies_keep_their_module_when_javascript_gets_a_new_version() {
+        let folder = tempfile::tempdir().unwrap();
+        let (store, lease) = begin(&folder).await;
+        let publisher = Publisher {
+            store: &store,
+            lease: &lease,
+            chain: fixture::chain(),
+            leader: &fixture::leader(),
+            now: BEGAN,
+            checks: &Checks::default(),
+        };
+        let older = built_in(JAVASCRIPT);
+        let manifest = String::from_utf8_lossy(&older.manifest).replace("1.0.0", "2.0.0");
+        let newer = BuiltIn {
+            rewritten: b"a newer engine".as_slice().into(),
+            manifest: manifest.into_bytes().into(),
+            ..older.clone()
+        };
+        for javascript in [older, newer] {
+            publisher.publish_all(&[javascript]).await.unwrap();
+        }
+        let policies = store.policies_page(None, 10).await.unwrap().items;
+        assert_eq!(policies.len(), POLICIES.len());
+        for policy in policies {
+            assert_eq!(policy.prog.module_sha256, Digest::of(REWRITTEN));
+            let manifest = PolicyManifest::parse(&policy.manifest).unwrap();
+            assert_eq!(manifest.name, policy.prog.name);
+        }
+        assert_eq!(store.programs_page(None, 10).await.unwrap().items.len(), 2);
     }
 
     #[tokio::test]

@@ -17,6 +17,7 @@ pub(super) async fn require(api: &Api, name: &str) -> Result<(), ApiError> {
             feature::SOURCES => "shared data",
             feature::EMPTY => "an empty version",
             feature::SUMS => "a private sum",
+            feature::POLICIES => "a job with its own selection policy",
             feature::FILES => {
                 "a job with files, more than 1 GiB of memory or a module of over 16 MiB"
             }

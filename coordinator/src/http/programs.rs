@@ -2,6 +2,7 @@
 //! withdrawn.
 
 pub(super) mod notes;
+pub(super) mod policies;
 pub(super) mod publish;
 mod rewrite_queue;
 pub(super) mod show;

@@ -20,8 +20,8 @@ use std::time::Duration;
 /// The least time for a task of a heavy job, and the most for any other.
 const TIME_BOUND: Duration = Duration::from_mins(10);
 
-/// Runs a task for at most this time. Tests replace [`in_own_process`].
-pub(super) type RunTask =
+/// Runs a task for at most this time. Only tests have another one than `in_own_process`.
+pub type RunTask =
     fn(RefereeTask, Duration, ReadChunk) -> BoxFuture<'static, Result<RefereeResult>>;
 
 /// Runs a task in a process of its own.
@@ -51,7 +51,9 @@ pub(super) async fn judge(
     let key = hub.config.referee.as_ref();
     let key = key.context("this coordinator has no referee")?;
     let (input_sha256, result) = run(hub, job, task).await?;
-    let RefereeResult { outcome, output } = result;
+    let RefereeResult {
+        outcome, output, ..
+    } = result;
     let mut truth = Refereed {
         nonce: SeatNonce(random_bytes()),
         outcome,
@@ -191,6 +193,7 @@ async fn request(
         seed: assignment.seed,
         random_task: assignment.random_task,
         limits: assignment.limits,
+        is_policy: false,
     })
 }
 

@@ -115,6 +115,7 @@ impl StorageMembership {
             feature::EMPTY => self.store.has_empty_version().await,
             feature::FILES => self.store.uses_files_feature().await,
             feature::SUMS => self.store.has_studies().await,
+            feature::POLICIES => self.store.uses_policies_feature().await,
             _ => Ok(false),
         }
     }

@@ -1,10 +1,15 @@
 //! Fixture: a new store on SQLite, jobs, and versions of sources on their way to the ledger.
 
-use super::{CutEntry, Lease, NewBlock, NewJob, NewVersion, SourceAdded, Store, StoreTarget};
+use super::{
+    CutEntry, Lease, NewBlock, NewJob, NewVersion, ProgramRecord, SourceAdded, Store, StoreTarget,
+};
 use shared::api::jobs::Priority;
 use shared::ids::{Digest, JobId, SourceId, SubmitterKey, UnixMs};
+use shared::job::PolicyProgram;
 use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::ledger::fixture::{self, BEGAN};
+use shared::program::Prog;
+use shared::selection::PolicyManifest;
 use shared::source::{Source, bytes_of};
 use tempfile::TempDir;
 
@@ -33,6 +38,34 @@ impl TestStore {
         let own = self.store.blob_own(owner, blob.sha256, blob.len, BEGAN);
         own.await.unwrap();
         blob.sha256
+    }
+
+    /// Publishes a selection policy, and queues it for the ledger. Its module cannot run.
+    pub(crate) async fn publish_policy(&self) -> PolicyProgram {
+        let module = self.store.blob_put(b"original", BEGAN).await.unwrap();
+        let manifest = PolicyManifest::ad_hoc(None).to_bytes();
+        let policy = PolicyProgram {
+            module_sha256: module.sha256,
+            manifest_sha256: Digest::of(&manifest),
+        };
+        let prog = Prog {
+            name: "policy".to_owned(),
+            manifest_sha256: policy.manifest_sha256,
+            ..fixture::prog()
+        };
+        let record = ProgramRecord {
+            signed: fixture::prog_entry(&prog),
+            prog,
+            manifest,
+            module_len: module.len,
+            added_at_ms: BEGAN,
+            index: None,
+            refused: None,
+            withdrawn: None,
+            notes: None,
+        };
+        self.store.program_add(&self.lease, &record).await.unwrap();
+        policy
     }
 
     /// Adds a version, which then waits for its chunks.

@@ -39,6 +39,14 @@ macro_rules! may_read_source {
     };
 }
 
+/// Whether the job's selection policy is built in, or is a program that is still offered.
+macro_rules! is_policy_offered {
+    () => {
+        "(jobs.policy_module IS NULL OR EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = jobs.policy_module \
+         AND p.manifest_sha256 = jobs.policy_manifest AND p.refused IS NULL AND p.withdrawn IS NULL))"
+    };
+}
+
 /// Adds the columns that [`record_job_state`] needs to an UPDATE of a job's state.
 macro_rules! returning_job_state {
     ($($sql:tt)*) => {
@@ -51,11 +59,13 @@ macro_rules! returning_job_state {
 pub(super) use returning_job_state;
 
 /// Storage nodes refuse a Job whose deadline has passed, whose submitter may not read its source,
-/// or whose program is withdrawn and not offered under another name.
+/// or whose program or selection policy is withdrawn and not offered under another name.
 const BEGIN: &str = returning_job_state!(
     "UPDATE jobs SET state = 'recording', waits_for = NULL, last_seq = last_seq + 1 \
      WHERE id = $1 AND state = 'uploading' AND deadline_ms > $2 AND ",
     may_read_source!(),
+    " AND ",
+    is_policy_offered!(),
     " AND NOT EXISTS \
      (SELECT 1 FROM programs p WHERE p.name || '@' || p.version = jobs.program AND p.withdrawn IS NOT NULL \
      AND NOT EXISTS (SELECT 1 FROM programs o WHERE o.module_sha256 = p.module_sha256 \
@@ -70,6 +80,11 @@ const UNREADABLE: &str = returning_job_state!(
     "UPDATE jobs SET state = 'stopped', reason = 'its submitter may not read its data any longer', \
      ended_at_ms = $2, waits_for = NULL, last_seq = last_seq + 1 WHERE id = $1 AND state = 'uploading' AND NOT ",
     may_read_source!()
+);
+const POLICY_WITHDRAWN: &str = returning_job_state!(
+    "UPDATE jobs SET state = 'stopped', reason = 'its selection policy was withdrawn before its inputs were there', \
+     ended_at_ms = $2, waits_for = NULL, last_seq = last_seq + 1 WHERE id = $1 AND state = 'uploading' AND NOT ",
+    is_policy_offered!()
 );
 const WITHDRAWN: &str = returning_job_state!(
     "UPDATE jobs SET state = 'stopped', reason = 'its program was withdrawn before its inputs were there', \
@@ -196,10 +211,10 @@ pub enum JobAdded {
 /// A job is hidden in state `receiving` while its blobs are listed. After a crash it stays there.
 /// The same submission then continues, and renews the job's age for garbage collection.
 const ADD: &str = "INSERT INTO jobs (id, submitter_key, signed, title, program, state, task_count, leaves_sha256, \
-     parent, source, created_at_ms, deadline_ms, lasts_ms, computation, order_id, priority, accepted, stored, failed, \
-     votes, dissent, last_seq, blobs_deleted) \
-     VALUES ($1, $2, $3, $4, $5, 'receiving', $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, 0, 0, 0, 0, 0, 0, 0) \
-     ON CONFLICT (id) DO UPDATE SET created_at_ms = excluded.created_at_ms WHERE jobs.state = 'receiving'";
+     parent, source, created_at_ms, deadline_ms, lasts_ms, computation, order_id, priority, policy_module, \
+     policy_manifest, accepted, stored, failed, votes, dissent, last_seq, blobs_deleted) \
+     VALUES ($1, $2, $3, $4, $5, 'receiving', $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, \
+     0, 0, 0, 0, 0, 0, 0) ON CONFLICT (id) DO UPDATE SET created_at_ms = excluded.created_at_ms WHERE jobs.state = 'receiving'";
 const NUM: &str = "SELECT num, state FROM jobs WHERE id = $1";
 const RECEIVED: &str = "UPDATE jobs SET state = 'uploading', last_seq = last_seq + 1 \
      WHERE num = $1 AND state = 'receiving' RETURNING last_seq";
@@ -216,7 +231,11 @@ impl Store {
         let signed = read_job(&job.signed).ok();
         if let Some(signed) = &signed {
             self.note_files_feature(signed).await?;
+            self.note_policies_feature(signed).await?;
         }
+        let policy = signed.as_ref().and_then(|job| job.policy.program());
+        let policy_module = policy.map(|policy| policy.module_sha256);
+        let policy_manifest = policy.map(|policy| policy.manifest_sha256);
         let computation = signed.and_then(|job| job.computation());
         let add = sql!(
             ADD,
@@ -234,7 +253,9 @@ impl Store {
             job.lasts_ms,
             computation,
             standing_job_of(&job.signed),
-            job.priority.as_str()
+            job.priority.as_str(),
+            policy_module,
+            policy_manifest
         );
         add.execute(&self.writer).await?;
         let row = sql!(NUM, id).fetch_one(&self.writer).await?;
@@ -308,8 +329,9 @@ impl Store {
     }
 
     /// Queues the Job of an uploading job whose inputs are complete. The job runs once that is
-    /// stored. It ends instead if its deadline has passed, its program was withdrawn, or its
-    /// submitter may not read its source. So `now` must come from [`platform::clock::TrustedTime`].
+    /// stored. It ends instead if its deadline has passed, its program or selection policy was
+    /// withdrawn, or its submitter may not read its source. So `now` must come from
+    /// [`platform::clock::TrustedTime`].
     ///
     /// Returns the number of its `job.state` event, or `None` if the job is not uploading.
     pub async fn job_begin(&self, lease: &Lease, id: JobId, now: UnixMs) -> Result<Option<u64>> {
@@ -320,7 +342,7 @@ impl Store {
         if let Some(row) = &changed {
             ledger::queue::add_of_job(&mut tx, EntryKind::Job, row.signed("num")?).await?;
         }
-        for end in [TOO_LATE, UNREADABLE, WITHDRAWN] {
+        for end in [TOO_LATE, UNREADABLE, POLICY_WITHDRAWN, WITHDRAWN] {
             if changed.is_none() {
                 let end = sql!(end, id, now);
                 changed = end.fetch_optional(tx.conn()).await?;

@@ -2,13 +2,15 @@
 
 use super::column::text;
 use super::page::{Page, one_more};
-use super::{Lease, Result, Store, blob, ledger};
+use super::{Lease, Result, Store, Tx, blob, ledger};
 use server::query::{Columns as _, sql};
 use shared::api::programs::SignedNotes;
 use shared::ids::{ChainId, Digest, SubmitterKey, UnixMs};
+use shared::job::{Job, PolicyProgram};
 use shared::ledger::entry::withdraw::{SignedWithdraw, Withdraw};
 use shared::program::Prog;
 use shared::program::notes::NotesStatement;
+use shared::selection::PolicyManifest;
 use sqlx::any::AnyRow;
 use tokio::sync::watch;
 
@@ -50,13 +52,13 @@ const CLAIM_NAME: &str = "INSERT INTO program_names (name, publisher_key) VALUES
 const NAME_OWNER: &str = "SELECT publisher_key FROM program_names WHERE name = $1";
 /// A program that the storage nodes refused is not on the ledger, so it can be published again.
 const ADD: &str = "INSERT INTO programs (name, version, publisher_key, original_sha256, module_sha256, \
-     manifest_sha256, rewriter, module_len, manifest, signed, added_at_ms) \
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) ON CONFLICT (name, version) DO UPDATE SET \
+     manifest_sha256, rewriter, module_len, manifest, signed, added_at_ms, kind) \
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) ON CONFLICT (name, version) DO UPDATE SET \
      publisher_key = excluded.publisher_key, original_sha256 = excluded.original_sha256, \
      module_sha256 = excluded.module_sha256, manifest_sha256 = excluded.manifest_sha256, \
      rewriter = excluded.rewriter, module_len = excluded.module_len, manifest = excluded.manifest, \
-     signed = excluded.signed, added_at_ms = excluded.added_at_ms, refused = NULL, withdrawn = NULL \
-     WHERE programs.refused IS NOT NULL";
+     signed = excluded.signed, added_at_ms = excluded.added_at_ms, kind = excluded.kind, refused = NULL, \
+     withdrawn = NULL WHERE programs.refused IS NOT NULL";
 
 macro_rules! select_programs {
     ($tail:literal) => {
@@ -75,8 +77,17 @@ const BY_HASHES: &str = select_programs!(
      ORDER BY CASE WHEN refused IS NULL AND withdrawn IS NULL THEN 0 ELSE 1 END, added_at_ms, name, version LIMIT 1"
 );
 const PAGE: &str = select_programs!(
-    "WHERE refused IS NULL AND withdrawn IS NULL AND (name, version) > ($1, $2) ORDER BY name, version LIMIT $3"
+    "WHERE kind = 'program' AND refused IS NULL AND withdrawn IS NULL AND (name, version) > ($1, $2) \
+     ORDER BY name, version LIMIT $3"
 );
+const POLICIES_PAGE: &str = select_programs!(
+    "WHERE kind <> 'program' AND refused IS NULL AND withdrawn IS NULL AND (name, version) > ($1, $2) \
+     AND NOT (version = '0.0.0' AND name LIKE 'x-________') ORDER BY name, version LIMIT $3"
+);
+const OFFERED: &str = "SELECT 1 AS yes FROM programs WHERE module_sha256 = $1 AND manifest_sha256 = $2 \
+     AND refused IS NULL AND withdrawn IS NULL LIMIT 1";
+/// Key in `meta`, set with the first job or standing job whose selection policy is a program.
+const POLICIES_USED: &str = "feature policies";
 const WITHDRAW: &str = "UPDATE programs SET withdrawn = $3 \
      WHERE name = $1 AND version = $2 AND refused IS NULL AND withdrawn IS NULL";
 const SET_NOTES: &str = "UPDATE programs SET notes = $3, notes_statement = $4, notes_at_ms = $5 \
@@ -119,7 +130,8 @@ impl Store {
             program.module_len,
             program.manifest,
             program.signed,
-            program.added_at_ms
+            program.added_at_ms,
+            kind(&program.manifest)
         );
         if add.execute(tx.conn()).await?.rows_affected() == 1 {
             let (manifest, now) = (program.manifest.as_slice(), program.added_at_ms);
@@ -240,19 +252,67 @@ impl Store {
         Ok(query.fetch_optional(&self.reader).await?.is_some())
     }
 
-    /// Offered programs after a pair of name and version, in that order. Versions are compared as
-    /// text.
+    /// Whether a job or standing job was recorded that needs the feature `policies`.
+    pub async fn uses_policies_feature(&self) -> Result<bool> {
+        Ok(self.meta_get(POLICIES_USED).await?.is_some())
+    }
+
+    /// Call this before a job or standing job is recorded.
+    pub(super) async fn note_policies_feature(&self, job: &Job) -> Result<()> {
+        if job.policy.program().is_some() {
+            self.meta_claim(POLICIES_USED, "used").await?;
+        }
+        Ok(())
+    }
+
+    /// Offered programs for jobs after a pair of name and version, in that order. Versions are
+    /// compared as text.
     pub async fn programs_page(
         &self,
         after: Option<(String, String)>,
         limit: u32,
     ) -> Result<Page<ProgramRecord, (String, String)>> {
+        self.offered_page(PAGE, after, limit).await
+    }
+
+    /// The same for selection policies, without ad-hoc ones.
+    pub async fn policies_page(
+        &self,
+        after: Option<(String, String)>,
+        limit: u32,
+    ) -> Result<Page<ProgramRecord, (String, String)>> {
+        self.offered_page(POLICIES_PAGE, after, limit).await
+    }
+
+    async fn offered_page(
+        &self,
+        statement: &'static str,
+        after: Option<(String, String)>,
+        limit: u32,
+    ) -> Result<Page<ProgramRecord, (String, String)>> {
         let (name, version) = after.unwrap_or_default();
-        let query = sql!(PAGE, text(&name), text(&version), one_more(limit));
+        let query = sql!(statement, text(&name), text(&version), one_more(limit));
         let rows = query.fetch_all(&self.reader).await?;
         let programs = rows.iter().map(record).collect::<Result<_>>()?;
         let cursor = |last: &ProgramRecord| (last.prog.name.clone(), last.prog.version.clone());
         Ok(Page::cut(programs, limit, cursor))
+    }
+}
+
+/// Whether new jobs may have this selection policy.
+pub(super) async fn is_offered(tx: &mut Tx, policy: PolicyProgram) -> Result<bool> {
+    let query = sql!(OFFERED, policy.module_sha256, policy.manifest_sha256);
+    Ok(query.fetch_optional(tx.conn()).await?.is_some())
+}
+
+/// The value of the column `kind`.
+fn kind(manifest: &[u8]) -> &'static str {
+    if !PolicyManifest::is_policy(manifest) {
+        "program"
+    } else if PolicyManifest::parse(manifest).is_ok_and(|policy| policy.script.is_some()) {
+        "script"
+    } else {
+        "policy"
     }
 }
 
@@ -279,4 +339,36 @@ fn record(row: &AnyRow) -> Result<ProgramRecord> {
         withdrawn: row.string_or_null("withdrawn")?,
         notes: notes.map(|(notes, statement)| SignedNotes { statement, notes }),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::store::fixture::{TestStore, job};
+    use crate::store::{JobStage, NewJob};
+    use shared::job::{Job, Policy};
+    use shared::ledger::fixture::{self, BEGAN};
+
+    #[tokio::test]
+    async fn a_queued_job_stops_if_the_storage_nodes_refuse_its_policy() {
+        let db = TestStore::new().await;
+        let (store, lease) = (&db.store, &db.lease);
+        let with_policy = Job {
+            policy: Policy::Program(db.publish_policy().await),
+            ..fixture::job()
+        };
+        let new = NewJob {
+            signed: fixture::job_entry(&with_policy),
+            ..job(1)
+        };
+        store.job_add(&new, &[]).await.unwrap();
+        store.job_begin(lease, new.id, BEGAN).await.unwrap();
+        let queued = store.ledger_uncut(9, u64::MAX).await.unwrap();
+        assert_eq!(queued.len(), 2);
+
+        let dropping = store.ledger_drop(lease, queued[0].num, "a rule", BEGAN);
+        dropping.await.unwrap();
+        let record = store.job_get(new.id).await.unwrap().unwrap();
+        assert_eq!(record.stage, JobStage::Stopped);
+        assert!(store.ledger_uncut(9, u64::MAX).await.unwrap().is_empty());
+    }
 }

@@ -4,7 +4,7 @@ pub(super) mod recording;
 
 use super::column::{concat, text, with_digests};
 use super::page::{Page, one_more};
-use super::{Lease, Result, Store, StoreError, Tx, ledger};
+use super::{Lease, Result, Store, StoreError, Tx, ledger, program};
 use recording::release_file;
 use server::query::{Columns as _, bind, sql};
 use shared::api::jobs::Priority;
@@ -149,6 +149,7 @@ const BEGIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND sta
      AND NOT EXISTS (SELECT 1 FROM order_blobs k WHERE k.order_num = orders.num AND NOT EXISTS \
      (SELECT 1 FROM blob_owners b WHERE b.owner = orders.submitter_key AND b.sha256 = k.sha256)) \
      RETURNING num, signed";
+const UPLOADING: &str = "SELECT num, signed FROM orders WHERE id = $1 AND state = 'uploading'";
 const BEGIN_AGAIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND state = 'uploading' \
      RETURNING num, signed";
 const SET_PROBLEM: &str = "UPDATE orders SET problem = $2 WHERE id = $1";
@@ -177,6 +178,7 @@ impl Store {
         let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
         let job = &signed.standing_job().job;
         self.note_files_feature(job).await?;
+        self.note_policies_feature(job).await?;
         self.common_blobs(job).await
     }
 
@@ -187,9 +189,16 @@ impl Store {
     }
 
     /// Queues its entry if none of its blobs is missing. Returns whether it waited until now.
+    /// It ends instead if its selection policy was withdrawn meanwhile.
     pub async fn standing_begin(&self, lease: &Lease, id: StandingJobId) -> Result<bool> {
         let mut tx = self.tx("order_begin").await?;
         lease.check(&mut tx).await?;
+        if let Some(num) = without_policy(&mut tx, id).await? {
+            let reason = "its selection policy was withdrawn before its files were there";
+            recording::stop(&mut tx, num, reason).await?;
+            tx.commit().await?;
+            return Ok(false);
+        }
         let begun = begin(&mut tx, BEGIN, id).await?;
         if begun {
             self.commit_queued(tx).await?;
@@ -369,6 +378,22 @@ async fn add(tx: &mut Tx, standing: &NewStandingJob, blobs: &[Digest]) -> Result
         refer.execute(tx.conn()).await?;
     }
     Ok(())
+}
+
+/// The number of a standing job that waits for its files, if its selection policy is no longer
+/// offered. The storage nodes would refuse its entry.
+async fn without_policy(tx: &mut Tx, id: StandingJobId) -> Result<Option<i64>> {
+    let Some(row) = sql!(UPLOADING, id).fetch_optional(tx.conn()).await? else {
+        return Ok(None);
+    };
+    let signed = SignedStandingJob::read(&row.bytes("signed")?);
+    let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
+    if let Some(policy) = signed.standing_job().job.policy.program()
+        && !program::is_offered(tx, policy).await?
+    {
+        return Ok(Some(row.signed("num")?));
+    }
+    Ok(None)
 }
 
 /// Queues its entry. Returns `false` if the standing job does not wait for that.

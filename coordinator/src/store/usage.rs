@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 /// A chunk of a source counts as an upload until an hour after it is published, and so does the
 /// original of a module. The list of a job has 40 bytes for each task, and an Admission has 208.
+/// A script counts by its manifest, because its module is that of a built-in program.
 /// Reports do not count: strangers could use up the quota of an open study's owner.
 const STORED: &str = "SELECT CAST((SELECT COALESCE(SUM(len), 0) FROM blob_owners WHERE owner = $1) \
      + (SELECT COALESCE(SUM(c.len), 0) FROM sources s JOIN source_chunks c ON c.source = s.num \
@@ -18,8 +19,10 @@ const STORED: &str = "SELECT CAST((SELECT COALESCE(SUM(len), 0) FROM blob_owners
      + (SELECT COALESCE(SUM(output_bytes + CASE WHEN leaves_sha256 IS NOT NULL AND source IS NULL \
      THEN 40 * task_count ELSE 0 END), 0) FROM jobs WHERE submitter_key = $1 AND blobs_deleted = 0) \
      + (SELECT COALESCE(SUM(b.len), 0) FROM blobs b WHERE b.sha256 IN (SELECT module_sha256 FROM programs \
-     WHERE publisher_key = $1 UNION SELECT original_sha256 FROM programs WHERE publisher_key = $1) \
+     WHERE publisher_key = $1 AND kind <> 'script' \
+     UNION SELECT original_sha256 FROM programs WHERE publisher_key = $1 AND kind <> 'script') \
      AND NOT EXISTS (SELECT 1 FROM blob_owners o WHERE o.owner = $1 AND o.sha256 = b.sha256)) \
+     + (SELECT COALESCE(SUM(LENGTH(manifest)), 0) FROM programs WHERE publisher_key = $1 AND kind = 'script') \
      + (SELECT COALESCE(SUM(LENGTH(entry) + 208 * admitted), 0) FROM studies WHERE owner_key = $1) \
      + (SELECT COALESCE(SUM(LENGTH(q.entry) + COALESCE(LENGTH(a.share), 2 * LENGTH(t.leader), 0)), 0) \
      FROM questions q LEFT JOIN aggregates a ON a.question = q.num LEFT JOIN total_shares t ON t.question = q.num \

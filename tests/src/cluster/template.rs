@@ -43,8 +43,9 @@ pub(super) fn copy_once(directory: &Path) {
 
 fn first_start() -> Vec<(PathBuf, Vec<u8>)> {
     let mut cluster = Cluster::start_in(CommandLine::default(), &[]);
+    // The policies are published after the other built-in programs.
     cluster.until("the built-in programs are on the ledger", |cluster| {
-        let (_, programs) = cluster.get("/api/v1/programs?page_size=100")?;
+        let (_, programs) = cluster.get("/api/v1/programs?kind=policy")?;
         let programs: Page<ProgramView> = serde_json::from_slice(&programs).ok()?;
         let is_stored = |program: &ProgramView| program.index.is_some();
         programs.items.iter().all(is_stored).then_some(())

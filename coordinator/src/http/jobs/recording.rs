@@ -5,7 +5,7 @@ use super::super::ledger_features::require;
 use super::super::quotas::{admit_job, check_chunks, lengths};
 use super::super::sources::reading::{chunk_list, for_job};
 use super::super::{Api, ApiError};
-use super::check::CheckedLeaves;
+use super::check::{CheckedLeaves, invalid};
 use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};
 use super::subset::{ParentInputs, check_subset};
@@ -16,6 +16,7 @@ use shared::ids::{Digest, JobId, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{DEFAULT_DEADLINE_MS, Job, ReuseMode, SignedJob};
 use shared::ledger::feature;
+use shared::selection::PolicyManifest;
 
 /// Maximum number of jobs of one key that have not ended.
 const MAX_OPEN_JOBS: u64 = 1_000;
@@ -41,6 +42,7 @@ pub(in super::super) async fn record_signed(
         CheckedLeaves::Chunks(_) | CheckedLeaves::Range => (None, ParentInputs::default()),
     };
     let program = offered_program(api, job).await?;
+    check_policy(api, job).await?;
     let priority = match priority {
         Some(chosen) => chosen,
         None => default_priority(api, parent).await?,
@@ -107,14 +109,46 @@ pub(in super::super) async fn offered_program(
     api: &Api,
     job: &Job,
 ) -> Result<ProgramRecord, ApiError> {
-    let program = api
-        .store
-        .program_by_hashes(job.module_sha256, job.manifest_sha256);
+    let program = offered(api, "program", job.module_sha256, job.manifest_sha256).await?;
+    if PolicyManifest::is_policy(&program.manifest) {
+        return Err(invalid(format!(
+            "{}@{} is a selection policy, not a program for jobs",
+            program.prog.name, program.prog.version
+        )));
+    }
+    check_against_manifest(&program, job)?;
+    Ok(program)
+}
+
+/// If the job's selection policy is a program, fails unless that is a policy that takes new jobs,
+/// and all storage nodes know such jobs.
+pub(in super::super) async fn check_policy(api: &Api, job: &Job) -> Result<(), ApiError> {
+    let Some(policy) = job.policy.program() else {
+        return Ok(());
+    };
+    let (module, manifest) = (policy.module_sha256, policy.manifest_sha256);
+    let policy = offered(api, "selection policy", module, manifest).await?;
+    if !PolicyManifest::is_policy(&policy.manifest) {
+        return Err(invalid(format!(
+            "{}@{} is a program for jobs, not a selection policy",
+            policy.prog.name, policy.prog.version
+        )));
+    }
+    require(api, feature::POLICIES).await
+}
+
+/// What is published with these hashes. Fails unless it takes new jobs. `what` is its role in the
+/// job.
+async fn offered(
+    api: &Api,
+    what: &str,
+    module: Digest,
+    manifest: Digest,
+) -> Result<ProgramRecord, ApiError> {
+    let program = api.store.program_by_hashes(module, manifest);
     let program = program.await?.ok_or_else(|| {
-        let detail = format!(
-            "no program with module {} and manifest {} is published here",
-            job.module_sha256, job.manifest_sha256
-        );
+        let detail =
+            format!("no {what} with module {module} and manifest {manifest} is published here");
         ApiError::field(ProblemCode::UnknownProgram, "/job", detail)
     })?;
     if let Some(rule) = &program.refused {
@@ -131,7 +165,6 @@ pub(in super::super) async fn offered_program(
         );
         return Err(ApiError::field(ProblemCode::NotOffered, "/job", detail));
     }
-    check_against_manifest(&program, job)?;
     Ok(program)
 }
 

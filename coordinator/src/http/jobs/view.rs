@@ -7,6 +7,7 @@ use crate::hub::JobLive;
 use crate::store::{JobRecord, JobStage, ProgramRecord, SubsetRecord};
 use shared::api::jobs::{JobReason, JobView, TaskCounts, WaitingReason};
 use shared::ids::{DAY_MS, JobId, UnixMs};
+use shared::job::Job;
 use shared::ledger::entry::done::DoneReason;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -98,6 +99,7 @@ async fn view_with(
     let job = decode(&record)?;
     let progress = task_progress(api, &record).await?;
     let answers = answers(api, &record, program.own.as_deref()).await?;
+    let policy_program = policy_program(api, &job).await?;
     let reason = reason(&record);
     let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
     let kept_until_ms = last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms));
@@ -117,6 +119,7 @@ async fn view_with(
         answers,
         trust: job.trust,
         policy: job.policy.to_string(),
+        policy_program,
         priority: record.job.priority,
         limits: job.limits,
         votes: record.votes,
@@ -136,6 +139,16 @@ async fn view_with(
         parent: record.job.parent,
         subsets: subsets.into_iter().map(|subset| subset.id).collect(),
     })
+}
+
+/// The job's selection policy as `name@version`, if it is a program.
+async fn policy_program(api: &Api, job: &Job) -> Result<Option<String>, ApiError> {
+    let Some(policy) = job.policy.program() else {
+        return Ok(None);
+    };
+    let (module, manifest) = (policy.module_sha256, policy.manifest_sha256);
+    let record = api.store.program_by_hashes(module, manifest).await?;
+    Ok(record.map(|record| format!("{}@{}", record.prog.name, record.prog.version)))
 }
 
 /// What submitters must know about a version of a program.

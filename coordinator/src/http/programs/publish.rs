@@ -1,12 +1,13 @@
 //! Publishes a program (`POST programs`): a signed publication with its manifest. The module must
-//! be uploaded as a blob before.
+//! be uploaded as a blob before, unless the program is a selection policy with a script.
 
 use super::super::auth::Caller;
 use super::super::blobs::access::may_publish_module;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
-use super::super::quotas::reserve;
+use super::super::quotas::{Reserved, reserve};
 use super::super::{Api, ApiError};
+use super::policies::{check_run, script_module};
 use super::rewrite_queue::RewritePermit;
 use super::view;
 use crate::store::{ProgramAdded, ProgramRecord};
@@ -22,6 +23,7 @@ use shared::ids::Digest;
 use shared::ledger::feature;
 use shared::program::manifest::{self, MAX_MANIFEST_BYTES, Manifest};
 use shared::program::{AD_HOC_VERSION, Prog, is_ad_hoc_name};
+use shared::selection::PolicyManifest;
 use std::sync::Arc;
 
 impl PostedBody for PublishProgram {
@@ -31,9 +33,10 @@ impl PostedBody for PublishProgram {
     const IS_POSTING: bool = true;
 }
 
-/// Publishes a program.
+/// Publishes a program or a selection policy.
 ///
-/// If the same publication exists already, the answer is the existing one.
+/// If the same publication exists already, the answer is the existing one. A selection policy is
+/// run first. If it gives no weights, it is refused with `program_invalid` and its error.
 #[utoipa::path(post, path = "/api/v1/programs", tag = "programs", request_body = PublishProgram,
     security(("signature" = []), ("token" = ["programs:write"])), responses(
     (status = 200, body = ProgramView), (status = 401, body = Problem), (status = 403, body = Problem),
@@ -46,28 +49,32 @@ pub(in super::super) async fn publish(
     Posted { caller, body }: Posted<PublishProgram>,
 ) -> Result<Json<ProgramView>, ApiError> {
     let prog = check_publication(&api, &caller, &body)?;
-    check_manifest(&prog, &body.manifest)?;
+    let policy = check_manifest(&prog, &body.manifest)?;
+    let is_policy = policy.is_some();
+    let script = policy.and_then(|policy| policy.script);
     let known = api.store.program_by_name(&prog.name, Some(&prog.version));
     if let Some(known) = known.await?
-        && known.prog.is_same_program(&prog)
+        && is_repeated(&known.prog, &prog, script.is_some())
         && known.refused.is_none()
     {
         return Ok(Json(view(&api, known).await?));
     }
+    check_kind(&api, &prog, is_policy).await?;
     let _work = long_work.map(|Extension(work)| work.begin());
     let turn = api.rewriting.turn(prog.publisher_key).await?;
-    let original = own_module(&api, &prog, &turn).await?;
-    let module = rewrite_on_blocking_thread(&api, prog.rewriter, original, turn).await?;
-    check_rewritten(&prog, &module)?;
-    let rewritten = [(prog.module_sha256, module.len() as u64)].into();
-    let _reserved = reserve(&api, prog.publisher_key, &rewritten).await?;
-    let now = api.clock.now();
+    let (module_len, _reserved) = match script {
+        Some(script) => {
+            let accepting = accept_script(&api, &prog, script, body.manifest.len(), turn);
+            Box::pin(accepting).await?
+        }
+        None => Box::pin(store_module(&api, &prog, is_policy, turn)).await?,
+    };
     let record = ProgramRecord {
         prog,
         signed: body.prog,
         manifest: body.manifest,
-        module_len: api.store.blob_put(&module, now).await?.len,
-        added_at_ms: now,
+        module_len,
+        added_at_ms: api.clock.now(),
         index: None,
         refused: None,
         withdrawn: None,
@@ -126,22 +133,87 @@ fn check_publication(api: &Api, caller: &Caller, body: &PublishProgram) -> Resul
 }
 
 /// Checks that the manifest keeps the rules of GUEST.md section 1 and names what is published. An
-/// ad-hoc upload may have another name.
-fn check_manifest(prog: &Prog, bytes: &[u8]) -> Result<(), ApiError> {
+/// ad-hoc upload may have another name. Returns the manifest if it is that of a selection policy.
+fn check_manifest(prog: &Prog, bytes: &[u8]) -> Result<Option<PolicyManifest>, ApiError> {
     let invalid = |detail| ApiError::field(ProblemCode::ManifestInvalid, "/manifest", detail);
-    let manifest = Manifest::parse(bytes).map_err(|error| invalid(error.to_string()))?;
-    if let Some(hidden) = manifest::hidden_character(bytes) {
-        let detail = format!("the manifest has a character that cannot be seen, {hidden}");
-        return Err(invalid(detail));
-    }
-    let is_same = manifest.name == prog.name && manifest.version == prog.version;
+    let (name, version, policy) = if PolicyManifest::is_policy(bytes) {
+        let policy = PolicyManifest::parse(bytes).map_err(|error| invalid(error.to_string()))?;
+        (policy.name.clone(), policy.version.clone(), Some(policy))
+    } else {
+        let manifest = Manifest::parse(bytes).map_err(|error| invalid(error.to_string()))?;
+        if let Some(hidden) = manifest::hidden_character(bytes) {
+            let detail = format!("the manifest has a character that cannot be seen, {hidden}");
+            return Err(invalid(detail));
+        }
+        (manifest.name, manifest.version, None)
+    };
+    let is_same = name == prog.name && version == prog.version;
     if is_same || is_ad_hoc_name(&prog.name) {
-        return Ok(());
+        return Ok(policy);
     }
     Err(invalid(format!(
-        "the manifest is of {}@{}, the publication of {}@{}",
-        manifest.name, manifest.version, prog.name, prog.version
+        "the manifest is of {name}@{version}, the publication of {}@{}",
+        prog.name, prog.version
     )))
+}
+
+/// Whether `new` publishes the same as `known`. A script is the same with a newer `javascript`.
+fn is_repeated(known: &Prog, new: &Prog, has_script: bool) -> bool {
+    let signed = |prog: &Prog| (prog.publisher_key, prog.manifest_sha256);
+    known.is_same_program(new) || (has_script && signed(known) == signed(new))
+}
+
+/// A name alone means its highest version, so it must not change between a program for jobs and a
+/// selection policy.
+async fn check_kind(api: &Api, prog: &Prog, is_policy: bool) -> Result<(), ApiError> {
+    let highest = api.store.program_by_name(&prog.name, None).await?;
+    if highest.is_none_or(|one| PolicyManifest::is_policy(&one.manifest) == is_policy) {
+        return Ok(());
+    }
+    let other = if is_policy {
+        "a program for jobs"
+    } else {
+        "a selection policy"
+    };
+    Err(name_taken(prog, other))
+}
+
+/// Runs the script of a policy, and keeps room for its manifest. Returns the length of the module,
+/// which is stored already.
+async fn accept_script(
+    api: &Api,
+    prog: &Prog,
+    script: String,
+    manifest_len: usize,
+    turn: RewritePermit,
+) -> Result<(u64, Reserved), ApiError> {
+    let manifest = [(prog.manifest_sha256, manifest_len as u64)].into();
+    let reserved = reserve(api, prog.publisher_key, &manifest).await?;
+    let module = script_module(api, prog).await?;
+    let module_len = module.len() as u64;
+    check_run(api, prog, module, Some(script), &turn).await?;
+    Ok((module_len, reserved))
+}
+
+/// Rewrites the uploaded module and stores the result. Returns its length. The module of a policy
+/// must run without a failure first.
+async fn store_module(
+    api: &Api,
+    prog: &Prog,
+    is_policy: bool,
+    turn: RewritePermit,
+) -> Result<(u64, Reserved), ApiError> {
+    let original = own_module(api, prog, &turn).await?;
+    let (module, turn) = rewrite_on_blocking_thread(api, prog.rewriter, original, turn).await?;
+    check_rewritten(prog, &module)?;
+    if is_policy {
+        check_run(api, prog, module.clone(), None, &turn).await?;
+    }
+    drop(turn);
+    let rewritten = [(prog.module_sha256, module.len() as u64)].into();
+    let reserved = reserve(api, prog.publisher_key, &rewritten).await?;
+    let stored = api.store.blob_put(&module, api.clock.now()).await?;
+    Ok((stored.len, reserved))
 }
 
 /// The module as it was uploaded. The publisher must have uploaded it, unless it is public already:
@@ -181,12 +253,10 @@ async fn rewrite_on_blocking_thread(
     version: u16,
     original: Vec<u8>,
     turn: RewritePermit,
-) -> Result<Vec<u8>, ApiError> {
-    let rewriting = tokio::task::spawn_blocking(move || {
-        let _turn = turn; // held until the end, even if the request is dropped
-        rewrite_by(version, &original)
-    });
-    let rewritten = rewriting.await.map_err(ApiError::internal)?;
+) -> Result<(Vec<u8>, RewritePermit), ApiError> {
+    // The thread holds the turn until its end, even if the request is dropped.
+    let rewriting = tokio::task::spawn_blocking(move || (rewrite_by(version, &original), turn));
+    let (rewritten, turn) = rewriting.await.map_err(ApiError::internal)?;
     let refused = |why: String| ApiError::new(ProblemCode::ModuleRefused, why);
     let module = rewritten
         .map_err(|refusal| refused(format!("the module: {refusal}")))?
@@ -198,7 +268,7 @@ async fn rewrite_on_blocking_thread(
         )));
     }
     check_storage_nodes(api, found).await?;
-    Ok(module)
+    Ok((module, turn))
 }
 
 /// The publisher has signed the module that runs, so it must be what the rewriter makes of the

@@ -1,5 +1,5 @@
 //! Queue for rewriting published programs. One is rewritten at a time, because that takes many
-//! times the memory of the module.
+//! times the memory of the module. Requests that run a selection policy take the same turns.
 
 use super::super::ApiError;
 use server::slots::{Full, Slot, Slots};
@@ -20,7 +20,7 @@ pub(in super::super) struct RewriteQueue {
     rewriter: Arc<Semaphore>,
 }
 
-/// Permission to load a module and rewrite it, until it is dropped.
+/// Permission to load a module and rewrite or run it, until it is dropped.
 #[derive(Debug)]
 pub(super) struct RewritePermit {
     _rewriter: OwnedSemaphorePermit,
@@ -46,7 +46,7 @@ impl RewriteQueue {
                 ApiError::later(ProblemCode::Busy, 5, detail)
             }
             Full::Holder => {
-                let detail = "two programs of this key are being published; try again";
+                let detail = "two programs of this key are being published or checked; try again";
                 ApiError::later(ProblemCode::RateLimited, 5, detail)
             }
         })?;

@@ -6,12 +6,14 @@ use super::super::download::Codings;
 use super::super::extract::{Path, Query};
 use super::super::{Api, ApiError, cursor};
 use super::{view, view_with};
+use crate::store::ProgramRecord;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG};
 use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
+use serde::Deserialize;
 use server::etag::has_etag;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::programs::ProgramView;
@@ -20,16 +22,36 @@ use shared::ids::Digest;
 use std::str::FromStr;
 use std::sync::Arc;
 
-/// Published programs, by name and version.
-#[utoipa::path(get, path = "/api/v1/programs", tag = "programs", params(PageQuery),
+/// Filter by kind.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(in super::super) struct KindFilter {
+    /// `program` for the programs that jobs run, or `policy` for selection policies, without ad-hoc
+    /// ones. If absent, `program`.
+    #[param(inline)]
+    kind: Option<ProgramKind>,
+}
+
+#[derive(Debug, Clone, Copy, Deserialize, utoipa::ToSchema)]
+#[serde(rename_all = "snake_case")]
+enum ProgramKind {
+    Program,
+    Policy,
+}
+
+/// Published programs or selection policies, by name and version.
+#[utoipa::path(get, path = "/api/v1/programs", tag = "programs", params(PageQuery, KindFilter),
     responses((status = 200, body = Page<ProgramView>)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
     Query(query): Query<PageQuery>,
+    Query(filter): Query<KindFilter>,
 ) -> Result<Json<Page<ProgramView>>, ApiError> {
     let after = cursor::read::<ProgramCursor>(&query)?;
     let after = after.map(|place| (place.name, place.version));
-    let page = api.store.programs_page(after, query.size()).await?;
+    let page = match filter.kind {
+        None | Some(ProgramKind::Program) => api.store.programs_page(after, query.size()).await?,
+        Some(ProgramKind::Policy) => api.store.policies_page(after, query.size()).await?,
+    };
     let next = page.next.map(|(name, version)| format!("{name}@{version}"));
     let modules = page.items.iter().map(|record| record.prog.module_sha256);
     let speeds = api.hub.speeds(modules.collect()).await?;
@@ -61,7 +83,7 @@ impl FromStr for ProgramCursor {
 
 const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 
-/// A program by `NAME` or `NAME@VERSION`, or its module by `SHA256.wasm`.
+/// A program or selection policy by `NAME` or `NAME@VERSION`, or its module by `SHA256.wasm`.
 ///
 /// `NAME` alone means its highest version that takes jobs. A module is sent as application/wasm and
 /// never changes.
@@ -83,23 +105,27 @@ pub(in super::super) async fn get(
     Path(program): Path<String>,
     parts: Parts,
 ) -> Result<Response, ApiError> {
-    if let Some((name, version)) = program.split_once('@') {
-        return named(&api, name, Some(version)).await;
+    if !program.contains('@')
+        && let Some(sha256) = program.strip_suffix(".wasm")
+    {
+        return module(&api, sha256, &parts).await;
     }
-    match program.strip_suffix(".wasm") {
-        Some(sha256) => module(&api, sha256, &parts).await,
-        None => named(&api, &program, None).await,
-    }
+    let record = by_name(&api, &program).await?;
+    Ok(Json(view(&api, record).await?).into_response())
 }
 
-async fn named(api: &Api, name: &str, version: Option<&str>) -> Result<Response, ApiError> {
+/// The program `NAME` or `NAME@VERSION`.
+pub(super) async fn by_name(api: &Api, program: &str) -> Result<ProgramRecord, ApiError> {
+    let (name, version) = match program.split_once('@') {
+        Some((name, version)) => (name, Some(version)),
+        None => (program, None),
+    };
     let record = api.store.program_by_name(name, version).await?;
-    let record = record.ok_or_else(|| {
+    record.ok_or_else(|| {
         let detail =
             "no program of this name and version is published here; `manyhands program list` and GET programs list them";
         ApiError::new(ProblemCode::NotFound, detail)
-    })?;
-    Ok(Json(view(api, record).await?).into_response())
+    })
 }
 
 async fn module(api: &Api, sha256: &str, parts: &Parts) -> Result<Response, ApiError> {

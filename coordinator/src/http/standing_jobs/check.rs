@@ -3,7 +3,7 @@
 
 use super::super::jobs::check::{check_limits, check_title};
 use super::super::jobs::files::check_files;
-use super::super::jobs::recording::offered_program;
+use super::super::jobs::recording::{check_policy, offered_program};
 use super::super::ledger_features::require;
 use super::super::sources::reading::readable_version;
 use super::super::{Api, ApiError};
@@ -42,6 +42,9 @@ pub(super) async fn check(
     check_submitter(api, key).await?;
     require(api, feature::REUSE).await?;
     let program = offered_program(api, &standing.job)
+        .await
+        .map_err(in_standing_job)?;
+    check_policy(api, &standing.job)
         .await
         .map_err(in_standing_job)?;
     if standing.job.files && standing.publishes.is_some() {

@@ -6,6 +6,7 @@ use crate::hub::commit::{CommitDone, CommittedTask};
 use crate::hub::engine::ToEngine;
 use crate::hub::job_context::JobContext;
 use crate::hub::load::{self, LoadedJob, Lookups};
+use crate::hub::policy_runs::feed_scheduler;
 use crate::hub::program_speed::Work;
 use crate::hub::referee_run::time_limit;
 use crate::scheduler::{Event, JobPlan};
@@ -37,6 +38,8 @@ pub(super) struct RunningJob {
     pace: Pace,
     /// The referee's current run of one of its tasks. It is aborted when the job ends.
     pub(super) judging: JoinSet<()>,
+    /// The run of its selection policy, if that is a program. It is aborted when the job ends.
+    _policy_run: JoinSet<()>,
     /// Since when all tasks are decided and only the referee's answers are missing.
     waits_since: Option<UnixMs>,
 }
@@ -125,6 +128,10 @@ impl Engine {
         if let hold @ Some(_) = self.holds.of(id, context.job.submitter_key) {
             self.event(Event::JobHeld { job: id, hold });
         }
+        let mut policy_run = JoinSet::new();
+        if let Some(policy) = context.job.policy.program() {
+            policy_run.spawn(feed_scheduler(self.hub.clone(), id, policy));
+        }
         self.jobs.insert(
             id,
             RunningJob {
@@ -138,6 +145,7 @@ impl Engine {
                 started_at_ms: now,
                 pace: Pace::new(accepted + failed, now),
                 judging: JoinSet::new(),
+                _policy_run: policy_run,
                 waits_since: None,
             },
         );

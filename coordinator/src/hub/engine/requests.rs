@@ -9,10 +9,11 @@ use crate::store::{Dropped, NodeRow, Store, Stored};
 use shared::api::jobs::{Hold, Priority, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
 use shared::api::nodes::{Supply, SupplyQuery};
-use shared::api::programs::ProgramSpeed;
+use shared::api::programs::{PolicyReach, ProgramSpeed};
 use shared::api::status::{JobWaits, NodeCounts};
 use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
+use shared::selection::Weights;
 use shared::volunteer::protocol::Pause;
 use shared::volunteer::protocol::SHORT_WALL_MS;
 use std::collections::HashSet;
@@ -170,6 +171,16 @@ impl Hub {
             is_private: query.public != Some(true),
         };
         self.ask(move |engine| engine.scheduler.supply(&needs, query.without))
+            .await
+    }
+
+    /// How many volunteers a policy with these weights admits to the jobs of `submitter`.
+    pub async fn policy_reach(
+        &self,
+        weights: Weights,
+        submitter: SubmitterKey,
+    ) -> Result<PolicyReach, HubStopped> {
+        self.ask(move |engine| engine.scheduler.policy_reach(&weights, submitter))
             .await
     }
 

@@ -1,5 +1,6 @@
 //! Jobs that share results, with volunteers, a referee and a fake sealer.
 
+mod policies;
 mod world;
 
 use crate::hub::fixture::{context, decide_as, sharing, store_queue, submit};

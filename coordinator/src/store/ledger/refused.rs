@@ -23,7 +23,7 @@ pub enum Dropped {
     Program {
         name: String,
         version: String,
-        /// Jobs that waited to run it.
+        /// Jobs that waited to run it, or had it as their selection policy.
         stopped: Vec<JobId>,
     },
     /// Results that a job may not take. Load it from the store again.
@@ -95,7 +95,8 @@ const OFFER_AGAIN: &str = "UPDATE programs SET withdrawn = NULL WHERE name = $1 
 /// Jobs need not stop if another program offers the same module and manifest: the storage nodes
 /// accept them because of that one.
 const JOBS_OF_PROGRAM: &str = "SELECT j.num FROM jobs j JOIN programs p ON p.name = $1 AND p.version = $2 \
-     WHERE j.program = $3 AND j.idx IS NULL AND j.state IN ('uploading', 'recording', 'closing') \
+     WHERE (j.program = $3 OR (j.policy_module = p.module_sha256 AND j.policy_manifest = p.manifest_sha256)) \
+     AND j.idx IS NULL AND j.state IN ('uploading', 'recording', 'closing') \
      AND NOT EXISTS (SELECT 1 FROM programs o \
      WHERE o.module_sha256 = p.module_sha256 AND o.manifest_sha256 = p.manifest_sha256 AND o.refused IS NULL \
      AND o.withdrawn IS NULL) \

@@ -40,8 +40,13 @@ pub(in crate::store) async fn ended(tx: &mut Tx, num: i64, index: i64) -> Result
 
 /// Ends a standing job whose entry or Done was refused because of this `rule`.
 pub(in crate::store) async fn refused(tx: &mut Tx, num: i64, rule: &str) -> Result<()> {
+    stop(tx, num, &format!("the storage nodes refused it: {rule}")).await
+}
+
+/// Ends a standing job without a Done. Its submitter is told the `reason`.
+pub(super) async fn stop(tx: &mut Tx, num: i64, reason: &str) -> Result<()> {
     let problem = StandingJobProblem::Submitter {
-        detail: text(&format!("the storage nodes refused it: {rule}")),
+        detail: text(reason),
     };
     let refused = sql!(
         REFUSED,

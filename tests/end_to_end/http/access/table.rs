@@ -246,7 +246,11 @@ impl Table<'_> {
         self.open("GET /readyz").or(&[503]);
         self.open("GET /downloads/{name}").of(WHEEL);
         self.row("GET /downloads/{name}", &[]).of("SHA256SUMS");
+        self.open("GET programs").query("kind=policy");
         self.open("GET programs/{program}").of("nothing");
+        let posters = [Owner, OtherKey, JobsWrite, Admin];
+        self.row("GET programs/{program}/volunteers", &posters)
+            .of("anybody");
         self.open("GET orders/{id}")
             .of(world.standing.id(world.server.chain));
         let node = world.volunteer.key.node_key();

@@ -96,6 +96,7 @@ impl World {
         let owner = callers[&Caller::Owner].clone();
         let program = programs::nothing("nothing", "1.0.0");
         owner.publish(&program).await;
+        owner.publish(&programs::policy("anybody", |_| 1)).await;
         for blob in [INPUT, COMMON] {
             owner.upload(blob).await;
         }

@@ -19,10 +19,12 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::Job;
 use shared::ledger::fixture::{BEGAN, ORIGIN, chain, node, referee};
+use shared::selection::CLASSES;
 use shared::volunteer::protocol::Capabilities;
 use shared::vote::outcome::Outcome;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
@@ -55,16 +57,27 @@ fn outcome(output: &[u8]) -> Outcome {
     Outcome::ok(output, 5)
 }
 
-/// Runs a task for the referee.
+/// Number of runs of selection policies. Only one test has any.
+pub(super) static POLICY_RUNS: AtomicU32 = AtomicU32::new(0);
+
+/// Runs a task for the referee, or a policy that admits everybody and whose first run fails.
 fn run_task(
     request: RefereeTask,
     _: Duration,
     _: ReadChunk,
 ) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
     Box::pin(async move {
+        let output = if request.is_policy {
+            let earlier = POLICY_RUNS.fetch_add(1, Ordering::Relaxed);
+            anyhow::ensure!(earlier > 0, "no process can be started");
+            "1\n".repeat(CLASSES).into_bytes()
+        } else {
+            request.input
+        };
         Ok(RefereeResult {
-            outcome: outcome(&request.input),
-            output: request.input,
+            outcome: outcome(&output),
+            output,
+            stderr_tail: Vec::new(),
         })
     })
 }
