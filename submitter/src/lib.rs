@@ -22,6 +22,7 @@ pub mod log;
 #[cfg(not(target_family = "wasm"))]
 mod native;
 mod operations;
+pub mod policy;
 pub mod public;
 pub mod publication;
 pub mod recovery;

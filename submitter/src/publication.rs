@@ -9,6 +9,7 @@ use shared::api::status::OverLimit;
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::ids::Digest;
 use shared::page::submit::{ErrorCode, PageError};
+use shared::program::Prog;
 use shared::program::local::{LocalProgram, LocalProgramError};
 use shared::program::notes::{Notes, NotesError, NotesStatement};
 use std::borrow::Cow;
@@ -59,14 +60,27 @@ pub async fn publish<T: Transport>(
     limits.check_module(program.original.len() as u64)?;
     let program = known_to(client.status().rewriter, program)?;
     let prog = program.publication(key, ad_hoc);
+    let manifest = program.manifest_bytes.clone();
+    sign_and_publish(client, &prog, manifest, Some(&program.original)).await
+}
+
+/// Signs and sends a publication. Without `original`, the module must be public already.
+pub(crate) async fn sign_and_publish<T: Transport>(
+    client: &Client<T>,
+    prog: &Prog,
+    manifest: Vec<u8>,
+    original: Option<&[u8]>,
+) -> Result<ProgramView, PublishError> {
     prog.check()?;
     let signed = client.sign(prog.encode(client.chain())).await?;
     let publication = PublishProgram {
         prog: signed.ok_or(PublishError::NoKey)?,
-        manifest: program.manifest_bytes.clone(),
+        manifest,
     };
-    let original = Bytes::from(program.original.clone());
-    client.put_blob(prog.original_sha256, original).await?;
+    if let Some(original) = original {
+        let original = Bytes::copy_from_slice(original);
+        client.put_blob(prog.original_sha256, original).await?;
+    }
     Ok(client.publish(&publication).await?)
 }
 
@@ -89,7 +103,10 @@ pub async fn publish_for_files<T: Transport>(
 }
 
 /// The program in a form that an older coordinator accepts: rewritten by the version that it knows.
-fn known_to(newest: u16, program: &LocalProgram) -> Result<Cow<'_, LocalProgram>, PublishError> {
+pub(crate) fn known_to(
+    newest: u16,
+    program: &LocalProgram,
+) -> Result<Cow<'_, LocalProgram>, PublishError> {
     if newest >= program.rewriter {
         return Ok(Cow::Borrowed(program));
     }

@@ -168,9 +168,8 @@ impl<T: Transport> Client<T> {
 
     /// A published program, by `NAME` or `NAME@VERSION`.
     pub async fn program(&self, name: &str) -> Result<ProgramView, ClientError> {
-        let name = byte_serialize(name.as_bytes()).collect::<String>();
-        let path = format!("programs/{}", name.replace("%40", "@"));
-        self.json(&Call::get(Caller::Anyone, &path)).await
+        self.json(&Call::get(Caller::Anyone, &program_path(name)))
+            .await
     }
 
     /// All published programs.
@@ -501,6 +500,12 @@ impl<T: Transport> Client<T> {
     pub async fn approved_keys(&self) -> Result<Vec<ApprovedKey>, ClientError> {
         self.admin_list(routes::keys(false, false)).await
     }
+}
+
+/// Path of the program `NAME` or `NAME@VERSION`.
+pub(crate) fn program_path(name: &str) -> String {
+    let name = byte_serialize(name.as_bytes()).collect::<String>();
+    format!("programs/{}", name.replace("%40", "@"))
 }
 
 /// Size limit for answers that are ignored, bytes.

@@ -1,0 +1,139 @@
+//! Selection policies that are programs: publishes and lists them, and finds the one of a job.
+
+use crate::call::{Call, Caller};
+use crate::client::Client;
+use crate::error::ClientError;
+use crate::publication::{PublishError, known_to, sign_and_publish};
+use crate::routes::program_path;
+use crate::transport::Transport;
+use shared::api::jobs::JobView;
+use shared::api::programs::{PolicyReach, ProgramView};
+use shared::ids::{Digest, SubmitterKey};
+use shared::job::{PolicyProgram, SignedJob};
+use shared::ledger::feature;
+use shared::program::local::LocalProgram;
+use shared::program::{AD_HOC_VERSION, JAVASCRIPT, Prog, ad_hoc_name, is_ad_hoc_name};
+use shared::selection::PolicyManifest;
+
+impl<T: Transport> Client<T> {
+    /// Whether the coordinator and all storage nodes know policy programs.
+    pub fn takes_policies(&self) -> bool {
+        let features = &self.status().ledger_features;
+        features.iter().any(|one| one == feature::POLICIES)
+    }
+
+    /// All policies that are published under a name.
+    pub async fn policies(&self) -> Result<Vec<ProgramView>, ClientError> {
+        let mut listed: Vec<ProgramView> =
+            self.list(Caller::Anyone, "programs?kind=policy").await?;
+        // Older coordinators ignore the parameter.
+        listed.retain(|one| PolicyManifest::is_policy(&one.manifest));
+        Ok(listed)
+    }
+
+    /// How many of the connected volunteers the policy `NAME@VERSION` admits.
+    pub async fn policy_reach(&self, policy: &str) -> Result<PolicyReach, ClientError> {
+        let path = format!("{}/volunteers", program_path(policy));
+        self.json(&Call::get(Caller::Submitter, &path)).await
+    }
+
+    /// Publishes the script of a manifest, ad hoc if its version is 0.0.0. The coordinator runs it,
+    /// and refuses one that fails. Publishing it again gives the same policy.
+    pub async fn publish_script_policy(
+        &self,
+        manifest: &PolicyManifest,
+    ) -> Result<ProgramView, PublishError> {
+        let key = self.submitter_key().ok_or(PublishError::NoKey)?;
+        let javascript = self.program(JAVASCRIPT).await?;
+        let module = (javascript.original_sha256, javascript.module_sha256);
+        let prog = publication(manifest, key, module, javascript.rewriter);
+        sign_and_publish(self, &prog, manifest.to_bytes(), None).await
+    }
+
+    /// The same for a module. A program manifest in the module is not used.
+    pub async fn publish_module_policy(
+        &self,
+        manifest: &PolicyManifest,
+        program: &LocalProgram,
+    ) -> Result<ProgramView, PublishError> {
+        let key = self.submitter_key().ok_or(PublishError::NoKey)?;
+        let status = self.status();
+        status.limits.check_module(program.original.len() as u64)?;
+        let program = known_to(status.rewriter, program)?;
+        let module = (Digest::of(&program.original), Digest::of(&program.module));
+        let prog = publication(manifest, key, module, program.rewriter);
+        sign_and_publish(self, &prog, manifest.to_bytes(), Some(&program.original)).await
+    }
+
+    /// The policy program of a job, checked against the hashes that its submitter signed. `None`
+    /// if the job has a built-in policy.
+    pub async fn policy_of(
+        &self,
+        job: &JobView,
+    ) -> Result<Option<(ProgramView, PolicyManifest)>, ClientError> {
+        let Some(signed) = self.signed_policy(job)? else {
+            return Ok(None);
+        };
+        let Some(name) = &job.policy_program else {
+            return Err(self.not_understood("it does not name the job's selection policy"));
+        };
+        self.policy_named(name, signed).await.map(Some)
+    }
+
+    /// The hashes of the policy program in the signed job, if it has one.
+    pub fn signed_policy(&self, job: &JobView) -> Result<Option<PolicyProgram>, ClientError> {
+        match SignedJob::decode(self.chain(), &job.job) {
+            Ok(signed) if signed.id() == job.job_id => Ok(signed.job().policy.program()),
+            _ => Err(self.not_understood(format!("it sent another job than {}", job.job_id))),
+        }
+    }
+
+    /// The policy `NAME@VERSION`. Fails unless it has the `signed` hashes and its publisher has
+    /// given it that name.
+    pub async fn policy_named(
+        &self,
+        name: &str,
+        signed: PolicyProgram,
+    ) -> Result<(ProgramView, PolicyManifest), ClientError> {
+        let view = self.program(name).await?;
+        let sha256 = signed.manifest_sha256;
+        if view.as_policy() != signed || Digest::of(&view.manifest) != sha256 {
+            return Err(ClientError::WrongBytes { sha256 });
+        }
+        let manifest = PolicyManifest::parse(&view.manifest)
+            .map_err(|error| self.not_understood(format!("the job's selection policy: {error}")))?;
+        let named = (&view.name, &view.version);
+        let is_published = Prog::decode_signed(self.chain(), &view.prog).is_ok_and(|(prog, _)| {
+            (&prog.name, &prog.version) == named
+                && (prog.module_sha256, prog.manifest_sha256) == (signed.module_sha256, sha256)
+        });
+        let fits = is_ad_hoc_name(&view.name) || (&manifest.name, &manifest.version) == named;
+        if is_published && fits {
+            return Ok((view, manifest));
+        }
+        Err(ClientError::WrongBytes { sha256 })
+    }
+}
+
+fn publication(
+    manifest: &PolicyManifest,
+    publisher_key: SubmitterKey,
+    (original_sha256, module_sha256): (Digest, Digest),
+    rewriter: u16,
+) -> Prog {
+    let manifest_sha256 = Digest::of(&manifest.to_bytes());
+    let name = if manifest.version == AD_HOC_VERSION {
+        ad_hoc_name(original_sha256, manifest_sha256, publisher_key)
+    } else {
+        manifest.name.clone()
+    };
+    Prog {
+        name,
+        version: manifest.version.clone(),
+        publisher_key,
+        original_sha256,
+        module_sha256,
+        manifest_sha256,
+        rewriter,
+    }
+}
