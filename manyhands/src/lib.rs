@@ -39,6 +39,7 @@ mod program_input;
 mod python;
 mod reduce_warnings;
 mod result_format;
+mod selection_policy;
 #[cfg(feature = "server")]
 mod servers;
 mod short_id;

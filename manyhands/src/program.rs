@@ -15,7 +15,7 @@ use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ProgramCommand {
-    /// Publish a program
+    /// Publish a program or a selection policy
     #[command(before_help = add::EXAMPLES)]
     Add(add::AddArgs),
     /// Publish the python program, which runs Python functions
@@ -24,10 +24,12 @@ pub(super) enum ProgramCommand {
     /// Build a module from C or C++ files, with a tool's own build system, or from a Cargo project
     #[command(before_help = build::EXAMPLES)]
     Build(build::BuildArgs),
-    /// List published programs
-    #[command(before_help = "Examples:\n  manyhands program list\n  manyhands program list --json")]
+    /// List published programs or selection policies
+    #[command(
+        before_help = "Examples:\n  manyhands program list\n  manyhands program list --json\n  manyhands program list --policies"
+    )]
     List(list::ListArgs),
-    /// Show a published program, and the public jobs that use it
+    /// Show a published program and the public jobs that use it, or a selection policy and its script
     #[command(before_help = show::EXAMPLES)]
     Show(show::ShowArgs),
     /// Withdraw a published version; it accepts no new jobs, but running jobs continue

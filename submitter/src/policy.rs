@@ -8,7 +8,7 @@ use crate::routes::program_path;
 use crate::transport::Transport;
 use shared::api::jobs::JobView;
 use shared::api::programs::{PolicyReach, ProgramView};
-use shared::ids::{Digest, SubmitterKey};
+use shared::ids::{ChainId, Digest, SubmitterKey};
 use shared::job::{PolicyProgram, SignedJob};
 use shared::ledger::feature;
 use shared::program::local::LocalProgram;
@@ -88,31 +88,38 @@ impl<T: Transport> Client<T> {
         }
     }
 
-    /// The policy `NAME@VERSION`. Fails unless it has the `signed` hashes and its publisher has
-    /// given it that name.
+    /// The policy `NAME@VERSION` or `program:…`, after [`check_policy`].
     pub async fn policy_named(
         &self,
         name: &str,
         signed: PolicyProgram,
     ) -> Result<(ProgramView, PolicyManifest), ClientError> {
         let view = self.program(name).await?;
-        let sha256 = signed.manifest_sha256;
-        if view.as_policy() != signed || Digest::of(&view.manifest) != sha256 {
-            return Err(ClientError::WrongBytes { sha256 });
-        }
-        let manifest = PolicyManifest::parse(&view.manifest)
-            .map_err(|error| self.not_understood(format!("the job's selection policy: {error}")))?;
-        let named = (&view.name, &view.version);
-        let is_published = Prog::decode_signed(self.chain(), &view.prog).is_ok_and(|(prog, _)| {
-            (&prog.name, &prog.version) == named
-                && (prog.module_sha256, prog.manifest_sha256) == (signed.module_sha256, sha256)
-        });
-        let fits = is_ad_hoc_name(&view.name) || (&manifest.name, &manifest.version) == named;
-        if is_published && fits {
-            return Ok((view, manifest));
-        }
-        Err(ClientError::WrongBytes { sha256 })
+        let manifest = check_policy(self.chain(), &view, signed)?;
+        Ok((view, manifest))
     }
+}
+
+/// The manifest of a published policy. Fails unless the policy has the `signed` hashes, and the
+/// name that its publisher has signed.
+pub fn check_policy(
+    chain: ChainId,
+    view: &ProgramView,
+    signed: PolicyProgram,
+) -> Result<PolicyManifest, ClientError> {
+    let (sha256, named) = (signed.manifest_sha256, (&view.name, &view.version));
+    let is_published = Prog::decode_signed(chain, &view.prog).is_ok_and(|(prog, _)| {
+        (&prog.name, &prog.version) == named
+            && (prog.module_sha256, prog.manifest_sha256) == (signed.module_sha256, sha256)
+    });
+    let is_signed = view.as_policy() == signed && Digest::of(&view.manifest) == sha256;
+    let manifest = PolicyManifest::parse(&view.manifest).ok();
+    manifest
+        .filter(|manifest| {
+            let fits = is_ad_hoc_name(&view.name) || (&manifest.name, &manifest.version) == named;
+            is_published && is_signed && fits
+        })
+        .ok_or(ClientError::WrongBytes { sha256 })
 }
 
 fn publication(
@@ -135,5 +142,57 @@ fn publication(
         module_sha256,
         manifest_sha256,
         rewriter,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::crypto::SecretKey;
+    use shared::ids::UnixMs;
+
+    const CHAIN: ChainId = ChainId([3; 32]);
+
+    fn published(manifest: &PolicyManifest) -> ProgramView {
+        let (key, module) = (SecretKey::from_seed(&[1; 32]), Digest::of(b"module"));
+        let prog = publication(manifest, key.submitter_key(), (module, module), 0);
+        ProgramView {
+            prog: prog.sign(CHAIN, &key).unwrap(),
+            name: prog.name,
+            version: prog.version,
+            publisher_key: prog.publisher_key,
+            original_sha256: module,
+            module_sha256: module,
+            module_bytes: 6,
+            manifest_sha256: prog.manifest_sha256,
+            rewriter: 0,
+            manifest: manifest.to_bytes(),
+            index: None,
+            created_at_ms: UnixMs(0),
+            withdrawn: None,
+            speed: None,
+            notes: None,
+        }
+    }
+
+    #[test]
+    fn a_server_can_change_neither_the_script_nor_the_name_of_a_policy() {
+        let script = |text: &str| PolicyManifest::ad_hoc(Some(text.to_owned()));
+        let (ran, harmless) = (script("weight = v => v.record"), script("weight = () => 1"));
+        let view = published(&ran);
+        let signed = view.as_policy();
+        assert_eq!(check_policy(CHAIN, &view, signed).unwrap(), ran);
+        let other_script = ProgramView {
+            manifest: harmless.to_bytes(),
+            ..view.clone()
+        };
+        let other_name = ProgramView {
+            name: "policy".to_owned(),
+            ..view
+        };
+        for forged in [published(&harmless), other_script, other_name] {
+            let checked = check_policy(CHAIN, &forged, signed);
+            assert!(matches!(checked, Err(ClientError::WrongBytes { .. })));
+        }
     }
 }

@@ -13,6 +13,7 @@ use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::own_function::FunctionArgs;
 use crate::program_input::{InputArgs, ToolArgs};
+use crate::selection_policy::PolicyArg;
 use anyhow::Result;
 use clap::Args;
 use shared::ids::JobSeed;
@@ -38,6 +39,9 @@ pub(crate) struct CallArgs {
     /// same answer [default: 3]
     #[arg(long, value_name = "K", value_parser = job_request::trust)]
     trust: Option<u8>,
+    /// How volunteers are chosen, as for `job submit` [default: balanced]
+    #[arg(long)]
+    policy: Option<PolicyArg>,
     #[command(flatten)]
     tool: ToolArgs,
     #[command(flatten)]
@@ -62,7 +66,7 @@ impl CallArgs {
             trial: TrialArgs::default(),
             standing: StandingArgs::default(),
             trust: self.trust,
-            policy: None,
+            policy: self.policy,
             priority: None,
             referee: false,
             limits: Vec::new(),

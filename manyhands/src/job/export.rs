@@ -7,6 +7,7 @@ use super::results::RETRY_TIME;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{Exit, with_exit};
+use crate::selection_policy::shown;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
@@ -73,12 +74,17 @@ impl ExportArgs {
         let program = JobProgram::fetch(client, &view.program, job.id(), job.job(), None).await?;
         let mut collection = Collection::on(Spool::new(&session.scratch)?, Arc::clone(&job));
         collection.add_subsets_of(client, &view, drop).await?;
+        let signed = shown::programs_of(collection.jobs().map(|job| job.job()));
+        let policies = Box::pin(shown::look_up(client, signed, Some(&view))).await?;
         let origin = &client.status().origin;
         let jobs = collection.jobs().map(AsRef::as_ref);
         let writer = ExportWriter::begin(&self.output, job.id(), jobs, origin, &program)?;
         console.set(format!(
             "{directory} is incomplete; remove it and export again."
         ));
+        for policy in policies.iter().filter_map(|policy| policy.view.as_ref()) {
+            writer.add_policy(policy)?;
+        }
         if job.job().files && Manifest::parse(&program.manifest)?.reduce != Reduce::None {
             let source = FilesSource::Server {
                 client,
@@ -95,12 +101,14 @@ impl ExportArgs {
         collection.copy_to(Box::new(writer));
         collection.fetch(client).await?;
         let (decided, tasks) = (collection.decided(job.id()), job.job().task_count);
+        shown::tell(&policies, console);
         let summary = json!({
             "job_id": job.id(),
             "directory": self.output,
             "task_count": tasks,
             "decided": decided,
             "complete": decided == tasks,
+            "selection_policies": policies,
         });
         session.print.show(&summary, || {
             format!(

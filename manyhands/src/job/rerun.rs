@@ -6,6 +6,8 @@ use super::submit::SubmitArgs;
 use super::task_time::NO_TIME;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
+use crate::selection_policy::ChosenPolicy;
+use crate::selection_policy::file::PolicyFile;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
@@ -45,6 +47,7 @@ impl RerunArgs {
         session: &Session,
         job: JobId,
         args: &SubmitArgs,
+        policy_file: Option<&PolicyFile>,
     ) -> Result<(ResultCollector, Arc<VerifiedJob>)> {
         let mut collecting = ResultCollector::begin(session, job, &args.output).await?;
         let tasks = match &self.tasks {
@@ -63,14 +66,17 @@ impl RerunArgs {
             ("", Some(view)) => view.title.clone(),
             (title, _) => title.to_owned(),
         };
+        let given = (args.policy.as_ref(), policy_file);
+        let chosen = ChosenPolicy::find(session, given, &signed.policy).await?;
         let otherwise = RerunOptions {
             limits: job_request::limits(signed.limits, &args.limits),
             trust: args.trust.unwrap_or(signed.trust),
-            policy: args.policy.clone().unwrap_or_else(|| signed.policy.clone()),
+            policy: chosen.policy.clone(),
             title,
             priority: args.priority.map(Into::into),
         };
         session.console.say(&odds(otherwise.trust));
+        chosen.tell_reach(session, otherwise.trust).await?;
         // Measured speeds do not apply: these tasks may have exceeded their limits.
         session.console.say(NO_TIME);
         let posted = rerun(&session.client, parent, &tasks, otherwise).await?;

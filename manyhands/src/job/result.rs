@@ -17,6 +17,7 @@ use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
 use crate::print::{excerpt, plain, size};
 use crate::reduce_warnings::tell_warnings;
+use crate::selection_policy::shown::{self, ShownPolicy};
 use anyhow::Result;
 use serde_json::{Value, json};
 use shared::api::jobs::{JobView, Warning};
@@ -292,6 +293,20 @@ impl ResultCollector {
         Ok(self.reduction.advance(&mut self.collection).await?)
     }
 
+    /// The policy programs of the job and its reruns.
+    async fn policies(&self, session: Option<&Session>) -> Result<Vec<ShownPolicy>> {
+        let signed = shown::programs_of(self.collection.jobs().map(|job| job.job()));
+        if let Some(session) = session {
+            return Ok(shown::look_up(&session.client, signed, self.view()).await?);
+        }
+        let mut policies = Vec::new();
+        for one in signed {
+            let view = self.exported.as_ref().map(|exported| exported.policy(one));
+            policies.push(ShownPolicy::new(one, view.transpose()?.flatten()));
+        }
+        Ok(policies)
+    }
+
     fn why_incomplete(&self, without: &Incomplete, session: Option<&Session>) -> String {
         let job = self.collection.job();
         let (id, limits) = (job.id(), job.job().limits);
@@ -343,6 +358,7 @@ impl ResultCollector {
             };
             return Err(with_exit(exit, self.why_incomplete(without, session)));
         }
+        let policies = Box::pin(self.policies(session)).await?;
         let output = Output::of(args.output.as_deref(), json);
         let written = if args.wants_result() {
             Box::pin(self.fetch_files(session, console)).await?;
@@ -352,6 +368,7 @@ impl ResultCollector {
         };
         let missing = without.map_or(0, |without| without.missing);
         self.tell(console, &output, written, missing, on_ledger.as_ref());
+        shown::tell(&policies, console);
         let file_count = self.write_files(args, console, again)?;
         if let Some(session) = session.filter(|_| missing > 0) {
             tell_failures(session, self.collection.job().id(), &self.own_files).await;
@@ -375,6 +392,7 @@ impl ResultCollector {
             "warned": warned,
             "votes": votes.counted,
             "dissent": votes.outvoted,
+            "selection_policies": policies,
             "partial": missing > 0,
             "verified": on_ledger.is_some(),
             "ledger_size": on_ledger.map(|ledger| ledger.size),

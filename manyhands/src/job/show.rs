@@ -5,10 +5,12 @@ use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
 use crate::failure::{Exit, usage, with_exit};
 use crate::print::{plain, plain_lines, table, time};
+use crate::selection_policy::shown::{ShownPolicy, look_up};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use indicatif::HumanDuration;
+use serde::Serialize;
 use shared::api::jobs::Headline;
 use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
@@ -37,6 +39,14 @@ pub(crate) struct ShowArgs {
     coordinator: CoordinatorArgs,
 }
 
+#[derive(Debug, Serialize)]
+struct Shown<'a> {
+    #[serde(flatten)]
+    progress: &'a JobProgress,
+    /// `None` if the viewer may not see the signed job.
+    selection_policies: Option<&'a [ShownPolicy]>,
+}
+
 impl ShowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let coordinator = &self.coordinator;
@@ -54,7 +64,13 @@ impl ShowArgs {
         };
         let progress = session.client.progress(job).await;
         let progress = progress.map_err(|error| self.explain(job, error))?;
-        session.print.show(&progress, || text(&progress))
+        let policies = Box::pin(policies_of(&session.client, job)).await?;
+        let shown = Shown {
+            progress: &progress,
+            selection_policies: policies.as_deref(),
+        };
+        let policies = policies.as_deref().unwrap_or_default();
+        session.print.show(&shown, || text(&progress, policies))
     }
 
     /// Says why a job cannot be seen. The server does not tell whether it exists.
@@ -88,7 +104,25 @@ async fn find(job: &IdArg<JobId>, client: &ApiClient) -> Result<JobId> {
     job.find_in(ids, "job", "manyhands job list --public")
 }
 
-fn text(progress: &JobProgress) -> String {
+/// The policy programs of a job and its reruns. `None` for a viewer who sees only its progress.
+async fn policies_of(client: &ApiClient, job: JobId) -> Result<Option<Vec<ShownPolicy>>> {
+    let view = match client.job(job).await {
+        Ok(view) => view,
+        Err(error) => {
+            return match error.code() {
+                Some(ProblemCode::NotFound | ProblemCode::Unauthenticated) => Ok(None),
+                _ => Err(error.into()),
+            };
+        }
+    };
+    let mut signed: BTreeSet<_> = client.signed_policy(&view)?.into_iter().collect();
+    for rerun in &view.subsets {
+        signed.extend(client.signed_policy(&client.job(*rerun).await?)?);
+    }
+    Ok(Some(look_up(client, signed, Some(&view)).await?))
+}
+
+fn text(progress: &JobProgress, policies: &[ShownPolicy]) -> String {
     let job = &progress.job;
     let title = match job.title.as_str() {
         "" => "A job without a title".to_owned(),
@@ -129,6 +163,9 @@ fn text(progress: &JobProgress) -> String {
         add("time left", &format!("{from} to {to}"));
     }
     add("program", &plain(&job.program));
+    for policy in policies {
+        add("policy", &policy.words("             "));
+    }
     add("posted", &time(job.created_at_ms));
     add("id", &job.job_id);
     let named = progress.helpers.len();
@@ -165,7 +202,7 @@ mod tests {
             "reason": null, "reruns": 0, "squares": "", "tasks_per_square": 1,
             "helpers": [{"name": "Theo\u{1b}", "results": 4}],
         });
-        let shown = text(&serde_json::from_value(progress).unwrap());
+        let shown = text(&serde_json::from_value(progress).unwrap(), &[]);
         let (facts, helpers) = shown.split_once("\n\n").unwrap();
         assert!(
             facts.starts_with("A fractal\n  by         Ms Abel\n"),

@@ -25,6 +25,7 @@ use crate::print::size;
 use crate::program_input::{
     FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
 };
+use crate::selection_policy::{ChosenPolicy, PolicyArg};
 use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
@@ -54,6 +55,8 @@ pub(super) const EXAMPLES: &str = "Examples:
     manyhands job submit --program wordcount --input book.txt --wait --output counts.tsv
   \
     manyhands job submit --program wordcount --input book.txt --split lines:64KiB --trust 5
+  \
+    manyhands job submit --program wordcount --input book.txt --policy ./careful.js
   \
     manyhands job submit --program fractal --range 0..64 --arg place=island
   \
@@ -115,10 +118,11 @@ pub(crate) struct SubmitArgs {
     /// same answer [default: 3, or the original job's for a rerun]
     #[arg(long, help_heading = "Job", value_name = "K", value_parser = job_request::trust)]
     pub(super) trust: Option<u8>,
-    /// How volunteers are chosen: balanced, random, fast, proven, diverse or pool:NAME [default:
+    /// How volunteers are chosen: balanced, random, fast, proven, diverse, pool:NAME, a published
+    /// policy as NAME[@VERSION], or your own .js or .wasm file, which becomes public [default:
     /// balanced, or the original job's for a rerun]
     #[arg(long, help_heading = "Job")]
-    pub(super) policy: Option<Policy>,
+    pub(super) policy: Option<PolicyArg>,
     /// Among your own jobs, those of a higher priority get volunteers first [default: normal, or
     /// the original job's for a rerun]
     #[arg(long, help_heading = "Job", value_name = "LEVEL")]
@@ -177,11 +181,13 @@ impl SubmitArgs {
     }
 
     async fn run_again(&self, job: &IdArg<JobId>, console: &Console) -> Result<()> {
+        let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let job = job.resolve(&self.coordinator, console).await?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         self.check_limits(&session.client.status().limits)?;
-        let (collecting, posted) = self.rerun.post(&session, job, self).await?;
+        let posting = self.rerun.post(&session, job, self, policy_file.as_ref());
+        let (collecting, posted) = Box::pin(posting).await?;
         if !self.wait {
             let summary = summary(&posted, job);
             return session.print.show(&summary, || posted.id().to_string());
@@ -201,6 +207,7 @@ impl SubmitArgs {
         );
         let mut plan = self.input.plan_files(output, folder, function, console)?;
         let local = self.local_program(program)?;
+        let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         self.check_limits(&session.client.status().limits)?;
@@ -214,6 +221,8 @@ impl SubmitArgs {
             session.client.check_standing_jobs()?;
         }
         let source = self.source.find(&session).await?;
+        let given = (self.policy.as_ref(), policy_file.as_ref());
+        let policy = Box::pin(ChosenPolicy::find(&session, given, &Policy::Balanced)).await?;
         let found = match function {
             Some(function) => {
                 let engine = &self.output.engine;
@@ -240,13 +249,22 @@ impl SubmitArgs {
             session = Box::pin(connecting).await?;
         }
         let mut submission = self
-            .submission(&session, &program, function, (&input, source), plan)
+            .submission(
+                &session,
+                &program,
+                function,
+                (&input, source),
+                plan,
+                &policy,
+            )
             .await?;
         if !self.standing.is_given() {
             console.set("Nothing was submitted.");
         }
         let trial = try_job(&session, (&program, local), &mut submission, function, self).await?;
-        session.console.say(&odds(submission.request.trust));
+        let trust = submission.request.trust;
+        session.console.say(&odds(trust));
+        policy.tell_reach(&session, trust).await?;
         if self.tool.is_given() {
             console.say(ARGUMENTS_ARE_PUBLIC);
         }
@@ -385,6 +403,7 @@ impl SubmitArgs {
         function: Option<&OwnFunction>,
         (given, source): (&InputArgs, Option<VerifiedSource>),
         mut plan: Option<FilesPlan>,
+        chosen: &ChosenPolicy,
     ) -> Result<Submission> {
         let mut manifest = Manifest::parse(&program.manifest)
             .with_context(|| format!("the program {} cannot be used", name(program)))?;
@@ -437,7 +456,7 @@ impl SubmitArgs {
                 .or(common.as_deref())
                 .map_or(Digest::NONE, Digest::of),
             trust: self.trust.unwrap_or(MIN_TRUST),
-            policy: self.policy.clone().unwrap_or(Policy::Balanced),
+            policy: chosen.policy.clone(),
             referee_allowed: self.referee,
             files: files.is_some(),
             reuse: self.reuse.on(&status.ledger_features),

@@ -4,6 +4,7 @@
 use super::place::{LedgerSourceArgs, expect_file};
 use crate::failure::usage;
 use crate::print::plain;
+use crate::selection_policy::shown::{ShownPolicy, programs_of};
 use anyhow::Result;
 use serde_json::{Value, json};
 use shared::crypto::merkle::leaf_hash;
@@ -99,6 +100,13 @@ fn trusted(
     })
 }
 
+/// The policy programs of the jobs in a bundle. It has their hashes, but not their names.
+fn selection_policies(verified: &VerifiedBundle) -> Vec<ShownPolicy> {
+    let signed = programs_of(verified.jobs.values().map(|job| job.signed.job()));
+    let signed = signed.into_iter();
+    signed.map(|one| ShownPolicy::new(one, None)).collect()
+}
+
 fn bundle_json(verified: &VerifiedBundle) -> Value {
     let tasks = verified.tasks.iter().map(|(task, counted)| {
         let outcome = match &counted.verdict {
@@ -126,6 +134,7 @@ fn bundle_json(verified: &VerifiedBundle) -> Value {
         "size": verified.checkpoint.checkpoint.size,
         "job_id": verified.job_id,
         "partial": verified.partial,
+        "selection_policies": selection_policies(verified),
         "tasks": tasks.collect::<Vec<_>>(),
         "voids": voids.collect::<Vec<_>>(),
     })
@@ -146,6 +155,9 @@ fn bundle_text(verified: &VerifiedBundle) -> String {
     let _ = writeln!(text, "  {decided} with an outcome, {failed} of them failed");
     if verified.partial {
         text.push_str("  It is partial: other tasks have no outcome in it.\n");
+    }
+    for policy in selection_policies(verified) {
+        let _ = writeln!(text, "  Selection policy: {}", policy.words("    "));
     }
     for void in &verified.voids {
         let (cert, index) = (void.cert_index, void.void_index);

@@ -1,8 +1,8 @@
-//! `program show`: a published program, and the public jobs that use it.
+//! `program show`: a published program and the public jobs that use it, or a selection policy.
 
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
-use crate::print::{plain, size, table, time};
+use crate::print::{plain, plain_lines, size, table, time};
 use crate::short_id::IdColumn;
 use anyhow::Result;
 use clap::Args;
@@ -10,12 +10,16 @@ use serde::Serialize;
 use shared::api::jobs::Headline;
 use shared::api::programs::ProgramView;
 use shared::api::public::PublicJob;
+use shared::job::Policy;
 use shared::program::manifest::Manifest;
+use shared::selection::PolicyManifest;
 use std::fmt::Write as _;
+use submitter::policy::check_policy;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program show wordcount\n  \
-    manyhands program show wordcount@1.2.0 --json";
+    manyhands program show wordcount@1.2.0 --json\n  \
+    manyhands program show careful";
 
 #[derive(Debug, Args)]
 pub(crate) struct ShowArgs {
@@ -33,11 +37,34 @@ struct Shown {
     jobs: Vec<PublicJob>,
 }
 
+/// All that is shown of a selection policy.
+#[derive(Debug, Serialize)]
+struct PolicyDetails {
+    program: ProgramView,
+    /// How a job names it.
+    policy: String,
+    summary: String,
+    script: Option<String>,
+}
+
 impl ShowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let session = self.coordinator.connect(console).await?;
         let client = &session.client;
         let program = client.program(&self.program).await?;
+        if PolicyManifest::is_policy(&program.manifest) {
+            let asked = self.program.parse::<Policy>().ok();
+            let asked = asked.and_then(|policy| policy.program());
+            let hashes = asked.unwrap_or_else(|| program.as_policy());
+            let manifest = check_policy(client.chain(), &program, hashes)?;
+            let details = PolicyDetails {
+                program,
+                policy: Policy::Program(hashes).to_string(),
+                summary: manifest.summary,
+                script: manifest.script,
+            };
+            return session.print.show(&details, || policy_text(&details));
+        }
         let name = format!("{}@", program.name);
         let version = self.program.contains('@').then(|| label(&program));
         // The search also finds this text in titles and purposes.
@@ -55,6 +82,28 @@ impl ShowArgs {
 
 fn label(program: &ProgramView) -> String {
     format!("{}@{}", program.name, program.version)
+}
+
+fn policy_text(details: &PolicyDetails) -> String {
+    let program = &details.program;
+    let mut text = format!("{}, a selection policy\n", plain(&label(program)));
+    let mut add = |name: &str, value: &dyn std::fmt::Display| {
+        // Writing to a String does not fail.
+        let _ = writeln!(text, "  {name:<11}{value}");
+    };
+    add("summary", &plain(&details.summary));
+    add("publisher", &program.publisher_key);
+    add("published", &time(program.created_at_ms));
+    add("hashes", &details.policy);
+    if let Some(reason) = &program.withdrawn {
+        add("withdrawn", &plain(reason));
+    }
+    let Some(script) = &details.script else {
+        return text + "\nIt is a WebAssembly module and has no script\n";
+    };
+    // In JavaScript, a carriage return alone ends a line too, and with it a comment.
+    let script = script.replace("\r\n", "\n").replace('\r', "\n");
+    text + "\n" + &plain_lines(&script)
 }
 
 fn text(Shown { program, jobs }: &Shown) -> String {

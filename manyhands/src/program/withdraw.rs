@@ -14,7 +14,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 
 #[derive(Debug, Args)]
 pub(crate) struct WithdrawArgs {
-    /// Published version to withdraw
+    /// Published version of a program or selection policy
     #[arg(value_name = "NAME@VERSION", value_parser = version)]
     program: (String, String),
     /// Reason for the ban; everyone can read it on the ledger

@@ -13,6 +13,7 @@ use crate::output_check::{check_writable, write_error};
 use crate::print::size;
 use crate::reduce_warnings::tell_warnings;
 use crate::result_format::FormatArgs;
+use crate::selection_policy::shown;
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
@@ -62,6 +63,7 @@ impl ResultArgs {
             )));
         };
         let chunks = chunks_of(&session, &view.version).await?;
+        let policies = Box::pin(shown::look_up(client, shown::programs_of([&job]), None)).await?;
         let cache = self.engine.cache();
         let Some(program) = JobProgram::of_source(client, &version, &job, cache).await? else {
             let words = format!("the program that made {label} was withdrawn");
@@ -99,6 +101,7 @@ impl ResultArgs {
         console.say(&format!(
             "Result of {outputs} in {label}: {bytes} to {output}{replaced}"
         ));
+        shown::tell(&policies, console);
         tell_warnings(console, reduction.reducer());
         warn_if_behind(console, &view);
         if !session.print.is_json() {
@@ -114,6 +117,7 @@ impl ResultArgs {
             "output_bytes": written.bytes,
             "output_sha256": written.sha256,
             "behind": view.behind,
+            "selection_policies": policies,
         });
         session.print.show(&summary, String::new)
     }

@@ -5,6 +5,7 @@ use super::posted::show_posted;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::failure::{Exit, usage, with_exit};
+use crate::selection_policy::{ChosenPolicy, PolicyArg};
 use crate::short_id::IdArg;
 use crate::small_file;
 use anyhow::Result;
@@ -30,12 +31,16 @@ pub(crate) struct RenewArgs {
     /// File that every task can read as /common [default: unchanged]
     #[arg(long, value_name = "FILE")]
     common: Option<PathBuf>,
+    /// How volunteers are chosen, as for `job submit` [default: unchanged]
+    #[arg(long)]
+    policy: Option<PolicyArg>,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
 impl RenewArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let id = self.standing.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_to_post(console).await?;
         let client = &session.client;
@@ -50,8 +55,20 @@ impl RenewArgs {
         }
         let (newest, before) = (&renewal.newest.source, Some(&renewal.before));
         let bounds = self.bounds.resolve(client.status(), newest, before)?;
+        let (given, job) = (
+            (self.policy.as_ref(), policy_file.as_ref()),
+            &renewal.before.job,
+        );
+        let chosen = Box::pin(ChosenPolicy::find(&session, given, &job.policy)).await?;
+        chosen.tell_reach(&session, job.trust).await?;
+        renewal.set_policy(chosen.policy);
         let (new, standing) = renewal.post(client, bounds).await.map_err(with_advice)?;
-        show_posted(&session, &new, &standing, (&newest.name, &renewal.program))
+        show_posted(
+            &session,
+            &new,
+            &standing,
+            (&renewal.newest.source.name, &renewal.program),
+        )
     }
 }
 

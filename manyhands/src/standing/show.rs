@@ -3,20 +3,35 @@
 use super::StandingJobArgs;
 use crate::console::Console;
 use crate::print::{plain, table, time};
+use crate::selection_policy::shown::{ShownPolicy, look_up, programs_of};
 use anyhow::Result;
+use serde::Serialize;
 use shared::api::standing_jobs::{RunView, StandingJobView};
 use std::fmt::Write as _;
+
+#[derive(Debug, Serialize)]
+struct Shown<'a> {
+    #[serde(flatten)]
+    standing: &'a StandingJobView,
+    selection_policies: &'a [ShownPolicy],
+}
 
 impl StandingJobArgs {
     pub(super) async fn show(&self, console: &Console) -> Result<()> {
         let id = self.standing.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect(console).await?;
         let standing = session.client.standing_job(id).await?;
-        session.print.show(&standing, || text(&standing))
+        let signed = session.client.signed_standing(&standing)?;
+        let policies = look_up(&session.client, programs_of([&signed.job]), None).await?;
+        let shown = Shown {
+            standing: &standing,
+            selection_policies: &policies,
+        };
+        session.print.show(&shown, || text(&standing, &policies))
     }
 }
 
-fn text(standing: &StandingJobView) -> String {
+fn text(standing: &StandingJobView, policies: &[ShownPolicy]) -> String {
     let mut text = format!("{}\n", plain(&standing.program));
     let mut add = |name: &str, value: &dyn std::fmt::Display| {
         // Writing to a String does not fail.
@@ -33,6 +48,9 @@ fn text(standing: &StandingJobView) -> String {
     );
     if let Some(priority) = standing.priority.unless_normal() {
         add("priority", &priority.as_str());
+    }
+    for policy in policies {
+        add("policy", &policy.words("             "));
     }
     add("until", &time(standing.until_ms));
     add("posted", &time(standing.created_at_ms));

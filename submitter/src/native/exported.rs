@@ -2,21 +2,23 @@
 //! `module.wasm`, and `common.bin` and `notes.json` if the job has them. Each decided task N has
 //! `certs/N.cert` or `certs/N.fail`, and `outputs/N` if it has an output. If its result was taken
 //! from an earlier job, `certs/N.job` is that job. Subset jobs are in `subsets/ID`. If the reduce
-//! stage gets files, `files/SHA256` are their list and chunks. All of it is verified when it is
-//! read.
+//! stage gets files, `files/SHA256` are their list and chunks. `policies/` has the publications
+//! of the jobs' policy programs. All of it is verified when it is read.
 
 use crate::collection::{CollectError, Received, Recorder};
 use crate::error::ClientError;
 use crate::guest_reducer::SpooledCollection;
 use crate::job_files::FilesSource;
+use crate::policy::check_policy;
 use crate::program_of::{JobNotes, JobProgram};
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::TaskResult;
+use shared::api::programs::ProgramView;
 use shared::guest::files::FileList;
 use shared::ids::{ChainId, Digest, JobId};
-use shared::job::Job;
+use shared::job::{Job, PolicyProgram};
 use shared::submitter::verified_job::VerifiedJob;
 use std::fs;
 use std::io;
@@ -27,6 +29,7 @@ use std::sync::Arc;
 const BATCH: u32 = 256;
 const FILES: &str = "files";
 const NOTES: &str = "notes.json";
+const POLICIES: &str = "policies";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -64,6 +67,11 @@ fn entry_name(task: u32, failed: bool) -> String {
 /// The earlier job from which a result was taken.
 fn earlier_job_name(task: u32) -> String {
     format!("certs/{task}.job")
+}
+
+fn policy_name(policy: PolicyProgram) -> String {
+    let (module, manifest) = (policy.module_sha256, policy.manifest_sha256);
+    format!("{POLICIES}/{module}-{manifest}.json")
 }
 
 fn write(directory: &Path, name: &str, bytes: &[u8]) -> Result<(), ClientError> {
@@ -112,6 +120,14 @@ impl ExportWriter {
         }
         let directory = directory.to_owned();
         Ok(Self { directory, job })
+    }
+
+    /// Writes the publication of a policy program.
+    pub fn add_policy(&self, policy: &ProgramView) -> Result<(), ClientError> {
+        let folder = self.directory.join(POLICIES);
+        fs::create_dir_all(&folder).map_err(|error| ClientError::file(&folder, error))?;
+        let json = serde_json::to_vec_pretty(policy).expect("plain fields serialise");
+        write(&self.directory, &policy_name(policy.as_policy()), &json)
     }
 
     /// Writes the files of the job. `on_chunk` gets the length of each chunk.
@@ -219,6 +235,18 @@ impl Exported {
         };
         program.check(job)?;
         Ok(program)
+    }
+
+    /// Reads the publication of a policy program, and checks it against the `signed` hashes.
+    pub fn policy(&self, signed: PolicyProgram) -> Result<Option<ProgramView>, ClientError> {
+        let name = policy_name(signed);
+        let Some(text) = self.read_if_there(&name)? else {
+            return Ok(None);
+        };
+        let view: ProgramView = serde_json::from_slice(&text)
+            .map_err(|error| ClientError::file(self.directory.join(&name), error))?;
+        check_policy(ChainId::of_origin(&self.about.origin), &view, signed)?;
+        Ok(Some(view))
     }
 
     /// Reads the list or a chunk of the job's files, and checks its hash.

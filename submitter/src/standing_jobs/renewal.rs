@@ -11,7 +11,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::standing_jobs::{StandingJobPosted, StandingJobState, StandingJobView};
 use shared::guest::files::MAX_LIST_BYTES;
 use shared::ids::{Digest, StandingJobId};
-use shared::job::ArgvMode;
+use shared::job::{ArgvMode, Policy};
 use shared::program::function::{FunctionError, FunctionNeeds};
 use shared::program::manifest::{ArgError, Manifest, ManifestError};
 use shared::standing_job::{PublishedAs, StandingJob};
@@ -141,6 +141,11 @@ impl Renewal {
     pub fn set_common(&mut self, common: Bytes) {
         self.request.common_sha256 = Digest::of(&common);
         self.common = Some(common);
+    }
+
+    /// Replaces the selection policy.
+    pub fn set_policy(&mut self, policy: Policy) {
+        self.request.policy = policy;
     }
 
     /// Signs and begins the new standing job. Then ends the old one, so that it publishes nothing

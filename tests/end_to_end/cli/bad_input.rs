@@ -58,7 +58,7 @@ fn inputs_that_cannot_be_jobs_are_refused_before_anything_is_sent() {
         2,
         "unknown limit",
     );
-    submit(&["--input", "text", "--policy", "best"], 2, "balanced");
+    submit(&["--input", "text", "--policy", "Best"], 2, "balanced");
     submit(&["--input", "text", "--arg", "width"], 2, "NAME=VALUE");
     submit(&["--input", "text", "--seed", "x"], 2, "seed");
     submit(&["--input", "text", "--output", "x"], 2, "--wait");
