@@ -128,6 +128,19 @@ def test_a_job_is_posted_with_a_priority_that_can_be_changed():
     job.cancel()
 
 
+def test_a_policy_is_a_name_or_a_file_of_the_current_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("own.js").write_text("function weight(volunteer) { return 1; }")
+    for policy, name in [("own.js", "x-"), (Path("own.js"), "x-"), ("careful", "car")]:
+        with manyhands.Executor(policy=policy) as pool:
+            assert list(pool.map(abs, [-7])) == [7]
+            (shown,) = pool.jobs[0].status()["selection_policies"]
+            assert shown["name"].startswith(name)
+    Path("own.js").write_text("function weight(volunteer) { throw 'no rule yet'; }")
+    with pytest.raises(manyhands.Error, match="no rule yet"):
+        manyhands.Executor(policy="own.js").run("wordcount", b"p\n")
+
+
 def test_ctrl_c_cancels_the_job():
     def titled():
         jobs = Command(["job", "list", "--json"]).answer()

@@ -52,6 +52,11 @@ def make_parser() -> argparse.ArgumentParser:
     add("--wheels", metavar="DIR|URL", help="where the wheels of native packages are")
     add("--trust", type=int, metavar="K", help="volunteers for each task (default: 3)")
     add(
+        "--policy",
+        metavar="NAME|FILE",
+        help="how volunteers are chosen, as for manyhands job submit (default: balanced)",
+    )
+    add(
         "--priority",
         choices=["low", "normal", "high"],
         help="which of your jobs get volunteers first (default: normal)",

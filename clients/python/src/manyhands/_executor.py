@@ -75,6 +75,20 @@ def wheels_of(given: PathLike | None) -> str | None:
     return (text if "://" in text else os.path.abspath(text)) if text else None
 
 
+def policy_of(given: PathLike | None) -> str | None:
+    """Makes a file absolute, because jobs are posted from another folder."""
+    if not isinstance(given, str):
+        return None if given is None else os.path.abspath(given)
+    if given.startswith(("pool:", "program:")):
+        return given
+    # A name has dots only in its version, after an @.
+    has_ending = given.lower().endswith((".js", ".mjs", ".wasm"))
+    is_file = (
+        has_ending or "/" in given or os.sep in given or "." in given.split("@")[0]
+    )
+    return os.path.abspath(given) if is_file else given
+
+
 def task_path(path: PathLike) -> str:
     """Where tasks see a file, as with `--files`."""
     if seen := posixpath.normpath(f"/{_windows.as_in_tasks(path)}").lstrip("/"):
@@ -117,6 +131,8 @@ class Executor(concurrent.futures.Executor):
         files: Files and folders that functions can read under the same paths.
         outputs: Folders. What functions write there appears on this machine.
         trust: Volunteers for each task: odd, 3 to 15.
+        policy: How volunteers are chosen: a name such as `"proven"` or `"careful"`, or
+            the path of your own `.js` or `.wasm` file, which becomes public.
         priority: `"low"`, `"normal"` or `"high"`. Among the jobs of your key, those of
             a higher priority get volunteers first.
         limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
@@ -143,6 +159,7 @@ class Executor(concurrent.futures.Executor):
         files: Iterable[PathLike] = (),
         outputs: Iterable[PathLike] = (),
         trust: int = 3,
+        policy: PathLike | None = None,
         priority: Priority | None = None,
         limits: Mapping[str, object] | None = None,
         seed: int = 0,
@@ -173,7 +190,7 @@ class Executor(concurrent.futures.Executor):
             Server(tuple(flags), _progress.is_wanted(progress)),
             tuple(
                 flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
-                + flags_of(priority=priority)
+                + flags_of(policy=policy_of(policy), priority=priority)
             ),
             tuple(map(requirement_of, several(packages))),
             absolute(requirements),

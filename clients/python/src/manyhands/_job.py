@@ -77,9 +77,13 @@ class Job:
         return f"<manyhands.Job {self.id}>"
 
     def status(self) -> dict[str, Any]:
-        """The server's unverified view of it, with `state` and `tasks`."""
+        """The server's unverified view of it, with `state` and `tasks`.
+
+        `selection_policies` lists the policy programs that its submitter has signed.
+        """
         shown = self._server.command(["job", "show", "--", self.id]).answer()
-        return {**shown["job"], "reason": shown["reason"], "waiting": shown["waiting"]}
+        names = ("reason", "waiting", "selection_policies")
+        return {**shown["job"], **{name: shown.get(name) for name in names}}
 
     def cancel(self) -> None:
         self._server.command(["job", "cancel", "--", self.id]).answer()
