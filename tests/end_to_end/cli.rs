@@ -24,6 +24,7 @@ mod machine_code;
 mod offline;
 mod outputs;
 mod own_function;
+mod policies;
 mod program_run;
 mod public;
 mod reuse;

@@ -16,6 +16,7 @@ mod large_source;
 mod liars;
 mod notices;
 mod outages;
+mod policies;
 mod proxies;
 mod published_results;
 mod rerun;
