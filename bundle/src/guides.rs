@@ -45,6 +45,7 @@ const PAGES: &[(&str, &str)] = pages![
     "operations/upgrade.md",
     "operations/volunteers.md",
     "operations/windows.md",
+    "policies.md",
     "private-sums.md",
     "programs/build.md",
     "programs/built-in.md",
