@@ -20,6 +20,7 @@ mod listing;
 mod picture_preview;
 mod pieces;
 mod pinned;
+mod policy;
 mod port;
 mod post;
 mod posted_files;

@@ -8,6 +8,7 @@ pub(super) use files::recover_files;
 use super::api::Api;
 use super::draft;
 use super::listing;
+use super::policy;
 use super::version::name_of;
 use shared::ids::JobId;
 use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
@@ -34,6 +35,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
     let manifest = program.and_then(|program| Manifest::parse(&program.manifest).ok());
     let limits = LimitsDraft::for_copy(&job.limits, manifest.map(|manifest| manifest.limits));
     let (args, plain_args) = args_of(job);
+    let policy_source = Box::pin(policy::source_of(api, &view)).await?;
     let mut draft = Draft {
         program: ProgramChoice::Published(view.program),
         input: match job.input {
@@ -70,6 +72,9 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
         seed: job.seed.to_string(),
         ..Draft::default()
     };
+    if let Some(source) = policy_source {
+        draft.set_policy_source(source);
+    }
     if draft.own_function().is_some() {
         draft
             .args

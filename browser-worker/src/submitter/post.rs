@@ -5,10 +5,12 @@ use super::chunks;
 use super::draft;
 use super::files::{Files, Progress, read_chunks};
 use super::listing;
+use super::policy;
 use super::prepare::{Prepared, PreparedInput};
 use shared::api::jobs::JobSubmitted;
 use shared::api::public::SetListing;
 use shared::ids::JobNonce;
+use shared::job::Policy;
 use shared::page::submit::{ListingDraft, PageError};
 use submitter::error::ClientError;
 use submitter::transport::Transport as _;
@@ -29,11 +31,15 @@ pub(super) struct Posting {
 }
 
 impl Posting {
-    /// Publishes the program if the user uploaded it, then signs the job.
+    /// Publishes the user's own program and selection policy, if any, then signs the job.
     pub(super) async fn sign(api: &Api, prepared: &Prepared) -> Result<Self, PageError> {
         let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
         let nonce = JobNonce(api.transport().random_bytes()?);
         let mut job = prepared.job(key, nonce);
+        if let Some(source) = prepared.draft.policy_source() {
+            let view = Box::pin(policy::resolve(api, source)).await?;
+            job.policy = Policy::Program(view.as_policy());
+        }
         job.module_sha256 = prepared.program.publish(api, &job).await?;
         let (files, leaves) = match &prepared.input {
             PreparedInput::Chunks(cut) => (Some(cut.files.clone()), cut.leaves.to_vec()),

@@ -4,6 +4,7 @@ mod account;
 mod data_page;
 mod job_form;
 mod job_page;
+mod policies;
 mod sum_page;
 mod workbook;
 
@@ -179,6 +180,7 @@ impl Session {
             ToSubmitter::Source(request) => self.data.share(request, files, &self.stop).await?,
             ToSubmitter::StandingJob(request) => self.data.standing_job(request).await?,
             ToSubmitter::Sum { number, request } => self.sums.answer(number, &request, files).await,
+            ToSubmitter::Policy { number, request } => self.answer_policy(number, &request).await,
             ToSubmitter::Qr { text } => self.draw_qr(text)?,
             // Handled before this function is called.
             ToSubmitter::StopRun
@@ -195,6 +197,10 @@ impl Session {
             | ToSubmitter::Hidden { .. } => {}
         }
         Ok(())
+    }
+
+    async fn answer_policy(&self, number: u32, request: &[u8]) {
+        Box::pin(policies::answer(&self.port, &self.account, number, request)).await;
     }
 
     fn draw_qr(&self, text: String) -> Result<(), PageError> {
@@ -242,7 +248,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Source(SourceRequest::Preview { .. } | SourceRequest::Download { .. }) => {
             RequestKind::Content
         }
-        ToSubmitter::Programs => RequestKind::Programs,
+        ToSubmitter::Programs | ToSubmitter::Policy { .. } => RequestKind::Programs,
         ToSubmitter::ChooseProgram { .. }
         | ToSubmitter::CheckModule
         | ToSubmitter::LoadDraft

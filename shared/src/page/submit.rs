@@ -12,6 +12,7 @@ mod error;
 mod job_updates;
 mod ledger;
 mod output_files;
+mod policy;
 mod reuse;
 mod sheet;
 mod source;
@@ -27,8 +28,9 @@ pub use chart::{Chart, ChartChoice, ChartKind};
 pub use command::{command_line, quoted};
 pub use draft::{
     ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, FileFacts, InputDraft, LimitsDraft,
-    ListingDraft, POOL_POLICY, PreviewTask, ProgramChoice, ProgramFacts, ProgramLine, RANGE,
-    SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing, UploadFacts, top_name,
+    ListingDraft, POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts,
+    ProgramLine, RANGE, SCRIPT_POLICY, SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing,
+    UploadFacts, top_name,
 };
 pub use error::{ErrorCode, PageError};
 pub use job_updates::{
@@ -37,6 +39,7 @@ pub use job_updates::{
 };
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
 pub use output_files::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile};
+pub use policy::{CheckedPolicy, PolicyFacts, PolicyLine, PolicyRequest, PolicySource};
 pub use reuse::{InputList, ReuseAnswer, ReuseRequest, TaskRun};
 pub use sheet::SheetAnswer;
 pub use source::{Beginning, Permission, SourceRequest, SourceRights, SourceUpdate, VersionDraft};
@@ -231,6 +234,8 @@ pub enum ToSubmitter {
     /// A [`SumRequest`](super::sum::SumRequest), encoded again so that only the pages of private sums
     /// have the code for it.
     Sum { number: u32, request: Vec<u8> },
+    /// A [`PolicyRequest`], encoded again like that of a sum.
+    Policy { number: u32, request: Vec<u8> },
     /// Read a sheet of the workbook that comes with this message, by default the first visible one.
     ReadSheet { number: u32, sheet: Option<String> },
     /// Draw a QR code.
@@ -396,6 +401,8 @@ pub enum FromSubmitter {
     StandingJob(StandingJobEvent),
     /// The [`SumAnswer`](super::sum::SumAnswer) or the error for the request with this number.
     Sum { number: u32, answer: Vec<u8> },
+    /// The answer or the error for the [`PolicyRequest`] with this number.
+    Policy { number: u32, answer: Vec<u8> },
     /// The [`SheetAnswer`] for the request with this number, encoded again like that of a sum.
     Sheet { number: u32, answer: Vec<u8> },
     /// The QR code of a text.

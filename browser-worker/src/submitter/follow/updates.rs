@@ -109,11 +109,18 @@ fn update(
     (checked, ledger): (Checked, OnLedger),
     result: ResultState,
 ) -> FromSubmitter {
+    let jobs = known.collection.jobs();
+    let programs = jobs.filter_map(|verified| verified.job().policy.program());
     FromSubmitter::Job(Box::new(JobUpdate {
-        view: known.jobs.view.clone(),
+        view: JobView {
+            // Readers must see the policy that was signed, whatever the server says.
+            policy: known.collection.job().job().policy.to_string(),
+            ..known.jobs.view.clone()
+        },
         reader: known.reader,
         may_read_inputs: known.may_read_inputs(),
         listing: known.listing.clone(),
+        policy_programs: programs.collect(),
         source: known.source.clone(),
         at_ms: known.at_ms,
         stale,

@@ -1,7 +1,7 @@
 //! Command line for a draft: the `manyhands job submit` command that posts the same job.
 
 use super::ListingDraft;
-use super::draft::{Draft, InputDraft, ProgramChoice, TEXT_FILE};
+use super::draft::{Draft, InputDraft, PUBLISHED_POLICY, ProgramChoice, TEXT_FILE};
 use crate::job::Shown;
 
 /// Builds the command. `files` are the names of the input files, and `common` is the name of the
@@ -59,7 +59,11 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     let args = draft.args.iter();
     words.extend(args.map(|(name, value)| option("arg", &format!("{name}={value}"))));
     words.push(format!("--trust {}", draft.trust));
-    words.extend(given("policy", &draft.policy));
+    words.extend(match draft.policy.strip_prefix(PUBLISHED_POLICY) {
+        // Even without a name, so that the command never falls back to the default policy.
+        Some(name) => Some(option("policy", name)),
+        None => given("policy", &draft.policy),
+    });
     let priority = draft.priority.unless_normal();
     words.extend(priority.map(|priority| option("priority", priority.as_str())));
     words.extend(draft.referee.then(|| "--referee".to_owned()));

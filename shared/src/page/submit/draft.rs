@@ -1,12 +1,12 @@
 //! Draft of a job, and what the page knows about programs, files and tasks.
 
-use super::{ToolCommand, quoted};
+use super::{PolicySource, ToolCommand, quoted};
 use crate::api::jobs::Priority;
 use crate::api::programs::ProgramSpeed;
 use crate::guest::rewrite::Changes;
 use crate::ids::Digest;
 use crate::job::input::InputNote;
-use crate::job::{Limits, Policy, Shown};
+use crate::job::{Limits, Policy, PolicyProgram, Shown};
 use crate::program::caveat::Caveat;
 use crate::program::notes::{PythonSet, Translation, whole_range_end};
 use crate::program::{JAVASCRIPT, is_python};
@@ -59,9 +59,13 @@ pub struct Draft {
     pub listing: ListingDraft,
     /// Volunteers for each task.
     pub trust: u8,
-    /// Selection policy as text (see [`Policy`]); empty means [`DEFAULT_POLICY`].
+    /// Selection policy as text (see [`Policy`], [`PUBLISHED_POLICY`] and [`SCRIPT_POLICY`]); empty
+    /// means [`DEFAULT_POLICY`].
     #[serde(default)]
     pub policy: String,
+    /// The user's own selection policy in JavaScript. It is kept while another policy is chosen.
+    #[serde(default)]
+    pub policy_script: String,
     /// Whether a referee may settle disputes.
     #[serde(default)]
     pub referee: bool,
@@ -122,11 +126,36 @@ impl Draft {
         }
     }
 
-    /// Parses the selection policy. The error says which policies there are.
+    /// Parses the selection policy. The error says which policies there are. A policy program has
+    /// hashes that no server accepts: the real ones are known only when the job is posted.
     pub fn chosen_policy(&self) -> Result<Policy, String> {
-        match &*self.policy {
-            "" => DEFAULT_POLICY.parse(),
-            policy => policy.parse(),
+        match self.policy_source() {
+            Some(source) if source.is_blank() => Err("no policy is chosen or written".to_owned()),
+            Some(_) => Ok(Policy::Program(PolicyProgram {
+                module_sha256: Digest([1; 32]),
+                manifest_sha256: Digest([1; 32]),
+            })),
+            None if self.policy.is_empty() => DEFAULT_POLICY.parse(),
+            None => self.policy.parse(),
+        }
+    }
+
+    /// The selection policy, if it is a program.
+    pub fn policy_source(&self) -> Option<PolicySource> {
+        if self.policy == SCRIPT_POLICY {
+            return Some(PolicySource::Script(self.policy_script.clone()));
+        }
+        let name = self.policy.strip_prefix(PUBLISHED_POLICY)?;
+        Some(PolicySource::Published(name.to_owned()))
+    }
+
+    pub fn set_policy_source(&mut self, source: PolicySource) {
+        match source {
+            PolicySource::Published(name) => self.policy = format!("{PUBLISHED_POLICY}{name}"),
+            PolicySource::Script(script) => {
+                SCRIPT_POLICY.clone_into(&mut self.policy);
+                self.policy_script = script;
+            }
         }
     }
 }
@@ -142,6 +171,10 @@ pub const TEXT_FILE: &str = "input.txt";
 pub const DEFAULT_POLICY: &str = "balanced";
 /// Prefix of the policy for a private group. The name of the group follows.
 pub const POOL_POLICY: &str = "pool:";
+/// Prefix of a published policy program in a draft. Its `NAME@VERSION` follows.
+pub const PUBLISHED_POLICY: &str = "published:";
+/// The user's own script as the policy, in a draft and on the command line.
+pub const SCRIPT_POLICY: &str = "./policy.js";
 
 /// Program of a draft.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@ use crate::api::public::FailureGroup;
 use crate::api::status::ServerLimits;
 use crate::guest::exit_codes::SuccessCodes;
 use crate::ids::{Digest, JobId, NodeKey, UnixMs};
-use crate::job::{Limits, Listing};
+use crate::job::{Limits, Listing, PolicyProgram};
 use crate::program::notes::{ChartNotes, ColumnNames, column_names};
 use crate::program::picture::PictureShape;
 use crate::submitter::equal_runs::EqualRuns;
@@ -14,7 +14,7 @@ use crate::submitter::job_results::NoOutput;
 use crate::submitter::subset::FailureCounts;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of dissents in the list. All of them are counted.
 pub const MAX_DISSENTS: usize = 100;
@@ -34,7 +34,8 @@ pub enum JobReader {
 /// Update on the open job.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JobUpdate {
-    /// The coordinator's last report. Only the signed job in it is verified.
+    /// The coordinator's last report. Only the signed job in it is verified, and `policy` is taken
+    /// from there.
     pub view: JobView,
     pub reader: JobReader,
     /// Whether this reader gets everything that the tasks read.
@@ -42,6 +43,8 @@ pub struct JobUpdate {
     /// What its submitter shows to everybody, as signed. `None` if that was never said, or if the
     /// operator has hidden it.
     pub listing: Option<Listing>,
+    /// The policy programs that chose volunteers for the job or for its reruns, as signed.
+    pub policy_programs: BTreeSet<PolicyProgram>,
     /// The shared data that the tasks read, as `NAME@VERSION`.
     pub source: Option<String>,
     /// When the report arrived, by this machine's clock.

@@ -3,11 +3,13 @@
 
 use super::PageError;
 use crate::ids::{JobId, UnixMs};
+use crate::job::PolicyProgram;
 use crate::ledger::bundle::VerifiedBundle;
 use crate::ledger::entry::done::DoneReason;
 use crate::ledger::rules::LedgerRule;
 use crate::submitter::verified_job::Verdict;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// A broken rule, with details.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,6 +106,8 @@ pub struct BundleFacts {
     /// The job; for a subset job, its parent.
     pub job_id: JobId,
     pub task_count: u32,
+    /// The policy programs that chose volunteers for the job or for its reruns.
+    pub policy_programs: BTreeSet<PolicyProgram>,
     /// Number of tasks with an outcome.
     pub decided: usize,
     /// Number of these that failed without an accepted answer.
@@ -132,8 +136,11 @@ impl From<&VerifiedBundle> for BundleFacts {
         let tasks = verified.tasks.values();
         let is_failed = |verdict: &Verdict| matches!(verdict, Verdict::Failed(_));
         let cosigned = verified.checkpoint.cosigned.iter();
+        let jobs = verified.jobs.values();
+        let programs = jobs.filter_map(|one| one.signed.job().policy.program());
         Self {
             job_id: verified.job_id,
+            policy_programs: programs.collect(),
             task_count: job.map_or(0, |job| job.signed.job().task_count),
             decided: verified.tasks.len(),
             failed: tasks.filter(|task| is_failed(&task.verdict)).count(),

@@ -57,6 +57,33 @@ fn a_draft_is_a_line_that_a_shell_reads_back() {
 }
 
 #[test]
+fn a_policy_program_stays_in_a_stored_draft_and_in_its_line() {
+    let published = |name: &str| PolicySource::Published(name.into());
+    let script = |text: &str| PolicySource::Script(text.into());
+    for (source, words, is_complete) in [
+        (published("careful@1.0.0"), "--policy careful@1.0.0 ", true),
+        (published(""), "--policy '' ", false),
+        (
+            script("const weight = () => 1"),
+            "--policy ./policy.js ",
+            true,
+        ),
+        (script(" \n"), "--policy ./policy.js ", false),
+    ] {
+        let mut draft = Draft::default();
+        draft.set_policy_source(source.clone());
+        let stored: Draft = serde_json::from_str(&serde_json::to_string(&draft).unwrap()).unwrap();
+        assert_eq!(stored.policy_source(), Some(source));
+        let line = command_line(&stored, "http://127.0.0.1:8080", &[], None);
+        assert!(line.contains(words), "{line}");
+        let is_program = stored
+            .chosen_policy()
+            .map(|policy| policy.program().is_some());
+        assert_eq!(is_program.ok(), is_complete.then_some(true), "{line}");
+    }
+}
+
+#[test]
 fn a_range_and_the_args_of_a_plain_tool_are_in_the_line() {
     let file = |name: &str| FileFacts {
         name: name.into(),

@@ -147,6 +147,7 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
         needed: 2,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     assert_eq!(job.waiting, Some(reason));
     assert_read_back(&FromSubmitter::Jobs {
@@ -359,6 +360,7 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
         },
         reader: JobReader::Link,
         may_read_inputs: true,
+        policy_programs: [].into(),
         function: Some("function map() {}".into()),
         output_files: 2,
         has_written_files: true,

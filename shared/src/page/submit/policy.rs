@@ -1,0 +1,69 @@
+//! Selection policies that are programs: what pages ask their worker about them, and its answers.
+
+use crate::api::programs::PolicyReach;
+use crate::job::PolicyProgram;
+use serde::{Deserialize, Serialize};
+
+/// The policy program that a draft chooses.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PolicySource {
+    /// `NAME@VERSION`.
+    Published(String),
+    /// The user's own JavaScript. It is published when it is checked, or with the job.
+    Script(String),
+}
+
+impl PolicySource {
+    /// Whether the user has yet to choose the policy, or to write it.
+    pub fn is_blank(&self) -> bool {
+        let (Self::Published(text) | Self::Script(text)) = self;
+        text.trim().is_empty()
+    }
+}
+
+/// A request about policy programs. The comments name the type of each answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PolicyRequest {
+    /// List the newest version of each published policy: `Vec<PolicyLine>`.
+    List,
+    /// Load a policy and check it against these hashes: [`PolicyFacts`].
+    Show {
+        /// `NAME@VERSION`, if it is known.
+        name: Option<String>,
+        program: PolicyProgram,
+    },
+    /// Publish a script, and count the volunteers that the policy admits: [`CheckedPolicy`]. Makes
+    /// a key if there is none.
+    Check(PolicySource),
+}
+
+/// A published policy in a list.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PolicyLine {
+    /// `NAME@VERSION`.
+    pub name: String,
+    /// Whom it prefers, in its author's words.
+    pub summary: String,
+    pub program: PolicyProgram,
+}
+
+/// What readers see of a policy.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PolicyFacts {
+    /// `NAME@VERSION`.
+    pub name: String,
+    /// Whom it prefers, in its author's words. `None` if it came with a job.
+    pub summary: Option<String>,
+    /// `None` for a compiled module.
+    pub script: Option<String>,
+    /// Why it was withdrawn, if it was.
+    pub withdrawn: Option<String>,
+}
+
+/// A policy that the coordinator has run without an error.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckedPolicy {
+    /// `NAME@VERSION`.
+    pub name: String,
+    pub reach: PolicyReach,
+}
