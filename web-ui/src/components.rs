@@ -24,6 +24,7 @@ pub(crate) mod object_url;
 pub(crate) mod one_machine;
 pub(crate) mod outcome;
 pub(crate) mod segments;
+pub(crate) mod selection_policy;
 pub(crate) mod shared_outputs;
 pub(crate) mod short;
 pub(crate) mod standing_job;

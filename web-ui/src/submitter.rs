@@ -4,6 +4,7 @@
 //! about the user's own functions. `distributing` keeps this browser's node from taking tasks while
 //! its owner waits for a job.
 
+mod ask;
 pub(crate) mod distributing;
 pub(crate) mod form;
 pub(crate) mod function;

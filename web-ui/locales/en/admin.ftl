@@ -184,3 +184,15 @@ admin-actor = Who
 admin-action = What
 admin-detail = Details
 admin-no-audit = Nobody has changed anything yet.
+
+## Programs
+
+admin-programs = Programs
+admin-for-jobs = For jobs
+admin-selection-policies = Selection policies
+admin-published-at = Published
+admin-no-programs = Nothing is published.
+admin-unlisted-programs = Programs and policies that came with a job are not listed. Their names are on the job’s page and on the ledger.
+admin-program-name = Name and version, such as careful@1.0.0
+admin-withdraw-named = Withdraw by name
+admin-withdraw-program-effect = New jobs can no longer use this version. Running jobs continue. This cannot be undone.

@@ -176,3 +176,15 @@ admin-actor = 操作者
 admin-action = 操作
 admin-detail = 详情
 admin-no-audit = 还没有人做过更改。
+
+## 程序
+
+admin-programs = 程序
+admin-for-jobs = 用于作业
+admin-selection-policies = 志愿者选择策略
+admin-published-at = 发布时间
+admin-no-programs = 尚未发布任何内容。
+admin-unlisted-programs = 随作业提交的程序和策略不在列表中。它们的名称见作业页面和账本。
+admin-program-name = 名称和版本，例如 careful@1.0.0
+admin-withdraw-named = 按名称撤回
+admin-withdraw-program-effect = 新作业将不能再使用此版本，运行中的作业不受影响。此操作无法撤销。

@@ -1,10 +1,13 @@
 //! Why a job waits, in words.
 
 use crate::texts::Texts;
-use shared::api::jobs::{Hold, Lacking, WaitingReason};
+use shared::api::jobs::{Hold, Lacking, PolicyWait, WaitingReason};
 
 pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String {
     let mut sentences = vec![reason_sentence(texts, reason)];
+    if let Some(PolicyWait::Excludes { volunteers }) = reason.policy() {
+        sentences.push(texts.say_with("waiting-policy-excludes", [("count", volunteers.into())]));
+    }
     if let Some(lacking) = reason.lacking() {
         sentences.push(lacking_sentence(texts, &lacking));
     }
@@ -15,9 +18,9 @@ pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String 
 pub(crate) fn paused_sentence(texts: &Texts, count: u32, on_battery: u32) -> Option<String> {
     match (count, on_battery) {
         (0, _) => None,
-        (_, 0) => Some(texts.say_with("common-paused", [("count", count.into())])),
+        (_, 0) => Some(texts.say_with("waiting-paused", [("count", count.into())])),
         _ => Some(texts.say_with(
-            "common-paused-battery",
+            "waiting-paused-battery",
             [("count", count.into()), ("battery", on_battery.into())],
         )),
     }
@@ -26,25 +29,27 @@ pub(crate) fn paused_sentence(texts: &Texts, count: u32, on_battery: u32) -> Opt
 /// What keeps connected volunteers from a job.
 pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
     let advise =
-        |command: String| texts.say_with("common-lacking-command", [("command", command.into())]);
+        |command: String| texts.say_with("waiting-lacking-command", [("command", command.into())]);
     let sentences = [
         paused_sentence(texts, lacking.paused, lacking.on_battery),
         lacking
             .only_public
-            .then(|| texts.say("common-lacking-public")),
-        lacking.version.then(|| texts.say("common-lacking-version")),
+            .then(|| texts.say("waiting-lacking-public")),
+        lacking
+            .version
+            .then(|| texts.say("waiting-lacking-version")),
         lacking
             .memory_mib
-            .map(|amount| texts.say_with("common-lacking-memory", [("amount", amount.into())])),
+            .map(|amount| texts.say_with("waiting-lacking-memory", [("amount", amount.into())])),
         lacking
             .module_mib
-            .map(|amount| texts.say_with("common-lacking-module", [("amount", amount.into())])),
+            .map(|amount| texts.say_with("waiting-lacking-module", [("amount", amount.into())])),
         lacking
             .files_mib
-            .map(|amount| texts.say_with("common-lacking-files", [("amount", amount.into())])),
+            .map(|amount| texts.say_with("waiting-lacking-files", [("amount", amount.into())])),
         lacking
             .wall_seconds
-            .map(|amount| texts.say_with("common-lacking-wall", [("amount", amount.into())])),
+            .map(|amount| texts.say_with("waiting-lacking-wall", [("amount", amount.into())])),
         lacking.command().map(advise),
     ];
     sentences
@@ -57,53 +62,93 @@ pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
 fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
     match *reason {
         WaitingReason::Inputs { missing } => {
-            texts.say_with("common-waiting-inputs", [("missing", missing.into())])
+            texts.say_with("waiting-inputs", [("missing", missing.into())])
         }
         WaitingReason::TooFewVolunteers {
             timed_out: true, ..
-        } => texts.say("common-waiting-timeout"),
+        } => texts.say("waiting-timeout"),
+        WaitingReason::TooFewVolunteers {
+            policy: Some(PolicyWait::Starting),
+            ..
+        } => texts.say("waiting-policy-starting"),
+        WaitingReason::TooFewVolunteers {
+            policy: Some(PolicyWait::Failed),
+            ..
+        } => texts.say("waiting-policy-failed"),
         WaitingReason::TooFewVolunteers {
             eligible, needed, ..
         } => texts.say_with(
-            "common-waiting-volunteers",
+            "waiting-volunteers",
             [("eligible", eligible.into()), ("needed", needed.into())],
         ),
         WaitingReason::OneMoreIfDisagree { eligible, trust } => texts.say_with(
-            "common-waiting-one-more",
+            "waiting-one-more",
             [("eligible", eligible.into()), ("trust", trust.into())],
         ),
         WaitingReason::TooFewNetworks { networks, needed } => texts.say_with(
-            "common-waiting-networks",
+            "waiting-networks",
             [("networks", networks.into()), ("needed", needed.into())],
         ),
         WaitingReason::TooFewProven { proven, needed } => texts.say_with(
-            "common-waiting-proven",
+            "waiting-proven",
             [("proven", proven.into()), ("needed", needed.into())],
         ),
         WaitingReason::ProvenOnly { proven, needed, .. } => texts.say_with(
-            "common-waiting-proven-only",
+            "waiting-proven-only",
             [("proven", proven.into()), ("needed", needed.into())],
         ),
         WaitingReason::PoolOnly {
             members, needed, ..
         } => texts.say_with(
-            "common-waiting-pool-only",
+            "waiting-pool-only",
             [("members", members.into()), ("needed", needed.into())],
         ),
         WaitingReason::Referee { tasks } => {
-            texts.say_with("common-waiting-referee", [("tasks", tasks.into())])
+            texts.say_with("waiting-referee", [("tasks", tasks.into())])
         }
-        WaitingReason::AllBusy { held: None } => texts.say("common-waiting-busy"),
+        WaitingReason::AllBusy { held: None } => texts.say("waiting-busy"),
         WaitingReason::AllBusy { held: Some(hold) } => match hold {
-            Hold::Paused => texts.say("common-held-paused"),
-            Hold::PausedByAdmin => texts.say("common-held-admin"),
-            Hold::FuelQuota => texts.say("common-held-fuel"),
-            Hold::StorageQuota => texts.say("common-held-storage"),
-            Hold::FullDisk => texts.say("common-held-disk"),
+            Hold::Paused => texts.say("waiting-held-paused"),
+            Hold::PausedByAdmin => texts.say("waiting-held-admin"),
+            Hold::FuelQuota => texts.say("waiting-held-fuel"),
+            Hold::StorageQuota => texts.say("waiting-held-storage"),
+            Hold::FullDisk => texts.say("waiting-held-disk"),
         },
-        WaitingReason::BLOB_STORE => texts.say("common-waiting-blob-store"),
-        WaitingReason::StorageQuorum { late: false, .. } => texts.say("common-waiting-recording"),
-        WaitingReason::StorageQuorum { late: true, .. } => texts.say("common-waiting-quorum"),
-        WaitingReason::Draining => texts.say("common-waiting-draining"),
+        WaitingReason::BLOB_STORE => texts.say("waiting-blob-store"),
+        WaitingReason::StorageQuorum { late: false, .. } => texts.say("waiting-recording"),
+        WaitingReason::StorageQuorum { late: true, .. } => texts.say("waiting-quorum"),
+        WaitingReason::Draining => texts.say("waiting-draining"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::texts::Language;
+
+    #[test]
+    fn a_job_says_how_its_policy_keeps_it_waiting() {
+        let texts = Texts::whole(Language::English);
+        for (wait, words) in [
+            (
+                PolicyWait::Starting,
+                "is running the job’s selection policy",
+            ),
+            (PolicyWait::Failed, "selection policy failed"),
+            (
+                PolicyWait::Excludes { volunteers: 3 },
+                "2 are needed. Its selection policy excludes 3 connected volunteers.",
+            ),
+        ] {
+            let reason = WaitingReason::TooFewVolunteers {
+                eligible: 0,
+                needed: 2,
+                lacking: None,
+                timed_out: false,
+                policy: Some(wait),
+            };
+            let sentence = waiting_sentence(&texts, &reason);
+            assert!(sentence.contains(words), "{sentence}");
+        }
     }
 }

@@ -9,6 +9,7 @@ mod jobs;
 mod keys;
 mod list;
 mod overview;
+mod programs;
 mod storage;
 mod tokens;
 mod volunteers;
@@ -42,6 +43,7 @@ pub(crate) fn AdminPage() -> Html {
         ("overview", texts.say("admin-overview")),
         ("keys", texts.say("admin-keys")),
         ("jobs", texts.say("admin-jobs")),
+        ("programs", texts.say("admin-programs")),
         ("volunteers", texts.say("admin-volunteers")),
         ("storage", texts.say("admin-storage")),
         ("tokens", texts.say("admin-tokens")),
@@ -55,6 +57,7 @@ pub(crate) fn AdminPage() -> Html {
     let view = match shown.as_str() {
         "keys" => html! { <keys::Keys /> },
         "jobs" => html! { <jobs::Jobs /> },
+        "programs" => html! { <programs::Programs /> },
         "volunteers" => html! { <volunteers::Volunteers /> },
         "storage" => html! { <storage::Storage /> },
         "tokens" => html! { <tokens::Tokens /> },

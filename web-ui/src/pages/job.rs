@@ -32,6 +32,7 @@ use crate::components::job::{
     reuse::Reuse,
     tasks::Tasks,
 };
+use crate::components::selection_policy::JobPolicy;
 use crate::components::submit::key::use_key;
 use crate::route::{Route, use_query_value, use_route};
 use crate::shell::link::PageLink;
@@ -44,6 +45,7 @@ use following::{JobPageState, use_job};
 use link::use_link;
 use screen::Screen;
 use shared::ids::JobId;
+use shared::job::Policy;
 use shared::page::submit::{ErrorCode, JobReader, JobUpdate, ResultState, quoted};
 use shared::text::plain::plain;
 use std::rc::Rc;
@@ -229,6 +231,7 @@ fn job(
                 <Notify job={state.job.clone()} {title} />
             }
             { late_result }
+            { policy_programs(update) }
             if let Some(facts) = card.key.clone().filter(|_| is_own && !is_at_storage_node) {
                 <KeyNotice {facts} />
             }
@@ -262,6 +265,17 @@ fn job(
             }
         </>
     }
+}
+
+/// The selection policies of the job and its reruns, if they are programs.
+fn policy_programs(update: &JobUpdate) -> Html {
+    let view = &update.view;
+    let shown = update.policy_programs.iter().map(|&program| {
+        let is_own = Policy::Program(program).to_string() == view.policy;
+        let name = view.policy_program.clone().filter(|_| is_own);
+        html! { <JobPolicy {program} {name} /> }
+    });
+    shown.collect()
 }
 
 /// A job of which the reader may see only the progress.

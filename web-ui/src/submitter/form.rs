@@ -8,8 +8,9 @@ use shared::api::status::Status;
 use shared::ids::{JobId, UnixMs};
 use shared::job::Shown;
 use shared::page::submit::{
-    Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError, ProgramChoice,
-    ProgramFacts, ProgramLine, RequestKind, SplitFacts, ToolCommand, TryReport,
+    CheckedPolicy, Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError,
+    PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts, ToolCommand,
+    TryReport,
 };
 use std::mem::discriminant;
 use std::rc::Rc;
@@ -25,6 +26,14 @@ enum DraftStage {
     Empty,
     /// There is one to save: a restored one, or one that the user has begun.
     Begun,
+}
+
+/// State of the check of a policy program.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum PolicyCheck {
+    Running,
+    Passed(CheckedPolicy),
+    Failed(PageError),
 }
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -76,6 +85,8 @@ pub(crate) struct Form {
     pub(crate) status: Option<Rc<Status>>,
     /// Number of connected volunteers that could take the job.
     pub(crate) able_volunteers: Option<u32>,
+    /// The draft's policy program and its check, once that has begun.
+    policy_check: Option<(PolicySource, PolicyCheck)>,
     /// Whether this browser may post jobs here. `None` until the server has said it.
     pub(crate) may_post: Option<bool>,
     /// When it asked the operator, if that request waits.
@@ -109,6 +120,8 @@ pub(crate) enum Change {
     Status(Rc<Status>),
     /// The server has counted the volunteers that could take the job.
     AbleVolunteers(u32),
+    /// The check of a policy program has begun or ended.
+    PolicyCheck(PolicySource, PolicyCheck),
     /// A message of the worker, and the start of an output if one came with it.
     Message(Box<FromSubmitter>, String),
     /// The description of a crash, which came with the report of a trial.
@@ -161,6 +174,11 @@ impl Reducible for Form {
             }
             Change::Status(status) => form.status = Some(status),
             Change::AbleVolunteers(count) => form.able_volunteers = Some(count),
+            Change::PolicyCheck(source, check) => {
+                if form.draft.policy_source().as_ref() == Some(&source) {
+                    form.policy_check = Some((source, check));
+                }
+            }
             Change::Message(message, output) => form.apply_message(*message, output),
             Change::Crash(described) => form.crash = described,
         }
@@ -193,6 +211,11 @@ impl Form {
     pub(crate) fn is_being_checked(&self) -> bool {
         let has_program = self.draft.program != ProgramChoice::None;
         self.has_draft() && has_program && self.program_error.is_none()
+    }
+
+    /// The check of the draft's policy program. `None` until it has begun.
+    pub(crate) fn policy_check(&self) -> Option<&PolicyCheck> {
+        self.policy_check.as_ref().map(|(_, check)| check)
     }
 
     /// Why the draft cannot be submitted, if the reason is the value of this arg or limit.
@@ -330,6 +353,9 @@ impl Form {
         if std::mem::replace(&mut self.was_public_picture, is_public_picture) != is_public_picture {
             self.draft.fresh = is_public_picture;
         }
+        let source = self.draft.policy_source();
+        self.policy_check
+            .take_if(|(checked, _)| source.as_ref() != Some(&*checked));
         self.version = self.version.wrapping_add(1);
         self.stage = DraftStage::Begun;
         self.split = None;

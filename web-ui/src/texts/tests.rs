@@ -7,7 +7,7 @@ use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
-const LATER: [&str; 23] = [
+const LATER: [&str; 25] = [
     "pages/stud",
     "components/study",
     "pages/admin",
@@ -21,9 +21,11 @@ const LATER: [&str; 23] = [
     "components/facts",
     "components/job",
     "components/ledger/",
+    "components/selection_policy",
     "components/shared_outputs",
     "components/standing_job",
     "components/submit",
+    "components/waiting",
     "pages/data",
     "pages/job",
     "pages/ledger",

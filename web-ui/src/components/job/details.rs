@@ -106,10 +106,10 @@ fn policy(texts: &Texts, policy: &str) -> String {
         "fast" => texts.say("job-policy-fast"),
         "proven" => texts.say("job-policy-proven"),
         "diverse" => texts.say("job-policy-diverse"),
-        _ => {
-            let name = policy.strip_prefix(POOL_POLICY).unwrap_or(policy);
-            texts.say_with("job-policy-pool", [("name", name.into())])
-        }
+        _ => match policy.strip_prefix(POOL_POLICY) {
+            Some(name) => texts.say_with("job-policy-pool", [("name", name.into())]),
+            None => texts.say("policy-is-program"),
+        },
     }
 }
 

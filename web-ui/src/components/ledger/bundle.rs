@@ -7,6 +7,7 @@ use super::words::done_reason;
 use crate::components::error::ErrorBox;
 use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
+use crate::components::selection_policy::JobPolicy;
 use crate::components::submit::{chosen_files, listed_files};
 use crate::ledger::policies;
 use crate::route::Route;
@@ -186,6 +187,7 @@ fn render(texts: &Texts, state: &BundleState) -> Html {
             <Steps id="bundle-steps" steps={shown} good={texts.say("ledger-bundle-good")} />
             if let BundleCheck::Verified(proven) = check {
                 { facts(texts, proven) }
+                { for proven.policy_programs.iter().map(|program| html! { <JobPolicy program={*program} /> }) }
             }
         </>
     }

@@ -8,6 +8,7 @@ use super::words::{done_reason, fail_reason, has_output, kind_word, relaxed, vot
 use crate::components::bytes::bytes;
 use crate::components::fuel::{exact_instructions, instructions};
 use crate::components::outcome::outcome_words;
+use crate::components::selection_policy::JobPolicy;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
@@ -44,6 +45,11 @@ pub(crate) fn Fields(FieldsProps { statement }: &FieldsProps) -> Html {
         Statement::Void(void) => ListedVote::of(&void.votes),
         _ => Vec::new(),
     };
+    let policy_program = match statement {
+        Statement::Job(_, spec) => spec.policy.program(),
+        Statement::StandingJob(_, standing) => standing.job.policy.program(),
+        _ => None,
+    };
     let pair = |(name, value): Pair| html! { <><dt>{ name }</dt><dd>{ value }</dd></> };
     html! {
         <>
@@ -53,6 +59,9 @@ pub(crate) fn Fields(FieldsProps { statement }: &FieldsProps) -> Html {
                     { pair((texts.say("entry-kind"), kind_word(&texts, statement).into())) }
                     { for pairs.into_iter().map(pair) }
                 </dl>
+                if let Some(program) = policy_program {
+                    <JobPolicy {program} />
+                }
             </section>
             <Votes {votes} />
         </>

@@ -5,14 +5,12 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::Texts;
-use js_sys::{Function, Promise};
-use shared::page::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
+use shared::page::submit::{ErrorCode, PageError};
 use shared::page::sum::{StudyPage, StudyRequest, SumAnswer, SumRequest};
-use shared::page::wire;
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 pub(crate) type Answered = Result<SumAnswer, PageError>;
@@ -22,36 +20,7 @@ pub(crate) async fn ask(
     request: &SumRequest,
     files: &[JsValue],
 ) -> Answered {
-    let (own, received) = (submitter.next_number(), Rc::new(RefCell::new(None)));
-    let mut subscription = None;
-    let answered = Promise::new(&mut |resolve: Function, _| {
-        let received = Rc::clone(&received);
-        subscription = Some(submitter.subscribe(move |message, _| {
-            received.replace(match message {
-                FromSubmitter::Sum { number, answer } if *number == own => wire::from_bytes(answer),
-                FromSubmitter::Failed {
-                    what: RequestKind::Worker,
-                    error,
-                } => Some(Err(error.clone())),
-                _ => return,
-            });
-            // Resolving a promise does not fail.
-            let _ = resolve.call0(&JsValue::UNDEFINED);
-        }));
-    });
-    submitter.send_with_files(
-        &ToSubmitter::Sum {
-            number: own,
-            request: wire::to_bytes(request),
-        },
-        files,
-    );
-    // This promise is never rejected.
-    let _ = JsFuture::from(answered).await;
-    drop(subscription);
-    received
-        .take()
-        .unwrap_or_else(|| Err(PageError::new(ErrorCode::NotUnderstood, "")))
+    submitter.ask_sum(request, files).await
 }
 
 /// The study that a page shows.

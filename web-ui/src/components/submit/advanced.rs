@@ -17,7 +17,7 @@ use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::api::jobs::Priority;
 use shared::job::ReuseMode;
-use shared::page::submit::{DEFAULT_POLICY, ToSubmitter, command_line, top_name};
+use shared::page::submit::{DEFAULT_POLICY, SCRIPT_POLICY, ToSubmitter, command_line, top_name};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
@@ -49,7 +49,12 @@ pub(crate) fn Advanced(props: &PartProps) -> Html {
                 </section>
                 <section aria-labelledby="line-heading" class="stack">
                     <h3 id="line-heading">{ texts.say("submit-line") }</h3>
-                    <p class="note">{ texts.say("submit-line-how") }</p>
+                    <p class="note">
+                        { texts.say("submit-line-how") }
+                        if form.draft.policy == SCRIPT_POLICY {
+                            { " " }{ texts.say("policy-save-script") }
+                        }
+                    </p>
                     <Command id="submit-line" line={line(form)} />
                 </section>
             </div>

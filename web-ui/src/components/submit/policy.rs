@@ -1,23 +1,40 @@
 //! How volunteers are chosen, and whether the server may decide when they disagree.
 
+mod check;
+mod own_rule;
+mod published;
+
+pub(super) use check::{use_check_before, verdict};
+
 use super::{PartProps, input_value};
 use crate::texts::use_texts;
-use shared::page::submit::{DEFAULT_POLICY, POOL_POLICY};
+use check::use_recount;
+use own_rule::{EXAMPLE, OwnRule};
+use published::PublishedPolicies;
+use shared::page::submit::{DEFAULT_POLICY, POOL_POLICY, PUBLISHED_POLICY, SCRIPT_POLICY};
 use yew::prelude::*;
 
-/// The policies, with a sentence for each. A private group also needs a name.
+/// The policies, with a sentence for each. A private group also needs a name, and a policy program
+/// must be chosen or written.
 #[component]
 pub(super) fn Policy(props: &PartProps) -> Html {
     let texts = use_texts();
+    use_recount(&props.form);
     let draft = &props.form.draft;
     let pool = draft.policy.strip_prefix(POOL_POLICY);
     let chosen = match (&*draft.policy, pool) {
         (_, Some(_)) => POOL_POLICY,
         ("", None) => DEFAULT_POLICY,
+        (policy, None) if policy.starts_with(PUBLISHED_POLICY) => PUBLISHED_POLICY,
         (policy, None) => policy,
     };
     let preset = |policy: &'static str, said: String| {
-        let choose = props.edit(move |draft, _: Event| policy.clone_into(&mut draft.policy));
+        let choose = props.edit(move |draft, _: Event| {
+            policy.clone_into(&mut draft.policy);
+            if policy == SCRIPT_POLICY && draft.policy_script.trim().is_empty() {
+                EXAMPLE.clone_into(&mut draft.policy_script);
+            }
+        });
         html! {
             <label class="choice">
                 <input type="radio" name="policy" value={policy} checked={chosen == policy} onchange={choose} />
@@ -40,7 +57,15 @@ pub(super) fn Policy(props: &PartProps) -> Html {
                 { preset("proven", texts.say("submit-policy-proven")) }
                 { preset("diverse", texts.say("submit-policy-diverse")) }
                 { preset(POOL_POLICY, texts.say("submit-policy-pool")) }
+                { preset(PUBLISHED_POLICY, texts.say("policy-choose-published")) }
+                { preset(SCRIPT_POLICY, texts.say("policy-choose-own")) }
             </fieldset>
+            if chosen == PUBLISHED_POLICY {
+                <PublishedPolicies form={props.form.clone()} />
+            } else if chosen == SCRIPT_POLICY {
+                <OwnRule form={props.form.clone()} />
+            }
+            { verdict(&texts, &props.form, "policy-verdict") }
             if let Some(pool) = pool {
                 <div class="field">
                     <label for="pool">{ texts.say("submit-policy-pool-name") }</label>

@@ -1,6 +1,7 @@
 //! Last step: trust level, title, who may see the job, its price, and the button that posts it.
 
 use super::listing::ListingFields;
+use super::policy::{use_check_before, verdict};
 use super::preview::missing_input;
 use super::time::local_time;
 use super::trust::{Trust, price_of};
@@ -11,7 +12,7 @@ use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::shared_outputs::shared_outputs;
-use crate::submitter::form::{Change, Form};
+use crate::submitter::form::{Change, Form, PolicyCheck};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::api::jobs::MAX_TITLE_CHARS;
@@ -32,10 +33,11 @@ pub(crate) fn Post(props: &PartProps) -> Html {
         Callback::from(move |_: Event| is_understood.set(!*is_understood))
     };
     let lacks = missing_step(&texts, form, *is_understood);
-    let is_ready = lacks.is_empty() && form.submitting.is_none();
-    let submit = {
+    let is_checking = form.policy_check() == Some(&PolicyCheck::Running);
+    let is_ready = lacks.is_empty() && form.submitting.is_none() && !is_checking;
+    let post = {
         let form = form.clone();
-        Callback::from(move |_: MouseEvent| {
+        Callback::from(move |()| {
             form.dispatch(Change::Submit);
             submitter.send(&ToSubmitter::Submit);
             // The worker makes a key if there is none. Losing it means losing the results. The
@@ -43,6 +45,8 @@ pub(crate) fn Post(props: &PartProps) -> Html {
             browser::ask_to_persist(|_| {});
         })
     };
+    let checked_post = use_check_before(form, post);
+    let submit = checked_post.reform(|_: MouseEvent| ());
     let draws = form.program.as_ref().is_some_and(|program| program.draws);
     let listing = ListingDraft {
         // The user may have chosen another program since.
@@ -81,7 +85,8 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                         { texts.say("submit-post") }
                     </button>
                     <p id="submit-lacks" class="note" role="status">{ lacks }</p>
-                    // Below the button, which must not move when this arrives.
+                    // Below the button, which must not move when these arrive.
+                    { verdict(&texts, form, "post-policy") }
                     { local_time(&texts, form) }
                     if let Some((done, total)) = form.submitting {
                         <div>

@@ -83,6 +83,7 @@ pub(super) fn missing_input(texts: &Texts, form: &Form) -> String {
             texts.say_with("submit-wrong-arg", [("name", label.into())])
         }
         (ErrorCode::NoArg, None) => texts.say("submit-lacks-function"),
+        (ErrorCode::Policy, _) if form.draft.policy_source().is_some() => texts.say("policy-lacks"),
         (code, _) => error_sentence(texts, code),
     }
 }

@@ -135,7 +135,7 @@ fn slider(texts: &Texts, percent: &UseStateHandle<u8>) -> Html {
 fn candidates(form: &Form) -> Option<u32> {
     let takes_all = !matches!(
         form.draft.chosen_policy(),
-        Ok(Policy::Proven | Policy::Pool(_)) | Err(_)
+        Ok(Policy::Proven | Policy::Pool(_) | Policy::Program(_)) | Err(_)
     );
     form.able_volunteers.filter(|_| takes_all)
 }

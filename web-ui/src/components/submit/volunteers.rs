@@ -34,8 +34,8 @@ pub(super) fn Volunteers(PartProps { form }: &PartProps) -> Html {
     };
     // The server has counted all volunteers, and such a job takes only some.
     let is_for_some = matches!(
-        form.draft.policy.parse(),
-        Ok(Policy::Proven | Policy::Pool(_))
+        form.draft.chosen_policy(),
+        Ok(Policy::Proven | Policy::Pool(_) | Policy::Program(_))
     );
     let needed = u32::from(majority(form.draft.trust));
     html! {

@@ -218,3 +218,22 @@ fn an_awaited_result_replaces_the_input_and_stays_until_files_are_there() {
         InputDraft::Files { .. }
     ));
 }
+
+#[test]
+fn the_check_of_a_policy_counts_only_for_the_script_that_was_checked() {
+    let script = |text: &str| PolicySource::Script(text.to_owned());
+    let edit = |text: &str, title: &str| {
+        let mut draft = Draft {
+            title: title.to_owned(),
+            ..Draft::default()
+        };
+        draft.set_policy_source(script(text));
+        Change::Draft(Box::new(draft))
+    };
+    let checking = || Change::PolicyCheck(script("first"), PolicyCheck::Running);
+    let titled = form([edit("first", ""), checking(), edit("first", "Words")]);
+    assert_eq!(titled.policy_check(), Some(&PolicyCheck::Running));
+    let rewritten = titled.reduce(edit("second", "Words"));
+    assert_eq!(rewritten.policy_check(), None);
+    assert_eq!(rewritten.reduce(checking()).policy_check(), None);
+}

@@ -1,0 +1,33 @@
+# 作业为何等待。
+
+waiting-inputs = 等待上传 { $missing } 个输入。
+waiting-volunteers = 等待志愿者：目前可接此作业的有 { $eligible } 名，需要 { $needed } 名。
+waiting-timeout = 有任务超过了时间上限，且已没有其他志愿者可以尝试。若没有新的志愿者马上加入，该任务将失败。
+waiting-one-more = { $trust } 名志愿者中已有 { $eligible } 名。除非结果不一致，否则已经足够。
+waiting-networks = 等待其他网络的志愿者：已连接 { $networks } 个网络，需要 { $needed } 个。
+waiting-proven = 等待可靠的志愿者：已连接 { $proven } 名，需要 { $needed } 名。
+waiting-proven-only = 此作业只由可靠的志愿者计算：已连接 { $proven } 名，需要 { $needed } 名。
+waiting-pool-only = 此作业只由所属群组的成员计算：已连接 { $members } 名，需要 { $needed } 名。
+waiting-referee = 志愿者对 { $tasks } 个任务的结果不一致，服务器正在自行计算以作裁定。
+waiting-busy = 等待空闲的志愿者。
+waiting-held-paused = 提交者已暂停此作业。
+waiting-held-admin = 管理员{ $who }已暂停此作业。
+waiting-held-fuel = 提交者今天的计算配额已用完。作业将在 UTC 零点继续。
+waiting-held-storage = 提交者存储的数据超出了配额。删除一些数据后，作业会继续。
+waiting-held-disk = 服务器的磁盘快满了。管理员{ $who }腾出空间后，作业会继续。
+waiting-recording = 正在记录最新的结果。
+waiting-blob-store = 等待服务器存放大文件的存储恢复。恢复后作业会自动继续。
+waiting-quorum = 等待存储节点达到法定数量：保存了最新结果的节点还不够。
+waiting-draining = 服务器正在关闭；恢复后作业会继续。
+waiting-lacking-version = 部分志愿者需要升级到 Manyhands 0.3.0 或更新版本。
+waiting-lacking-memory = 部分志愿者提供的内存少于所需的 { $amount } MiB。
+waiting-lacking-module = 部分志愿者不接受 { $amount } MiB 的程序。
+waiting-lacking-files = 部分志愿者不接受 { $amount } MiB 的文件。
+waiting-lacking-wall = 部分志愿者不接受长达 { $amount } 秒的任务。
+waiting-lacking-command = 电脑可用此命令接受该作业：{ $command }
+waiting-paused = { $count } 位志愿者已暂停。
+waiting-paused-battery = { $count } 位志愿者已暂停，其中 { $battery } 位正在使用电池。
+waiting-lacking-public = 有些志愿者只帮助公开的作业。
+waiting-policy-starting = 服务器正在运行此作业的志愿者选择策略。
+waiting-policy-failed = 此作业的志愿者选择策略运行失败，服务器会重试。
+waiting-policy-excludes = 它的选择策略排除了 { $count } 位在线的志愿者。
