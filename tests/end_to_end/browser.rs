@@ -28,6 +28,7 @@ mod on_ledger;
 mod own_function;
 mod pages;
 mod parts;
+mod policies;
 mod private_data;
 mod publishing;
 mod quiet;
