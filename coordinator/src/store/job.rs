@@ -515,7 +515,7 @@ async fn end_unrecorded(
 
 #[cfg(test)]
 mod tests {
-    use super::{TOO_LATE, UNREADABLE, WITHDRAWN};
+    use super::{POLICY_WITHDRAWN, TOO_LATE, UNREADABLE, WITHDRAWN};
     use shared::api::jobs::JobReason;
 
     #[test]
@@ -524,6 +524,7 @@ mod tests {
             (TOO_LATE, JobReason::LateInputs),
             (UNREADABLE, JobReason::UnreadableSource),
             (WITHDRAWN, JobReason::WithdrawnProgram),
+            (POLICY_WITHDRAWN, JobReason::WithdrawnPolicy),
         ] {
             assert!(end.contains(reason.words()), "{end}");
         }

@@ -5,7 +5,7 @@
 use anyhow::{Result, bail};
 use clap::Args;
 use coordinator::referee::{RefereeReport, RefereeResult, RefereeTask, encode};
-use guest_runner::{Engine, ProcessSettings, RunEnd, RunSpec, confinement};
+use guest_runner::{Engine, EngineChoice, ProcessSettings, RunEnd, RunSpec, confinement};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use std::io::{self, Read as _, Write as _};
@@ -37,12 +37,14 @@ struct RequestedChunks {
 /// Main function of the referee process. `coordinator::referee` describes its messages.
 pub(super) fn run() -> Result<()> {
     end_with_parent()?;
-    // The coordinator comes first. Not every system has priorities.
-    let _ = rustix::process::nice(19);
     let mut len = [0; 8];
     io::stdin().read_exact(&mut len)?;
     let (task, most): (RefereeTask, Duration) =
         postcard::from_bytes(&read(u64::from_le_bytes(len))?)?;
+    if !task.is_policy {
+        // The coordinator comes first. Not every system has priorities.
+        let _ = rustix::process::nice(19);
+    }
     // Ends the guest if the coordinator, which watches the time, hangs or was gone at the start.
     confinement::limit_processor_time(most.as_secs().saturating_add(1))?;
     send(&RefereeReport::Done(run_task(task)?))
@@ -84,7 +86,15 @@ pub(super) fn check_sandbox() {
 }
 
 fn run_task(request: RefereeTask) -> Result<RefereeResult> {
-    let engine = Engine::in_processes(ProcessSettings::default())?;
+    let choice = if request.is_policy {
+        EngineChoice::Interpreter
+    } else {
+        EngineChoice::Auto
+    };
+    let engine = Engine::in_processes(ProcessSettings {
+        choice,
+        ..ProcessSettings::default()
+    })?;
     let program = engine.compile(&request.module)?;
     let argv = argv(request.argv_mode, Stage::Map, &request.args);
     let mut spec = RunSpec::task(
@@ -106,8 +116,15 @@ fn run_task(request: RefereeTask) -> Result<RefereeResult> {
     spec.wall = None;
     match engine.run(&program, spec) {
         RunEnd::Finished {
-            outcome, output, ..
-        } => Ok(RefereeResult { outcome, output }),
+            outcome,
+            output,
+            stderr_tail,
+            ..
+        } => Ok(RefereeResult {
+            outcome,
+            output,
+            stderr_tail,
+        }),
         RunEnd::Unable(reason) => bail!("the task cannot be run here: {reason:?}"),
     }
 }

@@ -314,9 +314,8 @@ impl ServeArgs {
             tell_taken_over(&coordinator::app::take_over_blobs(&config).await?);
             return Ok(());
         }
-        if self.referee == Switch::On {
-            super::referee::check_sandbox();
-        }
+        // Selection policies run in it also without a referee.
+        super::referee::check_sandbox();
         let mut config = self.config()?;
         config.built_ins = bundle::builtin::built_ins();
         config.pages = web::router(Behind::Coordinator);

@@ -95,6 +95,7 @@ fn the_referee_compiles_a_program_that_runs_for_long_and_ends_with_its_parent() 
             fuel: MAX_FUEL,
             ..Limits::default()
         },
+        is_policy: false,
     };
     let user = CommandLine::default();
     let request = user.file("order", encode(&(task, Duration::from_mins(2))).unwrap());

@@ -26,6 +26,7 @@ job-reason-stopping = being stopped by the operator{ $who }
 job-reason-inputs = its data was not uploaded in time
 job-reason-source = access to its data has ended
 job-reason-program = its program was withdrawn before it started
+job-reason-policy = its selection policy was withdrawn before it started
 job-reason-deleted = its data was deleted on request
 job-reason-lost = the server has lost data that it needs; post it again
 job-reason-contradicted = a wrong result was found, so it is running again

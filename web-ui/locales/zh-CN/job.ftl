@@ -22,6 +22,7 @@ job-reason-stopping = 管理员{ $who }正在停止它
 job-reason-inputs = 数据未及时上传
 job-reason-source = 已无权读取其数据
 job-reason-program = 开始之前程序已被撤回
+job-reason-policy = 开始之前选择策略已被撤回
 job-reason-deleted = 其数据已应要求删除
 job-reason-lost = 服务器丢失了它所需的数据，请重新提交
 job-reason-contradicted = 发现了错误的结果，正在重新计算

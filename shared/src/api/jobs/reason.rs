@@ -18,6 +18,8 @@ pub enum JobReason {
     UnreadableSource,
     /// Its program was withdrawn before its inputs were uploaded.
     WithdrawnProgram,
+    /// The same for its selection policy.
+    WithdrawnPolicy,
     /// It runs again, because the referee has contradicted a certificate.
     Contradicted,
     /// Its data, or the source that it reads, was deleted on request.
@@ -27,7 +29,7 @@ pub enum JobReason {
 }
 
 impl JobReason {
-    const ALL: [Self; 10] = [
+    const ALL: [Self; 11] = [
         Self::Cancelling,
         Self::Expiring,
         Self::Stopping,
@@ -35,6 +37,7 @@ impl JobReason {
         Self::LateInputs,
         Self::UnreadableSource,
         Self::WithdrawnProgram,
+        Self::WithdrawnPolicy,
         Self::Contradicted,
         Self::Deleted,
         Self::Lost,
@@ -50,6 +53,9 @@ impl JobReason {
             Self::LateInputs => "its deadline passed before its inputs were there",
             Self::UnreadableSource => "its submitter may not read its data any longer",
             Self::WithdrawnProgram => "its program was withdrawn before its inputs were there",
+            Self::WithdrawnPolicy => {
+                "its selection policy was withdrawn before its inputs were there"
+            }
             Self::Contradicted => "the referee contradicts one of its certificates",
             Self::Deleted => "its data was deleted",
             Self::Lost => "the server has lost data that it needs; post it again",

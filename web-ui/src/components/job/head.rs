@@ -91,6 +91,7 @@ fn reason_words(texts: &Texts, reported: &str) -> Html {
         Some(JobReason::LateInputs) => texts.say("job-reason-inputs"),
         Some(JobReason::UnreadableSource) => texts.say("job-reason-source"),
         Some(JobReason::WithdrawnProgram) => texts.say("job-reason-program"),
+        Some(JobReason::WithdrawnPolicy) => texts.say("job-reason-policy"),
         Some(JobReason::Deleted) => texts.say("job-reason-deleted"),
         Some(JobReason::Lost) => texts.say("job-reason-lost"),
         Some(JobReason::Contradicted) => texts.say("job-reason-contradicted"),
