@@ -120,7 +120,6 @@ impl ChosenPolicy {
                 "{name} is a program for jobs, not a selection policy; {CHOICES}"
             )));
         }
-        check_server(client)?;
         Self::of(&view)
     }
 

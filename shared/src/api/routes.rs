@@ -10,6 +10,7 @@ use super::invitations::{AcceptInvitation, CreateInvitation, InvitationCreated, 
 use super::jobs::{CancelJob, JobView, PauseJob, SetPriority};
 use super::keys::{ApproveKey, ApprovedKey, PostingRequest};
 use super::nodes::{BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode};
+use super::programs::{ProgramView, WithdrawProgram};
 use super::public::{Hide, JobProgress};
 use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use super::sources::SourceView;
@@ -89,6 +90,10 @@ routes! {
     set_priority(id: JobId) = POST "jobs/{id}/priority" with SetPriority => JobView;
     cancel_job(id: JobId) = POST "jobs/{id}/cancel" with CancelJob => JobView;
     hide_job(id: JobId) = PUT "admin/jobs/{id}/hidden" with Hide => JobProgress;
+
+    programs() = GET "programs" => Page<ProgramView>;
+    policies() = GET "programs?kind=policy" => Page<ProgramView>;
+    withdraw_program(program: &str) = POST "programs/{program}/withdraw" with WithdrawProgram => ProgramView;
 
     nodes(name: &str, banned: bool) = GET "nodes?name={name}&once_banned={banned}" => Page<NodeView>;
     node_pairs() = GET "admin/nodes/pairs" => NodePairs;

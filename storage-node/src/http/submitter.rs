@@ -19,7 +19,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::crypto::http_auth::Credentials;
 use shared::guest::rewrite::REWRITER;
 use shared::ids::{ChainId, DAY_MS, Digest, JobId};
-use shared::job::MAX_OUTPUT_BYTES;
+use shared::job::{MAX_OUTPUT_BYTES, Policy};
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::feature;
 use shared::program::Prog;
@@ -227,7 +227,7 @@ pub(super) async fn blob(
     stream(&api, sha256, "private, max-age=3600, immutable").await
 }
 
-/// A program by `NAME@VERSION`, or its module by `SHA256.wasm`.
+/// A program by `NAME@VERSION` or by the text of a job's policy, or its module by `SHA256.wasm`.
 pub(super) async fn program(
     State(api): State<Arc<StorageApi>>,
     Path(program): Path<String>,
@@ -246,6 +246,13 @@ pub(super) async fn program(
         }
         return stream(&api, sha256, "public, max-age=31536000, immutable").await;
     }
+    let program = if let Ok(Policy::Program(hashes)) = program.parse::<Policy>() {
+        let (module, manifest) = (hashes.module_sha256, hashes.manifest_sha256);
+        let named = api.node.db().program_of(module, manifest).await?;
+        named.ok_or_else(missing)?
+    } else {
+        program
+    };
     let (name, version) = program.split_once('@').ok_or_else(missing)?;
     let found = api.node.db().find_program(name, version).await?;
     let (index, withdrawn) = found.ok_or_else(missing)?;

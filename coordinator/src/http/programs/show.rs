@@ -19,6 +19,8 @@ use shared::api::problem::{Problem, ProblemCode};
 use shared::api::programs::ProgramView;
 use shared::api::{Page, PageQuery};
 use shared::ids::Digest;
+use shared::job::Policy;
+use shared::selection::PolicyManifest;
 use std::str::FromStr;
 use std::sync::Arc;
 
@@ -86,10 +88,10 @@ const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 /// A program or selection policy by `NAME` or `NAME@VERSION`, or its module by `SHA256.wasm`.
 ///
 /// `NAME` alone means its highest version that takes jobs. A module is sent as application/wasm and
-/// never changes.
+/// never changes. A policy is also found by its hashes, as a job has them in `policy`.
 #[utoipa::path(get, path = "/api/v1/programs/{program}", tag = "programs",
-    params(("program" = String, Path, description = "NAME, NAME@VERSION or SHA256.wasm", example = "wordcount",
-        pattern = "^[a-z][a-z0-9-]{1,39}(@[^/]{1,64})?$|^([0-9a-f]{2}){32}\\.wasm$")),
+    params(("program" = String, Path, description = "NAME, NAME@VERSION, program:MODULE_SHA256:MANIFEST_SHA256 or SHA256.wasm", example = "wordcount",
+        pattern = "^[a-z][a-z0-9-]{1,39}(@[^/]{1,64})?$|^program(:([0-9a-f]{2}){32}){2}$|^([0-9a-f]{2}){32}\\.wasm$")),
     responses(
         (status = 200, content(
             (ProgramView = "application/json"),
@@ -114,8 +116,14 @@ pub(in super::super) async fn get(
     Ok(Json(view(&api, record).await?).into_response())
 }
 
-/// The program `NAME` or `NAME@VERSION`.
+/// The program `NAME` or `NAME@VERSION`, or the policy `program:…`.
 pub(super) async fn by_name(api: &Api, program: &str) -> Result<ProgramRecord, ApiError> {
+    if let Ok(Policy::Program(policy)) = program.parse::<Policy>() {
+        let (module, manifest) = (policy.module_sha256, policy.manifest_sha256);
+        let record = api.store.program_by_hashes(module, manifest).await?;
+        let record = record.filter(|record| PolicyManifest::is_policy(&record.manifest));
+        return record.ok_or_else(|| ApiError::not_found("policy"));
+    }
     let (name, version) = match program.split_once('@') {
         Some((name, version)) => (name, Some(version)),
         None => (program, None),
