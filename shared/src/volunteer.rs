@@ -9,8 +9,8 @@
 //! wait doubles with each failure. Only a stop, a final refusal or a false ledger ends the
 //! volunteer. Each assignment (`Stage`) goes from `Waiting` through `Preparing`, `Ready` and
 //! `Running` to `Signing`, and its vote is kept until the coordinator settles it. A lost connection
-//! drops the assignments, except for long tasks, which continue for a while in case the connection
-//! can be resumed. All state is in memory: after a crash the leases expire, and the coordinator
+//! drops the assignments, except for long tasks, which continue in case the connection can be
+//! resumed. All state is in memory: after a crash the leases expire, and the coordinator
 //! assigns the tasks again.
 
 use crate::ids::{Digest, NodeKey, UnixMs};
@@ -41,7 +41,6 @@ pub use votes::{MAX_UNSETTLED, REMEMBERED_NONCES};
 
 use link::{AfterClose, Backoff, Ledger, Link, ServerClock};
 use queue::Queue;
-use resume::Resumable;
 use speed::Speed;
 use votes::Votes;
 
@@ -70,7 +69,8 @@ pub struct Volunteer {
     link: Link,
     /// Whether the coordinator has sent [`protocol::ToNode::Extended`] on the newest socket.
     is_extended: bool,
-    resumable: Option<Resumable>,
+    /// Token of the newest connection that has joined, if its coordinator can resume it.
+    resumable: Option<String>,
     file_lists: Vec<Digest>,
     backoff: Backoff,
     ledger: Option<Ledger>,
@@ -143,12 +143,7 @@ impl Volunteer {
             Link::Joined(joined) if !self.queue.is_empty() => Some(joined.renew_at()),
             _ => None,
         };
-        let times = [
-            self.link.deadline(),
-            renew,
-            self.resume_until(),
-            self.queue.next_limit(),
-        ];
+        let times = [self.link.deadline(), renew, self.queue.next_limit()];
         times.into_iter().flatten().min()
     }
 
@@ -184,7 +179,6 @@ impl Volunteer {
             Event::Tick => {} // the checks below run after every event
         }
         self.check_link(now);
-        self.check_resumable(now);
         self.check_leases(now);
         self.fill_slots(now);
     }

@@ -112,9 +112,8 @@ fn a_vote_that_was_signed_offline_is_sent_before_the_list_of_what_is_held() {
 
 #[test]
 fn a_long_task_is_halted_once_its_connection_cannot_be_resumed() {
-    let ends: [fn(&mut Shell) -> Vec<Effect>; 3] = [
+    let ends: [fn(&mut Shell) -> Vec<Effect>; 2] = [
         |shell| shell.join_extended("second"),
-        |shell| shell.after(LEASE_MS + RESUME_MS),
         |shell| shell.handle(Event::Stop),
     ];
     for end in ends {
@@ -125,6 +124,40 @@ fn a_long_task_is_halted_once_its_connection_cannot_be_resumed() {
     let reason = RefuseReason::ShuttingDown;
     let effects = running().handle(Event::Received(ToNode::Refuse { reason }));
     assert!(effects.contains(&Effect::Halt(nonce(1))));
+}
+
+#[test]
+fn a_long_task_and_a_vote_outlast_hours_in_which_no_coordinator_lets_the_volunteer_in() {
+    for has_voted in [false, true] {
+        let mut shell = running();
+        if has_voted {
+            shell.handle(Event::Ran(nonce(1), done(b"one")));
+            shell.handle(Event::Signed(nonce(1), Signature([3; 64])));
+        }
+        let mut effects = shell.lose_connection();
+        for reason in [RefuseReason::Busy, RefuseReason::ShuttingDown] {
+            // The socket does not open, as with a 503. The next one is refused.
+            effects.extend(shell.after(3_600_000));
+            effects.extend(shell.lose_connection());
+            for event in [
+                Event::Retry,
+                Event::Opened,
+                Event::Received(ToNode::Refuse { reason }),
+            ] {
+                effects.extend(shell.handle(event));
+            }
+            effects.extend(shell.lose_connection());
+        }
+        effects.extend(shell.join_extended("first"));
+        let blob_token = "first".into();
+        assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
+        assert!(!effects.contains(&Effect::Halt(nonce(1))));
+        if has_voted {
+            assert_eq!(votes(&effects), [nonce(1)]);
+        } else {
+            assert!(effects.contains(&alive(vec![nonce(1)])));
+        }
+    }
 }
 
 #[test]
