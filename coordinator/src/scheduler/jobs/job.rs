@@ -52,6 +52,8 @@ pub(crate) struct Job {
     stuck: BTreeSet<u32>,
     /// Open tasks that have timed out, and since when no volunteer is left to try them.
     pub(crate) timed_out: BTreeMap<u32, Option<UnixMs>>,
+    /// Long tasks that have changed since they were last saved.
+    pub(crate) unsaved: BTreeSet<u32>,
     /// Tasks whose shadow seat waits for a node.
     pub(crate) shadows: VecDeque<u32>,
     /// Whether the referee may settle its tasks.
@@ -124,6 +126,7 @@ impl Job {
             pool: Pool::default(),
             stuck: BTreeSet::new(),
             timed_out: BTreeMap::new(),
+            unsaved: BTreeSet::new(),
             shadows: VecDeque::new(),
             may_referee: plan.referee,
             answers: BTreeMap::new(),
@@ -298,11 +301,25 @@ impl Job {
         Some(task)
     }
 
+    /// Opens a task with its saved seats. Returns false if it is open or decided already.
+    pub(crate) fn open_restored(&mut self, number: u32, task: Task) -> bool {
+        if !self.unopened.contains(number) {
+            return false;
+        }
+        self.unopened.remove(number);
+        self.open.insert(number, task);
+        self.refile(number);
+        true
+    }
+
     /// Updates the counts and the position of a task. Call it after every change of a task.
     pub(crate) fn refile(&mut self, number: u32) {
         let Some(task) = self.open.get_mut(&number) else {
             return bug("a task is refiled that is not open");
         };
+        if self.needs.is_long() {
+            self.unsaved.insert(number);
+        }
         let is_running = task.is_running();
         match (task.counted_running, is_running) {
             (false, true) => self.running += 1,
