@@ -2,6 +2,7 @@
 
 use super::jobs::{JobPlan, Needs};
 use super::reputation::Reputation;
+use super::saved::SavedTask;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::{Hold, Priority};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
@@ -138,6 +139,9 @@ pub enum Event {
     JobListed { job: JobId, is_private: bool },
     /// A job's priority among the jobs of its key from now on. A job is added with normal priority.
     JobPrioritised { job: JobId, priority: Priority },
+    /// Tasks that an earlier coordinator has saved. They are restored when their job is added. The
+    /// nodes of their seats must have joined before that.
+    TasksSaved { job: JobId, tasks: Vec<SavedTask> },
 }
 
 /// A seat that is assigned to a node.
