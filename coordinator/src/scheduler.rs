@@ -1,7 +1,8 @@
 //! Scheduler: decides which node gets which seat of a task, and tallies the votes (TRUST.md).
 //!
 //! A state machine without sockets, clock or database: events in, effects out. Work in flight is
-//! kept only here. What must survive a crash is stored before any node is told.
+//! kept only here, except that of long tasks (`saved`). Decisions are stored before any node is
+//! told.
 //!
 //! The files follow the road of a task. A node gets a seat (`seats`) and votes (`votes`). The votes
 //! are tallied (`verdicts`), one more node may check them (`shadows`), and votes that differ may go
@@ -21,6 +22,7 @@ mod event_log;
 mod jobs;
 mod nodes;
 mod reputation;
+mod saved;
 mod seats;
 mod settling;
 mod shadows;
@@ -37,6 +39,7 @@ pub use event::{CaseId, Event, Network, NodeId, NodeInfo, Refereed, SeatRef};
 pub use event_log::{EventLog, Replay, ReplayError};
 pub use jobs::{JobPlan, NeededFiles, Needs, TaskSet};
 pub use reputation::{Reputation, Source};
+pub use saved::{SavedSeat, SavedTask};
 pub use view::Counters;
 
 use disputes::{Disputes, TieBreaks};
@@ -44,6 +47,7 @@ use draw::Draw;
 use jobs::{Jobs, Recounts};
 use nodes::Roster;
 use reputation::{Conduct, Reputations};
+use saved::Unscheduled;
 use seats::{Assignments, Pauses, ReturnReason};
 use shadows::HeldBack;
 use shared::api::jobs::Hold;
@@ -73,6 +77,7 @@ pub struct Scheduler {
     disputes: Disputes,
     tie_breaks: TieBreaks,
     reputations: Reputations,
+    unscheduled: Unscheduled,
     counters: Counters,
     /// While true, no new task starts: too many decided ones wait for the storage quorum.
     held: bool,
@@ -103,6 +108,7 @@ impl Scheduler {
             disputes: Disputes::default(),
             tie_breaks: TieBreaks::default(),
             reputations: Reputations::new(config.defences.reputation),
+            unscheduled: Unscheduled::default(),
             counters: Counters::default(),
             held: false,
             next_hold: None,
@@ -173,6 +179,7 @@ impl Scheduler {
             Event::JobPrioritised { job, priority } => self.jobs.set_priority(job, priority),
             Event::StoreFailed => self.store_failed_at = Some(now),
             Event::Tick => self.tick(),
+            Event::TasksSaved { job, tasks } => self.restore_later(job, tasks),
             Event::Refuted { keys } => {
                 for key in &keys {
                     self.judge(key, Conduct::Wrong);

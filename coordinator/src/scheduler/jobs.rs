@@ -63,6 +63,7 @@ impl Scheduler {
             job.set_hold(Some(hold));
         }
         self.take_census(at, Effort::Some);
+        self.restore_tasks(at);
         self.jobs.enlist(at);
         self.assign_job(at);
         self.say_waiting(at);
@@ -100,6 +101,7 @@ impl Scheduler {
     }
 
     pub(super) fn job_ended(&mut self, id: JobId) {
+        self.delete_saved(id);
         let Some(job) = self.jobs.remove(id) else {
             return; // it was never scheduled here
         };

@@ -7,7 +7,9 @@ mod eligible;
 mod preference;
 mod return_reason;
 
-pub(super) use assignments::{AssignmentState, Assignments, Cancelled, LateVote, SettledVote};
+pub(super) use assignments::{
+    Assignment, AssignmentState, Assignments, Cancelled, LateVote, SettledVote,
+};
 pub(super) use backoff::{Former, Leavers, Loss, Pauses};
 pub(super) use eligible::{
     JobRule, Rules, is_welcome, job_rule, keeps_networks_apart, limits_newcomers, may_take,
@@ -24,11 +26,11 @@ use super::nodes::{Load, Node};
 use super::reputation::Conduct;
 use super::votes::Holder;
 use super::{Scheduler, bug};
-use assignments::{Assignment, Lease};
+use assignments::Lease;
 use eligible::search_order;
 use preference::{best_suit, choose, find_preferred, pick, suits};
 use shared::api::jobs::WaitingReason;
-use shared::ids::{JobId, NodeKey, SeatNonce};
+use shared::ids::{JobId, NodeKey, SeatNonce, UnixMs};
 use shared::volunteer::protocol::{Settlement, UnableReason};
 use shared::vote::tally::majority;
 
@@ -266,6 +268,22 @@ impl Scheduler {
 
     /// Records an assignment and sends it to the node.
     pub(super) fn assign(&mut self, at: usize, job_at: usize, holder: Holder, seat: SeatRef) {
+        let (node, key) = (holder.node, holder.key);
+        self.begin_lease((at, key), job_at, seat, None);
+        self.may_assign = self.may_assign.saturating_sub(1);
+        self.effects.push(Effect::Assign { node, seat });
+        self.record(key, NodeFact::Assigned);
+    }
+
+    /// Records that a node holds a seat. A restored seat keeps the time since which it is held, and
+    /// gets one full lease even if its longest hold has passed during the outage.
+    pub(super) fn begin_lease(
+        &mut self,
+        (at, key): (usize, NodeKey),
+        job_at: usize,
+        seat: SeatRef,
+        held_since: Option<UnixMs>,
+    ) {
         let Some(job) = self.jobs.get(job_at) else {
             return bug("a seat is assigned without a job");
         };
@@ -275,26 +293,24 @@ impl Scheduler {
         let longest = wall_ms.saturating_mul(u64::from(self.config.hold_factor));
         let waits = needs.has_large_download() || !self.config.waits_only_for_large_downloads;
         let preparation_ms = if waits { needs.preparation_ms() } else { 0 };
+        let given_at = held_since.map_or(self.now, |since| since.min(self.now));
+        let hold_until = given_at.plus(length_ms).plus(preparation_ms).plus(longest);
         let lease = Lease {
             node: at,
-            given_at: self.now,
+            given_at,
             until,
             length_ms,
-            hold_until: until.plus(preparation_ms).plus(longest),
+            hold_until: hold_until.max(until),
+            is_timed: held_since.is_none(),
         };
-        let (key, nonce) = (holder.key, holder.nonce);
         self.assignments.insert(Assignment {
             seat,
             key,
             job: job_at,
             state: AssignmentState::Assigned(lease),
         });
-        self.may_assign = self.may_assign.saturating_sub(1);
         self.roster
-            .given(at, nonce, needs.is_long(), self.now, until);
-        let node = holder.node;
-        self.effects.push(Effect::Assign { node, seat });
-        self.record(key, NodeFact::Assigned);
+            .given(at, seat.nonce, needs.is_long(), given_at, until);
     }
 
     /// Whether this node holds the assignment.

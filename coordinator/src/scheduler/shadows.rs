@@ -6,14 +6,13 @@
 
 mod seat;
 
-pub(super) use seat::{HeldBack, Shadow};
+pub(super) use seat::{HeldBack, Shadow, ShadowKind};
 
 use super::event::SeatRef;
 use super::jobs::{Phase, SeatState, Task, Wants};
 use super::seats::limits_newcomers;
 use super::votes::{CountedVote, Holder, Vote};
 use super::{Scheduler, bug};
-use seat::ShadowKind;
 use shared::vote::outcome::Outcome;
 
 impl Scheduler {

@@ -12,6 +12,7 @@ mod quotas;
 mod referee;
 mod replay;
 mod reputation;
+mod restarts;
 mod returning;
 mod seat_rules;
 mod settling;

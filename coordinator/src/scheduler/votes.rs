@@ -57,10 +57,12 @@ impl Scheduler {
         let (job_at, seat) = (assignment.job, assignment.seat);
         match &mut assignment.state {
             AssignmentState::Assigned(lease) => {
-                let node = lease.node;
+                let (node, is_timed) = (lease.node, lease.is_timed);
                 assignment.state = AssignmentState::Voted;
                 let begun = self.roster.returned(node, nonce, self.now);
-                let ran_ms = begun.map(|begun| self.now.since(begun));
+                let ran_ms = begun
+                    .filter(|_| is_timed)
+                    .map(|begun| self.now.since(begun));
                 self.voted_first(key, (job_at, seat), Vote { ran_ms, ..vote });
             }
             AssignmentState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),

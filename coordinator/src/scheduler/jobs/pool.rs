@@ -4,6 +4,7 @@
 //! newcomers do not search them in vain.
 
 use crate::scheduler::draw::Draw;
+use serde::{Deserialize, Serialize};
 
 /// Up to this many tasks, all are examined. With more, random ones are tried.
 const FEW: usize = 16;
@@ -13,7 +14,7 @@ const TRIES: usize = 8;
 const COMPARED: usize = 4;
 
 /// Which nodes a task may still take.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Wants {
     Anyone,
     /// Newcomers have all the seats that they may have where they are limited.

@@ -41,6 +41,9 @@ pub(crate) struct Lease {
     pub(crate) length_ms: u64,
     /// Heartbeats cannot extend the lease beyond this.
     pub(crate) hold_until: UnixMs,
+    /// False from a restore until the next heartbeat. A vote that comes meanwhile may have waited
+    /// for the coordinator, so it does not show how long the run took.
+    pub(crate) is_timed: bool,
 }
 
 /// An assignment that was cancelled before its vote came.
@@ -122,6 +125,7 @@ impl Assignments {
             && lease.node == node
         {
             lease.until = now.plus(lease.length_ms).min(lease.hold_until);
+            lease.is_timed = true;
         }
     }
 

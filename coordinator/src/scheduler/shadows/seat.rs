@@ -11,6 +11,7 @@ use crate::scheduler::seats::{
     LATE_AFTER_RUNS, Rules, keeps_networks_apart, limits_newcomers, sample,
 };
 use crate::scheduler::votes::{CountedVote, Holder, SeatedVote};
+use serde::{Deserialize, Serialize};
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::job::Policy;
 use std::collections::{BTreeSet, VecDeque};
@@ -29,7 +30,7 @@ const WATCHED: usize = 4;
 /// An extra run of a task, which no certificate counts.
 #[derive(Debug)]
 pub(crate) struct Shadow {
-    pub(super) kind: ShadowKind,
+    pub(crate) kind: ShadowKind,
     /// Whether the task was held back for it. That happens once.
     pub(crate) has_held_task: bool,
     /// The node is told this attempt and seat, which belong to a real seat.
@@ -40,8 +41,8 @@ pub(crate) struct Shadow {
     pub(crate) is_lie: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ShadowKind {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum ShadowKind {
     /// Assigned with a real seat, to one of the nodes that could have had that seat.
     Copy(Wants),
     /// Assigned after the votes, because no node took a copy. Its node may guess what it is.
@@ -106,7 +107,7 @@ impl HeldBack {
 }
 
 impl Shadow {
-    pub(super) const fn new(kind: ShadowKind, (attempt, seat): (u16, u8)) -> Self {
+    pub(crate) const fn new(kind: ShadowKind, (attempt, seat): (u16, u8)) -> Self {
         Self {
             kind,
             has_held_task: false,
