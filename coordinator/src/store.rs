@@ -27,6 +27,7 @@ mod invitation;
 mod job;
 mod lease;
 mod ledger;
+mod long_task;
 mod meta;
 mod node;
 mod nonce;
@@ -71,6 +72,7 @@ pub use ledger::{
     BlockRecord, Contradicted, CutEntry, Dropped, EntryKind, InputsOf, NamedBlob, NewBlock,
     NextBlock, PolicyRecord, Queued, QueuedFact, Stored, StoredTask, Voided,
 };
+pub use long_task::{LongTaskChanges, LongTaskRecord};
 pub use node::{NodeDelta, NodeRow};
 pub use page::Page;
 pub use permission::{Permission, PermissionKind};

@@ -12,6 +12,7 @@ mod invitations;
 mod jobs;
 mod leases;
 mod ledger;
+mod long_tasks;
 mod nodes;
 mod opening;
 mod postgres_away;

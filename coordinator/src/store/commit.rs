@@ -6,7 +6,7 @@ mod results;
 mod rows;
 
 use super::ledger::{self, EntryKind};
-use super::{Lease, NodeDelta, Result, Store, dispute, event, node};
+use super::{Lease, LongTaskChanges, NodeDelta, Result, Store, dispute, event, long_task, node};
 use shared::api::events::JobEvent;
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::vote::cert::Cert;
@@ -24,6 +24,7 @@ pub struct Commit {
     pub evidence: Vec<Vec<u8>>,
     /// Encoded Ban entries. They are queued after the decisions and the evidence.
     pub bans: Vec<Vec<u8>>,
+    pub long_tasks: LongTaskChanges,
 }
 
 #[derive(Debug, Clone)]
@@ -220,6 +221,7 @@ impl Store {
         }
         event::insert(&mut tx, &events, now).await?;
         node::apply(&mut tx, &commit.nodes, now).await?;
+        long_task::apply(&mut tx, &commit.long_tasks).await?;
         self.commit_queued(tx).await?;
         Ok(answers)
     }

@@ -45,6 +45,7 @@ macro_rules! migrations_in {
                 "0018_shared_inputs.sql",
                 "0019_invitations.sql",
                 "0020_priorities_and_expiry.sql",
+                "0021_long_tasks.sql",
             ]
         })
     };
