@@ -30,6 +30,7 @@ mod referee_run;
 mod reputation_record;
 mod reuse;
 mod route;
+mod saved_tasks;
 mod tasks;
 mod verify;
 mod void_certificate;
@@ -60,9 +61,14 @@ use shared::volunteer::protocol::{Pause, RefuseReason};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 use verify::Verifier;
+
+/// How long the start waits for the jobs of restored seats. A node that resumes before its job is
+/// loaded keeps its seat, but cannot fetch inputs yet.
+const RESTORE_WAIT: Duration = Duration::from_secs(2);
 
 /// Settings of the hub.
 #[derive(Debug, Clone)]
@@ -86,7 +92,8 @@ pub struct HubConfig {
     /// Settings of the scheduler.
     pub scheduler: SchedulerConfig,
     /// Seed of the random choice of volunteers, and of the results that are checked again. Secret:
-    /// a node that knows it can predict its tasks.
+    /// a node that knows it can predict its tasks. Each start needs a new one, or the nonces of
+    /// restored seats are drawn again.
     pub scheduler_seed: [u8; 32],
     /// The referee's key. Without it, `scheduler.defences.referee` must be off.
     pub referee: Option<SecretKey>,
@@ -307,7 +314,9 @@ impl Hub {
             ended: ended.clone(),
         };
         hub.resume_contradictions(&store).await?;
+        let restored = hub.resume_long_tasks(&context).await?;
         hub.resume_jobs(&store, &lease).await?;
+        let _ = tokio::time::timeout(RESTORE_WAIT, restored).await;
         let router = route::router(context);
         Ok((
             hub,

@@ -6,7 +6,7 @@ use super::blob_tokens::BlobToken;
 use super::connection::AssignedSeat;
 use super::engine::ToEngine;
 use super::job_context::{JobContext, Seat, TaskInput};
-use crate::scheduler::{Event, NodeId};
+use crate::scheduler::{Event, NodeId, bug};
 use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::protocol::{
     AssignedInput, Assignment, MAX_FRAME_BYTES, MAX_INLINE_BYTES, ToNode, UnableReason, encode,
@@ -58,8 +58,8 @@ impl Assigned {
         }
     }
 
-    pub(super) fn blob_token(&self) -> &str {
-        self.token.text()
+    pub(super) const fn token_sha256(&self) -> Digest {
+        self.token.sha256()
     }
 
     /// Whether the node runs a long task, or waits for the verdict on one.
@@ -166,25 +166,35 @@ impl Assigned {
 
     async fn register(&mut self, hub: &HubContext, assigned: AssignedSeat) -> Option<Assignment> {
         let AssignedSeat { job, seat } = assigned;
-        let mut fetches = Vec::new();
         let input = match job.input(seat.task)? {
             TaskInput::Line(line) => AssignedInput::Inline(line.into_bytes()),
             TaskInput::Blob { sha256, len } if len <= MAX_INLINE_BYTES as u64 => {
                 AssignedInput::Inline(hub.inputs.get(&job, seat.task, sha256).await?.to_vec())
             }
-            TaskInput::Blob { sha256, len } => {
-                fetches.push(sha256);
-                AssignedInput::Fetch { sha256, len }
-            }
+            TaskInput::Blob { sha256, len } => AssignedInput::Fetch { sha256, len },
         };
+        let assignment = job.assignment(seat, input)?;
+        self.insert(job, seat, false);
+        Some(assignment)
+    }
+
+    /// Adds a new or restored assignment, and lets the node fetch its inputs.
+    pub(super) fn insert(&mut self, job: Arc<JobContext>, seat: Seat, has_vote: bool) {
+        let Some(input_sha256) = job.input_sha256(seat.task) else {
+            return bug("a seat is of a task that its job does not have");
+        };
+        let mut fetches = Vec::new();
+        if let Some(TaskInput::Blob { sha256, len }) = job.input(seat.task)
+            && len > MAX_INLINE_BYTES as u64
+        {
+            fetches.push(sha256);
+        }
         if !job.job.common_sha256.is_none() {
             fetches.push(job.job.common_sha256);
         }
         for blob in &fetches {
             self.token.allow(*blob);
         }
-        let input_sha256 = job.input_sha256(seat.task)?;
-        let assignment = job.assignment(seat, input)?;
         if let Some(files) = &job.files {
             let readers = self.file_readers.entry(job.job.common_sha256).or_default();
             *readers += 1;
@@ -202,10 +212,9 @@ impl Assigned {
                 input_sha256,
                 fetches,
                 is_over: false,
-                has_vote: false,
+                has_vote,
             },
         );
-        Some(assignment)
     }
 }
 

@@ -79,6 +79,7 @@ impl Batch {
             && self.commit.events.is_empty()
             && self.commit.evidence.is_empty()
             && self.commit.bans.is_empty()
+            && self.commit.long_tasks.is_empty()
             && self.nodes.is_empty()
             && self.reputations.is_empty()
             && self.wrong_votes.is_empty()
@@ -122,6 +123,11 @@ impl Batch {
     /// Queues an event of a job.
     pub(super) fn event(&mut self, job_id: JobId, event: JobEvent) {
         self.commit.events.push(NewEvent { job_id, event });
+    }
+
+    /// Queues the saved seats of a long task, or with `None` their deletion.
+    pub(super) fn long_task(&mut self, job: JobId, task: u32, body: Option<String>) {
+        self.commit.long_tasks.insert((job, task), body);
     }
 
     /// Queues evidence against a node (LEDGER.md's Evid).

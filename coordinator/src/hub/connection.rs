@@ -5,7 +5,7 @@
 //! A connection is serving a socket or waiting for a new one. It waits only if the node has long
 //! tasks, for at most [`RESUME_MS`], and then sends the messages that the node has missed. In every
 //! other case the end of the socket ends the connection, and the engine takes the node's seats
-//! back.
+//! back. A connection that was restored after a restart begins by waiting.
 
 use super::assigned::Assigned;
 use super::handover::{Handover, SeatedSocket, next_socket};
@@ -100,15 +100,19 @@ impl End {
 }
 
 impl Connection {
-    /// Serves the node until it is gone, then returns its assignments.
-    pub(super) async fn run(mut self, mut seated: Box<SeatedSocket>) {
+    /// Serves the node until it is gone, then returns its assignments. A restored connection has no
+    /// socket yet.
+    pub(super) async fn run(mut self, mut seated: Option<Box<SeatedSocket>>) {
         let mut incoming = Incoming::new(self.hub.clone(), self.node, self.node_key);
-        let mut end = self.serve(&mut seated.socket, &mut incoming).await;
+        let mut end = match &mut seated {
+            Some(seated) => self.serve(&mut seated.socket, &mut incoming).await,
+            None => End::Lost,
+        };
         loop {
-            seated = match end {
+            let next = match end {
                 End::Lost if self.assigned.has_long() => {
                     // The node may need this seat to come back.
-                    drop(seated);
+                    drop(seated.take());
                     let Some(next) = self.wait_for_node(&mut incoming).await else {
                         break;
                     };
@@ -116,13 +120,22 @@ impl Connection {
                 }
                 End::Replaced(next) => next,
                 End::Refused(reason) => {
-                    refuse(&mut seated.socket, reason).await;
+                    if let Some(seated) = &mut seated {
+                        // A node that is refused gives up its long tasks, although the next
+                        // coordinator can continue them.
+                        if reason == RefuseReason::ShuttingDown && self.assigned.has_long() {
+                            close(&mut seated.socket, close_code::AWAY, "it is stopping").await;
+                        } else {
+                            refuse(&mut seated.socket, reason).await;
+                        }
+                    }
                     break;
                 }
                 End::Left | End::Lost => break,
             };
-            end = match self.resume(&mut seated.socket, &mut incoming).await {
-                Ok(()) => self.serve(&mut seated.socket, &mut incoming).await,
+            let socket = &mut seated.insert(next).socket;
+            end = match self.resume(socket, &mut incoming).await {
+                Ok(()) => self.serve(socket, &mut incoming).await,
                 Err(end) => end,
             };
         }
@@ -246,7 +259,7 @@ impl Connection {
         let message = match outgoing {
             Outgoing::Assign(seats) => {
                 if self.handover.is_none() && seats.iter().any(|seat| seat.job.needs().is_long()) {
-                    let token = self.assigned.blob_token();
+                    let token = self.assigned.token_sha256();
                     self.handover = Some(self.hub.handovers.open(self.node_key, token));
                 }
                 for frame in self.assigned.assign(&self.hub, seats).await {
@@ -295,20 +308,27 @@ async fn send(socket: &mut WebSocket, message: Message) -> Result<(), End> {
 const REFUSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Sends the reason, then closes the socket.
+pub(super) async fn refuse(socket: &mut WebSocket, reason: RefuseReason) {
+    let frame = Message::Binary(encode(&ToNode::Refuse { reason }).into());
+    if matches!(
+        timeout(REFUSE_TIMEOUT, socket.send(frame)).await,
+        Ok(Ok(()))
+    ) {
+        let words = format!("{reason:?}");
+        close(socket, close_code::POLICY, &words).await;
+    }
+}
+
+/// Closes the socket.
 ///
 /// It reads until the node closes too, because closing a socket with unread data can destroy the
 /// reason on its way (RFC 6455, section 1.4). Errors are ignored, as the node may be gone already.
-pub(super) async fn refuse(socket: &mut WebSocket, reason: RefuseReason) {
-    let frame = encode(&ToNode::Refuse { reason });
-    let close = CloseFrame {
-        code: close_code::POLICY,
-        reason: format!("{reason:?}").into(),
-    };
-    for message in [Message::Binary(frame.into()), Message::Close(Some(close))] {
-        let told = timeout(REFUSE_TIMEOUT, socket.send(message)).await;
-        if !matches!(told, Ok(Ok(()))) {
-            return;
-        }
+async fn close(socket: &mut WebSocket, code: u16, reason: &str) {
+    let reason = reason.to_owned().into();
+    let frame = Message::Close(Some(CloseFrame { code, reason }));
+    let told = timeout(REFUSE_TIMEOUT, socket.send(frame)).await;
+    if !matches!(told, Ok(Ok(()))) {
+        return;
     }
     let closing = async { while let Some(Ok(_)) = socket.recv().await {} };
     // A node that does not close in time is cut off.

@@ -6,11 +6,13 @@
 //!
 //! At most one commit runs at a time. While the database fails, the batch grows up to a limit, and
 //! then the engine takes no more messages. On shutdown it commits the batch and tells the nodes. A
-//! crash loses the seats, the votes and the uncommitted batch: those tasks run again.
+//! crash loses the uncommitted batch, and the seats and votes of all but long tasks: those tasks run
+//! again.
 
 mod effects;
 mod holds;
 mod jobs;
+mod long_tasks;
 mod nodes;
 mod pace;
 mod referee_questions;
@@ -28,6 +30,7 @@ use super::load::LoadedJob;
 use super::outputs::Outputs;
 use super::program_speed::Speeds;
 use super::referee_run::Judged;
+use super::saved_tasks::SavedConnection;
 use super::verify::Verified;
 use super::{HubContext, Totals};
 use crate::scheduler::{
@@ -36,11 +39,12 @@ use crate::scheduler::{
 use crate::store::Voided;
 use holds::Holds;
 use jobs::RunningJob;
+use long_tasks::Restoring;
 use nodes::NewBan;
 use referee_questions::Contradictions;
 use server::blob_store::BlobStore;
 use shared::api::jobs::Priority;
-use shared::ids::{JobId, NodeKey};
+use shared::ids::{Digest, JobId, NodeKey};
 use shared::volunteer::protocol::RefuseReason;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -119,6 +123,8 @@ impl ToEngine {
 pub(super) struct NewNode {
     pub(super) node: NodeId,
     pub(super) joined: Joined,
+    /// Hash of its blob token; `None` if it can never resume.
+    pub(super) token_sha256: Option<Digest>,
     pub(super) network: Network,
     pub(super) reputation: Reputation,
     pub(super) pools: Vec<String>,
@@ -133,6 +139,8 @@ struct Node {
     invalid_votes: u8,
     /// Assignments of this round, sent as one message at its end.
     unsent: Vec<AssignedSeat>,
+    /// Saved with each of its long tasks.
+    saved: Option<Box<SavedConnection>>,
 }
 
 pub(super) struct Engine {
@@ -172,6 +180,7 @@ pub(super) struct Engine {
     /// Cached totals, and when they were counted.
     totals: Option<(Instant, Totals)>,
     contradictions: Contradictions,
+    restoring: Restoring,
     event_file: Option<EventFile>,
 }
 
@@ -210,6 +219,7 @@ impl Engine {
             blob_errors: 0,
             totals: None,
             contradictions: Contradictions::default(),
+            restoring: Restoring::default(),
             event_file,
         }
     }
@@ -260,6 +270,7 @@ impl Engine {
     /// Commits what is already decided and tells every node that the coordinator shuts down.
     async fn stop(&mut self, committed: &mut mpsc::Receiver<CommitDone>) {
         self.draining = true;
+        self.save_long_tasks();
         while self.committing.is_some() || !self.batch.is_empty() {
             self.start_commit();
             let Some(done) = committed.recv().await else {
@@ -305,6 +316,7 @@ impl Engine {
             }
             ToEngine::Loaded { id, number, job } => {
                 self.on_loaded(id, number, job.map(|job| *job));
+                self.hand_out_restored(id);
             }
             ToEngine::Judged {
                 job,
@@ -345,6 +357,8 @@ impl Engine {
         }
         self.expire_jobs();
         self.note_pace();
+        // A vote that decides nothing causes no commit by itself.
+        self.save_long_tasks();
     }
 
     fn record(&mut self, key: NodeKey, fact: &NodeFact) {
@@ -358,6 +372,7 @@ impl Engine {
         if self.committing.is_some() || self.batch.is_empty() {
             return;
         }
+        self.save_long_tasks();
         let batch = std::mem::take(&mut self.batch);
         self.next_commit = tokio::time::Instant::now() + COMMIT_EVERY;
         match self.commits.try_send(batch) {

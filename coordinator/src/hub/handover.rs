@@ -2,14 +2,15 @@
 //! the scheduler sees neither a leave nor a join.
 
 use super::NodeSeat;
+use super::blob_tokens::token_sha256;
 use axum::extract::ws::WebSocket;
-use shared::ids::NodeKey;
+use shared::ids::{Digest, NodeKey};
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::mpsc;
 
-/// Key of a node, and blob token of its connection. A node must have both to resume.
-type Claim = (NodeKey, String);
+/// Key of a node, and hash of its connection's blob token. A node needs both to resume.
+type Claim = (NodeKey, Digest);
 type SocketSender = mpsc::Sender<Box<SeatedSocket>>;
 
 /// A socket that counts towards the limits on nodes until it is dropped.
@@ -46,10 +47,10 @@ impl Handovers {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn open(self: &Arc<Self>, key: NodeKey, blob_token: &str) -> Handover {
+    pub(super) fn open(self: &Arc<Self>, key: NodeKey, token: Digest) -> Handover {
         let (sender, sockets) = mpsc::channel(1);
-        let claim = (key, blob_token.to_owned());
-        self.lock().insert(claim.clone(), sender);
+        let claim = (key, token);
+        self.lock().insert(claim, sender);
         Handover {
             all: self.clone(),
             claim,
@@ -59,7 +60,7 @@ impl Handovers {
 
     /// Where the new socket of a node goes; `None` if it has no such connection.
     pub(super) fn find(&self, key: NodeKey, blob_token: &str) -> Option<SocketSender> {
-        self.lock().get(&(key, blob_token.to_owned())).cloned()
+        self.lock().get(&(key, token_sha256(blob_token))).cloned()
     }
 }
 
@@ -82,7 +83,7 @@ mod tests {
     fn only_its_own_key_and_token_resume_a_connection_and_only_while_it_lasts() {
         let all = Arc::new(Handovers::default());
         let (ann, bob) = (NodeKey([1; 32]), NodeKey([2; 32]));
-        let handover = all.open(ann, "token");
+        let handover = all.open(ann, token_sha256("token"));
         assert!(all.find(ann, "token").is_some());
         assert!(all.find(bob, "token").is_none());
         assert!(all.find(ann, "other").is_none());

@@ -114,7 +114,7 @@ async fn accept(
                 handover: None,
             };
             // On the heap, so that the task of an idle node is small.
-            Box::pin(connection.run(SeatedSocket::boxed(socket, seat))).await;
+            Box::pin(connection.run(Some(SeatedSocket::boxed(socket, seat)))).await;
         }
         Ok(Admitted::Resumed(connection)) => {
             // If the connection has just ended, the socket closes and the node joins anew.
@@ -178,15 +178,8 @@ async fn join(
         send(socket, &ToNode::Welcome { blob_token, limits }).await?;
         return Ok(Admitted::Resumed(connection));
     }
-    let token = hub.tokens.issue();
-    send(
-        socket,
-        &ToNode::Welcome {
-            blob_token: token.text().to_owned(),
-            limits,
-        },
-    )
-    .await?;
+    let (token, blob_token) = hub.tokens.issue();
+    send(socket, &ToNode::Welcome { blob_token, limits }).await?;
 
     let (sender, outgoing) = mpsc::channel(QUEUE);
     let node = hub.next_node();
@@ -194,6 +187,7 @@ async fn join(
     let new = NewNode {
         node,
         joined,
+        token_sha256: Some(token.sha256()),
         network: network_of(peer),
         reputation,
         pools,

@@ -3,6 +3,7 @@
 
 use super::{Engine, NewNode, Node, Outgoing};
 use crate::hub::job_context::Seat;
+use crate::hub::saved_tasks::SavedConnection;
 use crate::hub::verify::Verified;
 use crate::hub::{AdminDecision, node_kinds};
 use crate::scheduler::{DoubleVote, Event, NodeFact, NodeId, NodeInfo, Reputation, bug};
@@ -31,6 +32,7 @@ impl Engine {
         let NewNode {
             node,
             joined,
+            token_sha256,
             network,
             reputation,
             pools,
@@ -47,6 +49,14 @@ impl Engine {
             node_kinds::engines(&capabilities),
             node_kinds::machine(&capabilities),
         );
+        let saved = token_sha256.map(|token_sha256| {
+            Box::new(SavedConnection {
+                token_sha256,
+                owners: joined.owners.clone(),
+                capabilities: capabilities.clone(),
+                capacity: None,
+            })
+        });
         self.nodes.insert(
             node,
             Node {
@@ -55,6 +65,7 @@ impl Engine {
                 slots,
                 invalid_votes: 0,
                 unsent: Vec::new(),
+                saved,
             },
         );
         self.event(Event::NodeJoined(NodeInfo {
@@ -125,7 +136,8 @@ impl Engine {
         let is_awaited = running.is_some() && self.scheduler.awaits_output(nonce);
         if let Some(running) = running
             && !vote.stderr_tail.is_empty()
-            && self.scheduler.awaits_vote(nonce)
+            && (self.scheduler.awaits_vote(nonce)
+                || (is_awaited && self.restoring.without_log.remove(&nonce)))
         {
             let (attempt, number) = (seat.attempt, seat.number);
             let stderr = vote.stderr_tail;

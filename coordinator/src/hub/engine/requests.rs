@@ -425,6 +425,7 @@ mod tests {
                     slots: 1,
                     invalid_votes: 0,
                     unsent: Vec::new(),
+                    saved: None,
                 };
                 connected.nodes.insert(id, node);
                 let joined = Event::NodeJoined(NodeInfo {

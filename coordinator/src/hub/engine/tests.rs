@@ -1,6 +1,7 @@
 //! Jobs that share results, with volunteers, a referee and a fake sealer.
 
 mod policies;
+mod restarts;
 mod world;
 
 use crate::hub::fixture::{context, decide_as, sharing, store_queue, submit};

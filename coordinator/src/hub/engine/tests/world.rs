@@ -132,6 +132,12 @@ impl World {
         }
     }
 
+    /// Stops the volunteers and the sealer, so that the hub hears nothing more. Returns the store.
+    pub(super) async fn crash(mut self) -> TestStore {
+        self.running.shutdown().await;
+        self.store
+    }
+
     /// Connects volunteers that an admin trusts, each in a network of its own.
     pub(super) async fn join(&mut self, numbers: RangeInclusive<u8>) {
         for number in numbers {
@@ -159,6 +165,7 @@ impl World {
             let new = NewNode {
                 node: volunteer.id(),
                 joined,
+                token_sha256: None,
                 network: Network([number; 8]),
                 reputation: Reputation::trusted(),
                 pools: Vec::new(),
