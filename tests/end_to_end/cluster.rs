@@ -20,6 +20,7 @@ mod policies;
 mod proxies;
 mod published_results;
 mod rerun;
+pub(crate) mod restarts;
 mod results;
 mod sharing_guide;
 mod shown_source;

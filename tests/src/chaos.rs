@@ -2,7 +2,7 @@
 //! server and three storage nodes behind nginx. Jobs run while its parts are killed or frozen at
 //! random, and while blobs are lost or damaged.
 
-use crate::cluster::{Cluster, metric};
+use crate::cluster::{Cluster, LongTask, ONLY_SHORT_TASKS, metric};
 use crate::command_line::{CommandLine, Ran};
 use crate::coordinator_process::Coordinator;
 use crate::other_servers::OtherServer;
@@ -86,6 +86,8 @@ pub struct Report {
 
 #[derive(Debug)]
 pub struct Chaos {
+    /// Runs through the first round of faults.
+    long_task: Option<LongTask>,
     nginx: OtherServer,
     others: [Coordinator; 2],
     nodes: StorageNodes,
@@ -143,8 +145,12 @@ impl Chaos {
         let [second, third] = others.each_ref().map(Coordinator::address);
         let nginx = OtherServer::nginx(front, [cluster.address(), second, third]);
         cluster.reach_at(front);
-        cluster.add_volunteers(&["ann", "bob", "eve"]);
+        approve(&cluster, &cluster.user);
+        LongTask::add_volunteers(&mut cluster, &[]);
+        let long_task = Some(LongTask::begin(&cluster));
+        cluster.add_volunteers_with(&["ann", "bob", "eve"], &ONLY_SHORT_TASKS);
         Self {
+            long_task,
             nginx,
             others,
             nodes,
@@ -173,6 +179,10 @@ impl Chaos {
             scope.spawn(|| submitter.work());
             while report.faults.is_empty() || began.elapsed() < lasts {
                 self.round(faults, &submitter, &mut report);
+                if let Some(long_task) = self.long_task.take() {
+                    self.until_job_ends("the first round", &submitter);
+                    long_task.finish(&self.cluster);
+                }
             }
         });
         submitter.check_one_job();
@@ -199,17 +209,21 @@ impl Chaos {
             *report.faults.entry(format!("{fault:?}")).or_default() += 1;
             // Other faults come while the cluster still recovers.
             if self.draw(2) == 0 {
-                let before = submitter.jobs.load(SeqCst);
-                self.cluster
-                    .until(&format!("a job ends after {fault:?}"), |_| {
-                        assert!(
-                            !submitter.has_ended.load(SeqCst),
-                            "the submitter has failed"
-                        );
-                        (submitter.jobs.load(SeqCst) > before).then_some(())
-                    });
+                self.until_job_ends(&format!("{fault:?}"), submitter);
             }
         }
+    }
+
+    fn until_job_ends(&self, after: &str, submitter: &Submitter) {
+        let before = submitter.jobs.load(SeqCst);
+        self.cluster
+            .until(&format!("a job ends after {after}"), |_| {
+                assert!(
+                    !submitter.has_ended.load(SeqCst),
+                    "the submitter has failed"
+                );
+                (submitter.jobs.load(SeqCst) > before).then_some(())
+            });
     }
 
     fn cause(&mut self, fault: Fault) {
@@ -341,12 +355,17 @@ impl Chaos {
     }
 }
 
+/// Lets a user post jobs.
+fn approve(cluster: &Cluster, user: &CommandLine) {
+    let key = user.run(&["key", "show"]).ended(0);
+    let approve = ["key", "approve", key.text().trim()];
+    let _ = cluster.run_as_admin(&approve).ended(0);
+}
+
 impl Submitter {
     fn approved_by(cluster: &Cluster) -> Self {
         let user = CommandLine::default();
-        let key = user.run(&["key", "show"]).ended(0);
-        let approve = ["key", "approve", key.text().trim()];
-        let _ = cluster.run_as_admin(&approve).ended(0);
+        approve(cluster, &user);
         Self {
             user,
             url: cluster.url(),

@@ -2,6 +2,7 @@
 
 mod client;
 mod input;
+mod long_task;
 mod template;
 mod volunteers;
 
@@ -11,6 +12,7 @@ use crate::coordinator_process::Coordinator;
 use crate::gates::Gates;
 use crate::storage_nodes::StorageNodes;
 pub use client::LedgerClient;
+pub use long_task::{LongTask, ONLY_SHORT_TASKS};
 use platform::clock::Clock;
 use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 use shared::api::jobs::{JobView, WaitingReason};

@@ -11,6 +11,7 @@ type Open = Arc<Mutex<Option<Vec<TcpStream>>>>;
 #[derive(Debug)]
 pub struct Relay {
     address: SocketAddr,
+    server: Arc<Mutex<SocketAddr>>,
     open: Open,
 }
 
@@ -21,12 +22,15 @@ impl Relay {
         let address = listener.local_addr();
         let address = address.expect("a bound socket has an address");
         let open = Open::new(Mutex::new(Some(Vec::new())));
+        let server = Arc::new(Mutex::new(server));
         let relay = Self {
             address,
+            server: Arc::clone(&server),
             open: Arc::clone(&open),
         };
         std::thread::spawn(move || {
             for client in listener.incoming().flatten() {
+                let server = *server.lock().expect("no thread panics");
                 // A client without a server finds its connection closed.
                 let _ = pass_on(&client, server, &open);
             }
@@ -37,6 +41,11 @@ impl Relay {
     /// Address for volunteers, instead of the coordinator's.
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
+    }
+
+    /// Forwards new connections to another server.
+    pub fn redirect(&self, server: SocketAddr) {
+        *self.server.lock().expect("no thread panics") = server;
     }
 
     /// Breaks every connection, and each new one until [`Relay::turn_on`].

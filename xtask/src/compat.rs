@@ -21,12 +21,12 @@ const RELEASES: [Release; 3] = [
     Release {
         format: 1,
         commit: "72f6ddcb4a40aafb95344a11dcb5aed105be6c39",
-        other_tests: &["standing::", "sums::"],
+        other_tests: &["resuming::", "standing::", "sums::"],
     },
     Release {
         format: 2,
         commit: "121d0cb89d819249f7620df4c9f89c232ee3dd34",
-        other_tests: &["sources::", "sums::"],
+        other_tests: &["resuming::", "sources::", "sums::"],
     },
     Release {
         format: 3,

@@ -3,7 +3,7 @@
 
 use super::staged::hold_first_task;
 use shared::ids::Digest;
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, LongTask, ONLY_SHORT_TASKS};
 use tests::files::files_below;
 use tests::postgres::{self, OwnServer};
 use tests::small_disk::SmallDisk;
@@ -18,10 +18,12 @@ fn moment(number: u32) -> u32 {
 }
 
 /// Kills the coordinator ten times while a job runs: each time after a random number of further
-/// tasks.
+/// tasks. A long task of another job runs through all the kills.
 fn survives_ten_kills(serve_args: &[&str]) {
     let mut cluster = Cluster::start(serve_args);
-    cluster.add_volunteers(&["ann", "bob", "eve"]);
+    LongTask::add_volunteers(&mut cluster, &[]);
+    let long_task = LongTask::begin(&cluster);
+    cluster.add_volunteers_with(&["ann", "bob"], &ONLY_SHORT_TASKS);
     cluster.text_file(80_000);
     let expected = cluster.local("wordcount", "input.txt");
     let mut job = cluster.count_words("lines:512", &[]);
@@ -49,6 +51,7 @@ fn survives_ten_kills(serve_args: &[&str]) {
     }
     assert_eq!(cluster.result(&job), expected);
     assert_eq!(cluster.job(&job).tasks.stored, tasks);
+    long_task.finish(&cluster);
 }
 
 #[test]

@@ -4,6 +4,7 @@
 mod capacity;
 mod files;
 mod policies;
+mod resuming;
 mod reuse;
 mod sources;
 mod standing;

@@ -26,7 +26,8 @@ impl Cluster {
         self.add_volunteers_with(names, &["--engine", "wasmi"]);
     }
 
-    fn add_volunteers_with(&mut self, names: &[&str], args: &[&str]) {
+    /// Like [`add_volunteers`](Self::add_volunteers), with further flags.
+    pub fn add_volunteers_with(&mut self, names: &[&str], args: &[&str]) {
         for name in names {
             let address = self.new_address();
             self.spawn_volunteer(name, &address, args);
