@@ -36,7 +36,7 @@ use shared::ids::JobSeed;
 use shared::job::input::ChunkPlace;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::sweep::SweepTable;
-use shared::job::{MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
+use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
 use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Reduce;
@@ -270,14 +270,15 @@ impl RunArgs {
         let args = self.tool.args_for(manifest)?;
         let mut job = LocalJob::new(engine, compiled, manifest, args);
         job.seed = self.seed;
-        job.limits = job_request::limits(manifest.limits, &self.limits);
-        if self.whole {
-            // The only task does all the work, so it gets the highest limits.
-            job.limits.fuel = MAX_FUEL;
-            job.limits.memory_pages = MAX_MEMORY_PAGES;
-            job.limits.output_bytes = u32::MAX;
-            job.limits.wall_ms = u32::MAX;
-        }
+        // With --whole, the only task does all the work, so it starts from the highest limits.
+        let highest = Limits {
+            fuel: MAX_FUEL,
+            memory_pages: MAX_MEMORY_PAGES,
+            output_bytes: u32::MAX,
+            wall_ms: u32::MAX,
+        };
+        let base = if self.whole { highest } else { manifest.limits };
+        job.limits = job_request::limits(base, &self.limits);
         if let Some(path) = &self.common {
             let bytes = small_file::read_at_most(path, MAX_COMMON_BYTES, "give it with --files")?;
             warn_about_common_file(path, &bytes, console);

@@ -191,6 +191,9 @@ fn a_task_without_enough_fuel_says_so_with_its_limit() {
     let ran = user.run(&limit("fuel=2e3")).ended(1);
     let words = "task 0 ran out of fuel: its limit is 2000 instructions";
     assert!(ran.stderr.contains(words), "{}", ran.stderr);
+    let whole = [&limit("fuel=2e3")[..], &["--whole"]].concat();
+    let ran = user.run(&whole).ended(1);
+    assert!(ran.stderr.contains(words), "{}", ran.stderr);
     assert_eq!(user.run(&limit("fuel=2e9")).ended(0).text(), plain(TEXT));
 }
 
