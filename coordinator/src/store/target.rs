@@ -46,6 +46,7 @@ macro_rules! migrations_in {
                 "0019_invitations.sql",
                 "0020_priorities_and_expiry.sql",
                 "0021_long_tasks.sql",
+                "0022_policies.sql",
             ]
         })
     };
