@@ -177,6 +177,7 @@ impl Scheduler {
             Event::JobHeld { job, hold } => self.hold_job(job, hold),
             Event::JobListed { job, is_private } => self.list_job(job, is_private),
             Event::JobPrioritised { job, priority } => self.jobs.set_priority(job, priority),
+            Event::PolicyRun { job, weights } => self.policy_run(job, weights),
             Event::StoreFailed => self.store_failed_at = Some(now),
             Event::Tick => self.tick(),
             Event::TasksSaved { job, tasks } => self.restore_later(job, tasks),

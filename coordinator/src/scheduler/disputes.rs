@@ -1,6 +1,7 @@
 //! Disputes: votes that differ. A random node may break the tie, and the referee, which is the
 //! coordinator itself, runs a task to settle it and before every ban (TRUST.md sections 1 and 4).
 
+mod lane;
 mod queue;
 mod ruling;
 mod tie_breaks;
@@ -255,7 +256,7 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("the job of a case has ended");
         };
-        let place = (job.id, number);
+        let (place, has_policy_program) = ((job.id, number), job.has_policy_program());
         let ruling = self.disputes.rule(place, (outcome, votes), answer);
         if ruling.is_void {
             job.answers.insert(number, answer);
@@ -266,16 +267,26 @@ impl Scheduler {
                 votes: ruling.dissent,
                 truth: answer.truth,
             })));
-            let counted_votes = || votes.iter().map(|vote| &vote.counted);
-            self.reputations.pairs.uncount(counted_votes(), &outcome);
-            let truth = &answer.truth.outcome;
+        }
+        let counted_votes = || votes.iter().map(|vote| &vote.counted);
+        let truth = &answer.truth.outcome;
+        if has_policy_program {
+            // The certificate has cost nobody anything. Clearing a voter would take back a penalty
+            // from another job.
             self.reputations.pairs.count(counted_votes(), truth);
-        }
-        for key in &ruling.cleared {
-            self.judge(key, Conduct::Cleared);
-        }
-        for key in &ruling.wrong {
-            self.judge(key, Conduct::Wrong);
+            for lie in &ruling.lies {
+                self.judge(&lie.counted.holder.key, Conduct::Wrong);
+                self.record(lie.counted.holder.key, NodeFact::Outvoted);
+            }
+        } else if ruling.is_void {
+            self.reputations.pairs.uncount(counted_votes(), &outcome);
+            self.reputations.pairs.count(counted_votes(), truth);
+            for key in &ruling.cleared {
+                self.judge(key, Conduct::Cleared);
+            }
+            for key in &ruling.wrong {
+                self.judge(key, Conduct::Wrong);
+            }
         }
         for lie in &ruling.lies {
             self.convict(lie, answer);

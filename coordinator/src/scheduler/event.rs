@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use shared::api::jobs::{Hold, Priority};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::ledger::entry::void::RefereeOutcome;
+use shared::selection::Weights;
 use shared::volunteer::protocol::{Capacity, UnableReason};
 use shared::vote::outcome::Outcome;
 
@@ -142,6 +143,13 @@ pub enum Event {
     /// Tasks that an earlier coordinator has saved. They are restored when their job is added. The
     /// nodes of their seats must have joined before that.
     TasksSaved { job: JobId, tasks: Vec<SavedTask> },
+    /// The policy program of a job has run. Until its weights have arrived, the job admits no node.
+    /// Ignored for a job that is unknown, has no policy program or already has weights.
+    PolicyRun {
+        job: JobId,
+        /// `None` if the run failed.
+        weights: Option<Weights>,
+    },
 }
 
 /// A seat that is assigned to a node.

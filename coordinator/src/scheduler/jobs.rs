@@ -6,6 +6,7 @@ mod job;
 mod needs;
 mod plan;
 mod pool;
+mod selection;
 mod table;
 mod task;
 mod turns;
@@ -28,8 +29,9 @@ use super::reputation::Reputation;
 use super::seats::{JobRule, Rules, job_rule, may_take};
 use super::{Scheduler, bug};
 use census::{Effort, FEW_JOBS};
-use shared::api::jobs::{Hold, WaitingReason};
+use shared::api::jobs::{Hold, PolicyWait, WaitingReason};
 use shared::ids::JobId;
+use shared::selection::Weights;
 use shared::volunteer::protocol::IdleReason;
 use waiting::{has_candidate, idle_reason, waiting_reason};
 
@@ -55,8 +57,13 @@ impl Scheduler {
         if needs.is_long() {
             self.disputes.add_long_job(plan.id);
         }
-        let takers = self.roster.watch_takers(needs);
-        let at = self.jobs.insert(plan, needs, takers);
+        if plan.policy.program().is_some() {
+            self.disputes.add_policy_job(plan.id, plan.submitter_key);
+        }
+        let at = self.jobs.insert(plan, needs);
+        if let Some(job) = self.jobs.get_mut(at) {
+            self.roster.watch_takers(job);
+        }
         if let (Some(job), Some((id, hold))) = (self.jobs.get_mut(at), self.next_hold.take())
             && job.id == id
         {
@@ -88,9 +95,33 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(at) else {
             return;
         };
-        self.roster.forget_takers(job);
         job.needs.is_private = is_private;
-        job.takers = self.roster.watch_takers(job.needs);
+        self.takers_changed(at);
+    }
+
+    /// Gives a job the weights of its policy program; `None` if the run failed.
+    pub(super) fn policy_run(&mut self, id: JobId, weights: Option<Weights>) {
+        let Some(at) = self.jobs.find(id) else { return };
+        let selection = self.jobs.get_mut(at).and_then(|job| job.selection.as_mut());
+        let Some(selection) = selection.filter(|selection| selection.wait.is_some()) else {
+            return;
+        };
+        if let Some(weights) = weights {
+            (selection.weights, selection.wait) = (weights, None);
+            self.takers_changed(at);
+        } else {
+            selection.wait = Some(PolicyWait::Failed);
+            self.say_waiting(at);
+        }
+    }
+
+    /// Finds the nodes for a job again, after a change of its needs or weights.
+    fn takers_changed(&mut self, at: usize) {
+        let Some(job) = self.jobs.get_mut(at) else {
+            return bug("a job changes that is gone");
+        };
+        self.roster.forget_takers(job);
+        self.roster.watch_takers(job);
         for task in job.stuck().clone() {
             job.unstick(task);
         }

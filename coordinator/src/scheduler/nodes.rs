@@ -1,5 +1,6 @@
 //! Nodes: join, leave, report free slots and capacity, and change groups.
 
+mod facts;
 mod file_voters;
 mod free;
 mod node;
@@ -11,7 +12,7 @@ mod takers;
 pub(super) use free::Load;
 pub(super) use node::{HeldSeat, Node};
 pub(super) use roster::Roster;
-pub(super) use share::{RecentSeats, Share};
+pub(super) use share::{JobSeats, RecentSeats, Share};
 pub(super) use speed::{Runs, Speed, smooth, speed};
 
 use super::event::{NodeId, NodeInfo};

@@ -31,6 +31,16 @@ impl Scheduler {
         }
     }
 
+    /// Rewards a vote that agrees with what was committed. A vote without a `source` earns no
+    /// record, but the node's rank may have changed with time.
+    pub(super) fn reward(&mut self, key: &NodeKey, source: Option<Source<'_>>) {
+        if let Some(source) = source {
+            self.judge(key, Conduct::Right(source));
+        } else if let Some(at) = self.roster.find_key(key) {
+            self.update_rank(at);
+        }
+    }
+
     /// Bans a node whose own signature proves that it lied. Returns the end of the ban; `None` if
     /// the node is already banned or reputation is off.
     pub(super) fn ban(&mut self, key: &NodeKey, network: Network) -> Option<UnixMs> {
@@ -83,7 +93,8 @@ impl Scheduler {
         self.reputations.forget_departed(self.now);
     }
 
-    /// Applies changes of which nodes are proven: slow start of newcomers, and the jobs' censuses.
+    /// Applies changes of which nodes are proven, or admitted by policy programs: slow start of
+    /// newcomers, and the jobs' censuses.
     pub(super) fn apply_rank_changes(&mut self) {
         let is_young = self.roster.proven() < self.config.slow_start_from;
         if self.reputations.set_young(is_young) {
@@ -91,8 +102,16 @@ impl Scheduler {
                 self.update_rank(at);
             }
         }
-        if std::mem::take(&mut self.ranks_changed) {
+        let reclassified = self.roster.take_reclassified();
+        if std::mem::take(&mut self.ranks_changed) || !reclassified.is_empty() {
             self.roster_changed();
+        }
+        // A random search would hardly find these nodes in a large network.
+        for at in reclassified {
+            if self.roster.get(at).is_some() {
+                self.unstick_for(at);
+                self.fill_node(at);
+            }
         }
     }
 }

@@ -255,6 +255,7 @@ impl Scheduler {
         // No node checks its own vote.
         let own_copy = task.void_copy(|key| *key == holder.key);
         job.refile(number);
+        self.roster.count_recent_seat(at, job);
         if let Some(vote) = own_copy {
             self.settle(&vote, Settlement::Superseded, Some(NodeFact::Superseded));
         }
@@ -328,7 +329,10 @@ impl Scheduler {
         let (key, job_at, number) = (assignment.key, assignment.job, assignment.seat.task);
         self.record(key, why.fact());
         match why {
-            ReturnReason::Unable(UnableReason::WallClock | UnableReason::HostMemory) => {
+            // A submitter must not be able to lower the quota of the nodes that it chooses.
+            ReturnReason::Unable(UnableReason::WallClock | UnableReason::HostMemory)
+                if !self.jobs.get(job_at).is_some_and(Job::has_policy_program) =>
+            {
                 self.judge(&key, Conduct::Unable);
             }
             ReturnReason::Invalid => self.judge(&key, Conduct::Wrong),
@@ -337,6 +341,7 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat comes back whose job has ended");
         };
+        job.seat_returned(&key);
         let loss = Loss {
             key,
             given_at: lease.given_at,

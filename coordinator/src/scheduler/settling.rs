@@ -1,5 +1,8 @@
 //! Settling: tells voters the result after the commit, and remembers it for late and repeated
 //! votes.
+//!
+//! Under a policy program the majority may be accomplices of the submitter. Its verdict then
+//! changes nothing outside the job but credit, unless the referee confirms it (TRUST.md section 4).
 
 use super::effect::{Effect, NodeFact};
 use super::event::NodeId;
@@ -15,6 +18,7 @@ use shared::vote::outcome::Outcome;
 
 const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
 const OUTVOTED: Settlement = Settlement::Rejected(RejectReason::Outvoted);
+const TASK_FAILED: Settlement = Settlement::Rejected(RejectReason::TaskFailed);
 
 impl Scheduler {
     /// Tells the voters the result of a task whose decision is stored.
@@ -25,20 +29,35 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a job has an id but no place");
         };
-        let submitter = job.submitter_key;
+        let submitter = job.source();
         let Some(task) = job.committed(number) else {
             return; // the store has decided the task before
         };
         let Phase::Decided(verdict) = task.phase else {
             return bug("a task is committed that is not decided");
         };
+        // No outcome is accepted against a result of the referee.
+        let blames_dissent = submitter.is_some() || task.answer.is_some();
+        let submitter = submitter.as_ref();
         for counted in task.counted_votes() {
-            self.settle_counted(job_at, &submitter, counted, verdict);
+            match verdict {
+                Some(outcome) if outcome == counted.outcome => {
+                    self.settle_agreeing(job_at, submitter, counted);
+                }
+                Some(_) if blames_dissent => {
+                    self.judge(&counted.holder.key, Conduct::Wrong);
+                    self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
+                }
+                Some(_) => self.settle(counted, OUTVOTED, None),
+                None => self.settle(counted, TASK_FAILED, None),
+            }
         }
-        self.settle_shadow(&task, &submitter, verdict);
+        self.settle_shadow(&task, submitter, verdict);
         if let Some(outcome) = verdict {
             self.certified((id, number), &task, outcome);
-            self.reputations.pairs.count(task.counted_votes(), &outcome);
+            if blames_dissent {
+                self.reputations.pairs.count(task.counted_votes(), &outcome);
+            }
         }
         for nonce in &task.cancelled {
             if let Some(late) = self.assignments.commit_cancelled(self.now, *nonce) {
@@ -48,38 +67,30 @@ impl Scheduler {
         self.jobs.enlist(job_at);
     }
 
-    /// Settles a vote that was counted.
-    fn settle_counted(
+    /// Settles a counted vote for the accepted outcome. Without a `submitter` it earns only credit.
+    fn settle_agreeing(
         &mut self,
         job_at: usize,
-        submitter: &SubmitterKey,
+        submitter: Option<&SubmitterKey>,
         counted: &CountedVote,
-        verdict: Option<Outcome>,
     ) {
-        let key = &counted.holder.key;
-        match verdict {
-            Some(outcome) if outcome == counted.outcome => {
-                self.learn_speed(job_at, counted);
-                self.credit_heavy_run(job_at, counted);
-                self.judge(key, Conduct::Right(Source::Submitter(submitter)));
-                let credit = outcome.fuel;
-                self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
-            }
-            Some(_) => {
-                self.judge(key, Conduct::Wrong);
-                self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
-            }
-            None => self.settle(
-                counted,
-                Settlement::Rejected(RejectReason::TaskFailed),
-                None,
-            ),
+        self.learn_speed(job_at, counted);
+        if submitter.is_some() {
+            self.credit_heavy_run(job_at, counted);
         }
+        self.reward(&counted.holder.key, submitter.map(Source::Submitter));
+        let credit = counted.outcome.fuel;
+        self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
     }
 
     /// Settles the vote of a shadow seat like any other. A vote that differs costs nothing unless
     /// the referee has refuted it.
-    fn settle_shadow(&mut self, task: &Task, submitter: &SubmitterKey, verdict: Option<Outcome>) {
+    fn settle_shadow(
+        &mut self,
+        task: &Task,
+        submitter: Option<&SubmitterKey>,
+        verdict: Option<Outcome>,
+    ) {
         let (Some(shadow), Some(counted)) = (&task.shadow, task.shadow_vote()) else {
             return; // it had none, or that has not voted
         };
@@ -87,11 +98,11 @@ impl Scheduler {
         if let Some(outcome) = verdict.filter(|outcome| *outcome == counted.outcome) {
             // A test that the node may have recognised proves no more than a normal vote.
             let source = if shadow.is_copy() || self.config.only_late_shadows {
-                Source::Canary
+                submitter.and(Some(Source::Canary))
             } else {
-                Source::Submitter(submitter)
+                submitter.map(Source::Submitter)
             };
-            self.judge(key, Conduct::Right(source));
+            self.reward(key, source);
             let credit = outcome.fuel;
             self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
         } else if shadow.is_lie {
@@ -129,22 +140,22 @@ impl Scheduler {
             return; // its run was not timed
         };
         job.runs.longest_ms = job.runs.longest_ms.max(Some(ran_ms));
-        let node = self.roster.find(counted.holder.node);
-        let node = node.and_then(|at| self.roster.get_mut(at));
+        let at = self.roster.find(counted.holder.node);
         let mut measured = Some((counted.outcome.fuel, ran_ms));
         if job.needs.preparation_ms() > 0 && !self.config.waits_only_for_large_downloads {
             measured = measured
-                .zip(node.as_deref())
+                .zip(at.and_then(|at| self.roster.get(at)))
                 .and_then(|(run, node)| job.runs.without_start(node.id, node.slots, run));
         }
         let Some((fuel, ms)) = measured else {
             return; // it may include the node's slow start
         };
-        let run = speed(fuel, ms);
+        let (run, earlier) = (speed(fuel, ms), job.runs.speed());
         job.runs.add(fuel, ms);
         job.speed = Some(job.speed.map_or(run, |usual| smooth(usual, run)));
-        if let Some(node) = node {
-            node.speeds.learn(&job.module_sha256, run);
+        if let Some(at) = at.filter(|_| !job.has_policy_program()) {
+            self.roster
+                .learn_speed(at, &job.module_sha256, run, earlier);
         }
     }
 
@@ -198,7 +209,7 @@ impl Scheduler {
             self.tell_result((node, key, nonce), ACCEPTED);
             self.record(key, NodeFact::Accepted { credit });
             self.counters.late_votes += 1;
-            self.judge(&key, Conduct::Right(Source::Submitter(&submitter)));
+            self.reward(&key, submitter.as_ref().map(Source::Submitter));
         } else {
             self.tell_result((node, key, nonce), Settlement::Superseded);
             self.record(key, NodeFact::Superseded);

@@ -133,6 +133,7 @@ impl Scheduler {
             is_shadow: true,
         };
         job.refile(number);
+        self.roster.count_recent_seat(at, job);
         self.counters.shadow_runs += 1;
         self.assign(at, job_at, holder, seat);
         true

@@ -176,7 +176,7 @@ impl Scheduler {
             return bug("runs are cancelled without a job");
         };
         job.withdraw_copy(number);
-        let submitter = job.submitter_key;
+        let submitter = job.source();
         let Some(task) = job.task_mut(number) else {
             return bug("runs of a task are cancelled that is not open");
         };
@@ -190,7 +190,11 @@ impl Scheduler {
         }
         task.cancelled
             .extend(called_back.iter().map(|holder| holder.nonce));
-        for Holder { node, nonce, .. } in called_back {
+        for Holder {
+            node, key, nonce, ..
+        } in called_back
+        {
+            job.seat_returned(&key);
             let cancelled = Cancelled {
                 until,
                 verdict,

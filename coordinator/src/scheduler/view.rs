@@ -6,7 +6,9 @@ use super::jobs::{ASKED_WHY, Needs, Phase, Seat, SeatState, Task};
 use super::votes::SeatedVote;
 use shared::api::jobs::{Priority, SeatView, TaskCounts, TaskState, TaskView, WaitingReason};
 use shared::api::nodes::Supply;
-use shared::ids::{JobId, NodeKey};
+use shared::api::programs::PolicyReach;
+use shared::ids::{JobId, NodeKey, SubmitterKey};
+use shared::selection::Weights;
 use shared::volunteer::protocol::Pause;
 use shared::vote::cert::Relaxed;
 use shared::vote::outcome::Outcome;
@@ -53,9 +55,11 @@ impl Scheduler {
     }
 
     /// Mean speed of the job's accepted runs without slow starts, in fuel per millisecond; `None`
-    /// before the first such run.
+    /// before the first such run. Also `None` under a policy program, whose nodes say nothing about
+    /// other jobs of the same program.
     pub fn job_speed(&self, job: JobId) -> Option<u64> {
-        self.jobs.by_id(job)?.runs.speed()
+        let job = self.jobs.by_id(job)?;
+        job.runs.speed().filter(|_| !job.has_policy_program())
     }
 
     /// An open task; `None` if it has not started or is committed. Outcomes are hidden until the
@@ -153,6 +157,21 @@ impl Scheduler {
         Supply {
             able: u32::try_from(able).unwrap_or(u32::MAX),
             lacking: needs.lacking(nodes),
+        }
+    }
+
+    /// How many of the nodes that may work for a submitter have a weight above 0.
+    pub fn policy_reach(&self, weights: &Weights, submitter: SubmitterKey) -> PolicyReach {
+        let nodes = (0..self.roster.places()).filter_map(|at| self.roster.get(at));
+        let nodes = nodes.filter(|node| node.may_work() && !node.owners.contains(&submitter));
+        let (mut connected, mut admitted) = (0, 0);
+        for node in nodes {
+            connected += 1;
+            admitted += u32::from(weights.of(node.class) > 0);
+        }
+        PolicyReach {
+            connected,
+            admitted,
         }
     }
 

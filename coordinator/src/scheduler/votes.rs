@@ -107,6 +107,7 @@ impl Scheduler {
             return bug("a vote is counted whose job is gone");
         };
         job.leavers.voted(&key);
+        job.seat_returned(&key);
         if seat.is_shadow {
             self.shadow_voted(job_at, seat.task, vote);
         } else {

@@ -1,19 +1,21 @@
-//! Dispute queue: cases that wait for the referee, and recent certificates that may still become
-//! cases. The referee runs one long task and one other at a time, so that a case of hours does not
-//! hold up the jobs with short tasks.
+//! Dispute queue: which case the referee runs next. It runs one long task and one other at a time,
+//! so that a case of hours does not hold up the jobs with short tasks.
+//!
+//! Under a policy program, accomplices can make any number of cases and certificates. So such jobs
+//! have a lane for each submitter. These lanes take turns while no case of another job waits.
 
+use super::lane::Lane;
 use super::ruling::{Answer, Refuted, Ruling};
 use crate::scheduler::effect::Effect;
 use crate::scheduler::event::CaseId;
 use crate::scheduler::jobs::Task;
-use crate::scheduler::key_prefix;
 use crate::scheduler::reputation::Reputations;
 use crate::scheduler::votes::SeatedVote;
-use shared::ids::{JobId, NodeKey, UnixMs};
+use shared::ids::{JobId, NodeKey, SubmitterKey, UnixMs};
 use shared::vote::outcome::Outcome;
-use std::collections::{BTreeMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
-/// Reviews that may wait for the referee. For further dissents a node only rests and is not banned.
+/// Reviews that may wait in a lane. No node is banned for a further dissent.
 const MAX_DISSENTS: usize = 256;
 
 /// The same limit for certificates that only nodes with a lost vote elsewhere support. They go
@@ -23,29 +25,25 @@ const MAX_CASES: usize = 1024;
 /// Recent certificates kept in case one of their voters turns out to be a liar.
 const RECENT: usize = 4096;
 
-/// Certificates of one node that are reviewed together.
-const SUSPECT: usize = 32;
+/// The lanes of submitters share that number, but each keeps at least this many.
+const LEAST_RECENT: usize = 256;
+
+/// The submitter of a job with a policy program; `None` for all other jobs.
+type LaneKey = Option<SubmitterKey>;
 
 /// Every method that can start a case returns the questions to the referee: [`Effect::Referee`].
 #[derive(Debug, Default)]
 pub(crate) struct Disputes {
-    /// Cases whose task waits for the answer.
-    urgent: VecDeque<Case>,
-    /// Cases about committed certificates.
-    reviews: VecDeque<Case>,
+    lanes: BTreeMap<LaneKey, Lane>,
+    /// The submitter of each job with a policy program.
+    policy_jobs: HashMap<JobId, SubmitterKey>,
+    /// The last submitter whose lane had a turn.
+    last_turn: LaneKey,
     /// The cases that the referee is running: at most one long and one other.
     current: Vec<Case>,
     /// Jobs with long tasks.
     long_jobs: HashSet<JobId>,
     last: u64,
-    /// Nodes whose dissent is in `reviews` or `current`.
-    accused: HashSet<NodeKey>,
-    /// The last certificates, oldest first. `None` if one is under review or its job has ended.
-    recent: VecDeque<Option<Certificate>>,
-    /// Number of the first certificate in `recent`.
-    first_recent: u64,
-    /// Certificate number and agreeing voter, by the first eight bytes of the node key.
-    voters: VecDeque<(u64, u64)>,
     /// Outcomes of certificates that are being declared void.
     void: BTreeMap<(JobId, u32), Outcome>,
     /// Votes that only the referee contradicts, until their task is decided again.
@@ -116,9 +114,15 @@ impl Disputes {
         self.long_jobs.insert(job);
     }
 
+    pub(crate) fn add_policy_job(&mut self, job: JobId, submitter: SubmitterKey) {
+        self.policy_jobs.insert(job, submitter);
+    }
+
     /// Questions about a job that are still open.
     pub(crate) fn open_cases(&self, job: JobId) -> usize {
-        let cases = self.urgent.iter().chain(&self.reviews).chain(&self.current);
+        let lane = self.lanes.get(&self.lane_key(job)).into_iter();
+        let waiting = lane.flat_map(|lane| lane.urgent.iter().chain(&lane.reviews));
+        let cases = waiting.chain(&self.current);
         cases.filter(|case| case.job == job).count()
     }
 
@@ -134,10 +138,10 @@ impl Disputes {
         attempt: u16,
         matter: Matter,
     ) -> Option<Effect> {
-        let id = self.next_id();
-        self.urgent.push_back(Case {
+        let (id, is_long) = (self.next_id(), self.long_jobs.contains(&job));
+        self.lane(job).urgent.push_back(Case {
             id,
-            is_long: self.long_jobs.contains(&job),
+            is_long,
             job,
             task,
             attempt,
@@ -157,20 +161,29 @@ impl Disputes {
         let votes = certificate.votes.iter();
         let differ = votes.filter(|vote| vote.counted.outcome != certificate.outcome);
         let differ: Vec<NodeKey> = differ.map(|vote| vote.counted.holder.key).collect();
+        let has_policy_program = self.lane_key(certificate.job).is_some();
+        let accused = &self.lane(certificate.job).accused;
         let is_new = differ
             .iter()
-            .any(|key| !self.accused.contains(key) && !reputations.is_banned(key, now));
+            .any(|key| !accused.contains(key) && !reputations.is_banned(key, now));
         let first = if is_new {
             self.queue_review(certificate, Turn::InOrder, reputations)
         } else if certificate.is_doubtful(now, reputations) {
             self.queue_review(certificate, Turn::First, reputations)
         } else {
-            self.keep(certificate);
+            let most = if has_policy_program {
+                (RECENT / self.lanes.len().max(1)).max(LEAST_RECENT)
+            } else {
+                RECENT
+            };
+            self.lane(certificate.job).keep(certificate, most);
             None
         };
         let mut questions: Vec<Effect> = first.into_iter().collect();
-        for key in differ {
-            questions.extend(self.review_doubtful_wins(now, &key, reputations));
+        if !has_policy_program {
+            for key in differ {
+                questions.extend(self.review_doubtful_wins(now, &key, reputations));
+            }
         }
         questions
     }
@@ -183,14 +196,10 @@ impl Disputes {
         key: &NodeKey,
         reputations: &mut Reputations,
     ) -> Vec<Effect> {
+        let doubtful = self.take_won_by(key, |one| one.is_doubtful(now, reputations));
         let mut questions = Vec::new();
-        for at in self.won_by(key) {
-            if let Some(recent) = self.recent.get_mut(at)
-                && let Some(certificate) =
-                    recent.take_if(|certificate| certificate.is_doubtful(now, reputations))
-            {
-                questions.extend(self.queue_review(certificate, Turn::First, reputations));
-            }
+        for certificate in doubtful {
+            questions.extend(self.queue_review(certificate, Turn::First, reputations));
         }
         questions
     }
@@ -202,15 +211,13 @@ impl Disputes {
         reputations: &mut Reputations,
     ) -> Vec<Effect> {
         let mut questions = Vec::new();
-        for at in self.won_by(liar) {
-            if let Some(certificate) = self.recent.get_mut(at).and_then(Option::take) {
-                questions.extend(self.queue_review(certificate, Turn::InOrder, reputations));
-            }
+        for certificate in self.take_won_by(liar, |_| true) {
+            questions.extend(self.queue_review(certificate, Turn::InOrder, reputations));
         }
         questions
     }
 
-    /// Queues a committed certificate for the referee. Does nothing if the queue is full.
+    /// Queues a committed certificate for the referee. Does nothing if its lane is full.
     fn queue_review(
         &mut self,
         certificate: Certificate,
@@ -228,14 +235,15 @@ impl Disputes {
             Turn::First => MAX_CASES,
             Turn::InOrder => MAX_DISSENTS,
         };
-        if self.reviews.len() >= most {
+        let lane = self.lane(job);
+        if lane.reviews.len() >= most {
             return None;
         }
         for vote in &votes {
             let key = vote.counted.holder.key;
             reputations.count_unsettled(&key, true);
             if vote.counted.outcome != outcome {
-                self.accused.insert(key);
+                lane.accused.insert(key);
             }
         }
         let id = self.next_id();
@@ -247,27 +255,26 @@ impl Disputes {
             attempt,
             matter: Matter::Certificate { outcome, votes },
         };
+        let reviews = &mut self.lane(job).reviews;
         match turn {
-            Turn::First => self.reviews.push_front(case),
-            Turn::InOrder => self.reviews.push_back(case),
+            Turn::First => reviews.push_front(case),
+            Turn::InOrder => reviews.push_back(case),
         }
         self.start_next()
     }
 
     /// Starts the next case, unless the referee is still running one of its kind.
     pub(super) fn start_next(&mut self) -> Option<Effect> {
-        let may_start = |case: &Case| {
-            self.current
-                .iter()
-                .all(|other| other.is_long != case.is_long)
-        };
-        let next = match self.urgent.iter().position(may_start) {
-            Some(at) => self.urgent.remove(at),
-            None => self
-                .reviews
-                .remove(self.reviews.iter().position(may_start)?),
-        };
-        self.current.push(next?);
+        let (lanes, current) = (&mut self.lanes, &self.current);
+        let may_start = |case: &Case| current.iter().all(|other| other.is_long != case.is_long);
+        let mut order: Vec<LaneKey> = lanes.keys().copied().collect();
+        let last_turn = self.last_turn;
+        order.sort_by_key(|key| (key.is_some(), *key <= last_turn));
+        let (key, next) = order
+            .into_iter()
+            .find_map(|key| Some((key, lanes.get_mut(&key)?.take_next(may_start)?)))?;
+        self.last_turn = key.or(last_turn);
+        self.current.push(next);
         let case = self.current.last()?;
         Some(Effect::Referee {
             job: case.job,
@@ -319,7 +326,7 @@ impl Disputes {
         if let Matter::Certificate { votes, .. } = &case.matter {
             for vote in votes {
                 let key = &vote.counted.holder.key;
-                self.accused.remove(key);
+                self.lane(case.job).accused.remove(key);
                 reputations.count_unsettled(key, false);
             }
         }
@@ -330,49 +337,37 @@ impl Disputes {
         self.long_jobs.remove(&job);
         self.void.retain(|(of, _), _| *of != job);
         self.refuted.retain(|(of, _), _| *of != job);
-        self.urgent.retain(|case| case.job != job);
-        for certificate in &mut self.recent {
-            certificate.take_if(|certificate| certificate.job == job);
-        }
-        let reviews = std::mem::take(&mut self.reviews).into_iter();
-        let (mut dropped, left): (VecDeque<Case>, VecDeque<Case>) =
-            reviews.partition(|case| case.job == job);
-        self.reviews = left;
+        let mut dropped = self.lane(job).drop_job(job);
         dropped.extend(self.current.extract_if(.., |case| case.job == job));
         for case in &dropped {
             self.release_voters(case, reputations);
         }
+        if let Some(submitter) = self.policy_jobs.remove(&job)
+            && self.policy_jobs.values().all(|other| *other != submitter)
+        {
+            self.lanes.remove(&Some(submitter));
+        }
         self.start_next()
     }
 
-    fn keep(&mut self, certificate: Certificate) {
-        let number = self.first_recent + self.recent.len() as u64;
-        let votes = certificate.votes.iter();
-        let agreeing = votes.filter(|vote| vote.counted.outcome == certificate.outcome);
-        let agreeing = agreeing.map(|vote| (number, key_prefix(&vote.counted.holder.key.0)));
-        self.voters.extend(agreeing);
-        self.recent.push_back(Some(certificate));
-        if self.recent.len() > RECENT {
-            self.recent.pop_front();
-            self.first_recent += 1;
-            while self
-                .voters
-                .front()
-                .is_some_and(|(number, _)| *number < self.first_recent)
-            {
-                self.voters.pop_front();
-            }
-        }
+    fn lane_key(&self, job: JobId) -> LaneKey {
+        self.policy_jobs.get(&job).copied()
     }
 
-    /// Indexes in `recent` of the newest certificates that the node agreed with.
-    fn won_by(&self, key: &NodeKey) -> Vec<usize> {
-        let prefix = key_prefix(&key.0);
-        let numbers = self.voters.iter().rev();
-        let numbers = numbers.filter(|(_, voter)| *voter == prefix).take(SUSPECT);
-        numbers
-            .filter_map(|(number, _)| usize::try_from(number - self.first_recent).ok())
-            .collect()
+    fn lane(&mut self, job: JobId) -> &mut Lane {
+        let key = self.lane_key(job);
+        self.lanes.entry(key).or_default()
+    }
+
+    /// Removes the suspect ones among the newest certificates in each lane that a node agreed with.
+    fn take_won_by(
+        &mut self,
+        key: &NodeKey,
+        is_suspect: impl Fn(&Certificate) -> bool,
+    ) -> Vec<Certificate> {
+        let lanes = self.lanes.values_mut();
+        let suspects = lanes.flat_map(|lane| lane.take_won_by(key, &is_suspect));
+        suspects.collect()
     }
 
     fn next_id(&mut self) -> CaseId {

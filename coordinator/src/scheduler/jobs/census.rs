@@ -32,8 +32,10 @@ pub(crate) struct Census {
     pub(crate) eligible: usize,
     pub(crate) networks: usize,
     pub(crate) proven: usize,
-    /// Number of connected nodes that meet the job's needs; `None` if all do.
+    /// Number of connected nodes that take the job; `None` if all do.
     pub(crate) takers: Option<usize>,
+    /// Number of connected nodes that the job's policy program excludes.
+    pub(crate) excluded: usize,
     /// What keeps other nodes from the job, while it has fewer than [`ENOUGH`].
     pub(crate) lacking: Option<Lacking>,
     /// Whether these nodes are enough to start tasks.
@@ -219,6 +221,7 @@ impl Recounts {
             };
         }
         census.takers = roster.takers(job).map(|takers| takers.count);
+        census.excluded = roster.takers(job).map_or(0, |takers| takers.excluded);
         let may_wait = census.takers.is_some() && census.eligible < ENOUGH;
         census.lacking = may_wait.then(|| lacking(job, roster)).flatten();
         census.version = self.version;

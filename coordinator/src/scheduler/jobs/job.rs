@@ -4,6 +4,7 @@ use super::census::Census;
 use super::needs::Needs;
 use super::plan::{JobPlan, TaskSet};
 use super::pool::{Pool, PoolPlace, Wants};
+use super::selection::Selection;
 use super::task::{Phase, Task, TaskQueue};
 use crate::scheduler::bug;
 use crate::scheduler::disputes::Answer;
@@ -34,6 +35,8 @@ pub(crate) struct Job {
     pub(crate) priority: Priority,
     pub(crate) trust: u8,
     pub(crate) policy: Policy,
+    /// `None` unless the policy is a program.
+    pub(crate) selection: Option<Selection>,
     pub(crate) module_sha256: Digest,
     /// Usual speed of the newest accepted runs, to compare nodes.
     pub(crate) speed: Option<Speed>,
@@ -42,7 +45,7 @@ pub(crate) struct Job {
     pub(crate) memory_pages: u32,
     pub(crate) wall_ms: u32,
     pub(crate) needs: Needs,
-    /// Its entry among the takers of the roster.
+    /// Its entry among the takers of the roster, which sets it.
     pub(crate) takers: usize,
     unopened: TaskSet,
     open: FxHashMap<u32, Task>,
@@ -106,7 +109,8 @@ pub(crate) struct Depth {
 }
 
 impl Job {
-    pub(crate) fn new(plan: JobPlan, submitter: usize, needs: Needs, takers: usize) -> Self {
+    pub(crate) fn new(plan: JobPlan, submitter: usize, needs: Needs) -> Self {
+        let selection = Selection::of(&plan.policy);
         Self {
             id: plan.id,
             submitter_key: plan.submitter_key,
@@ -114,13 +118,14 @@ impl Job {
             priority: Priority::Normal,
             trust: plan.trust,
             policy: plan.policy,
+            selection,
             module_sha256: plan.module_sha256,
             speed: None,
             runs: Runs::default(),
             memory_pages: plan.memory_pages,
             wall_ms: plan.wall_ms,
             needs,
-            takers,
+            takers: 0,
             unopened: plan.undecided,
             open: FxHashMap::default(),
             pool: Pool::default(),

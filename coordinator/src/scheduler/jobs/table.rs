@@ -26,10 +26,10 @@ pub(crate) struct Jobs {
 
 impl Jobs {
     /// Adds a job and returns its index. The job must not be there yet.
-    pub(crate) fn insert(&mut self, plan: JobPlan, needs: Needs, takers: usize) -> usize {
+    pub(crate) fn insert(&mut self, plan: JobPlan, needs: Needs) -> usize {
         let id = plan.id;
         let submitter = self.turns.register(plan.submitter_key);
-        let at = self.slab.insert(Job::new(plan, submitter, needs, takers));
+        let at = self.slab.insert(Job::new(plan, submitter, needs));
         self.places = self.places.max(at + 1);
         self.by_id.insert(id, at);
         at

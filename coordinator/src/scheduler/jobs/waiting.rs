@@ -82,6 +82,7 @@ pub(super) fn waiting_reason(
             needed: count(eligible + 1),
             lacking: None,
             timed_out: true,
+            policy: None,
         });
     }
     if eligible < usize::from(needed) {
@@ -102,6 +103,7 @@ pub(super) fn waiting_reason(
                 needed,
                 lacking: job.census.lacking,
                 timed_out: false,
+                policy: job.policy_wait(),
             },
         });
     }
@@ -169,6 +171,7 @@ fn stuck_reason(job: &Job, task: &Task, diversity: Diversity) -> WaitingReason {
         needed: count(seats.max(eligible + 1)),
         lacking: job.census.lacking,
         timed_out: false,
+        policy: job.policy_wait(),
     }
 }
 

@@ -2,9 +2,10 @@
 
 use super::free::{FreeIndex, Load};
 use super::share::RecentSeats;
-use super::speed::Speeds;
+use super::speed::{Pace, Speeds};
 use crate::scheduler::event::{Network, NodeId};
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
+use shared::selection::Class;
 use shared::volunteer::protocol::{Capacity, IdleReason};
 use std::collections::VecDeque;
 
@@ -44,6 +45,9 @@ pub(crate) struct Node {
     /// The reason it was told for having no work, since its last assignment.
     pub(crate) idle: Option<IdleReason>,
     pub(crate) speeds: Speeds,
+    pub(super) pace: Pace,
+    /// The class of its facts. The roster keeps it up to date.
+    pub(crate) class: Class,
     /// Index of its network in the roster's `crowds`, where `counted_held` of its assignments
     /// count.
     pub(super) crowd: usize,

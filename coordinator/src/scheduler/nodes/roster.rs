@@ -1,14 +1,15 @@
 //! Roster of the connected nodes: their windows and leases, which of them are free, and totals.
 
+use super::facts::first_facts;
 use super::file_voters::FileVoters;
 use super::free::Free;
 use super::node::{HeldSeat, Node};
 use super::share::{RecentSeats, Seats, Share};
-use super::speed::Speeds;
+use super::speed::{Pace, Speed, Speeds};
 use super::takers::{Takers, TakersTable};
 use crate::scheduler::bug;
 use crate::scheduler::event::{Network, NodeId, NodeInfo};
-use crate::scheduler::jobs::{Job, Needs};
+use crate::scheduler::jobs::Job;
 use crate::scheduler::reputation::Rank;
 use rustc_hash::FxHashMap;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
@@ -47,6 +48,8 @@ pub(crate) struct Roster {
     pools: HashMap<String, BTreeSet<usize>>,
     memory: BTreeMap<u32, usize>,
     takers: TakersTable,
+    /// Nodes that some policy program has begun or stopped to admit in the current event.
+    reclassified: Vec<usize>,
     pub(crate) file_voters: FileVoters,
     proven: BTreeSet<usize>,
     /// Nodes that get no tasks for now.
@@ -76,6 +79,7 @@ impl Roster {
         }
         *self.memory.entry(info.memory_pages).or_default() += 1;
         let (id, key, pools) = (info.id, info.key, info.pools.clone());
+        let class = first_facts(&info).class();
         self.places = self.places.max(self.nodes.vacant_key() + 1);
         let at = self.nodes.insert(Node {
             id,
@@ -100,6 +104,8 @@ impl Roster {
             leases_until: UnixMs(u64::MAX),
             idle: None,
             speeds: Speeds::default(),
+            pace: Pace::default(),
+            class,
             crowd,
             lately: RecentSeats::default(),
             counted_held: 0,
@@ -136,22 +142,24 @@ impl Roster {
         })
     }
 
-    /// Begins to keep the takers of a new job. Returns the value for [`Job::takers`].
-    pub(crate) fn watch_takers(&mut self, needs: Needs) -> usize {
-        self.takers.register(needs, &self.nodes)
+    /// Begins to keep the takers of a job, and sets [`Job::takers`].
+    pub(crate) fn watch_takers(&mut self, job: &mut Job) {
+        let selection = job.selection.as_ref();
+        let weights = selection.map(|selection| selection.weights.clone());
+        job.takers = self.takers.register(job.needs, weights, &self.nodes);
     }
 
     pub(crate) fn forget_takers(&mut self, job: &Job) {
         self.takers.forget(job.takers);
     }
 
-    /// The nodes that meet the needs of a job; `None` if all do.
+    /// The nodes that take a job; `None` if all do.
     pub(crate) fn takers(&self, job: &Job) -> Option<&Takers> {
         let takers = self.takers.get(job.takers);
         takers.filter(|takers| takers.count < self.len())
     }
 
-    /// Indexes of the nodes that meet the needs of a job; `None` if all do, or many.
+    /// Indexes of the nodes that take a job; `None` if all do, or many.
     pub(crate) fn few_takers(&self, job: &Job) -> Option<&[usize]> {
         self.takers(job)?.listed.as_deref()
     }
@@ -324,7 +332,61 @@ impl Roster {
         };
         self.resting = self.resting + usize::from(!may_work) - usize::from(!could_work);
         self.refile(at);
+        self.reclassify(at);
         (was_proven, could_work) != (proven, may_work)
+    }
+
+    /// Records the speed of a node's run. `usual` is that of the job's earlier runs.
+    pub(crate) fn learn_speed(
+        &mut self,
+        at: usize,
+        module: &Digest,
+        run: Speed,
+        usual: Option<Speed>,
+    ) {
+        let Some(node) = self.nodes.get_mut(at) else {
+            return bug("a node changes that is not connected");
+        };
+        node.speeds.learn(module, run);
+        if let Some(usual) = usual {
+            node.pace.learn(run, usual);
+            self.reclassify(at);
+        }
+    }
+
+    /// Updates the class of a node. Call it after every change of its facts.
+    fn reclassify(&mut self, at: usize) {
+        let Some(node) = self.nodes.get_mut(at) else {
+            return bug("a node changes that is not connected");
+        };
+        let class = node.facts().class();
+        let before = std::mem::replace(&mut node.class, class);
+        if class != before && self.takers.reclassify(at, before, &self.nodes) {
+            self.reclassified.push(at);
+        }
+    }
+
+    /// Nodes that some policy program has begun or stopped to admit since the last call. They may
+    /// have left since.
+    pub(crate) fn take_reclassified(&mut self) -> Vec<usize> {
+        std::mem::take(&mut self.reclassified)
+    }
+
+    /// Counts a new seat of a job among the recent seats of a newcomer (ADR 18).
+    pub(crate) fn count_recent_seat(&mut self, at: usize, job: &mut Job) {
+        let connected = self.nodes.len();
+        let Some(node) = self.nodes.get_mut(at).filter(|node| !node.proven) else {
+            return;
+        };
+        if let Some(selection) = &mut job.selection {
+            selection.seats.given(node.key, job.census.eligible);
+            // If all such seats counted, accomplices could raise the limit by working for each
+            // other. If none did, the nodes left for other jobs would all seem to get too many.
+            if self.seats.is_above_usual(&node.lately) {
+                return;
+            }
+        }
+        self.seats.given(&mut node.lately, connected);
     }
 
     pub(crate) fn told_free(&mut self, at: usize, free: u16) {
@@ -344,13 +406,9 @@ impl Roster {
         now: UnixMs,
         lease_until: UnixMs,
     ) {
-        let connected = self.nodes.len();
         let Some(node) = self.nodes.get_mut(at) else {
             return bug("a seat is given to a node that is not connected");
         };
-        if !node.proven {
-            self.seats.given(&mut node.lately, connected);
-        }
         let has_slot = node.in_flight.len() < usize::from(node.slots);
         let begun = has_slot.then_some(now);
         node.in_flight.push(HeldSeat {

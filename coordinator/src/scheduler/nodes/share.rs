@@ -3,6 +3,9 @@
 //! A node that answers without computing is free again at once. While no node is proven, such nodes
 //! would get most seats, and a few that agree on a lie would win most votes.
 
+use shared::ids::NodeKey;
+use std::collections::HashMap;
+
 /// Seats for each connected node after which the earlier ones count half.
 const LATELY: u64 = 16;
 /// Limit of a newcomer's seats, in percent of the usual number. Above 100 because machines differ.
@@ -50,6 +53,11 @@ impl Seats {
         };
     }
 
+    /// Whether a newcomer had more recent seats than the mean of those at work.
+    pub(super) fn is_above_usual(&self, lately: &RecentSeats) -> bool {
+        lately.seats(self.halvings) > self.lately / self.at_work.max(1)
+    }
+
     /// Counts a newcomer that has begun or stopped to hold assignments.
     pub(crate) const fn count_at_work(&mut self, does: bool) {
         if does {
@@ -69,6 +77,51 @@ impl Seats {
             most,
             halvings: self.halvings,
         }
+    }
+}
+
+/// Recent seats of the newcomers in one job with a policy program. Such seats count only in part
+/// among those of all jobs, so the job has a limit of its own.
+#[derive(Debug, Default)]
+pub(crate) struct JobSeats {
+    all: Seats,
+    /// The recent seats of each newcomer, and how many of them it holds.
+    nodes: HashMap<NodeKey, (RecentSeats, u16)>,
+}
+
+impl JobSeats {
+    /// Counts one more seat for a newcomer among the `eligible` nodes of the job.
+    pub(crate) fn given(&mut self, key: NodeKey, eligible: usize) {
+        let before = self.all.halvings;
+        let (lately, held) = self.nodes.entry(key).or_default();
+        self.all.given(lately, eligible.max(1));
+        if *held == 0 {
+            self.all.count_at_work(true);
+        }
+        *held += 1;
+        let halvings = self.all.halvings;
+        if halvings != before {
+            // Forgets the nodes that have left.
+            self.nodes
+                .retain(|_, (lately, held)| *held > 0 || lately.seats(halvings) >= ONE);
+        }
+    }
+
+    /// Records that a node, newcomer or not, holds one seat less.
+    pub(crate) fn returned(&mut self, key: &NodeKey) {
+        if let Some((_, held)) = self.nodes.get_mut(key)
+            && *held > 0
+        {
+            *held -= 1;
+            if *held == 0 {
+                self.all.count_at_work(false);
+            }
+        }
+    }
+
+    pub(crate) fn is_exceeded_by(&self, key: &NodeKey) -> bool {
+        let known = self.nodes.get(key);
+        known.is_some_and(|(lately, _)| self.all.share().is_exceeded_by(lately))
     }
 }
 
@@ -93,6 +146,11 @@ impl Share {
         } else {
             self
         }
+    }
+
+    /// Whether it limits no newcomer.
+    pub(crate) const fn is_any(&self) -> bool {
+        self.most == u64::MAX
     }
 
     pub(crate) fn is_exceeded_by(&self, lately: &RecentSeats) -> bool {

@@ -1,10 +1,11 @@
 //! Speed of nodes: fuel per millisecond for each program, learnt from accepted runs. Speeds of
 //! different programs are never compared: how much fuel a program uses in a millisecond depends on
-//! the version of the rewriter too.
+//! the version of the rewriter too. A node's pace compares it with other nodes in the same jobs.
 
 use crate::scheduler::event::NodeId;
 use crate::scheduler::key_prefix;
 use shared::ids::Digest;
+use shared::selection::Speed as SpeedClass;
 use std::collections::BTreeMap;
 
 /// Programs remembered for each node. The oldest entry is dropped first.
@@ -13,6 +14,13 @@ const PROGRAMS: usize = 4;
 const SMOOTH: u64 = 4;
 /// Nodes whose slowest runs a job remembers. The oldest connection is dropped first.
 const MAX_STARTED_NODES: usize = 4096;
+/// The pace of a node that is as fast as the others, in fixed point.
+const USUAL_PACE: u64 = 1024;
+/// A run counts as at most this many times as fast or as slow as usual. So one odd run does not
+/// make a usual node fast or slow.
+const MAX_PACE_FACTOR: u64 = 2;
+/// Runs after which a node's pace is known.
+const PACE_RUNS: u8 = 3;
 
 /// Fuel per millisecond, at least 1.
 pub(crate) type Speed = u64;
@@ -44,6 +52,41 @@ impl Speeds {
             self.known.remove(0);
         }
         self.known.push((prefix, run));
+    }
+}
+
+/// Speed of a node relative to the other nodes that ran the same jobs.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Pace {
+    /// Moving average, in the fixed point of [`USUAL_PACE`].
+    relative: u64,
+    runs: u8,
+}
+
+impl Pace {
+    /// Adds a run of a job whose earlier runs had the speed `usual`.
+    pub(super) fn learn(&mut self, run: Speed, usual: Speed) {
+        let relative = run.saturating_mul(USUAL_PACE) / usual.max(1);
+        let relative = relative.clamp(USUAL_PACE / MAX_PACE_FACTOR, USUAL_PACE * MAX_PACE_FACTOR);
+        self.relative = if self.runs == 0 {
+            relative
+        } else {
+            smooth(self.relative, relative)
+        };
+        self.runs = self.runs.saturating_add(1);
+    }
+
+    /// Slow is below two thirds of the usual speed, and fast is above one and a half times.
+    pub(super) const fn class(self) -> SpeedClass {
+        if self.runs < PACE_RUNS {
+            SpeedClass::Unknown
+        } else if self.relative * 3 < USUAL_PACE * 2 {
+            SpeedClass::Slow
+        } else if self.relative * 2 > USUAL_PACE * 3 {
+            SpeedClass::Fast
+        } else {
+            SpeedClass::Usual
+        }
     }
 }
 
@@ -111,6 +154,22 @@ pub(crate) const fn smooth(old: Speed, run: Speed) -> Speed {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_pace_is_known_after_three_runs_and_one_odd_run_does_not_change_it() {
+        let class = |runs: &[Speed]| {
+            let mut pace = Pace::default();
+            for run in runs {
+                pace.learn(*run, 100);
+            }
+            pace.class()
+        };
+        assert_eq!(class(&[900, 900]), SpeedClass::Unknown);
+        assert_eq!(class(&[160, 160, 160]), SpeedClass::Fast);
+        assert_eq!(class(&[60, 60, 60]), SpeedClass::Slow);
+        assert_eq!(class(&[100, 100, u64::MAX]), SpeedClass::Usual);
+        assert_eq!(class(&[100, 100, 1]), SpeedClass::Usual);
+    }
 
     #[test]
     fn a_wait_of_all_slots_never_counts_even_if_it_comes_after_other_runs() {

@@ -52,8 +52,9 @@ pub(crate) struct Cancelled {
     /// Until then an agreeing vote earns credit.
     pub(crate) until: UnixMs,
     pub(crate) verdict: Option<Outcome>,
-    /// The job's submitter, kept because the job may have ended when the vote comes.
-    pub(crate) submitter: SubmitterKey,
+    /// The submitter for whom an agreeing vote counts in the node's reputation, if it counts. Kept
+    /// because the job may have ended when the vote comes.
+    pub(crate) submitter: Option<SubmitterKey>,
     pub(crate) is_committed: bool,
     /// A vote that came before the commit: its connection, and whether it agrees.
     pub(crate) late: Option<(NodeId, bool)>,
@@ -77,7 +78,7 @@ pub(crate) struct LateVote {
     pub(crate) agrees: bool,
     /// Fuel that an agreeing vote earns.
     pub(crate) credit: u64,
-    pub(crate) submitter: SubmitterKey,
+    pub(crate) submitter: Option<SubmitterKey>,
 }
 
 #[derive(Debug, Default)]

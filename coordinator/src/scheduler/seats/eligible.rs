@@ -40,7 +40,10 @@ impl Rules {
     /// Whether a newcomer had too many recent seats (ADR 18).
     pub(crate) fn exceeds_share(self, node: &Node, job: &Job) -> bool {
         let share = self.share.among(job.census.takers);
+        // `Share::ANY` lifts the limit within a job too.
+        let in_job = job.selection.as_ref().filter(|_| !self.share.is_any());
         share.is_exceeded_by(&node.lately)
+            || in_job.is_some_and(|selection| selection.seats.is_exceeded_by(&node.key))
     }
 
     /// Whether the node may take a seat only where newcomers with it are not a majority.
@@ -66,7 +69,7 @@ pub(crate) fn job_rule(node: &Node, job: &Job) -> JobRule {
         JobRule::Own
     } else if node.memory_pages < job.memory_pages
         || !job.needs.are_met_by(node)
-        || !is_admitted(node, &job.policy)
+        || !is_admitted(node, job)
     {
         JobRule::Unfit
     } else {
@@ -76,11 +79,18 @@ pub(crate) fn job_rule(node: &Node, job: &Job) -> JobRule {
 
 /// Whether a node could vote on a job's tasks if it met its needs.
 pub(crate) fn is_welcome(node: &Node, job: &Job) -> bool {
-    !node.owners.contains(&job.submitter_key) && is_admitted(node, &job.policy)
+    !node.owners.contains(&job.submitter_key) && is_admitted(node, job)
 }
 
-fn is_admitted(node: &Node, policy: &Policy) -> bool {
-    match policy {
+/// The weight that the job's policy program gives a node; 0 in a job without one.
+pub(super) fn program_weight(node: &Node, job: &Job) -> u16 {
+    let selection = job.selection.as_ref();
+    selection.map_or(0, |selection| selection.weights.of(node.class))
+}
+
+fn is_admitted(node: &Node, job: &Job) -> bool {
+    match &job.policy {
+        Policy::Program(_) => program_weight(node, job) > 0,
         Policy::Proven => node.proven,
         Policy::Pool(name) => node.pools.contains(name),
         Policy::Balanced | Policy::Random | Policy::Fast | Policy::Diverse => true,

@@ -2,7 +2,7 @@
 //!
 //! No policy leaves a node idle while there is a seat that it may take.
 
-use super::eligible::{Rules, may_take};
+use super::eligible::{Rules, may_take, program_weight};
 use crate::scheduler::draw::Draw;
 use crate::scheduler::jobs::{Job, Task};
 use crate::scheduler::nodes::{Load, Node, Roster};
@@ -163,7 +163,7 @@ pub(crate) fn choose(
     match &job.policy {
         Policy::Random => able.get(draw.below(able.len())).copied(),
         Policy::Balanced if draw.below(EXPLORE) == 0 => able.get(draw.below(able.len())).copied(),
-        Policy::Balanced | Policy::Proven | Policy::Pool(_) => {
+        Policy::Balanced | Policy::Proven | Policy::Pool(_) | Policy::Program(_) => {
             let weights = able
                 .iter()
                 .map(|at| node(at).map_or(0, |node| weight(node, job)));
@@ -177,8 +177,12 @@ pub(crate) fn choose(
     }
 }
 
-/// `log2(2 + streak)` times the node's speed compared with others, from half to double.
+/// What the job's policy program says. Without one, `log2(2 + streak)` times the node's speed
+/// compared with others, from half to double.
 fn weight(node: &Node, job: &Job) -> u64 {
+    if job.has_policy_program() {
+        return u64::from(program_weight(node, job));
+    }
     let fit = match (node.speeds.of(&job.module_sha256), job.speed) {
         (Some(own), Some(usual)) => {
             (own.saturating_mul(ONE) / usual.max(1)).clamp(ONE / 2, ONE * 2)

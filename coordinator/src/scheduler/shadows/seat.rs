@@ -251,6 +251,9 @@ fn could_be_shadowed(rules: Rules, roster: &Roster, job: &Job, number: u32) -> b
         .shadow
         .as_ref()
         .is_some_and(|shadow| shadow.kind == ShadowKind::Audit);
+    if is_audit && job.has_policy_program() && job.census.proven == 0 {
+        return false;
+    }
     if (is_audit || job.policy == Policy::Proven) && !has_one(roster.proven_nodes()) {
         return false;
     }

@@ -35,6 +35,7 @@ fn a_job_says_how_many_volunteers_it_waits_for_and_starts_with_a_majority() {
             needed,
             lacking: None,
             timed_out: false,
+            policy: None,
         })
     };
     assert_eq!(said(&mut world), [too_few(0)]);
@@ -72,6 +73,7 @@ fn only_nodes_that_may_vote_on_the_job_are_counted() {
         needed: 2,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     assert!(world.running.is_empty());
@@ -111,6 +113,7 @@ fn a_job_waits_again_when_volunteers_leave() {
         needed: 2,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
 }
@@ -188,6 +191,7 @@ fn a_job_whose_votes_differ_says_when_no_volunteer_is_left_to_settle_it() {
         needed: 3,
         lacking: None,
         timed_out: false,
+        policy: None,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     world.join([node(3)], 1);

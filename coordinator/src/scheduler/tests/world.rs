@@ -5,7 +5,8 @@ use crate::scheduler::{
     Reputation, Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
-use shared::job::Policy;
+use shared::job::{Policy, PolicyProgram};
+use shared::selection::Weights;
 use shared::volunteer::protocol::{Capacity, Settlement};
 use shared::vote::outcome::Outcome;
 
@@ -34,6 +35,14 @@ pub(super) fn node(number: u64) -> NodeInfo {
     }
 }
 
+/// The same node without a reputation.
+pub(super) fn newcomer(number: u64) -> NodeInfo {
+    NodeInfo {
+        reputation: Reputation::default(),
+        ..node(number)
+    }
+}
+
 pub(super) fn key(number: u64) -> NodeKey {
     let mut bytes = [0; 32];
     bytes[..8].copy_from_slice(&number.to_be_bytes());
@@ -54,6 +63,18 @@ pub(super) fn job(task_count: u32) -> JobPlan {
         undecided: TaskSet::full(task_count),
         accepted: 0,
         failed: 0,
+    }
+}
+
+/// The same job with a policy program.
+pub(super) fn program_job(task_count: u32) -> JobPlan {
+    let program = PolicyProgram {
+        module_sha256: Digest([1; 32]),
+        manifest_sha256: Digest([2; 32]),
+    };
+    JobPlan {
+        policy: Policy::Program(program),
+        ..job(task_count)
     }
 }
 
@@ -117,6 +138,13 @@ impl World {
 
     pub(super) fn submit(&mut self, plan: JobPlan) {
         self.tell(Event::JobAdded(plan));
+    }
+
+    /// Adds a job, and the weights of its policy program. A job without one ignores them.
+    pub(super) fn submit_weighted(&mut self, plan: JobPlan, weights: Weights) {
+        let (job, weights) = (plan.id, Some(weights));
+        self.submit(plan);
+        self.tell(Event::PolicyRun { job, weights });
     }
 
     /// Joins nodes that take every task and report this many free slots each.
