@@ -14,6 +14,7 @@ impl World {
         self.uncommitted.clear();
         self.forget_questions(None);
         self.wanted_outputs.clear();
+        self.policies.forget_runs();
         let nodes = std::mem::take(&mut self.nodes);
         for plan in self.reference.jobs.values() {
             self.scheduler
@@ -36,6 +37,7 @@ impl World {
         while let Some(node) = self.nodes.keys().next().copied() {
             self.leave(node);
         }
+        self.run_policies(0);
         for _ in 0..24 {
             let number = self.number();
             self.join(honest(number));

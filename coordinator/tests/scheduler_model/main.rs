@@ -13,6 +13,7 @@ mod chance;
 mod ends;
 mod judging;
 mod outages;
+mod policies;
 mod reference;
 mod seen;
 mod world;
@@ -77,6 +78,23 @@ fn whatever_jobs_need_and_nodes_offer_nobody_gets_a_seat_that_it_cannot_take() {
         seen.extend(play(world).seen);
     }
     for reached in ["released node", "files held", "long shadow seat", "lie"] {
+        assert!(
+            seen.contains(reached),
+            "the model no longer reaches: {reached}"
+        );
+    }
+}
+
+#[test]
+fn whatever_policy_programs_admit_the_rules_hold_and_only_the_referee_lets_them_judge_a_node() {
+    let mut seen = BTreeSet::new();
+    for seed in 0..SEEDS / 3 {
+        println!("seed {seed}");
+        let mut world = World::new(seed, false);
+        world.policies.are_used = true;
+        seen.extend(play(world).seen);
+    }
+    for reached in ["weighted seat", "weighted shadow seat", "weighted dissent"] {
         assert!(
             seen.contains(reached),
             "the model no longer reaches: {reached}"

@@ -113,6 +113,10 @@ impl Reference {
         self.outputs.insert((job, task, outcome));
     }
 
+    pub(crate) fn was_refereed(&self, job: JobId, task: u32) -> bool {
+        self.refereed.contains_key(&(job, task))
+    }
+
     /// Removes a certificate that was declared void.
     pub(crate) fn voided(&mut self, job: JobId, task: u32) {
         assert!(self.committed.remove(&(job, task)));

@@ -3,6 +3,7 @@
 use crate::capacities::Capacities;
 use crate::chance::Chance;
 use crate::judging::Judging;
+use crate::policies::Policies;
 use crate::reference::Reference;
 use crate::seen::name;
 use coordinator::scheduler::{
@@ -23,6 +24,7 @@ pub(crate) struct World {
     pub(crate) reference: Reference,
     pub(crate) judging: Judging,
     pub(crate) capacities: Capacities,
+    pub(crate) policies: Policies,
     pub(crate) nodes: BTreeMap<NodeId, NodeInfo>,
     /// Free slots that each node reported, less its assignments since.
     pub(crate) told: BTreeMap<NodeId, u16>,
@@ -95,6 +97,7 @@ impl World {
             reference: Reference::default(),
             judging: Judging::default(),
             capacities: Capacities::default(),
+            policies: Policies::default(),
             nodes: BTreeMap::new(),
             told: BTreeMap::new(),
             last_number: 0,
@@ -116,8 +119,12 @@ impl World {
     }
 
     pub(crate) fn tell(&mut self, event: Event) {
+        let must_not_judge = self.must_not_judge(&event);
         self.scheduler.on_event(self.now, event);
         let effects = self.scheduler.take_effects();
+        if must_not_judge {
+            self.check_not_judged(&effects);
+        }
         let _ = self.log.wanted(&effects);
         for effect in &effects {
             self.reference.check(&self.nodes, effect, self.now);
@@ -126,6 +133,7 @@ impl World {
             match effect {
                 Effect::Assign { node, seat } => {
                     self.check_capacity(*node, *seat);
+                    self.check_weight(*node, *seat);
                     let told = self.told.get_mut(node).unwrap();
                     *told = told
                         .checked_sub(1)
@@ -176,6 +184,9 @@ impl World {
     }
 
     pub(crate) fn step(&mut self) {
+        if self.policies.are_used && self.chance.percent(20) {
+            self.run_policies(20);
+        }
         match self.chance.below(100) {
             0..5 => self.join_random(),
             5..7 => self.leave_random(),
@@ -292,6 +303,7 @@ impl World {
             4 => Policy::Pool("lab".to_owned()),
             _ => Policy::Balanced,
         };
+        let policy = self.draw_policy(policy);
         let plan = JobPlan {
             id: JobId(bytes(self.number())),
             submitter_key: SubmitterKey(bytes(self.chance.below(3))),
