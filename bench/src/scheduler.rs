@@ -7,7 +7,8 @@ use coordinator::scheduler::{
     Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
-use shared::job::Policy;
+use shared::job::{Policy, PolicyProgram};
+use shared::selection::{Engine, Weights};
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -19,6 +20,10 @@ const VOTES_A_VISIT: u64 = 100;
 /// Votes of one slot in a second. Sets the clock that the scheduler is given.
 const VOTES_A_SECOND: u64 = 1;
 const SLOTS: u16 = 4;
+/// Runs with and without a policy program, in turns. The fastest of each are compared.
+const ROUNDS: usize = 3;
+/// Most that a policy program may cost, in percent of the time without one.
+const POLICY_TARGET: u128 = 110;
 
 #[derive(Clone, Copy)]
 struct Size {
@@ -31,6 +36,13 @@ struct Size {
     /// Whether half of the nodes are proven. Otherwise none is.
     are_known: bool,
     defences: Defences,
+    has_policy_program: bool,
+}
+
+/// Processor time of a run, in ns.
+struct Mean {
+    for_event: u128,
+    for_task: u128,
 }
 
 /// Number and total time of the events of one kind.
@@ -78,6 +90,16 @@ fn bytes(number: u64) -> [u8; 32] {
     bytes
 }
 
+/// Excludes one of the five engines, and gives the other nodes three different weights.
+fn weights() -> Weights {
+    Weights::from_fn(|facts| match facts.engine {
+        Engine::JavaScriptCore => 0,
+        _ if facts.proven => 10,
+        Engine::Wasmtime => 4,
+        _ => 1,
+    })
+}
+
 /// Memory of this process in bytes; 0 if it cannot be read.
 fn memory() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
@@ -122,11 +144,20 @@ impl World {
 
     fn submit(&mut self, number: u64) {
         let tasks = u32::try_from(self.size.tasks / self.size.jobs).unwrap_or(u32::MAX);
+        let policy = if self.size.has_policy_program {
+            Policy::Program(PolicyProgram {
+                module_sha256: Digest(bytes(1)),
+                manifest_sha256: Digest(bytes(2)),
+            })
+        } else {
+            Policy::Balanced
+        };
+        let job = JobId(bytes(number));
         let plan = JobPlan {
-            id: JobId(bytes(number)),
+            id: job,
             submitter_key: SubmitterKey(bytes(number)),
             trust: 3,
-            policy: Policy::Balanced,
+            policy,
             referee: false,
             module_sha256: Digest(bytes(number % 7)),
             memory_pages: 1,
@@ -136,6 +167,10 @@ impl World {
             failed: 0,
         };
         self.tell(&mut Cost::default(), Event::JobAdded(plan));
+        if self.size.has_policy_program {
+            let weights = Some(weights());
+            self.tell(&mut Cost::default(), Event::PolicyRun { job, weights });
+        }
     }
 
     fn join(&mut self, costs: &mut Costs) {
@@ -149,7 +184,7 @@ impl World {
             network: Network((number % self.size.networks).to_be_bytes()),
             slots: SLOTS,
             memory_pages: 100,
-            engines: 1,
+            engines: 1 << (number % 5),
             machine: 0,
             pools: Vec::new(),
             reputation: if self.size.are_known && number.is_multiple_of(2) {
@@ -266,8 +301,8 @@ fn measure_memory(size: Size) {
     );
 }
 
-/// Prints the cost of each kind of event. Returns the mean in ns.
-fn measure(size: Size) -> u128 {
+/// Prints the cost of each kind of event. Returns the means.
+fn measure(size: Size) -> Mean {
     let mut world = World::new(size);
     for number in 0..size.jobs {
         world.submit(number);
@@ -309,7 +344,7 @@ fn measure(size: Size) -> u128 {
     let events: u32 = all.iter().map(|cost| cost.events).sum();
     let mean_ns = processor_ns / u128::from(events.max(1));
     println!(
-        "{} nodes, {} networks, {} jobs, {} % liars, {}, {}: {mean_ns} ns an event; by the clock: vote {}, slots {}, \
+        "{} nodes, {} networks, {} jobs, {} % liars, {}, {}{}: {mean_ns} ns an event; by the clock: vote {}, slots {}, \
          commit {}, join {}, leave {}, tick {}; {} decided, {} assigned",
         size.nodes,
         size.networks,
@@ -325,6 +360,11 @@ fn measure(size: Size) -> u128 {
         } else {
             "vote only"
         },
+        if size.has_policy_program {
+            ", policy program"
+        } else {
+            ""
+        },
         votes.ns(),
         slots.ns(),
         commits.ns(),
@@ -334,7 +374,34 @@ fn measure(size: Size) -> u128 {
         world.decided,
         world.assigned,
     );
-    mean_ns
+    Mean {
+        for_event: mean_ns,
+        for_task: processor_ns / u128::from(world.decided.max(1)),
+    }
+}
+
+/// Prints what a policy program costs. It compares the time for a decided task, because a policy
+/// changes the number of events too.
+fn compare_policy_program(size: Size) {
+    let with_program = Size {
+        has_policy_program: true,
+        ..size
+    };
+    let (mut without, mut with) = (u128::MAX, u128::MAX);
+    for _ in 0..ROUNDS {
+        without = without.min(measure(size).for_task);
+        with = with.min(measure(with_program).for_task);
+    }
+    let percent = (with * 100).div_ceil(without.max(1));
+    let verdict = if percent <= POLICY_TARGET {
+        "met"
+    } else {
+        "missed"
+    };
+    println!(
+        "a task costs {with} ns with a policy program and {without} ns without: {percent} %, \
+         at most {POLICY_TARGET} % {verdict}"
+    );
 }
 
 /// Prints the costs of small and large deployments, without and with all defences.
@@ -347,6 +414,7 @@ pub(crate) fn run() {
         liars_percent: 0,
         are_known: true,
         defences: Defences::default(),
+        has_policy_program: false,
     };
     let large = Size {
         nodes: 100_000,
@@ -356,7 +424,7 @@ pub(crate) fn run() {
     measure_memory(Size { jobs: 1, ..large });
     for defences in [Defences::default(), Defences::FULL] {
         let (small, large) = (Size { defences, ..small }, Size { defences, ..large });
-        let (few, many) = (measure(small), measure(large));
+        let (few, many) = (measure(small).for_event, measure(large).for_event);
         println!(
             "100,000 nodes cost {} % of what 1,000 do",
             many * 100 / few.max(1)
@@ -383,5 +451,6 @@ pub(crate) fn run() {
         for other in others {
             measure(other);
         }
+        compare_policy_program(large);
     }
 }

@@ -8,10 +8,12 @@
 mod chance;
 mod charts;
 mod clock;
+mod conspiracy;
 mod course;
 mod defence;
 mod ending;
 mod extra;
+mod hostile;
 mod kind;
 mod ledger;
 mod months;
@@ -25,9 +27,11 @@ mod tests;
 mod volunteer;
 mod vote;
 
+use conspiracy::Scheme;
 use defence::{Attack, Defended, Deployment};
 use ending::Ending;
 use extra::Extra;
+use hostile::Hostile;
 use kind::Kind;
 use months::Months;
 use odds::Odds;
@@ -72,6 +76,8 @@ pub(crate) enum Part {
     Endings,
     /// Lies among results that are used again for months.
     Months,
+    /// A submitter with accomplices and hostile selection policies.
+    Policies,
 }
 
 /// What was measured.
@@ -95,6 +101,8 @@ pub(crate) struct Figures {
     pub(crate) endings: Vec<Ending>,
     /// Lies that are left after many versions of the same data, for each attack.
     pub(crate) months: Vec<Months>,
+    /// Harm that a submitter with accomplices does, without and with a policy program.
+    pub(crate) policies: Vec<Hostile>,
 }
 
 /// Shares of liars, as in the table of TRUST.md.
@@ -111,6 +119,11 @@ const COMPARED: [Kind; 4] = [
 /// Attackers whose lies are followed for months, and their shares.
 const FOLLOWED: [Kind; 2] = [Kind::Lying, Kind::Traitor];
 const FOLLOWED_SHARES: [f64; 3] = [0.1, 0.2, 0.3];
+
+/// Rounds that share the tasks of the honest job beside a hostile policy.
+const ROUNDS: u32 = 5;
+/// Longest time of such a round. A simulation fails after an hour without a decision.
+const ROUND_MINUTES: u64 = 45;
 
 /// Makes all measurements, and draws the plots if asked to.
 pub(crate) fn run(options: &Options) -> Result<Figures> {
@@ -177,6 +190,19 @@ fn measure(options: Options, said: impl Fn(&str)) -> Result<Figures> {
             said(&format!("results that are used for months, {attack:?}"));
             let months = months::measure(attack, volunteers, tasks, seed)?;
             figures.months.push(months);
+        }
+    }
+    if is_wanted(Part::Policies) {
+        let size = hostile::Size {
+            volunteers,
+            tasks: tasks.div_ceil(ROUNDS),
+            rounds: ROUNDS,
+            minutes: ROUND_MINUTES,
+        };
+        for scheme in [Scheme::Farming, Scheme::Outvoting, Scheme::Occupying] {
+            said(&format!("hostile policies, {scheme:?}"));
+            let rows = hostile::measure(scheme, size, seed)?;
+            figures.policies.extend(rows);
         }
     }
     Ok(figures)

@@ -4,7 +4,7 @@ use super::kind::Kind;
 use super::ledger::Fate;
 use anyhow::{Context as _, Result, ensure};
 use shared::ids::NodeKey;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug, Default)]
 pub(super) struct Course {
@@ -14,6 +14,12 @@ pub(super) struct Course {
     pub(super) liars: BTreeMap<usize, Vec<NodeKey>>,
     /// Banned volunteers, and the number of decisions before each ban.
     pub(super) banned: Vec<(usize, Kind)>,
+    /// Honest volunteers that were paused.
+    pub(super) paused: BTreeSet<NodeKey>,
+    /// Those of them that a task of a conspiracy's job has paused.
+    pub(super) paused_by_attacker: BTreeSet<NodeKey>,
+    /// Votes that honest volunteers lost in such jobs.
+    pub(super) outvoted_by_attacker: u32,
     /// Runs of the referee.
     pub(super) refereed: u64,
     /// Runs that volunteers have begun.

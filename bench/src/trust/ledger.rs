@@ -86,6 +86,10 @@ impl Ledger {
         numbered.map(|(number, posted)| (job_id(number), &posted.job))
     }
 
+    pub(super) fn job(&self, job: JobId) -> Option<&Job> {
+        self.jobs.get(number(job)).map(|posted| &posted.job)
+    }
+
     /// Commits a decision.
     pub(super) fn commits(&mut self, job: JobId) {
         if let Some(posted) = self.jobs.get_mut(number(job)) {

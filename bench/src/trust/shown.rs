@@ -1,7 +1,7 @@
 //! Prints the results as tables, beside the formulas.
 
 use super::months::VERSIONS;
-use super::{Defended, Ending, Extra, Figures, Months, Odds};
+use super::{Defended, Ending, Extra, Figures, Hostile, Months, Odds};
 use std::fmt::{Display, Formatter, Result};
 
 /// Accepted difference between a count and its formula, in standard errors.
@@ -34,6 +34,12 @@ impl Display for Figures {
                  \x20 attackers                  chunks   version 1   version {VERSIONS} without audits   with audits   audits"
             ),
             &self.months,
+        )?;
+        write_table(
+            f,
+            "an honest job beside the jobs of an attacker with one accomplice in five, trust 3\n\
+            \x20 attack                  means                 wrong       of  accomplices proven  honest: outvoted  paused  in any job  banned",
+            &self.policies,
         )
     }
 }
@@ -124,6 +130,24 @@ impl Display for Months {
             self.unchecked,
             self.checked,
             self.audits,
+        )
+    }
+}
+
+impl Display for Hostile {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        write!(
+            f,
+            "{:<24}{:<18}{:>9}{:>9}{:>20}{:>18}{:>8}{:>12}{:>8}",
+            self.scheme.words(),
+            self.means.words(),
+            self.wrong.iter().sum::<u32>(),
+            self.decided,
+            self.proven,
+            self.outvoted,
+            self.paused,
+            self.paused_in_all,
+            self.banned,
         )
     }
 }

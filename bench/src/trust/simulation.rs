@@ -2,6 +2,7 @@
 
 use super::chance::Chance;
 use super::clock::Clock;
+use super::conspiracy::{Conspiracy, engines, is_hostile};
 use super::course::Course;
 use super::kind::{Answer, Kind, SharedAnswers};
 use super::ledger::{Fate, Ledger};
@@ -14,7 +15,7 @@ use coordinator::scheduler::{
 };
 use shared::ids::{DAY_MS, Digest, JobId, NodeKey, SeatNonce, UnixMs};
 use shared::job::Job;
-use shared::volunteer::protocol::Settlement;
+use shared::volunteer::protocol::{RejectReason, Settlement};
 use shared::vote::{REFEREE_SEAT, Vote};
 
 /// Time at which the first day begins. Any time far from 0 is right.
@@ -80,6 +81,7 @@ struct Simulation {
     chance: Chance,
     volunteers: Vec<Volunteer>,
     shared_answers: SharedAnswers,
+    conspiracy: Option<Conspiracy>,
     ledger: Ledger,
     task_ms: f64,
     posted_ms: u64,
@@ -105,8 +107,22 @@ pub(super) fn run(setting: Setting) -> Result<Course> {
 
 /// Does the same on a later day, with a new scheduler.
 pub(super) fn run_on_day(day: u32, setting: Setting) -> Result<Ended> {
+    simulate(None, day, setting)
+}
+
+/// Does the same with a submitter who has accomplices, up to the horizon of their conspiracy.
+pub(super) fn run_against(conspiracy: Conspiracy, day: u32, setting: Setting) -> Result<Ended> {
+    simulate(Some(conspiracy), day, setting)
+}
+
+/// When the simulation of a day begins.
+pub(super) fn begin_of_day(day: u32) -> UnixMs {
+    UnixMs(BEGIN_MS + u64::from(day) * DAY_MS)
+}
+
+fn simulate(conspiracy: Option<Conspiracy>, day: u32, setting: Setting) -> Result<Ended> {
     let seed = setting.seed;
-    let mut simulation = Simulation::new(setting, BEGIN_MS + u64::from(day) * DAY_MS);
+    let mut simulation = Simulation::new(setting, conspiracy, begin_of_day(day).0);
     let ran = simulation.run();
     let task = simulation.course.decisions.len();
     ran.with_context(|| format!("with seed {seed}, after {task} decisions on day {day}"))?;
@@ -119,7 +135,7 @@ pub(super) fn run_on_day(day: u32, setting: Setting) -> Result<Ended> {
 }
 
 impl Simulation {
-    fn new(mut setting: Setting, begin_ms: u64) -> Self {
+    fn new(mut setting: Setting, conspiracy: Option<Conspiracy>, begin_ms: u64) -> Self {
         for volunteer in &mut setting.volunteers {
             volunteer.prepare(UnixMs(begin_ms));
         }
@@ -138,6 +154,7 @@ impl Simulation {
             chance,
             volunteers: setting.volunteers,
             shared_answers: SharedAnswers::default(),
+            conspiracy,
             jobs_left: setting.jobs.len(),
             ledger: Ledger::new(setting.jobs),
             task_ms: setting.task_ms,
@@ -148,6 +165,10 @@ impl Simulation {
 
     fn run(&mut self) -> Result<()> {
         while self.jobs_left > 0 {
+            let ran_ms = self.clock.now_ms() - self.posted_ms;
+            if self.conspiracy.is_some_and(|one| ran_ms >= one.horizon_ms) {
+                return Ok(());
+            }
             let happening = self.clock.next().context("time stands still")?;
             self.happens(happening)?;
             let last = self.course.decisions.last().map_or(0, |(at, _)| *at);
@@ -197,7 +218,12 @@ impl Simulation {
                 let plans = self.ledger.jobs();
                 let plans: Vec<_> = plans.map(|(id, job)| JobPlan::new(id, job, [])).collect();
                 for plan in plans {
+                    let (job, has_program) = (plan.id, plan.policy.program().is_some());
                     self.tell(Event::JobAdded(plan))?;
+                    if has_program {
+                        let weights = self.conspiracy.map(Conspiracy::weights);
+                        self.tell(Event::PolicyRun { job, weights })?;
+                    }
                 }
             }
             Happening::Tick => {
@@ -224,12 +250,47 @@ impl Simulation {
     /// Sends an event to the scheduler and carries out its effects.
     fn tell(&mut self, event: Event) -> Result<()> {
         let now = UnixMs(self.clock.now_ms());
+        // Only these events tell an honest voter that it has lost.
+        let is_by_attacker = match &event {
+            Event::Committed { job, .. } | Event::Refereed { job, .. } => {
+                self.conspiracy.is_some() && self.ledger.job(*job).is_some_and(is_hostile)
+            }
+            _ => false,
+        };
         self.scheduler.on_event(now, event);
         self.course.events += 1;
         for effect in self.scheduler.take_effects() {
+            self.count_harm(&effect, is_by_attacker);
             self.fulfil(effect)?;
         }
         Ok(())
+    }
+
+    /// Counts the pauses and lost votes of honest volunteers. Call it before the effect is carried
+    /// out.
+    fn count_harm(&mut self, effect: &Effect, is_by_attacker: bool) {
+        let volunteers = &self.volunteers;
+        let honest = |key: &NodeKey| {
+            let volunteer = volunteers.get(who(key) as usize);
+            volunteer.filter(|volunteer| volunteer.kind.is_honest())
+        };
+        match effect {
+            Effect::Reputation { key, reputation }
+                if honest(key)
+                    .is_some_and(|one| reputation.rests_until() > one.reputation.rests_until()) =>
+            {
+                self.course.paused.insert(*key);
+                if is_by_attacker {
+                    self.course.paused_by_attacker.insert(*key);
+                }
+            }
+            Effect::Settled {
+                key,
+                settlement: Settlement::Rejected(RejectReason::Outvoted),
+                ..
+            } if is_by_attacker && honest(key).is_some() => self.course.outvoted_by_attacker += 1,
+            _ => {}
+        }
     }
 
     fn fulfil(&mut self, effect: Effect) -> Result<()> {
@@ -325,14 +386,15 @@ impl Simulation {
             self.clock.after(visit, Happening::Parts(node));
         }
         self.clock.after(ALIVE_MS, Happening::SaysAlive(node));
+        let owners = self.conspiracy.map(|one| one.owners(volunteer));
         let info = NodeInfo {
             id: node,
             key: volunteer.key(),
-            owners: Vec::new(),
+            owners: owners.unwrap_or_default(),
             network: volunteer.network,
             slots: SLOTS,
             memory_pages: 4096,
-            engines: 1,
+            engines: engines(volunteer),
             machine: 0,
             pools: Vec::new(),
             reputation: volunteer.reputation.clone(),
@@ -425,7 +487,12 @@ impl Simulation {
             (volunteer.kind, volunteer.number, volunteer.good_answers);
         let node_key = volunteer.key();
         let heard = self.shared_answers.first(seat.job, seat.task);
-        let answer = kind.answer(number, seat.task, good_answers, heard);
+        let in_job = self.conspiracy.zip(self.ledger.job(seat.job));
+        let answer = if in_job.is_some_and(|(conspiracy, job)| conspiracy.tells_truth_in(job)) {
+            Answer::Truth
+        } else {
+            kind.answer(number, seat.task, good_answers, heard)
+        };
         if !kind.is_honest() {
             self.shared_answers.add(seat.job, seat.task, answer);
         }

@@ -1,6 +1,6 @@
-//! Small runs of the simulations, with 2,000 tasks each.
+//! Small runs of the simulations, with at most 2,000 tasks each.
 
-use super::{Attack, Deployment, Kind, defence, ending, months, odds};
+use super::{Attack, Deployment, Kind, Scheme, defence, ending, hostile, months, odds};
 
 const TASKS: u32 = 2_000;
 
@@ -68,6 +68,21 @@ fn half_of_all_nodes_from_five_networks_never_win_a_task_where_diversity_is_stri
 fn jobs_end_sooner_among_restless_volunteers_when_their_last_seats_are_opened_early() {
     let [without, with] = [false, true].map(|tail| ending::measure(tail, TASKS, 1).unwrap());
     assert!(with.middle_s < without.middle_s, "{with:?} {without:?}");
+}
+
+#[test]
+fn a_hostile_policy_gets_no_more_lies_into_another_job_and_nobody_honest_paused() {
+    let size = hostile::Size {
+        volunteers: 40,
+        tasks: 80,
+        rounds: 1,
+        minutes: 2,
+    };
+    // Each measurement fails if its claim does not hold.
+    let schemes = [Scheme::Farming, Scheme::Outvoting, Scheme::Occupying];
+    let [farming, outvoting, _] = schemes.map(|scheme| hostile::measure(scheme, size, 1).unwrap());
+    assert!(farming[0].proven > 0, "it works without: {farming:?}");
+    assert!(outvoting[1].outvoted > 0, "they do outvote: {outvoting:?}");
 }
 
 #[test]
