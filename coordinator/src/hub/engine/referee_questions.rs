@@ -156,14 +156,23 @@ impl Engine {
 
     /// Has the referee compare two certificates. Without a referee both stand.
     pub(super) fn compare_certificates(&mut self, record: ContradictionRecord, is_long: bool) {
-        let lane = self.contradictions.lane(is_long);
-        let has_room = lane.waiting.len() < MAX_WAITING as usize;
-        if self.hub.config.scheduler.defences.referee && has_room {
-            let running = self.jobs.get(&record.job);
-            lane.waiting.push_back(Contradiction {
-                record,
-                job: running.map(|running| running.context.clone()),
-            });
+        let running = self.jobs.get(&record.job);
+        let job = running.map(|running| running.context.clone());
+        let new = Contradiction { record, job };
+        // Under a policy program, accomplices can make any number of contradictions. These wait
+        // behind all others, and take no room from them.
+        let is_last = |one: &Contradiction| {
+            let context = one.job.as_ref();
+            context.is_some_and(|context| context.job.policy.program().is_some())
+        };
+        let waiting = &mut self.contradictions.lane(is_long).waiting;
+        let ahead = if is_last(&new) {
+            waiting.len()
+        } else {
+            waiting.partition_point(|one| !is_last(one))
+        };
+        if self.hub.config.scheduler.defences.referee && ahead < MAX_WAITING as usize {
+            waiting.insert(ahead, new);
             self.settle_next(is_long);
         }
     }
