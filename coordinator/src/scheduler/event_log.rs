@@ -12,6 +12,7 @@ use shared::ids::{Digest, UnixMs};
 const MARK_EVERY: u64 = 1000;
 
 #[derive(Debug, Serialize, Deserialize)]
+#[expect(clippy::large_enum_variant, reason = "nearly all frames are events")]
 enum Frame {
     /// The first frame up to version 0.2.0.
     BeginWithLateShadows {

@@ -146,8 +146,8 @@ impl Takers {
     }
 
     fn search(&self, nodes: &Slab<Node>) -> Vec<usize> {
-        let takes = |node: &Node| self.admits(node.class) && self.needs.are_met_by(node);
-        let takers = nodes.iter().filter(|(_, node)| takes(node));
+        let is_taker = |node: &Node| self.admits(node.class) && self.needs.are_met_by(node);
+        let takers = nodes.iter().filter(|(_, node)| is_taker(node));
         takers.map(|(at, _)| at).collect()
     }
 }

@@ -122,7 +122,7 @@ fn no_weight_lifts_the_rules_on_owners_networks_and_newcomers() {
         owners: vec![SubmitterKey([1; 32])],
         ..newcomer(9)
     };
-    let neighbours = (3..=6).map(|number| NodeInfo {
+    let neighbours = (3..=6_u64).map(|number| NodeInfo {
         network: Network((number % 3).to_be_bytes()),
         ..newcomer(number)
     });
