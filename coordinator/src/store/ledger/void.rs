@@ -6,7 +6,7 @@
 use super::refused::{drop_decision, drop_newer, take_decision};
 use super::{Dropped, EntryKind, queue, taken};
 use crate::store::job::{helpers, record_job_state, returning_job_state};
-use crate::store::{Lease, Result, Store, Tx, event, standing_job};
+use crate::store::{Lease, LongTaskChanges, Result, Store, Tx, event, long_task, standing_job};
 use server::query::{Columns as _, sql};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
@@ -132,6 +132,9 @@ impl Store {
         let num = row.signed("job")?;
         queue::add_void(&mut tx, num, task, &void(index)).await?;
         set_aside(&mut tx, num, task, now).await?;
+        // A database from a backup may have saved the votes that later formed this certificate.
+        let saved = LongTaskChanges::from([((job, task), None)]);
+        long_task::apply(&mut tx, &saved).await?;
         let runs = reopen(&mut tx, num, now).await? || row.string("state")? == "running";
         let again = taken::revoke(&mut tx, num, task, now).await?;
         self.commit_queued(tx).await?;

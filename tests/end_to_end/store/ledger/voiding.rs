@@ -95,6 +95,16 @@ on_both_databases! {
         assert_eq!(known, Some(bytes(0)), "a rebuild of the ledger still finds it");
     }
 
+    async fn a_void_deletes_the_votes_that_a_backup_has_saved_of_its_task(db) {
+        let job = two_of_three(&db).await;
+        let mut backup = coordinator::store::Commit::default();
+        backup.long_tasks.extend([0, 2].map(|task| ((job, task), Some("votes".to_owned()))));
+        decide(&db, backup).await;
+        contradict(&db, job, 0).await;
+        let saved = db.store.long_tasks().await.unwrap();
+        assert_eq!(saved.iter().map(|row| row.task).collect::<Vec<_>>(), [2]);
+    }
+
     async fn a_job_that_was_complete_runs_again_and_has_one_done(db) {
         let job = db.running_job("job", 2).await;
         decide(&db, decisions([cert(job, 0, b"lie"), fail(job, 1, "no majority")])).await;
