@@ -130,14 +130,14 @@ impl Leader {
         let hub_stop = CancellationToken::new();
         // The process outlives a failed start, and the hub must not.
         let _stops_hub = hub_stop.clone().drop_guard();
-        let (hub, tasks, sockets) = Hub::start(
-            self.hub_config(&keys, signatures.clone()).await?,
-            store.clone(),
-            clock.clone(),
-            lease.clone(),
-            hub_stop.clone(),
-        )
-        .await?;
+        let config = self.hub_config(&keys, signatures.clone()).await?;
+        let stop = hub_stop.clone();
+        let starting = Hub::start(config, store.clone(), clock.clone(), lease.clone(), stop);
+        // Restoring many long tasks can take longer than the lease lasts.
+        let (hub, tasks, sockets) = tokio::select! {
+            started = Box::pin(starting) => started?,
+            lost = self.leadership.keep(store, clock) => return Err(lost),
+        };
         let time = hub.time().clone();
         let (reports, heard) = mpsc::channel(REPORTS);
         let forwarding = tokio::spawn(forward_reports(heard, hub.clone()));
