@@ -313,8 +313,9 @@ impl Hub {
             time,
             ended: ended.clone(),
         };
-        hub.resume_contradictions(&store).await?;
+        // Seats come first, because a contradiction that is settled loads its jobs.
         let restored = hub.resume_long_tasks(&context).await?;
+        hub.resume_contradictions(&store).await?;
         hub.resume_jobs(&store, &lease).await?;
         let _ = tokio::time::timeout(RESTORE_WAIT, restored).await;
         let router = route::router(context);
