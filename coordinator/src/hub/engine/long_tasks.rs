@@ -13,6 +13,7 @@ use crate::hub::{Hub, HubContext, HubStopped};
 use crate::scheduler::{Event, NodeId, SavedSeat, SavedTask};
 use shared::ids::{JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::Capabilities;
+use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use tokio::sync::{mpsc, oneshot};
 
@@ -166,12 +167,15 @@ impl Engine {
                 }
             }
         }
-        let ready = self.restoring.connections.extract_if(|_, (_, jobs)| {
-            jobs.remove(&id);
-            jobs.is_empty()
-        });
-        for (_, (connection, _)) in ready {
-            tokio::spawn(Box::pin(connection.run(None)));
+        for saved in &seats {
+            if let Entry::Occupied(mut waiting) = self.restoring.connections.entry(saved.node) {
+                let (_, jobs) = waiting.get_mut();
+                jobs.remove(&id);
+                if jobs.is_empty() {
+                    let (connection, _) = waiting.remove();
+                    tokio::spawn(Box::pin(connection.run(None)));
+                }
+            }
         }
         if self.restoring.jobs.is_empty()
             && let Some(done) = self.restoring.done.take()
