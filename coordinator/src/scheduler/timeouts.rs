@@ -32,6 +32,7 @@ impl Scheduler {
                 && task.wanted().is_some()
                 && task.assigned() == 0
                 && job.hold().is_none()
+                && !job.awaits_weights()
                 && !has_volunteer_left(&self.roster, (job, task), diversity, now);
             let since = is_hopeless.then(|| since.unwrap_or(now));
             if since.is_some_and(|since| now.since(since) >= LAST_WAIT_MS) {

@@ -41,6 +41,12 @@ impl Job {
         self.selection.is_none().then_some(self.submitter_key)
     }
 
+    /// Whether its policy program has not given weights yet. Restored tasks run meanwhile.
+    pub(crate) fn awaits_weights(&self) -> bool {
+        let selection = self.selection.as_ref();
+        selection.is_some_and(|selection| selection.wait.is_some())
+    }
+
     /// Records that a node no longer holds one of the job's seats.
     pub(crate) fn seat_returned(&mut self, key: &NodeKey) {
         if let Some(selection) = &mut self.selection {

@@ -1,13 +1,15 @@
 //! Restarts: a new scheduler continues the long tasks that the last one has saved.
 
-use super::world::{JOB, World, accepted, job, lie, node, signature, truth};
+use super::world::{JOB, World, accepted, job, lie, node, program_job, signature, truth};
 use crate::scheduler::draw::Draw;
+use crate::scheduler::timeouts::LAST_WAIT_MS;
 use crate::scheduler::{
     Decision, Defences, Effect, Event, JobPlan, Needs, Network, NodeFact, NodeId, NodeInfo,
     Reputation, SavedTask, SchedulerConfig,
 };
 use shared::api::jobs::Hold;
 use shared::ids::SeatNonce;
+use shared::selection::Weights;
 use shared::volunteer::protocol::{LEASE_MS, RESUME_MS, Settlement, UnableReason};
 use shared::vote::cert::Relaxed;
 use shared::vote::outcome::Outcome;
@@ -54,6 +56,19 @@ impl Deployment {
             rows: BTreeMap::new(),
             starts: 100,
         }
+    }
+
+    /// The job has a policy program, which has run.
+    fn with_program(nodes: u64) -> Self {
+        let nodes = (1..=nodes).map(node).collect();
+        let mut one = Self::with(Defences::default(), nodes, program_job(1));
+        one.run_policy();
+        one
+    }
+
+    fn run_policy(&mut self) {
+        let weights = Some(Weights::from_fn(|_| 1));
+        self.world.tell(Event::PolicyRun { job: JOB, weights });
     }
 
     fn save(&mut self) {
@@ -288,6 +303,26 @@ fn a_task_of_a_paused_job_goes_on() {
     one.add_job();
     one.world.work(|_, _| truth());
     assert_eq!(one.certified(), nonces);
+}
+
+#[test]
+fn a_task_that_timed_out_does_not_fail_while_its_policy_program_runs_again() {
+    let mut one = Deployment::with_program(4);
+    one.restart(0);
+    one.report_slots();
+    for (node, seat) in std::mem::take(&mut one.world.running) {
+        one.world.tell(Event::Unable {
+            node,
+            nonce: seat.nonce,
+            reason: UnableReason::WallClock,
+        });
+    }
+    one.world.later(1);
+    one.world.later(LAST_WAIT_MS);
+    assert!(one.world.decisions().is_empty());
+    one.run_policy();
+    one.world.work(|_, _| truth());
+    assert_eq!(one.certified().len(), 2);
 }
 
 #[test]
