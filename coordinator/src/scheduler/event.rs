@@ -141,7 +141,7 @@ pub enum Event {
     /// A job's priority among the jobs of its key from now on. A job is added with normal priority.
     JobPrioritised { job: JobId, priority: Priority },
     /// Tasks that an earlier coordinator has saved. They are restored when their job is added. The
-    /// nodes of their seats must have joined before that.
+    /// nodes of their seats must have joined before that. A job can have several such events.
     TasksSaved { job: JobId, tasks: Vec<SavedTask> },
     /// The policy program of a job has run. Until its weights have arrived, the job admits no node.
     /// Ignored for a job that is unknown, has no policy program or already has weights.

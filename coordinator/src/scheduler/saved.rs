@@ -141,7 +141,8 @@ impl Scheduler {
     }
 
     pub(super) fn restore_later(&mut self, job: JobId, tasks: Vec<SavedTask>) {
-        self.unscheduled.to_restore.insert(job, tasks);
+        let waiting = self.unscheduled.to_restore.entry(job).or_default();
+        waiting.extend(tasks);
     }
 
     /// Has all saved tasks of a job deleted. Call this before the job is removed.

@@ -17,6 +17,9 @@ use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use tokio::sync::{mpsc, oneshot};
 
+/// Keeps a frame of the event log below 8 MiB. A replay refuses frames above 16 MiB.
+const TASKS_PER_EVENT: usize = 1024;
+
 /// Seats that wait for their jobs to be loaded.
 #[derive(Default)]
 pub(super) struct Restoring {
@@ -86,7 +89,9 @@ impl Engine {
                 }
             }
             self.restoring.jobs.insert(job, seats);
-            self.event(Event::TasksSaved { job, tasks });
+            for tasks in tasks.chunks(TASKS_PER_EVENT).map(<[_]>::to_vec) {
+                self.event(Event::TasksSaved { job, tasks });
+            }
         }
         self.restoring.done = (!self.restoring.jobs.is_empty()).then_some(done);
     }

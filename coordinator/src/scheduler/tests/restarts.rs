@@ -4,8 +4,8 @@ use super::world::{JOB, World, accepted, job, lie, node, program_job, signature,
 use crate::scheduler::draw::Draw;
 use crate::scheduler::timeouts::LAST_WAIT_MS;
 use crate::scheduler::{
-    Decision, Defences, Effect, Event, JobPlan, Needs, Network, NodeFact, NodeId, NodeInfo,
-    Reputation, SavedTask, SchedulerConfig,
+    Decision, Defences, Effect, Event, EventLog, JobPlan, Needs, Network, NodeFact, NodeId,
+    NodeInfo, Replay, Reputation, SavedTask, Scheduler, SchedulerConfig,
 };
 use shared::api::jobs::Hold;
 use shared::ids::SeatNonce;
@@ -347,6 +347,43 @@ fn saved_tasks_are_deleted_if_they_were_decided_or_their_job_ends() {
         assert!(one.rows.is_empty());
         assert_eq!(one.world.scheduler.in_flight(NodeId(1)), 0);
     }
+}
+
+#[test]
+fn a_log_with_a_restore_in_several_events_gives_the_same_schedule_again() {
+    let mut one = Deployment::with(Defences::default(), (1..=4).map(node).collect(), job(2));
+    one.vote_next(truth());
+    one.save();
+    let mut events: Vec<Event> = one.nodes.into_iter().map(Event::NodeJoined).collect();
+    events.extend(one.rows.values().map(|row| Event::TasksSaved {
+        job: JOB,
+        tasks: vec![serde_json::from_str(row).unwrap()],
+    }));
+    events.push(Event::JobAddedWithNeeds(one.plan, ONE_HOUR));
+    events.extend(one.world.running.iter().map(|(node, seat)| Event::Voted {
+        node: *node,
+        nonce: seat.nonce,
+        outcome: truth(),
+        signature: signature(),
+        has_output: true,
+    }));
+
+    let (now, seed) = (one.world.now, [6; 32]);
+    let (mut log, begin) = EventLog::begin(&one.config, seed);
+    let mut scheduler = Scheduler::new(one.config, seed);
+    let (mut replay, mut decided) = (Replay::default(), 0);
+    replay.frame(&begin).unwrap();
+    for event in events {
+        replay.frame(&EventLog::event(now, event.clone())).unwrap();
+        scheduler.on_event(now, event);
+        // A replay never saves.
+        drop(scheduler.take_unsaved());
+        let effects = scheduler.take_effects();
+        assert_eq!(log.wanted(&effects), None);
+        let is_decision = |effect: &&Effect| matches!(effect, Effect::Decided(_));
+        decided += effects.iter().filter(is_decision).count();
+    }
+    assert_eq!((decided, replay.frame(&log.mark())), (2, Ok(())));
 }
 
 #[test]
