@@ -306,6 +306,31 @@ fn a_task_of_a_paused_job_goes_on() {
 }
 
 #[test]
+fn seats_and_votes_under_a_policy_program_count_before_the_weights_are_back() {
+    let mut one = Deployment::with_program(2);
+    let nonces = one.nonces();
+    one.vote_next(truth());
+    one.restart(HOUR_MS);
+    one.world.compute_for(10);
+    one.vote_next(truth());
+    assert_eq!(one.certified(), nonces);
+}
+
+#[test]
+fn a_further_seat_of_a_restored_task_waits_for_the_weights() {
+    let mut one = Deployment::with_program(3);
+    one.restart(0);
+    one.report_slots();
+    one.vote_next(truth());
+    one.vote_next(lie(0));
+    one.world.later(1);
+    assert!(one.world.running.is_empty());
+    one.run_policy();
+    one.vote_next(truth());
+    assert_eq!(accepted(&one.world.decisions()).dissent.len(), 1);
+}
+
+#[test]
 fn a_task_that_timed_out_does_not_fail_while_its_policy_program_runs_again() {
     let mut one = Deployment::with_program(4);
     one.restart(0);
@@ -347,6 +372,23 @@ fn saved_tasks_are_deleted_if_they_were_decided_or_their_job_ends() {
         assert!(one.rows.is_empty());
         assert_eq!(one.world.scheduler.in_flight(NodeId(1)), 0);
     }
+}
+
+#[test]
+fn the_saved_votes_of_a_decided_task_do_not_return_when_its_certificate_is_void() {
+    let mut one = Deployment::new(2);
+    let old = one.nonces();
+    one.vote_next(lie(0));
+    one.plan.undecided.remove(0);
+    one.plan.accepted = 1;
+    one.restart(0);
+    let late = one.world.running.remove(0);
+    one.world.tell(Event::Voided { job: JOB, task: 0 });
+    one.report_slots();
+    one.world.send_vote(late, lie(0));
+    one.world.work(|_, _| truth());
+    assert!(one.certified().is_disjoint(&old));
+    assert!(accepted(&one.world.decisions()).dissent.is_empty());
 }
 
 #[test]

@@ -3,14 +3,14 @@
 use super::world::World;
 use crate::hub::connection::Outgoing;
 use crate::hub::engine::NewNode;
-use crate::hub::fixture::sharing;
+use crate::hub::fixture::{decide, sharing};
 use crate::hub::handshake::Joined;
 use crate::hub::reputation_record;
 use crate::scheduler::{Event, Network, NodeId, Reputation};
 use crate::store::{Commit, JobEnd, NodeDelta};
 use shared::api::nodes::NodeRecord;
 use shared::ids::{Digest, JobId, NodeKey, UnixMs};
-use shared::job::ReuseMode;
+use shared::job::{Job, ReuseMode};
 use shared::ledger::fixture::{BEGAN, node};
 use shared::volunteer::protocol::{Capabilities, Capacity};
 use tokio::sync::{mpsc, oneshot};
@@ -80,13 +80,17 @@ async fn seats(world: &World, number: u8) -> Option<u32> {
     asking.await
 }
 
+fn long_job() -> Job {
+    let mut job = sharing(1, 0, 1, ReuseMode::Fresh);
+    job.limits.wall_ms = 3_600_000;
+    job
+}
+
 /// A job whose only task is long, and is saved with seats of the nodes 1 and 2.
 async fn running() -> (World, JobId, [mpsc::Receiver<Outgoing>; 2]) {
     let world = World::new().await;
     let nodes = [join(&world, 1, 1).await, join(&world, 2, 1).await];
-    let mut job = sharing(1, 0, 1, ReuseMode::Fresh);
-    job.limits.wall_ms = 3_600_000;
-    let id = world.submit(&job, "").await;
+    let id = world.submit(&long_job(), "").await;
     world.begun(id).await;
     assert_eq!(rows(&world).await, 1);
     (world, id, nodes)
@@ -136,4 +140,17 @@ async fn rows_of_an_ended_job_and_rows_that_cannot_be_read_are_deleted() {
         assert_eq!(seats(&world, 1).await, None);
         assert_eq!(rows(&world).await, 0);
     }
+}
+
+#[tokio::test]
+async fn a_task_that_the_ledger_has_decided_since_a_backup_is_not_restored() {
+    let (world, job, _nodes) = running().await;
+    let store = world.crash().await;
+    decide(&store, &long_job(), 0..1).await;
+    assert_eq!(store.store.long_tasks().await.unwrap().len(), 1);
+
+    let world = World::on(store).await;
+    assert_eq!(world.ended(job).await.accepted, 1);
+    assert_eq!(seats(&world, 1).await.unwrap_or(0), 0);
+    assert_eq!(rows(&world).await, 0);
 }
