@@ -20,6 +20,8 @@ use std::sync::Arc;
 #[derive(Debug)]
 pub(super) struct Contradiction {
     pub(super) record: ContradictionRecord,
+    /// Whether the selection policy of both jobs is a program.
+    pub(super) has_policy_program: bool,
     /// The job of the new certificate. `None` if it does not run here.
     pub(super) job: Option<Arc<JobContext>>,
 }

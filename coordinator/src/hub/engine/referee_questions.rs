@@ -151,25 +151,31 @@ impl Engine {
         let running = self.jobs.get(&job);
         // A job that does not run here waits for nothing, so it must not delay short tasks.
         let is_long = running.is_none_or(|running| running.context.needs().is_long());
-        self.compare_certificates(record, is_long);
+        let policy = running.and_then(|running| running.context.job.policy.program());
+        self.compare_certificates(record, is_long, policy.is_some());
     }
 
     /// Has the referee compare two certificates. Without a referee both stand.
-    pub(super) fn compare_certificates(&mut self, record: ContradictionRecord, is_long: bool) {
+    pub(super) fn compare_certificates(
+        &mut self,
+        record: ContradictionRecord,
+        is_long: bool,
+        has_policy_program: bool,
+    ) {
         let running = self.jobs.get(&record.job);
         let job = running.map(|running| running.context.clone());
-        let new = Contradiction { record, job };
+        let new = Contradiction {
+            record,
+            job,
+            has_policy_program,
+        };
         // Under a policy program, accomplices can make any number of contradictions. These wait
         // behind all others, and take no room from them.
-        let is_last = |one: &Contradiction| {
-            let context = one.job.as_ref();
-            context.is_some_and(|context| context.job.policy.program().is_some())
-        };
         let waiting = &mut self.contradictions.lane(is_long).waiting;
-        let ahead = if is_last(&new) {
+        let ahead = if has_policy_program {
             waiting.len()
         } else {
-            waiting.partition_point(|one| !is_last(one))
+            waiting.partition_point(|one| !one.has_policy_program)
         };
         if self.hub.config.scheduler.defences.referee && ahead < MAX_WAITING as usize {
             waiting.insert(ahead, new);

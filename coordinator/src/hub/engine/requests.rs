@@ -41,12 +41,13 @@ impl Hub {
         for record in store.contradictions(MAX_CONTRADICTIONS).await? {
             let stored = store.job_get(record.job).await?;
             let job = stored.and_then(|stored| read_job(&stored.job.signed).ok());
+            let policy = job.as_ref().and_then(|job| job.policy.program());
             let is_long = job.is_some_and(|job| job.limits.wall_ms > SHORT_WALL_MS);
-            open.push((record, is_long));
+            open.push((record, is_long, policy.is_some()));
         }
         let comparing = self.tell(move |engine| {
-            for (record, is_long) in open {
-                engine.compare_certificates(record, is_long);
+            for (record, is_long, has_policy_program) in open {
+                engine.compare_certificates(record, is_long, has_policy_program);
             }
         });
         Ok(comparing.await?)
