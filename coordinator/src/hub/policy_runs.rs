@@ -12,10 +12,10 @@ use crate::referee::ReadChunk;
 use crate::scheduler::Event;
 use crate::store::Store;
 use anyhow::{Context as _, Result, anyhow};
-use shared::ids::JobId;
+use shared::ids::{JobId, SubmitterKey};
 use shared::job::PolicyProgram;
 use shared::selection::{LIMITS, PolicyManifest, Weights};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::sync::{OnceCell, Semaphore};
@@ -51,6 +51,8 @@ type Code = (Vec<u8>, Option<String>);
 pub(super) struct PolicyRuns {
     run_task: RunTask,
     slots: Semaphore,
+    /// The jobs of one submitter ask for a slot one after the other.
+    turns: Mutex<BTreeMap<SubmitterKey, Arc<Semaphore>>>,
     /// The most recently used last.
     cache: Mutex<VecDeque<(PolicyProgram, Arc<Run>)>>,
 }
@@ -88,7 +90,12 @@ impl Hub {
 
 /// Sends the scheduler the weights of a job's policy. Reports a failure once, and tries again until
 /// the future is dropped.
-pub(super) async fn feed_scheduler(hub: Arc<HubContext>, job: JobId, policy: PolicyProgram) {
+pub(super) async fn feed_scheduler(
+    hub: Arc<HubContext>,
+    job: JobId,
+    submitter: SubmitterKey,
+    policy: PolicyProgram,
+) {
     let tell = |weights: Option<Weights>| {
         let event = Event::PolicyRun { job, weights };
         hub.engine.send(ToEngine::event(event))
@@ -96,7 +103,7 @@ pub(super) async fn feed_scheduler(hub: Arc<HubContext>, job: JobId, policy: Pol
     let mut pause = FIRST_PAUSE;
     loop {
         let code = Box::pin(load(&hub.store, policy));
-        match hub.policies.weights(policy, code).await {
+        match hub.policies.weights_in_turn(submitter, policy, code).await {
             Ok(weights) => {
                 // If the engine has stopped, it no longer needs them.
                 let _ = tell(Some(weights)).await;
@@ -120,8 +127,29 @@ impl PolicyRuns {
         Self {
             run_task,
             slots: Semaphore::new(AT_ONCE),
+            turns: Mutex::default(),
             cache: Mutex::default(),
         }
+    }
+
+    /// The weights for a job. After a restart, the thousand policies of one submitter's jobs must
+    /// not delay other submitters' jobs and publications by more than one run.
+    async fn weights_in_turn(
+        &self,
+        submitter: SubmitterKey,
+        policy: PolicyProgram,
+        code: impl Future<Output = Result<Code>>,
+    ) -> Result<Weights, PolicyError> {
+        let turn = self.turn_of(submitter).acquire_owned().await;
+        let _turn = turn.expect("the semaphore is never closed");
+        self.weights(policy, code).await
+    }
+
+    fn turn_of(&self, submitter: SubmitterKey) -> Arc<Semaphore> {
+        let mut turns = self.turns.lock().unwrap_or_else(PoisonError::into_inner);
+        turns.retain(|_, turn| Arc::strong_count(turn) > 1);
+        let turn = turns.entry(submitter);
+        Arc::clone(turn.or_insert_with(|| Arc::new(Semaphore::new(1))))
     }
 
     /// Awaits `code` only if the policy must run, and only once it has a slot.
@@ -244,6 +272,22 @@ mod tests {
         let [first, _second, third] = asking;
         drop(first);
         assert!(third.await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn the_policies_of_one_submitter_leave_a_slot_to_others() {
+        let (runs, loads) = (PolicyRuns::new(print_module), Cell::new(0));
+        let ask = |key: u8, number: usize| {
+            let submitter = SubmitterKey([key; 32]);
+            Box::pin(runs.weights_in_turn(submitter, policy(number), code("1\n", &loads)))
+        };
+        let mut many = [ask(1, 0), ask(1, 1), ask(1, 2)];
+        for one in &mut many {
+            assert!(one.now_or_never().is_none());
+        }
+        assert_eq!(loads.get(), 1);
+        assert!(ask(2, 3).await.is_ok());
+        assert!(join_all(many).await.iter().all(Result::is_ok));
     }
 
     #[test]

@@ -130,7 +130,8 @@ impl Engine {
         }
         let mut policy_run = JoinSet::new();
         if let Some(policy) = context.job.policy.program() {
-            policy_run.spawn(feed_scheduler(self.hub.clone(), id, policy));
+            let submitter = context.job.submitter_key;
+            policy_run.spawn(feed_scheduler(self.hub.clone(), id, submitter, policy));
         }
         self.jobs.insert(
             id,
