@@ -155,6 +155,15 @@ fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade() {
     cluster.spawn_server();
     cluster.until_ready();
     count(&cluster);
+
+    // It has rebuilt the included selection policies as programs. The next upgrade corrects that.
+    cluster.coordinator.set_args(&args[..args.len() - 2]);
+    upgrade_coordinator(&mut cluster);
+    for (list, has_policies) in [("programs", false), ("programs?kind=policy", true)] {
+        let (_, listed) = cluster.get(&format!("/api/v1/{list}")).expect("it runs");
+        let listed = String::from_utf8_lossy(&listed);
+        assert_eq!(listed.contains("\"careful\""), has_policies, "{list}");
+    }
 }
 
 #[test]
