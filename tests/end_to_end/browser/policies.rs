@@ -6,6 +6,7 @@ use shared::ledger::feature;
 use shared::program::is_ad_hoc_name;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
+use tests::command_line::words;
 
 const SPLIT: &str = "lines:4KiB";
 const OWN: &str = "input[name=policy][value='./policy.js']";
@@ -149,6 +150,26 @@ fn a_reader_sees_the_policy_of_a_public_result_and_that_an_admin_has_withdrawn_i
     let (_, manifest_sha256) = policy.rsplit_once(':').expect("two hashes");
     reader.until_text(".selection-policy", manifest_sha256);
     reader.assert_is_in_order_in_both_languages("job-published-policy");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn a_reader_of_published_outputs_sees_the_policy_of_their_job() {
+    let cluster = cluster();
+    let publish = format!("source publish book --input input.txt --split {SPLIT}");
+    let _ = cluster.run(&words(&publish)).ended(0);
+    let job = "--program wordcount --source book --publish counts --everybody --policy careful";
+    let standing = cluster.submit_standing(&words(job));
+    cluster.until("its outputs are published", |cluster| {
+        cluster
+            .standing_job(&standing)?
+            .newest_runs
+            .first()?
+            .published
+    });
+    let reader = Browser::start();
+    reader.open(&format!("{}/data/counts", cluster.url()));
+    reader.until_text("#combined .selection-policy", "careful@");
 }
 
 #[test]

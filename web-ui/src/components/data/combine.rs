@@ -7,9 +7,11 @@ use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::job::preview::ResultPreview;
 use crate::components::job::result::ending;
+use crate::components::selection_policy::JobPolicy;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use shared::ids::Digest;
+use shared::job::read_job;
 use shared::page::submit::{
     FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
 };
@@ -38,9 +40,11 @@ enum Combining {
 pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
     let texts = use_texts();
     let (combining, on_act) = use_combining();
-    if source.made_with.is_none() {
+    let Some(made_with) = &source.made_with else {
         return Html::default();
-    }
+    };
+    let job = read_job(made_with).ok();
+    let policy = job.and_then(|job| job.policy.program());
     let version = format!("{}@{}", source.version.name, source.version.version);
     let is_old = matches!(&combining, Combining::Ready { version: shown, .. } if *shown != version);
     let combine = on_act.reform(move |_: MouseEvent| Some(version.clone()));
@@ -49,6 +53,9 @@ pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
         <section class="stack" id="combined" aria-labelledby="combined-heading">
             <h2 id="combined-heading">{ texts.say("job-result") }</h2>
             <p>{ texts.say("data-combine-what") }</p>
+            if let Some(program) = policy {
+                <JobPolicy {program} />
+            }
             if let Combining::Running(done, total) = combining {
                 <div class="row">
                     <span role="status">{ progress(&texts, done, total) }</span>
