@@ -3,7 +3,8 @@
 
 use super::until_all_have_it;
 use crate::cluster::staged::store_all_but_first_task;
-use shared::api::jobs::JobState;
+use shared::api::jobs::{JobState, PolicyWait};
+use shared::ledger::feature;
 use std::path::Path;
 use tests::between::{Deed, before};
 use tests::cluster::Cluster;
@@ -99,6 +100,48 @@ fn a_lost_database_is_rebuilt_from_storage_nodes_elsewhere_and_jobs_go_on() {
     cluster.start_server();
     let next = cluster.count_words("lines:24KiB", &[]);
     cluster.assert_wordcount(&next);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn a_rebuilt_job_continues_under_its_withdrawn_selection_policy() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.volunteer("small", &["--memory", "256"]);
+    cluster.volunteer("ann", &["--memory", "1024"]);
+    cluster.text_file(2_000);
+    let roomy = "function weight(volunteer) { return volunteer.memory_mib >= 1024 ? 1 : 0; }";
+    cluster.user.file("roomy.js", roomy);
+    cluster.until("jobs can have a policy program", |cluster| {
+        let mut features = cluster.status()?.ledger_features.into_iter();
+        features.any(|name| name == feature::POLICIES).then_some(())
+    });
+    let job = cluster.count_words("lines:256", &["--policy", "roomy.js"]);
+    let name = cluster.job(&job).policy_program.expect("it has a policy");
+    let withdraw = ["program", "withdraw", &name, "--reason", "too strict"];
+    let _ = cluster.run(&withdraw).ended(0);
+    cluster.until("the withdrawal is on the ledger", |cluster| {
+        let mut entries = cluster.entries();
+        entries.any(|entry| entry.kind == "Withdraw").then_some(())
+    });
+    cluster.kill_server();
+    delete_database(&cluster);
+    cluster.set_serve_args(&["--recover-from", "embedded"]);
+    cluster.start_server();
+
+    cluster.until("the policy has run again", |cluster| {
+        let wait = cluster.job(&job).waiting?.policy()?;
+        (wait == PolicyWait::Excludes { volunteers: 1 }).then_some(())
+    });
+    cluster.volunteer("bob", &["--memory", "1024"]);
+    cluster.assert_wordcount(&job);
+    let small = cluster.node("small").expect("it has joined again");
+    assert_eq!(small.record.assigned, 0);
+    assert_eq!(cluster.job(&job).policy_program, Some(name));
+    let refused = cluster.run(&["job", "submit", "--rerun", &job, "--tasks", "0"]);
+    let said = refused.ended(3).stderr;
+    assert!(said.contains("was withdrawn: too strict"), "{said}");
+    let policies = cluster.run(&["program", "list", "--policies"]).ended(0);
+    assert!(policies.text().contains("careful"), "{policies:?}");
 }
 
 #[test]
