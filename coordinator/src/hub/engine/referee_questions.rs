@@ -166,8 +166,8 @@ impl Engine {
         let job = running.map(|running| running.context.clone());
         let new = Contradiction {
             record,
-            job,
             has_policy_program,
+            job,
         };
         // Under a policy program, accomplices can make any number of contradictions. These wait
         // behind all others, and take no room from them.
