@@ -3,6 +3,7 @@
 
 use super::label;
 use crate::console::Console;
+use crate::print::plain;
 use serde::Serialize;
 use shared::api::jobs::JobView;
 use shared::api::programs::ProgramView;
@@ -22,6 +23,8 @@ pub(crate) struct ShownPolicy {
     policy: String,
     /// `NAME@VERSION`, if the publication is at hand.
     name: Option<String>,
+    /// Why it was withdrawn.
+    withdrawn: Option<String>,
     /// The publication, checked against the hashes.
     #[serde(skip)]
     pub(crate) view: Option<ProgramView>,
@@ -33,6 +36,7 @@ impl ShownPolicy {
         Self {
             policy: Policy::Program(signed).to_string(),
             name: view.as_ref().map(label),
+            withdrawn: view.as_ref().and_then(|view| view.withdrawn.clone()),
             view,
         }
     }
@@ -40,9 +44,11 @@ impl ShownPolicy {
     /// Its name, its hashes and its meaning, each after the first on a line with this `indent`.
     pub(crate) fn words(&self, indent: &str) -> String {
         let policy = &self.policy;
-        match &self.name {
-            Some(name) => format!("{name}\n{indent}{policy}\n{indent}{MEANING}"),
-            None => format!("{policy}\n{indent}{MEANING}"),
+        let rest = format!("{policy}\n{indent}{MEANING}");
+        match (&self.name, &self.withdrawn) {
+            (Some(name), Some(why)) => format!("{name}, withdrawn: {}\n{indent}{rest}", plain(why)),
+            (Some(name), None) => format!("{name}\n{indent}{rest}"),
+            (None, _) => rest,
         }
     }
 }
