@@ -20,8 +20,9 @@ const VOTES_A_VISIT: u64 = 100;
 /// Votes of one slot in a second. Sets the clock that the scheduler is given.
 const VOTES_A_SECOND: u64 = 1;
 const SLOTS: u16 = 4;
-/// Runs with and without a policy program, in turns. The fastest of each are compared.
-const ROUNDS: usize = 3;
+/// The runs with and without a policy program take this many turns, so that changes in the
+/// machine's speed affect both alike.
+const TURNS: u64 = 40;
 /// Most that a policy program may cost, in percent of the time without one.
 const POLICY_TARGET: u128 = 110;
 
@@ -301,37 +302,74 @@ fn measure_memory(size: Size) {
     );
 }
 
-/// Prints the cost of each kind of event. Returns the means.
+/// A world whose nodes have filled their windows, and what its votes have cost so far.
+struct Run {
+    world: World,
+    costs: Costs,
+    votes: u64,
+    last_tick_us: u64,
+    processor_ns: u128,
+}
+
+impl Run {
+    fn new(size: Size) -> Self {
+        let mut world = World::new(size);
+        for number in 0..size.jobs {
+            world.submit(number);
+        }
+        let mut filling = Costs::default();
+        for _ in 0..size.nodes {
+            world.join(&mut filling);
+            world.apply_effects(&mut filling);
+        }
+        Self {
+            world,
+            costs: Costs::default(),
+            votes: 0,
+            last_tick_us: 0,
+            processor_ns: 0,
+        }
+    }
+
+    fn advance(&mut self, votes: u64) {
+        let (world, costs) = (&mut self.world, &mut self.costs);
+        let us_a_vote = 1_000_000 / (world.size.nodes * u64::from(SLOTS) * VOTES_A_SECOND).max(1);
+        let started_ns = processor_ns();
+        for vote in self.votes..self.votes + votes {
+            let has_voted = world.vote(costs);
+            world.now_us += us_a_vote;
+            if !has_voted || world.now_us - self.last_tick_us >= 500_000 {
+                self.last_tick_us = world.now_us;
+                world.tell(&mut costs.ticks, Event::Tick);
+                world.apply_effects(costs);
+            }
+            if vote % VOTES_A_VISIT == 0 {
+                world.leave(costs);
+                world.apply_effects(costs);
+                world.join(costs);
+                world.apply_effects(costs);
+            }
+        }
+        self.votes += votes;
+        self.processor_ns += processor_ns() - started_ns;
+    }
+}
+
 fn measure(size: Size) -> Mean {
-    let mut world = World::new(size);
-    for number in 0..size.jobs {
-        world.submit(number);
-    }
-    let mut filling = Costs::default();
-    for _ in 0..size.nodes {
-        world.join(&mut filling);
-        world.apply_effects(&mut filling);
-    }
-    let mut costs = Costs::default();
-    let us_a_vote = 1_000_000 / (size.nodes * u64::from(SLOTS) * VOTES_A_SECOND).max(1);
-    let mut last_tick = 0;
-    let started_ns = processor_ns();
-    for vote in 0..VOTES {
-        let has_voted = world.vote(&mut costs);
-        world.now_us += us_a_vote;
-        if !has_voted || world.now_us - last_tick >= 500_000 {
-            last_tick = world.now_us;
-            world.tell(&mut costs.ticks, Event::Tick);
-            world.apply_effects(&mut costs);
-        }
-        if vote % VOTES_A_VISIT == 0 {
-            world.leave(&mut costs);
-            world.apply_effects(&mut costs);
-            world.join(&mut costs);
-            world.apply_effects(&mut costs);
-        }
-    }
-    let processor_ns = processor_ns() - started_ns;
+    let mut run = Run::new(size);
+    run.advance(VOTES);
+    report(run)
+}
+
+/// Prints the cost of each kind of event. Returns the means.
+fn report(run: Run) -> Mean {
+    let Run {
+        world,
+        costs,
+        processor_ns,
+        ..
+    } = run;
+    let size = world.size;
     let Costs {
         votes,
         slots,
@@ -387,11 +425,13 @@ fn compare_policy_program(size: Size) {
         has_policy_program: true,
         ..size
     };
-    let (mut without, mut with) = (u128::MAX, u128::MAX);
-    for _ in 0..ROUNDS {
-        without = without.min(measure(size).for_task);
-        with = with.min(measure(with_program).for_task);
+    let mut runs = [size, with_program].map(Run::new);
+    for _ in 0..TURNS {
+        for run in &mut runs {
+            run.advance(VOTES / TURNS);
+        }
     }
+    let [without, with] = runs.map(|run| report(run).for_task);
     let percent = (with * 100).div_ceil(without.max(1));
     let verdict = if percent <= POLICY_TARGET {
         "met"

@@ -36,7 +36,9 @@ impl Scheduler {
     pub(super) fn reward(&mut self, key: &NodeKey, source: Option<Source<'_>>) {
         if let Some(source) = source {
             self.judge(key, Conduct::Right(source));
-        } else if let Some(at) = self.roster.find_key(key) {
+        } else if self.config.defences.reputation
+            && let Some(at) = self.roster.find_key(key)
+        {
             self.update_rank(at);
         }
     }

@@ -341,7 +341,9 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat comes back whose job has ended");
         };
-        job.seat_returned(&key);
+        if let Some(node) = self.roster.get(lease.node) {
+            job.seat_returned(&self.roster, node.id);
+        }
         let loss = Loss {
             key,
             given_at: lease.given_at,

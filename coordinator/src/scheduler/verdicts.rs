@@ -194,7 +194,7 @@ impl Scheduler {
             node, key, nonce, ..
         } in called_back
         {
-            job.seat_returned(&key);
+            job.seat_returned(&self.roster, node);
             let cancelled = Cancelled {
                 until,
                 verdict,

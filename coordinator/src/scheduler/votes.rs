@@ -63,7 +63,7 @@ impl Scheduler {
                 let ran_ms = begun
                     .filter(|_| is_timed)
                     .map(|begun| self.now.since(begun));
-                self.voted_first(key, (job_at, seat), Vote { ran_ms, ..vote });
+                self.voted_first((id, key), (job_at, seat), Vote { ran_ms, ..vote });
             }
             AssignmentState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),
             AssignmentState::Cancelled(cancelled) => {
@@ -101,13 +101,18 @@ impl Scheduler {
         }
     }
 
-    fn voted_first(&mut self, key: NodeKey, (job_at, seat): (usize, SeatRef), vote: Vote) {
+    fn voted_first(
+        &mut self,
+        (id, key): (NodeId, NodeKey),
+        (job_at, seat): (usize, SeatRef),
+        vote: Vote,
+    ) {
         self.reputations.count_unsettled(&key, true);
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a vote is counted whose job is gone");
         };
         job.leavers.voted(&key);
-        job.seat_returned(&key);
+        job.seat_returned(&self.roster, id);
         if seat.is_shadow {
             self.shadow_voted(job_at, seat.task, vote);
         } else {

@@ -1,9 +1,10 @@
 //! Selection: the state of a job whose policy is a program (TRUST.md section 3).
 
 use super::job::Job;
-use crate::scheduler::nodes::JobSeats;
+use crate::scheduler::event::NodeId;
+use crate::scheduler::nodes::{JobSeats, Roster};
 use shared::api::jobs::PolicyWait;
-use shared::ids::{NodeKey, SubmitterKey};
+use shared::ids::SubmitterKey;
 use shared::job::Policy;
 use shared::selection::Weights;
 
@@ -48,9 +49,11 @@ impl Job {
     }
 
     /// Records that a node no longer holds one of the job's seats.
-    pub(crate) fn seat_returned(&mut self, key: &NodeKey) {
-        if let Some(selection) = &mut self.selection {
-            selection.seats.returned(key);
+    pub(crate) fn seat_returned(&mut self, roster: &Roster, node: NodeId) {
+        if let Some(selection) = &mut self.selection
+            && let Some(node) = roster.by_id(node)
+        {
+            selection.seats.returned(node);
         }
     }
 

@@ -1,6 +1,7 @@
 //! Free nodes: those that can take an assignment, by load and by whether they are proven.
 
 use crate::scheduler::draw::Draw;
+use shared::selection::Class;
 
 /// Load of a node that can take an assignment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,10 +27,14 @@ pub(crate) struct FreeIndex {
     at: usize,
 }
 
+/// The index of a node, and a copy of its class. On a busy server, most free nodes are those that
+/// policy programs exclude. With the copy, a search skips them without a cache miss for each.
+type Entry = (usize, Class);
+
 #[derive(Debug, Default)]
 pub(crate) struct Free {
-    proven: [Vec<usize>; 3],
-    others: [Vec<usize>; 3],
+    proven: [Vec<Entry>; 3],
+    others: [Vec<Entry>; 3],
 }
 
 /// Up to this many free nodes, all are examined. With more, random ones are tried.
@@ -42,7 +47,7 @@ const IN_A_ROW: usize = 64;
 const COMPARED: usize = 8;
 
 impl Free {
-    fn list(&mut self, load: Load, proven: bool) -> &mut Vec<usize> {
+    fn list(&mut self, load: Load, proven: bool) -> &mut Vec<Entry> {
         let [nothing, slot, ahead] = if proven {
             &mut self.proven
         } else {
@@ -55,7 +60,7 @@ impl Free {
         }
     }
 
-    fn of(&self, load: Load, proven: bool) -> &[usize] {
+    fn of(&self, load: Load, proven: bool) -> &[Entry] {
         let [nothing, slot, ahead] = if proven { &self.proven } else { &self.others };
         match load {
             Load::Nothing => nothing,
@@ -64,7 +69,7 @@ impl Free {
         }
     }
 
-    pub(crate) fn file(&mut self, node: usize, load: Load, proven: bool) -> FreeIndex {
+    pub(crate) fn file(&mut self, node: Entry, load: Load, proven: bool) -> FreeIndex {
         let list = self.list(load, proven);
         let at = list.len();
         list.push(node);
@@ -77,7 +82,13 @@ impl Free {
         if place.at < list.len() {
             list.swap_remove(place.at);
         }
-        list.get(place.at).copied()
+        list.get(place.at).map(|(node, _)| *node)
+    }
+
+    pub(super) fn set_class(&mut self, place: FreeIndex, class: Class) {
+        if let Some(entry) = self.list(place.load, place.proven).get_mut(place.at) {
+            entry.1 = class;
+        }
     }
 
     /// Number of free nodes with this load: all, or only the proven ones.
@@ -91,7 +102,7 @@ impl Free {
     }
 
     /// The node at an index below [`Free::len`]. Proven nodes come first.
-    pub(crate) fn get(&self, load: Load, at: usize) -> Option<usize> {
+    fn get(&self, load: Load, at: usize) -> Option<Entry> {
         let proven = self.of(load, true);
         let place = proven.get(at);
         place
@@ -104,7 +115,9 @@ impl Free {
         let len = self.len(load, false);
         let from = draw.below(len);
         let places = (from..len).chain(0..from).take(most);
-        places.filter_map(|at| self.get(load, at)).collect()
+        places
+            .filter_map(|at| Some(self.get(load, at)?.0))
+            .collect()
     }
 
     /// A random selection of nodes for which `may` holds. Returns all of them if few nodes are
@@ -114,21 +127,21 @@ impl Free {
         draw: &mut Draw,
         load: Load,
         only_proven: bool,
-        may: impl Fn(usize) -> bool,
+        may: impl Fn(usize, Class) -> bool,
     ) -> Vec<usize> {
         let len = self.len(load, only_proven);
-        let in_a_row = |from: usize| {
-            let places = (from..len).chain(0..from);
-            places.filter_map(|at| self.get(load, at))
+        let suitable = |at: usize| {
+            let (node, class) = self.get(load, at)?;
+            may(node, class).then_some(node)
         };
+        let in_a_row = |from: usize| (from..len).chain(0..from);
         if len <= FEW {
             let from = draw.below(len);
-            return in_a_row(from).filter(|node| may(*node)).collect();
+            return in_a_row(from).filter_map(suitable).collect();
         }
         let mut found = Vec::with_capacity(COMPARED);
         for _ in 0..TRIES {
-            let tried = self.get(load, draw.below(len));
-            if let Some(node) = tried.filter(|node| !found.contains(node) && may(*node)) {
+            if let Some(node) = suitable(draw.below(len)).filter(|node| !found.contains(node)) {
                 found.push(node);
                 if found.len() == COMPARED {
                     return found;
@@ -137,7 +150,7 @@ impl Free {
         }
         if found.is_empty() {
             let from = draw.below(len);
-            found.extend(in_a_row(from).take(IN_A_ROW).find(|node| may(*node)));
+            found.extend(in_a_row(from).take(IN_A_ROW).find_map(suitable));
         }
         found
     }

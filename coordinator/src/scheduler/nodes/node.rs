@@ -13,6 +13,9 @@ use std::collections::VecDeque;
 pub(crate) struct Node {
     pub(crate) id: NodeId,
     pub(crate) key: NodeKey,
+    /// Stands for the key in tables that are read for every seat. The hash has a secret seed, so
+    /// nobody can choose keys that collide.
+    pub(super) key_hash: u64,
     /// Submitter keys of its owner.
     pub(crate) owners: Vec<SubmitterKey>,
     pub(crate) network: Network,

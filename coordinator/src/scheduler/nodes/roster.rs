@@ -17,6 +17,7 @@ use shared::volunteer::protocol::Capacity;
 use slab::Slab;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, VecDeque};
+use std::hash::BuildHasher as _;
 
 /// Maximum number of assignments that a node may hold, whatever it reports. With more, one node
 /// could take a job's tasks away from others.
@@ -84,6 +85,7 @@ impl Roster {
         let at = self.nodes.insert(Node {
             id,
             key,
+            key_hash: self.by_key.hasher().hash_one(key),
             owners: info.owners,
             network: info.network,
             slots: info.slots,
@@ -361,7 +363,13 @@ impl Roster {
         };
         let class = node.facts().class();
         let before = std::mem::replace(&mut node.class, class);
-        if class != before && self.takers.reclassify(at, before, &self.nodes) {
+        if class == before {
+            return;
+        }
+        if let Some(place) = node.place {
+            self.free.set_class(place, class);
+        }
+        if self.takers.reclassify(at, before, &self.nodes) {
             self.reclassified.push(at);
         }
     }
@@ -379,7 +387,7 @@ impl Roster {
             return;
         };
         if let Some(selection) = &mut job.selection {
-            selection.seats.given(node.key, job.census.eligible);
+            selection.seats.given(node, job.census.eligible);
             // If all such seats counted, accomplices could raise the limit by working for each
             // other. If none did, the nodes left for other jobs would all seem to get too many.
             if self.seats.is_above_usual(&node.lately) {
@@ -507,7 +515,7 @@ impl Roster {
         if old.map(|place| (place.load, place.proven)) == load.map(|load| (load, proven)) {
             return;
         }
-        node.place = load.map(|load| self.free.file(at, load, proven));
+        node.place = load.map(|load| self.free.file((at, node.class), load, proven));
         if let Some(old) = old
             && let Some(moved) = self.free.take(old)
             && let Some(node) = self.nodes.get_mut(moved)

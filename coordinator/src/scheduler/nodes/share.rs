@@ -3,8 +3,8 @@
 //! A node that answers without computing is free again at once. While no node is proven, such nodes
 //! would get most seats, and a few that agree on a lie would win most votes.
 
-use shared::ids::NodeKey;
-use std::collections::HashMap;
+use super::node::Node;
+use rustc_hash::FxHashMap;
 
 /// Seats for each connected node after which the earlier ones count half.
 const LATELY: u64 = 16;
@@ -85,15 +85,15 @@ impl Seats {
 #[derive(Debug, Default)]
 pub(crate) struct JobSeats {
     all: Seats,
-    /// The recent seats of each newcomer, and how many of them it holds.
-    nodes: HashMap<NodeKey, (RecentSeats, u16)>,
+    /// The recent seats of each newcomer, and how many of them it holds, by [`Node::key_hash`].
+    nodes: FxHashMap<u64, (RecentSeats, u16)>,
 }
 
 impl JobSeats {
     /// Counts one more seat for a newcomer among the `eligible` nodes of the job.
-    pub(crate) fn given(&mut self, key: NodeKey, eligible: usize) {
+    pub(crate) fn given(&mut self, node: &Node, eligible: usize) {
         let before = self.all.halvings;
-        let (lately, held) = self.nodes.entry(key).or_default();
+        let (lately, held) = self.nodes.entry(node.key_hash).or_default();
         self.all.given(lately, eligible.max(1));
         if *held == 0 {
             self.all.count_at_work(true);
@@ -108,8 +108,8 @@ impl JobSeats {
     }
 
     /// Records that a node, newcomer or not, holds one seat less.
-    pub(crate) fn returned(&mut self, key: &NodeKey) {
-        if let Some((_, held)) = self.nodes.get_mut(key)
+    pub(crate) fn returned(&mut self, node: &Node) {
+        if let Some((_, held)) = self.nodes.get_mut(&node.key_hash)
             && *held > 0
         {
             *held -= 1;
@@ -119,8 +119,8 @@ impl JobSeats {
         }
     }
 
-    pub(crate) fn is_exceeded_by(&self, key: &NodeKey) -> bool {
-        let known = self.nodes.get(key);
+    pub(crate) fn is_exceeded_by(&self, node: &Node) -> bool {
+        let known = self.nodes.get(&node.key_hash);
         known.is_some_and(|(lately, _)| self.all.share().is_exceeded_by(lately))
     }
 }

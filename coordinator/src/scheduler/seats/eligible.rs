@@ -1,7 +1,7 @@
 //! Eligibility: which node may take a seat of which task (TRUST.md sections 2 and 3).
 
 use crate::scheduler::config::Diversity;
-use crate::scheduler::jobs::{Job, SearchOrder, Task};
+use crate::scheduler::jobs::{Job, SearchOrder, Task, Wants};
 use crate::scheduler::nodes::{Node, Share};
 use shared::ids::UnixMs;
 use shared::job::Policy;
@@ -43,7 +43,7 @@ impl Rules {
         // `Share::ANY` lifts the limit within a job too.
         let in_job = job.selection.as_ref().filter(|_| !self.share.is_any());
         share.is_exceeded_by(&node.lately)
-            || in_job.is_some_and(|selection| selection.seats.is_exceeded_by(&node.key))
+            || in_job.is_some_and(|selection| selection.seats.is_exceeded_by(node))
     }
 
     /// Whether the node may take a seat only where newcomers with it are not a majority.
@@ -112,6 +112,13 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
         && (!rules.limits(node, job, task.chosen)
             || task.holders().filter(|other| !other.proven).count() + 1
                 < usize::from(majority(task.chosen)))
+}
+
+/// Whether no newcomer may take the task's next seat.
+pub(super) fn needs_proven(rules: Rules, job: &Job, task: &Task) -> bool {
+    !task.is_relaxed
+        && task.wants() == Wants::Proven
+        && limits_newcomers(rules.diversity, job, task.chosen)
 }
 
 /// Which of a job's tasks the node should try first.

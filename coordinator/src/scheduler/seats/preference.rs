@@ -2,7 +2,7 @@
 //!
 //! No policy leaves a node idle while there is a seat that it may take.
 
-use super::eligible::{Rules, may_take, program_weight};
+use super::eligible::{Rules, may_take, needs_proven, program_weight};
 use crate::scheduler::draw::Draw;
 use crate::scheduler::jobs::{Job, Task};
 use crate::scheduler::nodes::{Load, Node, Roster};
@@ -50,8 +50,10 @@ fn pick_other(
     {
         return Some(at);
     }
+    // The other policies keep their random draws, so that released event logs still replay.
+    let only_proven = job.has_policy_program() && needs_proven(rules, job, task);
     loads.iter().find_map(|load| {
-        let able = sample(roster, draw, job, *load, may);
+        let able = sample_among(roster, draw, job, (*load, only_proven), may);
         choose(roster, draw, job, Some(task), &able)
     })
 }
@@ -116,6 +118,17 @@ pub(crate) fn sample(
     load: Load,
     may: impl Fn(usize) -> bool,
 ) -> Vec<usize> {
+    sample_among(roster, draw, job, (load, false), may)
+}
+
+/// Like [`sample`]. With `only_proven`, the caller knows that `may` holds for no newcomer.
+fn sample_among(
+    roster: &Roster,
+    draw: &mut Draw,
+    job: &Job,
+    (load, only_proven): (Load, bool),
+    may: impl Fn(usize) -> bool,
+) -> Vec<usize> {
     let is_free = |at: &usize| {
         roster
             .get(*at)
@@ -129,7 +142,12 @@ pub(crate) fn sample(
         return able;
     }
     let Policy::Pool(name) = &job.policy else {
-        let only_proven = job.policy == Policy::Proven;
+        let only_proven = only_proven || job.policy == Policy::Proven;
+        let weights = job.selection.as_ref().map(|selection| &selection.weights);
+        let may = |at, class| {
+            debug_assert_eq!(roster.get(at).map(|node| node.class), Some(class));
+            weights.is_none_or(|weights| weights.of(class) > 0) && may(at)
+        };
         return roster.free().sample(draw, load, only_proven, may);
     };
     let Some(members) = roster.pool(name) else {
@@ -254,7 +272,7 @@ fn free_proven(
     let free = loads.iter();
     free.filter(|load| roster.free().len(**load, true) > 0)
         .find_map(|load| {
-            let able = roster.free().sample(draw, *load, true, &may);
+            let able = roster.free().sample(draw, *load, true, |at, _| may(at));
             able.first().copied()
         })
 }
