@@ -161,6 +161,19 @@ fn joined(folder: &Path) -> Result<Vec<u8>> {
     Ok(all)
 }
 
+/// Removes the comments of a style sheet, which are a sixth of its compressed size. None of our
+/// strings or URLs contains `/*`.
+fn without_comments(mut style: &str) -> String {
+    let mut kept = String::new();
+    while let Some((before, rest)) = style.split_once("/*")
+        && let Some((_, after)) = rest.split_once("*/")
+    {
+        kept.push_str(before);
+        style = after;
+    }
+    kept + style
+}
+
 /// Adds the pictures of a folder. The pages know `NAME.svg` as `art-NAME`.
 fn add_art(assets: &mut Assets, names: &mut Names, folder: &Path) -> Result<()> {
     for file in files(folder)? {
@@ -183,7 +196,8 @@ fn pages(assets: &mut Assets, wasm: &Path, mut names: Names) -> Result<()> {
     let icon = assets.add("icon", "svg", read("icon.svg")?);
     // `bundle/src/web/preview.rs` finds it by its name.
     assets.add("preview", "jpg", read("preview.jpg")?);
-    let style = assets.add("style", "css", joined(&folder.join("style"))?);
+    let style = String::from_utf8(joined(&folder.join("style"))?).context("the style is UTF-8")?;
+    let style = assets.add("style", "css", without_comments(&style).into_bytes());
     let early = assets.add("early", "js", read("early.js")?);
     let split = SplitModule::of(wasm, assets)?;
     let bound = Bound::of_first_part(&split.first)?;
@@ -326,6 +340,15 @@ mod tests {
         assert!(
             error.contains("701 kB") && error.contains("`job`"),
             "{error}"
+        );
+    }
+
+    #[test]
+    fn a_style_sheet_loses_its_comments_and_nothing_else() {
+        let style = "/* One\n * and two */a { width: calc(2 * 1px / 3); } /* b {} */\n* {}";
+        assert_eq!(
+            without_comments(style),
+            "a { width: calc(2 * 1px / 3); } \n* {}"
         );
     }
 }

@@ -1,4 +1,4 @@
-# The ledger: search, blocks, entries, checks, and the alarm.
+# The ledger: search, blocks, entries, checks, and declared losses.
 
 ledger-heading = Ledger
 ledger-lead = A public record of jobs, results and programs that nobody can change unnoticed. Everything marked as checked was checked by your browser, not by the server.
@@ -8,10 +8,6 @@ ledger-not-found = This is not in the ledger, or not yet.
 ledger-number = { $number }
 ledger-entry = Entry { $index }
 ledger-block = Block { $height }
-ledger-entries-count = { $count ->
-    [one] { $count } entry
-   *[other] { $count } entries
-}
 
 ## The latest signed state
 
@@ -182,27 +178,8 @@ ledger-bundle-as-of = As of
 ledger-bundle-voids = Overturned results
 ledger-bundle-void = The result of task { $task }:
 
-## The alarm
+## A declared loss
 
-ledger-alarm-title = Alarm
-ledger-alarm-heading-fork = This server’s history was changed
-ledger-alarm-heading-rollback = This server has lost part of its history
-ledger-alarm-fork = Your browser remembers this server’s ledger. Some of its entries have now been replaced with others.
-ledger-alarm-rollback = Your browser remembers this server’s ledger. Some of its entries are now missing.
-ledger-alarm-means = An honest ledger only grows. Both states are signed with the ledger’s own key: together they prove that the ledger was changed. Don’t trust results from this server until somebody has explained this.
-ledger-alarm-do = What you can do
-ledger-alarm-do-what = Save the evidence: a small file with both signed states. Send it to the operators of the storage nodes, or to others who read this ledger. Anybody can check it.
-ledger-alarm-save = Save the evidence
-ledger-alarm-go-on = Once you have an explanation
-ledger-alarm-again-what = Your browser keeps the state it remembers. If the server’s ledger continues from that state again, this alarm goes away.
-ledger-alarm-again = Compare again
-ledger-alarm-evidence = The two signed states
-ledger-alarm-kept = Remembered
-ledger-alarm-found = Shown by the server
-ledger-alarm-seen = Noticed on { $at }.
-ledger-alarm-forget-summary = Accept what the server shows now
-ledger-alarm-forget-what = Your browser forgets the old state and has to trust the server, as on a first visit. Save the evidence first.
-ledger-alarm-forget = Forget the old state
 ledger-loss-heading = The operator{ $who } says that this ledger was restored from a backup
 ledger-loss-reason = Reason given on { $at }: “{ $reason }”
 ledger-loss-what = { $lost ->

@@ -49,3 +49,29 @@ shell-footer-help = Help and privacy
 shell-footer-admin = Admin
 shell-run-by = Run by { $operator }.
 shell-nav-studies = Private sums
+
+## The alarm, which replaces any page
+
+ledger-alarm-title = Alarm
+ledger-alarm-heading-fork = This server’s history was changed
+ledger-alarm-heading-rollback = This server has lost part of its history
+ledger-alarm-fork = Your browser remembers this server’s ledger. Some of its entries have now been replaced with others.
+ledger-alarm-rollback = Your browser remembers this server’s ledger. Some of its entries are now missing.
+ledger-alarm-means = An honest ledger only grows. Both states are signed with the ledger’s own key: together they prove that the ledger was changed. Don’t trust results from this server until somebody has explained this.
+ledger-alarm-do = What you can do
+ledger-alarm-do-what = Save the evidence: a small file with both signed states. Send it to the operators of the storage nodes, or to others who read this ledger. Anybody can check it.
+ledger-alarm-save = Save the evidence
+ledger-alarm-go-on = Once you have an explanation
+ledger-alarm-again-what = Your browser keeps the state it remembers. If the server’s ledger continues from that state again, this alarm goes away.
+ledger-alarm-again = Compare again
+ledger-alarm-evidence = The two signed states
+ledger-alarm-kept = Remembered
+ledger-alarm-found = Shown by the server
+ledger-alarm-seen = Noticed on { $at }.
+ledger-alarm-forget-summary = Accept what the server shows now
+ledger-alarm-forget-what = Your browser forgets the old state and has to trust the server, as on a first visit. Save the evidence first.
+ledger-alarm-forget = Forget the old state
+ledger-entries-count = { $count ->
+    [one] { $count } entry
+   *[other] { $count } entries
+}

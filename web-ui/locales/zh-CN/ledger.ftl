@@ -1,4 +1,4 @@
-# 账本：查找、区块、条目、检查和警报。
+# 账本：查找、区块、条目、检查和已声明的丢失。
 
 ledger-heading = 账本
 ledger-lead = 作业、结果和程序都在这份公开记录里，任何人都无法悄悄更改。此处所说的“已检查”都由您的浏览器检查，而不是由服务器检查。
@@ -8,7 +8,6 @@ ledger-not-found = 账本中没有该项，或者还没有。
 ledger-number = { $number }
 ledger-entry = 条目 { $index }
 ledger-block = 区块 { $height }
-ledger-entries-count = { $count } 个条目
 
 ## 最新签名状态
 
@@ -163,27 +162,8 @@ ledger-bundle-as-of = 截至
 ledger-bundle-voids = 不再计入
 ledger-bundle-void = 任务 { $task } 的结果：
 
-## 警报
+## 已声明的丢失
 
-ledger-alarm-title = 警报
-ledger-alarm-heading-fork = 此服务器更改了过去的内容
-ledger-alarm-heading-rollback = 此服务器丢失了过去的内容
-ledger-alarm-fork = 您的浏览器记得此服务器的账本。现在服务器用其他条目取代了原有的一些条目。
-ledger-alarm-rollback = 您的浏览器记得此服务器的账本。现在其中一些条目不见了。
-ledger-alarm-means = 诚实的账本只增不减。两个状态都由账本自己的密钥签署，合在一起就证明它被更改过。在有人解释清楚之前，请勿相信此服务器的结果。
-ledger-alarm-do = 您可以做什么
-ledger-alarm-do-what = 保存证据：一个包含两个签名状态的小文件。把它发给存储节点的管理员，或其他读取这份账本的人。任何人都能检查。
-ledger-alarm-save = 保存证据
-ledger-alarm-go-on = 解释清楚之后
-ledger-alarm-again-what = 您的浏览器会保留所记住的内容。如果服务器的账本重新从那里继续，页面就会恢复。
-ledger-alarm-again = 重新比较
-ledger-alarm-evidence = 两个签名状态
-ledger-alarm-kept = 所记住的
-ledger-alarm-found = 服务器显示的
-ledger-alarm-seen = 发现于 { $at }。
-ledger-alarm-forget-summary = 接受服务器现在显示的内容
-ledger-alarm-forget-what = 您的浏览器会忘掉旧状态，并像首次访问那样相信服务器。请先保存证据。
-ledger-alarm-forget = 忘掉旧状态
 ledger-loss-heading = 管理员{ $who }声明：这份账本是从备份恢复的
 ledger-loss-reason = { $at } 给出的原因：“{ $reason }”
 ledger-loss-what = 本浏览器所知的 { $lost } 个条目已经丢失，在它们之后记入的内容也一并丢失。账本从最初的 { $size } 个条目继续。之后的结果无法再用它证明。

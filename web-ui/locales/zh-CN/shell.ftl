@@ -45,3 +45,26 @@ shell-footer-help = 帮助与隐私
 shell-footer-admin = 管理
 shell-run-by = 运营者：{ $operator }。
 shell-nav-studies = 隐私求和
+
+## 警报，可取代任何页面
+
+ledger-alarm-title = 警报
+ledger-alarm-heading-fork = 此服务器更改了过去的内容
+ledger-alarm-heading-rollback = 此服务器丢失了过去的内容
+ledger-alarm-fork = 您的浏览器记得此服务器的账本。现在服务器用其他条目取代了原有的一些条目。
+ledger-alarm-rollback = 您的浏览器记得此服务器的账本。现在其中一些条目不见了。
+ledger-alarm-means = 诚实的账本只增不减。两个状态都由账本自己的密钥签署，合在一起就证明它被更改过。在有人解释清楚之前，请勿相信此服务器的结果。
+ledger-alarm-do = 您可以做什么
+ledger-alarm-do-what = 保存证据：一个包含两个签名状态的小文件。把它发给存储节点的管理员，或其他读取这份账本的人。任何人都能检查。
+ledger-alarm-save = 保存证据
+ledger-alarm-go-on = 解释清楚之后
+ledger-alarm-again-what = 您的浏览器会保留所记住的内容。如果服务器的账本重新从那里继续，页面就会恢复。
+ledger-alarm-again = 重新比较
+ledger-alarm-evidence = 两个签名状态
+ledger-alarm-kept = 所记住的
+ledger-alarm-found = 服务器显示的
+ledger-alarm-seen = 发现于 { $at }。
+ledger-alarm-forget-summary = 接受服务器现在显示的内容
+ledger-alarm-forget-what = 您的浏览器会忘掉旧状态，并像首次访问那样相信服务器。请先保存证据。
+ledger-alarm-forget = 忘掉旧状态
+ledger-entries-count = { $count } 个条目

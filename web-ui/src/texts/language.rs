@@ -30,7 +30,7 @@ macro_rules! files {
 /// that are missing there.
 macro_rules! first_files {
     ($folder:literal) => {
-        files!($folder, "shell", "common", "home", "ledger", "error")
+        files!($folder, "shell", "common", "home", "error")
     };
 }
 
@@ -38,7 +38,8 @@ macro_rules! later_files {
     ($folder:literal) => {
         files!(
             $folder, "submit", "job", "again", "jobs", "data", "standing", "entry", "status",
-            "storage", "me", "help", "admin", "study", "editor", "sheet", "policy", "waiting"
+            "storage", "me", "help", "admin", "study", "editor", "sheet", "policy", "waiting",
+            "ledger"
         )
     };
 }
