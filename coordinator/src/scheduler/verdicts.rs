@@ -190,10 +190,7 @@ impl Scheduler {
         }
         task.cancelled
             .extend(called_back.iter().map(|holder| holder.nonce));
-        for Holder {
-            node, key, nonce, ..
-        } in called_back
-        {
+        for Holder { node, nonce, .. } in called_back {
             job.seat_returned(&self.roster, node);
             let cancelled = Cancelled {
                 until,
