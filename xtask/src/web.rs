@@ -296,7 +296,7 @@ impl Bound {
 
 #[cfg(test)]
 mod tests {
-    use super::{Assets, check_size, files, read, starters};
+    use super::{Assets, check_size, files, read, starters, without_comments};
     use crate::cargo;
     use std::collections::BTreeMap;
 
