@@ -50,6 +50,8 @@ pub enum ProgramAdded {
 const CLAIM_NAME: &str = "INSERT INTO program_names (name, publisher_key) VALUES ($1, $2) \
      ON CONFLICT (name) DO NOTHING";
 const NAME_OWNER: &str = "SELECT publisher_key FROM program_names WHERE name = $1";
+const PASS_NAME: &str = "UPDATE program_names SET publisher_key = $2 WHERE name = $1 \
+     AND NOT EXISTS (SELECT 1 FROM programs WHERE name = $1 AND refused IS NULL)";
 /// A program that the storage nodes refused is not on the ledger, so it can be published again.
 const ADD: &str = "INSERT INTO programs (name, version, publisher_key, original_sha256, module_sha256, \
      manifest_sha256, rewriter, module_len, manifest, signed, added_at_ms, kind) \
@@ -148,6 +150,15 @@ impl Store {
         } else {
             ProgramAdded::VersionTaken
         })
+    }
+
+    /// Gives a name to the publisher of `prog`, if all programs of that name were refused.
+    pub async fn program_pass_name(&self, lease: &Lease, prog: &Prog) -> Result<()> {
+        let mut tx = self.tx("program_pass_name").await?;
+        lease.check(&mut tx).await?;
+        let pass = sql!(PASS_NAME, prog.name, prog.publisher_key);
+        pass.execute(tx.conn()).await?;
+        tx.commit().await
     }
 
     /// Withdraws a program version, which then takes no new jobs, and queues its Withdraw for the

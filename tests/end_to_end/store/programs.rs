@@ -23,6 +23,9 @@ on_both_databases! {
         db.store.program_add(&lease, &program(ANN, "wordcount", "1.0.0", b"module")).await.unwrap();
         let other = db.store.program_add(&lease, &program(BOB, "wordcount", "2.0.0", b"module")).await.unwrap();
         assert_eq!(other, ProgramAdded::NameTaken(ANN));
+        let of_bob = program(BOB, "wordcount", "2.0.0", b"module");
+        db.store.program_pass_name(&lease, &of_bob.prog).await.unwrap();
+        assert_eq!(db.store.program_add(&lease, &of_bob).await.unwrap(), other);
         let changed = db.store.program_add(&lease, &program(ANN, "wordcount", "1.0.0", b"other")).await.unwrap();
         assert_eq!(changed, ProgramAdded::VersionTaken);
         assert!(!db.store.module_is_known(Digest::of(b"other")).await.unwrap());

@@ -268,17 +268,20 @@ impl Rebuilding {
             withdrawn: None,
             notes: None,
         };
-        let name = format!("{}@{}", prog.name, prog.version);
-        if self.store.program_add(&self.lease, &record).await? == ProgramAdded::VersionTaken {
-            // The other program was published here after the ledger was lost. A newer release does
-            // so with its own programs.
-            self.drop_program(prog, at).await?;
-        } else {
-            return Ok(());
+        let (name, version) = (&prog.name, &prog.version);
+        // An older copy of the database may have queued a program that the ledger never got. A
+        // newer release does so with its own programs.
+        match self.store.program_add(&self.lease, &record).await? {
+            ProgramAdded::New | ProgramAdded::Existing(_) => return Ok(()),
+            ProgramAdded::VersionTaken => self.drop_programs(name, Some(version), at).await?,
+            ProgramAdded::NameTaken(_) => {
+                self.drop_programs(name, None, at).await?;
+                self.store.program_pass_name(&self.lease, prog).await?;
+            }
         }
         match self.store.program_add(&self.lease, &record).await? {
             ProgramAdded::New => Ok(()),
-            _ => Err(at.does_not_fit(format!("it has another program {name}"))),
+            _ => Err(at.does_not_fit(format!("it has another program {name}@{version}"))),
         }
     }
 
@@ -295,14 +298,20 @@ impl Rebuilding {
         Err(at.does_not_fit(format!("it does not offer {name}@{version}")))
     }
 
-    async fn drop_program(&self, prog: &Prog, at: &BlockContext<'_>) -> Result<(), RebuildError> {
+    /// Drops one queued version of a program, or all of them.
+    async fn drop_programs(
+        &self,
+        program: &str,
+        only: Option<&str>,
+        at: &BlockContext<'_>,
+    ) -> Result<(), RebuildError> {
         let waiting = self.store.ledger_uncut(u32::MAX, u64::MAX).await?;
         let is_it = |fact: &QueuedFact| {
             matches!(fact, QueuedFact::Prog { name, version }
-                if *name == prog.name && *version == prog.version)
+                if name == program && only.is_none_or(|only| version == only))
         };
         for queued in waiting.iter().filter(|queued| is_it(&queued.fact)) {
-            let rule = "the ledger has another program of this name and version";
+            let rule = "the ledger has another program of this name";
             self.store
                 .ledger_drop(&self.lease, queued.num, rule, at.time)
                 .await?;

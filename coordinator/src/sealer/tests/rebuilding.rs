@@ -2,6 +2,7 @@
 //! nodes.
 
 mod files;
+mod programs;
 mod reuse;
 
 use super::world::{AT_ONCE, Sealing, World, keys};
