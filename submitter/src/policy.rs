@@ -7,6 +7,7 @@ use crate::publication::{PublishError, known_to, sign_and_publish};
 use crate::routes::program_path;
 use crate::transport::Transport;
 use shared::api::jobs::JobView;
+use shared::api::problem::ProblemCode;
 use shared::api::programs::{PolicyReach, ProgramView};
 use shared::ids::{ChainId, Digest, SubmitterKey};
 use shared::job::{PolicyProgram, SignedJob};
@@ -44,7 +45,12 @@ impl<T: Transport> Client<T> {
         manifest: &PolicyManifest,
     ) -> Result<ProgramView, PublishError> {
         let key = self.submitter_key().ok_or(PublishError::NoKey)?;
-        let javascript = self.program(JAVASCRIPT).await?;
+        let javascript = match self.program(JAVASCRIPT).await {
+            Err(error) if error.code() == Some(ProblemCode::NotFound) => {
+                return Err(PublishError::NoJavaScript);
+            }
+            found => found?,
+        };
         let module = (javascript.original_sha256, javascript.module_sha256);
         let prog = publication(manifest, key, module, javascript.rewriter);
         sign_and_publish(self, &prog, manifest.to_bytes(), None).await

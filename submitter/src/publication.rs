@@ -30,6 +30,10 @@ pub enum PublishError {
     Notes(#[from] NotesError),
     #[error("a publication is signed with a submitter key, and there is none")]
     NoKey,
+    #[error(
+        "this server does not offer the program javascript, which runs scripts; use a module or a published policy"
+    )]
+    NoJavaScript,
     #[error(transparent)]
     Client(#[from] ClientError),
 }
@@ -42,6 +46,7 @@ impl From<PublishError> for PageError {
             PublishError::Prog(_)
             | PublishError::Program(_)
             | PublishError::TooLarge(_)
+            | PublishError::NoJavaScript
             | PublishError::Notes(_) => ErrorCode::Program,
         };
         Self::new(code, error.to_string())

@@ -7,6 +7,7 @@ use crate::module_file::read_module;
 use crate::own_function::read_text;
 use anyhow::{Context as _, Result};
 use shared::api::programs::ProgramView;
+use shared::job::input::InputNotes;
 use shared::program::local::LocalProgram;
 use shared::selection::PolicyManifest;
 use std::path::{Path, PathBuf};
@@ -27,11 +28,10 @@ enum Code {
 impl PolicyFile {
     pub(crate) fn read(path: &Path, console: &Console) -> Result<Self> {
         let name = path.display();
+        let mut notes = InputNotes::default();
         let code = if is_script(path) {
-            let (script, notes) = read_text(path)?;
-            for line in notes.lines() {
-                console.say(&line);
-            }
+            let script;
+            (script, notes) = read_text(path)?;
             Code::Script(String::from_utf8(script).with_context(|| name.to_string())?)
         } else if has_ending(path, "wasm") {
             Code::Module(Box::new(read_module(path, None)?))
@@ -43,6 +43,9 @@ impl PolicyFile {
         let path = path.to_owned();
         let file = Self { path, code };
         file.check(&file.ad_hoc_manifest())?;
+        for line in notes.lines() {
+            console.say(&line);
+        }
         Ok(file)
     }
 

@@ -26,12 +26,14 @@ fn a_file_that_is_no_policy_and_a_server_that_is_too_old_are_explained() {
     user.file("good.js", SCRIPT);
     user.file("rule.py", "def weight(volunteer): return 1\n");
     user.file("blank.js", " \n");
+    user.file("empty.js", "");
     user.file("latin.js", b"// gr\xf6\xdfer\nweight = () => 1\n");
     user.file("hidden.js", "weight = () => 1 // \u{202e}\n");
     for (policy, code, expected) in [
         ("none.js", 3, "none.js: No such file"),
         ("rule.py", 2, "in JavaScript (.js, .mjs)"),
         ("blank.js", 2, "it is empty"),
+        ("empty.js", 2, "it is empty"),
         ("latin.js", 2, "is not UTF-8"),
         ("hidden.js", 2, "U+202E"),
         ("balnced", 2, "no policy balnced here; use balanced"),
@@ -40,6 +42,7 @@ fn a_file_that_is_no_policy_and_a_server_that_is_too_old_are_explained() {
     ] {
         let said = submit(&user, &fake, policy).ended(code).stderr;
         assert!(said.contains(expected), "{policy}: {said}");
+        assert!(!said.contains("left out"), "{policy}: {said}");
     }
     let named = "--policy good.js --summary Good --name";
     for (options, expected) in [
@@ -53,6 +56,16 @@ fn a_file_that_is_no_policy_and_a_server_that_is_too_old_are_explained() {
         let said = run(&user, &fake, &words(&line)).ended(2).stderr;
         assert!(said.contains(expected), "{options}: {said}");
     }
+}
+
+#[test]
+fn a_script_is_refused_by_a_server_that_has_withdrawn_javascript() {
+    let (user, fake) = (CommandLine::default(), Fake::start());
+    let known = status_with(ORIGIN, &[feature::POLICIES]);
+    fake.answers("/api/v1/status", 200, known);
+    user.file("good.js", SCRIPT);
+    let said = submit(&user, &fake, "good.js").ended(1).stderr;
+    assert!(said.contains("not offer the program javascript"), "{said}");
 }
 
 #[test]
