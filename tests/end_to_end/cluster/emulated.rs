@@ -189,8 +189,7 @@ fn assert_contributes(cluster: &Cluster, binary: &Path) {
     let _ = sum(cluster, "ask scores --sum score").ended(0);
     ann.contributes("score\r\n5\r\n");
     bob.contributes("score\n-2\n");
-    let _ = sum(cluster, "close scores").ended(0);
-    let total = sum(cluster, "total scores").ended(0).json();
+    let total = sum(cluster, "total scores --wait").ended(0).json();
     assert_eq!(total["figures"][1]["value"], "3", "{total}");
 }
 

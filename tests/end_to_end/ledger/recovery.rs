@@ -137,7 +137,8 @@ fn a_rebuilt_job_continues_under_its_withdrawn_selection_policy() {
     let small = cluster.node("small").expect("it has joined again");
     assert_eq!(small.record.assigned, 0);
     assert_eq!(cluster.job(&job).policy_program, Some(name));
-    let shown = cluster.run(&["job", "show", &job]).ended(0);
+    let show = ["job", "show", &job, "--url", &cluster.url()];
+    let shown = cluster.user.run(&show).ended(0);
     assert!(shown.text().contains("withdrawn: too strict"), "{shown:?}");
     let refused = cluster.run(&["job", "submit", "--rerun", &job, "--tasks", "0"]);
     let said = refused.ended(3).stderr;

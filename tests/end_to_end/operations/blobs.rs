@@ -29,7 +29,9 @@ fn with_storage_nodes_inside_an_input_takes_little_more_than_twice_its_size() {
     cluster.text_file(usize::try_from(INPUT).unwrap());
     cluster.count_words_later("lines:1MiB");
     let grown = size(&mut cluster) - before;
-    assert!((2 * INPUT..INPUT * 22 / 10).contains(&grown), "{grown}");
+    // The last chunk is small, and may fit into free pages of the databases.
+    let about_twice = INPUT * 19 / 10..INPUT * 22 / 10;
+    assert!(about_twice.contains(&grown), "{grown}");
 }
 
 #[test]
