@@ -10,8 +10,10 @@ mod standing;
 use serde_json::Value;
 use shared::ids::SubmitterKey;
 use shared::sum::Invitation;
+use tests::between::Deed;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran};
+use tests::running::Running;
 use tests::storage_nodes::StorageNodes;
 
 /// Rules without noise. Each contributor has some scores.
@@ -22,6 +24,19 @@ pub(crate) const SCORES: &str =
 pub(crate) fn with_helper(serve_args: &[&str]) -> (Cluster, StorageNodes) {
     let (cluster, mut nodes) = Cluster::start_with_storage(1, serve_args);
     make_helper(&cluster, &mut nodes, "s1");
+    (cluster, nodes)
+}
+
+/// A cluster whose helper is never asked to verify a report, so that all reports wait.
+pub(crate) fn with_silent_helper() -> (Cluster, StorageNodes) {
+    let (cluster, mut nodes) = Cluster::start_with_proxy(|asked| {
+        if asked.contains("/sums/verify") {
+            Deed::Withheld
+        } else {
+            Deed::Honest
+        }
+    });
+    make_helper(&cluster, &mut nodes, "s3");
     (cluster, nodes)
 }
 
@@ -82,6 +97,12 @@ impl Party {
     pub(crate) fn run(&self, table: &str, more: &[&str]) -> Ran {
         self.user.file("data.csv", table);
         self.user.run(&self.args(more))
+    }
+
+    /// Agrees to the open question, and does not wait until its report counts.
+    pub(crate) fn starts_sending(&self, table: &str) -> Running {
+        self.user.file("data.csv", table);
+        self.user.start(&self.args(&["--yes"]), "contribute.log")
     }
 
     /// Waits until a command that writes to `standing.log` has said this.

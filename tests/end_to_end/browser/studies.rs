@@ -1,6 +1,6 @@
 //! Private sums on the pages: an owner's browser, a contributor's, and others on the command line.
 
-use crate::sums::{Party, create, sum, with_helper};
+use crate::sums::{Party, create, sum, with_helper, with_silent_helper};
 use tests::between::{Asked, recording};
 use tests::browser::Browser;
 
@@ -202,4 +202,24 @@ fn a_contributor_allows_many_bins_and_reads_a_shared_total() {
     browser.until_text(".own-report", "Your answer counts");
     let _ = other.run(table, &["--yes", "--max-bins", "102"]).ended(0);
     browser.until_text(".total table", "[2000, 5000)");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test --full"]
+fn an_owner_sees_a_waiting_answer_and_discards_it() {
+    let (cluster, _nodes) = with_silent_helper();
+    let owner = drafts(&cluster.url(), "wards", ["stay", "0", "365", "0"]);
+    owner.click("#create-study");
+    owner.fill("#link-names", "North");
+    owner.click("#invite");
+    let links = owner.until("there is a link", |owner| owner.text("#links"));
+    owner.click("#ask-sum-0");
+    owner.click("#ask");
+    owner.until_text(".question .state", "Open");
+    let north = Party::new(&cluster, "wards", links.lines().nth(1));
+    let _sending = north.starts_sending("stay\n3\n");
+    owner.until_text(".question .close", "Discard the waiting answers");
+    owner.assert_is_in_order_in_both_languages("study-waiting");
+    owner.click(".question .close");
+    owner.until_text(".question .state", "Too few answers");
 }

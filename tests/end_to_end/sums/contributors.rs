@@ -1,8 +1,6 @@
 //! What contributors are told, refuse and may read, and what the owner sees of them.
 
-use super::{Party, SCORES, assert_fails, create, make_helper, sum, values, with_helper};
-use tests::between::Deed;
-use tests::cluster::Cluster;
+use super::{Party, SCORES, assert_fails, create, sum, values, with_helper, with_silent_helper};
 use tests::spreadsheet;
 
 #[test]
@@ -105,20 +103,12 @@ fn the_owner_sees_whom_to_remind_and_those_who_have_answered_read_a_shared_total
 #[test]
 #[ignore = "slow: cargo xtask test --full"]
 fn waiting_reports_are_shown_and_closing_without_a_total_discards_them() {
-    let (cluster, mut nodes) = Cluster::start_with_proxy(|asked| {
-        if asked.contains("/sums/verify") {
-            Deed::Withheld
-        } else {
-            Deed::Honest
-        }
-    });
-    make_helper(&cluster, &mut nodes, "s3");
+    let (cluster, _nodes) = with_silent_helper();
     let parties: [_; 2] = create(&cluster, "scores", &SCORES.replace("= 3", "= 2"));
     let _ = sum(&cluster, "ask scores --count").ended(0);
-    let _sending = parties.each_ref().map(|party| {
-        party.user.file("data.csv", "score\n1\n");
-        party.user.start(&party.args(&["--yes"]), "contribute.log")
-    });
+    let _sending = parties
+        .each_ref()
+        .map(|party| party.starts_sending("score\n1\n"));
     cluster.until("both reports wait", |cluster| {
         let shown = sum(cluster, "show scores").ended(0).json();
         (shown["questions"][0]["waiting"] == 2).then_some(())
