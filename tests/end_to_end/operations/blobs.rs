@@ -15,7 +15,8 @@ fn file_of(folder: &Path, blob: &[u8]) -> Option<PathBuf> {
 #[test]
 #[ignore = "slow: cargo xtask test --full"]
 fn with_storage_nodes_inside_an_input_takes_little_more_than_twice_its_size() {
-    const INPUT: u64 = 12 << 20;
+    // 12.5 chunks: a tiny last one would go into the databases, which may have room for it.
+    const INPUT: u64 = 25 << 19;
     let mut cluster = Cluster::start(&[]);
     // A stopped coordinator has no write-ahead logs.
     let size = |cluster: &mut Cluster| {
@@ -29,9 +30,7 @@ fn with_storage_nodes_inside_an_input_takes_little_more_than_twice_its_size() {
     cluster.text_file(usize::try_from(INPUT).unwrap());
     cluster.count_words_later("lines:1MiB");
     let grown = size(&mut cluster) - before;
-    // The last chunk is small, and may fit into free pages of the databases.
-    let about_twice = INPUT * 19 / 10..INPUT * 22 / 10;
-    assert!(about_twice.contains(&grown), "{grown}");
+    assert!((2 * INPUT..INPUT * 22 / 10).contains(&grown), "{grown}");
 }
 
 #[test]
