@@ -269,8 +269,8 @@ impl Rebuilding {
             notes: None,
         };
         let (name, version) = (&prog.name, &prog.version);
-        // An older copy of the database may have queued a program that the ledger never got. A
-        // newer release does so with its own programs.
+        // An older copy of the database may have queued a program that the ledger never got, such
+        // as a built-in program of a newer release.
         match self.store.program_add(&self.lease, &record).await? {
             ProgramAdded::New | ProgramAdded::Existing(_) => return Ok(()),
             ProgramAdded::VersionTaken => self.drop_programs(name, Some(version), at).await?,
