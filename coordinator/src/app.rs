@@ -155,6 +155,8 @@ impl Leader {
         let pages = crate::http::with_previews(api.clone(), self.config.pages.clone());
         let pages = pages.merge(self.config.guides.clone());
         let router = crate::http::router(api.clone(), sockets.merge(pages));
+        // Before the first request, which may need a blob repaired.
+        let sealer = sealing.sealer(&storage_nodes)?;
         let server = Server::start(listener, tls, self.config.connection_limits(), router)?;
         if listening.take().is_some_and(|to| to.send(told).is_err()) {
             tracing::debug!("nobody waits to hear the address");
@@ -165,7 +167,7 @@ impl Leader {
             lost = self.leadership.keep(store, clock) => Err(lost),
             () = self.leadership.announce(store, self.config.peer_url.as_ref()) => Ok(()),
             ended = server.ended() => ended,
-            ended = sealing.run(&mut storage_nodes) => ended,
+            ended = sealing.run(sealer, &mut storage_nodes) => ended,
             // `tasks.stopped()` below returns the reason.
             () = tasks.ended() => Ok(()),
             () = clean(store, &time, self.config.limits.keep_days) => Ok(()),

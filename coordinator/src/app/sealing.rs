@@ -29,12 +29,16 @@ pub(super) struct Sealing<'a> {
 }
 
 impl Sealing<'_> {
+    /// Makes the next sealer. While it exists, the store repairs blobs from the storage nodes.
+    pub(super) fn sealer(&mut self, nodes: &StorageNodes) -> Result<Sealer> {
+        self.parts.pause = CancellationToken::new();
+        let (config, parts) = (self.config.clone(), self.parts.clone());
+        Ok(Sealer::new(config, parts, nodes.founding.clone())?)
+    }
+
     /// Seals until the coordinator stops or may not go on.
-    pub(super) async fn run(&mut self, nodes: &mut StorageNodes) -> Result<()> {
+    pub(super) async fn run(&mut self, mut sealer: Sealer, nodes: &mut StorageNodes) -> Result<()> {
         loop {
-            let founding = nodes.founding.clone();
-            self.parts.pause = CancellationToken::new();
-            let sealer = Sealer::new(self.config.clone(), self.parts.clone(), founding)?;
             self.sealers.spawn(sealer.run());
             let finished = tokio::select! {
                 finished = self.sealers.join_next() => match finished {
@@ -58,6 +62,7 @@ impl Sealing<'_> {
             let policies = outage::retry("read the policies", || self.opening.certifiers());
             self.links.set_policies(policies.await?);
             self.links.replace(nodes.links.clone());
+            sealer = self.sealer(nodes)?;
         }
     }
 

@@ -57,11 +57,7 @@ fn each_of_the_two_copies_is_repaired_from_the_other() {
         fs::write(file_of(store, &other).unwrap(), &wrong[..other.len()]).unwrap();
     }
     cluster.start_server();
-    // The answer is "try again" until the coordinator can ask its storage nodes.
-    let status = cluster.until("the loss is known", |cluster| {
-        Some(download(cluster, &other).0).filter(|status| *status != 503)
-    });
-    assert_eq!(status, 500);
+    assert_eq!(download(&cluster, &other).0, 500);
     cluster.until("scrubbing has repaired it", |_| file_of(&of_nodes, &blob));
 
     // The whole store of the coordinator is lost.
