@@ -457,3 +457,12 @@ def test_the_output_of_calls_and_of_the_initializer_is_shown_once(monkeypatch, c
         assert list(pool.map(print, "ab")) == [None, None]
     assert pool.jobs[0].values() == [None, None]
     assert capsys.readouterr().out == "ready\na\nb\n"
+
+
+def test_a_result_is_refused_by_name_if_its_class_names_no_module():
+    class Compiled:
+        __module__ = property()  # As for the functions of Cython 3.0.
+
+    Compiled.__qualname__ = "Compiled"
+    with pytest.raises(TypeError, match="Compiled"):
+        _values.encode(Compiled())

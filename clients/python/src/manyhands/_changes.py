@@ -243,7 +243,7 @@ class Changes:
             return isinstance(scope.root, type)
         if isinstance(value, type) or isinstance(only, (ast.Import, ast.ImportFrom)):
             return False
-        is_object = self.is_own(kind.__module__)
+        is_object = self.is_own(str(kind.__module__))
         if name in writes.mutated or (is_object and name in writes.called):
             return True
         is_mutable = is_object or kind.__hash__ is None

@@ -56,7 +56,7 @@ def describe(value: Any, *, is_result: bool) -> tuple[Any, ...]:
         values = values_of(value, is_result, "a series")
         axes = value.index, value.name, value.flags.allows_duplicate_labels
         return "Series", values, value.attrs, *axes
-    if kind.__module__.partition(".")[0] == "pandas":
+    if str(kind.__module__).partition(".")[0] == "pandas":
         if isinstance(value, pandas.Index):
             return describe_index(value, is_result)
         if isinstance(value, pandas.api.extensions.ExtensionArray):

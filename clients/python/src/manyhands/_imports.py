@@ -40,7 +40,15 @@ def pinned(requirement: str) -> str:
 @functools.cache
 def installed_modules() -> Mapping[str, list[str]]:
     """The distributions of each module at the top level. Finding them reads many files."""
-    return importlib.metadata.packages_distributions()
+    found = dict(importlib.metadata.packages_distributions())
+    if sys.version_info < (3, 11):
+        # It finds only those with a file top_level.txt, which numpy and scipy lack.
+        for one in importlib.metadata.distributions():
+            if not one.read_text("top_level.txt"):
+                tops = {file.parts[0].removesuffix(".py") for file in one.files or []}
+                for module in filter(str.isidentifier, tops):
+                    found.setdefault(module, []).append(one.name)
+    return found
 
 
 @functools.cache
@@ -50,11 +58,6 @@ def distributions_of(module: str) -> list[str]:
         installed_modules.cache_clear()  # A notebook may have installed it since.
     names = installed_modules().get(module, [])
     installed = list(map(importlib.metadata.distribution, dict.fromkeys(names)))
-    # Python 3.10 finds only those with a file top_level.txt, which numpy lacks.
-    is_known = installed or sys.version_info >= (3, 11)
-    for one in [] if is_known else importlib.metadata.distributions():
-        if any(file.parts[0] in (module, f"{module}.py") for file in one.files or []):
-            installed.append(one)
     # conda builds its packages from folders.
     return [
         one.name

@@ -52,11 +52,11 @@ def slots_in(kind: type) -> dict[str, Any]:
 
 def encode_object(value: Any) -> list[Any]:
     kind, enum = type(value), sys.modules.get("enum")
-    place = kind.__module__, kind.__qualname__
+    place = str(kind.__module__), kind.__qualname__
     if place == ("manyhands._stand_ins", "StandIn"):
         repr(value)  # It raises the error of its import.
     # The client does not have a class that a call has defined.
-    if "<locals>" not in kind.__qualname__ and is_own_module(kind.__module__):
+    if "<locals>" not in kind.__qualname__ and is_own_module(place[0]):
         if enum and isinstance(value, enum.Enum):
             is_flag = isinstance(value, enum.Flag)
             return ["enum", *place, encode(value._value_) if is_flag else value._name_]

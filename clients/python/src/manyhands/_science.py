@@ -21,7 +21,10 @@ ADVICE = {
 
 
 def bases_of(kind: type) -> set[tuple[str, str]]:
-    return {(one.__module__.partition(".")[0], one.__name__) for one in kind.__mro__}
+    # In the class of Cython's functions, `__module__` can be a descriptor.
+    return {
+        (str(one.__module__).partition(".")[0], one.__name__) for one in kind.__mro__
+    }
 
 
 def is_sparse(kind: type) -> bool:
@@ -30,7 +33,7 @@ def is_sparse(kind: type) -> bool:
 
 def encode_known(value: Any) -> list[Any] | None:
     kind = type(value)
-    bases, module = bases_of(kind), kind.__module__
+    bases, module = bases_of(kind), str(kind.__module__)
     for base in bases & ADVICE.keys():
         raise TypeError(
             f"a value of the type {kind.__name__} cannot travel back: {ADVICE[base]}"

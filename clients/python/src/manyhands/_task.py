@@ -243,9 +243,11 @@ def watch(event: str, args: tuple[Any, ...]) -> None:
     """An audit hook."""
     global has_written
     if event in WRITING:
-        if npy := sys.modules.get("numpy.lib._format_impl"):
-            # For real files, `save` and `load` would need `os.dup`, which WASI lacks.
-            vars(npy)["isfileobj"] = lambda _: False
+        # For real files, `save` and `load` would need `os.dup`, which WASI lacks. Up to
+        # numpy 2.2, their code is in the first module.
+        for name in ("numpy.lib.format", "numpy.lib._format_impl"):
+            if npy := sys.modules.get(name):
+                vars(npy)["isfileobj"] = lambda _: False
         flags = args[2] if event == "open" else 0
         # In WASI, O_RDONLY is a bit, which O_RDWR includes.
         if event != "open" or flags & ~os.O_RDONLY & (os.O_WRONLY | os.O_RDWR):

@@ -46,7 +46,7 @@ def encode_result(value: Any) -> Any:
 
 def encode(value: Any) -> Any:
     kind = type(value)
-    name = kind.__name__
+    module, name = str(kind.__module__), kind.__name__
     if value is None or kind is bool or kind is str:
         return value
     if kind is int:
@@ -56,18 +56,18 @@ def encode(value: Any) -> Any:
     if SEQUENCES.get(name) is kind:
         return [name, *map(encode, value)]
     # The tuples of scipy.stats can have more attributes than items.
-    is_bunch = kind.__module__.startswith("scipy.stats") and hasattr(value, "__dict__")
+    is_bunch = module.startswith("scipy.stats") and hasattr(value, "__dict__")
     if isinstance(value, tuple) and hasattr(kind, "_fields") and not is_bunch:
-        place = kind.__module__, kind.__qualname__
+        place = module, kind.__qualname__
         return ["record", *place, list(kind._fields), *map(encode, value)]
-    if name in MAPPINGS and kind.__module__ in ("builtins", "collections"):
+    if name in MAPPINGS and module in ("builtins", "collections"):
         return [name, *([encode(key), encode(item)] for key, item in value.items())]
     numpy = sys.modules.get("numpy")
     if numpy and (kind is numpy.ndarray or isinstance(value, numpy.generic)):
         return encode_numpy(numpy, value)
-    if parts := ENCODERS.get(f"{kind.__module__}.{name}"):
+    if parts := ENCODERS.get(f"{module}.{name}"):
         return [name, *map(encode, parts(value))]
-    if name in PATHS and kind.__module__.partition(".")[0] == "pathlib":
+    if name in PATHS and module.partition(".")[0] == "pathlib":
         return [name, str(value)]
     from . import _objects
 
