@@ -234,23 +234,6 @@ mod tests {
         router(behind).oneshot(request).await.unwrap()
     }
 
-    #[tokio::test]
-    #[ignore = "needs the pages: cargo xtask test"]
-    async fn only_the_pages_of_a_storage_node_have_its_mark() {
-        assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
-        for (behind, is_marked) in [(Behind::Coordinator, false), (Behind::StorageNode, true)] {
-            let response = ask_behind(Method::GET, "/ledger", behind).await;
-            assert_eq!(policy(&response), POLICY);
-            let body = to_bytes(response.into_body(), 1 << 20).await.unwrap();
-            let text = String::from_utf8(body.to_vec()).unwrap();
-            assert_eq!(
-                text.contains("<html data-storage-node "),
-                is_marked,
-                "{text}"
-            );
-        }
-    }
-
     fn policy(response: &Response) -> &str {
         let policy = &response.headers()[header::CONTENT_SECURITY_POLICY];
         policy.to_str().unwrap()
@@ -304,58 +287,81 @@ mod tests {
         }
     }
 
-    #[tokio::test]
-    #[ignore = "needs the pages: cargo xtask test"]
-    async fn files_keep_their_names_for_ever_and_the_sandbox_has_a_policy_of_its_own() {
-        assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
-        for name in Web::iter().filter_map(|path| path.strip_prefix("assets/").map(str::to_owned)) {
-            let name = name.trim_end_matches(".br");
-            let response = ask(Method::GET, &format!("/assets/{name}")).await;
-            assert_eq!(response.headers()[header::CACHE_CONTROL], IMMUTABLE);
-            let expected = if name.starts_with("sandbox-") {
-                SANDBOX_POLICY
-            } else {
-                POLICY
-            };
-            assert_eq!(policy(&response), expected, "{name}");
-            let found = &response.headers()[header::CONTENT_TYPE];
-            assert_ne!(found, "application/octet-stream", "{name}");
-            let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
-            let hash = Digest::of(&body).to_string();
-            assert!(name.contains(&hash[..16]), "{name} has the hash {hash}");
-        }
-    }
+    mod built_pages {
+        use super::*;
 
-    #[tokio::test]
-    #[ignore = "needs the pages: cargo xtask test"]
-    async fn each_form_of_a_file_has_its_own_tag_and_is_sent_once() {
-        let compressed = Web::iter().find_map(|path| {
-            let name = path.strip_prefix("assets/")?.strip_suffix(".br")?;
-            Some(name.to_owned())
-        });
-        let name = compressed.expect(NO_PAGES);
-        let ask = async |headers: &[(HeaderName, &str)]| {
-            let mut request = Request::builder().uri(format!("/assets/{name}"));
-            for (name, value) in headers {
-                request = request.header(name, *value);
+        #[tokio::test]
+        #[ignore = "needs the pages: cargo xtask test"]
+        async fn only_the_pages_of_a_storage_node_have_its_mark() {
+            assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
+            for (behind, is_marked) in [(Behind::Coordinator, false), (Behind::StorageNode, true)] {
+                let response = ask_behind(Method::GET, "/ledger", behind).await;
+                assert_eq!(policy(&response), POLICY);
+                let body = to_bytes(response.into_body(), 1 << 20).await.unwrap();
+                let text = String::from_utf8(body.to_vec()).unwrap();
+                assert_eq!(
+                    text.contains("<html data-storage-node "),
+                    is_marked,
+                    "{text}"
+                );
             }
-            let request = request.body(Body::empty()).unwrap();
-            router(Behind::Coordinator).oneshot(request).await.unwrap()
-        };
-        let tag = |response: &Response| {
-            response.headers()[header::ETAG]
-                .to_str()
-                .unwrap()
-                .to_owned()
-        };
-        let plain = tag(&ask(&[]).await);
-        let accepts = (header::ACCEPT_ENCODING, "br");
-        let brotli = tag(&ask(std::slice::from_ref(&accepts)).await);
-        assert_ne!(plain, brotli);
-        let known = format!("\"other\", W/{brotli}");
-        let again = ask(&[accepts, (header::IF_NONE_MATCH, &known)]).await;
-        assert_eq!(again.status(), StatusCode::NOT_MODIFIED);
-        let other_form = ask(&[(header::IF_NONE_MATCH, &known)]).await;
-        assert_eq!(other_form.status(), StatusCode::OK);
+        }
+
+        #[tokio::test]
+        #[ignore = "needs the pages: cargo xtask test"]
+        async fn files_keep_their_names_for_ever_and_the_sandbox_has_a_policy_of_its_own() {
+            assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
+            for name in
+                Web::iter().filter_map(|path| path.strip_prefix("assets/").map(str::to_owned))
+            {
+                let name = name.trim_end_matches(".br");
+                let response = ask(Method::GET, &format!("/assets/{name}")).await;
+                assert_eq!(response.headers()[header::CACHE_CONTROL], IMMUTABLE);
+                let expected = if name.starts_with("sandbox-") {
+                    SANDBOX_POLICY
+                } else {
+                    POLICY
+                };
+                assert_eq!(policy(&response), expected, "{name}");
+                let found = &response.headers()[header::CONTENT_TYPE];
+                assert_ne!(found, "application/octet-stream", "{name}");
+                let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
+                let hash = Digest::of(&body).to_string();
+                assert!(name.contains(&hash[..16]), "{name} has the hash {hash}");
+            }
+        }
+
+        #[tokio::test]
+        #[ignore = "needs the pages: cargo xtask test"]
+        async fn each_form_of_a_file_has_its_own_tag_and_is_sent_once() {
+            let compressed = Web::iter().find_map(|path| {
+                let name = path.strip_prefix("assets/")?.strip_suffix(".br")?;
+                Some(name.to_owned())
+            });
+            let name = compressed.expect(NO_PAGES);
+            let ask = async |headers: &[(HeaderName, &str)]| {
+                let mut request = Request::builder().uri(format!("/assets/{name}"));
+                for (name, value) in headers {
+                    request = request.header(name, *value);
+                }
+                let request = request.body(Body::empty()).unwrap();
+                router(Behind::Coordinator).oneshot(request).await.unwrap()
+            };
+            let tag = |response: &Response| {
+                response.headers()[header::ETAG]
+                    .to_str()
+                    .unwrap()
+                    .to_owned()
+            };
+            let plain = tag(&ask(&[]).await);
+            let accepts = (header::ACCEPT_ENCODING, "br");
+            let brotli = tag(&ask(std::slice::from_ref(&accepts)).await);
+            assert_ne!(plain, brotli);
+            let known = format!("\"other\", W/{brotli}");
+            let again = ask(&[accepts, (header::IF_NONE_MATCH, &known)]).await;
+            assert_eq!(again.status(), StatusCode::NOT_MODIFIED);
+            let other_form = ask(&[(header::IF_NONE_MATCH, &known)]).await;
+            assert_eq!(other_form.status(), StatusCode::OK);
+        }
     }
 }

@@ -5,6 +5,7 @@ mod bad_ends;
 mod data;
 mod distributing;
 mod drafting;
+pub(crate) mod engines;
 mod examples;
 mod filling_in;
 mod followed_data;

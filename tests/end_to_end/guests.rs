@@ -1,7 +1,7 @@
 //! The same guest ends alike in every engine: status, code, fuel and output in wasmi, in wasmtime
 //! and in the sandbox of every browser.
 //!
-//! Chromium is always tested, Firefox and WebKit with `cargo xtask test --engines all`.
+//! Chromium is always tested, Firefox and WebKit with `--engines all`.
 
 mod ends;
 mod files;
@@ -12,6 +12,7 @@ mod random;
 mod rules;
 mod wasi_table;
 
+use crate::released::outcomes::assert_all_end_as_certified;
 use bundle::builtin::MISSING;
 use guest_runner::EngineChoice;
 use shared::vote::outcome::{Outcome, Status};
@@ -21,7 +22,7 @@ use tests::guest_case::{Answer, Case};
 
 /// Runs the cases on both native engines, then in every browser, and compares. Returns how they
 /// end.
-pub(crate) fn assert_all_end_alike(cases: &[Case]) -> Vec<Answer> {
+fn assert_all_end_alike(cases: &[Case]) -> Vec<Answer> {
     let expected = Case::all_natively(cases, EngineChoice::Interpreter);
     for (case, answer) in cases.iter().zip(&expected) {
         assert!(
@@ -81,7 +82,6 @@ fn every_call_of_wasi_answers_alike_in_every_engine() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn real_programs_use_the_same_fuel_in_every_engine() {
     let built_in = programs::built_in_cases();
     assert!(!built_in.is_empty(), "{MISSING}");
@@ -125,4 +125,9 @@ fn a_guest_uses_the_last_bytes_of_2_gib_alike_in_wasmtime_and_browsers() {
     in_every_browser(|engine, browser| {
         assert_eq!(browser.runs_guests(&cases), expected, "{}", engine.name());
     });
+}
+
+#[tokio::test]
+async fn released_programs_end_in_every_engine_as_their_ledger_says() {
+    assert_all_end_as_certified(assert_all_end_alike).await;
 }

@@ -21,6 +21,7 @@ mod source_recovery;
 mod steps;
 mod takeover;
 mod tools;
+mod verifier;
 
 use tests::cluster::{Cluster, get};
 use tests::storage_nodes::StorageNodes;

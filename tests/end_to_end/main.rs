@@ -1,7 +1,7 @@
 //! End-to-end tests with real processes, databases and browsers. They are one program, because
 //! linking each test binary takes long.
 //!
-//! `cargo xtask test cli::` runs one folder.
+//! A test's folder decides its suite and its prerequisites: see `xtask/src/test/suites.rs`.
 
 // Clippy lets tests unwrap and index, and takes for a test what stands below `cfg(test)`.
 #[cfg(test)]
@@ -11,24 +11,19 @@ mod cli;
 #[cfg(test)]
 mod cluster;
 #[cfg(test)]
-mod engines;
-#[cfg(test)]
 mod guests;
 #[cfg(test)]
 mod http;
 #[cfg(test)]
+mod jobs;
+#[cfg(test)]
 mod ledger;
 #[cfg(test)]
-mod ledger_verifier;
-#[cfg(test)]
 mod operations;
+#[cfg(test)]
 mod programs;
 #[cfg(test)]
-mod python_client;
-#[cfg(test)]
-mod python_packages;
-#[cfg(test)]
-mod python_sets;
+mod python;
 #[cfg(test)]
 mod released;
 #[cfg(test)]
@@ -36,4 +31,6 @@ mod store;
 #[cfg(test)]
 mod sums;
 #[cfg(test)]
-mod writing_programs;
+mod systems;
+#[cfg(test)]
+mod tools;

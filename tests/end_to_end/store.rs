@@ -15,7 +15,7 @@ mod ledger;
 mod long_tasks;
 mod nodes;
 mod opening;
-mod postgres_away;
+mod postgres;
 mod programs;
 mod reuse;
 mod sharing;

@@ -1,4 +1,4 @@
-//! Documents: links, named files, tests and commands exist. No file names a package registry.
+//! Documents: links, named files, tests and commands exist.
 
 use std::path::{Path, PathBuf};
 use tests::workspace as root;
@@ -206,46 +206,4 @@ fn every_command_that_a_page_names_exists() {
     }
     assert!(named > 50, "{named}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-/// All files in a folder and below, except those that tools have made.
-fn own_files(folder: &Path) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("a readable folder") {
-        let path = entry.expect("a readable folder").path();
-        let is_named = |name: &&str| path.ends_with(name);
-        let is_marked = |mark: &&str| path.join(mark).exists();
-        if [".git", "node_modules", "target"].iter().any(is_named)
-            || ["CACHEDIR.TAG", "pyvenv.cfg"].iter().any(is_marked)
-        {
-            continue;
-        }
-        if path.is_dir() {
-            found.extend(own_files(&path));
-        } else {
-            found.push(path);
-        }
-    }
-    found
-}
-
-/// Packages come through the user's own tools, so that their mirrors and proxies apply.
-#[test]
-fn only_lock_files_have_the_address_of_a_package_registry() {
-    // With spaces for dots, so that this file has none of them.
-    let hosts = "pypi org,pypi python org,pythonhosted org,npmjs org,npmjs com,yarnpkg com,\
-        crates io,deb debian org,archive debian org,anaconda org,proxy golang org";
-    let hosts = hosts.replace(' ', ".");
-    let (files, mut found) = (own_files(root()), Vec::new());
-    assert!(files.contains(&root().join("README.md")));
-    for path in files
-        .iter()
-        .filter(|path| path.extension() != Some("lock".as_ref()))
-    {
-        // Files that are not text are left out.
-        let text = std::fs::read_to_string(path).unwrap_or_default();
-        let named = hosts.split(',').filter(|host| text.contains(host));
-        found.extend(named.map(|host| format!("{}: {host}", path.display())));
-    }
-    assert!(found.is_empty(), "{}", found.join("\n"));
 }

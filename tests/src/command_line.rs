@@ -117,6 +117,7 @@ impl CommandLine {
 
     /// Compiles this source to `NAME.wasm` in the home folder.
     pub fn compile_c(&self, name: &str, source: &str) {
+        crate::require("Clang");
         let (input, output) = (format!("{name}.c"), format!("{name}.wasm"));
         self.file(&input, source);
         let mut clang = Command::new("clang");

@@ -42,6 +42,9 @@ pub mod web_proxy;
 use std::ffi::OsString;
 use std::path::Path;
 
+const UNPREPARED: &str = "`cargo xtask test --full NAME` prepares what xtask/src/test/suites.rs \
+    lists for the folder of a test.";
+
 /// The folder of the workspace.
 pub fn workspace() -> &'static Path {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -50,17 +53,19 @@ pub fn workspace() -> &'static Path {
 
 /// Value of a variable in which `cargo xtask test` names what it has prepared. Fails without it.
 pub fn prepared(variable: &str) -> OsString {
-    std::env::var_os(variable).unwrap_or_else(|| {
-        let thread = std::thread::current();
-        let test = thread.name().unwrap_or_default();
-        panic!(
-            "{variable} is not set: run `cargo xtask test {test}`, which prepares what \
-             xtask/src/test/needs.rs lists for this test"
-        )
-    })
+    std::env::var_os(variable).unwrap_or_else(|| panic!("{variable} is not set. {UNPREPARED}"))
 }
 
-/// Whether a test should try its slowest variants too: `cargo xtask test --full`.
+/// Fails if `cargo xtask test` runs this test without having prepared `need` for its suite. So a test
+/// in the wrong folder fails even on a machine that has everything installed.
+pub(crate) fn require(need: &str) {
+    if let Some(needs) = std::env::var_os("MANYHANDS_NEEDS") {
+        let is_prepared = needs.to_string_lossy().split(',').any(|one| one == need);
+        assert!(is_prepared, "this test needs {need}. {UNPREPARED}");
+    }
+}
+
+/// Whether a test should try all of its variants. CI runs only the quick ones.
 pub fn is_full() -> bool {
     std::env::var_os("MANYHANDS_FULL").is_some()
 }

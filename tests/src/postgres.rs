@@ -255,6 +255,7 @@ fn unprivileged(program: &Path) -> anyhow::Result<Command> {
 
 /// Debian keeps the server's programs out of the PATH, one directory a version.
 fn programs() -> anyhow::Result<PathBuf> {
+    crate::require("Postgres");
     let versions = Path::new("/usr/lib/postgresql").read_dir();
     let bin = versions.into_iter().flatten().flatten();
     let bin = bin.map(|version| version.path().join("bin"));

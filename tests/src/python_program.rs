@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::LazyLock;
 
+/// Variable that names the virtual environment of this machine's Python.
+pub const ENVIRONMENT: &str = "MANYHANDS_PYTHON_ENVIRONMENT";
+
 /// The file with its module and manifest, as `manyhands program add-python` makes it.
 pub fn python_program() -> &'static Path {
     static FILE: LazyLock<PathBuf> = LazyLock::new(|| crate::prepared("MANYHANDS_PYTHON").into());
@@ -28,7 +31,11 @@ pub fn client_folder() -> PathBuf {
 /// A program that finds this `manyhands`, and a Python with pip and the packages of the tests. The
 /// rest of the environment stays, because pip's settings may be there.
 pub fn with_pip(program: impl AsRef<std::ffi::OsStr>) -> Command {
-    let environment = PathBuf::from(crate::prepared("MANYHANDS_PYTHON_ENVIRONMENT"));
+    in_environment(ENVIRONMENT, program)
+}
+
+fn in_environment(variable: &str, program: impl AsRef<std::ffi::OsStr>) -> Command {
+    let environment = PathBuf::from(crate::prepared(variable));
     let own = [environment.join("bin"), manyhands().with_file_name("")];
     let path = std::env::var_os("PATH").unwrap_or_default();
     let folders = own.into_iter().chain(std::env::split_paths(&path));
@@ -46,7 +53,12 @@ pub fn with_pip(program: impl AsRef<std::ffi::OsStr>) -> Command {
 
 /// That Python, which can import the client.
 pub fn with_client() -> Command {
-    let mut python = with_pip("python3");
+    with_client_in(ENVIRONMENT)
+}
+
+/// Like [`with_client`], in the virtual environment that this variable names.
+pub fn with_client_in(variable: &str) -> Command {
+    let mut python = in_environment(variable, "python3");
     python.env("PYTHONPATH", client_folder().join("src"));
     python
 }

@@ -7,7 +7,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{BufRead as _, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
 use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::time::Duration;
 
 /// Pause between two checks of a condition.
@@ -140,9 +140,7 @@ impl StorageNodes {
     /// in the write-ahead log.
     pub fn stop(&mut self, name: &str) {
         let mut process = self.node_mut(name).process.take().expect("it runs");
-        let id = process.id().to_string();
-        let told = Command::new("kill").arg(id).status();
-        assert!(told.expect("there is a program kill").success());
+        crate::signal::terminate(&process);
         let ended = process.wait().expect("our own process");
         assert!(ended.success(), "{name}: {ended}");
     }

@@ -11,6 +11,7 @@ const VERIFIER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/ledger-verifier/ver
 /// The first Python with a package that can verify signatures.
 pub fn python() -> &'static str {
     static FOUND: OnceLock<&str> = OnceLock::new();
+    crate::require("Python");
     FOUND.get_or_init(|| {
         let can = |python: &&&str| {
             let check = [

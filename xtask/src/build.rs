@@ -32,7 +32,11 @@ pub(crate) fn trial() -> Result<()> {
         web::build(Size::Unoptimised, &embedded().join("web"))
     })?;
     step("manyhands", || {
-        let build = cargo::command(&["build", "--locked", "--workspace", "--bin", "manyhands"]);
+        let mut build = cargo::command(&["build", "--locked", "--workspace", "--bin", "manyhands"]);
+        // There are no examples, but asking for them enables the features of dev-dependencies (The
+        // Cargo Book, "Feature resolver version 2"). Otherwise `cargo xtask test` would compile
+        // tokio and everything above it again.
+        build.arg("--examples");
         cargo::finish(cargo::compiled_once(build))
     })
 }

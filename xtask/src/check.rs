@@ -1,5 +1,5 @@
 //! `cargo xtask check`: the checks that take under a minute, for a change that is being made.
-//! `cargo xtask test` runs all of them.
+//! `cargo xtask test --full` runs all of them.
 
 use crate::cargo;
 use crate::harness;

@@ -17,7 +17,7 @@ struct Release {
     other_tests: &'static [&'static str],
 }
 
-const RELEASES: [Release; 3] = [
+const RELEASES: [Release; 4] = [
     Release {
         format: 1,
         commit: "72f6ddcb4a40aafb95344a11dcb5aed105be6c39",
@@ -32,6 +32,17 @@ const RELEASES: [Release; 3] = [
         format: 3,
         commit: "74535483ed97e8ecbed906252533e2c86a5b2b17",
         other_tests: &["capacity::", "files::", "sources::", "standing::an_empty"],
+    },
+    Release {
+        format: 4,
+        commit: "6f7fd517c17d03f9e3d9840e7f21a10c068ab7c3",
+        other_tests: &[
+            "capacity::",
+            "files::",
+            "policies::",
+            "sources::",
+            "standing::an_empty",
+        ],
     },
 ];
 

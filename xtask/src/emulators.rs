@@ -54,6 +54,8 @@ pub(crate) fn python_under_wine(target: &Path) -> Result<PathBuf> {
     // It refuses a wheel with another platform tag.
     let mut pip = Command::new(python::environment(target, &[])?.join("bin/pip"));
     pip.args(["install", "--quiet", "--disable-pip-version-check"])
+        .arg("--constraint")
+        .arg(workspace().join(python::REQUIREMENTS))
         .args(["--platform=win_amd64", "--python-version=3.12"])
         .args(["--only-binary=:all:", "--no-compile", "--target"])
         .arg(&packages);

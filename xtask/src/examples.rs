@@ -1,5 +1,5 @@
 //! Builds the Rust examples of docs/programs with the commands that the pages show. The
-//! tests in `tests/end_to_end/writing_programs.rs` run the other commands.
+//! tests in `tests/end_to_end/tools/guides.rs` run the other commands.
 
 mod guide;
 

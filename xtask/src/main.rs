@@ -65,7 +65,7 @@ enum Task {
     /// completions, manual pages and a systemd unit. With --target, build clients for other
     /// systems.
     Dist(dist::DistArgs),
-    /// Check everything: format, lints, guest programs, all tests. With a filter, only some tests.
+    /// Run the core tests, which need only Rust and a C compiler, or other suites.
     Test(test::TestArgs),
     /// Test that processes of the released versions work with those of this one.
     Compat(compat::CompatArgs),

@@ -6,7 +6,11 @@ use anyhow::{Context as _, Result, ensure};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-const REQUIREMENTS: &str = "clients/python/requirements-test.txt";
+/// The pinned versions of all packages, for every supported Python.
+pub(crate) const REQUIREMENTS: &str = "clients/python/requirements-test.txt";
+const FOR_CLIENT_TESTS: &str =
+    "ipython joblib matplotlib mpmath nbclient pandas pytest scikit-learn simpy sympy tqdm";
+const IMPORTS: &str = "import IPython, pandas, pytest, sklearn.linear_model, tqdm.auto";
 /// Folders that ruff checks.
 const LINTED: [&str; 4] = [
     "bench/python",
@@ -41,15 +45,41 @@ pub(crate) fn program(binary: &Path, target: &Path, flags: &[&str]) -> Result<Pa
 
 /// Makes a virtual environment with the packages of the tests, and these. Returns its folder.
 pub(crate) fn environment(target: &Path, more: &[&str]) -> Result<PathBuf> {
-    let folder = target.join("tools/python");
-    let (requirements, mark) = (workspace().join(REQUIREMENTS), folder.join("installed"));
-    let wanted = std::fs::read_to_string(&requirements)? + &more.join("\n");
+    let packages = [&["--requirement", REQUIREMENTS], more].concat();
+    let interpreter = || tools::venv().map(|()| "python3".into());
+    install(target.join("tools/python"), interpreter, &packages)
+}
+
+/// Like [`environment`], for a version such as `3.10`, and only with what the client's tests import.
+pub(crate) fn environment_of(version: &str, target: &Path) -> Result<PathBuf> {
+    let packages: Vec<&str> = FOR_CLIENT_TESTS.split(' ').collect();
+    let interpreter = || tools::servers::python(version, target);
+    install(
+        target.join(format!("tools/python-{version}")),
+        interpreter,
+        &packages,
+    )
+}
+
+/// Makes a virtual environment in `folder`, unless it has these packages in their pinned versions.
+fn install(
+    folder: PathBuf,
+    interpreter: impl FnOnce() -> Result<PathBuf>,
+    packages: &[&str],
+) -> Result<PathBuf> {
+    let wanted = std::fs::read_to_string(workspace().join(REQUIREMENTS))? + &packages.join("\n");
+    let mark = folder.join("installed");
     if !std::fs::read_to_string(&mark).is_ok_and(|installed| installed.starts_with(&wanted)) {
-        tools::venv()?;
-        run(Command::new("python3").args(["-m", "venv"]).arg(&folder))?;
+        run(Command::new(interpreter()?)
+            .args(["-m", "venv", "--clear"])
+            .arg(&folder))?;
         let mut pip = Command::new(folder.join("bin/pip"));
         pip.args(["install", "--quiet", "--disable-pip-version-check"]);
-        run(pip.args(more).arg("--requirement").arg(requirements))?;
+        pip.args(["--no-compile", "--constraint", REQUIREMENTS]);
+        run(pip.args(packages).current_dir(workspace()))?;
+        // Tests write no bytecode. This compiles the modules that they import most, in a fraction
+        // of the time that pip needs for all.
+        run(Command::new(folder.join("bin/python")).args(["-I", "-c", IMPORTS]))?;
         std::fs::write(mark, wanted)?;
     }
     Ok(folder)

@@ -248,6 +248,9 @@ fn compile(profile: &str, with_workers: bool) -> Result<()> {
         "--profile",
         profile,
     ];
+    // No test uses the demo's pages, and these checks take a sixth of our own crates' build.
+    args.push("--config=profile.dev.debug-assertions=false");
+    args.push("--config=profile.dev.overflow-checks=false");
     args.extend(["--package", "web-ui"]);
     if with_workers {
         args.extend(["--package", WORKERS]);

@@ -52,7 +52,6 @@ fn a_node_that_answers_at_once_has_no_more_say_than_others_in_a_new_deployment()
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn half_of_all_nodes_from_five_networks_never_win_a_task_where_diversity_is_strict() {
     let attack = Attack {
         kind: Kind::Lying,

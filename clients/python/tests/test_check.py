@@ -80,6 +80,7 @@ def warnings_for(check, theirs):
     return [str(one.message) for one in caught]
 
 
+@pytest.mark.server
 def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_shown(monkeypatch):
     post, begin, checks, ours = _batch.Batch.post, _check.Check.start, [], []
 

@@ -29,10 +29,12 @@ def until(condition):
     return found
 
 
+@pytest.mark.server
 def test_a_script_sends_its_helpers_classes_and_constants():
     subprocess.run([sys.executable, Path(__file__).with_name("script.py")], check=True)
 
 
+@pytest.mark.server
 def test_volunteers_see_the_state_of_each_submit_and_keep_seeds():
     checks = ["each_submit_sees_the_state_of_its_moment"]
     if os.environ.get("MANYHANDS_FULL"):
@@ -43,6 +45,7 @@ def test_volunteers_see_the_state_of_each_submit_and_keep_seeds():
         subprocess.run([sys.executable, script, check], check=True)
 
 
+@pytest.mark.server
 def test_map_keeps_the_order_reads_files_and_gives_equal_calls_other_numbers(
     tmp_path, monkeypatch
 ):
@@ -65,6 +68,7 @@ def test_map_keeps_the_order_reads_files_and_gives_equal_calls_other_numbers(
         pool.submit(len, "")
 
 
+@pytest.mark.server
 def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
     with manyhands.Executor(limits={"output": "4KiB"}) as pool:
         with pool._changed:  # One job, even if this process stalls between the calls.
@@ -102,6 +106,7 @@ def test_a_warning_keeps_its_text_and_that_of_a_trial_is_not_repeated():
     assert list(map(warning_in, lines)) == [text, None, of_tasks]
 
 
+@pytest.mark.server
 def test_a_job_ends_when_its_last_future_is_cancelled():
     with manyhands.Executor(trust=UNMET_TRUST) as pool:
         with pool._changed:  # One job, even if this process stalls between the calls.
@@ -116,6 +121,7 @@ def test_a_job_ends_when_its_last_future_is_cancelled():
         assert concurrent.futures.wait(futures, timeout=0).done == set(futures)
 
 
+@pytest.mark.server
 def test_a_job_is_posted_with_a_priority_that_can_be_changed():
     def priority():
         jobs = Command(["job", "list", "--json"]).answer()
@@ -128,6 +134,7 @@ def test_a_job_is_posted_with_a_priority_that_can_be_changed():
     job.cancel()
 
 
+@pytest.mark.server
 def test_a_policy_is_a_name_or_a_file_of_the_current_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("own.js").write_text("function weight(volunteer) { return 1; }")
@@ -141,6 +148,7 @@ def test_a_policy_is_a_name_or_a_file_of_the_current_folder(tmp_path, monkeypatc
         manyhands.Executor(policy="own.js").run("wordcount", b"p\n")
 
 
+@pytest.mark.server
 def test_ctrl_c_cancels_the_job():
     def titled():
         jobs = Command(["job", "list", "--json"]).answer()
@@ -162,6 +170,7 @@ def test_ctrl_c_cancels_the_job():
     until(lambda: titled() == ["cancelled"])
 
 
+@pytest.mark.server
 def test_joblib_posts_all_its_calls_as_one_job():
     with manyhands.Executor() as pool, joblib.parallel_config(backend=pool.joblib()):
         calls = (joblib.delayed(travelling.inverse)(n=n) for n in [1, 2, 4])
@@ -171,6 +180,7 @@ def test_joblib_posts_all_its_calls_as_one_job():
     assert len(pool.jobs) == 1
 
 
+@pytest.mark.server
 def test_built_in_programs_run_on_bytes_and_on_a_source(tmp_path):
     pool = manyhands.Executor()
     first = pool.run("wordcount", b"a b a\n")
@@ -185,6 +195,7 @@ def test_built_in_programs_run_on_bytes_and_on_a_source(tmp_path):
         pool.run("no-such", b"a")
 
 
+@pytest.mark.server
 def test_notices_say_that_a_job_waits_and_how_it_ends():
     pool = manyhands.Executor(trust=UNMET_TRUST, title="noticed")
     job = pool.run("wordcount", b"never counted\n")

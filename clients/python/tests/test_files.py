@@ -89,6 +89,7 @@ def deliver(delivery: Delivery, number: int, *entries: tuple[str, str, bytes]) -
     delivery.value(task, key, None, Pickles())
 
 
+@pytest.mark.server
 def test_files_travel_both_ways_by_relative_and_absolute_paths(home: Path) -> None:
     Path("../data").mkdir()
     texts = {"../data/in": "in", "unsent": "", "run.py": SCRIPT, "helper.py": HELPER}

@@ -4,8 +4,10 @@ from pathlib import Path
 
 import nbclient
 import nbformat
+import pytest
 
 
+@pytest.mark.server
 def test_the_notebook_shows_a_bar_the_results_of_python_and_a_plot():
     path = Path(__file__).parent.parent / "examples/sweep.ipynb"
     notebook = nbformat.read(path, as_version=4)

@@ -6,6 +6,8 @@ import sys
 from functools import partial
 from pathlib import Path
 
+import pytest
+
 import manyhands
 
 sys.path.append(str(Path(__file__).parents[3] / "bench/python"))
@@ -20,6 +22,7 @@ if os.environ.get("MANYHANDS_FULL"):
     CALLS.append(partial(workloads.integrals, count=1))
 
 
+@pytest.mark.server
 def test_simpy_mpmath_and_sympy_give_the_same_values():
     packages = ["simpy", "mpmath", "sympy"][: len(CALLS)]
     with manyhands.Executor(packages=packages) as pool:
@@ -27,6 +30,7 @@ def test_simpy_mpmath_and_sympy_give_the_same_values():
     assert [future.result() for future in futures] == [call(1) for call in CALLS]
 
 
+@pytest.mark.server
 def test_stand_ins_shared_arguments_objects_and_output_work_on_volunteers(tmp_path):
     checks = [
         "unused_imports_get_stand_ins_and_fallbacks_work",

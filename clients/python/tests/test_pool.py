@@ -122,6 +122,7 @@ def test_an_exception_of_the_iterable_of_imap_replaces_its_chunk() -> None:
             next(results)
 
 
+@pytest.mark.server
 def test_an_unedited_script_runs_its_process_pools_on_volunteers() -> None:
     script = Path(__file__).with_name("unedited.py")
     command = [sys.executable, "-m", "manyhands", "--trust=3", script, "--", "--url"]
@@ -134,6 +135,7 @@ def test_an_unedited_script_runs_its_process_pools_on_volunteers() -> None:
     assert f"the server {os.environ['MANYHANDS_URL']} " in ran.stderr.splitlines()[0]
 
 
+@pytest.mark.server
 def test_a_wait_can_time_out_and_the_with_block_cancels_the_job() -> None:
     called: list[object] = []
     with manyhands.Pool(trust=UNMET_TRUST) as pool:
@@ -153,6 +155,7 @@ def test_a_wait_can_time_out_and_the_with_block_cancels_the_job() -> None:
         pool.map(abs, [])
 
 
+@pytest.mark.server
 def test_python_exits_without_waiting_for_a_pool_and_cancels_its_job() -> None:
     script = (
         "import manyhands, threading, time\n"

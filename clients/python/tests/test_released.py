@@ -3,14 +3,24 @@
 import ast
 import inspect
 import pkgutil
+import re
 from pathlib import Path
 
 import pytest
 
 import manyhands
+from manyhands.__main__ import make_parser
+from manyhands._finished import FinishedCall
+from manyhands._pool_results import AsyncResult, IMapIterator
 
-RELEASED = Path(__file__).parents[3] / "tests/released/python-3.txt"
-LINES = RELEASED.read_text(encoding="utf-8").splitlines()
+RELEASED = Path(__file__).parents[3] / "tests/released"
+LINES = [
+    line
+    for name in ["python-3.txt", "python-4.txt"]
+    for line in (RELEASED / name).read_text(encoding="utf-8").splitlines()
+]
+# Users get these objects from methods, so the classes may move.
+RETURNED = {kind.__name__: kind for kind in [AsyncResult, FinishedCall, IMapIterator]}
 
 
 def lines(kind):
@@ -19,8 +29,8 @@ def lines(kind):
     return found
 
 
-def test_the_package_exports_its_names():
-    (names,) = lines("manyhands.__all__")
+@pytest.mark.parametrize("names", lines("manyhands.__all__"))
+def test_the_package_exports_its_names(names):
     assert set(ast.literal_eval(names.removeprefix("= "))) <= set(manyhands.__all__)
 
 
@@ -35,10 +45,31 @@ def test_a_class_has_its_base(line):
 @pytest.mark.parametrize("line", lines("def"))
 def test_a_function_takes_its_arguments_with_the_same_defaults(line):
     name, rest = line.split("(", 1)
+    assert_same_arguments(pkgutil.resolve_name(name), rest)
+
+
+@pytest.mark.parametrize("line", lines("returned"))
+def test_a_returned_object_has_its_member(line):
+    kind, name, sign, rest = re.fullmatch(r"(\w+)\.(\w+)([(:])(.*)", line).groups()
+    if sign == "(":
+        assert_same_arguments(getattr(RETURNED[kind], name), rest)
+    else:
+        assert name in inspect.signature(RETURNED[kind]).parameters
+
+
+@pytest.mark.parametrize("line", lines("flag"))
+def test_the_module_takes_its_flag(line):
+    flag, *value = line.removeprefix("python -m manyhands ").split()
+    action = make_parser()._option_string_actions[flag]
+    assert (action.nargs != 0) == bool(value)
+
+
+def assert_same_arguments(function, rest):
+    """`rest` is the released signature after its opening parenthesis."""
     scope = {}
     exec(f"from __future__ import annotations\ndef released({rest}: ...", scope)
     then = inspect.signature(scope["released"]).parameters
-    now = inspect.signature(pkgutil.resolve_name(name)).parameters
+    now = inspect.signature(function).parameters
     for place, old in enumerate(then.values()):
         assert (now[old.name].kind, now[old.name].default) == (old.kind, old.default)
         if old.kind <= old.POSITIONAL_OR_KEYWORD:
@@ -51,6 +82,7 @@ def test_a_function_takes_its_arguments_with_the_same_defaults(line):
 def test_objects_have_their_attributes():
     with manyhands.Executor("http://127.0.0.1:1") as pool:
         objects = {"Executor": pool, "Job": pool.job("0" * 64)}
+        objects["Pool"] = manyhands.Pool(executor=pool)
         for line in [*lines("attribute"), *lines("property")]:
             # test_executor.py has the attribute `input` of exceptions.
             if line.startswith("manyhands."):

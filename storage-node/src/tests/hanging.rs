@@ -32,7 +32,6 @@ async fn readers_of_the_ledger_hear_another_storage_node_when_the_first_one_hang
 }
 
 #[tokio::test]
-#[ignore = "slow: cargo xtask test --full"]
 async fn readers_hear_that_a_record_is_missing_while_a_storage_node_hangs() {
     let world = World::with_job(2).await;
     let keys = [0, 1].map(|node| world.nodes[node].ack_key());

@@ -27,7 +27,6 @@ fn with_diary(bytes: usize) -> Cluster {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn data_is_found_followed_by_keyboard_and_marked_when_it_has_a_newer_version() {
     let cluster = Cluster::start(&[]);
     publish(&cluster, "city-air", "Air in the city", "hour,dust\n1,12\n");
@@ -100,7 +99,6 @@ fn data_is_found_followed_by_keyboard_and_marked_when_it_has_a_newer_version() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn open_pages_tell_of_new_versions_of_copies_that_differ_and_of_data_that_is_gone() {
     let cluster = Cluster::start(&["--copy-grace", "1"]);
     let url = cluster.url();
@@ -142,7 +140,6 @@ fn open_pages_tell_of_new_versions_of_copies_that_differ_and_of_data_that_is_gon
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn every_version_and_job_is_listed_page_by_page() {
     let cluster = Cluster::start(&[]);
     for dust in 1..=11 {

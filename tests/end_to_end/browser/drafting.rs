@@ -95,7 +95,6 @@ fn a_module_that_may_be_no_program_is_refused_at_once_with_the_reason() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn an_uploaded_tool_is_shown_with_what_was_changed_and_what_may_fail() {
     let cluster = Cluster::start(&[]);
     let module = cluster.user.file("everything.wasm", everything());

@@ -8,7 +8,6 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn each_built_in_program_is_tried_and_posted_with_its_example_and_gives_a_result() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);

@@ -62,7 +62,6 @@ fn the_range_follows_the_arguments_and_one_that_cannot_be_computed_is_refused_be
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_wrong_argument_is_marked_where_it_was_typed_and_beside_the_button() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();

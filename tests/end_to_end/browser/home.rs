@@ -60,7 +60,6 @@ fn public_jobs(cluster: &Cluster) -> Vec<PublicJob> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_public_picture_grows_before_start_without_a_worker() {
     let mut cluster = Cluster::start(&[]);
     let browser = Browser::start();
@@ -160,7 +159,6 @@ fn a_link_with_its_number_chooses_the_job_that_is_shown() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn every_page_can_pause_and_stop_computing() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();

@@ -123,7 +123,6 @@ fn a_dropped_folder_is_read_with_all_folders_below_it() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn published_data_is_chosen_from_a_list() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 10_000);
     let what = ["source", "publish", "letters", "--input", "input.txt"];

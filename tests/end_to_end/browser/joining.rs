@@ -21,7 +21,6 @@ fn browsers_compute_for_a_server_that_made_its_certificate_itself() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn over_plain_http_from_another_machine_the_page_says_what_to_do() {
     let public = ["--public-url", "http://other-machine.test"];
     let cluster = Cluster::start(&[&public[..], &["--submitters", "open"]].concat());

@@ -61,7 +61,6 @@ const WITHOUT_STORAGE: &str =
     "IDBFactory.prototype.open = () => { throw new DOMException('no', 'SecurityError'); };\n";
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn where_the_browser_lacks_a_way_to_keep_keys_the_next_best_is_taken_and_told() {
     let cluster = Cluster::start(&[]);
     for (lacks, told, is_kept) in [

@@ -100,7 +100,6 @@ fn from_the_list_over_a_block_to_an_entry_everything_is_checked_here() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn whatever_is_searched_for_leads_to_its_entries() {
     let mut cluster = Cluster::start(&[]);
     let job = finished_job(&mut cluster);
@@ -165,7 +164,6 @@ fn whatever_is_searched_for_leads_to_its_entries() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_changed_entry_or_proof_turns_its_step_red_with_the_rule_and_is_never_believed() {
     let cluster = Cluster::start(&[]);
     let deed = Arc::new(Mutex::new((String::new(), Deed::Honest)));
@@ -250,7 +248,6 @@ fn a_changed_entry_or_proof_turns_its_step_red_with_the_rule_and_is_never_believ
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
     cluster.text_file(20_000);

@@ -178,7 +178,6 @@ fn notice(copy: &TestLedger, epoch: u64, reason: &str) -> RestoreNotice {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn what_a_restored_ledger_has_lost_is_accepted_once_and_the_next_loss_is_an_alarm_again() {
     let cluster = Cluster::start(&[]);
     let shown = Shown::start(&cluster);
@@ -257,7 +256,6 @@ fn another_ledger_at_the_same_address_is_a_notice_and_shown_only_when_it_is_foll
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_page_of_a_job_believes_no_other_ledger_and_raises_the_alarm_over_a_rewritten_one() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
     let shown = Shown::start(&cluster);

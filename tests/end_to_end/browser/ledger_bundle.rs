@@ -198,7 +198,6 @@ fn bundle_without_job(book: &TestLedger) -> String {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn each_rule_that_a_bundle_breaks_is_named() {
     let cluster = Cluster::start(&[]);
     let shown = ShownLedger::new(finished());

@@ -69,7 +69,6 @@ fn a_visitor_verifies_the_whole_ledger_and_goes_on_where_it_was_stopped() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn each_rule_that_a_ledger_breaks_is_named_by_the_browser() {
     let cluster = Cluster::start(&[]);
     let now = Arc::new(Mutex::new(None::<ShownLedger>));

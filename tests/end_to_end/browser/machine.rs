@@ -157,7 +157,6 @@ fn outside_the_chosen_hours_and_over_the_data_of_the_day_the_node_pauses() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_long_task_goes_to_no_phone_and_only_to_a_computer_that_takes_large_tasks() {
     let mut cluster = Cluster::start(&[]);
     // With only one other volunteer, the task needs the browser's vote.

@@ -17,7 +17,6 @@ fn cluster() -> Cluster {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_result_is_found_on_the_ledger_and_its_saved_proof_holds_without_any_server() {
     let mut cluster = cluster();
     let browser = Browser::start();
@@ -128,7 +127,6 @@ fn what_the_ledger_does_not_show_turns_the_page_red_with_the_rule_and_is_never_v
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_page_of_a_job_says_that_it_waits_for_the_storage_quorum() {
     let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
     cluster.text_file_of_few_words(20_000);

@@ -53,7 +53,6 @@ fn a_typed_function_is_tried_kept_over_a_reload_and_computed_by_volunteers() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn an_error_is_marked_at_its_line_and_a_button_puts_the_cursor_there() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
@@ -113,7 +112,6 @@ pub(super) fn tries_examples(browser: &Browser, row: &str, totals: &str) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn each_example_works_at_once_and_the_own_function_comes_back_after_it() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
@@ -133,7 +131,6 @@ fn each_example_works_at_once_and_the_own_function_comes_back_after_it() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_job_has_the_result_that_the_test_has_shown() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
@@ -151,7 +148,6 @@ fn the_job_has_the_result_that_the_test_has_shown() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
@@ -202,7 +198,6 @@ fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn an_error_in_reduce_is_found_before_the_job_is_posted() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
@@ -220,7 +215,6 @@ fn an_error_in_reduce_is_found_before_the_job_is_posted() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_copy_of_a_job_from_the_command_line_has_its_function() {
     let cluster = Cluster::start(&[]);
     cluster.user.file("text", "one\n");

@@ -125,7 +125,6 @@ fn a_guide_has_the_menu_and_the_chosen_theme_of_the_site() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn what_opens_over_a_page_is_in_order_too() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();
@@ -154,7 +153,6 @@ fn what_opens_over_a_page_is_in_order_too() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_keyboard_reaches_every_control_of_every_page() {
     let cluster = with_downloads();
     let browser = Browser::start();

@@ -14,7 +14,6 @@ fn until_heading(browser: &Browser, text: &str) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_page_that_cannot_be_fetched_says_what_helps_while_the_browser_computes() {
     let cluster = Cluster::start(&[]);
     let (deed, url) = tamper_with(&cluster, "/assets/web-ui-");

@@ -86,7 +86,6 @@ fn an_own_rule_is_checked_before_posting_and_shown_with_the_verified_result() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_published_policy_is_chosen_in_the_form_and_shown_in_the_proof() {
     let cluster = cluster();
     let browser = Browser::start();
@@ -115,7 +114,6 @@ fn a_published_policy_is_chosen_in_the_form_and_shown_in_the_proof() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_reader_sees_the_policy_of_a_public_result_and_that_an_admin_has_withdrawn_it() {
     let cluster = cluster();
     let public = [
@@ -153,7 +151,6 @@ fn a_reader_sees_the_policy_of_a_public_result_and_that_an_admin_has_withdrawn_i
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_reader_of_published_outputs_sees_the_policy_of_their_job() {
     let cluster = cluster();
     let publish = format!("source publish book --input input.txt --split {SPLIT}");
@@ -173,7 +170,6 @@ fn a_reader_of_published_outputs_sees_the_policy_of_their_job() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_copy_keeps_its_script_and_is_posted_with_too_few_volunteers_only_after_a_warning() {
     let cluster = cluster();
     let script = cluster.user.file("browsers.js", BROWSERS);

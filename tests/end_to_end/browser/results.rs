@@ -129,7 +129,6 @@ fn a_job_in_which_everything_failed_says_so_and_why() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn outputs_are_reduced_while_others_are_still_computed() {
     // The task that never ends takes one slot of each volunteer. All later tasks go through the
     // other slot.

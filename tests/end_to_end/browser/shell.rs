@@ -28,7 +28,6 @@ fn is_open(browser: &Browser, css: &str) -> bool {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn going_from_page_to_page_changes_address_title_and_focus_without_loading_again() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();

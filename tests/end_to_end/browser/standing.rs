@@ -50,7 +50,6 @@ fn begins_standing_job(browser: &Browser, url: &str) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);

@@ -6,7 +6,6 @@ use tests::cluster::Cluster;
 use tests::guests::Guest;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_pages_of_submitters_are_in_order_whatever_has_happened() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);

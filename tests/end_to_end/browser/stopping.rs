@@ -136,7 +136,6 @@ fn pause_takes_nothing_start_goes_on_and_finish_ends_with_the_last_task() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn who_pauses_finishes_and_reloads_again_and_again_goes_on_with_the_same_job() {
     let mut cluster = Cluster::start(&[]);
     // Two others would compute at full speed for as long as the test lasts.

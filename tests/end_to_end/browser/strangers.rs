@@ -6,7 +6,6 @@ use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_volunteer_who_follows_the_link_to_a_job_is_led_to_what_is_open_to_everyone() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);

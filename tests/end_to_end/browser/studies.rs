@@ -128,7 +128,6 @@ fn a_study_goes_the_whole_way_and_no_request_carries_the_file() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn anybody_types_an_answer_to_a_function_and_the_total_states_its_noise() {
     let (cluster, _nodes) = with_helper(&[]);
     let browser = drafts(&cluster.url(), "habits", ["sleep", "0", "24", "1"]);
@@ -173,7 +172,6 @@ fn anybody_types_an_answer_to_a_function_and_the_total_states_its_noise() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_contributor_allows_many_bins_and_reads_a_shared_total() {
     let (cluster, _nodes) = with_helper(&[]);
     let rules = "share_total = true\nmax_bins = 200\ngroup_by = ['species']\nmin_contributors = 2\nmax_rows = 9\n\
@@ -205,7 +203,6 @@ fn a_contributor_allows_many_bins_and_reads_a_shared_total() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn an_owner_sees_a_waiting_answer_and_discards_it() {
     let (cluster, _nodes) = with_silent_helper();
     let owner = drafts(&cluster.url(), "wards", ["stay", "0", "365", "0"]);

@@ -181,7 +181,6 @@ fn the_key_file_opens_the_job_in_a_new_profile_and_another_key_does_not() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
     let mut cluster = Cluster::start_with_volunteers(&[], 40_000);
     // The page of a job that has ended asks nothing more, and would not notice the crash.

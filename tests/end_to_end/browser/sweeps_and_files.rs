@@ -86,7 +86,6 @@ fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
     let cluster = cluster();
     let at = |path: &str| cluster.user.home().join(path);
@@ -150,7 +149,6 @@ fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_pages_warn_of_lost_files_and_equal_runs() {
     let cluster = cluster();
     let function =
@@ -173,7 +171,6 @@ fn the_pages_warn_of_lost_files_and_equal_runs() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn heavy_work_over_a_range_is_cut_on_the_page_as_on_the_command_line() {
     let cluster = Cluster::start(&[]);
     let heavy =

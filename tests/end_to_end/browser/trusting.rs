@@ -152,7 +152,6 @@ fn a_dispute_shows_who_said_what_and_which_bytes_differ_and_only_to_the_submitte
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn what_was_accepted_first_and_then_found_wrong_is_shown_as_such() {
     let mut cluster = Cluster::start(&["--shadows", "0", "--audits", "0", "--block-timeout", "1"]);
     // They tell the same lie on about half of the tasks. The others wait for a third volunteer.
@@ -297,7 +296,6 @@ fn a_link_invites_to_a_private_group_and_has_the_line_that_lets_the_volunteer_in
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn what_the_referee_settled_is_shown_as_such_with_the_task() {
     let mut cluster = Cluster::start_with_volunteers(&[], 3000);
     for number in 1..=9 {

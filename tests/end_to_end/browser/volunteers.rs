@@ -1,6 +1,6 @@
 //! Jobs on browsers, some of which lie, leave or are killed. The result equals that of a local run.
 
-use crate::cluster::staged::store_all_but_first_task;
+use crate::jobs::staged::store_all_but_first_task;
 use shared::api::jobs::WaitingReason;
 use tests::between::{Deed, between};
 use tests::browser::Browser;
@@ -133,7 +133,6 @@ fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn later_volunteers_finish_the_job_of_a_browser_that_was_killed() {
     let mut cluster = Cluster::start(&[]);
     let [first, second] = browsers(&cluster);

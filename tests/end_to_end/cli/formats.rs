@@ -136,7 +136,6 @@ fn one_postcode_keeps_its_column_text_and_one_long_id_only_itself() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_sheet_that_is_too_large_for_memory_is_complete() {
     let script = r"n => `${n}\t=a${'\t1'.repeat(999)}`";
     let (file, _) = written(&CommandLine::default(), script, "--range 0..501", "r.xlsx");

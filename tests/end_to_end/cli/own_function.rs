@@ -2,10 +2,9 @@
 
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
-use tests::python_program::copy_python_program;
 
 const UPPER: &str = "function map(line) {\n  return line.toUpperCase();\n}\n";
-/// Compiling QuickJS or CPython takes far longer than these functions run.
+/// Compiling QuickJS takes far longer than these functions run.
 const INTERPRETED: [&str; 2] = ["--engine", "wasmi"];
 
 fn jobs(cluster: &Cluster) -> usize {
@@ -167,25 +166,6 @@ fn volunteers_give_what_this_machine_gives() {
     let words = read("input.txt").split_whitespace().count();
     assert_eq!(read("ours"), format!("{words}\n"));
     assert_eq!(read("mine"), read("ours"));
-}
-
-#[test]
-fn a_function_in_python_runs_here_once_the_program_is_built() {
-    let user = CommandLine::default();
-    user.file("text", "one\n");
-    user.file("own.py", "def map(line): return line.upper()\n");
-    let run = ["program", "run", "--function", "own.py", "--input", "text"];
-    let run = [&run[..], &INTERPRETED].concat();
-    let ran = user.run(&run).ended(3);
-    let advice = "manyhands program add-python --local";
-    assert!(ran.stderr.contains(advice), "{}", ran.stderr);
-    copy_python_program(&user.data());
-    assert_eq!(user.run(&run).ended(0).text(), "ONE\n");
-    user.file("own.py", "def map(line): return line.city\n");
-    let ran = user.run(&run).ended(1);
-    let said = "own.py: line 1 of text: AttributeError: 'str' object has no \
-                attribute 'city', at map (own.py:1)";
-    assert!(ran.stderr.contains(said), "{}", ran.stderr);
 }
 
 #[test]

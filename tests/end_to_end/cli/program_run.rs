@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use tests::command_line::CommandLine;
-use tests::python_program::copy_python_program;
 
 const TEXT: &str = "One fish two fish\nred FISH blue fish\nÉté été 众手 naïve\n";
 
@@ -215,30 +214,4 @@ fn files_that_a_function_writes_in_vain_are_named() {
     ] {
         assert!(said.contains(words), "{said}");
     }
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn lost_files_and_a_seed_from_the_clock_are_warned_of_in_python() {
-    let user = CommandLine::default();
-    copy_python_program(&user.data());
-    let run = |first_line: &str| {
-        let function = format!(
-            "import random, tempfile, time
-def map_row(row):
-    {first_line}
-    tempfile.mkstemp()
-    return {{**row, 'x': random.random()}}
-"
-        );
-        user.file("f.py", function);
-        let line = "program run --function f.py --sweep run=0..2 --engine wasmi";
-        let args: Vec<_> = line.split(' ').collect();
-        user.run(&args).ended(0).stderr
-    };
-    let said = run("random.seed(time.time()); open('plot.svg', 'w').close()");
-    assert!(said.contains("are lost: plot.svg. "), "{said}");
-    assert!(said.contains("run gave the same result"), "{said}");
-    let said = run("pass");
-    assert!(!said.contains("Warning"), "{said}");
 }

@@ -119,7 +119,6 @@ impl Drop for BusyProgram {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
     let spin = r#"(module (memory (export "memory") 1) (func (export "_start") (loop (br 0))))"#;
     let mut cluster = Cluster::start(&[]);

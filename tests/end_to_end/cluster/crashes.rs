@@ -1,7 +1,7 @@
 //! The coordinator is killed or frozen, or loses its database, its disk or blobs, at random moments.
 //! The job finishes with the same result.
 
-use super::staged::hold_first_task;
+use crate::jobs::staged::hold_first_task;
 use shared::ids::Digest;
 use tests::cluster::{Cluster, LongTask, ONLY_SHORT_TASKS};
 use tests::files::files_below;
@@ -60,7 +60,6 @@ fn a_job_survives_ten_kills_of_the_coordinator_on_sqlite() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_job_survives_ten_kills_of_the_coordinator_on_postgresql() {
     let database = postgres::new_database();
     survives_ten_kills(&["--database", &database]);
@@ -165,7 +164,6 @@ fn survives_outages(cluster: &mut Cluster, words: &str, begin: impl Fn(u32), end
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn jobs_survive_restarts_and_crashes_of_postgresql() {
     let database = OwnServer::start();
     let mut cluster = Cluster::start(&["--database", &database.url]);

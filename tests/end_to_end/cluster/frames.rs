@@ -1,7 +1,7 @@
 //! Volunteers that break the protocol: each is told why and disconnected, and the others do not
 //! notice.
 
-use super::staged::hold_first_task;
+use crate::jobs::staged::hold_first_task;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, SeatNonce, Signature};
 use shared::volunteer::protocol::{

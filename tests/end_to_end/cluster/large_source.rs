@@ -89,7 +89,6 @@ impl Versions {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn memory_does_not_grow_with_65536_chunks_that_are_published_and_followed() {
     // Many are equal: to upload 65,536 different ones takes minutes.
     let versions = Versions {

@@ -90,7 +90,6 @@ fn a_job_waits_for_volunteers_that_its_policy_admits_and_its_readers_see_the_pol
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_policy_that_fails_posts_and_publishes_nothing() {
     let cluster = cluster_with(&[]);
     let count = |kind: &str| cluster.entries().filter(|entry| entry.kind == kind).count();
@@ -125,7 +124,6 @@ fn a_policy_that_fails_posts_and_publishes_nothing() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_policy_still_excludes_after_a_restart_of_the_coordinator() {
     let mut cluster = cluster_with(&["ann"]);
     let (job, _) = post(&cluster, &format!("{JOB} --policy roomy.js"));
@@ -142,7 +140,6 @@ fn a_policy_still_excludes_after_a_restart_of_the_coordinator() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn results_are_reused_only_under_the_same_policy() {
     let cluster = cluster_with(&["ann", "bob"]);
     let finished = |policy: &str| {
@@ -164,7 +161,6 @@ fn results_are_reused_only_under_the_same_policy() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_rerun_keeps_its_policy_and_readers_see_that_of_every_rerun() {
     let cluster = cluster_with(&["ann", "bob"]);
     let (job, _) = post(&cluster, &format!("{JOB} --policy roomy.js"));
@@ -184,7 +180,6 @@ fn a_rerun_keeps_its_policy_and_readers_see_that_of_every_rerun() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_standing_job_runs_under_its_policy_and_keeps_it_when_renewed() {
     let cluster = cluster_with(&["ann", "bob"]);
     let _ = run(
@@ -227,7 +222,6 @@ fn blocks(language: &str) -> Vec<&'static str> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_c_program_and_a_script_are_policies_as_the_guide_says() {
     let cluster = cluster_with(&["ann", "bob"]);
     let user = &cluster.user;

@@ -57,7 +57,6 @@ fn current(cluster: &Cluster, name: &str) -> String {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_new_reduce_function_gives_its_own_result_and_takes_over() {
     let cluster = start();
     publish(&cluster, "2\n4\n9\n");
@@ -74,7 +73,6 @@ fn a_new_reduce_function_gives_its_own_result_and_takes_over() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn nothing_is_a_result_and_a_blocked_step_is_named_through_the_chain() {
     let cluster = start();
     publish(&cluster, "pump ALARM\n");
@@ -146,7 +144,6 @@ fn a_renewed_standing_job_leaves_a_source_closed_and_its_versions_kept() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_job_over_lines_does_not_run_over_data_that_is_now_cut_as_a_table() {
     let cluster = start();
     publish(&cluster, "name\nann\n");

@@ -39,7 +39,6 @@ fn a_long_task_runs_once_although_the_coordinator_is_stopped_and_killed() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_long_task_runs_once_although_a_standby_takes_over_on_postgresql() {
     let database = postgres::new_database();
     let (mut cluster, _nodes) = Cluster::start_with_storage(3, &["--database", &database]);

@@ -86,7 +86,6 @@ fn a_standing_job_survives_ten_kills_of_the_coordinator_on_sqlite() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_standing_job_survives_ten_kills_of_the_coordinator_on_postgresql() {
     let database = postgres::new_database();
     survives_ten_kills(&["--database", &database]);

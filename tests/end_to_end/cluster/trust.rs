@@ -1,6 +1,6 @@
 //! Volunteers that lie are found, contradicted and banned. Jobs choose which volunteers they trust.
 
-use super::staged::{after_first_task, until_voted};
+use crate::jobs::staged::{after_first_task, until_voted};
 use shared::api::jobs::WaitingReason;
 use shared::api::ledger::{EntryView, Found};
 use shared::crypto::codec::Canonical as _;

@@ -1,6 +1,6 @@
 //! Too few volunteers: the job says what it waits for, and continues by itself when they join.
 
-use super::staged::hold_first_task;
+use crate::jobs::staged::hold_first_task;
 use shared::api::jobs::{JobState, WaitingReason};
 use shared::vote::cert::Relaxed;
 use tests::cluster::Cluster;

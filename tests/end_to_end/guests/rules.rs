@@ -62,7 +62,6 @@ fn programs(of_sums: bool) -> Vec<PathBuf> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_vectors_of_prio_pass_in_a_browser_too() {
     let mut case = Case::new("private-sums", &std::fs::read(&programs(true)[0]).unwrap());
     case.argv = ["program", "--test-threads=1", "vectors"]
@@ -84,7 +83,6 @@ fn the_vectors_of_prio_pass_in_a_browser_too() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_tests_of_the_rules_pass_in_wasm_under_our_own_wasi() {
     let mut said = String::new();
     for module in programs(false) {

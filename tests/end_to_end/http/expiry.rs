@@ -78,11 +78,6 @@ async fn an_approval_expires_on_sqlite() {
 }
 
 #[tokio::test]
-async fn an_approval_expires_on_postgres() {
-    Box::pin(approval_expires(builder().on_postgres())).await;
-}
-
-#[tokio::test]
 async fn a_standing_job_begins_no_run_after_the_approval_of_its_key() {
     let server = builder().submitters(Submitters::Approved).start().await;
     let admin = server.token(&[Scope::Admin]).await;
@@ -173,11 +168,6 @@ async fn links_and_shared_inputs_expire_on_sqlite() {
 }
 
 #[tokio::test]
-async fn links_and_shared_inputs_expire_on_postgres() {
-    Box::pin(shares_expire(builder().on_postgres())).await;
-}
-
-#[tokio::test]
 async fn days_that_cannot_be_honoured_are_refused() {
     let server = TestServer::start().await;
     let (ann, id) = job_of(&server).await;
@@ -196,4 +186,18 @@ async fn days_that_cannot_be_honoured_are_refused() {
         assert_eq!(problem.errors[0].pointer, "/expires_in_days", "{body}");
     }
     assert_eq!(ann.get(&link).await.ok::<JobLink>().link, None);
+}
+
+mod postgres {
+    use super::*;
+
+    #[tokio::test]
+    async fn an_approval_expires_on_postgres() {
+        Box::pin(approval_expires(builder().on_postgres())).await;
+    }
+
+    #[tokio::test]
+    async fn links_and_shared_inputs_expire_on_postgres() {
+        Box::pin(shares_expire(builder().on_postgres())).await;
+    }
 }

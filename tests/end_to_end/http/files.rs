@@ -56,31 +56,6 @@ async fn readable(user: &TestUser, query: &str) -> Vec<bool> {
 }
 
 #[tokio::test]
-async fn chunks_are_uploaded_once_and_visitors_get_only_the_list_and_the_common_file() {
-    let server = TestServer::builder().on_postgres().start().await;
-    let (ann, program) = prepared(&server).await;
-    ann.upload(FUNCTION).await;
-    let job = range_job(&program, &list());
-    let posted = ann.submit(&job).await;
-    assert_eq!(posted.missing, [Digest::of(MODEL)]);
-    ann.upload(MODEL).await;
-    server.until_stored().await;
-    for next in [range_job(&program, &list()), job.again(&ann, &[0])] {
-        assert_eq!(ann.submit(&next).await.missing_total, 0);
-    }
-
-    let query = format!("job={}", posted.job_id);
-    let link = server.bearer(&ann.share(posted.job_id, true).await.link.unwrap());
-    assert_eq!(readable(&ann, &query).await, [true; 3]);
-    assert_eq!(readable(&link, &query).await, [true; 3]);
-    assert_eq!(readable(&server.anyone(), &query).await, [false; 3]);
-    ann.show(posted.job_id, Shown::Result).await;
-    for visitor in [server.anyone(), server.submitter()] {
-        assert_eq!(readable(&visitor, &query).await, [true, true, false]);
-    }
-}
-
-#[tokio::test]
 async fn naming_the_list_or_the_chunks_of_another_key_grants_nothing() {
     let server = TestServer::start().await;
     let (ann, program) = prepared(&server).await;
@@ -177,5 +152,30 @@ async fn a_standing_job_runs_with_its_files_and_their_outputs_are_not_published(
     ] {
         let said = answer.problem().detail;
         assert!(said.contains("cannot be published"), "{said}");
+    }
+}
+
+on_both_databases! {
+    async fn chunks_are_uploaded_once_and_visitors_get_only_the_list_and_the_common_file(server) {
+        let (ann, program) = prepared(&server).await;
+        ann.upload(FUNCTION).await;
+        let job = range_job(&program, &list());
+        let posted = ann.submit(&job).await;
+        assert_eq!(posted.missing, [Digest::of(MODEL)]);
+        ann.upload(MODEL).await;
+        server.until_stored().await;
+        for next in [range_job(&program, &list()), job.again(&ann, &[0])] {
+            assert_eq!(ann.submit(&next).await.missing_total, 0);
+        }
+
+        let query = format!("job={}", posted.job_id);
+        let link = server.bearer(&ann.share(posted.job_id, true).await.link.unwrap());
+        assert_eq!(readable(&ann, &query).await, [true; 3]);
+        assert_eq!(readable(&link, &query).await, [true; 3]);
+        assert_eq!(readable(&server.anyone(), &query).await, [false; 3]);
+        ann.show(posted.job_id, Shown::Result).await;
+        for visitor in [server.anyone(), server.submitter()] {
+            assert_eq!(readable(&visitor, &query).await, [true, true, false]);
+        }
     }
 }

@@ -302,14 +302,6 @@ async fn a_page_takes_no_longer_with_ten_thousand_rows_in_sqlite() {
     assert!(said.contains("ok. 1 passed"), "{said}");
 }
 
-#[tokio::test]
-#[ignore = "slow: cargo xtask test --full"]
-async fn a_page_takes_no_longer_with_ten_thousand_rows_in_postgres() {
-    // The server runs on the thread of the test.
-    let builder = || TestServer::builder().on_postgres();
-    Box::pin(compare(builder, ClockId::ThreadCPUTime)).await;
-}
-
 #[test]
 fn every_list_with_pages_is_tried() {
     let document = serde_json::to_value(coordinator::http::document()).unwrap();
@@ -319,5 +311,16 @@ fn every_list_with_pages_is_tried() {
             let path = path.trim_start_matches("/api/v1/");
             assert!(LISTS.iter().any(|(list, _)| *list == path), "{path}");
         }
+    }
+}
+
+mod postgres {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_page_takes_no_longer_with_ten_thousand_rows_in_postgres() {
+        // The server runs on the thread of the test.
+        let builder = || TestServer::builder().on_postgres();
+        Box::pin(compare(builder, ClockId::ThreadCPUTime)).await;
     }
 }

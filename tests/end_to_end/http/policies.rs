@@ -243,7 +243,6 @@ async fn a_script_sees_only_the_facts_and_runs_only_in_the_built_in_javascript()
 }
 
 #[tokio::test]
-#[ignore = "slow: cargo xtask test --full"]
 async fn scripts_of_every_form_run_or_are_refused_in_their_authors_terms() {
     let server = TestServer::start().await;
     let user = server.submitter();

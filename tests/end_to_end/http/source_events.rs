@@ -205,27 +205,6 @@ async fn a_stream_ends_when_the_permission_is_taken_back() {
 }
 
 #[tokio::test]
-async fn a_permission_that_ends_while_events_are_read_gives_none_of_them() {
-    let server = TestServer::builder().on_postgres().start().await;
-    let (ann, bob, _) = readable(&server).await;
-    let mut of_bob = Events::of(&bob, None).await;
-    let mut events = TableLock::take(&server, "source_events").await;
-    // Any grant wakes the stream.
-    let to_eve = ann.grant("air", 2, &[server.submitter().key()], None);
-    assert_eq!(ann.post("sources/air/grants", &to_eve).await.status, 200);
-    events.until_waited_for().await;
-    let taken_back = ann.grant("air", 3, &[bob.key()], Grant::TAKEN_BACK);
-    let answer = ann.post("sources/air/grants", &taken_back).await;
-    assert_eq!(answer.status, 200);
-    // A new version would wait for the lock. So the event of the first one happens again.
-    let again = "INSERT INTO source_events (source, at_ms, for_owner, body) \
-         SELECT source, at_ms, for_owner, body FROM source_events";
-    events.execute(again).await;
-    events.release().await;
-    assert_eq!(of_bob.next().await, None);
-}
-
-#[tokio::test]
 async fn that_a_source_was_taken_down_is_the_last_event() {
     let server = TestServer::start().await;
     let (ann, bob, first) = readable(&server).await;
@@ -252,4 +231,29 @@ async fn a_last_event_id_that_is_no_number_is_refused() {
     let (_, bob, _) = readable(&server).await;
     let ask = bob.ask(Method::GET, PATH).header("last-event-id", "abc");
     assert_eq!(ask.send().await.code(), ProblemCode::InvalidRequest);
+}
+
+mod postgres {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_permission_that_ends_while_events_are_read_gives_none_of_them() {
+        let server = TestServer::builder().on_postgres().start().await;
+        let (ann, bob, _) = readable(&server).await;
+        let mut of_bob = Events::of(&bob, None).await;
+        let mut events = TableLock::take(&server, "source_events").await;
+        // Any grant wakes the stream.
+        let to_eve = ann.grant("air", 2, &[server.submitter().key()], None);
+        assert_eq!(ann.post("sources/air/grants", &to_eve).await.status, 200);
+        events.until_waited_for().await;
+        let taken_back = ann.grant("air", 3, &[bob.key()], Grant::TAKEN_BACK);
+        let answer = ann.post("sources/air/grants", &taken_back).await;
+        assert_eq!(answer.status, 200);
+        // A new version would wait for the lock. So the event of the first one happens again.
+        let again = "INSERT INTO source_events (source, at_ms, for_owner, body) \
+         SELECT source, at_ms, for_owner, body FROM source_events";
+        events.execute(again).await;
+        events.release().await;
+        assert_eq!(of_bob.next().await, None);
+    }
 }

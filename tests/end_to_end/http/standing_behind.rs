@@ -16,33 +16,6 @@ async fn causes(server: &TestServer, source: &str) -> Vec<BehindCause> {
 }
 
 #[tokio::test]
-async fn a_result_is_behind_new_data_until_a_run_has_the_same_outputs() {
-    let server = TestServer::builder().on_postgres().start().await;
-    let (ann, first, bob, program) = users(&server).await;
-    let standing = StandingJob {
-        publishes: Some(published_as("letters")),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
-    let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
-    assert_eq!(causes(&server, "letters").await, []);
-    let second = first.next(&ann, &[b"oven", b"tea"]);
-    ann.publish_version(&second).await;
-    assert_eq!(causes(&server, "letters").await, [BehindCause::Data]);
-    assert_eq!(causes(&server, "air@1").await, [BehindCause::Version]);
-
-    let run = nth_run(&bob, id, 2).await;
-    complete(&server, &bob, run, &[b"oven", b"tea"]).await;
-    until(&bob, id, "equal outputs", |view| has_settled(view, 2)).await;
-    assert_eq!(causes(&server, "letters@1").await, []);
-    let chain: ChainView = bob.get("sources/air/chain").await.ok();
-    assert!(chain.sources.iter().all(|source| source.behind.is_none()));
-
-    let emptied = ann.publish_version(&second.next(&ann, &[b""])).await;
-    assert!(emptied.version.kept && server.store.has_empty_version().await.unwrap());
-    assert_eq!(causes(&server, "letters").await, [BehindCause::Data]);
-}
-
-#[tokio::test]
 async fn a_result_is_behind_a_new_function_and_behind_a_correction_that_nobody_publishes() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
@@ -63,4 +36,31 @@ async fn a_result_is_behind_a_new_function_and_behind_a_correction_that_nobody_p
     let run = nth_run(&bob, old, 1).await;
     correct(&server, &bob, run, b"one", b"v").await;
     assert_eq!(causes(&server, "letters").await, [BehindCause::Correction]);
+}
+
+on_both_databases! {
+    async fn a_result_is_behind_new_data_until_a_run_has_the_same_outputs(server) {
+        let (ann, first, bob, program) = users(&server).await;
+        let standing = StandingJob {
+            publishes: Some(published_as("letters")),
+            ..standing_job(&server, &bob, &program, first.id(&ann))
+        };
+        let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
+        assert_eq!(causes(&server, "letters").await, []);
+        let second = first.next(&ann, &[b"oven", b"tea"]);
+        ann.publish_version(&second).await;
+        assert_eq!(causes(&server, "letters").await, [BehindCause::Data]);
+        assert_eq!(causes(&server, "air@1").await, [BehindCause::Version]);
+
+        let run = nth_run(&bob, id, 2).await;
+        complete(&server, &bob, run, &[b"oven", b"tea"]).await;
+        until(&bob, id, "equal outputs", |view| has_settled(view, 2)).await;
+        assert_eq!(causes(&server, "letters@1").await, []);
+        let chain: ChainView = bob.get("sources/air/chain").await.ok();
+        assert!(chain.sources.iter().all(|source| source.behind.is_none()));
+
+        let emptied = ann.publish_version(&second.next(&ann, &[b""])).await;
+        assert!(emptied.version.kept && server.store.has_empty_version().await.unwrap());
+        assert_eq!(causes(&server, "letters").await, [BehindCause::Data]);
+    }
 }

@@ -31,35 +31,6 @@ async fn a_standing_job_ends_when_its_time_is_over() {
 }
 
 #[tokio::test]
-async fn no_run_begins_if_the_time_ends_while_the_newest_version_is_looked_up() {
-    let clock = Clock::manual(Clock::System.now());
-    let server = TestServer::builder().clock(clock).on_postgres();
-    let server = server.start().await;
-    let (ann, first, bob, program) = users(&server).await;
-    let standing = StandingJob {
-        until_ms: server.clock.now().plus(60_000),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
-    let id = post(&bob, &standing).await.standing_id;
-    let run = nth_run(&bob, id, 1).await;
-    ann.publish_version(&first.next(&ann, &[b"three"])).await;
-    decide(&server, &bob, run, &[b"one", b"two"]).await;
-    // The run ends between two rounds of the engine. So the engine's next query of `sources` is for
-    // the newest version, and not for an event.
-    let mut next_round = TableLock::take(&server, "orders").await;
-    next_round.until_waited_for().await;
-    end(&server, run).await;
-    let mut sources = TableLock::take(&server, "sources").await;
-    next_round.release().await;
-    sources.until_waited_for().await;
-    server.clock.advance(60_000);
-    sources.release().await;
-    let is_decided = |view: &StandingJobView| view.end.is_some() || view.runs > 1;
-    let view = until(&bob, id, "its end", is_decided).await;
-    assert_eq!((view.end, view.runs), (Some(StandingJobEnd::Until), 1));
-}
-
-#[tokio::test]
 async fn a_cancel_after_the_last_run_withdraws_the_right_to_publish() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
@@ -105,4 +76,37 @@ async fn a_standing_job_whose_program_is_withdrawn_is_blocked() {
     let view = until(&bob, id, "the problem", |view| view.problem.is_some()).await;
     assert_eq!(view.problem, Some(StandingJobProblem::ProgramWithdrawn));
     assert_eq!((view.state, view.runs), (StandingJobState::Blocked, 1));
+}
+
+mod postgres {
+    use super::*;
+
+    #[tokio::test]
+    async fn no_run_begins_if_the_time_ends_while_the_newest_version_is_looked_up() {
+        let clock = Clock::manual(Clock::System.now());
+        let server = TestServer::builder().clock(clock).on_postgres();
+        let server = server.start().await;
+        let (ann, first, bob, program) = users(&server).await;
+        let standing = StandingJob {
+            until_ms: server.clock.now().plus(60_000),
+            ..standing_job(&server, &bob, &program, first.id(&ann))
+        };
+        let id = post(&bob, &standing).await.standing_id;
+        let run = nth_run(&bob, id, 1).await;
+        ann.publish_version(&first.next(&ann, &[b"three"])).await;
+        decide(&server, &bob, run, &[b"one", b"two"]).await;
+        // The run ends between two rounds of the engine. So the engine's next query of `sources` is for
+        // the newest version, and not for an event.
+        let mut next_round = TableLock::take(&server, "orders").await;
+        next_round.until_waited_for().await;
+        end(&server, run).await;
+        let mut sources = TableLock::take(&server, "sources").await;
+        next_round.release().await;
+        sources.until_waited_for().await;
+        server.clock.advance(60_000);
+        sources.release().await;
+        let is_decided = |view: &StandingJobView| view.end.is_some() || view.runs > 1;
+        let view = until(&bob, id, "its end", is_decided).await;
+        assert_eq!((view.end, view.runs), (Some(StandingJobEnd::Until), 1));
+    }
 }

@@ -148,7 +148,6 @@ async fn a_range_that_is_reversed_empty_or_too_long_is_refused() {
 }
 
 #[tokio::test]
-#[ignore = "slow: cargo xtask test --full"]
 async fn the_longest_range_is_accepted() {
     let server = TestServer::start().await;
     let (user, program) = server.publisher().await;

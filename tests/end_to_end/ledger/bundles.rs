@@ -2,7 +2,7 @@
 //! them is noticed.
 
 use super::until_all_have_it;
-use crate::cluster::staged::store_all_but_first_task;
+use crate::jobs::staged::store_all_but_first_task;
 use shared::crypto::SecretKey;
 use shared::ledger::bundle::ProofBundle;
 use shared::ledger::log::checkpoint::Checkpoint;

@@ -164,7 +164,6 @@ fn give_up_outputs(cluster: &mut Cluster) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_ledger_moves_from_embedded_storage_nodes_to_others_step_by_step() {
     let mut cluster = Cluster::start(&[]);
     volunteers(&mut cluster);

@@ -1,6 +1,6 @@
 //! Three storage nodes in processes of their own. Two are a quorum.
 
-use crate::cluster::staged::store_all_but_first_task;
+use crate::jobs::staged::store_all_but_first_task;
 use shared::api::jobs::{JobState, WaitingReason};
 use tests::cluster::Cluster;
 use tests::storage_nodes::StorageNodes;

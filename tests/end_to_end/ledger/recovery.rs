@@ -2,7 +2,7 @@
 //! that counts.
 
 use super::until_all_have_it;
-use crate::cluster::staged::store_all_but_first_task;
+use crate::jobs::staged::store_all_but_first_task;
 use shared::api::jobs::{JobState, PolicyWait};
 use shared::ledger::feature;
 use std::path::Path;
@@ -103,7 +103,6 @@ fn a_lost_database_is_rebuilt_from_storage_nodes_elsewhere_and_jobs_go_on() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_rebuilt_job_continues_under_its_withdrawn_selection_policy() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("small", &["--memory", "256"]);

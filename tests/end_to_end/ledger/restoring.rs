@@ -1,7 +1,7 @@
 //! Backups that are made while everything runs, and ledgers that continue from copies: clients
 //! notice lost entries, and nothing is signed twice.
 
-use crate::cluster::staged::hold_first_task;
+use crate::jobs::staged::hold_first_task;
 use shared::api::jobs::JobState;
 use shared::api::ledger::{BlocksPage, EvidenceList, RestoredList};
 use shared::ids::Digest;
@@ -315,7 +315,6 @@ fn a_storage_node_from_an_older_copy_counts_only_once_the_others_have_answered_i
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn when_all_storage_nodes_come_from_copies_the_operators_declare_it() {
     let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
     with_volunteers(&mut cluster);

@@ -83,7 +83,6 @@ fn the_leader_may_be_killed_at_every_step_of_a_block() {
 /// At trust 5 three volunteers must agree: each liar is needed, votes twice on what it gets, and is
 /// banned with the evidence before it in the same block.
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_leader_may_be_killed_at_every_step_of_a_block_in_which_a_liar_is_banned() {
     let (mut cluster, nodes, gates) = Cluster::start_with_gates();
     cluster.add_volunteers(&["ann", "bob"]);

@@ -1,6 +1,6 @@
 //! Two coordinators on one PostgreSQL: one leads, the other waits and takes over.
 
-use crate::cluster::staged::store_all_but_first_task;
+use crate::jobs::staged::store_all_but_first_task;
 use shared::api::jobs::JobState;
 use shared::api::problem::{Problem, ProblemCode};
 use std::net::SocketAddr;
@@ -97,7 +97,6 @@ fn a_leader_that_was_paused_is_fenced_off_when_it_wakes_and_the_job_goes_on_unde
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn both_coordinators_outlive_their_database_and_a_former_leader_leads_again() {
     let database = OwnServer::start();
     let (mut cluster, _nodes) = Cluster::start_with_storage(3, &["--database", &database.url]);

@@ -13,7 +13,6 @@ fn file_of(folder: &Path, blob: &[u8]) -> Option<PathBuf> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn with_storage_nodes_inside_an_input_takes_little_more_than_twice_its_size() {
     // 12.5 chunks: a tiny last one would go into the databases, which may have room for it.
     const INPUT: u64 = 25 << 19;

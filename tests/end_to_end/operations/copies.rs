@@ -113,7 +113,6 @@ fn a_restored_coordinator_deletes_nothing_until_the_store_is_handed_over() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_restored_dump_of_postgres_is_a_copy_also_for_a_store_of_version_0_3() {
     let database = postgres::new_database();
     let mut cluster = Cluster::start(&["--database", &database, "--blobs", "blobs"]);

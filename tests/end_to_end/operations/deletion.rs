@@ -100,7 +100,6 @@ fn a_job_is_deleted_on_all_nodes_also_on_one_that_is_away() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_source_and_a_key_are_deleted_and_what_uses_them_stops() {
     let mut cluster = Cluster::start(&[]);
     marked(&cluster, "patientname", 9000);

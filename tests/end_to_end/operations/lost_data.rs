@@ -131,7 +131,6 @@ fn a_lost_input_stops_its_job_and_is_reported_until_it_is_uploaded_again() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_lost_input_is_reported_on_postgresql() {
     let database = postgres::new_database();
     let args = ["--database", &database, "--blobs", "objects"];
@@ -175,7 +174,6 @@ fn blob_stores_without_their_objects_are_a_loss_and_no_outage() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn blob_stores_whose_folders_are_deleted_are_a_loss_after_a_minute() {
     reports_wiped_stores(|store| fs::remove_dir_all(store).unwrap());
 }
@@ -227,7 +225,6 @@ fn a_run_of_a_standing_job_stops_at_a_lost_chunk_and_the_next_version_runs() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_storage_node_and_source_publish_report_a_loss_with_its_exit_code() {
     let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
     // The first version on a ledger is taken only while all storage nodes answer.
@@ -261,7 +258,6 @@ fn a_storage_node_and_source_publish_report_a_loss_with_its_exit_code() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_follower_on_postgres_reports_a_lost_blob() {
     let database = format!("--database={}", postgres::new_database());
     let args = [
@@ -331,7 +327,6 @@ fn a_lost_result_is_not_called_busy_and_is_not_taken_by_the_next_job() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_stalled_ledger_fails_doctor_and_the_strict_probe() {
     let (mut cluster, _nodes, gates) = Cluster::start_with_gates();
     cluster.text_file(1_000);

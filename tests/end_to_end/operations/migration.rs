@@ -29,7 +29,6 @@ fn hashes(folder: &Path) -> BTreeSet<Digest> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn released_blobs_move_although_the_coordinator_is_killed_again_and_again() {
     let moved = |kills: usize| {
         let (user, home) = unpack("format-2");

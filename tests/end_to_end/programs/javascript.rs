@@ -39,7 +39,7 @@ fn builds() -> Vec<Build> {
 }
 
 /// A job with this script for each module.
-pub(super) fn jobs(script: &str) -> Vec<Job> {
+pub(crate) fn jobs(script: &str) -> Vec<Job> {
     let job = |build: &Build| {
         let args = build.manifest.args_from_named(&[]).expect("defaults");
         let (engine, program) = (build.engine.clone(), build.program.clone());

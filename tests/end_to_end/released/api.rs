@@ -7,6 +7,7 @@ use std::rc::Rc;
 const FIRST: &str = include_str!("../../released/openapi.json");
 const SECOND: &str = include_str!("../../released/openapi-2.json");
 const THIRD: &str = include_str!("../../released/openapi-3.json");
+const FOURTH: &str = include_str!("../../released/openapi-4.json");
 
 /// The side that sends a value. It decides which changes of required fields are compatible.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -179,6 +180,7 @@ fn nothing_of_the_released_api_is_gone() {
     assert_nothing_is_gone(FIRST, &["get /api/v1/status"]);
     assert_nothing_is_gone(SECOND, &[]);
     assert_nothing_is_gone(THIRD, &[]);
+    assert_nothing_is_gone(FOURTH, &[]);
 }
 
 fn assert_nothing_is_gone(released: &str, wrong_then: &'static [&'static str]) {

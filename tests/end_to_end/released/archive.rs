@@ -1,22 +1,10 @@
-//! Checks of what the archives of formats 2 and 3 have in common.
+//! Checks of what the archives of formats 2 to 4 have in common.
 
-use super::data::{KEEP, jobs, unpack};
+use super::data::{KEEP, jobs};
 use shared::api::jobs::{JobState, JobView};
 use shared::api::sources::SourceView;
-use shared::ids::UnixMs;
-use std::path::PathBuf;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran};
-
-/// The start of 2027-01-15: after the archives were written, and before anything in them expires.
-const TODAY: UnixMs = UnixMs(1_799_971_200_000);
-
-/// Unpacks an archive for a user whose processes all run on [`TODAY`].
-pub(super) fn unpack_today(name: &str) -> (CommandLine, PathBuf) {
-    let (mut user, home) = unpack(name);
-    user.set_clock(Some(TODAY));
-    (user, home)
-}
 
 pub(super) fn serve(user: CommandLine, more: &[&str]) -> Cluster {
     Cluster::start_in(user, &[&KEEP, &["--submitters", "approved"], more].concat())
@@ -74,13 +62,18 @@ pub(super) fn has_results(cluster: &Cluster, count: usize) {
     let _ = cluster.user.run(&proof).ended(0);
 }
 
-pub(super) fn has_rights_as_given(cluster: &Cluster, approved_keys: usize) {
-    let link = read(cluster, "link.txt");
+/// Reads a result as a stranger, with the released link in this file.
+pub(super) fn open_link(cluster: &Cluster, file: &str) -> Ran {
+    let link = read(cluster, file);
     let (_, job) = link.trim().split_once("/jobs/").unwrap();
     let link = format!("{}/jobs/{job}", cluster.url());
-    let linked = cluster
+    cluster
         .user
-        .run(&["job", "results", "--link", &link, "--data", "linked"]);
+        .run(&["job", "results", "--link", &link, "--data", "linked"])
+}
+
+pub(super) fn has_rights_as_given(cluster: &Cluster, approved_keys: usize) {
+    let linked = open_link(cluster, "link.txt");
     assert_eq!(linked.ended(0).text(), read(cluster, "cities.csv"));
     for (title, status) in [("a public job", 200), ("reused results", 401)] {
         let results = format!("/api/v1/jobs/{}/results", job_titled(cluster, title).job_id);

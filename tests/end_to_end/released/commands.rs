@@ -2,10 +2,11 @@
 
 use clap::{Arg, ArgAction, Command};
 
-const RELEASED: [&str; 3] = [
+const RELEASED: [&str; 4] = [
     include_str!("../../released/cli.txt"),
     include_str!("../../released/cli-2.txt"),
     include_str!("../../released/cli-3.txt"),
+    include_str!("../../released/cli-4.txt"),
 ];
 
 fn find<'a>(command: &'a Command, words: &[&str]) -> Option<&'a Command> {

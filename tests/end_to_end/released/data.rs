@@ -10,33 +10,34 @@ use shared::ids::UnixMs;
 use shared::program::picture::PictureShape;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions as _, Connection as _};
+use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
-use tests::postgres;
+use xz4rust::XzReader;
 
 /// Keeps the outputs of the released jobs for as long as possible.
 pub(crate) const KEEP: [&str; 2] = ["--keep-days", "3650"];
+/// The start of 2027-01-15: after the archives were written, and before their open work expires.
+const TODAY: UnixMs = UnixMs(1_799_971_200_000);
 /// The volunteer that an admin has banned, and the end of that ban.
 const BANNED: &str = "6db51d5a2b8c53d06fd8c7c269f0a0805dab45d8a756605bee271098dee6cd07";
 const BANNED_UNTIL: UnixMs = UnixMs(1_798_389_906_044);
 
 /// Unpacks released data into a new home: the coordinator's directory, and the submitter's where
-/// commands look for it.
+/// commands look for it. All processes of that user run on [`TODAY`].
 pub(crate) fn unpack(name: &str) -> (CommandLine, PathBuf) {
-    let user = CommandLine::default();
+    let mut user = CommandLine::default();
     let released = tests::workspace().join("tests/released");
-    let unpacked = Command::new("tar")
-        .args(["--extract", "--xz", "--strip-components=1", "--file"])
-        .arg(released.join(name).with_extension("tar.xz"))
-        .current_dir(user.home())
-        .status()
-        .expect("tar is installed");
-    assert!(
-        unpacked.success(),
-        "tar needs xz (Debian: apt-get install xz-utils)"
-    );
+    let file = File::open(released.join(name).with_extension("tar.xz")).expect("an archive");
+    let mut archive = tar::Archive::new(XzReader::new(file));
+    archive.unpack(user.home()).expect("the archive is intact");
+    for entry in std::fs::read_dir(user.home().join(name)).expect("its top folder") {
+        let entry = entry.expect("our own folder");
+        std::fs::rename(entry.path(), user.home().join(entry.file_name())).expect("our own file");
+    }
+    user.set_clock(Some(TODAY));
     let data = user.data();
     std::fs::create_dir_all(data.parent().expect("it lies in the home")).expect("a folder");
     std::fs::rename(user.home().join("submitter"), data).expect("the submitter's folder");
@@ -179,17 +180,6 @@ fn a_released_coordinator_on_sqlite_opens_with_all_that_it_knew() {
 }
 
 #[test]
-fn a_released_coordinator_on_postgresql_opens_with_all_that_it_knew() {
-    let (user, home) = unpack("format-1-postgresql");
-    let database = postgres::restored(&home.join("manyhands.sql"));
-    let args = [&["--database", &database], &KEEP[..]].concat();
-    let mut cluster = Cluster::start_in(user, &args);
-    let results = [("wordcount@", "wordcount.tsv"), ("primes@", "primes.json")];
-    has_results(&cluster, &home, &results);
-    goes_on(&mut cluster);
-}
-
-#[test]
 fn a_backup_of_released_data_is_restored_as_it_was() {
     let (user, home) = unpack("format-1");
     // Without the storage nodes inside, the coordinator's database is asked who keeps the ledger.
@@ -236,4 +226,19 @@ fn a_coordinator_starts_without_a_new_built_in_program_whose_name_a_user_has() {
     };
     assert_eq!(status_of("csv-stats"), 404);
     assert_eq!(status_of("javascript"), 200, "the next one is published");
+}
+
+mod postgres {
+    use super::*;
+
+    #[test]
+    fn a_released_coordinator_on_postgresql_opens_with_all_that_it_knew() {
+        let (user, home) = unpack("format-1-postgresql");
+        let database = tests::postgres::restored(&home.join("manyhands.sql"));
+        let args = [&["--database", &database], &KEEP[..]].concat();
+        let mut cluster = Cluster::start_in(user, &args);
+        let results = [("wordcount@", "wordcount.tsv"), ("primes@", "primes.json")];
+        has_results(&cluster, &home, &results);
+        goes_on(&mut cluster);
+    }
 }

@@ -3,12 +3,12 @@
 
 use super::archive::{
     assert_writes, finishes_open_work, has_results, has_rights_as_given, has_sources, job_titled,
-    run, serve, unpack_today,
+    run, serve,
 };
+use super::data::unpack;
 use shared::api::programs::ProgramView;
 use shared::ids::Digest;
 use tests::cluster::Cluster;
-use tests::postgres;
 
 /// Programs that were corrected since, with the hashes of their released modules.
 const CORRECTED: [(&str, &str); 2] = [
@@ -53,19 +53,12 @@ fn opens_whole(mut cluster: Cluster) {
 
 #[test]
 fn format_2_on_sqlite_opens_whole_and_goes_on() {
-    opens_whole(serve(unpack_today("format-2").0, &[]));
-}
-
-#[test]
-fn format_2_on_postgresql_opens_whole_and_goes_on() {
-    let (user, home) = unpack_today("format-2-postgresql");
-    let database = postgres::restored(&home.join("manyhands.sql"));
-    opens_whole(serve(user, &["--database", &database]));
+    opens_whole(serve(unpack("format-2").0, &[]));
 }
 
 #[test]
 fn a_backup_of_format_2_is_restored_and_served() {
-    let (user, home) = unpack_today("format-2");
+    let (user, home) = unpack("format-2");
     std::fs::remove_dir_all(home.join("coordinator")).unwrap();
     let _ = user
         .run(&["restore", "--data", "coordinator", "backup.tar"])
@@ -73,4 +66,15 @@ fn a_backup_of_format_2_is_restored_and_served() {
     let cluster = serve(user, &["--declare-restored", "a test"]);
     let job = job_titled(&cluster, "reused results").job_id;
     assert_writes(&cluster, &format!("job results {job}"), "reused.tsv");
+}
+
+mod postgres {
+    use super::*;
+
+    #[test]
+    fn format_2_on_postgresql_opens_whole_and_goes_on() {
+        let (user, home) = unpack("format-2-postgresql");
+        let database = tests::postgres::restored(&home.join("manyhands.sql"));
+        opens_whole(serve(user, &["--database", &database]));
+    }
 }

@@ -3,20 +3,20 @@
 
 use super::archive::{
     assert_writes, finishes_open_work, has_results, has_rights_as_given, has_sources, job_titled,
-    read, run, serve, unpack_today,
+    read, run, serve,
 };
+use super::data::unpack;
 use serde_json::Value;
 use shared::api::jobs::{Hold, WaitingReason};
 use std::sync::{Mutex, PoisonError};
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
-use tests::postgres;
 
 /// Held by each server of the archive with SQLite, because all of them call the same port for
 /// their fourth storage node.
 static FOURTH_NODE: Mutex<()> = Mutex::new(());
 
-fn has_results_of_new_kinds(cluster: &Cluster) {
+pub(super) fn has_results_of_new_kinds(cluster: &Cluster) {
     let results = |title| format!("job results {}", job_titled(cluster, title).job_id);
     let _ = run(cluster, &format!("{} --output new.csv", results("a sweep"))).ended(0);
     assert_eq!(read(cluster, "new.csv"), read(cluster, "sweep.csv"));
@@ -48,7 +48,7 @@ fn has_results_of_new_kinds(cluster: &Cluster) {
     );
 }
 
-fn has_people(cluster: &Cluster) {
+pub(super) fn has_people(cluster: &Cluster) {
     let readme = read(cluster, "README.md");
     let (_, team) = readme.split_once("GET ").unwrap();
     let (path, shown) = team.split_once(" gives\n").unwrap();
@@ -63,8 +63,8 @@ fn has_people(cluster: &Cluster) {
     assert_eq!(usage["quota"]["waiting_tasks"], 5000, "{usage}");
 }
 
-/// The question that is open closes on 2027-03-30, and has too few reports then.
-fn finishes_private_sums(cluster: &Cluster) {
+/// The open question closes 90 days after the archive was written, and has too few reports then.
+pub(super) fn finishes_private_sums(cluster: &Cluster) {
     let readme = read(cluster, "README.md");
     let (_, complete) = readme.split_once("--question ").unwrap();
     let total = |more: &str, file| {
@@ -83,7 +83,7 @@ fn finishes_private_sums(cluster: &Cluster) {
     total("--wait", "total-open.csv");
 }
 
-fn resumes_paused_job(cluster: &Cluster) {
+pub(super) fn resumes_paused_job(cluster: &Cluster) {
     let job = job_titled(cluster, "a paused job");
     let held = Some(Hold::Paused);
     assert_eq!(job.waiting, Some(WaitingReason::AllBusy { held }));
@@ -113,24 +113,32 @@ fn opens_whole(user: CommandLine, more: &[&str]) {
 #[test]
 fn format_3_on_sqlite_opens_whole_and_goes_on() {
     let _port = FOURTH_NODE.lock().unwrap_or_else(PoisonError::into_inner);
-    opens_whole(unpack_today("format-3").0, &[]);
-}
-
-#[test]
-fn format_3_on_postgresql_opens_whole_and_goes_on() {
-    let (user, home) = unpack_today("format-3-postgresql");
-    let database = postgres::restored(&home.join("manyhands.sql"));
-    opens_whole(user, &["--database", &database]);
+    opens_whole(unpack("format-3").0, &[]);
 }
 
 #[test]
 fn a_backup_of_format_3_is_restored_and_served() {
     let _port = FOURTH_NODE.lock().unwrap_or_else(PoisonError::into_inner);
-    let (user, home) = unpack_today("format-3");
+    restores_backup("format-3");
+}
+
+pub(super) fn restores_backup(archive: &str) {
+    let (user, home) = unpack(archive);
     std::fs::remove_dir_all(home.join("coordinator")).unwrap();
     let restore = ["restore", "--data", "coordinator", "backup.tar"];
     let _ = user.run(&restore).ended(0);
     let cluster = serve(user, &["--declare-restored", "a test"]);
     let job = job_titled(&cluster, "large blobs").job_id;
     assert_writes(&cluster, &format!("job results {job}"), "large.txt");
+}
+
+mod postgres {
+    use super::*;
+
+    #[test]
+    fn format_3_on_postgresql_opens_whole_and_goes_on() {
+        let (user, home) = unpack("format-3-postgresql");
+        let database = tests::postgres::restored(&home.join("manyhands.sql"));
+        opens_whole(user, &["--database", &database]);
+    }
 }

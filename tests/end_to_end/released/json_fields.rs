@@ -9,10 +9,11 @@ use tests::guests::Guest;
 use tests::storage_nodes::StorageNodes;
 
 /// What each format has added. A line for each field: the command, the field's path and its type.
-const RELEASED: [&str; 3] = [
+const RELEASED: [&str; 4] = [
     include_str!("../../released/json-fields.txt"),
     include_str!("../../released/json-fields-2.txt"),
     include_str!("../../released/json-fields-3.txt"),
+    include_str!("../../released/json-fields-4.txt"),
 ];
 
 /// A coordinator, and the fields that commands have printed so far.
@@ -125,8 +126,6 @@ fn ledger(recorder: &mut Recorder) {
     let mut nodes = StorageNodes::start(&recorder.cluster.user, 0);
     nodes.add(&recorder.cluster.user, "s4");
     recorder.run_as_admin("ledger policy add", &[&nodes.url("s4")]);
-    recorder.run_as_admin("ledger policy withdraw", &[]);
-    recorder.run_as_admin("ledger policy remove", &["s3"]);
     recorder.run_as_admin("ledger policy withdraw", &[]);
 }
 
@@ -274,6 +273,29 @@ fn private_sums(recorder: &mut Recorder) {
     recorder.run("sum list", &[]);
 }
 
+/// Commands that format 4 has added.
+fn priorities_and_invitations(recorder: &mut Recorder) {
+    // With two volunteers, this job keeps waiting.
+    let waiting = words("--program primes --range 0..10 --trust 5", &[]);
+    let job = recorder.cluster.submit(&waiting);
+    recorder.run("job priority", &[&job, "low"]);
+    let _ = recorder.cluster.run(&["job", "cancel", &job]).ended(0);
+    let invitation = recorder.run_as_admin(
+        "node pool invite",
+        &["room", "--machines=1", "--output=invitation"],
+    );
+    recorder.run(
+        "volunteer join",
+        &["--invitation=invitation", "--data=invited"],
+    );
+    recorder.run_as_admin("node pool list", &["room"]);
+    recorder.run_as_admin("node pool revoke", &[&text(&invitation, "/id")]);
+    recorder.run_as_admin("node pool invitations", &[]);
+    for command in ["volunteer status", "volunteer pause", "volunteer resume"] {
+        recorder.run_offline(command, &["--data", "bob"]);
+    }
+}
+
 /// The fields of the commands that format 3 has added. They need a server of another kind.
 fn fields_of_format_3(user: CommandLine) -> BTreeSet<String> {
     let approved = ["--submitters", "approved"];
@@ -304,9 +326,14 @@ pub(super) fn missing_fields(user: fn() -> CommandLine, format: usize) -> Vec<&'
     if format >= 2 {
         sharing(&mut recorder);
     }
+    if format >= 4 {
+        priorities_and_invitations(&mut recorder);
+    }
     for commands in [programs, ledger, storage, keys_and_tokens, volunteers] {
         commands(&mut recorder);
     }
+    // It comes last, because the embedded storage nodes approve it by themselves at any moment.
+    recorder.run_as_admin("ledger policy remove", &["s3"]);
     recorder.cluster.coordinator.terminate();
     assert!(recorder.cluster.coordinator.until_ended().success());
     recorder.run_offline("doctor replay events.log", &[]);

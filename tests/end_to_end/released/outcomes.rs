@@ -1,9 +1,9 @@
 //! Programs that version 1 of the rewriter made give the outputs and use the fuel that their
-//! released ledger has, in every engine.
+//! released ledger has.
 
 use super::data::unpack;
-use crate::guests::assert_all_end_alike;
 use coordinator::store::{Store, StoreTarget};
+use guest_runner::EngineChoice;
 use shared::crypto::codec::Canonical as _;
 use shared::guest::argv::{Stage, argv};
 use shared::ids::{ChainId, Digest};
@@ -78,11 +78,16 @@ async fn certified_tasks() -> Vec<(Case, Outcome)> {
 }
 
 #[tokio::test]
-async fn released_programs_end_in_every_engine_as_their_ledger_says() {
+async fn released_programs_end_as_their_ledger_says() {
+    assert_all_end_as_certified(|cases| Case::all_natively(cases, EngineChoice::Interpreter)).await;
+}
+
+/// Runs the released tasks with `run`, and compares their outcomes with the certificates.
+pub(crate) async fn assert_all_end_as_certified(run: fn(&[Case]) -> Vec<Answer>) {
     let tasks = certified_tasks().await;
     assert_eq!(tasks.len(), 27);
     let (cases, certified): (Vec<Case>, Vec<Outcome>) = tasks.into_iter().unzip();
-    let answers = assert_all_end_alike(&cases);
+    let answers = run(&cases);
     for ((case, certified), answer) in cases.iter().zip(&certified).zip(&answers) {
         let is_same = matches!(answer, Answer::Finished(outcome, _) if outcome == certified);
         assert!(is_same, "{}: {answer:?}, not {certified:?}", case.name);

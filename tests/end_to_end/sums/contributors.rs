@@ -101,7 +101,6 @@ fn the_owner_sees_whom_to_remind_and_those_who_have_answered_read_a_shared_total
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn waiting_reports_are_shown_and_closing_without_a_total_discards_them() {
     let (cluster, _nodes) = with_silent_helper();
     let parties: [_; 2] = create(&cluster, "scores", &SCORES.replace("= 3", "= 2"));

@@ -84,7 +84,6 @@ fn the_leader_may_be_killed_at_every_step() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_helper_may_be_killed_at_every_step() {
     survives(|cluster, nodes| nodes.restart_as_aggregator(&cluster.user, "s3"));
 }

@@ -57,10 +57,7 @@ impl Browser {
             !body.contains("was not built into it"),
             "the tests of browsers need the web part: `cargo xtask web` builds it"
         );
-        assert!(
-            std::env::var_os("MANYHANDS_STALE_PAGES").is_none(),
-            "the pages may be stale: list this test in xtask/src/test/needs.rs"
-        );
+        crate::require("Pages");
         self.until_drawn();
     }
 

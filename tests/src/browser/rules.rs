@@ -96,7 +96,7 @@ impl Browser {
     }
 
     /// Checks the page at both widths. axe-core checks the looks that `has_axe` chooses, the narrow
-    /// ones only with `--full`.
+    /// ones only outside CI.
     fn assert_looks_are_in_order(&self, name: &str, has_axe: impl Fn(bool, bool) -> bool) {
         self.assert_ids_are_unique();
         self.assert_no_codes();

@@ -1,4 +1,4 @@
-//! Reads the examples of docs/programs. `tests/end_to_end/writing_programs.rs` includes
+//! Reads the examples of docs/programs. `tests/end_to_end/tools/guides.rs` includes
 //! this file too.
 
 use std::path::Path;

@@ -1,7 +1,6 @@
 //! Finds out which ignored tests this machine can run. It tries each right, because root in a
 //! container lacks some.
 
-use super::needs::Need;
 use crate::step::step;
 use crate::tools::{runs, servers};
 use anyhow::Result;
@@ -30,7 +29,8 @@ pub(super) fn can_run(reason: &str, target: &Path) -> bool {
             *HAS.get_or_init(|| installs("MinIO and nginx", || servers::minio_and_nginx(target)))
         }
         "needs promtool, from Debian" => installs("promtool", || servers::promtool(target)),
-        _ => Need::named_in(reason).is_some(),
+        // Plain `cargo test` lacks the programs and pages that this command builds.
+        _ => reason.ends_with(": cargo xtask test"),
     };
     let _ = fs::remove_dir(path).or_else(|_| fs::remove_file(path));
     is_possible

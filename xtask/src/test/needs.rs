@@ -1,4 +1,4 @@
-//! What each test needs beside its test program, and how that is prepared.
+//! Installs and builds the prerequisites of tests.
 
 use super::{Engines, OWN_TESTS, linted};
 use crate::cargo::{self, compiled_once};
@@ -15,126 +15,62 @@ use std::process::Command;
 
 /// Packages whose unit tests also run as guests.
 const RULES: [&str; 3] = ["guest-abi", "private-sums", "shared"];
+/// Versions of Python, with the variables that name their environments.
+const OTHER_PYTHONS: [(&str, &str); 2] = [
+    ("MANYHANDS_OLDEST_PYTHON", "3.10"),
+    ("MANYHANDS_NEWEST_PYTHON", "3.14"),
+];
 
-/// A prerequisite of tests. They are prepared in this order.
+/// A prerequisite of tests. They are prepared in this order, and those after `Pages` use the binary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Need {
     Postgres,
+    /// Browsers, their drivers, and axe-core.
     Browsers,
-    Axe,
+    Curl,
+    /// Any Python that can check signatures.
     Python,
+    /// This machine's Python with the packages of the tests.
     PythonEnvironment,
+    /// The oldest and the newest Python that the client supports.
+    OtherPythons,
+    /// scipy, pandas, scikit-learn and matplotlib for WebAssembly.
+    ScientificWheels,
     Clang,
     Compilers,
     BuildSystems,
     Go,
-    Programs,
+    /// The examples in Rust, built as the guides show.
     Examples,
+    /// The program `javascript`, built from its source.
     Javascript,
     RulesInWasm,
+    /// The current pages, embedded in the binary and the test programs.
     Pages,
-    /// The binary and the test programs, with the current programs and pages in them.
-    Embedding,
     PythonProgram,
     Numpy,
+    /// The tarball, the Debian package and the wheel.
     Packages,
     /// The binary without the feature `server`.
     ClientOnly,
-    /// That binary for Windows.
-    Wine,
-    /// Python for Windows, with the wheel of that binary.
-    PythonUnderWine,
-    /// The binary without the server for Linux on aarch64.
-    Qemu,
+    /// That binary under Wine, with Python for Windows, and for aarch64 under qemu.
+    Emulators,
 }
 
-/// Parts of the names of the end-to-end tests that have each need, separated by spaces.
-const END_TO_END: [(Need, &str); 18] = [
-    (
-        Need::Postgres,
-        "postgres ::takeover:: a_coordinator_that_stands_by a_result_is_behind_new_data \
-         no_run_begins_if a_run_neither_opens a_permission_that_ends_while",
-    ),
-    (
-        Need::Browsers,
-        "::browser:: ::engines:: _in_every_engine _in_a_browser_ ::guests::a_program_finds",
-    ),
-    (Need::Axe, "::browser::"),
-    (
-        Need::Python,
-        "::ledger_verifier:: ::ledger::tools:: ::ledger::bundles:: the_client_of_the_page \
-         the_page_gives_a_zip three_clinics_get",
-    ),
-    (
-        Need::PythonProgram,
-        "_in_python ::programs::python:: ::programs::functions:: ::python_",
-    ),
-    (Need::Numpy, "_with_numpy"),
-    (Need::PythonEnvironment, "::python_"),
-    (Need::Clang, "::a_c_program ::cli::debugging::"),
-    (
-        Need::Compilers,
-        "::the_c_ ::a_c_tool ::a_tool_whose_exit_code ::programs::build::",
-    ),
-    (Need::BuildSystems, "::programs::build_systems::"),
-    (Need::ClientOnly, "::client_only::"),
-    (Need::Wine, "_under_wine"),
-    (Need::PythonUnderWine, "_python_maps_under_wine"),
-    (Need::Qemu, "_under_qemu"),
-    (Need::Go, "::a_go_tool"),
-    (Need::Examples, "::writing_programs::"),
-    (
-        Need::Javascript,
-        "::programs::javascript:: ::programs::functions::",
-    ),
-    (Need::RulesInWasm, "::guests::rules::"),
-];
-
 impl Need {
-    /// The needs of a test in the test program `harness`. `reason` is that of its `#[ignore]`.
-    pub(super) fn of(harness: &str, test: &str, reason: Option<&str>) -> BTreeSet<Self> {
-        let mut needs = BTreeSet::from_iter(reason.and_then(Self::named_in));
-        if harness == "end_to_end" {
-            let path = format!("::{test}");
-            let is_named = |parts: &str| parts.split(' ').any(|part| path.contains(part));
-            let rows = END_TO_END.iter().filter(|(_, parts)| is_named(parts));
-            // Every coordinator publishes the built-in programs.
-            needs.extend(rows.map(|(need, _)| *need).chain([Self::Programs]));
-        }
-        for (need, implied) in [
-            (Self::Wine, Self::PythonProgram),
-            (Self::Qemu, Self::PythonProgram),
-            (Self::Packages, Self::PythonProgram),
-            (Self::PythonProgram, Self::Compilers),
-            (Self::BuildSystems, Self::Compilers),
-            (Self::Javascript, Self::Clang),
-            (Self::Browsers, Self::Pages),
-            (Self::Pages, Self::Embedding),
-            (Self::Programs, Self::Embedding),
-        ] {
-            if needs.contains(&need) {
-                needs.insert(implied);
-            }
-        }
-        needs
-    }
-
-    /// The need that the reason of an `#[ignore]` names.
-    pub(super) fn named_in(reason: &str) -> Option<Self> {
-        match reason.strip_suffix(": cargo xtask test")? {
-            "needs the built-in programs" => Some(Self::Programs),
-            "needs the pages" => Some(Self::Pages),
-            "needs the packages" => Some(Self::Packages),
-            _ => None,
-        }
-    }
-
-    /// All that are neither part of the binary nor made of it. Only slow tests need Go and the
-    /// rules in wasm.
-    pub(super) fn beside_the_binary(is_full: bool) -> impl Iterator<Item = Self> {
-        let all = END_TO_END.into_iter().map(|(need, _)| need);
-        let is_slow = |need| matches!(need, Self::Go | Self::RulesInWasm);
-        all.filter(move |need| *need < Self::Embedding && (is_full || !is_slow(*need)))
+    /// This prerequisite, and those that must be prepared with it.
+    pub(super) fn with_its_needs(self) -> Vec<Self> {
+        let direct: &[Self] = match self {
+            Self::Browsers => &[Self::Pages],
+            Self::BuildSystems => &[Self::Compilers],
+            Self::Javascript => &[Self::Clang],
+            Self::PythonProgram => &[Self::Compilers, Self::Curl],
+            Self::Numpy | Self::Emulators => &[Self::PythonProgram],
+            Self::Packages => &[Self::Pages, Self::PythonProgram],
+            _ => &[],
+        };
+        let all = direct.iter().flat_map(|need| need.with_its_needs());
+        all.chain([self]).collect()
     }
 }
 
@@ -143,8 +79,9 @@ pub(super) struct Supplies {
     /// Cargo's target directory.
     pub(super) target: PathBuf,
     engines: Engines,
-    /// Whether the slowest tests run too.
-    pub(super) is_full: bool,
+    /// Whether tests try all of their variants.
+    is_full: bool,
+    pub(super) prepared: BTreeSet<Need>,
     variables: BTreeMap<&'static str, PathBuf>,
 }
 
@@ -154,6 +91,7 @@ impl Supplies {
             target,
             engines,
             is_full,
+            prepared: BTreeSet::new(),
             variables: BTreeMap::new(),
         }
     }
@@ -164,16 +102,32 @@ impl Supplies {
 
     /// Installs or builds what is missing or out of date.
     pub(super) fn add(&mut self, need: Need) -> Result<()> {
+        if self.prepared.contains(&need) {
+            return Ok(());
+        }
         let (target, examples) = (&self.target, self.target.join("examples"));
         match need {
             Need::Postgres => step("PostgreSQL", tools::postgresql)?,
-            Need::Browsers => self.engines.install(target)?,
-            Need::Axe => step("axe-core", || axe::fetch(target))?,
+            Need::Browsers => {
+                self.engines.install(target)?;
+                step("axe-core", || axe::fetch(target))?;
+            }
+            Need::Curl => step("curl", tools::curl)?,
             Need::Python => step("Python", tools::python)?,
             Need::PythonEnvironment => {
                 let folder = step("packages for Python", || python::environment(target, &[]))?;
                 self.variables
                     .insert("MANYHANDS_PYTHON_ENVIRONMENT", folder);
+            }
+            Need::OtherPythons => {
+                for (variable, version) in OTHER_PYTHONS {
+                    let install = || python::environment_of(version, target);
+                    let folder = step(&format!("Python {version}"), install)?;
+                    self.variables.insert(variable, folder);
+                }
+            }
+            Need::ScientificWheels => {
+                drop(step("scientific wheels", || wheels::fill(target, true))?);
             }
             Need::Clang => step("clang for WASI", tools::c_for_wasi)?,
             Need::Compilers => {
@@ -182,7 +136,6 @@ impl Supplies {
             }
             Need::BuildSystems => step("build systems for C", tools::build_systems)?,
             Need::Go => step("Go", || tools::go(target))?,
-            Need::Programs => build::guest_programs()?,
             Need::Examples => {
                 step("the examples in Rust", || examples::build(&examples))?;
                 self.variables.insert("MANYHANDS_EXAMPLES", examples);
@@ -197,12 +150,13 @@ impl Supplies {
                 let list = list.context("the target directory cannot stand in a search path")?;
                 self.variables.insert("MANYHANDS_WASM_TESTS", list.into());
             }
-            Need::Pages => build::web_part()?,
-            Need::Embedding => drop(step("embedding", || harness::build(linted(OWN_TESTS)))?),
+            Need::Pages => {
+                build::web_part()?;
+                step("embedding", || harness::build(linted(OWN_TESTS)))?;
+            }
             Need::PythonProgram => {
                 step("the runtime of Python", || python_runtime::check(target))?;
-                step("curl", tools::curl)?;
-                let wheels = step("Pyodide and wheels", || wheels::fill(target, self.is_full))?;
+                let wheels = step("Pyodide and wheels", || wheels::fill(target, false))?;
                 self.variables.insert("MANYHANDS_WHEELS", wheels);
                 let build = || python::program(&self.binary(), target, &[]);
                 let file = step("the program python", build)?;
@@ -219,16 +173,12 @@ impl Supplies {
                 })?;
                 self.variables.insert("MANYHANDS_CLIENT_ONLY", binary);
             }
-            Need::Wine => {
+            Need::Emulators => {
                 let install = || emulators::wine(&self.binary(), target);
                 let script = step("manyhands under Wine", install)?;
                 self.variables.insert("MANYHANDS_WINE", script);
-            }
-            Need::PythonUnderWine => {
                 let script = step("Python under Wine", || emulators::python_under_wine(target))?;
                 self.variables.insert("MANYHANDS_WINE_PYTHON", script);
-            }
-            Need::Qemu => {
                 let install = || emulators::qemu(&self.binary(), target);
                 let script = step("manyhands under qemu", install)?;
                 self.variables.insert("MANYHANDS_QEMU", script);
@@ -238,11 +188,14 @@ impl Supplies {
                 self.variables.insert("MANYHANDS_PACKAGES", folder);
             }
         }
+        self.prepared.insert(need);
         Ok(())
     }
 
-    /// Tells a test program where everything is.
-    pub(super) fn tell(&self, tests: &mut Command) -> Result<()> {
+    /// Tells a test program where everything is, and what its tests may use (`tests::require`).
+    pub(super) fn tell(&self, tests: &mut Command, needs: &BTreeSet<Need>) -> Result<()> {
+        let names: Vec<String> = needs.iter().map(|need| format!("{need:?}")).collect();
+        tests.env("MANYHANDS_NEEDS", names.join(","));
         tests.envs(&self.variables);
         if self.is_full {
             tests.env("MANYHANDS_FULL", "1");
@@ -271,22 +224,4 @@ fn tests_in_wasm() -> Result<Vec<PathBuf>> {
         "cargo names the test programs {programs:?}"
     );
     Ok(programs)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::Need::{
-        self, Axe, Browsers, Compilers, Embedding, Packages, Pages, Programs, PythonProgram,
-    };
-
-    #[test]
-    fn a_test_gets_only_what_it_needs_and_the_binary_is_built_after_what_it_carries() {
-        let of = |harness, test, reason| Vec::from_iter(Need::of(harness, test, reason));
-        assert_eq!(of("bench", "browser::a", None), []);
-        let in_browser = [Browsers, Axe, Programs, Pages, Embedding];
-        assert_eq!(of("end_to_end", "browser::a", None), in_browser);
-        let reason = Some("needs the packages: cargo xtask test");
-        let installed = [Compilers, Programs, Embedding, PythonProgram, Packages];
-        assert_eq!(of("end_to_end", "cli::a", reason), installed);
-    }
 }

@@ -1,7 +1,10 @@
 //! Reads what test programs print: how many tests passed, why the others did not, and how long each
 //! took.
 
+use super::cpu_time;
+use super::suites::Suite;
 use std::collections::BTreeMap;
+use std::time::Instant;
 
 /// Lines of a panic's message that are repeated at the end, where a long log is read first.
 const MESSAGE_LINES: usize = 6;
@@ -11,9 +14,14 @@ const LINE_LENGTH: usize = 400;
 /// What the harnesses have reported so far.
 #[derive(Debug, Default)]
 pub(super) struct Report {
-    passed: u64,
+    passed: usize,
+    failed: usize,
+    /// A line for each suite that ran, and for each part that `--resume` left out.
+    parts: Vec<String>,
+    /// Number of tests in each suite that were not chosen.
+    left_out: BTreeMap<Suite, usize>,
     /// Number of skipped tests for each reason.
-    skipped: BTreeMap<String, u64>,
+    skipped: BTreeMap<String, usize>,
     panics: Vec<String>,
     /// Lines of the current panic that are still wanted.
     wanted: usize,
@@ -27,7 +35,10 @@ impl Report {
         if let Some((test, seconds)) = time_in(line) {
             self.times.push((seconds, format!("{harness}::{test}")));
         }
-        self.passed = self.passed.saturating_add(passed_in(line).unwrap_or(0));
+        if let Some((passed, failed)) = counts_in(line) {
+            self.passed += passed;
+            self.failed += failed;
+        }
         if line.starts_with("thread '") && line.contains(" panicked at ") {
             self.wanted = 1 + MESSAGE_LINES;
         } else if line.is_empty() {
@@ -44,15 +55,59 @@ impl Report {
         *self.skipped.entry(reason.to_owned()).or_default() += 1;
     }
 
-    /// The last line of a run in which no test failed.
+    /// Counts a test that was not chosen.
+    pub(super) fn leave_out(&mut self, suite: Suite) {
+        *self.left_out.entry(suite).or_default() += 1;
+    }
+
+    /// Notes that `--resume` has left out a part.
+    pub(super) fn passed_before(&mut self, part: &str) {
+        self.parts
+            .push(format!("{part:<8} passed earlier on this commit"));
+    }
+
+    /// Runs the tests of a suite, and notes their number and time.
+    pub(super) fn measure<T>(&mut self, suite: Suite, run: impl FnOnce(&mut Self) -> T) -> T {
+        let (passed, failed) = (self.passed, self.failed);
+        let (started, cpu) = (Instant::now(), cpu_time::seconds());
+        let result = run(self);
+        let cpu = cpu.and_then(|before| cpu_time::seconds()?.checked_sub(before));
+        let line = format!(
+            "{:<8} {:>4} passed, {} failed in {:>4} s{}",
+            suite.name(),
+            self.passed - passed,
+            self.failed - failed,
+            started.elapsed().as_secs(),
+            cpu.map(|cpu| format!(", CPU time {cpu:>4} s"))
+                .unwrap_or_default()
+        );
+        eprintln!("{line}");
+        self.parts.push(line);
+        result
+    }
+
+    /// The last lines of a run: each suite, the totals, and the suites that did not run.
     pub(super) fn summary(&self) -> String {
-        let (passed, skipped) = (self.passed, self.skipped.values().sum::<u64>());
-        let mut parts = vec![format!(
-            "tests: {passed} passed, 0 failed, {skipped} skipped"
+        let (passed, failed) = (self.passed, self.failed);
+        let skipped: usize = self.skipped.values().sum();
+        let mut total = vec![format!(
+            "tests: {passed} passed, {failed} failed, {skipped} skipped"
         )];
         let reasons = self.skipped.iter();
-        parts.extend(reasons.map(|(reason, count)| format!("({count}: {reason})")));
-        parts.join(" ")
+        total.extend(reasons.map(|(reason, count)| format!("({count}: {reason})")));
+        let mut lines = self.parts.clone();
+        lines.push(total.join(" "));
+        if !self.left_out.is_empty() {
+            let counts = self.left_out.iter();
+            let counts: Vec<_> = counts
+                .map(|(suite, count)| format!("{} ({count})", suite.name()))
+                .collect();
+            lines.push(format!("Tests not run, by suite: {}", counts.join(", ")));
+            lines.push(
+                "Run a suite with `cargo xtask test --suite NAME`, or all with `--full`.".into(),
+            );
+        }
+        lines.join("\n")
     }
 
     /// One line for each test with its time, the slowest first.
@@ -64,7 +119,7 @@ impl Report {
     }
 
     /// Number of tests that passed.
-    pub(super) const fn passed(&self) -> u64 {
+    pub(super) const fn passed(&self) -> usize {
         self.passed
     }
 
@@ -74,10 +129,11 @@ impl Report {
     }
 }
 
-/// The number in "test result: ok. 12 passed; 0 failed; …".
-fn passed_in(line: &str) -> Option<u64> {
-    let rest = line.strip_prefix("test result: ok. ")?;
-    rest.split(' ').next()?.parse().ok()
+/// The first two numbers in "test result: ok. 12 passed; 0 failed; …".
+fn counts_in(line: &str) -> Option<(usize, usize)> {
+    let words = line.strip_prefix("test result: ")?.split(' ');
+    let mut numbers = words.filter_map(|word| word.parse().ok());
+    Some((numbers.next()?, numbers.next()?))
 }
 
 /// The name and the seconds in "test a::b ... ok <1.250s>".
@@ -89,7 +145,7 @@ fn time_in(line: &str) -> Option<(&str, f64)> {
 
 #[cfg(test)]
 mod tests {
-    use super::Report;
+    use super::{Report, Suite};
 
     fn report_of(text: &str) -> Report {
         let mut report = Report::default();
@@ -102,14 +158,19 @@ mod tests {
         let mut report = report_of(
             "test a_test ... ok\n\
              test result: ok. 12 passed; 0 failed; 0 ignored; 0 measured; 3 filtered out\n\
-             test result: ok. 1 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out",
+             test result: FAILED. 1 passed; 2 failed; 0 ignored; 0 measured; 0 filtered out",
         );
         assert_eq!((report.passed(), report.panics().as_str()), (13, ""));
         for reason in ["needs b", "needs a", "needs b"] {
             report.skip(reason);
         }
-        let summary = "tests: 13 passed, 0 failed, 3 skipped (1: needs a) (2: needs b)";
+        let summary = "tests: 13 passed, 2 failed, 3 skipped (1: needs a) (2: needs b)";
         assert_eq!(report.summary(), summary);
+        for suite in [Suite::Tools, Suite::Browser, Suite::Tools] {
+            report.leave_out(suite);
+        }
+        let left_out = "Tests not run, by suite: browser (1), tools (2)";
+        assert_eq!(report.summary().lines().nth(1), Some(left_out));
     }
 
     #[test]

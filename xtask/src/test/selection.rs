@@ -1,116 +1,93 @@
-//! Chooses tests by a filter, and runs them. Each chosen test runs or is counted as skipped.
+//! Lists the tests in test programs, and runs a selection of them.
 
-use super::needs::{Need, Supplies};
 use super::report::Report;
+use super::suites::{self, Suite};
 use crate::harness::Harness;
 use anyhow::{Context as _, Result, ensure};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{BufRead as _, BufReader};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 
-/// The tests that a filter matches.
-#[derive(Default)]
-pub(super) struct Selection {
-    batches: Vec<Batch>,
-    /// The reason of each test that cannot run here.
-    skipped: Vec<String>,
-    /// What the others need.
-    pub(super) needs: BTreeSet<Need>,
+pub(super) struct Test<'a> {
+    harness: &'a Harness,
+    /// Its name within its test program.
+    name: String,
+    /// Its name among all tests.
+    pub(super) path: String,
+    pub(super) suite: Suite,
+    /// The reason in its `#[ignore]`.
+    pub(super) ignored: Option<String>,
 }
 
-/// One start of a test program.
-struct Batch {
-    harness: Harness,
-    args: Vec<String>,
-    /// Number of tests that must pass.
-    tests: u64,
+/// The tests whose names contain `filter`, and all tests of a crate with that name.
+pub(super) fn list<'a>(harnesses: &'a [Harness], filter: Option<&str>) -> Result<Vec<Test<'a>>> {
+    let mut tests = Vec::new();
+    for harness in harnesses {
+        let filter = filter.filter(|filter| harness.name() != filter.replace('-', "_"));
+        let filter = filter.unwrap_or_default();
+        let mut reasons = ignored(harness, filter)?;
+        for name in names(harness, &[filter])? {
+            let ignored = reasons.remove(&name);
+            if ignored
+                .as_ref()
+                .is_some_and(|reason| reason.starts_with("not a test"))
+            {
+                continue;
+            }
+            let path = suites::path_of(harness.name(), &name);
+            let suite = suites::suite_of(harness.name(), &path)?;
+            tests.push(Test {
+                harness,
+                name,
+                path,
+                suite,
+                ignored,
+            });
+        }
+    }
+    Ok(tests)
 }
 
-impl Selection {
-    /// `can_run` decides about each ignored test, by its reason. Fails if no test would run.
-    pub(super) fn of(
-        harnesses: Vec<Harness>,
-        filter: &str,
-        can_run: impl Fn(&str) -> bool,
-    ) -> Result<Self> {
-        let mut all = Self::default();
-        for harness in harnesses {
-            let is_whole = harness.name() == filter.replace('-', "_");
-            let filter = if is_whole { "" } else { filter };
-            let reasons = ignored(&harness, filter)?;
-            let (mut args, mut tests) = (vec![filter.to_owned()], 0);
-            for test in list(&harness, &[filter])? {
-                let reason = reasons.get(&test).map(String::as_str);
-                if let Some(reason) = reason.filter(|reason| !can_run(reason)) {
-                    args.push(format!("--skip={test}"));
-                    if !reason.starts_with("not a test") {
-                        all.skipped.push(reason.to_owned());
-                    }
-                } else {
-                    all.needs.extend(Need::of(harness.name(), &test, reason));
-                    tests += 1;
-                }
-            }
-            if tests > 0 {
-                all.batches.push(Batch {
-                    harness,
-                    args,
-                    tests,
-                });
-            }
+/// Runs the programs of these tests in turn, even after one has failed. `tell` sets their variables.
+pub(super) fn run(
+    tests: &[&Test<'_>],
+    tell: impl Fn(&mut Command) -> Result<()>,
+    report: &mut Report,
+) -> Result<()> {
+    let mut failed = Vec::new();
+    for batch in tests.chunk_by(|one, next| std::ptr::eq(one.harness, next.harness)) {
+        let harness = batch.first().expect("chunks are not empty").harness;
+        let (name, mut command) = (harness.name(), harness.command());
+        command.args(["--include-ignored", "--exact"]);
+        command.args(batch.iter().map(|test| &test.name));
+        // libtest accepts unstable flags if this variable is set (`is_nightly` in its cli.rs).
+        // For a compiler that a test starts, the value names no crate and so unlocks nothing.
+        command.env("RUSTC_BOOTSTRAP", "no_crate");
+        command.args(["-Zunstable-options", "--report-time"]);
+        tell(&mut command)?;
+        println!("tests of {name}:");
+        let cannot = || format!("cannot run the tests of {name}");
+        let mut child = command
+            .stdout(Stdio::piped())
+            .spawn()
+            .with_context(cannot)?;
+        let expected = report.passed() + batch.len();
+        for line in BufReader::new(child.stdout.take().with_context(cannot)?).lines() {
+            let line = line.with_context(cannot)?;
+            println!("{line}");
+            report.read(name, &line);
         }
-        let why = all
-            .skipped
-            .first()
-            .map_or("no name contains that", String::as_str);
-        ensure!(
-            !all.batches.is_empty(),
-            "no test runs for `{filter}`: {why}"
-        );
-        Ok(all)
+        let status = child.wait().with_context(cannot)?;
+        if !status.success() || report.passed() < expected {
+            failed.push(format!("not all tests of {name} passed ({status})"));
+        }
     }
-
-    /// Runs all test programs in turn, also after one has failed.
-    pub(super) fn run(&self, supplies: &Supplies, report: &mut Report) -> Result<()> {
-        for reason in &self.skipped {
-            report.skip(reason);
-        }
-        let mut failed = Vec::new();
-        for batch in &self.batches {
-            let (name, mut command) = (batch.harness.name(), batch.harness.command());
-            command.arg("--include-ignored").args(&batch.args);
-            // libtest accepts unstable flags if this variable is set (`is_nightly` in its cli.rs).
-            // For a compiler that a test starts, the value names no crate and so unlocks nothing.
-            command.env("RUSTC_BOOTSTRAP", "no_crate");
-            command.args(["-Zunstable-options", "--report-time"]);
-            super::prepare(&mut command);
-            supplies.tell(&mut command)?;
-            if !self.needs.contains(&Need::Pages) {
-                // A test that opens a page nevertheless then fails.
-                command.env("MANYHANDS_STALE_PAGES", "1");
-            }
-            println!("tests of {name}:");
-            let cannot = || format!("cannot run the tests of {name}");
-            command.stdout(Stdio::piped());
-            let mut child = command.spawn().with_context(cannot)?;
-            let expected = report.passed() + batch.tests;
-            for line in BufReader::new(child.stdout.take().with_context(cannot)?).lines() {
-                let line = line.with_context(cannot)?;
-                println!("{line}");
-                report.read(name, &line);
-            }
-            let status = child.wait().with_context(cannot)?;
-            if !status.success() || report.passed() < expected {
-                failed.push(format!("not all tests of {name} passed ({status})\n"));
-            }
-        }
-        ensure!(failed.is_empty(), "{}{}", failed.concat(), report.panics());
-        Ok(())
-    }
+    ensure!(failed.is_empty(), "{}", failed.join("; "));
+    Ok(())
 }
 
 /// Names of the tests that these arguments choose.
-fn list(harness: &Harness, args: &[&str]) -> Result<Vec<String>> {
+fn names(harness: &Harness, args: &[&str]) -> Result<Vec<String>> {
     let text = ask(harness, "--list", args)?;
     let names = text.lines().filter_map(|line| line.strip_suffix(": test"));
     Ok(names.map(str::to_owned).collect())
@@ -118,7 +95,7 @@ fn list(harness: &Harness, args: &[&str]) -> Result<Vec<String>> {
 
 /// The reasons of the ignored tests, by their names. A list has no reasons, but a run prints them.
 fn ignored(harness: &Harness, filter: &str) -> Result<BTreeMap<String, String>> {
-    let names = list(harness, &["--ignored", filter])?;
+    let names = names(harness, &["--ignored", filter])?;
     // No test has an empty name. Without any name, all tests would run.
     let exact: Vec<&str> = names.iter().map(String::as_str).chain([""]).collect();
     let text = ask(harness, "--exact", &exact)?;
@@ -137,24 +114,42 @@ fn ask(harness: &Harness, flag: &str, args: &[&str]) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::Selection;
+    use super::{Report, ignored, list, run};
+    use crate::harness::Harness;
     use crate::harness::tests::harness;
+
+    fn own() -> [Harness; 1] {
+        [harness(
+            "xtask",
+            std::env::current_exe().unwrap().to_str().unwrap(),
+        )]
+    }
 
     #[test]
     #[ignore = "not a test: another test finds it in the list"]
-    fn an_ignored_sample() {}
+    fn a_filter_sample() {}
 
     #[test]
-    fn an_ignored_test_runs_if_its_reason_allows_and_a_filter_must_leave_a_test() {
-        let count = |filter, allowed| {
-            let own = harness("xtask", std::env::current_exe().unwrap().to_str().unwrap());
-            let chosen = Selection::of(vec![own], filter, |reason| reason.ends_with(allowed));
-            chosen.ok().map(|chosen| chosen.batches[0].tests)
-        };
-        assert_eq!(count("::an_ignored_", "in the list"), Some(2));
-        assert_eq!(count("::an_ignored_", "other"), Some(1));
-        assert_eq!(count("an_ignored_sample", "other"), None);
-        assert_eq!(count("no such test", "other"), None);
-        assert!(count("xtask", "other") > Some(2));
+    fn a_filter_matches_parts_of_names_or_a_whole_crate_and_reasons_are_read() {
+        let own = own();
+        let count = |filter| list(&own, filter).unwrap().len();
+        assert_eq!(count(Some("::a_filter_")), 1);
+        assert_eq!(count(Some("no such test")), 0);
+        assert!(count(None) > 2 && count(Some("xtask")) == count(None));
+        let reasons: Vec<String> = ignored(&own[0], "::a_filter_")
+            .unwrap()
+            .into_values()
+            .collect();
+        assert_eq!(reasons, ["not a test: another test finds it in the list"]);
+    }
+
+    #[test]
+    fn only_the_chosen_tests_run_and_one_that_does_not_run_is_a_failure() {
+        let (own, mut report) = (own(), Report::default());
+        let mut test = list(&own, Some("::a_filter_")).unwrap().remove(0);
+        run(&[&test], |_| Ok(()), &mut report).unwrap();
+        assert_eq!(report.passed(), 1);
+        test.name.pop();
+        assert!(run(&[&test], |_| Ok(()), &mut report).is_err());
     }
 }

@@ -1,6 +1,6 @@
 //! Other people's servers that tests and measurements start on loopback, promtool, cargo-deny
-//! and Python for Windows. They are installed below the target directory, so that no service starts
-//! on this machine.
+//! and other Pythons. They are installed below the target directory, so that no service starts on
+//! this machine.
 
 use super::{BIN, apt_get, is_root, runs, succeed};
 use anyhow::{Context as _, Result};
@@ -20,6 +20,21 @@ pub(crate) fn cargo_deny(target: &Path) -> Result<()> {
     }
     from_conda_forge(target, "tools/deny", &["cargo-deny"], &["bin/cargo-deny"])
         .context("cargo-deny is missing: install it (cargo install --locked cargo-deny)")
+}
+
+/// Returns the interpreter of a version such as `3.10`: this machine's, or one from conda-forge.
+pub(crate) fn python(version: &str, target: &Path) -> Result<PathBuf> {
+    let name = format!("python{version}");
+    if runs(&name, &["-c", "import ensurepip"]) {
+        return Ok(name.into());
+    }
+    let folder = target.join(format!("tools/interpreter-{version}"));
+    let interpreter = folder.join("bin").join(&name);
+    if !interpreter.is_file() {
+        succeed(create(&folder).arg(format!("python={version}")))
+            .with_context(|| format!("{name} is missing: install it, or micromamba"))?;
+    }
+    Ok(interpreter)
 }
 
 /// Installs Python for Windows from conda-forge, and returns its folder.

@@ -9,7 +9,6 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_link_and_a_list_that_do_not_come_are_missed_only_where_the_user_asked() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);

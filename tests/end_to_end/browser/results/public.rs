@@ -27,7 +27,6 @@ fn is_drawn(browser: &Browser) -> Option<()> {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     // Phones compute only at an https address.
     let address = "https://hands.example.org";
@@ -184,7 +183,6 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);

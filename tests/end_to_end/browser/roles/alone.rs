@@ -4,7 +4,6 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
     let cluster = Cluster::start(&[]);
     cluster.text_file(5_000);

@@ -31,7 +31,6 @@ const BARS_BY_YEAR: &str = "for (const [id, value] of [['chart-kind', '0'], ['ch
     return ''";
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);

@@ -24,7 +24,6 @@ fn confirms(admin: &Browser) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn an_operator_lets_a_stranger_post_and_then_bounds_bans_and_deletes() {
     let mut cluster = Cluster::start(&[&["--submitters", "approved"][..], &OPERATOR].concat());
     cluster.volunteer("eve", &["--name", "Eve"]);

@@ -24,7 +24,6 @@ const DOUBLE_TAP: &str = "const done = arguments[0];
     tap('start', first)";
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_phone_computes_on_battery_and_finds_its_work_again() {
     let mut cluster = Cluster::start(&[]);
     let url = cluster.url();

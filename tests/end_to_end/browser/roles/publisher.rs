@@ -5,7 +5,6 @@ use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_publisher_sees_who_asks_declines_one_and_remembers_the_other() {
     let cluster = Cluster::start(&[]);
     let (url, owner) = (cluster.url(), Browser::start());

@@ -4,7 +4,6 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_reader_who_is_let_in_sees_the_first_rows_and_downloads_all() {
     let cluster = Cluster::start(&[]);
     let rows: Vec<_> = (1..=500)

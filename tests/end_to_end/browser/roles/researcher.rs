@@ -16,7 +16,6 @@ const SQUARE: &str = "def map_row(row):\n    return {'square': row['n'] ** 2}";
 const SUM: &str = "import numpy\ndef map_row(row):\n    return numpy.full(row['n'], 4711).sum()";
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_sweep_in_python_is_typed_corrected_charted_and_continued_with_numpy() {
     let mut cluster = Cluster::start(&[]);
     let python = python_program().to_str().expect("UTF-8");

@@ -17,7 +17,6 @@ fn runs_task(browser: &Browser, task: u32, printed: &str) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_returning_submitter_checks_a_job_and_goes_on_with_it() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);

@@ -4,7 +4,6 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_sceptic_reads_what_happened_and_counts_the_votes_of_a_certificate_again() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &["--name", "Mira"]);

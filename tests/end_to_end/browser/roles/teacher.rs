@@ -6,7 +6,6 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_rehearsal_does_not_take_the_lesson_away_and_the_projector_says_why_it_waits() {
     let address = "https://hands.example.org";
     let mut cluster = Cluster::start(&[

@@ -26,7 +26,6 @@ const PICTURES: [(&str, &[u8]); 2] = [
 ];
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);

@@ -193,7 +193,6 @@ fn play(seed: u8) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn after_any_changes_a_result_is_that_of_the_newest_data_or_says_that_it_is_behind() {
     // One series, as each starts about a hundred commands.
     play(tests::seed().to_le_bytes()[0]);

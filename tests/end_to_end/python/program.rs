@@ -274,7 +274,6 @@ from xml.etree import ElementTree";
 
 /// `tests/released/python-modules-3.txt` lists what could be imported in release 0.3.0.
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_standard_modules_of_the_released_program_are_there() {
     let script = "def map(line): __import__(line)";
     let modules = include_str!("../../released/python-modules-3.txt");

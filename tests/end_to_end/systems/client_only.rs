@@ -3,7 +3,6 @@
 use tests::cluster::Cluster;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn it_submits_verifies_and_volunteers_and_says_where_the_servers_are() {
     let mut cluster = Cluster::start(&[]);
     let binary = tests::prepared("MANYHANDS_CLIENT_ONLY");

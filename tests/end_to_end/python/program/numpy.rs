@@ -4,7 +4,6 @@ use super::{job_with_numpy, result_and_notes};
 use std::collections::BTreeSet;
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn arrays_and_scalars_arrive_whole_and_with_their_types_with_numpy() {
     let script = "
 import dataclasses, numpy as np
@@ -46,7 +45,6 @@ def map(line):
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn unseeded_generators_follow_the_line_wherever_they_are_made_with_numpy() {
     let script = "
 import numpy as np
@@ -92,7 +90,6 @@ def map(line):
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_seed_at_the_top_is_kept_and_causes_a_warning_with_numpy() {
     let script = "
 import pickle
@@ -118,7 +115,6 @@ def map(line):
 
 /// The expected values are those of numpy's wheel for Linux.
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn linear_algebra_raises_where_it_does_natively_with_numpy() {
     let cases = [
         ("inv(ones)", "Singular matrix"),

@@ -6,7 +6,7 @@ use tests::cluster::Cluster;
 use tests::command_line::{Ran, words};
 
 /// `join OUT IN…` writes the short files IN to the file OUT and to stdout.
-pub(super) const JOIN: &str = r#"(module
+pub(crate) const JOIN: &str = r#"(module
   (import "wasi_snapshot_preview1" "args_get" (func $args (param i32 i32) (result i32)))
   (import "wasi_snapshot_preview1" "path_open"
     (func $path_open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))

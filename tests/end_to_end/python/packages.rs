@@ -135,7 +135,6 @@ fn cluster() -> Cluster {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn packages_are_the_same_bytes_however_they_are_named_and_whoever_installs_them() {
     let cluster = cluster();
     cluster.until_results_are_shared();
@@ -352,7 +351,6 @@ fn nothing_in_the_working_directory_runs_outside_the_sandbox() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_function_imports_the_wheels_that_are_added_in_a_browser_to_its_files() {
     let cluster = cluster();
     let wheels = add_greet(&cluster.user);

@@ -1,12 +1,14 @@
 //! Functions with native packages: linking, snapshots, and the sets that a server has.
 
+mod scientific;
+
+use super::client::succeeds;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
-use tests::browser::Browser;
 use tests::cluster::Cluster;
-use tests::command_line::{Ran, manyhands, shared_cache};
-use tests::python_program::{client_folder, python_program, with_client, with_pip};
+use tests::command_line::{Ran, manyhands};
+use tests::python_program::{python_program, with_client, with_pip};
 
 /// Draws random numbers in every way, throws in C++, prints in C, and uses files.
 const CONTOURS: &str = "
@@ -58,7 +60,6 @@ fn run(cluster: &Cluster, args: &str, cache: PathBuf) -> Ran {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_package_in_cpp_is_linked_and_gives_the_same_with_and_without_a_snapshot() {
     let mut cluster = Cluster::start(&["--submitters", "open"]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
@@ -121,31 +122,26 @@ fn a_submitter_needs_no_wheels_for_a_published_set_with_numpy() {
     assert!(!home.join("cache/python-wheels").exists());
 }
 
-/// A result needs both votes. Only Python 3.12 has these wheels here.
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn analyses_with_the_whole_stack_agree_in_a_browser_and_natively_and_at_home() {
+fn a_pool_maps_over_numpy_arrays_and_gets_the_values_of_this_machine() {
     let mut cluster = Cluster::start(&[]);
-    let stack = "--with scipy --with pandas --with scikit-learn --with matplotlib";
-    let added = run(
-        &cluster,
-        &format!("program add-python {stack}"),
-        shared_cache(),
-    );
-    let said = added.ended(0).stderr;
-    assert!(said.contains("Warning: using Python 3.12"), "{said}");
-    cluster.add_volunteers(&["ann"]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
-    let mut analyses = with_client();
-    prepare(&mut analyses, &cluster);
-    analyses.arg(client_folder().join("tests/analyses.py"));
-    let ran = analyses.arg(cluster.url()).output().unwrap();
-    let [printed, said] = [&ran.stdout, &ran.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-    assert!(ran.status.success(), "{said}");
-    assert_eq!(
-        printed.matches("equal within rounding").count(),
-        3,
-        "{said}"
-    );
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    let _ = run(&cluster, "program add-python --numpy", prepared_cache()).ended(0);
+    let script = "
+import numpy as np
+from manyhands import Pool
+
+def gram(matrix):
+    return matrix.T @ matrix
+
+matrices = [np.arange(6.0).reshape(3, 2) + shift for shift in range(3)]
+with Pool() as pool:
+    results = pool.map(gram, matrices)
+np.testing.assert_array_equal(results, [gram(matrix) for matrix in matrices], strict=True)
+print(type(results[0]).__name__, pool.jobs[0].status()['program'])
+";
+    let mut python = with_client();
+    prepare(&mut python, &cluster);
+    let printed = succeeds(python.arg(cluster.user.file("gram.py", script)));
+    assert!(printed.starts_with("ndarray python-numpy@"), "{printed}");
 }

@@ -9,7 +9,7 @@ const TRUE_ANSWERS: &str = "generated, long has 4 bytes, 42, strdup, zlib\n";
 
 fn user_with_project() -> CommandLine {
     let user = CommandLine::default();
-    let project = tests::workspace().join("tests/end_to_end/programs/build/project");
+    let project = tests::workspace().join("tests/end_to_end/tools/build/project");
     for entry in fs::read_dir(project).expect("the project is in the repository") {
         let entry = entry.expect("it can be listed");
         fs::copy(entry.path(), user.home().join(entry.file_name())).expect("it can be copied");
@@ -93,7 +93,6 @@ fn meson_gets_true_answers() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_makefile_that_names_gxx_gets_the_library_of_cpp() {
     let user = user_with_project();
     user.file(

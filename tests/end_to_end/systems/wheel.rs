@@ -1,18 +1,16 @@
-//! The client of `clients/python`. Its own tests run here, against a cluster.
+//! The Python client as pip installs it: from the wheel that a server offers, and from a git URL.
 
-use crate::cli::installed::package;
+use super::installed::package;
+use crate::python::client::{succeeds, with_python};
 use shared::api::downloads::DownloadList;
 use std::process::Command;
-use tests::browser::Browser;
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 use tests::downloads::write_checksums;
-use tests::python_program::{
-    client_folder, copy_python_program, python_program, with_client, with_pip,
-};
+use tests::python_program::{client_folder, copy_python_program, with_pip};
 
 /// The first example of the guide.
-const GUIDE: &str = include_str!("../../docs/python-client.md");
+const GUIDE: &str = include_str!("../../../docs/python-client.md");
 
 const POOL_SCRIPT: &str = "from manyhands import Pool
 
@@ -23,96 +21,6 @@ if __name__ == '__main__':
     with Pool() as pool:
         print(pool.map(square, range(5)))
 ";
-
-fn succeeds(command: &mut Command) -> String {
-    let ran = command.output().expect("it starts");
-    let [printed, said] =
-        [ran.stdout, ran.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-    assert!(ran.status.success(), "{command:?}\n{printed}\n{said}");
-    printed
-}
-
-fn cluster(volunteers: &[&str]) -> Cluster {
-    with_python(Cluster::start(&[]), volunteers)
-}
-
-fn with_python(mut cluster: Cluster, volunteers: &[&str]) -> Cluster {
-    let program = python_program().to_str().expect("UTF-8");
-    let _ = cluster.run(&["program", "add", program]).ended(0);
-    cluster.add_volunteers(volunteers);
-    cluster
-}
-
-fn pytest(file: &str, cluster: Option<&Cluster>) {
-    let mut pytest = with_client();
-    pytest.args(["-m", "pytest", "--quiet", "-p", "no:cacheprovider"]);
-    if let Some(cluster) = cluster {
-        pytest.env("MANYHANDS_URL", cluster.url());
-        pytest.env("MANYHANDS_DATA", cluster.user.data());
-    }
-    succeeds(pytest.arg(client_folder().join("tests").join(file)));
-}
-
-#[test]
-fn values_and_functions_travel() {
-    pytest("test_travel.py", None);
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn frames_matrices_and_estimators_travel() {
-    pytest("test_science.py", None);
-}
-
-#[test]
-fn the_released_names_take_the_same_arguments() {
-    pytest("test_released.py", None);
-}
-
-#[test]
-fn the_code_for_windows_and_for_builds_without_a_server_works() {
-    pytest("test_windows.py", None);
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn the_executor_does_what_its_guide_says() {
-    pytest("test_executor.py", Some(&cluster(&["ann", "bob"])));
-}
-
-#[test]
-fn pools_and_unedited_scripts_run_on_volunteers() {
-    pytest("test_pool.py", Some(&cluster(&["ann", "bob"])));
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn one_call_is_checked_on_the_machine_of_the_user() {
-    pytest("test_check.py", Some(&cluster(&["ann", "bob"])));
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn the_files_of_calls_come_back() {
-    pytest("test_files.py", Some(&cluster(&["ann", "bob"])));
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn a_notebook_sweeps_and_plots() {
-    pytest("test_notebook.py", Some(&cluster(&["ann", "bob"])));
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn packages_give_the_results_of_python3_in_a_browser_and_on_a_native_volunteer() {
-    let cluster = cluster(&["ann"]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
-    pytest("test_packages.py", Some(&cluster));
-    let node = cluster.node_of_key(browser.node_key()).expect("a node");
-    assert!(node.record.accepted > 0 && node.record.outvoted == 0);
-}
 
 /// A program of the user's environment. With `path`, it finds other programs only there.
 fn in_environment(user: &CommandLine, program: &str, path: Option<&str>) -> Command {
@@ -127,7 +35,12 @@ fn in_environment(user: &CommandLine, program: &str, path: Option<&str>) -> Comm
 fn assert_installs(user: &CommandLine, requirement: &str, path: Option<&str>) {
     let environment = user.home().join("environment");
     succeeds(with_pip("python3").args(["-m", "venv"]).arg(&environment));
-    succeeds(in_environment(user, "pip", path).args(["install", "simpy", requirement]));
+    let mut pip = in_environment(user, "pip", path);
+    // pip 25.3 and later read the second variable for build dependencies (its changelog).
+    let pins = client_folder().join("requirements-test.txt");
+    pip.env("PIP_CONSTRAINT", &pins)
+        .env("PIP_BUILD_CONSTRAINT", &pins);
+    succeeds(pip.args(["install", "simpy", requirement]));
     let mut blocks = GUIDE.split("```").skip(1).step_by(2);
     let example = blocks
         .find_map(|block| block.strip_prefix("python\n"))
@@ -160,7 +73,6 @@ fn serve_wheel() -> (Cluster, String) {
 }
 
 #[test]
-#[ignore = "needs the packages: cargo xtask test"]
 fn the_wheel_of_a_running_server_has_all_that_the_first_example_and_a_pool_need() {
     let (cluster, address) = serve_wheel();
     // Neither Rust nor another `manyhands` is on this path.
@@ -176,7 +88,6 @@ fn the_wheel_of_a_running_server_has_all_that_the_first_example_and_a_pool_need(
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_client_of_a_git_url_uses_the_command_on_the_path() {
     let user = CommandLine::default();
     copy_python_program(&user.data());

@@ -2,8 +2,9 @@
 
 mod tables;
 
+use super::program as python;
+use crate::programs::javascript;
 use crate::programs::job::{Job, assert_refused};
-use crate::programs::{javascript, python};
 use guest_runner::RunEnd;
 use guest_runner::local_run::RunOver;
 use shared::guest::argv::Stage;

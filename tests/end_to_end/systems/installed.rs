@@ -28,7 +28,7 @@ const STORAGE_UNIT: &str = "lib/systemd/system/manyhands-storage.service";
 const NOTICES: &str = "share/doc/manyhands/THIRD-PARTY-LICENSES";
 
 /// The package with this ending of its name, in the folder that `cargo xtask test` names.
-pub(crate) fn package(ending: &str) -> PathBuf {
+pub(super) fn package(ending: &str) -> PathBuf {
     let folder = tests::prepared("MANYHANDS_PACKAGES");
     let files = std::fs::read_dir(folder).expect("the packages are there");
     let mut files = files.map(|file| file.expect("a readable folder").path());
@@ -115,7 +115,6 @@ fn run_job(mut user: CommandLine, prefix: &Path, files: &[&str]) {
 }
 
 #[test]
-#[ignore = "needs the packages: cargo xtask test"]
 fn a_job_runs_with_what_the_tarball_installs() {
     let user = CommandLine::default();
     let prefix = user.home().join("local");
@@ -131,7 +130,6 @@ fn a_job_runs_with_what_the_tarball_installs() {
 }
 
 #[test]
-#[ignore = "needs the packages: cargo xtask test"]
 fn a_job_runs_with_what_the_debian_package_installs() {
     let user = CommandLine::default();
     let root = user.home().join("root");

@@ -96,7 +96,6 @@ fn with_fcommon_two_files_share_a_variable() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn cpp_catches_what_its_library_throws() {
     let user = CommandLine::default();
     user.file("tool.cpp", include_str!("build/throwing.cpp"));
@@ -144,7 +143,6 @@ fn a_function_in_typescript_imports_a_package() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_function_loads_a_package_in_every_usual_way() {
     let user = CommandLine::default();
     fs::create_dir_all(user.home().join("node_modules/twice")).unwrap();

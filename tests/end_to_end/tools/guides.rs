@@ -1,27 +1,26 @@
 //! Follows docs/programs: writes the files of its examples, runs its commands and
 //! compares what they print.
 //!
-//! That runs only in `cargo xtask test`, which has the compilers and names a folder in
-//! `MANYHANDS_EXAMPLES`. It has run the page's commands of cargo there already. The client in
-//! docs/api.md needs no compiler, and is always tested.
+//! `cargo xtask test` names a folder for them in `MANYHANDS_EXAMPLES`.
 
-#[path = "../../xtask/src/examples/guide.rs"]
+mod go;
+#[path = "../../../xtask/src/examples/guide.rs"]
 mod guide;
+mod rust;
 
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use tests::cluster::Cluster;
 use tests::command_line::{manyhands, shared_cache};
-use tests::python_program::copy_python_program;
 use tests::verifier::python;
 
-const API_PAGE: &str = include_str!("../../docs/api.md");
-const SWEEP_PAGE: &str = include_str!("../../docs/sweeps.md");
-const STAGES_PAGE: &str = include_str!("../../docs/stages.md");
+const API_PAGE: &str = include_str!("../../../docs/api.md");
+const SWEEP_PAGE: &str = include_str!("../../../docs/sweeps.md");
+const STAGES_PAGE: &str = include_str!("../../../docs/stages.md");
 
 const JAVASCRIPT: &str = "## A function in JavaScript";
-const PYTHON: &str = "## A function in Python";
+pub(crate) const PYTHON: &str = "## A function in Python";
 const TABLE: &str = "## A function over a table";
 const SWEEP: &str = "## Sweep a function";
 const STAGES: &str = "## Group by key in two stages";
@@ -41,7 +40,7 @@ fn pages() -> String {
 }
 
 /// An example: its folder and what its commands see.
-struct Example {
+pub(crate) struct Example {
     heading: &'static str,
     folder: PathBuf,
     environment: Vec<(String, String)>,
@@ -49,7 +48,7 @@ struct Example {
 
 impl Example {
     /// The example with this heading.
-    fn titled(heading: &'static str) -> Self {
+    pub(crate) fn titled(heading: &'static str) -> Self {
         let folder = tests::prepared("MANYHANDS_EXAMPLES");
         let folder = PathBuf::from(folder).join(guide::folder_name(heading));
         fs::create_dir_all(&folder).expect("a folder for the example");
@@ -61,7 +60,7 @@ impl Example {
     }
 
     /// Starts a coordinator with three volunteers, which the commands then use.
-    fn starts_volunteers(&mut self) -> Cluster {
+    pub(crate) fn starts_volunteers(&mut self) -> Cluster {
         let mut cluster = Cluster::start(&[]);
         cluster.add_interpreting_volunteers(&["ann", "bob", "eve"]);
         let data = cluster.user.data();
@@ -74,7 +73,7 @@ impl Example {
     }
 
     /// Writes the files, runs the commands, and compares what they print.
-    fn does_what_is_shown(&self) {
+    pub(crate) fn does_what_is_shown(&self) {
         let pages = pages();
         let blocks = guide::blocks(&pages, self.heading);
         let mut shown = 0;
@@ -120,25 +119,9 @@ impl Example {
 }
 
 #[test]
-fn the_rust_example_goes_from_nothing_to_a_job_that_three_volunteers_computed() {
-    let mut example = Example::titled(RUST);
-    let _cluster = example.starts_volunteers();
-    example.does_what_is_shown();
-}
-
-#[test]
 fn a_function_in_javascript_is_tried_here_and_computed_by_volunteers() {
     let mut example = Example::titled(JAVASCRIPT);
     let _cluster = example.starts_volunteers();
-    example.does_what_is_shown();
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn a_function_in_python_is_tried_here_and_computed_by_volunteers() {
-    let mut example = Example::titled(PYTHON);
-    let cluster = example.starts_volunteers();
-    copy_python_program(&cluster.user.data());
     example.does_what_is_shown();
 }
 
@@ -167,19 +150,8 @@ fn the_c_example_is_built_and_run() {
 }
 
 #[test]
-fn a_rust_tool_that_others_wrote_runs_as_it_is() {
-    Example::titled(RUST_TOOL).does_what_is_shown();
-}
-
-#[test]
 fn a_c_tool_that_others_wrote_runs_as_it_is() {
     Example::titled(C_TOOL).does_what_is_shown();
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn a_go_tool_that_others_wrote_runs_as_it_is() {
-    Example::titled(GO_TOOL).does_what_is_shown();
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! `job submit --input-from`. `writing_programs.rs` runs the example of its guide.
+//! `job submit --input-from`. `tools/guides.rs` runs the example of its guide.
 
 use std::fs;
 use tests::cluster::Cluster;

@@ -1,7 +1,7 @@
 //! The archives of `cargo xtask dist --target` with a coordinator and a volunteer on this machine:
 //! that for Windows under Wine, and that for Linux on aarch64 under qemu.
 
-use super::job_files::JOIN;
+use crate::jobs::job_files::JOIN;
 use crate::sums::{SCORES, create, sum, with_helper};
 use serde_json::json;
 use shared::api::jobs::JobView;
@@ -29,7 +29,6 @@ with Pool(url=sys.argv[1]) as pool:
 ";
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_client_for_windows_works_under_wine() {
     let windows = PathBuf::from(tests::prepared("MANYHANDS_WINE"));
     let (mut cluster, _nodes) = with_helper(&[]);
@@ -53,7 +52,6 @@ fn the_client_for_windows_works_under_wine() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn the_client_for_aarch64_works_under_qemu() {
     let arm = PathBuf::from(tests::prepared("MANYHANDS_QEMU"));
     let mut cluster = Cluster::start(&[]);
@@ -64,7 +62,6 @@ fn the_client_for_aarch64_works_under_qemu() {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_pool_of_windows_python_maps_under_wine() {
     let windows = PathBuf::from(tests::prepared("MANYHANDS_WINE"));
     let mut cluster = Cluster::start(&[]);

@@ -1,11 +1,9 @@
-//! A whole job in every kind of browser. `cargo xtask test --engines all` adds Firefox and WebKit
-//! to Chromium.
+//! A whole job in every kind of browser. `--engines all` adds Firefox and WebKit to Chromium.
 
 use serde_json::json;
 use shared::ids::Digest;
 use tests::browser::{Browser, Engine, Settings};
 use tests::cluster::Cluster;
-use tests::python_program::python_program;
 
 /// 25 tasks.
 const INPUT_BYTES: usize = 50_000;
@@ -38,7 +36,6 @@ fn assert_all_were_right(volunteers: &[Browser], cluster: &Cluster) {
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test --full"]
 fn a_job_posted_on_a_page_is_computed_on_three_others_and_verified_and_reduced_where_it_was_posted()
 {
     for engine in Engine::wanted() {
@@ -88,48 +85,8 @@ fn a_function_in_javascript_gives_the_same_bytes_in_browsers_and_on_native_volun
     assert_function_gives_the_same_bytes(Cluster::start(&[]), ("own.js", script), &here, &here);
 }
 
-#[test]
-fn a_function_in_python_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
-    let program = python_program().to_str().expect("UTF-8");
-    let cluster = Cluster::start(&[]);
-    let _ = cluster.run(&["program", "add", program]).ended(0);
-    let script = "
-import json, random
-
-def map(line):
-    words = set(line.split())
-    return json.dumps([random.random(), *words, hash(line) / 7])
-";
-    let (here, posted) = ([program, "--common", "own.py"], ["--function", "own.py"]);
-    assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here, &posted);
-}
-
-/// The local run has all lines in one task, so the random numbers must not depend on the cut.
-#[test]
-#[ignore = "slow: cargo xtask test --full"]
-fn a_function_in_python_with_numpy_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
-    let program = python_program().with_file_name("python-numpy.wasm");
-    let program = program.to_str().expect("UTF-8");
-    let cluster = Cluster::start(&[]);
-    let _ = cluster.run(&["program", "add", program]).ended(0);
-    let script = "
-import numpy as np
-
-def map(line):
-    a = np.random.default_rng().normal(size=(6, 6)) + np.random.rand()
-    assert np.allclose(a @ np.linalg.inv(a), np.eye(6))
-    assert np.array_equal(a @ a, a @ np.asfortranarray(a))
-    assert np.allclose(np.fft.ifft(np.fft.fft(a)), a)
-    nans = np.log(a), (a - a) / 0 * a, np.sqrt(a.astype('f4')) + 1
-    return b''.join(part.tobytes() for part in [*nans, *np.linalg.svd(a)]).hex()
-";
-    let here = [program, "--common", "own.py"];
-    let posted = ["--program", "python-numpy", "--common", "own.py"];
-    assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here, &posted);
-}
-
 /// Compares a job of a browser and a native volunteer with `program run` and the arguments `here`.
-fn assert_function_gives_the_same_bytes(
+pub(crate) fn assert_function_gives_the_same_bytes(
     mut cluster: Cluster,
     (file, script): (&str, &str),
     here: &[&str],
@@ -152,9 +109,7 @@ fn assert_function_gives_the_same_bytes(
 
 #[test]
 fn a_class_draws_a_picture_in_every_kind_of_browser() {
-    // The tests of the pages show the same in Chromium.
-    let others = Engine::wanted().into_iter();
-    for engine in others.filter(|engine| *engine != Engine::Chromium) {
+    for engine in Engine::wanted() {
         // Phones compute only at an https address.
         let site = ["--public-url", "https://hands.example.org"];
         let open = ["--submitters", "open", "--join-work", "0"];

@@ -24,7 +24,7 @@ fn misbehaviour(
 }
 
 /// The value of `--misbehave` for a volunteer that is honest on the first task of a job only.
-pub(super) fn after_first_task(cluster: &Cluster, job: &str, kind: Kind) -> String {
+pub(crate) fn after_first_task(cluster: &Cluster, job: &str, kind: Kind) -> String {
     misbehaviour(cluster, job, kind, 99, |task| task > 0)
 }
 
@@ -46,7 +46,7 @@ pub(crate) fn store_all_but_first_task(cluster: &mut Cluster, name: &str, job: &
 }
 
 /// Waits until a volunteer has had so many seats since it first joined, and holds none of them.
-pub(super) fn until_voted(cluster: &Cluster, name: &str, seats: u32) {
+pub(crate) fn until_voted(cluster: &Cluster, name: &str, seats: u32) {
     cluster.until(&format!("{name} has voted {seats} times"), |cluster| {
         let node = cluster.node(name)?;
         (node.record.assigned >= u64::from(seats) && node.running == 0).then_some(())

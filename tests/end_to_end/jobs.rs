@@ -1,0 +1,12 @@
+//! Whole jobs with real processes: a coordinator on SQLite, native volunteers, liars among them, and
+//! a submitter with the command line.
+
+mod answers;
+mod guests;
+mod input_from;
+pub(crate) mod job_files;
+mod liars;
+mod rerun;
+mod results;
+pub(crate) mod staged;
+mod streaming;

@@ -1,0 +1,100 @@
+//! Runs the tests of `clients/python`. Those with the mark `server` get a cluster.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+use tests::python_program::{client_folder, python_program, with_client};
+
+pub(crate) fn succeeds(command: &mut Command) -> String {
+    let ran = command.output().expect("it starts");
+    let [printed, said] =
+        [ran.stdout, ran.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    assert!(ran.status.success(), "{command:?}\n{printed}\n{said}");
+    printed
+}
+
+fn cluster(volunteers: &[&str]) -> Cluster {
+    with_python(Cluster::start(&[]), volunteers)
+}
+
+pub(crate) fn with_python(mut cluster: Cluster, volunteers: &[&str]) -> Cluster {
+    let program = python_program().to_str().expect("UTF-8");
+    let _ = cluster.run(&["program", "add", program]).ended(0);
+    cluster.add_volunteers(volunteers);
+    cluster
+}
+
+/// Makes a Python run the client's tests that match an expression of marks.
+pub(super) fn pytest_with_marks(mut python: Command, marks: &str) -> Command {
+    python.args([
+        "-m",
+        "pytest",
+        "--quiet",
+        "-p",
+        "no:cacheprovider",
+        "-m",
+        marks,
+    ]);
+    python
+}
+
+fn pytest(file: &str, cluster: &Cluster) {
+    let mut pytest = pytest_with_marks(with_client(), "server");
+    pytest.env("MANYHANDS_URL", cluster.url());
+    pytest.env("MANYHANDS_DATA", cluster.user.data());
+    succeeds(pytest.arg(client_folder().join("tests").join(file)));
+}
+
+#[test]
+fn every_file_with_a_test_that_needs_a_server_gets_one() {
+    let mut list = pytest_with_marks(with_client(), "server");
+    let listed = succeeds(list.arg("--collect-only").current_dir(client_folder()));
+    let tests = listed
+        .lines()
+        .filter_map(|line| line.strip_prefix("tests/")?.split_once("::"));
+    let files: BTreeSet<&str> = tests.map(|(file, _)| file).collect();
+    assert!(files.contains("test_pool.py"), "{listed}");
+    for file in files {
+        let call = format!("pytest({file:?}");
+        assert!(
+            include_str!("client.rs").contains(&call),
+            "no test runs {file}"
+        );
+    }
+}
+
+#[test]
+fn the_executor_does_what_its_guide_says() {
+    pytest("test_executor.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn pools_and_unedited_scripts_run_on_volunteers() {
+    pytest("test_pool.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn one_call_is_checked_on_the_machine_of_the_user() {
+    pytest("test_check.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn the_files_of_calls_come_back() {
+    pytest("test_files.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn a_notebook_sweeps_and_plots() {
+    pytest("test_notebook.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn packages_give_the_results_of_python3_in_a_browser_and_on_a_native_volunteer() {
+    let cluster = cluster(&["ann"]);
+    let browser = Browser::start();
+    browser.volunteers(&cluster.url());
+    pytest("test_packages.py", &cluster);
+    let node = cluster.node_of_key(browser.node_key()).expect("a node");
+    assert!(node.record.accepted > 0 && node.record.outvoted == 0);
+}

@@ -1,0 +1,57 @@
+//! `--function` with a file in Python.
+
+use crate::tools::guides::{Example, PYTHON};
+use tests::command_line::CommandLine;
+use tests::python_program::copy_python_program;
+
+#[test]
+fn a_function_in_python_is_tried_here_and_computed_by_volunteers() {
+    let mut example = Example::titled(PYTHON);
+    let cluster = example.starts_volunteers();
+    copy_python_program(&cluster.user.data());
+    example.does_what_is_shown();
+}
+
+#[test]
+fn a_function_in_python_runs_here_once_the_program_is_built() {
+    let user = CommandLine::default();
+    user.file("text", "one\n");
+    user.file("own.py", "def map(line): return line.upper()\n");
+    let run = ["program", "run", "--function", "own.py", "--input", "text"];
+    let run = [&run[..], &["--engine", "wasmi"]].concat();
+    let ran = user.run(&run).ended(3);
+    let advice = "manyhands program add-python --local";
+    assert!(ran.stderr.contains(advice), "{}", ran.stderr);
+    copy_python_program(&user.data());
+    assert_eq!(user.run(&run).ended(0).text(), "ONE\n");
+    user.file("own.py", "def map(line): return line.city\n");
+    let ran = user.run(&run).ended(1);
+    let said = "own.py: line 1 of text: AttributeError: 'str' object has no \
+                attribute 'city', at map (own.py:1)";
+    assert!(ran.stderr.contains(said), "{}", ran.stderr);
+}
+
+#[test]
+fn lost_files_and_a_seed_from_the_clock_are_warned_of_in_python() {
+    let user = CommandLine::default();
+    copy_python_program(&user.data());
+    let run = |first_line: &str| {
+        let function = format!(
+            "import random, tempfile, time
+def map_row(row):
+    {first_line}
+    tempfile.mkstemp()
+    return {{**row, 'x': random.random()}}
+"
+        );
+        user.file("f.py", function);
+        let line = "program run --function f.py --sweep run=0..2 --engine wasmi";
+        let args: Vec<_> = line.split(' ').collect();
+        user.run(&args).ended(0).stderr
+    };
+    let said = run("random.seed(time.time()); open('plot.svg', 'w').close()");
+    assert!(said.contains("are lost: plot.svg. "), "{said}");
+    assert!(said.contains("run gave the same result"), "{said}");
+    let said = run("pass");
+    assert!(!said.contains("Warning"), "{said}");
+}

@@ -1,0 +1,8 @@
+//! Packages and services as users install them, builds for other systems, and the CI script.
+
+mod ci_script;
+mod client_only;
+mod emulated;
+mod installed;
+mod service;
+mod wheel;
