@@ -7,8 +7,8 @@ use shared::job::ReuseMode;
 use shared::ledger::bundle::{BundleFormat, BundleParts, ProofBundle};
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture::{
-    TestLedger, broken, cert, chain, done_of, fail, id_of, job, job_entry, quorum_policy,
-    reuse_entry, sharing,
+    TestLedger, cert, chain, done_of, fail, id_of, job, job_entry, quorum_policy, reuse_entry,
+    sharing,
 };
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -195,28 +195,4 @@ fn a_bundle_is_checked_offline_and_a_changed_byte_is_refused_with_the_rule() {
 /// A bundle whose job is not in it.
 fn bundle_without_job(book: &TestLedger) -> String {
     bundle(book, &[0, 5], true)
-}
-
-#[test]
-fn each_rule_that_a_bundle_breaks_is_named() {
-    let cluster = Cluster::start(&[]);
-    let shown = ShownLedger::new(finished());
-    let url = between(&cluster, move |asked| deed(&shown, asked));
-    let browser = Browser::start();
-    browser.watches_for("#bundle-steps .check-good");
-    browser.open(&format!("{url}/ledger"));
-    browser.until_text("#head-checked", "✓");
-    for (number, broken) in (0..).zip(broken::all()) {
-        let Some(parts) = broken.bundle() else {
-            continue;
-        };
-        let bundle = ProofBundle::new(parts).expect("it has the form of a bundle");
-        let name = format!("rule-{number:03}.bundle");
-        drops(&browser, &name, &bundle.to_string());
-        browser.until_text("#bundle-result h3", &name);
-        browser.until_text("#bundle-steps .check-bad", "Not accepted");
-        let rule = browser.text("#bundle-steps li:nth-child(4).step-bad .rule");
-        assert_eq!(rule.as_deref(), Some(broken.rule), "{}", broken.how);
-    }
-    assert!(!browser.has_had("#bundle-steps .check-good"));
 }

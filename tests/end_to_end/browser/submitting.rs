@@ -70,7 +70,8 @@ fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disa
     // The others come later, so these two have voted however slow they are.
     until_tied(&cluster, 2);
     kill_browser_with_seat(&cluster);
-    cluster.volunteer("ann", &[]);
+    let later = Browser::start();
+    later.volunteers(&cluster.url());
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         submitter.result_of(&job) == expected,

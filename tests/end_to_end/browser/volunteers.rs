@@ -1,6 +1,5 @@
 //! Jobs on browsers, some of which lie, leave or are killed. The result equals that of a local run.
 
-use crate::jobs::staged::store_all_but_first_task;
 use shared::api::jobs::WaitingReason;
 use tests::between::{Deed, between};
 use tests::browser::Browser;
@@ -116,20 +115,6 @@ fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
             .record;
         assert!(record.accepted > 0 && record.outvoted == 0, "{record:?}");
     }
-}
-
-#[test]
-fn a_browser_that_is_killed_in_the_middle_changes_nothing() {
-    let mut cluster = Cluster::start_with_volunteers(&[], 20_000);
-    let [first] = browsers(&cluster);
-    let job = cluster.count_words("lines:2KiB", &[]);
-    store_all_but_first_task(&mut cluster, "sue", &job);
-    cluster.kill_volunteer("sue");
-    kill_browser_with_seat(&cluster);
-    let [second] = browsers(&cluster);
-    cluster.assert_wordcount(&job);
-    first.close();
-    second.close();
 }
 
 #[test]

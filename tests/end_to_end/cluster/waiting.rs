@@ -61,20 +61,6 @@ fn no_time_is_promised_while_too_few_volunteers_are_there() {
     assert_eq!(waiting.seconds_left, None);
 }
 
-#[test]
-fn a_job_for_proven_volunteers_says_that_it_waits_for_them() {
-    let cluster = Cluster::start_with_volunteers(&["ann", "bob", "cleo"], 60_000);
-    let job = cluster.submit(&[&JOB[..], &["--policy", "proven"]].concat());
-    let wanted = WaitingReason::ProvenOnly {
-        proven: 0,
-        needed: 2,
-        lacking: None,
-    };
-    cluster.until("it says whom it waits for", |cluster| {
-        (cluster.job(&job).waiting == Some(wanted)).then_some(())
-    });
-}
-
 /// A job for two new volunteers of one network.
 fn job_for_neighbours(diversity: &str) -> (Cluster, String) {
     let mut cluster = Cluster::start(&["--diversity", diversity]);

@@ -119,7 +119,13 @@ fn the_entries_in_a_bundle_keep_the_rules() {
     let mut rules = BTreeSet::new();
     for broken in crate::ledger::fixture::broken::all() {
         if let Some(parts) = broken.bundle() {
-            assert_eq!(refused(parts), broken.rule, "{}", broken.how);
+            let text = bundle(parts).to_string();
+            let read = ProofBundle::parse(text.as_bytes()).unwrap();
+            let fault = read.verify(&quorum_policy(), &BTreeMap::new()).unwrap_err();
+            assert_eq!(fault.rule.name(), broken.rule, "{}", broken.how);
+            // By the place, the page chooses which of its steps turns red.
+            let is_in_head = matches!(fault.place, BundlePlace::Policy(_) | BundlePlace::Header);
+            assert!(!is_in_head, "{}", broken.how);
             rules.insert(broken.rule);
         }
     }
