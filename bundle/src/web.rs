@@ -291,7 +291,7 @@ mod tests {
         use super::*;
 
         #[tokio::test]
-        #[ignore = "needs the pages: cargo xtask test"]
+        #[ignore = "needs the pages: cargo xtask test --suite browser"]
         async fn only_the_pages_of_a_storage_node_have_its_mark() {
             assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
             for (behind, is_marked) in [(Behind::Coordinator, false), (Behind::StorageNode, true)] {
@@ -308,7 +308,7 @@ mod tests {
         }
 
         #[tokio::test]
-        #[ignore = "needs the pages: cargo xtask test"]
+        #[ignore = "needs the pages: cargo xtask test --suite browser"]
         async fn files_keep_their_names_for_ever_and_the_sandbox_has_a_policy_of_its_own() {
             assert!(Web::get("index.html").is_some(), "{NO_PAGES}");
             for name in
@@ -332,7 +332,7 @@ mod tests {
         }
 
         #[tokio::test]
-        #[ignore = "needs the pages: cargo xtask test"]
+        #[ignore = "needs the pages: cargo xtask test --suite browser"]
         async fn each_form_of_a_file_has_its_own_tag_and_is_sent_once() {
             let compressed = Web::iter().find_map(|path| {
                 let name = path.strip_prefix("assets/")?.strip_suffix(".br")?;

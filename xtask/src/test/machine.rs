@@ -30,7 +30,7 @@ pub(super) fn can_run(reason: &str, target: &Path) -> bool {
         }
         "needs promtool, from Debian" => installs("promtool", || servers::promtool(target)),
         // Plain `cargo test` lacks the programs and pages that this command builds.
-        _ => reason.ends_with(": cargo xtask test"),
+        _ => reason.contains(": cargo xtask test"),
     };
     let _ = fs::remove_dir(path).or_else(|_| fs::remove_file(path));
     is_possible
