@@ -174,8 +174,8 @@ mod tests {
             fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(path, text).unwrap();
         }
-        let script =
-            "import json, simpy  # import private\ndef f():\n\tfrom helper import a, private";
+        let script = "'To do: import private data'\nimport json, simpy  # import private\n\
+                      def f():\n\tfrom \\\n helper import a, private";
         let found = own_modules(&folder.path().join("simpy.py"), script).unwrap();
         assert!(found.keys().eq(["helper.py", "shapes/round.py"]));
     }

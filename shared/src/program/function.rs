@@ -4,6 +4,7 @@
 //! task. So the submitter passes both as args.
 
 use super::manifest::{DefaultSplit, Manifest};
+use super::python::source::without_strings;
 use super::{JAVASCRIPT, is_python};
 use crate::ids::JobSeed;
 use crate::job::Job;
@@ -80,8 +81,12 @@ impl FunctionNeeds {
     pub fn of(manifest: &Manifest, args: &[Vec<u8>], common: Option<&[u8]>) -> Self {
         let script = common.or_else(|| args.first()?.get(CODE_ARG.len() + 1..));
         let script = script.filter(|_| runs_functions(manifest));
+        let mut code = String::from_utf8_lossy(script.unwrap_or_default());
+        if is_python(&manifest.name) {
+            code = without_strings(&code).into();
+        }
         Self {
-            reads_rows: script.is_some_and(|script| reads_rows(&String::from_utf8_lossy(script))),
+            reads_rows: reads_rows(&code),
             input: FunctionInput::Data,
         }
     }
@@ -235,6 +240,15 @@ mod tests {
         ] {
             assert_eq!(reads_rows(script), expected, "{script}");
         }
+    }
+
+    #[test]
+    fn a_docstring_does_not_decide_whether_python_reads_rows() {
+        let manifest = include_bytes!("../../../programs/python/manifest.json");
+        let manifest = Manifest::parse(manifest).unwrap();
+        let needs = |script: &str| FunctionNeeds::of(&manifest, &[], Some(script.as_bytes()));
+        assert!(needs("'Draws it as map.'\ndef map_row(row): pass").reads_rows);
+        assert!(!needs("'Unlike map_row.'\nfrom model import map").reads_rows);
     }
 
     #[test]

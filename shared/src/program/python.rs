@@ -1,10 +1,13 @@
 //! Python programs with packages: which of them a function may run in, and what it imports. The
 //! command line and the pages use the same rules.
 
+pub mod source;
+
 use super::notes::{Notes, PythonSet};
 use super::{PYTHON, PYTHON_NUMPY, is_python};
 use crate::api::programs::ProgramView;
 use crate::ids::SubmitterKey;
+use source::Import;
 use std::collections::BTreeSet;
 
 /// Whether this version of the programs has our own build of Python 3.13, without snapshots.
@@ -70,27 +73,16 @@ pub fn imported_top_modules(script: &str) -> impl Iterator<Item = String> + use<
 /// The full names of the modules in `import` statements. `from scipy import stats` also gives
 /// `scipy.stats`, whether or not that is a module.
 pub fn imported_modules(script: &str) -> BTreeSet<String> {
-    let first_word = |text: &str| {
-        let word = text.trim_matches(['(', ')', ' ']).split(' ').next();
-        word.unwrap_or_default().to_owned()
-    };
-    let code = script.lines().filter_map(|line| line.split('#').next());
     let mut names = BTreeSet::new();
-    for statement in code.flat_map(|line| line.split([';', ':'])) {
-        let statement = statement.trim_start_matches(['\u{feff}', ' ', '\t']);
-        let from = statement.strip_prefix("from ");
-        if let Some((module, list)) = from.and_then(|rest| rest.split_once(" import")) {
-            let module = module.trim();
-            let inner = list.split(',').filter(|_| !module.contains('.'));
-            names.extend(inner.map(|name| format!("{module}.{}", first_word(name))));
-            names.insert(module.to_owned());
-        } else if let Some(list) = statement.strip_prefix("import ") {
-            names.extend(list.split(',').map(first_word));
+    for Import { module, member } in source::imports(script) {
+        // This leaves out relative imports, which stay inside a package.
+        if module == "*" || module.split('.').any(str::is_empty) {
+            continue;
         }
+        let member = member.filter(|name| name != "*" && !module.contains('.'));
+        names.extend(member.map(|name| format!("{module}.{name}")));
+        names.insert(module);
     }
-    let is_word =
-        |part: &str| !part.is_empty() && part.chars().all(|c| c.is_alphanumeric() || c == '_');
-    names.retain(|name| name.split('.').all(is_word));
     names
 }
 
