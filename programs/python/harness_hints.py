@@ -13,6 +13,8 @@ if TYPE_CHECKING:
 FILES = "tasks read the files of --files, and write to out/ with --output-dir"
 NOT_BUILT = "functions have only a part of the standard library"
 PACKAGE = "give a package with --with NAME, or its wheel as a file"
+NO_BROWSER = "tasks have no JavaScript, although sys.platform is 'emscripten'"
+BROWSER_MODULES = ("js", "pyodide", "pyodide_js", "_pyodide")
 # Parts of errors that Python on the user's machine would not raise, and their causes.
 CAUSES = {
     "pbkdf2_hmac": "this Python has no OpenSSL",
@@ -23,6 +25,7 @@ CAUSES = {
     "Read-only file system": FILES,
     "start new thread": "a task has one thread and no other processes",
     "does not support processes": "a task has one thread and no other processes",
+    "ffi_prep_closure": "ctypes has no callbacks here",
     "event loop": "functions have no asyncio",
     "reduce() missing": "reduce is called once, with all lines: write reduce(lines)",
 }
@@ -41,8 +44,9 @@ def explain(error: BaseException) -> str:
         trace = trace.tb_next
     cause = next((f"; {why}" for part, why in CAUSES.items() if part in message), "")
     if isinstance(error, ModuleNotFoundError):
-        is_standard = str(error.name).partition(".")[0] in sys.stdlib_module_names
-        cause = f"; {NOT_BUILT if is_standard else PACKAGE}"
+        package = str(error.name).partition(".")[0]
+        advice = NO_BROWSER if package in BROWSER_MODULES else PACKAGE
+        cause = f"; {NOT_BUILT if package in sys.stdlib_module_names else advice}"
     return f"{kind}: {message}{place}{cause}" if message else f"{kind}{place}"
 
 

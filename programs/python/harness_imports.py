@@ -95,7 +95,26 @@ class Numba:
         return ModuleSpec(name, harness_numba.Loader(), is_package=True)
 
 
+class BrowserSupport:
+    """Finder and loader of stand-ins for modules that would call Pyodide's JavaScript.
+
+    urllib3 and pyarrow import them at their start, and work without them.
+    """
+
+    def find_spec(self, name: str, *_: object) -> ModuleSpec | None:
+        if name not in ("urllib3.contrib.emscripten", "unix_timezones"):
+            return None
+        return ModuleSpec(name, self)  # type: ignore[arg-type]
+
+    def create_module(self, _: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: "ModuleType") -> None:
+        vars(module)["inject_into_urllib3"] = lambda: None
+
+
 SourcelessFileLoader.exec_module = exec_module  # type: ignore[method-assign, assignment]
+sys.meta_path.insert(0, BrowserSupport())
 sys.meta_path.append(Numba())
 # The packages that are linked into the program.
 sys.path.append("/usr/local/lib/python{}.{}/site-packages".format(*sys.version_info))

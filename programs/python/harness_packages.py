@@ -9,6 +9,11 @@ PACKAGES = "/site-packages"
 UNPACKED = "/tmp/site-packages"  # noqa: S108
 
 
+def is_test(path: str) -> bool:
+    """Packages may import the other files of their `tests` folders."""
+    return "/tests/" in path and path.rpartition("/")[2].startswith("test_")
+
+
 def install() -> None:
     """Lets scripts import the modules, packages and wheels among the job's files."""
     sys.path += [folder for folder in ("/", PACKAGES) if folder not in sys.path]
@@ -19,6 +24,6 @@ def install() -> None:
 
         for name in wheels:
             with zipfile.ZipFile("/" + name) as wheel:
-                used = [path for path in wheel.namelist() if "/tests/" not in path]
+                used = [path for path in wheel.namelist() if not is_test(path)]
                 wheel.extractall(UNPACKED, used)  # noqa: S202
         sys.path.append(UNPACKED)
