@@ -1,4 +1,4 @@
-"""Files that calls read and write. Only the first test needs MANYHANDS_URL."""
+"""Files that calls read and write. Tests with the mark `server` need MANYHANDS_URL."""
 
 import base64
 import concurrent.futures
@@ -8,11 +8,13 @@ import os
 import queue
 import subprocess
 import sys
+import warnings
 from pathlib import Path
 
 import numpy as np
 import pytest
 
+import file_uses
 import manyhands
 import without_server
 from manyhands import _batch, _check
@@ -71,6 +73,12 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 @pytest.fixture
 def here(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_batch.Batch, "post", without_server.post)
+
+
+@pytest.fixture(params=["here", pytest.param("volunteers", marks=pytest.mark.server)])
+def anywhere(request: pytest.FixtureRequest) -> None:
+    if request.param == "here":
+        request.getfixturevalue("here")
 
 
 def tree(folder: str) -> dict[str, bytes]:
@@ -146,6 +154,63 @@ def test_calls_of_one_task_append_rewrite_rename_and_delete(here: None) -> None:
     assert Path("results/final/empty").is_dir()
 
 
+def test_an_existing_file_is_overwritten_or_appended_to_but_never_updated(
+    anywhere: None,
+) -> None:
+    names = [*file_uses.UPDATES, *file_uses.PLAIN]
+    for name in names:
+        Path("results/new", name).mkdir(parents=True)
+        Path("results/old", name).mkdir(parents=True)
+        Path("results/old", name, "f").write_text("old")
+    Path("results/old/private-name").touch()
+    Path("results/old/shelf/f").rename("results/old/shelf/f.dat")
+    if sys.version_info >= (3, 13):
+        Path("results/old/shelf/f").write_text("old")
+    before = {name: tree(f"results/old/{name}") for name in names}
+    paths = [
+        Path("results", age, name, "f") for age in ("old", "new") for name in names
+    ]
+    with manyhands.Executor(outputs=["results"]) as pool:
+        assert "private-name" not in repr(pool._settings.outputs.layout([]))
+        job = pool.start(file_uses.use, paths, chunksize=len(paths))
+        results = job.values(errors="return")
+    assert results[len(names) :] == [None] * len(names)
+    for name, result in zip(names, results):
+        assert tree(f"results/new/{name}"), name
+        if name in file_uses.PLAIN:
+            found = result, Path("results/old", name, "f").read_text()
+            assert found == (None, file_uses.PLAIN[name][1]), name
+        else:
+            assert type(result) is manyhands.Error, name
+            assert "update the file in your script" in str(result)
+            assert tree(f"results/old/{name}") == before[name]
+
+
+def test_what_the_initializer_has_missed_is_kept_unless_it_is_equal(here: None) -> None:
+    path = Path("results/a")
+    with manyhands.Executor(outputs=["results"], initializer=path.exists) as pool:
+        pool.submit(path.write_text, "1").result()
+        with pytest.warns(UserWarning, match="volunteers do not have results/a"):
+            pool.submit(path.write_text, "1").result()
+        with pytest.raises(manyhands.Error, match="results/a exists on this machine"):
+            pool.submit(path.write_text, "2").result()
+    assert path.read_text() == "1"
+
+
+def test_a_search_for_unsent_files_gets_one_warning(anywhere: None) -> None:
+    names = [*file_uses.SEARCHES, *file_uses.HARMLESS]
+    for name in names:
+        Path(name).mkdir()
+        Path(name, "a.txt").touch()
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        with manyhands.Executor(files=["sent", "named/a.txt"]) as pool:
+            list(pool.map(file_uses.search, names * 2, chunksize=99))
+    assert [str(one.message).partition(": ")[2] for one in caught] == [
+        f'add files=["{name}{end}"]' for name, (_, end) in file_uses.SEARCHES.items()
+    ]
+
+
 def test_numpy_saves_and_loads_without_the_dup_that_wasi_lacks(here: None) -> None:
     def work() -> None:
         del os.dup
@@ -193,6 +258,7 @@ def test_errors_and_warnings_name_the_option(here: None) -> None:
         assert (error.errno, error.filename) == (errno.ENOENT, path)
 
 
+@pytest.mark.filterwarnings("ignore:a call looked for results")
 def test_calls_have_the_working_directory_of_a_local_pool(
     here: None, home: Path
 ) -> None:

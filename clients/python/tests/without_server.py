@@ -11,7 +11,9 @@ from manyhands import _answers, _finished, _job, _job_files
 
 # Like the program python, it seeds `random` with each line.
 TASK = """
-import pathlib, random, manyhands_job
+import os, pathlib, random, sys
+sys.path[0] = os.getcwd()
+import manyhands_job
 for file in sorted(pathlib.Path(manyhands_job.__file__).parent.glob("manyhands/calls/*")):
     for line in file.read_text().splitlines():
         random.seed(line)

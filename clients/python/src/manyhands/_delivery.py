@@ -16,6 +16,7 @@ import threading
 import unicodedata
 import uuid
 import warnings
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -27,17 +28,28 @@ from ._finished import Task
 from ._output import printable
 from ._outputs import Outputs
 from ._pickling import Pickles
+from ._searches import Searches
 
 # Limits of a path. Each level costs a folder on the disk, but only two bytes of a result.
 LONGEST_PATH, MOST_LEVELS = 1024, 32
 # About lost files, for each job.
 MOST_WARNINGS = 10
-# Appending copies the file, so two jobs must not do it at once.
+# Held from the look at existing files until they are replaced, so that no other job interferes.
 REPLACING = threading.Lock()
 # Naming the folder is not enough for a file that several tasks append to.
 APPENDING = (
     "tasks cannot append to the same file, so return the rows and write them in your "
     "script, or give each call its own file"
+)
+CONFLICT = (
+    "another task wrote different bytes to it. Give each call its own file, "
+    "or return the data"
+)
+UPDATING = (
+    "exists on this machine, but volunteers cannot see it. A call looked for it or opened "
+    "it for updating, and then wrote it as a new file. Your file is unchanged, and none of "
+    "that call's files were saved. Return the data and update the file in your script, or "
+    'delete the file first. The modes "w" and "a" work if calls do not look for the file'
 )
 
 
@@ -49,6 +61,17 @@ class File:
     kind: str
     content: bytearray = field(default_factory=bytearray)
     calls: list[bytes] = field(default_factory=list)
+
+
+@dataclass
+class Record:
+    """What all calls of one task have reported. Files are named by output folder and path."""
+
+    files: dict[tuple[Path, Path], File] = field(default_factory=dict)
+    # The keys of the calls that have assumed that there is no such file.
+    absent: dict[tuple[Path, Path], list[bytes]] = field(default_factory=dict)
+    # Each is the key of a call, a path and a pattern.
+    searches: list[tuple[bytes, str, str]] = field(default_factory=list)
 
 
 class Delivery:
@@ -66,6 +89,10 @@ class Delivery:
         # By the keys of calls: why a file has not arrived, and which one was not found.
         self.errors: dict[bytes, Exception] = {}
         self.missing: dict[bytes, tuple[str, str]] = {}
+        self.searches = Searches(outputs, self.is_delivered)
+
+    def is_delivered(self, path: Path) -> bool:
+        return folded(str(path)) in self.written
 
     def value(self, task: Task, key: bytes, call: Call | None, pickles: Pickles) -> Any:
         """Like `value_of`, but the task's files arrive first."""
@@ -87,29 +114,64 @@ class Delivery:
         with self.lock:
             if not task.records or task.number in self.received:
                 return
-            files: dict[Path, dict[Path, File]] = {}
-            for key, record in task.records.items():
-                try:
-                    for entry in json.loads(record):
-                        self.add(files, key, *entry)
-                except (Error, Warning) as error:
-                    self.errors[key] = error
-                except Exception:  # noqa: BLE001
-                    self.errors[key] = Error(MALFORMED)
-            for folder, inside in files.items():
-                for path, file in inside.items():
-                    try:
-                        self.store(folder, path, file)
-                    except (OSError, ValueError) as error:
-                        why = getattr(error, "strerror", None) or error
-                        shown = self.outputs.shown(folder / path)
-                        failure = Error(f"{shown} was not saved: {why}")
-                        self.errors |= dict.fromkeys(file.calls, failure)
+            record = Record()
+            for key, entries in task.records.items():
+                with self.blaming(key):
+                    for entry in json.loads(entries):
+                        self.add(record, key, *entry)
+            with REPLACING:
+                refused = self.refusals(record)
+                for key, path, pattern in record.searches:
+                    # An exception has the advice already.
+                    if key not in refused and path not in self.missing.get(key, ())[1:]:
+                        with self.blaming(key):
+                            self.searches.check(path, pattern)
+                self.store_all(record, refused)
+            self.errors |= refused
             self.received.add(task.number)
+
+    @contextlib.contextmanager
+    def blaming(self, key: bytes) -> Iterator[None]:
+        """Turns an exception into the error of this call."""
+        try:
+            yield
+        except (Error, Warning) as error:
+            self.errors[key] = error
+        except Exception:  # noqa: BLE001
+            self.errors[key] = Error(MALFORMED)
+
+    def refusals(self, record: Record) -> dict[bytes, Error]:
+        """The errors of the calls that have taken one of the user's files to be absent."""
+        refused: dict[bytes, Error] = {}
+        for (folder, inner), calls in record.absent.items():
+            path, file = folder / inner, record.files.get((folder, inner))
+            # Equal bytes lose nothing, and a job may be fetched twice.
+            if os.path.isfile(path) and not (file and is_unchanged(path, file)):
+                why = UPDATING
+                if self.is_delivered(path):
+                    is_appended = file and file.kind == "append"
+                    why = f"was not saved: {APPENDING if is_appended else CONFLICT}"
+                error = Error(f"{self.outputs.shown(path)} {why}")
+                refused |= {key: error for key in calls if key not in refused}
+        return refused
+
+    def store_all(self, record: Record, refused: dict[bytes, Error]) -> None:
+        """A refused call saves nothing: it may have numbered its files from an empty index."""
+        for (folder, path), file in record.files.items():
+            failure = next(filter(None, map(refused.get, file.calls)), None)
+            try:
+                if not failure:
+                    self.store(folder, path, file)
+            except (OSError, ValueError) as error:
+                why = getattr(error, "strerror", None) or error
+                shown = self.outputs.shown(folder / path)
+                failure = Error(f"{shown} was not saved: {why}")
+            if failure:
+                self.errors |= dict.fromkeys(file.calls, failure)
 
     def add(
         self,
-        files: dict[Path, dict[Path, File]],
+        record: Record,
         key: bytes,
         kind: str,
         name: str,
@@ -117,6 +179,11 @@ class Delivery:
         encoded: str,
     ) -> None:
         outputs = self.outputs
+        if (kind, name) == ("missing", "search"):
+            # A call may test whether any text is a path.
+            if len(path + encoded) <= LONGEST_PATH:
+                record.searches.append((key, printable(path), printable(encoded)))
+            return
         if max(len(name), len(path)) > LONGEST_PATH or path.count("/") > MOST_LEVELS:
             raise Error(f"the path {printable(path[:80])}… is too long or too deep")
         if kind == "missing":
@@ -128,10 +195,13 @@ class Delivery:
         elif not all(map(is_safe, path.split("/") if path else [])):
             raise Error(f"the file name {path!a} is not allowed in an output folder")
         elif kind == "remove":
-            files.get(outputs.folders[name], {}).pop(Path(path), None)
+            record.files.pop((outputs.folders[name], Path(path)), None)
+        elif kind == "absent":
+            place = outputs.folders[name], Path(path)
+            record.absent.setdefault(place, []).append(key)
         elif kind in ("write", "append", "folder", "link"):
-            inside = files.setdefault(outputs.folders[name], {})
-            file = inside.setdefault(Path(path), File(kind))
+            place = outputs.folders[name], Path(path)
+            file = record.files.setdefault(place, File(kind))
             if kind != "append":
                 file.kind, file.content = kind, bytearray()
             file.content += binascii.a2b_base64(encoded)
@@ -174,19 +244,14 @@ class Delivery:
         if other != this and file.kind == "append":
             raise ValueError(APPENDING)
         if other != this:
-            raise ValueError(
-                "another task wrote different bytes to it. Give each call its own file, "
-                "or return the data"
-            )
+            raise ValueError(CONFLICT)
         if _windows.IS_WINDOWS:
             place = _windows.make_folder(folder, path.parent) / path.name
-            with REPLACING:
-                _windows.replace(place, file.content, is_appended=file.kind == "append")
+            _windows.replace(place, file.content, is_appended=file.kind == "append")
             return
         parent = open_folder(folder, path.parent)
         try:
-            with REPLACING:
-                replace(parent, path.name or ".", file)
+            replace(parent, path.name or ".", file)
         finally:
             os.close(parent)
 
@@ -218,6 +283,14 @@ class Delivery:
             error.args = error.errno, error.strerror
         elif advice:
             error.args = (f"{error} ({advice})",)
+
+
+def is_unchanged(path: Path, file: File) -> bool:
+    try:
+        is_as_long = file.kind == "write" and path.stat().st_size == len(file.content)
+        return is_as_long and path.read_bytes() == file.content
+    except OSError:
+        return False
 
 
 def folded(text: str) -> str:

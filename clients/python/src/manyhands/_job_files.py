@@ -27,6 +27,7 @@ TRAVELLING = (
     "_task_errors.py",
     "_task_files.py",
     "_task_logging.py",
+    "_task_lookups.py",
     "_task_output.py",
     "_task_random.py",
     "_task_science.py",

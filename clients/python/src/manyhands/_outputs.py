@@ -123,7 +123,7 @@ class Outputs:
             )
         links = {link: one for link, one in sorted(links.items()) if link != one}
         outputs = {name: in_task(folder) for name, folder in self.folders.items()}
-        return links, made, outputs, working
+        return links, made, sorted(self.files), outputs, working
 
     def keeps_name(self, name: str, given: str) -> bool:
         """Whether the working directory of calls gets a link to a file that lies elsewhere."""

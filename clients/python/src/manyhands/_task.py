@@ -46,6 +46,13 @@ WRITING = {
     **dict.fromkeys(["os.link", "os.symlink"], (1,)),
     "os.rename": (0, 1),
 }
+# The other audit events that `_task_lookups` needs.
+SEARCHING = {
+    *("os.listdir", "os.scandir", "shutil.rmtree"),
+    *("glob.glob/2", "pathlib.Path.glob", "pathlib.Path.rglob"),
+}
+# In WASI, O_RDONLY is a bit, which O_RDWR includes.
+WRITE_FLAGS = ~os.O_RDONLY & (os.O_WRONLY | os.O_RDWR)
 # These packages know what they lack, as the standard library does. They get no stand-ins.
 SELF_RELIANT = "PIL joblib manyhands matplotlib numpy pandas scipy sklearn".split()
 # The client warns if its own version of one of these differs (`_versions`).
@@ -79,7 +86,11 @@ absent_modules: list[str] = []
 # What `from module import *` gives on the user's machine, by module.
 public_names: dict[str, list[str]] = {}
 # Whether `_task_files` has anything to look at after the present call.
-has_written = False
+has_used_files = False
+# False while this package itself uses files.
+is_watching = True
+# The real paths of output files that were created by appending, and so may be longer at home.
+partial_files: set[str] = set()
 real_import = builtins.__import__
 
 
@@ -241,21 +252,50 @@ def call_all(calls: list[tuple[Any, Any, Any]]) -> list[object]:
 
 def watch(event: str, args: tuple[Any, ...]) -> None:
     """An audit hook."""
-    global has_written
-    if event in WRITING:
+    if event in WRITING or event in SEARCHING:
         # For real files, `save` and `load` would need `os.dup`, which WASI lacks. Up to
         # numpy 2.2, their code is in the first module.
         for name in ("numpy.lib.format", "numpy.lib._format_impl"):
             if npy := sys.modules.get(name):
                 vars(npy)["isfileobj"] = lambda _: False
-        flags = args[2] if event == "open" else 0
-        # In WASI, O_RDONLY is a bit, which O_RDWR includes.
-        if event != "open" or flags & ~os.O_RDONLY & (os.O_WRONLY | os.O_RDWR):
-            from . import _task_files
+        observe(event, args, sys._getframe().f_back)
 
-            has_written = True
-            for position in WRITING[event]:
-                _task_files.touch(args[position], flags, event)
+
+def observe(event: str, args: tuple[Any, ...], frame: types.FrameType | None) -> None:
+    global has_used_files, is_watching
+    if not is_watching or not frame:
+        return
+    if frame.f_code.co_filename.startswith(("<frozen importlib", "<frozen zipimport")):
+        return
+    is_watching = False
+    try:
+        is_read = event == "open" and not args[2] & WRITE_FLAGS
+        if partial_files or not (is_read and os.path.exists(args[0])):
+            from . import _task_lookups
+
+            has_used_files = True
+            _task_lookups.observe(event, args, frame)
+    finally:
+        is_watching = True
+
+
+def watch_function(module: Any, name: str) -> None:
+    """For `stat` and its like, which have no audit events."""
+    real = getattr(module, name)
+
+    def watched(path: Any, *args: Any, **kwargs: Any) -> Any:
+        found = None
+        try:
+            return (found := real(path, *args, **kwargs))
+        finally:
+            if partial_files or not found:
+                observe("stat", (path,), sys._getframe().f_back)
+
+    # Like a built-in function, it must not become a method in a class.
+    setattr(module, name, function := staticmethod(watched))
+    for able in (os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks):
+        if real in able:
+            able.add(function)
 
 
 def start(layout: tuple[Any, ...] | None) -> None:
@@ -268,6 +308,12 @@ def start(layout: tuple[Any, ...] | None) -> None:
 
         _task_files.arrange(*layout)
     sys.addaudithook(watch)
+    # Pickles find these functions in `posix`. The pathlib of Python 3.10 keeps its own.
+    accessor = getattr(sys.modules.get("pathlib"), "_normal_accessor", None)
+    for module in (os, sys.modules[os.name], accessor):
+        for name in ("access", "lstat", "stat"):
+            if hasattr(module, name):
+                watch_function(module, name)
     builtins.__import__ = import_or_stand_in
     _task_output.install()
     try:
@@ -328,6 +374,7 @@ def to_json(value: Any) -> str:
 
 
 def run(line: str) -> str:
+    global is_watching
     counter, encoded, *parts = line.split()
     key, states = key_of(f"{counter} {encoded}"), []
     missing, files = None, ""
@@ -353,14 +400,17 @@ def run(line: str) -> str:
         value = (mapped if function is None else function)(*args, **kwargs)
         answer = f'"value":{to_json(value)}'
     except BaseException as error:  # noqa: BLE001
+        is_watching = False
         from . import _task_errors, _values
 
         answer = f'"error":{_values.to_json(_task_errors.describe(error))}'
         missing = error if isinstance(error, FileNotFoundError) else None
-    if has_written or missing:
+    if has_used_files or missing:
+        is_watching = False
         from . import _task_files
 
         files = _task_files.end_call(missing)
+    is_watching = True
     answer += _task_output.end_call()
     for name in VERSIONED:
         if version := getattr(sys.modules.get(name), "__version__", None):

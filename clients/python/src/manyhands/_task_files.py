@@ -4,8 +4,10 @@ The record of a call is a list of entries, for `_delivery`. Each is one of:
 
     ["write" or "append", output folder, path in it, Base64]
     ["folder", "remove" or "link", output folder, path in it, ""]
+    ["absent", output folder, path in it, ""]       what is written assumes there is no such file
     ["lost", "write" or "append", path, ""]         it was written outside the output folders
     ["missing", "read", "write", "append" or "output", path, ""]     for a FileNotFoundError
+    ["missing", "search", path, pattern below it or ""]              see `_task_lookups`
 """
 
 from __future__ import annotations
@@ -18,6 +20,8 @@ from . import _task
 
 # The names of the output folders, by their real paths in the task.
 folders: dict[str, str] = {}
+# The real paths of the files and folders that the user has sent, each with a final slash.
+inputs: list[str] = []
 # The working directory at the start of each task.
 start = _task.ROOT
 # The real paths that may have changed since the last call, each as the call has spelled it.
@@ -35,7 +39,11 @@ MOST_DESCRIPTORS = 64
 
 
 def arrange(
-    links: dict[str, str], made: list[str], outputs: dict[str, str], working: str
+    links: dict[str, str],
+    made: list[str],
+    files: list[str],
+    outputs: dict[str, str],
+    working: str,
 ) -> None:
     """The arguments come from `_outputs.Outputs.layout`."""
     global start
@@ -55,6 +63,7 @@ def arrange(
             pass  # The sandbox does not allow this name.
     for name, path in outputs.items():
         folders[os.path.realpath(os.path.join(_task.ROOT, path))] = name
+    inputs.extend(f"{os.path.realpath(name)}/" for name in files)
     os.chdir(os.path.join(_task.ROOT, working))
     start = os.getcwd()
 
@@ -92,6 +101,8 @@ def kind_of(path: str) -> str:
 
 def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
     """Of a file that has only grown, just the end is sent."""
+    from ._task_lookups import absent_endings
+
     if os.path.islink(path):
         return [["link", name, inner, ""]]
     if os.path.isdir(path):
@@ -113,7 +124,8 @@ def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
     appended.discard(path)
     sent[path] = len(content), _task.sha256(content).digest()
     encoded = binascii.b2a_base64(content[size:], newline=False).decode()
-    return [[kind, name, inner, encoded]]
+    absent = [["absent", name, inner + end, ""] for end in absent_endings(path)]
+    return [*absent, [kind, name, inner, encoded]]
 
 
 def is_lost(path: str) -> bool:
@@ -145,7 +157,9 @@ def missing(error: FileNotFoundError) -> list[list[str]]:
 
 def end_call(error: FileNotFoundError | None) -> str:
     """The record as JSON after a tab, unless it is empty."""
-    entries, lost = missing(error) if error else [], {}
+    from . import _task_lookups
+
+    entries, lost = _task_lookups.end_call() + (missing(error) if error else []), {}
     # Files go with their folder, without an event of their own.
     if gone := tuple(f"{one}/" for one in removed if not os.path.lexists(one)):
         touched.update({path: path for path in sent if path.startswith(gone)})
@@ -164,6 +178,6 @@ def end_call(error: FileNotFoundError | None) -> str:
     for table in (moved, removed, touched):
         table.clear()
     touched.update(kept)
-    _task.has_written = bool(kept)
+    _task.has_used_files = bool(kept or _task_lookups.setup_searches)
     rows = (",".join(map(_task.to_json, one)) for one in [*entries, *lost.values()])
     return f"\t[[{'],['.join(rows)}]]" if entries or lost else ""
