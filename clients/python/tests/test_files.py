@@ -16,8 +16,7 @@ import pytest
 
 import file_uses
 import manyhands
-import without_server
-from manyhands import _batch, _check
+from manyhands import _check
 from manyhands._delivery import Delivery
 from manyhands._finished import Task
 from manyhands._outputs import Outputs
@@ -68,17 +67,6 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     (tmp_path / "home").mkdir()
     monkeypatch.chdir(tmp_path / "home")
     return Path.cwd()
-
-
-@pytest.fixture
-def here(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_batch.Batch, "post", without_server.post)
-
-
-@pytest.fixture(params=["here", pytest.param("volunteers", marks=pytest.mark.server)])
-def anywhere(request: pytest.FixtureRequest) -> None:
-    if request.param == "here":
-        request.getfixturevalue("here")
 
 
 def tree(folder: str) -> dict[str, bytes]:

@@ -22,6 +22,7 @@ import pytest
 import manyhands
 import without_server
 from manyhands import _batch, _job_files, _pool_results
+from manyhands._processes import ProcessExecutor
 from test_executor import UNMET_TRUST, until
 from travelling import inverse
 
@@ -298,3 +299,37 @@ def test_locks_queues_and_shared_values_are_refused_by_name() -> None:
 def test_a_wrong_option_is_named(options: dict[str, object]) -> None:
     with pytest.raises((TypeError, ValueError), match=list(options)[-1]):
         manyhands.Pool(**options)
+
+
+def test_a_buffered_map_reads_only_so_far_ahead(here: object) -> None:
+    numbers = itertools.count()
+    with manyhands.Executor() as pool:
+        results = pool.map(str, numbers, buffersize=2, chunksize=2)
+        assert next(numbers) == 4
+        assert list(itertools.islice(results, 5)) == list("01235")
+        results.close()
+        assert list(pool.map(pow, [2, 3], [2, 2], buffersize=1)) == [4, 9]
+        with pytest.raises(ValueError, match="buffersize"):
+            pool.map(str, [], buffersize=0)
+
+
+@pytest.mark.server
+@pytest.mark.parametrize("method", ["terminate_workers", "kill_workers"])
+def test_ending_the_workers_cancels_the_job(method: str) -> None:
+    pool = ProcessExecutor(manyhands.Executor(trust=UNMET_TRUST, check=False))
+    future = pool.submit(len, method)
+    (job,) = until(lambda: pool.jobs)
+    getattr(pool, method)()
+    assert future.cancelled()
+    until(lambda: job.status()["state"] == "cancelled")
+    with pytest.raises(RuntimeError, match="after shutdown"):
+        pool.submit(abs, 1)
+
+
+def test_the_back_end_takes_calls_as_joblib_1_4_gives_them(here: object) -> None:
+    arrived: queue.Queue[object] = queue.Queue()
+    with manyhands.Executor() as pool:
+        backend = pool.joblib()
+        calls = joblib.parallel.BatchedCalls([(pow, (2, 3), {})], backend)
+        backend.apply_async(calls, callback=arrived.put)
+        assert backend.retrieve_result_callback(arrived.get()) == [8]

@@ -85,6 +85,11 @@ fn the_files_of_calls_come_back() {
 }
 
 #[test]
+fn calls_have_their_own_clocks_and_modules_keep_their_places() {
+    pytest("test_environment.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
 fn a_notebook_sweeps_and_plots() {
     pytest("test_notebook.py", &cluster(&["ann", "bob"]));
 }

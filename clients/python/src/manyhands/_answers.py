@@ -6,11 +6,12 @@ import contextlib
 import functools
 import json
 import reprlib
+import warnings
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from . import _classes, _output, _packages, _source, _versions
+from . import _classes, _hints, _output, _packages, _source, _versions
 from ._decoding import Decoder
 from ._errors import Error, RemoteError, RemoteTraceback, UnknownClass
 from ._output import printable
@@ -20,6 +21,15 @@ from ._task_errors import slots_of
 
 SCALARS = (type(None), bool, int, float, str, bytes)
 MALFORMED = "a result is not in the format that this client's tasks write"
+SIMULATED = (
+    "reads the clock, which is simulated on volunteers: it advances by 1 ms at each reading, "
+    "so dates, durations and time limits are not real. Measure time in your script, and "
+    "limit a search by its number of steps"
+)
+MOST_TIMING_FUNCTIONS = 10
+
+# The names of the functions that have had this warning.
+timing_functions: set[str] = set()
 
 
 @dataclass(frozen=True)
@@ -43,10 +53,15 @@ def by_key(output: bytes) -> dict[bytes, bytes]:
 
 
 def value_of(
-    answer: bytes, call: Call | None, pickles: Pickles, *, is_new: bool = True
+    answer: bytes,
+    call: Call | None,
+    pickles: Pickles,
+    *,
+    is_new: bool = True,
+    has_flags: bool = False,
 ) -> Any:
     """Returns the function's value, or raises its exception. A new answer shows its output."""
-    value, error, output = read(answer, call, pickles)
+    value, error, output = read(answer, call, pickles, has_flags=has_flags)
     for show in output if is_new else []:
         show()
     if error is not None:
@@ -55,7 +70,7 @@ def value_of(
 
 
 def read(
-    answer: bytes, call: Call | None, pickles: Pickles
+    answer: bytes, call: Call | None, pickles: Pickles, *, has_flags: bool
 ) -> tuple[Any, Exception | None, list[Callable[[], object]]]:
     """The value, the exception, and the functions that show the call's output."""
     output: list[Callable[[], object]] = []
@@ -69,9 +84,12 @@ def read(
         for module in _versions.PACKAGES.keys() & data.keys():
             warn = _versions.warn_if_different
             output.append(functools.partial(warn, module, str(data[module])))
+        if "clock" in data:
+            output.append(functools.partial(warn_of_clock, str(data["clock"])))
         if "value" in data:
             return Decoder(pickles.classes).decode(data["value"]), None, output
-        return None, exception_of(data["error"], call, pickles), output
+        error = exception_of(data["error"], call, pickles, has_flags=has_flags)
+        return None, error, output
     except UnknownClass as unknown:
         return None, TypeError(printable(str(unknown))), output
     except ImportError as missing:
@@ -82,8 +100,15 @@ def read(
         raise Error(MALFORMED) from cause
 
 
+def warn_of_clock(function: str) -> None:
+    name = printable(function[:80])
+    if name not in timing_functions and len(timing_functions) < MOST_TIMING_FUNCTIONS:
+        timing_functions.add(name)
+        warnings.warn_explicit(f"{name} {SIMULATED}", RuntimeWarning, "manyhands", 0)
+
+
 def exception_of(
-    data: dict[str, Any], call: Call | None, pickles: Pickles
+    data: dict[str, Any], call: Call | None, pickles: Pickles, *, has_flags: bool
 ) -> Exception:
     """Its class is one that is loaded already. Only a built-in class has its `__init__` run."""
     name, decoder = str(data["class"]), Decoder(pickles.classes, printable)
@@ -105,16 +130,20 @@ def exception_of(
         with contextlib.suppress(TypeError, ValueError, OverflowError):
             shown = message if "message" in data else listed
             error = rebuild(kind, args, shown, pickles.classes)
+    if "setup" in data and not isinstance(error, Error):
+        # No call can run, and callers expect `Error` from a job that has failed as a whole.
+        error = as_remote(error, message)
     text = "\n" + printable(pickles.translate(str(data["traceback"])))
     for attribute, value in data.get("attributes", {}).items():
         try:
             set_attribute(error, attribute, decoder.decode(value))
         except (UnknownClass, AttributeError):
             text += f"Its attribute {printable(attribute)} cannot travel back.\n"
-    if type(error) in (ImportError, ModuleNotFoundError):
-        explain_import(error, pickles)
+    if kind in (ImportError, ModuleNotFoundError) and isinstance(error, ImportError):
+        explain_import(error, pickles, has_flags=has_flags)
     if kind is MemoryError:
-        text += 'Tasks get more memory with limits={"memory": "1GiB"}.\n'
+        more = _hints.limit("memory", "1GiB", has_flags=has_flags)
+        text += f"Tasks get more memory with {more}.\n"
     if call:
         vars(error)["input"] = call.input
         text += f"The input was: {reprlib.repr(call.input)}"
@@ -138,6 +167,17 @@ def rebuild(
         vars(error)["__message__"] = message
     vars(BaseException)["args"].__set__(error, args)
     return error
+
+
+def as_remote(error: Exception, message: str) -> Exception:
+    """The same exception as a `RemoteError`. A built-in one keeps its class too."""
+    kind: type = type(error)
+    if kind.__module__ == "builtins" and all(
+        type(one) in SCALARS for one in error.args
+    ):
+        with contextlib.suppress(TypeError, ValueError, OverflowError):
+            return remote_class(kind)(*error.args)
+    return RemoteError(f"{kind.__name__}: {message}")
 
 
 @functools.cache
@@ -165,14 +205,14 @@ def remote_class(kind: type[Exception]) -> type[Exception]:
     return type(kind.__name__, (kind, RemoteError), members)
 
 
-def explain_import(error: Any, pickles: Pickles) -> None:
+def explain_import(error: Any, pickles: Pickles, *, has_flags: bool) -> None:
     """Adds to the message where the user imports the module, and what to do."""
     if type(error.name) is str and type(error.msg) is str:
         message = printable(pickles.translate(error.msg))
         if place := _source.place_of_import(error.name.partition(".")[0]):
             message = message.replace(IN_SCRIPT, place, 1)
-        if type(error) is ModuleNotFoundError and (
-            advice := _packages.advice(error.name)
+        if isinstance(error, ModuleNotFoundError) and (
+            advice := _packages.advice(error.name, has_flags=has_flags)
         ):
             message += f". {advice}"
         error.msg, error.args = message, (message,)

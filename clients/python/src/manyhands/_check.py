@@ -35,7 +35,7 @@ CAUSES = (
     "Likely causes: on volunteers, numpy's default integers have 32 bits (use "
     "dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
     "the other way, and the clock is simulated. The page /docs/python-differences.md of "
-    "your server lists all known differences. check=False turns this check off."
+    "your server lists all known differences."
 )
 
 # Each check that is running or has warned, by the name and the code of its function.
@@ -58,7 +58,7 @@ class Check:
     """The check of one job. No method waits for the call."""
 
     def __init__(self) -> None:
-        self.name = self.line = ""
+        self.name = self.line = self.off_option = ""
         self.code: object = None
         # Guards the four attributes below it.
         self.lock = threading.RLock()
@@ -75,6 +75,8 @@ class Check:
         has_python = sys.executable and not getattr(sys, "frozen", False)
         if batch.settings.check is False or not batch.calls or not has_python:
             return
+        has_flags = batch.settings.outputs.has_flags
+        self.off_option = "--no-check" if has_flags else "check=False"
         chosen = self.line, call, _ = batch.calls[index_of_call(batch)]
         function = function_of(call, batch.mapped)
         self.name = str(getattr(function, "__qualname__", type(function).__qualname__))
@@ -198,7 +200,8 @@ class Check:
             self.warn(
                 f"{self.name} gives different results{given}{place}:\n"
                 f"  this machine: {found.ours}\n"
-                f"  volunteers:   {found.theirs}\n{CAUSES}"
+                f"  volunteers:   {found.theirs}\n{CAUSES} "
+                f"{self.off_option} turns this check off."
             )
         self.stop()
 

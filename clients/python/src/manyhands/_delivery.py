@@ -102,7 +102,9 @@ class Delivery:
         is_new = key not in self.shown
         self.shown.add(key)
         try:
-            return value_of(answer, call, pickles, is_new=is_new)
+            return value_of(
+                answer, call, pickles, is_new=is_new, has_flags=self.outputs.has_flags
+            )
         except FileNotFoundError as error:
             self.explain(error, key)
             raise

@@ -10,7 +10,9 @@ import tempfile
 import threading
 import time
 import warnings
+from collections import deque
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
+from itertools import islice
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
@@ -233,9 +235,15 @@ class Executor(concurrent.futures.Executor):
         *iterables: Iterable[Any],
         timeout: float | None = None,
         chunksize: int | None = None,
+        buffersize: int | None = None,
     ) -> Iterator[T]:
-        """Posts all calls as one job. Without `chunksize`, tasks size themselves."""
+        """Posts all calls as one job. Without `chunksize`, tasks size themselves.
+
+        With `buffersize`, it reads only so many chunks ahead, and posts several jobs.
+        """
         end = None if timeout is None else time.monotonic() + timeout
+        if buffersize is not None:
+            return self._map_lazily(fn, zip(*iterables), end, chunksize, buffersize)
         batch = self._batch_of(fn, zip(*iterables), chunksize)
         self._warn_if_repeated(batch)
         futures = self._launch(batch)
@@ -363,6 +371,12 @@ class Executor(concurrent.futures.Executor):
                 self.shutdown(cancel_futures=True)
             raise
 
+    def terminate_workers(self) -> None:
+        """Cancels all calls and shuts down, without waiting."""
+        self.shutdown(wait=False, cancel_futures=True)
+
+    kill_workers = terminate_workers
+
     def __exit__(
         self,
         kind: type[BaseException] | None,
@@ -401,6 +415,37 @@ class Executor(concurrent.futures.Executor):
             self._open[template] = batch
             self._begin(batch, lambda batch: self._gather(batch, template))
             return future
+
+    def _map_lazily(
+        self,
+        fn: object,
+        rows: Iterator[tuple[Any, ...]],
+        end: float | None,
+        chunksize: int | None,
+        buffersize: int,
+    ) -> Iterator[Any]:
+        if not isinstance(buffersize, int):
+            raise TypeError("buffersize must be an integer or None")
+        check_count("buffersize", buffersize)
+        check_count("chunksize", chunksize)
+        template = Batch(self._start(), self._history, fn, chunksize)
+        template.warn(template.complete())
+        calls = (self._add(Call(None, args, {}), template) for args in rows)
+        futures = deque(islice(calls, buffersize * (chunksize or 1)))
+
+        def results() -> Iterator[Any]:
+            try:
+                while futures:
+                    futures.extend(islice(calls, 1))
+                    yield futures[0].result(
+                        None if end is None else end - time.monotonic()
+                    )
+                    futures.popleft()
+            finally:
+                for future in futures:
+                    future.cancel()
+
+        return results()
 
     def _launch(self, batch: Batch) -> "list[concurrent.futures.Future[Any]]":
         """Runs a closed batch in the background."""

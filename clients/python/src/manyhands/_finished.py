@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from . import _answers
+from . import _answers, _hints
 from ._answers import Call
 from ._errors import Error
 from ._output import printable
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from ._delivery import Delivery
 
 TOO_MUCH_OUTPUT = (
-    "A task's output includes the values and files of all its calls. Pass chunksize=1, or "
-    'limits={"output": "64MiB"} if the server\'s --max-output allows it.'
+    "A task's output includes the values and files of all its calls. Pass chunksize=1 to map, "
+    "or use {} if the server's --max-output allows it."
 )
 
 # What the pickles of inputs may call, by module.
@@ -94,13 +94,14 @@ def bytes_of(content: dict[str, str] | None) -> bytes:
     return binascii.a2b_base64(content["base64"])
 
 
-def task_of(printed: dict[str, Any]) -> Task:
+def task_of(printed: dict[str, Any], *, has_flags: bool) -> Task:
     lines = bytes_of(printed["input"]).decode(errors="replace").splitlines()
     failure = None
     if printed["state"] == "failed":
         failure = f"its task has failed: {printed['error']}\n{printed['log'] or ''}"
         if "output" in printed["error"]:
-            failure = f"{failure.rstrip()}\n{TOO_MUCH_OUTPUT}"
+            more = _hints.limit("output", "64MiB", has_flags=has_flags)
+            failure = f"{failure.rstrip()}\n{TOO_MUCH_OUTPUT.format(more)}"
     answers, records = split(_answers.by_key(bytes_of(printed["stdout"])))
     return Task(
         printed["task"],

@@ -167,7 +167,8 @@ class Job:
                 has_data = printed["state"] == "ok" or printed["input"] is not None
                 if has_data and not name.startswith(CALLS):
                     raise Error("this job did not run a Python map: call result()")
-                task = _finished.task_of(printed)
+                has_flags = self._delivery.outputs.has_flags
+                task = _finished.task_of(printed, has_flags=has_flags)
                 bar.total = printed["task_count"]
                 bar.set_postfix_str("", refresh=False)
                 bar.update(int(task.is_decided))

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from . import _arguments, _imports, _output, _packages, _task, _windows
 from ._errors import CannotTravel
 from ._job import CALLS
+from ._outputs import in_task
 from ._usage import Usage
 
 if TYPE_CHECKING:
@@ -24,10 +25,12 @@ TRAVELLING = (
     "_task.py",
     "_task_arguments.py",
     "_task_changes.py",
+    "_task_clock.py",
     "_task_errors.py",
     "_task_files.py",
     "_task_logging.py",
     "_task_lookups.py",
+    "_task_modules.py",
     "_task_output.py",
     "_task_random.py",
     "_task_science.py",
@@ -38,13 +41,15 @@ PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
 Executor = Job = Pool = local = object
 """
 SCRIPT = """import os, sys
-from manyhands import _task, _task_output
+from manyhands import _task, _task_clock, _task_output
 
 sys.path += map(os.path.abspath, {folders!a})
 _task.absent_modules += {absent!a}
 _task.public_names.update({public!a})
 _task_output.logging_settings = {logging!a}
-_task.start({layout!a})
+_task.own_modules += {own!a}
+_task_clock.uses_now = {uses_now!a}
+_task.start({layout!a}, {places!a})
 map = _task.run
 """
 # Folder of the packages that are copied from this machine.
@@ -120,7 +125,19 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     imports = "".join(
         f"if False: import {name}\n" for name in sorted({*own, *imported})
     )
+    files = (file for place in own.values() for file in _imports.sources_in(place))
+    sources = [file.read_text("utf-8", "replace") for file in files]
+    # Other jobs need not tell volunteers where the modules are.
+    moved = own if any("__file__" in source for source in sources) else {}
+    for snapshot in batch.snapshots:
+        sources += [one["source"] for one in snapshot.pickles.definitions]
     script = SCRIPT.format(
+        own=sorted(own),
+        places={
+            name: in_task(place.parent.resolve() / place.name)
+            for name, place in sorted(moved.items())
+        },
+        uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
         folders=copied,
         absent=_imports.absent(modules),
         public=_imports.public_names(own.values()),

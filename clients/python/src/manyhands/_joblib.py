@@ -1,6 +1,7 @@
 """A back end for joblib ("Custom backend API" in its documentation)."""
 
 import functools
+import warnings
 from collections.abc import Callable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from typing import Any
@@ -71,6 +72,9 @@ class Backend(ParallelBackendBase):  # type: ignore[misc]
             future.add_done_callback(callback)
         return future
 
+    # Its name before joblib 1.5.
+    apply_async = submit
+
     def retrieve_result_callback(self, future: Future[Any]) -> Any:
         return future.result()
 
@@ -115,5 +119,12 @@ class ProcessBackend(Backend):
 
 
 def replace_process_backends(base: _executor.Executor) -> None:
+    if not hasattr(ParallelBackendBase, "supports_retrieve_callback"):
+        warnings.warn(
+            f"the calls of joblib {joblib.__version__} run on this machine: "
+            "install joblib 1.3 or newer to run them on volunteers",
+            stacklevel=1,
+        )
+        return
     for name in ("loky", "multiprocessing"):
         joblib.register_parallel_backend(name, functools.partial(ProcessBackend, base))

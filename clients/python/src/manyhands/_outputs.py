@@ -5,15 +5,14 @@ Output folders are under their absolute paths.
 """
 
 import copy
-import json
 import os
 import posixpath
-import shlex
 import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from . import _hints
 from ._output import printable
 from ._windows import as_in_tasks
 
@@ -100,7 +99,7 @@ class Outputs:
         if not targets:
             return None
         links = {in_task(path): target for path, target in targets.items()}
-        # Tasks have the user's modules at the top, and `__file__` leads there.
+        # Tasks have the user's modules at the top, unless `_task_modules` moves them.
         for parent in {module.parent for module in modules}:
             for path, target in targets.items():
                 if Path(path).is_relative_to(parent):
@@ -153,9 +152,7 @@ class Outputs:
         return printable(str(path.relative_to(self.base) if is_inside else path))
 
     def option(self, name: str, path: str) -> str:
-        if self.has_flags:
-            return f"--{name} {shlex.quote(path)}"
-        return f"{name}=[{json.dumps(path, ensure_ascii=False)}]"
+        return _hints.option(name, path, has_flags=self.has_flags)
 
     def advice_to_write(self, path: Path) -> str:
         """Names the highest folder that is allowed, so that one option covers similar files."""

@@ -13,16 +13,20 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from . import _imports
+from . import _hints, _imports
 
 # Native code, its sources, and what only tools read.
 LEFT_OUT = re.compile(
-    r"\.(so(\.\d+)*|pyd|dll|dylib|a|exe|c|cpp|h|hpp|pyx|pxd|pyi|pyc|pth)$|(^|/)tests/|^\.\./"
+    r"\.(so(\.\d+)*|pyd|dll|dylib|a|exe|c|cpp|h|hpp|pyx|pxd|pyi|pyc|pth)$|^\.\./"
+    # Packages such as astropy import helper modules from their folder of tests.
+    r"|^tests/|/tests/(?!.*\.py$)|/tests/(.*/)?test_[^/]*$"
     r"|\.dist-info/(?!METADATA$|entry_points\.txt$)"
 )
 # Each task compiles what it imports of a copied package. A native package with more files
 # than this is far too large to have a fallback for all its code.
 LARGEST_FALLBACK_BYTES = 16 << 20
+# Their imports do not show that they need native code.
+LOADED_BY_CTYPES = {"lightgbm", "xgboost"}
 
 
 class Plan:
@@ -141,7 +145,7 @@ def modules_of(name: str) -> dict[str, Path | None]:
 @functools.cache
 def has_fallback(name: str) -> bool:
     """Whether its main package, and most modules in it, can be imported without native code."""
-    if name in _imports.STACK:
+    if name in _imports.STACK or name in LOADED_BY_CTYPES:
         return False
     modules = modules_of(name)
     roots = [one for one in modules if one.rpartition(".")[0] not in modules]
@@ -205,7 +209,7 @@ def certain_imports(statements: list[ast.stmt], package: str) -> Iterator[str]:
                 yield from certain_imports(node.body, package)
 
 
-def advice(module: str) -> str:
+def advice(module: str, *, has_flags: bool = False) -> str:
     """Why volunteers lack a module, or how to send it. A result has chosen its name."""
     package = module.partition(".")[0]
     if package == "numba":
@@ -221,7 +225,9 @@ def advice(module: str) -> str:
         return ""
     name = _imports.normalized(names[0])
     if module == package:
-        return f'To send it, pass packages=["{name}"].'
+        return (
+            f"To send it, pass {_hints.option('packages', name, has_flags=has_flags)}."
+        )
     if is_native(name) and has_fallback(name):
         return f"Volunteers cannot run the native code of {name}."
     return ""

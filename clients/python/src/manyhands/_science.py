@@ -12,7 +12,9 @@ if TYPE_CHECKING:  # Each task would spend time on this import.
 
 # What to do instead of returning an instance, by the package and the name of a base class.
 ADVICE = {
-    ("matplotlib", "Artist"): "call savefig() with a path in a folder of outputs=",
+    ("matplotlib", "Artist"): (
+        "call savefig() with a path in a folder of outputs= (or of --outputs)"
+    ),
     ("sklearn", "BaseEstimator"): (
         "return its scores, its predictions, or attributes such as coef_"
     ),

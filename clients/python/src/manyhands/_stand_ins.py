@@ -110,7 +110,7 @@ class PartialModule:
 
 def fail(stand_in: StandIn, *_: object, **__: object) -> NoReturn:
     name, failed = vars(stand_in)["_stand_in"]
-    raise failed.error_for(name) from None
+    raise failed.error_for(name) from failed.error
 
 
 def defer(stand_in: StandIn, /, *args: object, **kwargs: object) -> StandIn:
@@ -195,6 +195,25 @@ def may_handle_import_error(frame: types.FrameType) -> bool:
     return is_importing(frame) and "try" in blocks_around(frame)
 
 
+def as_import_error(
+    error: Exception, name: str, args: tuple[Any, ...]
+) -> ImportError | None:
+    """For a package that raises something else, as psutil does on an unknown platform.
+
+    Errors in the user's own modules stay as they are, and so do those that a package may handle.
+    """
+    frame, is_relative = sys._getframe(2), len(args) > 3 and args[3]
+    if is_relative or name.partition(".")[0] in _task.own_modules:
+        return None
+    importer = frame.f_globals.get("__name__", "").partition(".")[0]
+    is_at_own_top = importer in _task.own_modules and frame.f_code.co_name == "<module>"
+    if not is_at_own_top and importer != __package__:
+        return None
+    failure = ImportError(f"{type(error).__name__}: {error}", name=name)
+    failure.__cause__ = error
+    return failure
+
+
 def for_statement(error: ImportError, name: str, args: tuple[Any, ...]) -> Any:
     """What a failed `__import__(name, *args)` returns instead, or None if it must raise."""
     frame = sys._getframe(2)
@@ -264,4 +283,4 @@ def load(pickles: bytes, count: int = 1) -> Any:
     except Exception as problem:
         if unpickler.error is None or isinstance(problem, _task.Unfinished):
             raise
-        raise unpickler.error from None
+        raise unpickler.error from unpickler.error.__cause__

@@ -3,7 +3,8 @@
 A line of the input is a counter and a pickled call (see also `_task_arguments`). A line of
 the output is the key of these two and, as JSON, {"value": …} or {"error": …}, with "output"
 if the call has printed anything, "initializer" if that has, and the version of each loaded
-module of `VERSIONED`. A tab and the record of `_task_files` may follow.
+module of `VERSIONED`. "clock" names the function if it has measured time.
+A tab and the record of `_task_files` may follow.
 
 Each task compiles this file. So what only some jobs need is in modules that are imported late.
 """
@@ -20,7 +21,7 @@ import types
 from _json import encode_basestring_ascii
 from _pickle import loads
 
-from . import _task_output
+from . import _task_clock, _task_output
 
 if sys.version_info >= (3, 12):
     from _sha2 import sha256 as sha256  # type: ignore[import-not-found, unused-ignore]
@@ -81,6 +82,11 @@ shared_generators: dict[str, tuple[str, bool]] = {}
 generators: list[tuple[Any, str, bool]] = []
 # What follows from the user's `random.seed` and `numpy.random.seed`, by module.
 module_seeds: dict[str, str] = {}
+# The user's own modules and packages.
+own_modules: list[str] = []
+# The exception of the first snapshot's imports or initializer. Each of its calls reports it.
+setup_error: Exception | None = None
+setup_trace: types.TracebackType | None = None
 # Modules that the user's machine lacks too. They get no stand-ins.
 absent_modules: list[str] = []
 # What `from module import *` gives on the user's machine, by module.
@@ -91,6 +97,8 @@ has_used_files = False
 is_watching = True
 # The real paths of output files that were created by appending, and so may be longer at home.
 partial_files: set[str] = set()
+# The program runs the top level of a job while it handles this unrelated exception.
+outer_error = sys.exc_info()[1]
 real_import = builtins.__import__
 
 
@@ -118,6 +126,17 @@ def import_or_stand_in(name: str, *args: Any, **kwargs: Any) -> Any:
         from . import _stand_ins
 
         if (module := _stand_ins.for_statement(error, name, args)) is None:
+            raise
+    except (MemoryError, RecursionError):
+        raise
+    except Exception as error:
+        from . import _stand_ins
+
+        if not (failure := _stand_ins.as_import_error(error, name, args)):
+            raise
+        if sys._getframe(1).f_globals.get("__package__") == __package__:
+            raise failure from error  # A pickle needs the package.
+        if (module := _stand_ins.for_statement(failure, name, args)) is None:
             raise
     if name.startswith("logging"):
         _task_output.connect_logging()
@@ -298,11 +317,16 @@ def watch_function(module: Any, name: str) -> None:
             able.add(function)
 
 
-def start(layout: tuple[Any, ...] | None) -> None:
+def start(layout: tuple[Any, ...] | None, places: dict[str, str]) -> None:
+    global setup_error, setup_trace
     with open(SETUP, "rb") as file:
         snapshots[:], indexes, shared = loads(file.read())
     snapshot_of.update(indexes)
     shared_generators.update(shared)
+    if places:
+        from . import _task_modules
+
+        _task_modules.move(places)
     if layout:
         from . import _task_files
 
@@ -316,10 +340,11 @@ def start(layout: tuple[Any, ...] | None) -> None:
                 watch_function(module, name)
     builtins.__import__ = import_or_stand_in
     _task_output.install()
+    _task_clock.install()
     try:
         enter(0)
-    except OtherVersion:
-        pass  # Each call tries again, and reports it as its own exception.
+    except Exception as error:  # noqa: BLE001
+        setup_error, setup_trace = error, error.__traceback__
     finally:
         _task_output.pause()
     if generators:
@@ -331,6 +356,8 @@ def start(layout: tuple[Any, ...] | None) -> None:
 def enter(index: int) -> None:
     """Starts afresh with a snapshot (`_snapshot.Snapshot.parts`)."""
     global entered, mapped
+    if setup_error and not index:
+        raise setup_error.with_traceback(setup_trace)
     entered = None
     while undoing:
         undoing.pop()()
@@ -377,7 +404,7 @@ def run(line: str) -> str:
     global is_watching
     counter, encoded, *parts = line.split()
     key, states = key_of(f"{counter} {encoded}"), []
-    missing, files = None, ""
+    missing, files, timing = None, "", ""
     try:
         if entered != snapshot_of.get(key, 0):
             from . import _task_random
@@ -397,7 +424,12 @@ def run(line: str) -> str:
 
             states = _task_random.begin(key)
         _task_output.record()
-        value = (mapped if function is None else function)(*args, **kwargs)
+        function = mapped if function is None else function
+        _task_clock.begin_call(key)
+        try:
+            value = function(*args, **kwargs)
+        finally:
+            timing = _task_clock.end_call(function)
         answer = f'"value":{to_json(value)}'
     except BaseException as error:  # noqa: BLE001
         is_watching = False
@@ -411,7 +443,7 @@ def run(line: str) -> str:
 
         files = _task_files.end_call(missing)
     is_watching = True
-    answer += _task_output.end_call()
+    answer += timing + _task_output.end_call()
     for name in VERSIONED:
         if version := getattr(sys.modules.get(name), "__version__", None):
             answer += f',"{name}":{to_json(str(version))}'

@@ -12,6 +12,8 @@ from ._values import encode
 
 # Characters of one attribute of an exception. The output of a task is limited.
 LARGEST_ATTRIBUTE = 1 << 16
+# Frames of the machinery between the user's imports.
+HIDDEN_FRAMES = ('  File "<frozen importlib.', f'  File "{_task.__file__[:-3]}')
 # The attributes of built-in exceptions. Those of others follow from their arguments.
 BUILT_IN_SLOTS: dict[type, dict[str, type]] = {
     OSError: {"errno": int, "strerror": str, "filename": object, "filename2": object},
@@ -63,6 +65,17 @@ def message_of(error: BaseException) -> str:
         return "its method __str__ has failed"
 
 
+def drop_outer_context(error: BaseException) -> None:
+    chain, seen = [error], {id(error)}
+    for one in chain:
+        if one.__context__ is _task.outer_error:
+            object.__setattr__(one, "__context__", None)
+        for earlier in (one.__cause__, one.__context__):
+            if earlier is not None and id(earlier) not in seen:
+                seen.add(id(earlier))
+                chain.append(earlier)
+
+
 def describe(error: BaseException) -> dict[str, object]:
     for index, definition in enumerate(_task.definitions):
         file, source = _task.file_name(index, definition["name"]), definition["source"]
@@ -73,7 +86,9 @@ def describe(error: BaseException) -> dict[str, object]:
     except (TypeError, RecursionError):
         args = ["tuple", message_of(error)]
     attributes, lost = encode_attributes(error)
+    drop_outer_context(error)
     lines = traceback.format_exception(type(error), error, trace)
+    lines = [line for line in lines if not line.startswith(HIDDEN_FRAMES)]
     lines += [f"Its attribute {name} cannot travel back.\n" for name in lost]
     return {
         "class": f"{type(error).__module__}.{type(error).__name__}",
@@ -82,4 +97,5 @@ def describe(error: BaseException) -> dict[str, object]:
         "args": args,
         "attributes": attributes,
         "traceback": "".join(lines),
+        **({"setup": True} if error is _task.setup_error else {}),
     }

@@ -22,6 +22,8 @@ from . import _task
 folders: dict[str, str] = {}
 # The real paths of the files and folders that the user has sent, each with a final slash.
 inputs: list[str] = []
+# The folders that `_task_modules` has made.
+code_folders: set[str] = set()
 # The working directory at the start of each task.
 start = _task.ROOT
 # The real paths that may have changed since the last call, each as the call has spelled it.
@@ -52,8 +54,10 @@ def arrange(
         try:
             if link == "/out":  # The sandbox has made it, with empty folders in it.
                 os.rename(link, "/tmp/.out")  # noqa: S108
-            os.makedirs(parent := os.path.dirname(link), exist_ok=True)
-            os.symlink(os.path.relpath(target, os.path.realpath(parent)), link)
+            if link in code_folders:
+                link_each_file(link, target)
+            else:
+                make_link(link, target)
         except OSError:
             pass  # The path is taken, usually by the file itself.
     for folder in made:
@@ -66,6 +70,19 @@ def arrange(
     inputs.extend(f"{os.path.realpath(name)}/" for name in files)
     os.chdir(os.path.join(_task.ROOT, working))
     start = os.getcwd()
+
+
+def make_link(link: str, target: str) -> None:
+    os.makedirs(parent := os.path.dirname(link), exist_ok=True)
+    os.symlink(os.path.relpath(target, os.path.realpath(parent)), link)
+
+
+def link_each_file(folder: str, target: str) -> None:
+    """For an input folder whose place has the user's modules already."""
+    for inner, _, names in list(os.walk(target)):
+        for name in names:
+            if not os.path.lexists(link := f"{folder}{inner[len(target) :]}/{name}"):
+                make_link(link, f"{inner}/{name}")
 
 
 def spelled(path: str) -> str:

@@ -1,0 +1,116 @@
+"""What runs on volunteers: gives each call its own time and process id, and notices timing.
+
+Both follow from the job's seed and the call, so all volunteers agree on them. Programs before
+python 2.1.0 start every call at the same time, and later ones derive it from the whole input line,
+which depends on what other calls share.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+
+from . import _task
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:  # Each task would spend time on these imports.
+    from types import FrameType
+    from typing import Any
+
+CLOCKS = "clock_gettime monotonic perf_counter process_time thread_time time".split()
+# 17 years from 2000, so that a deadline from the user's machine is still ahead.
+SPAN_NS = 10**9 << 29
+# The limit of Linux (proc_sys_kernel(5), `pid_max`).
+PROCESS_IDS = 1 << 22
+# The simulated clock advances by this much whenever it is read.
+TICK_NS = 10**6
+
+# Only the sandbox has it.
+swap_clock = getattr(sys.modules.get("_runtime"), "swap_clock", None)
+real_getpid = sys.modules[os.name].getpid
+# Whether the user's code calls `datetime.now`, which cannot be wrapped.
+uses_now = False
+process_id = start_ns = outer_ns = readings = 0
+has_setup_read_id = False
+
+
+def user_frame() -> FrameType | None:
+    """The caller of a replaced function, if that is the user's own code."""
+    frame = sys._getframe(1).f_back
+    helpers = ("timeit", "multiprocessing.process")
+    while frame and frame.f_globals.get("__name__") in helpers:
+        frame = frame.f_back
+    module = str(frame and frame.f_globals.get("__name__"))
+    is_own = module in _task.scopes or module.partition(".")[0] in _task.own_modules
+    return frame if is_own else None
+
+
+def may_seed(frame: FrameType) -> bool:
+    code = frame.f_code
+    names = " ".join([code.co_name, *code.co_names, *code.co_varnames]).lower()
+    return any(word in names for word in ("seed", "random", "rng"))
+
+
+def getpid() -> int:
+    """Libraries keep one id, because they take a change for a fork.
+
+    So does code that may look up what the initializer has stored under its id.
+    """
+    global has_setup_read_id
+    if frame := user_frame():
+        if _task.entered is None:
+            has_setup_read_id = True
+        elif not has_setup_read_id or may_seed(frame):
+            return process_id or int(real_getpid())
+    return int(real_getpid())
+
+
+def watch_clock(name: str) -> None:
+    real = getattr(time, name)
+
+    def read(*args: Any) -> Any:
+        global readings
+        if readings < 2 and (frame := user_frame()):
+            if frame.f_code.co_name != "<module>":
+                # A single reading is harmless only as a seed.
+                readings += 1 if may_seed(frame) else 2
+        return real(*args)
+
+    # Like a built-in function, it must not become a method in a class.
+    setattr(time, name, staticmethod(read))
+
+
+def install() -> None:
+    if swap_clock:
+        # It is the same clock, but C's `clock` overflows after 36 minutes.
+        vars(time).update(
+            process_time=time.monotonic, process_time_ns=time.monotonic_ns
+        )
+    for name in vars(time).keys() & {*CLOCKS, *(f"{one}_ns" for one in CLOCKS)}:
+        watch_clock(name)
+    if swap_clock:
+        vars(os)["getpid"] = vars(sys.modules[os.name])["getpid"] = staticmethod(getpid)
+
+
+def begin_call(key: str) -> None:
+    global process_id, start_ns, outer_ns, readings
+    readings = 0
+    if swap_clock:
+        seed = sys.modules["harness"].args.get("seed", "")
+        rest, start_ns = divmod(int(_task.key_of(f"{seed} {key}"), 16), SPAN_NS)
+        process_id, outer_ns = 2 + rest % (PROCESS_IDS - 2), swap_clock(start_ns)
+
+
+def end_call(function: object) -> str:
+    """A field for the call's answer. The clock goes back, so the program does not warn too."""
+    global process_id
+    process_id = 0
+    elapsed_ns = swap_clock(outer_ns) - start_ns if swap_clock else 0
+    has_measured = readings > 1 or (uses_now and elapsed_ns > TICK_NS)
+    if not has_measured:
+        return ""
+    name = (
+        getattr(function, "__name__", None) if function is not _task.call_all else None
+    )
+    return f',"clock":{_task.to_json(str(name or "a function"))}'
