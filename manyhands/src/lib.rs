@@ -37,6 +37,7 @@ mod print;
 mod program;
 mod program_input;
 mod python;
+mod read_files;
 mod reduce_warnings;
 mod result_format;
 mod selection_policy;

@@ -5,6 +5,7 @@ use crate::console::Console;
 use crate::failure::{Exit, usage, with_exit};
 use crate::job::progress::byte_bar;
 use crate::print::size;
+use crate::read_files::ReadFiles;
 use anyhow::{Context as _, Result};
 use platform::output_folder::OutputFolder;
 use platform::paths::check_folder_names;
@@ -54,9 +55,14 @@ pub(super) fn write_output_dir(
     outputs: &[StoredOutput<Piece>],
     task_count: u32,
     (spool, joining): (&Spool, Joining),
+    read: &ReadFiles,
     console: &Console,
 ) -> Result<usize> {
     let files = lay_out(outputs, task_count, Destination::Folder);
+    // Tasks choose these names, so they cannot be checked before the job runs.
+    for file in &files {
+        read.check_spared("--output-dir", Some(&folder.join(&file.path)))?;
+    }
     let len = |pieces: &[Piece]| pieces.iter().map(|piece| piece.len).sum::<u64>();
     let bytes = files.iter().map(|file| len(&file.pieces)).sum();
     let cannot_write = |path: &Path| format!("cannot write {}", path.display());

@@ -7,6 +7,7 @@ pub(crate) mod python;
 use super::console::Console;
 use super::failure::{Exit, usage, with_exit};
 use crate::python::choice::PythonArgs;
+use crate::read_files::ReadFiles;
 use crate::small_file;
 use anyhow::Result;
 use bytes::Bytes;
@@ -57,6 +58,25 @@ pub(super) struct OwnFunction {
 }
 
 impl FunctionArgs {
+    /// Adds the function's file, the files that it imports, and those of its packages.
+    pub(super) fn add_files(&self, function: Option<&OwnFunction>, read: &mut ReadFiles) {
+        let Some(function) = function else { return };
+        if let Some(python) = &function.python {
+            read.add(
+                "imported by --function",
+                python.modules.iter().map(|(_, path)| path),
+            );
+        } else if function.script != function.source {
+            read.add(
+                "imported by --function",
+                bundle::sources(&function.path, &function.script),
+            );
+        }
+        read.add("--function", [&function.path]);
+        read.add("--with", &self.with);
+        read.add("--requirements", &self.requirements);
+    }
+
     /// Reads the function, if one was given, and finds what it imports.
     pub(super) fn read(&self, console: &Console) -> Result<Option<OwnFunction>> {
         let has_version = self.python.python.is_some();

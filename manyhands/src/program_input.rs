@@ -7,6 +7,7 @@ pub(super) use files::FilesPlan;
 use super::console::Console;
 use super::failure::{Exit, unreadable, usage, with_exit};
 use super::print::plain;
+use super::read_files::ReadFiles;
 use anyhow::Result;
 use clap::Args;
 use platform::files::STANDARD_OUTPUT;
@@ -111,6 +112,26 @@ impl InputArgs {
         chosen
             .map(drop)
             .map_err(|error| refused_choice(error, manifest))
+    }
+
+    /// The files that these options name.
+    pub(super) fn read_files(&self) -> ReadFiles {
+        let mut read = ReadFiles::default();
+        read.add("--input", &self.input);
+        read.add("--files", &self.files);
+        read.add(
+            "--sweep",
+            self.sweep.iter().filter(|text| files::names_file(text)),
+        );
+        if self
+            .input
+            .iter()
+            .any(|path| path.as_os_str() == STANDARD_INPUT)
+        {
+            // The shell may have redirected it from a file. Windows has no such path.
+            read.add("standard input", ["/dev/stdin"]);
+        }
+        read
     }
 
     const fn has_files_or_sweep(&self) -> bool {

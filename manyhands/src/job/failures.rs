@@ -6,6 +6,7 @@ use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::own_function::{OwnFunction, with_file_names};
 use crate::print::plain;
+use crate::read_files::ReadFiles;
 use anyhow::Result;
 use shared::api::public::FailureGroup;
 use shared::guest::files::{JobFiles, TaskLabel};
@@ -49,10 +50,12 @@ pub(super) struct OwnFiles {
     input: Option<Arc<InputFiles>>,
     /// Set in a job with files.
     pub(super) read_only: Option<JobFiles>,
+    /// Files that `--output-dir` must not replace.
+    pub(super) read: ReadFiles,
 }
 
 impl OwnFiles {
-    pub(super) fn new(function: Option<&OwnFunction>, job: &PreparedJob) -> Self {
+    pub(super) fn new(function: Option<&OwnFunction>, job: &PreparedJob, read: ReadFiles) -> Self {
         let input = match job.input() {
             SubmissionInput::Files(files) => Some(Arc::clone(files)),
             SubmissionInput::Range(_) | SubmissionInput::Source { .. } => None,
@@ -62,6 +65,7 @@ impl OwnFiles {
             function,
             input,
             read_only: job.files().cloned(),
+            read,
         }
     }
 

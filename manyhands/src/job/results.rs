@@ -125,6 +125,15 @@ impl ResultsArgs {
             }
             (Some(directory), job) => {
                 let exported = Exported::open(directory)?;
+                if output
+                    .output
+                    .as_deref()
+                    .is_some_and(|path| exported.has_file(path))
+                {
+                    return Err(usage(
+                        "--output would replace a file of the export: choose another --output",
+                    ));
+                }
                 let whole = job.as_ref().and_then(IdArg::whole);
                 let verified = Arc::new(exported.job(whole)?);
                 if let Some(job) = job {

@@ -25,6 +25,7 @@ use crate::print::size;
 use crate::program_input::{
     FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
 };
+use crate::read_files::ReadFiles;
 use crate::selection_policy::{ChosenPolicy, PolicyArg};
 use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
@@ -173,6 +174,7 @@ impl SubmitArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         self.check()?;
         if let Some(job) = self.rerun.job() {
+            self.check_read_files(None)?;
             return self.run_again(job, console).await;
         }
         let function = self.function.read(console)?;
@@ -201,6 +203,7 @@ impl SubmitArgs {
         function: Option<&OwnFunction>,
         console: &Console,
     ) -> Result<()> {
+        let read = self.check_read_files(function)?;
         let (output, folder) = (
             self.output.output.as_deref(),
             self.output.output_dir.as_deref(),
@@ -292,8 +295,26 @@ impl SubmitArgs {
             return Ok(());
         }
         let mut collecting = ResultCollector::begin(&session, id, &self.output).await?;
-        collecting.own_files = OwnFiles::new(function, &prepared);
+        collecting.own_files = OwnFiles::new(function, &prepared, read);
         self.take_result(&session, collecting, console).await
+    }
+
+    /// The files that the command reads. Fails if the result or the proof would replace one.
+    fn check_read_files(&self, function: Option<&OwnFunction>) -> Result<ReadFiles> {
+        let mut read = self.input.read_files();
+        self.function.add_files(function, &mut read);
+        read.add(
+            "--program",
+            self.program.iter().filter(|name| is_module_path(name)),
+        );
+        read.add("--manifest", &self.manifest);
+        read.add("--common", &self.common);
+        if let Some(PolicyArg::File(path)) = &self.policy {
+            read.add("--policy", [path]);
+        }
+        read.check_spared("--output", self.output.output.as_deref())?;
+        read.check_spared("--proof", self.output.proof.as_deref())?;
+        Ok(read)
     }
 
     /// The program, if it is a file.

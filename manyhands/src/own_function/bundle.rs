@@ -6,7 +6,7 @@ use crate::failure::usage;
 use anyhow::{Context as _, Result};
 use platform::tools::ESBUILD;
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 const MAP_NAMES: [&str; 4] = ["map", "mapLines", "mapRow", "mapRows"];
@@ -61,6 +61,16 @@ pub(super) fn make_if_needed(
         ));
         None
     }))
+}
+
+/// The files in the bundle of the script at `path`. esbuild names each in a comment above its code.
+pub(super) fn sources(path: &Path, bundle: &[u8]) -> Vec<PathBuf> {
+    let script = std::fs::canonicalize(path).unwrap_or_default();
+    String::from_utf8_lossy(bundle)
+        .lines()
+        .filter_map(|line| line.trim_start().strip_prefix("// "))
+        .map(|name| script.with_file_name(name))
+        .collect()
 }
 
 /// Whether a script cannot run as it is.

@@ -20,6 +20,7 @@ use crate::program_input::{
 use crate::python::choice::Choice;
 use crate::python::linking::Linking;
 use crate::python::{self, local};
+use crate::read_files::ReadFiles;
 use crate::result_format::FormatArgs;
 use crate::small_file;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
@@ -159,6 +160,7 @@ impl RunArgs {
     fn run_here(&self, console: &Console) -> Result<()> {
         let function = self.function.read(console)?;
         let name = program_name(function.as_ref(), self.program.as_deref())?;
+        let read = self.check_read_files(name, function.as_ref())?;
         let native_tool = self.compare.find_tool(name)?;
         let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
         let mut plan = self
@@ -235,7 +237,7 @@ impl RunArgs {
             format!("; result: {bytes} to {output}{replaced}")
         });
         console.say(&format!("{name}: tasks: {tasks}{result}"));
-        let file_count = kept.write_files(tasks, job.joining, console)?;
+        let file_count = kept.write_files(tasks, job.joining, &read, console)?;
         tell_warnings(&job, &kept, console);
         if self.json {
             let mut summary = json!({
@@ -253,6 +255,18 @@ impl RunArgs {
             Printer::new(true).show(&summary, String::new)?;
         }
         Ok(())
+    }
+
+    /// The files that the run reads. Fails if the result would replace one.
+    fn check_read_files(&self, program: &str, function: Option<&OwnFunction>) -> Result<ReadFiles> {
+        let mut read = self.input.read_files();
+        self.function.add_files(function, &mut read);
+        read.add("the program", is_module_path(program).then_some(program));
+        read.add("--manifest", &self.manifest);
+        read.add("--common", &self.common);
+        read.add("--compare", &self.compare.compare);
+        read.check_spared("--output", self.output.as_deref())?;
+        Ok(read)
     }
 
     /// The job as `job submit` would post it, and its input.

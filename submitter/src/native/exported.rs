@@ -178,6 +178,30 @@ pub struct Exported {
 }
 
 impl Exported {
+    /// Whether `path` leads to one of the export's own files. A result may be kept beside them.
+    pub fn has_file(&self, path: &Path) -> bool {
+        let parts = [
+            "export.json",
+            "job.bin",
+            "leaves.bin",
+            "manifest.json",
+            "module.wasm",
+            "common.bin",
+            "certs",
+            "outputs",
+            "subsets",
+            FILES,
+            NOTES,
+            POLICIES,
+        ];
+        let (Ok(path), Ok(directory)) = (path.canonicalize(), self.directory.canonicalize()) else {
+            return false;
+        };
+        parts
+            .iter()
+            .any(|part| path.starts_with(directory.join(part)))
+    }
+
     /// Fails if the directory is not an export, or has a newer format.
     pub fn open(directory: &Path) -> Result<Self, ClientError> {
         let path = directory.join("export.json");

@@ -32,10 +32,50 @@ fn neither_an_earlier_result_nor_a_file_beside_its_folder_is_counted() {
     assert_eq!(counts, "blue\t1\nred\t2\n");
     assert_says(&ran, "given twice and read once: in/t");
     assert_says(&ran, "the result is written to it: in/counts");
-    assert_says(
-        &count("--input in/t --output in/t"),
-        "replaces a file of the input: in/t",
-    );
+}
+
+#[test]
+fn no_result_replaces_a_file_that_its_command_reads() {
+    let user = CommandLine::default();
+    let book = tests::spreadsheet::workbook(&[("Plan", &["'n'", "1"][..])]);
+    let script = b"const map = n => require('fs').writeFileSync('out/t.csv', 'new')";
+    let files: [(&str, &[u8]); 6] = [
+        ("plan.xlsx", &book),
+        ("t.csv", b"n\n1\n"),
+        ("f.js", script),
+        ("f.py", b"import own\ndef map(n): return own.N"),
+        ("own.py", b"N = 1"),
+        ("echo.wasm", &tests::programs::echo()),
+    ];
+    for (name, bytes) in files {
+        user.file(name, bytes);
+    }
+    std::os::unix::fs::symlink("t.csv", user.home().join("soft")).unwrap();
+    fs::hard_link(user.home().join("t.csv"), user.home().join("hard")).unwrap();
+    let assert_refused = |line: &str| {
+        assert_says(&user.run(&words(line)).ended(2), "which this command reads");
+        for (name, bytes) in files {
+            assert_eq!(fs::read(user.home().join(name)).unwrap(), bytes, "{line}");
+        }
+    };
+    let cluster = Cluster::start(&[]);
+    let submit = format!("job submit --url {} --wait", cluster.url());
+    for flags in [
+        "f.js --sweep plan.xlsx --output ./plan.xlsx",
+        "f.js --input plan.xlsx --output plan.xlsx",
+        "f.js --input t.csv --output soft",
+        "f.js --input t.csv --output f.js",
+        "f.js --sweep n=1 --files soft --output hard",
+        "f.py --range 0..1 --output own.py",
+    ] {
+        assert_refused(&format!("program run --function {flags}"));
+        assert_refused(&format!("{submit} --function {flags}"));
+    }
+    assert_refused("program run echo.wasm --input t.csv --output echo.wasm");
+    assert_refused("program run --function f.js --range 0..1 --files t.csv --output-dir .");
+    assert_refused(&format!(
+        "{submit} --program grep --input f.js --common t.csv --proof t.csv"
+    ));
 }
 
 #[test]

@@ -97,6 +97,14 @@ impl ResultCollector {
         }
         let task_count = self.collection.job().job().task_count;
         let stored = (&*self.collection.host(), self.reduction.joining());
-        write_output_dir(folder, &outputs, task_count, stored, console).inspect_err(|_| advise())
+        write_output_dir(
+            folder,
+            &outputs,
+            task_count,
+            stored,
+            &self.own_files.read,
+            console,
+        )
+        .inspect_err(|_| advise())
     }
 }

@@ -26,7 +26,7 @@ pub(super) struct CompareArgs {
     /// difference in exit code, stdout or the files in out/. It runs in a temporary directory,
     /// without a sandbox
     #[arg(long, value_name = "NATIVE_TOOL", conflicts_with = "function")]
-    compare: Option<PathBuf>,
+    pub(super) compare: Option<PathBuf>,
     /// How many tasks to compare
     #[arg(long, value_name = "N", default_value = "3", requires = "compare")]
     #[arg(value_parser = clap::value_parser!(u32).range(1..))]

@@ -3,6 +3,7 @@
 
 use crate::console::Console;
 use crate::output_dir::write_output_dir;
+use crate::read_files::ReadFiles;
 use anyhow::Result;
 use shared::guest::files::{TaskLabel, TaskOutput};
 use shared::ids::Digest;
@@ -67,10 +68,11 @@ impl<'a> TaskOutputs<'a> {
         &self,
         tasks: u32,
         joining: Joining,
+        read: &ReadFiles,
         console: &Console,
     ) -> Result<usize> {
         self.folder.as_ref().map_or(Ok(0), |(folder, spool)| {
-            write_output_dir(folder, &self.stored, tasks, (spool, joining), console)
+            write_output_dir(folder, &self.stored, tasks, (spool, joining), read, console)
         })
     }
 }
