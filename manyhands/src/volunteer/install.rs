@@ -3,6 +3,7 @@
 //! The service runs `manyhands volunteer --config FILE`, so all options are in that file. An
 //! invitation is used during the installation and is written nowhere.
 
+mod connection;
 mod launchd;
 mod options;
 mod program_file;
@@ -22,6 +23,7 @@ use service::{Service, text_of};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use submitter::connection::check_is_reachable;
+use volunteer::Control;
 
 pub(super) const INSTALL_EXAMPLES: &str = "Examples:\n  \
     manyhands volunteer install --url https://hands.example.org -- --slots 2 --name Ana\n  \
@@ -99,7 +101,7 @@ impl InstallArgs {
             settings.extend(value.map(|value| (name.to_owned(), toml::Value::String(value))));
         }
         let config = format!("[volunteer]\n{settings}");
-        service.install(&config, certificates.as_deref())?;
+        let is_connected = start(&service, &config, certificates.as_deref(), &data).await?;
         let priority = settings.get("priority").and_then(toml::Value::as_str);
         if std::env::consts::OS == "linux" && priority == Some("normal") {
             eprintln!(
@@ -111,6 +113,7 @@ impl InstallArgs {
         let answer = json!({
             "service": service.name,
             "starts_at": starts,
+            "connected": is_connected,
             "config": service.config(),
             "data": data,
             "node_key": key,
@@ -120,10 +123,12 @@ impl InstallArgs {
             let (name, config) = (&service.name, service.config());
             let node = member.as_ref();
             let node = node.map_or_else(|| format!("node {key}"), membership);
-            format!(
-                "Installed and started {name}. It starts again at each {starts}.\n\
-                 options: {config}\ndata: {data}\n{node}"
-            )
+            let state = if is_connected {
+                format!("Installed and started {name}. It is connected, and starts again")
+            } else {
+                format!("Installed {name}, but it has not reported a connection. It starts")
+            };
+            format!("{state} at each {starts}.\noptions: {config}\ndata: {data}\n{node}")
         })
     }
 }
@@ -146,6 +151,31 @@ impl UninstallArgs {
             format!("Stopped and removed {name}. The volunteer's key and data are kept.")
         })
     }
+}
+
+/// Installs the service, and returns whether it has connected. If not, it stays and keeps trying.
+async fn start(
+    service: &Service,
+    config: &str,
+    certificates: Option<&[u8]>,
+    data: &str,
+) -> Result<bool> {
+    let control = Control::of(Path::new(data));
+    // The status of another volunteer would be taken for that of the service.
+    let is_occupied = !service.is_installed() && matches!(control.is_running(), Ok(true));
+    service.install(config, certificates)?;
+    if is_occupied {
+        eprintln!(
+            "Warning: another volunteer is running in {data}. Stop it, so that the service can start."
+        );
+        return Ok(false);
+    }
+    eprintln!("Waiting for the service to connect…");
+    let connected = connection::wait(&control, connection::TIMEOUT).await;
+    if let Err(error) = &connected {
+        eprintln!("Warning: {error:#}. {}", service.advice);
+    }
+    Ok(connected.is_ok())
 }
 
 fn own_program() -> Result<String> {

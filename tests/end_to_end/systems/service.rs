@@ -2,9 +2,11 @@
 //! that records its arguments, so no real service is installed.
 
 use std::fs::read_to_string;
+use std::process::{Child, Stdio};
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, Ran, words};
 use tests::files::write_script;
+use tests::running::Running;
 
 const UNIT: &str = ".config/systemd/user/manyhands-volunteer.service";
 const CONFIG: &str = ".config/manyhands-volunteer/volunteer.toml";
@@ -12,12 +14,38 @@ const CONFIG: &str = ".config/manyhands-volunteer/volunteer.toml";
 /// Runs `volunteer` with these arguments and a `systemctl` that ends with `exit`. Also returns the
 /// calls of that.
 fn volunteer(user: &CommandLine, line: &str, exit: u8) -> (Ran, String) {
-    let calls = user.file("calls", "");
+    finish(user, start(user, line, exit))
+}
+
+/// Like [`volunteer`] for `install`, and runs the unit's command when systemd would.
+fn install_and_run(cluster: &Cluster, line: &str) -> (Ran, String, Running) {
+    let user = &cluster.user;
+    let read = |name: &str| read_to_string(user.home().join(name)).expect("our own file");
+    let installing = start(user, line, 0);
+    cluster.until("the unit is started", |_| read("calls").find("restart"));
+    let unit = read(UNIT);
+    let command = unit
+        .lines()
+        .find_map(|line| line.strip_prefix("ExecStart=")?.split_once("\" "));
+    let (_, args) = command.expect("the unit has a command");
+    let running = user.start(&words(&args.replace('"', "")), "service.log");
+    let (ran, calls) = finish(user, installing);
+    (ran, calls, running)
+}
+
+fn start(user: &CommandLine, line: &str, exit: u8) -> Child {
+    user.file("calls", "");
     let script = format!("#!/bin/sh\necho \"$*\" >> calls\necho no bus >&2\nexit {exit}\n");
     write_script(&user.home().join("systemctl"), &script);
     let mut command = user.command(&words(&format!("volunteer {line}")));
-    let output = command.env("PATH", user.home()).output();
-    let output = output.expect("manyhands starts");
+    command.stdout(Stdio::piped()).stderr(Stdio::piped());
+    command.env("PATH", user.home());
+    command.spawn().expect("manyhands starts")
+}
+
+fn finish(user: &CommandLine, process: Child) -> (Ran, String) {
+    let output = process.wait_with_output().expect("manyhands ends");
+    let calls = user.home().join("calls");
     let ran = Ran {
         code: output.status.code().expect("it ends by itself"),
         stdout: output.stdout,
@@ -47,8 +75,9 @@ fn an_installed_volunteer_joins_its_group_by_an_invitation_that_is_stored_nowher
     assert_eq!(read_to_string(&unit).unwrap(), "the user's own");
     std::fs::remove_file(&unit).unwrap();
 
-    let (ran, calls) = volunteer(user, &install, 0);
+    let (ran, calls, running) = install_and_run(&cluster, &install);
     let installed = ran.ended(0).json();
+    assert_eq!(installed["connected"], true);
     assert_eq!(installed["pool"], "lab");
     assert_eq!(
         calls,
@@ -62,10 +91,6 @@ fn an_installed_volunteer_joins_its_group_by_an_invitation_that_is_stored_nowher
     }
 
     // The unit's command starts the volunteer that was admitted, with its options.
-    let mut lines = unit_text.lines();
-    let command = lines.find_map(|line| line.strip_prefix("ExecStart="));
-    let (_, args) = command.unwrap().split_once("\" ").unwrap();
-    let running = user.start(&words(&args.replace('"', "")), "service.log");
     let key = installed["node_key"].as_str().unwrap().parse().unwrap();
     cluster.until("the volunteer has joined", |cluster| {
         cluster.node_of_key(key).filter(|node| node.slots == 3)
@@ -105,7 +130,16 @@ fn no_service_is_installed_that_could_not_reach_its_coordinator() {
     assert!(calls.is_empty() && !cluster.user.home().join(CONFIG).exists());
 
     let install = format!("{install} --ca coordinator/tls.pem");
-    let _ = volunteer(&cluster.user, &install, 0).0.ended(0);
+    let (ran, _, _running) = install_and_run(&cluster, &install);
+    assert!(ran.ended(0).text().contains("It is connected"));
+
+    // Our `systemctl` stops nothing, so that volunteer is now in the way of a new service.
+    let _ = volunteer(&cluster.user, "uninstall", 0).0.ended(0);
+    let ran = volunteer(&cluster.user, &format!("{install} --json"), 0)
+        .0
+        .ended(0);
+    assert!(ran.stderr.contains("another volunteer"), "{ran:?}");
+    assert_eq!(ran.json()["connected"], false);
     cluster.kill_server();
     let _ = volunteer(&cluster.user, &install, 0).0.ended(6);
 }

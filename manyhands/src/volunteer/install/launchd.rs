@@ -6,12 +6,19 @@ use crate::volunteer::join::NODE_KEY;
 const LABEL: &str = "manyhands.volunteer";
 const FOLDER: &str = "/Library/Application Support/manyhands-volunteer/";
 const DATA: &str = "/var/db/manyhands-volunteer";
+/// Not in the data directory, where the daemon's account could replace it with a link.
+const LOG: &str = "/Library/Logs/manyhands-volunteer.log";
+/// Agents need this permission since macOS 15, but daemons and Terminal do not (Apple's TN3179).
+const LOCAL_NETWORK: &str = " If the coordinator is in your local network, allow manyhands under \
+    System Settings > Privacy & Security > Local Network, or install with --system.";
 /// Programs have no sandbox on macOS, so the daemon runs as a user who owns nothing else.
 const ACCOUNT: &str = "nobody";
 
 /// `user` is the numeric id.
 pub(super) fn of_user(program: &str, home: &str, user: &str) -> Service {
-    service(program, home, &format!("gui/{user}"), None)
+    let mut agent = service(program, home, &format!("gui/{user}"), None);
+    agent.advice.push_str(LOCAL_NETWORK);
+    agent
 }
 
 pub(super) fn of_machine(program: &str) -> Service {
@@ -30,7 +37,12 @@ pub(super) fn of_machine(program: &str) -> Service {
     Service {
         data: Some(DATA.to_owned()),
         cache: Some(format!("{DATA}/cache")),
-        grant: vec![Step::new(&["chown", "-h", ACCOUNT, DATA, &key])],
+        grant: vec![
+            // The log has the titles of private jobs.
+            Step::new(&["touch", LOG]),
+            Step::new(&["chmod", "600", LOG]),
+            Step::new(&["chown", "-h", ACCOUNT, DATA, &key, LOG]),
+        ],
         ..daemon
     }
 }
@@ -41,6 +53,8 @@ fn service(program: &str, root: &str, domain: &str, account: Option<&str>) -> Se
     let kind = account.map_or("LaunchAgents", |_| "LaunchDaemons");
     let path = format!("{root}/Library/{kind}/{LABEL}.plist");
     let user = account.map(|name| format!("  <key>UserName</key><string>{name}</string>\n"));
+    let log = xml_text(&format!("{root}{LOG}"));
+    // launchd throttles every other `ProcessType`. The volunteer sets its own priority.
     let definition = format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
@@ -56,6 +70,9 @@ fn service(program: &str, root: &str, domain: &str, account: Option<&str>) -> Se
   <key>RunAtLoad</key><true/>
   <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
   <key>ThrottleInterval</key><integer>60</integer>
+  <key>ProcessType</key><string>Interactive</string>
+  <key>StandardOutPath</key><string>{log}</string>
+  <key>StandardErrorPath</key><string>{log}</string>
 {}</dict>
 </plist>
 "#,
@@ -75,6 +92,7 @@ fn service(program: &str, root: &str, domain: &str, account: Option<&str>) -> Se
         grant: Vec::new(),
         start: vec![unload(), load],
         stop: vec![unload()],
+        advice: format!("Its messages are in {root}{LOG}."),
         definition_path: path,
     }
 }
@@ -83,6 +101,15 @@ fn service(program: &str, root: &str, domain: &str, account: Option<&str>) -> Se
 mod tests {
     use super::super::service::lines;
     use super::*;
+
+    #[test]
+    fn an_agent_keeps_a_log_and_is_not_throttled() {
+        let agent = of_user("/opt/manyhands", "/Users/R&D", "501");
+        assert!(agent.advice.contains("/Users/R&D/Library/Logs/"));
+        let text = String::from_utf8(agent.definition.unwrap()).unwrap();
+        assert!(text.contains("StandardErrorPath</key><string>/Users/R&amp;D/Library/Logs/"));
+        assert!(text.contains("ProcessType</key><string>Interactive<"));
+    }
 
     #[test]
     fn an_agent_runs_as_its_user_and_a_daemon_not_as_root() {

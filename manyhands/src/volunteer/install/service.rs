@@ -31,6 +31,8 @@ pub(super) struct Service {
     pub(super) start: Vec<Step>,
     /// Commands that stop and unregister it.
     pub(super) stop: Vec<Step>,
+    /// Tells the user how to find out why it does not connect.
+    pub(super) advice: String,
 }
 
 /// A command of the system, found in the search path and run without a shell.

@@ -36,6 +36,7 @@ pub(super) fn of_user(program: &str, home: &str) -> Service {
         grant: Vec::new(),
         start: start("--user").into(),
         stop: stop("--user"),
+        advice: format!("See its messages with: journalctl --user -u {UNIT}"),
     }
 }
 
@@ -62,6 +63,7 @@ pub(super) fn of_machine(program: &str, is_packaged: bool) -> Service {
         ],
         start: steps,
         stop: stop("--system"),
+        advice: format!("See its messages with: journalctl --system -u {UNIT}"),
     }
 }
 

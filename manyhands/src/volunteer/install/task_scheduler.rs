@@ -98,6 +98,11 @@ fn service(program: &str, name: String, folder: String, trigger: &str, account: 
     let create = Step::new(&["schtasks", "/Create", "/F", "/TN", &name, "/XML", &path]);
     let delete = Step::new(&["schtasks", "/Delete", "/F", "/TN", &name]);
     Service {
+        advice: format!(
+            "To see its messages, end the task and run this under its account: \
+             manyhands volunteer --config \"{}\"",
+            config_in(&folder)
+        ),
         folder,
         data: None,
         cache: None,
