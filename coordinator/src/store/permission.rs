@@ -20,6 +20,7 @@ pub struct Permission {
 pub enum PermissionKind {
     Token,
     ApprovedKey,
+    TrustedVolunteer,
     GroupMember,
     Invitation,
     JobLink,
@@ -30,9 +31,10 @@ pub enum PermissionKind {
 }
 
 impl PermissionKind {
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Token,
         Self::ApprovedKey,
+        Self::TrustedVolunteer,
         Self::GroupMember,
         Self::Invitation,
         Self::JobLink,
@@ -45,6 +47,7 @@ impl PermissionKind {
         match self {
             Self::Token => "token",
             Self::ApprovedKey => "approved key",
+            Self::TrustedVolunteer => "trusted volunteer",
             Self::GroupMember => "member of group",
             Self::Invitation => "group invitation",
             Self::JobLink => "link to job",
@@ -56,7 +59,10 @@ impl PermissionKind {
 
     /// Whether the query of this kind takes the time, and compares it with `expires_at_ms`.
     pub(crate) const fn expires(self) -> bool {
-        !matches!(self, Self::GroupMember | Self::PublicJob | Self::Admissions)
+        !matches!(
+            self,
+            Self::TrustedVolunteer | Self::GroupMember | Self::PublicJob | Self::Admissions
+        )
     }
 
     /// The table of this kind, and a query for `id` and `name`. That for tokens gives ids as text.
@@ -72,6 +78,12 @@ impl PermissionKind {
                 "approved_keys",
                 "SELECT submitter_key AS id, note AS name FROM approved_keys \
                  WHERE expires_at_ms IS NULL OR expires_at_ms > $1 ORDER BY approved_at_ms",
+            ),
+            // `standing` is a reputation in compact JSON, and has no text from the volunteer.
+            Self::TrustedVolunteer => (
+                "nodes",
+                "SELECT node_key AS id, CAST('' AS TEXT) AS name FROM nodes \
+                 WHERE standing LIKE '%\"trusted\":true%' ORDER BY node_key",
             ),
             Self::GroupMember => (
                 "pool_members",

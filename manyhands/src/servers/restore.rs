@@ -70,7 +70,7 @@ fn warning(restored: &Restored) -> String {
     let readers = match restored.next {
         Next::StorageNode => return String::new(),
         Next::GoOnFromCopy { .. } => {
-            " Readers of shared data, data that was taken down and bans are also as they were then."
+            " Readers of shared data, data that was taken down, bans, and withdrawals of programs and policies are also as they were then."
         }
         Next::Start | Next::Recover { .. } => "",
     };
@@ -82,7 +82,7 @@ fn warning(restored: &Restored) -> String {
             table(&["VALID", "ID", "NAME"], &rows.collect::<Vec<_>>())
         }
         None => "At the start with --recover-from, the log lists the valid tokens, approved keys, members of groups, \
-                 links and public jobs."
+                 trusted volunteers, links and public jobs."
             .to_owned(),
     };
     format!(
