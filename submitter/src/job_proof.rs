@@ -51,7 +51,8 @@ pub trait PinnedLog {
     /// The pinned policy, and its text byte for byte.
     fn policy(&self) -> (&QuorumPolicy, &str);
 
-    /// Checks that a checkpoint belongs to the log that the reader has seen before.
+    /// Checks that a certified checkpoint belongs to the log that the reader has seen before, and
+    /// remembers it if it is newer.
     fn check_head(&self, head: &Note) -> impl Future<Output = Result<(), LedgerError>>;
 
     /// Does work that may take seconds. Where threads are, other work goes on meanwhile.

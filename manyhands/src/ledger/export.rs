@@ -33,6 +33,9 @@ impl ExportArgs {
         let mut bar = EntryBar::new(console);
         let verified = export(&source, pinned.as_ref(), &self.dir, &mut bar).await?;
         drop(bar);
+        // This comes last, so that a rewritten ledger can still be saved as evidence.
+        console.set("The directory is complete.");
+        self.place.compare(&source, &verified.note).await?;
         self.place
             .print()
             .show(&as_json(&verified), || as_text(&verified))

@@ -8,10 +8,12 @@ use anyhow::{Context as _, Result};
 use clap::Args;
 use platform::remote::address::Address;
 use shared::ledger::entry::policy::MAX_TEXT_BYTES;
+use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use std::path::{Path, PathBuf};
 use submitter::error::ClientError;
 use submitter::ledger::known::KnownLedgers;
+use submitter::ledger::pinning::compare_if_known;
 use submitter::ledger::source::{LogSource, read_file};
 
 #[derive(Debug, Clone, Args)]
@@ -57,6 +59,17 @@ impl LedgerSourceArgs {
                 console.notice(),
             )?),
         }
+    }
+
+    /// Compares a server's checkpoint with the one that the user has seen before, if any. A folder
+    /// is a copy of any age, and a user without a data directory has seen nothing.
+    pub(super) async fn compare(&self, source: &LogSource, found: &Note) -> Result<()> {
+        if self.folder.is_none()
+            && let Ok(known) = self.known()
+        {
+            Box::pin(compare_if_known(source, &known, found)).await?;
+        }
+        Ok(())
     }
 
     pub(super) fn known(&self) -> Result<KnownLedgers> {

@@ -71,6 +71,7 @@ impl ShowArgs {
         let certified = policy
             .certify(&note)
             .map_err(|error| LedgerError::broken("certificate", error))?;
+        self.place.compare(&source, &note).await?;
         let chain = ChainId::of_origin(policy.origin());
         let mut reader = LogReader::new(&source, certified.checkpoint.size);
         let print = self.place.print();

@@ -41,7 +41,8 @@ async fn find(session: &Session, entry: &[u8], index: Option<u64>) -> Result<(),
     let (client, known) = (&session.client, &session.known);
     let source = LogSource::of_client(client)?;
     // Pins the ledger at the first visit, and keeps evidence if the log was rewritten.
-    pinned(&source, known, client.chain()).await?;
+    let pinned = pinned(&source, known, client.chain()).await?;
     let kept = known.ledger(client.chain())?;
-    check_entry(&source, kept, (entry, index), Clock::System.now()).await
+    let found = check_entry(&source, kept, (entry, index), Clock::System.now()).await?;
+    Box::pin(pinned.remember(&source, known, &found)).await
 }

@@ -12,16 +12,18 @@ use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
 
 /// Fails unless `entry` is the entry `index` of the ledger that its reader has `kept`, by the
-/// newest certified checkpoint. Waits a little if that is older than the entry.
+/// newest certified checkpoint. Waits a little if that is older than the entry. Returns the
+/// checkpoint, which the caller must compare with the kept one.
 pub async fn check_entry<S: LogPaths>(
     source: &S,
     kept: Option<PinnedLedger>,
     (entry, index): (&[u8], u64),
     now: UnixMs,
-) -> Result<(), LedgerError> {
+) -> Result<Note, LedgerError> {
     let (found, under) = newest_with(source, index).await?;
-    head::compare(source, kept, &found, now).await?;
-    check_under(source, &under, (entry, index)).await
+    head::certify(source, kept, &found, now).await?;
+    check_under(source, &under, (entry, index)).await?;
+    Ok(found)
 }
 
 /// The newest checkpoint, as soon as it covers the entry `index`. Nothing is verified: a reader
@@ -66,7 +68,7 @@ mod tests {
         let rule = |shown: &ShownLedger, entry: &[u8], index| {
             let checking = check_entry(shown, None, (entry, index), UnixMs(0));
             match checking.now_or_never().expect("the ledger answers at once") {
-                Ok(()) => None,
+                Ok(_) => None,
                 Err(LedgerError::Broken { rule, .. }) => Some(rule),
                 Err(other) => panic!("{other}"),
             }

@@ -121,7 +121,7 @@ async fn ask_other_servers<S: LogPaths>(
     Ok(OtherServers::Unknown)
 }
 
-fn size_of(note: &Note) -> Result<u64, LedgerError> {
+pub(crate) fn size_of(note: &Note) -> Result<u64, LedgerError> {
     let checkpoint: Checkpoint = note.text().parse()?;
     Ok(checkpoint.size)
 }

@@ -175,6 +175,18 @@ pub async fn compare<S: LogPaths>(
     Ok(accept(source, kept, found, now).await?.pinned)
 }
 
+/// Checks only that the pinned policy or one of its successors certifies a checkpoint. The
+/// checkpoint may be older than the kept head, and is not compared with it.
+pub async fn certify<S: LogPaths>(
+    source: &S,
+    kept: Option<PinnedLedger>,
+    found: &Note,
+    now: UnixMs,
+) -> Result<(), HeadError> {
+    let kept = kept.map(|kept| with_head(kept, found, 0, now));
+    accept(source, kept, found, now).await.map(drop)
+}
+
 fn parse(note: &Note) -> Result<Checkpoint, LedgerError> {
     Ok(note.text().parse()?)
 }

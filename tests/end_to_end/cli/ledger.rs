@@ -9,6 +9,10 @@ use shared::ledger::fixture::{
 use shared::ledger::log::cosignature::cosign;
 use shared::ledger::log::proof::TlogProof;
 use std::path::PathBuf;
+use std::sync::Arc;
+use submitter::ledger::known::KnownLedgers;
+use submitter::ledger::pinning::{Pinned, pinned};
+use submitter::ledger::source::LogSource;
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 use tests::ledger::{book, fork, serve, write};
@@ -55,6 +59,88 @@ fn a_server_is_verified_from_where_the_last_visit_ended() {
         "{}",
         third.text()
     );
+}
+
+/// A user who has verified the first 8 entries of a ledger that has grown since.
+fn grown() -> (CommandLine, PathBuf, String) {
+    let (user, folder, url) = served(&shorter(8));
+    let _ = user.run(&["ledger", "verify", "--url", &url]).ended(0);
+    write(&book(), &folder);
+    (user, folder, url)
+}
+
+fn kept_size(user: &CommandLine) -> u64 {
+    let kept = KnownLedgers::new(user.data()).ledger(chain());
+    let kept = kept
+        .expect("it can be read")
+        .and_then(|kept| kept.checkpoint());
+    kept.expect("the ledger is known").1.size
+}
+
+#[test]
+fn show_and_export_remember_a_newer_checkpoint_and_verify_keeps_its_progress() {
+    for (first, second) in [
+        (&["show"][..], &["show"][..]),
+        (&["export", "one"], &["export", "two"]),
+    ] {
+        let (user, folder, url) = grown();
+        let run =
+            |args: &[&str]| user.run(&[&["ledger"], args, &["--url", &url, "--json"]].concat());
+        let _ = run(first).ended(0);
+        assert_eq!(kept_size(&user), 315);
+        assert_eq!(run(&["verify"]).ended(0).json()["verified_before"], 8);
+        write(&fork(), &folder);
+        let refused = run(second).ended(7);
+        assert!(refused.stderr.contains("rule fork: "), "{refused:?}");
+    }
+}
+
+#[test]
+fn a_data_directory_that_cannot_be_written_gives_a_warning_and_hides_no_fork() {
+    let (user, folder, url) = grown();
+    // Unlike permissions, these obstacles also stop root.
+    let lock = user.data().join("known_ledgers.lock");
+    std::fs::remove_file(&lock).unwrap();
+    std::fs::create_dir(lock).unwrap();
+    std::fs::write(user.data().join(format!("ledgers/{}.fork", chain())), "").unwrap();
+    let show = ["ledger", "show", "--url", &url];
+    let shown = user.run(&show).ended(0);
+    assert!(shown.stderr.contains("Warning: cannot save"), "{shown:?}");
+    write(&fork(), &folder);
+    let refused = user.run(&show).ended(7);
+    assert!(refused.stderr.contains("rule fork: "), "{refused:?}");
+}
+
+#[test]
+fn concurrent_commands_keep_the_newest_checkpoint_and_tell_a_lagging_server_from_a_fork() {
+    let user = CommandLine::default();
+    let known = KnownLedgers::new(user.data());
+    let books = [
+        ("ahead", book()),
+        ("lagging", shorter(8)),
+        ("forked", fork()),
+    ];
+    let [ahead, lagging, forked] = books.map(|(name, book)| {
+        let folder = user.home().join(name);
+        write(&book, &folder);
+        let source = LogSource::server(serve(&folder).parse().unwrap(), None, Arc::new(|_| {}));
+        let policy = quorum_policy();
+        let (text, head) = (policy.to_string(), book.certified(book.size()));
+        (source.unwrap(), Pinned { text, policy, head })
+    });
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    runtime
+        .block_on(pinned(&lagging.0, &known, chain()))
+        .unwrap();
+    // Each command has read its server's head before any of them ends.
+    let end = |(source, pinned): &(LogSource, Pinned)| {
+        runtime.block_on(pinned.remember(source, &known, &pinned.head))
+    };
+    end(&ahead).unwrap();
+    end(&lagging).unwrap();
+    let refused = end(&forked).unwrap_err().to_string();
+    assert!(refused.contains("rule fork: "), "{refused}");
+    assert_eq!(kept_size(&user), 315);
 }
 
 #[test]

@@ -204,7 +204,7 @@ fn what_an_older_copy_has_lost_is_refused_until_it_is_declared_and_accepted_once
 }
 
 #[test]
-fn a_copied_directory_is_noticed_and_signs_nothing_twice() {
+fn a_copied_directory_is_noticed_by_server_and_submitter_and_signs_nothing_twice() {
     let mut cluster = Cluster::start(&[]);
     with_volunteers(&mut cluster);
     let first = cluster.count_words("lines:24KiB", &[]);
@@ -238,9 +238,19 @@ fn a_copied_directory_is_noticed_and_signs_nothing_twice() {
         "{}",
         cluster.log()
     );
-    let next = cluster.count_words("lines:24KiB", &[]);
-    results_are_right(&cluster, &[&next]);
+    // This client has only fetched results, and has never run `ledger verify`.
+    let next = cluster.count_words("lines:4KiB", &[]);
+    let results = ["job", "results", &next, "--wait", "--output", "next.txt"];
+    let refused = cluster.run(&results).ended(7);
+    assert!(refused.stderr.contains("rule fork"), "{refused:?}");
     assert_signed_once(&before, &signed(&cluster));
+    cluster.kill_server();
+    cluster.set_serve_args(&["--declare-restored", "the disk failed"]);
+    cluster.start_server();
+    let name = offered(&cluster.run(&results).ended(7));
+    let accepting = [&results[..], &["--accept-restored", &name]].concat();
+    let _ = cluster.run(&accepting).ended(0);
+    results_are_right(&cluster, &[&next]);
 }
 
 #[test]
@@ -391,6 +401,7 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
     let database = postgres::new_database();
     for args in [&[][..], &["--database", &database]] {
         let mut cluster = Cluster::start(args);
+        cluster.add_volunteers(&["ann", "bob"]);
         cluster.text_file(100);
         let job = cluster.count_words("lines:1KiB", &["--title", "Tides", "--show", "result"]);
         let link = cluster.run(&["job", "share", &job]).ended(0).json();
@@ -398,6 +409,11 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
         let key = cluster.submitter().submitter_key().to_string();
         admin(&["key", "approve", &key]);
         admin(&["node", "pool", "add", &key, "lab3"]);
+        let [ann, bob] =
+            ["ann", "bob"].map(|name| cluster.node(name).unwrap().node_key.to_string());
+        for (action, node) in [("trust", &ann), ("trust", &bob), ("untrust", &bob)] {
+            admin(&["node", action, node]);
+        }
         let [before, after] = ["before", "after"].map(|name| {
             let token = admin(&[
                 "token",
@@ -424,6 +440,7 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
             for (kind, id) in [
                 ("token", &after),
                 ("approved key", &key),
+                ("trusted volunteer", &ann),
                 ("member of group", &key),
                 ("link to job", &job),
                 ("public job", &job),
@@ -433,6 +450,7 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
                     .any(|line| line.contains(kind) && line.contains(id));
                 assert!(is_listed, "{kind}: {list}");
             }
+            assert_eq!(list.matches("trusted volunteer").count(), 1, "{list}");
             assert!(!list.contains(&before), "{list}");
             assert!(!list.contains(link["link"].as_str().unwrap()), "{list}");
         }

@@ -14,7 +14,8 @@ use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
 use shared::ledger::log::policy_text::QuorumPolicy;
-use shared::ledger::verify::ContradictionKind;
+use shared::ledger::verify::{Contradiction, ContradictionKind};
+use std::path::PathBuf;
 
 /// Checks that the log extends the kept checkpoint. `policy` names the log's key. If the user
 /// accepts a loss that the operator declares, returns what is kept from now on.
@@ -47,13 +48,10 @@ pub(super) async fn check(
         contradiction.kind = kind;
     }
     let explained = restored::explain(source, kept, found).await?;
-    let evidence = known.keep_evidence(chain, &contradiction)?;
     let Some((restoration, lost)) = explained else {
-        return Err(LedgerError::Contradiction {
-            contradiction,
-            evidence,
-        });
+        return Err(refusal(known, chain, contradiction));
     };
+    let evidence = save_evidence(known, chain, &contradiction)?;
     if known.accepts(&restoration) {
         let now = Clock::System.now();
         let accepted = restored::accept(source, kept.clone(), &restoration, found, now).await?;
@@ -66,6 +64,34 @@ pub(super) async fn check(
         restoration: Box::new(restoration),
         lost,
         evidence,
+    })
+}
+
+/// Saves both checkpoints of a contradiction, and returns the error that reports it.
+pub(super) fn refusal(
+    known: &KnownLedgers,
+    chain: ChainId,
+    contradiction: Box<Contradiction>,
+) -> LedgerError {
+    match save_evidence(known, chain, &contradiction) {
+        Ok(evidence) => LedgerError::Contradiction {
+            contradiction,
+            evidence,
+        },
+        Err(error) => error,
+    }
+}
+
+/// If the data directory is read-only, the error still reports the contradiction.
+fn save_evidence(
+    known: &KnownLedgers,
+    chain: ChainId,
+    contradiction: &Contradiction,
+) -> Result<PathBuf, LedgerError> {
+    let saved = known.keep_evidence(chain, contradiction);
+    saved.map_err(|error| LedgerError::Broken {
+        rule: contradiction.kind.name().to_owned(),
+        words: format!("{contradiction}. The evidence cannot be saved: {error}"),
     })
 }
 

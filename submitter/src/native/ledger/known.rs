@@ -12,6 +12,7 @@ use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
 use shared::ledger::log::restore_notice::Restoration;
 use shared::ledger::verify::{Contradiction, LedgerVerifier};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -55,14 +56,11 @@ impl KnownLedgers {
     /// Stores a ledger in the place of what is known of it. The user has accepted the loss.
     pub(super) fn replace(&self, chain: ChainId, ledger: &PinnedLedger) -> Result<(), ClientError> {
         self.file.change(|contents| {
+            self.forget_state(chain)?;
             let stored = StoredLedger::new(ledger);
             contents.ledgers.insert(chain, stored);
             Ok(())
         })
-    }
-
-    pub(super) fn path(&self) -> PathBuf {
-        self.file.path()
     }
 
     /// Checks that the server `url` has the same ledger as before. The ledger is remembered at the
@@ -148,9 +146,9 @@ impl KnownLedgers {
             let is_current = ledger.may_replace(stored.as_ref(), base);
             if is_current {
                 if let Some(state) = state {
-                    let state_file = self.state_file(chain);
-                    private_file::replace(&state_file, state)
-                        .map_err(|error| ClientError::file(&state_file, error))?;
+                    self.keep_state(chain, state)?;
+                } else if stored.is_none() {
+                    self.forget_state(chain)?;
                 }
                 let stored = StoredLedger::new(ledger);
                 contents.ledgers.insert(chain, stored);
@@ -158,6 +156,23 @@ impl KnownLedgers {
             contents.set_verified(server, chain);
             Ok(is_current)
         })
+    }
+
+    /// Stores the verifier's state. The kept checkpoint must extend the one that it has reached.
+    pub(super) fn keep_state(&self, chain: ChainId, state: &[u8]) -> Result<(), ClientError> {
+        let file = self.state_file(chain);
+        private_file::replace(&file, state).map_err(|error| ClientError::file(&file, error))
+    }
+
+    /// Deletes a state that may describe entries which the ledger has lost.
+    fn forget_state(&self, chain: ChainId) -> Result<(), ClientError> {
+        let file = self.state_file(chain);
+        match std::fs::remove_file(&file) {
+            Err(error) if error.kind() != ErrorKind::NotFound => {
+                Err(ClientError::file(&file, error))
+            }
+            _ => Ok(()),
+        }
     }
 
     pub(super) fn state_file(&self, chain: ChainId) -> PathBuf {
@@ -190,8 +205,10 @@ impl KnownLedgers {
     /// Changes when [`verified_source`](Self::verified_source) may have another answer. That one
     /// reads all that is kept of the ledger, which may be large.
     pub fn verified_at(&self, chain: ChainId) -> VerifiedAt {
-        let changed = |file: PathBuf| std::fs::metadata(file).and_then(|file| file.modified());
-        [self.path(), self.state_file(chain)].map(|file| changed(file).ok())
+        std::fs::metadata(self.state_file(chain))
+            .ok()?
+            .modified()
+            .ok()
     }
 
     /// Number and id of the newest version of a source, by the entries that `ledger verify` has
@@ -223,5 +240,5 @@ fn write_note(path: &Path, note: &Note) -> Result<(), ClientError> {
         .map_err(|error| ClientError::file(path, error))
 }
 
-/// When the two files with the verified entries were changed last.
-pub type VerifiedAt = [Option<SystemTime>; 2];
+/// When the file with the verified entries was changed last.
+pub type VerifiedAt = Option<SystemTime>;

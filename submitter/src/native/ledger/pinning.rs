@@ -1,5 +1,5 @@
-//! Pins the policy that this user trusts for a ledger. It is set at the first visit and never
-//! changes.
+//! Pins a ledger for this user. The trusted policy is set at the first visit and never changes. The
+//! kept checkpoint advances whenever a command has verified something against a newer one.
 
 use super::history;
 use super::known::KnownLedgers;
@@ -7,7 +7,7 @@ use super::source::LogSource;
 use crate::job_proof::PinnedLog;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
-use crate::log::growth::check_same_log;
+use crate::log::growth::{check_same_log, size_of};
 use crate::log::head;
 use platform::clock::Clock;
 use shared::ids::ChainId;
@@ -76,16 +76,94 @@ impl Pinned {
         found: &Note,
     ) -> Result<(), LedgerError> {
         match check_same_log(source, &self.policy, &self.head, found).await {
-            Err(HeadError::Contradiction(contradiction)) => {
-                let chain = ChainId::of_origin(self.policy.origin());
-                let evidence = known.keep_evidence(chain, &contradiction)?;
-                Err(LedgerError::Contradiction {
-                    contradiction,
-                    evidence,
-                })
+            Err(HeadError::Contradiction(found)) => {
+                Err(history::refusal(known, self.chain(), found))
             }
             checked => Ok(checked?),
         }
+    }
+
+    /// Compares a checkpoint with the kept one, and keeps the newer of the two. The caller has
+    /// checked that the pinned policy or one of its successors certifies it.
+    pub async fn remember(
+        &self,
+        source: &LogSource,
+        known: &KnownLedgers,
+        found: &Note,
+    ) -> Result<(), LedgerError> {
+        self.check_log(source, known, found).await?;
+        // Another process may store a checkpoint at any time. The comparison is then repeated.
+        while let Some(kept) = known.ledger(self.chain())? {
+            let (old, _) = parse(&kept)?;
+            if size_of(found)? <= size_of(&old)? {
+                return self.check_older(source, known, &kept, found).await;
+            }
+            let restored = history::check(source, known, &self.policy, &kept, found).await?;
+            if restored.is_some() {
+                break;
+            }
+            let (text, now) = (self.text.clone(), Clock::System.now());
+            let newer = head::keep_verified(source, Some(kept.clone()), text, found, now).await?;
+            match known.keep(&source.name(), self.chain(), Some(&kept), &newer, None) {
+                Ok(true) => break,
+                Ok(false) => {}
+                // A data directory that is read-only or full must not cost a verified result.
+                Err(error) => {
+                    source.say(&format!(
+                        "Warning: cannot save the ledger's checkpoint ({error}). If the ledger loses its newest entries, later commands will not notice."
+                    ));
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that the kept checkpoint extends `found`.
+    async fn check_older(
+        &self,
+        source: &LogSource,
+        known: &KnownLedgers,
+        kept: &PinnedLedger,
+        found: &Note,
+    ) -> Result<(), LedgerError> {
+        let (newer, _) = parse(kept)?;
+        match check_same_log(source, &self.policy, &newer, found).await {
+            Ok(()) => Ok(()),
+            Err(HeadError::Ledger(error @ LedgerError::Client(_))) => Err(error),
+            // A server that lags has no tiles for the kept checkpoint, so others are asked.
+            Err(_) => match history::check(source, known, &self.policy, kept, found).await {
+                Ok(_) | Err(LedgerError::Behind { .. }) => Ok(()),
+                Err(error) => Err(error),
+            },
+        }
+    }
+
+    fn chain(&self) -> ChainId {
+        ChainId::of_origin(self.policy.origin())
+    }
+}
+
+/// For commands that read a ledger without pinning it. If the user knows the ledger, `found` must
+/// belong to the same log. It is remembered if the pinned policy or a successor certifies it.
+pub async fn compare_if_known(
+    source: &LogSource,
+    known: &KnownLedgers,
+    found: &Note,
+) -> Result<(), LedgerError> {
+    let checkpoint: Checkpoint = found.text().parse()?;
+    let chain = ChainId::of_origin(&checkpoint.origin);
+    let Some(kept) = known.ledger(chain)? else {
+        return Ok(());
+    };
+    let pinned = pinned(source, known, chain).await?;
+    let now = Clock::System.now();
+    if pinned.policy.certify(found).is_ok()
+        || head::certify(source, Some(kept), found, now).await.is_ok()
+    {
+        pinned.remember(source, known, found).await
+    } else {
+        pinned.check_log(source, known, found).await
     }
 }
 
@@ -117,7 +195,7 @@ pub struct PinnedSource<'a> {
     pub source: &'a LogSource,
     /// The policy that says whose signatures count.
     pub pinned: &'a Pinned,
-    /// Where evidence is saved.
+    /// Where checkpoints and evidence are saved.
     pub known: &'a KnownLedgers,
 }
 
@@ -137,7 +215,7 @@ impl PinnedLog for PinnedSource<'_> {
     }
 
     async fn check_head(&self, head: &Note) -> Result<(), LedgerError> {
-        self.pinned.check_log(self.source, self.known, head).await
+        Box::pin(self.pinned.remember(self.source, self.known, head)).await
     }
 
     async fn run<R: Send + 'static>(work: impl FnOnce() -> R + Send + 'static) -> R {

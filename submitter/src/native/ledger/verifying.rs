@@ -6,6 +6,7 @@ use super::pinning::{self, parse};
 use super::source::LogSource;
 use crate::log::LogPaths as _;
 use crate::log::error::LedgerError;
+use crate::log::growth::check_growth;
 use crate::log::head;
 use crate::log::reader;
 use crate::log::whole::WholeLog;
@@ -28,6 +29,8 @@ pub struct Verified {
     pub chain: ChainId,
     /// The newest checkpoint, and who cosigned it.
     pub certified: CertifiedCheckpoint,
+    /// That checkpoint with its signatures.
+    pub note: Note,
     /// Height of the newest block.
     pub height: u64,
     /// When the newest block was made.
@@ -108,15 +111,19 @@ pub async fn since_last_time(
     if let Some(before) = &before {
         let (old, first) = parse(before)?;
         let saved = known.state(chain);
-        let saved = saved.and_then(|state| LedgerVerifier::restore(&state).ok());
-        // If saving was interrupted, the state may be older than the certificate. Then everything
-        // is read again.
-        let mut saved = saved.filter(|saved| saved.certificate() == Some(&old));
+        let mut saved = saved.and_then(|state| LedgerVerifier::restore(&state).ok());
         let then_in_force = saved.as_ref().and_then(LedgerVerifier::certifier_text);
         let signs = then_in_force.as_ref().unwrap_or(&first);
         (found, checkpoint) = head::newest(source, Some(before)).await?;
         restored = history::check(source, known, signs, before, &found).await?;
-        if restored.is_some() {
+        // Other commands advance the kept checkpoint, so the state is usually older than that.
+        let is_prefix = match saved.as_ref().and_then(LedgerVerifier::certificate) {
+            Some(reached) => {
+                *reached == old || check_growth(source, signs, reached, &found).await.is_ok()
+            }
+            None => false,
+        };
+        if restored.is_some() || !is_prefix {
             saved = None;
         }
         // The saved state shows only the newest policy. To find another one, all blocks must be
@@ -141,10 +148,14 @@ pub async fn since_last_time(
         let (kept, now) = (restored.or(before), Clock::System.now());
         let ledger = head::keep_verified(source, kept.clone(), text, &found, now).await?;
         if !known.keep(&server, chain, kept.as_ref(), &ledger, Some(&state))? {
-            // Another process has kept another head in the meantime. That one stays, and this one
-            // must be of the same log.
+            // Another process has kept another head in the meantime. Both must be of one log.
             let pinned = pinning::pinned(source, known, chain).await?;
-            pinned.check_log(source, known, &found).await?;
+            if pinned.text == ledger.first_policy() {
+                pinned.remember(source, known, &found).await?;
+                known.keep_state(chain, &state)?;
+            } else {
+                pinned.check_log(source, known, &found).await?;
+            }
         }
     }
     Ok(outcome)
@@ -180,6 +191,7 @@ async fn verify(
         origin: checkpoint.origin.clone(),
         chain: verifier.chain(),
         certified,
+        note: found.clone(),
         height: head.map_or(0, |head| head.height),
         time_ms: head.map_or(UnixMs(0), |head| head.time_ms),
         policy_version: verifier.certifier().map_or(0, |policy| policy.version),

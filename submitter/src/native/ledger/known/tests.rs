@@ -162,13 +162,13 @@ fn what_the_first_release_has_pinned_is_kept_in_the_form_that_it_reads() {
         })
     };
     let released = file(2).to_string();
-    private_file::replace(&known.path(), released.as_bytes()).unwrap();
+    private_file::replace(&known.file.path(), released.as_bytes()).unwrap();
     let kept = known.ledger(chain).unwrap();
     assert_eq!(kept, Some(ledger("first", 2)));
 
     let newer = ledger("first", 9);
     assert!(known.keep(URL, chain, kept.as_ref(), &newer, None).unwrap());
-    let written = std::fs::read(known.path()).unwrap();
+    let written = std::fs::read(known.file.path()).unwrap();
     let mut written: serde_json::Value = serde_json::from_slice(&written).unwrap();
     // Fields that came later. The first release ignores them.
     written.as_object_mut().unwrap().remove("accepted");
