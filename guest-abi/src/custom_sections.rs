@@ -14,10 +14,15 @@ pub fn without_custom_sections(module: Vec<u8>) -> Vec<u8> {
 }
 
 /// A module that has no manifest, with this one inside.
-pub fn with_manifest(mut module: Vec<u8>, manifest: &[u8]) -> Vec<u8> {
+pub fn with_manifest(module: Vec<u8>, manifest: &[u8]) -> Vec<u8> {
+    with_custom_section(module, MANIFEST_SECTION, manifest)
+}
+
+/// The module with one more section at its end.
+pub fn with_custom_section(mut module: Vec<u8>, name: &str, data: &[u8]) -> Vec<u8> {
     let section = CustomSection {
-        name: MANIFEST_SECTION.into(),
-        data: manifest.into(),
+        name: name.into(),
+        data: data.into(),
     };
     section.append_to(&mut module);
     module

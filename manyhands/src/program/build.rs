@@ -106,6 +106,7 @@ impl BuildArgs {
             }
             (None, _) => self.compile_files(console)?,
         };
+        let (module, width_warning) = toolchain::widths::take_warning(&module)?;
         let written = std::fs::write(path, &module);
         if written.is_err() && self.run.is_some() {
             console.say(built_program::HOW_TO_SKIP_THE_BUILD);
@@ -117,6 +118,9 @@ impl BuildArgs {
                 "warning: {function} is called with other types than it is defined with, so a task \
                  crashes at that call. Declare it correctly, or include its header."
             ));
+        }
+        if let Some(warning) = width_warning {
+            console.say(&warning);
         }
         let (size, word) = (
             print::size(module.len() as u64),

@@ -55,6 +55,44 @@ fn a_makefile_that_names_gcc_runs_its_generator_and_keeps_the_names_of_functions
 }
 
 #[test]
+fn code_that_needs_a_long_of_64_bits_is_reported_however_the_build_hides_warnings() {
+    let user = CommandLine::default();
+    user.file("fold.h", "#define FOLD(x) (x | x >> 32)");
+    let source = r#"#include <stdint.h>
+        #include <stdio.h>
+        #include "fold.h"
+        int wide(int64_t count, size_t size) {
+            printf("%ld\n", count);
+            printf("%llu\n", size);
+            unsigned long hash = 0xcbf29ce484222325UL;
+            count = 8L * 1024 * 1024 * 1024;
+            size = FOLD(size);
+            // These work as they do with gcc.
+            printf("%d %llu\n", size, count);
+            uint32_t low = 0xcbf29ce484222325UL;
+            return sizeof size > 4 ? size >> 32 : hash + low;
+        }"#;
+    user.file("wide.c", source);
+    let main = "int wide(long long, unsigned long); int main(void) { return wide(1, 2); }";
+    user.file("main.c", main);
+    user.file("other.c", "int main(void) { return 0; }");
+    for command in [
+        "cc -Werror -Wno-everything wide.c main.c 2> log && ! test -s log",
+        "cc -w -c wide.c 2> /dev/null && ar rc wide.a wide.o && cc main.c wide.a",
+        "cc main.c wide.a",
+    ] {
+        let said = build(&user, command, Some("a.out")).unwrap();
+        let places = said.lines().filter_map(|line| line.strip_prefix("    "));
+        let expected = ["wide.c:7, 8", "wide.c:5, 6", "fold.h:1", "wide.c:9"];
+        assert!(places.eq(expected), "{command}: {said}");
+    }
+    let module = fs::read(user.home().join("tool.wasm")).unwrap();
+    assert!(!String::from_utf8_lossy(&module).contains("fold.h"));
+    let said = build(&user, "cc other.c wide.a", Some("a.out")).unwrap();
+    assert!(!said.contains("warning"), "{said}");
+}
+
+#[test]
 fn autoconf_gets_true_answers() {
     let command = "autoheader && autoconf && ./configure && make";
     assert_eq!(

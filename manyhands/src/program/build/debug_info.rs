@@ -7,16 +7,26 @@ const CUSTOM_SECTION: u8 = 0;
 
 /// The module without its DWARF sections. `None` if it is no module.
 pub(super) fn remove(module: &[u8]) -> Option<Vec<u8>> {
+    take_sections(module, ".debug_").map(|(kept, _)| kept)
+}
+
+/// The module without the custom sections whose names begin with `prefix`, and their contents.
+pub(super) fn take_sections<'a>(
+    module: &'a [u8],
+    prefix: &str,
+) -> Option<(Vec<u8>, Vec<&'a [u8]>)> {
     let mut rest = module.strip_prefix(MODULE_START)?;
-    let mut kept = MODULE_START.to_vec();
+    let (mut kept, mut taken) = (MODULE_START.to_vec(), Vec::new());
     while let Some((id, sized)) = rest.split_first() {
         let (content, after) = split_sized(sized)?;
-        if *id != CUSTOM_SECTION || !split_sized(content)?.0.starts_with(b".debug_") {
+        if *id == CUSTOM_SECTION && split_sized(content)?.0.starts_with(prefix.as_bytes()) {
+            taken.push(split_sized(content)?.1);
+        } else {
             kept.extend(rest.get(..rest.len() - after.len())?);
         }
         rest = after;
     }
-    Some(kept)
+    Some((kept, taken))
 }
 
 /// Functions that the module calls with the wrong types. wasm-ld replaces such a call with one of a

@@ -8,6 +8,7 @@ mod driver;
 mod gcc_flags;
 pub(super) mod launcher;
 mod negative_floats;
+pub(super) mod widths;
 
 use super::zig::Zig;
 use crate::console::Console;

@@ -2,7 +2,7 @@
 //! zig and our runtime, and never uses a library of this machine.
 
 use super::gcc_flags::{Call, Input, Product};
-use super::{common_symbols, cpuid, launcher, negative_floats};
+use super::{common_symbols, cpuid, launcher, negative_floats, widths};
 use crate::failure::unreadable;
 use crate::program::build::c_runtime::Runtime;
 use crate::program::build::debug_info::{self, MODULE_START};
@@ -167,7 +167,7 @@ impl Driver {
     }
 
     /// Compiles a source, and does so again if [`negative_floats`] or [`common_symbols`] has to
-    /// change its code.
+    /// change its code. A separate run finds its [`widths`], so the build's warnings stay as they are.
     fn compile_object(&self, call: &Call, source: &[&str], object: &Path) -> Result<bool> {
         // Other sources are compiled at the same time.
         let folder = tempfile::tempdir()?;
@@ -183,10 +183,7 @@ impl Driver {
             || source.contains(&"assembler")
             || source.contains(&"assembler-with-cpp");
         // Standard input cannot be read twice.
-        let can_repeat = path.is_file() && object.is_file() && !is_assembly;
-        let may_change = can_repeat
-            && (call.has_common_symbols || negative_floats::may_convert(&fs::read(object)?));
-        if !may_change {
+        if !path.is_file() || !object.is_file() || is_assembly {
             return Ok(true);
         }
         // The warnings and the rules for Make have been written.
@@ -195,12 +192,41 @@ impl Driver {
         again
             .flags
             .retain(|flag| !flag.first().is_some_and(is_for_make));
+        let remapping = remapping.iter().map(String::as_str);
+        let source: Vec<&str> = remapping.chain(source.iter().copied()).collect();
+        let may_change =
+            call.has_common_symbols || negative_floats::may_convert(&fs::read(object)?);
+        if may_change && !self.change_code(&again, &source, object, folder.path())? {
+            return Ok(false);
+        }
+        if self.caller != Caller::Check {
+            again
+                .flags
+                .retain(|flag| !widths::affects_warnings(&flag.concat()));
+            let mut compiler = self.compiler(&again);
+            compiler.args(widths::FLAGS.split(' ')).args(source);
+            compiler.arg("-o").arg(folder.path().join("unused.s"));
+            let ran = compiler.output().context("cannot start zig")?;
+            widths::record(&String::from_utf8_lossy(&ran.stderr), object)?;
+        }
+        Ok(true)
+    }
+
+    /// Replaces the object if its code needs a change. Returns whether the compiler has succeeded.
+    fn change_code(
+        &self,
+        call: &Call,
+        source: &[&str],
+        object: &Path,
+        folder: &Path,
+    ) -> Result<bool> {
+        let mut again = call.clone();
         again.flags.push(vec!["-w".to_owned()]);
-        let code = folder.path().join("code.ll");
+        let code = folder.join("code.ll");
         let mut compiler = self.compiler(&again);
         compiler.args(["-S", "-emit-llvm", "-Xclang", "-disable-llvm-passes"]);
         compiler.args(call.has_common_symbols.then_some("-fcommon"));
-        compiler.args(remapping).args(source).arg("-o").arg(&code);
+        compiler.args(source).arg("-o").arg(&code);
         if !run_noting_headers(&mut compiler)? {
             return Ok(false);
         }
