@@ -19,12 +19,16 @@ if TYPE_CHECKING:  # At run time, these imports take longer than the rest of thi
 COMMON = "/common"
 # What messages call the script. A program does not learn the name of the common file.
 NAME = "function.py"
+# How the file names of code begin that is not the user's own.
+LIBRARIES = ("<frozen ", "/usr/local/", "/site-packages/", "/tmp/site-packages/")  # noqa: S108
 # Exit code for a script that fails, and for invalid args or input.
 FAILED = 2
 # Characters of a line in messages.
 SHOWN_CHARS = 80
 # Warnings of one run. Volunteers send only the last 4 KiB of stderr.
 MAX_WARNINGS = 5
+# The clock advances by this much whenever it is read (runtime/clock.c).
+TICK_NS = 10**6
 # Names of the function of the map stage. The first one that a script has counts.
 MAP_NAMES = ("map_lines", "map", "map_rows", "map_row")
 
@@ -33,8 +37,12 @@ stdin = sys.stdin.buffer
 stage = ""
 args: dict[str, str] = {}
 has_files = False
-# The clock at the end of the script's top level. Each call begins at this time.
+# The clock at the end of the script's top level. Calls begin at this time, or later.
 first_call_ns: int | None = None
+# Whether the script may take a seed from the clock. Each call then begins at its own time.
+may_seed = False
+# Whether the clock was read twice, by one call or by it and the top level.
+has_time_passed = False
 # Each warning once, with the first line that caused it.
 warnings: dict[str, int] = {}
 # Line for which the script is called now, or 0.
@@ -103,12 +111,14 @@ def load(code: str) -> "dict[str, Callable[..., object]]":
 
     A script that is one expression, such as a lambda, is `map`.
     """
+    global may_seed
+    may_seed = has_files or any(word in code for word in ("random", "seed", "getpid"))
     # Modules such as dataclasses look for the module of a class.
     module = sys.modules["function"] = type(sys)("function")
     module.__file__ = "/" + NAME
     sys.modules["builtins"].__dict__["number"] = number
     # Importing `random` takes time, so scripts go without that cannot come to use it.
-    if has_files or any(name in code for name in ("random", "secrets", "uuid")):
+    if may_seed or any(name in code for name in ("secrets", "uuid")):
         import harness_random
 
         harness_random.start()
@@ -156,18 +166,19 @@ def call(function: "Callable[..., object]", given: object, text: str) -> str:
     Random numbers depend on `text`, of which `given` is made, and not on earlier calls.
     Neither does the clock. So the split does not change them.
     """
-    global first_call_ns
+    global first_call_ns, has_time_passed
     if first_call_ns is None:
         first_call_ns = swap_clock(0)
-    swap_clock(first_call_ns)
+    offset_ns = 0
     if "random" in sys.modules:
         import harness_random
 
         harness_random.begin(text)
+        if may_seed:
+            offset_ns = harness_random.clock_offset_ns()
+    swap_clock(first_call_ns + offset_ns)
     result = function(given)
-    if result is None or isinstance(result, (int, float)):
-        return to_line(result)
-    if isinstance(result, (str, dict)):
+    if result is None or isinstance(result, (int, float, str, dict)):
         output = to_line(result)
     elif isinstance(result, (list, tuple)):
         output = "".join([to_line(item) for item in result])
@@ -175,6 +186,9 @@ def call(function: "Callable[..., object]", given: object, text: str) -> str:
         import harness_values
 
         output = "".join([to_line(item) for item in harness_values.items_of(result)])
+    end_ns = swap_clock(first_call_ns) - offset_ns
+    if end_ns > first_call_ns and end_ns > TICK_NS:
+        has_time_passed = True
     if " at 0x" in output and " at 0x" not in text:
         warn("the result has the address of an object: return its values instead")
     return output
@@ -334,6 +348,10 @@ def main(arguments: bytes) -> None:
         output = run(source(), stdout)
         if has_files:
             flush_files()
+        if has_time_passed:
+            import harness_hints
+
+            harness_hints.check_timing(source())
     except BaseException as error:  # noqa: BLE001
         fail(explain(error))
     for warning, line in warnings.items():

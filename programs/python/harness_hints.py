@@ -15,6 +15,10 @@ NOT_BUILT = "functions have only a part of the standard library"
 PACKAGE = "give a package with --with NAME, or its wheel as a file"
 NO_BROWSER = "tasks have no JavaScript, although sys.platform is 'emscripten'"
 BROWSER_MODULES = ("js", "pyodide", "pyodide_js", "_pyodide")
+# Source code with one of these reads the clock.
+CLOCKS = "monotonic now( perf_counter process_time time() time_ns( timeit".split()
+# The innermost frames of a failed import that are shown.
+MOST_FRAMES = 8
 # Parts of errors that Python on the user's machine would not raise, and their causes.
 CAUSES = {
     "pbkdf2_hmac": "this Python has no OpenSSL",
@@ -37,11 +41,18 @@ def explain(error: BaseException) -> str:
     if isinstance(error, SyntaxError) and error.filename == NAME:
         message, place = error.msg, f", at {NAME}:{error.lineno}"
     trace = error.__traceback__
+    imported: list[str] = []
     while trace:
         code = trace.tb_frame.f_code
         if code.co_filename == NAME:
             place = f", at {code.co_name} ({NAME}:{trace.tb_lineno})"
+        elif imported or code.co_name == "<module>":
+            module = str(trace.tb_frame.f_globals.get("__name__"))
+            if not module.startswith(("harness", "importlib", "_frozen_importlib")):
+                imported.append(f"{code.co_filename.lstrip('/')}:{trace.tb_lineno}")
         trace = trace.tb_next
+    if imported:
+        place += f", while importing {' > '.join(imported[-MOST_FRAMES:])}"
     cause = next((f"; {why}" for part, why in CAUSES.items() if part in message), "")
     if isinstance(error, ModuleNotFoundError):
         package = str(error.name).partition(".")[0]
@@ -78,6 +89,27 @@ def warn_of_variables(name: str, before: dict[str, str], after: dict[str, str]) 
                 "and sees its first value: return the values, and add them up in "
                 "reduce(lines)"
             )
+
+
+def check_timing(script: str) -> None:
+    """The clock has advanced, but `logging` and `sleep` do that too."""
+    sources = [script]
+    for module in list(sys.modules.values()):
+        path = str(vars(module).get("__file__")) if type(module) is type(sys) else ""
+        # The Python client's modules give their own warning.
+        if path.endswith(".py") and not path.startswith(
+            (*harness.LIBRARIES, "/manyhands")
+        ):
+            try:
+                with open(path, encoding="utf-8", errors="replace") as file:
+                    sources.append(file.read())
+            except OSError:
+                continue
+    if any(word in source for source in sources for word in CLOCKS):
+        warn(
+            "the function reads the clock, which is simulated: it advances by 1 ms at each "
+            "reading, so durations and time limits are not real. Count steps instead"
+        )
 
 
 def check_returns(script: str, functions: list[object]) -> None:

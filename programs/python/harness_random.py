@@ -10,6 +10,7 @@ a snapshot, which has imported these before the job's seed is known.
 import os
 import random
 import sys
+import time
 from _sha2 import sha256  # type: ignore[import-not-found]
 from _weakref import ref
 
@@ -23,6 +24,12 @@ if TYPE_CHECKING:
 
     from harness_numpy_random import Generators
 
+# 17 years from 2000, so that a deadline from the user's machine is still ahead.
+CLOCK_SPAN_NS = 10**9 << 29
+# The limit of Linux (proc_sys_kernel(5), `pid_max`).
+PROCESS_IDS = 1 << 22
+
+real_getpid = os.getpid
 seed_module, restore_module = random.seed, random.setstate
 seed_generator, restore_generator = random.Random.seed, random.Random.setstate
 # What comes before the text in the seed of each call.
@@ -89,6 +96,23 @@ def setstate_own(self: random.Random, state: "Any") -> None:
 def present_seed() -> str:
     """The seed of the generators that belong to the library and to packages."""
     return harness.args.get("seed", "") if is_top_level else prefix + current_text
+
+
+def number_for(purpose: str) -> int:
+    """It follows from the present seed, and takes nothing from the script's generator."""
+    text = f"{purpose} {present_seed()}".encode(errors="replace")
+    return int.from_bytes(sha256(text).digest()[:12], "big")
+
+
+def clock_offset_ns() -> int:
+    return number_for("clock") % CLOCK_SPAN_NS
+
+
+def getpid() -> int:
+    """The library and packages keep one id, because they take a change for a fork."""
+    if sys._getframe(1).f_code.co_filename.startswith(harness.LIBRARIES):
+        return real_getpid()
+    return 2 + number_for("process") % (PROCESS_IDS - 2)
 
 
 def reseed_module(name: str) -> None:
@@ -179,6 +203,9 @@ start()
 harness_imports.run_import = import_apart
 # `secrets` and `SystemRandom` use the copy that `random` has made of `os.urandom`.
 vars(os)["urandom"] = vars(random)["_urandom"] = random.randbytes
+# It is the same clock, but C's `clock` overflows after 36 minutes.
+vars(time).update(process_time=time.monotonic, process_time_ns=time.monotonic_ns)
+vars(os)["getpid"] = staticmethod(getpid)
 random.seed, random.setstate = seed, setstate
 random.Random.seed = seed_own  # type: ignore[method-assign]
 random.Random.setstate = setstate_own  # type: ignore[method-assign]

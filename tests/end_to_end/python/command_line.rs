@@ -29,10 +29,15 @@ fn a_function_in_python_runs_here_once_the_program_is_built() {
     let said = "own.py: line 1 of text: AttributeError: 'str' object has no \
                 attribute 'city', at map (own.py:1)";
     assert!(ran.stderr.contains(said), "{}", ran.stderr);
+    user.file("model.py", "\nRATE = 1 / 0\n");
+    user.file("own.py", "import model\ndef map(line): return line\n");
+    let ran = user.run(&run).ended(1);
+    let said = "(own.py:1), while importing model.py:2";
+    assert!(ran.stderr.contains(said), "{}", ran.stderr);
 }
 
 #[test]
-fn lost_files_and_a_seed_from_the_clock_are_warned_of_in_python() {
+fn lost_files_and_a_constant_seed_are_warned_of_in_python() {
     let user = CommandLine::default();
     copy_python_program(&user.data());
     let run = |first_line: &str| {
@@ -49,9 +54,9 @@ def map_row(row):
         let args: Vec<_> = line.split(' ').collect();
         user.run(&args).ended(0).stderr
     };
-    let said = run("random.seed(time.time()); open('plot.svg', 'w').close()");
+    let said = run("random.seed(1); open('plot.svg', 'w').close()");
     assert!(said.contains("are lost: plot.svg. "), "{said}");
     assert!(said.contains("run gave the same result"), "{said}");
-    let said = run("pass");
+    let said = run("random.seed(time.time())");
     assert!(!said.contains("Warning"), "{said}");
 }

@@ -295,6 +295,30 @@ def map(line):
 }
 
 #[test]
+fn the_clock_and_the_process_id_give_each_line_its_own_seed() {
+    let job = job("
+import os, random, time
+def map(line): return [random.Random(seed).random() for seed in (int(time.time()), os.getpid())]
+");
+    let (result, notes) = result_and_notes(&job, &["a\nb", "b"]);
+    let numbers: Vec<&str> = result.lines().collect();
+    assert!(numbers[0] != numbers[2] && numbers[1] != numbers[3]);
+    assert_eq!(numbers[2..4], numbers[4..]);
+    assert_eq!(notes, "");
+}
+
+#[test]
+fn a_function_that_measures_time_gets_one_warning() {
+    let warnings = |call: &str| {
+        let script = format!("import random, time\ndef map(line): return str({call})");
+        let (_, notes) = result_and_notes(&job(script), &["a\nb"]);
+        notes.matches("reads the clock").count()
+    };
+    assert_eq!(warnings("time.process_time() - time.time()"), 1);
+    assert_eq!(warnings("time.sleep(1)"), 0);
+}
+
+#[test]
 fn functions_for_numba_run_uncompiled_with_a_warning() {
     let script = "
 from numba import int64, njit, prange
