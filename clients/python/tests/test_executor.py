@@ -1,6 +1,7 @@
 """The executor, with the server of MANYHANDS_URL and its two volunteers."""
 
 import concurrent.futures
+import csv
 import os
 import random
 import signal
@@ -188,6 +189,9 @@ def test_built_in_programs_run_on_bytes_and_on_a_source(tmp_path):
     counts = first.result()
     assert counts == b"a\t2\nb\t1\n"
     assert second.result() == b"b\t1\n"
+    table = pool.run("csv-stats", input_from=first).result().decode().splitlines()
+    sums = {row["column"]: row["sum"] for row in csv.DictReader(table, delimiter="\t")}
+    assert sums == {"word": "", "count": "3"}
     pool.publish("words", b"a b a\n")
     assert (pool.fetch("words", tmp_path / "copy") / "data").read_bytes() == b"a b a\n"
     assert pool.run("wordcount", source="words").result() == counts
