@@ -48,6 +48,8 @@ pub struct SideModule<'a> {
 #[derive(Debug)]
 pub struct Linked {
     pub module: Vec<u8>,
+    /// Number of its functions, including the imported ones.
+    pub functions: u32,
     pub missing: Vec<MissingSymbol>,
 }
 
@@ -117,7 +119,11 @@ pub fn link(parts: &Parts<'_>) -> Result<Linked, LinkError> {
             name: name.to_owned(),
         });
     let missing = missing.collect();
-    Ok(Linked { module, missing })
+    Ok(Linked {
+        module,
+        functions: count(&program.functions.items),
+        missing,
+    })
 }
 
 fn blame(path: &str) -> impl Fn(Problem) -> LinkError {

@@ -18,6 +18,7 @@ pub(super) mod packages;
 pub(super) mod release;
 mod requirement_list;
 mod resolver;
+mod size;
 pub(super) mod snapshot;
 pub(super) mod sources;
 mod specifiers;
@@ -28,7 +29,7 @@ use shared::program::manifest::Manifest;
 use shared::program::{PYTHON, PYTHON_NUMPY, is_python};
 
 /// Earlier versions that still run here, each with what its warning says.
-const OUTDATED: [(&str, &str); 2] = [
+const OUTDATED: [(&str, &str); 3] = [
     (
         "1.0.0",
         "is slower, reads no tables and misses some mistakes",
@@ -36,6 +37,10 @@ const OUTDATED: [(&str, &str); 2] = [
     (
         "1.3.0",
         "can cut values, lose seeds and repeat random numbers, and its numpy misses LinAlgError",
+    ),
+    (
+        "2.0.0",
+        "gives all calls the same seed if they take it from the clock, and cannot import requests",
     ),
 ];
 

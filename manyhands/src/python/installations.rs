@@ -43,7 +43,8 @@ pub(super) fn install(
     if let Some(outcome) = without_installer(list, python, pins) {
         return outcome;
     }
-    let key = Digest::of(format!("{}\n{python}\n{pins:?}", list.digest()).as_bytes());
+    let ours = env!("CARGO_PKG_VERSION");
+    let key = Digest::of(format!("{ours} {}\n{python}\n{pins:?}", list.digest()).as_bytes());
     let known = &sources.installations;
     if let Some(outcome) = known.get(key).or_else(|| known.get(list.digest())) {
         return outcome;

@@ -7,11 +7,12 @@ use super::package_files::Files;
 use super::release::{Pins, Release};
 use super::requirement_list::{Named, RequirementList, is_in_name, normalise};
 use super::sources::Wheel;
-use super::specifiers::is_version;
+use super::specifiers::{allow, is_version};
 use crate::failure::usage;
 use anyhow::{Context as _, Result};
 use flate2::Compression;
 use flate2::write::DeflateEncoder;
+use platform::tools::PYTHON;
 use rawzip::{CompressionMethod, ZipArchiveWriter};
 use serde::{Deserialize, Serialize};
 use shared::ids::Digest;
@@ -25,6 +26,8 @@ use std::process::{Command, Stdio};
 use url::Url;
 
 const RUN_PIP: &str = include_str!("run_pip.py");
+/// Older versions refuse the URLs of placeholders as constraints.
+const OLDEST_PIP: &str = "21.1";
 /// Values of `--python-platform` in `uv pip install --help`. Older versions of uv lack the first.
 const UV_PLATFORM_314: &str = "wasm32-pyemscripten_2026_0";
 const UV_PLATFORM_312: &str = "wasm32-pyodide2024";
@@ -125,12 +128,23 @@ impl<'a> Installer<'a> {
             let ran = command.output().ok().filter(|ran| ran.status.success())?;
             Some(String::from_utf8_lossy(&ran.stdout).into_owned())
         };
-        let tool = if output(interpreter::with_module("pip").arg("--version")).is_some() {
+        // It prints "pip 23.0.1 from …".
+        let said = output(interpreter::with_module("pip").arg("--version"));
+        let pip = said.as_deref().and_then(|said| said.split(' ').nth(1));
+        let is_usable = |version| allow(&format!(">={OLDEST_PIP}"), version) != Some(false);
+        let tool = if pip.is_some_and(is_usable) {
             Tool::Pip
         } else {
-            let help = output(uv().args(["install", "--help"])).context(
-                "packages need pip or uv: install one (Debian: apt-get install python3-pip)",
-            )?;
+            let help = output(uv().args(["install", "--help"])).with_context(|| match pip {
+                Some(version) => format!(
+                    "packages need uv, or pip {OLDEST_PIP} or newer, but your pip is {version}. \
+                     Upgrade it with: {PYTHON} -m pip install --upgrade pip"
+                ),
+                None => {
+                    "packages need pip or uv: install one (Debian: apt-get install python3-pip)"
+                        .to_owned()
+                }
+            })?;
             let is_314 = Release::of_python(python) == Some(Release::Python314);
             // The other platform has the same markers, so it is enough for pure packages.
             let platform = if is_314 && help.contains(UV_PLATFORM_314) {
@@ -225,6 +239,8 @@ impl<'a> Installer<'a> {
                     "--no-user",
                 ]);
                 pip.args(["--disable-pip-version-check", "--no-warn-conflicts"]);
+                // This setting, under either name, protects an environment that we do not change.
+                pip.envs([("PIP_REQUIRE_VIRTUALENV", "0"), ("PIP_REQUIRE_VENV", "0")]);
                 pip
             }
             Tool::Uv { .. } => {
@@ -232,7 +248,7 @@ impl<'a> Installer<'a> {
                 uv.args(["install", "--quiet", "--python-version", self.python]);
                 uv.args(platform.map(|name| format!("--python-platform={name}")));
                 // Otherwise uv runs the Python of a `.venv` in the working directory or above it.
-                let python = interpreter::path().map(|path| format!("--python={path}"));
+                let python = interpreter::path_for_uv().map(|path| format!("--python={path}"));
                 uv.arg(python.as_deref().unwrap_or("--system"));
                 uv
             }
@@ -383,7 +399,22 @@ impl Distribution {
                 files,
             })
         };
-        stems.filter(|stem| !stem.contains('/')).map(read).collect()
+        let all = stems.filter(|stem| !stem.contains('/')).map(read);
+        let all = all.collect::<Result<Vec<Self>>>()?;
+        // pip before 23.1 falls back on `setup.py install` if it cannot build a wheel.
+        for path in paths.keys() {
+            let top = path.split('/').next().unwrap_or_default();
+            if let Some(stem) = top.strip_suffix(".egg-info")
+                && !all.iter().any(|one| one.files.contains_key(path))
+            {
+                let name = stem.split('-').next().unwrap_or_default();
+                return Err(usage(format!(
+                    "pip has installed {name} without building a wheel, so its files are unknown. \
+                     Upgrade pip with: {PYTHON} -m pip install --upgrade pip"
+                )));
+            }
+        }
+        Ok(all)
     }
 }
 
@@ -391,4 +422,19 @@ impl Distribution {
 fn fields<'a>(text: &'a str, field: &'a str) -> impl Iterator<Item = &'a str> {
     text.lines()
         .filter_map(move |line| Some(line.strip_prefix(field)?.trim()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_package_that_was_installed_without_a_wheel_is_not_left_out() {
+        let folder = tempfile::tempdir().unwrap();
+        let info = folder.path().join("docopt-0.6.2-py3.10.egg-info");
+        fs::create_dir(&info).unwrap();
+        fs::write(info.join("PKG-INFO"), "").unwrap();
+        let refused = Distribution::all_in(folder.path(), "").unwrap_err();
+        assert!(refused.to_string().contains("installed docopt without"));
+    }
 }

@@ -22,9 +22,11 @@ pub(crate) fn with_module(name: &str) -> Command {
     ))
 }
 
-/// The absolute path of `python3`, if there is one.
-pub(super) fn path() -> Option<String> {
-    let said = with_code("print(sys.executable)").output().ok()?;
+/// The absolute path of `python3`, if there is one that is new enough for uv.
+pub(super) fn path_for_uv() -> Option<String> {
+    let said = with_code("if sys.version_info >= (3, 8): print(sys.executable)")
+        .output()
+        .ok()?;
     let path = String::from_utf8(said.stdout).ok()?;
     Some(path.trim_end().to_owned()).filter(|path| !path.is_empty())
 }

@@ -8,6 +8,7 @@ use super::archive::Archive;
 use super::bytecode::FileStream;
 use super::cache::get_or_make;
 use super::package_set::PackageSet;
+use super::size::{self, Shares};
 use super::sources::{Interpreter, Sources, Wheel};
 use super::stage::Stage;
 use crate::engine_args::EngineArgs;
@@ -125,13 +126,20 @@ impl Linking<'_> {
         let library_folder = format!("/usr/local/lib/python{}", release.minor());
         let packages_folder = format!("{library_folder}/site-packages");
         // First, so that a missing wheel is noticed before any work is done.
-        let (mut native, mut packages) = (Vec::new(), Vec::new());
+        let (mut native, mut packages, mut unpacked) = (Vec::new(), Vec::new(), Shares::new());
         for wheel in self.wheels()? {
             let files = self.sources.unpack(release, &wheel)?;
+            unpacked.insert(wheel.name, size::bytes_of(&files));
             packages.push(take_native(&files, &packages_folder, &mut native));
         }
         let Interpreter { module, library } = self.sources.interpreter(release)?;
         let library = with_harness(&library);
+        if !self.set.wheels.is_empty() {
+            // Linking takes seconds, and compiling the bytecode takes minutes.
+            let without_files = link(&module, &native, &Archive::default())?;
+            let pending: Vec<&FileStream> = packages.iter().chain([&library]).collect();
+            size::check_program(&without_files, &pending, &unpacked)?;
+        }
         console.say(&format!(
             "Linking {} with Python {}, once on this machine…",
             self.set.name(),
@@ -156,9 +164,10 @@ impl Linking<'_> {
             archive.add_packed(folder, &packed.into())?;
         }
 
-        let Linked { module, missing } = link(&module, &native, &archive)?;
+        let linked = link(&module, &native, &archive)?;
+        size::check_program(&linked, &[], &unpacked)?;
         let mut by_file = BTreeMap::<_, Vec<_>>::new();
-        for symbol in &missing {
+        for symbol in &linked.missing {
             let file = symbol.path.rsplit('/').next().unwrap_or_default();
             by_file.entry(file).or_default().push(symbol.name.as_str());
         }
@@ -168,7 +177,10 @@ impl Linking<'_> {
                 names.join(", ")
             )));
         }
-        Ok(with_manifest(module, self.set.manifest()?.as_bytes()))
+        Ok(with_manifest(
+            linked.module,
+            self.set.manifest()?.as_bytes(),
+        ))
     }
 
     /// Imports the packages and compares some answers. Returns what is wrong.

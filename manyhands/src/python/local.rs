@@ -116,7 +116,7 @@ mod tests {
         };
         kept(MANIFEST).unwrap();
         let version = Manifest::parse(MANIFEST.as_bytes()).unwrap().version;
-        for released in ["1.0.0", "1.3.0"] {
+        for released in ["1.0.0", "1.3.0", "2.0.0"] {
             kept(&MANIFEST.replace(&version, released)).unwrap();
         }
         let refused = kept(&MANIFEST.replace(&version, "9.0.0")).unwrap_err();

@@ -5,7 +5,8 @@ use anyhow::Result;
 use bytes::Bytes;
 use flate2::read::DeflateDecoder;
 use rawzip::{CompressionMethod, ZipArchive};
-use std::collections::BTreeMap;
+use shared::program::python::source::{Import, imports};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read as _;
 
 /// Contents by their paths below `site-packages`.
@@ -61,15 +62,18 @@ pub(super) fn all(files: &Files) -> FileStream {
 /// Leaves out commands, tests, type stubs, headers, and what differs between installations.
 pub(super) fn needed(files: &Files) -> FileStream {
     let is_native = files.keys().any(|path| split_ending(path).1 == "so");
+    let imported = imported_test_folders(files);
     select(files, |path| {
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
         let (stem, ending) = split_ending(path);
-        let is_unused = |part| ["tests", "__pycache__"].contains(&part);
+        // Other packages and the user's script may import the other modules of a `tests` folder.
+        let is_helper = ending == "py" && !is_test_file(name) && !path.starts_with("tests/");
         !((folder.ends_with(".dist-info") && OF_THIS_INSTALLATION.contains(&name))
             || (ending == "pyi" && !files.get(&format!("{stem}.py")).is_some_and(reads_stub))
             || (is_native && FOR_COMPILERS.contains(&ending))
             || folder == "bin"
-            || folder.split('/').any(is_unused)
+            || folder.split('/').any(|part| part == "__pycache__")
+            || test_folder(path).is_some_and(|tests| !is_helper && !imported.contains(tests))
             || path.contains('\n'))
     })
 }
@@ -88,6 +92,41 @@ pub(super) fn top_level_modules(files: &Files) -> Vec<String> {
     tops.sort();
     tops.dedup();
     tops
+}
+
+/// The `tests` folders that code outside such folders imports from, as astropy's does.
+fn imported_test_folders(files: &Files) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for (path, content) in files {
+        let name = path.rsplit('/').next().unwrap_or_default();
+        if split_ending(name).1 != "py" || is_test_file(name) || test_folder(path).is_some() {
+            continue;
+        }
+        let source = String::from_utf8_lossy(content);
+        if !source.contains("tests") {
+            continue;
+        }
+        for Import { module, member } in imports(&source) {
+            let below = module.trim_start_matches('.');
+            // Each dot of a relative import removes one name from the path of the file.
+            let dots = module.len() - below.len();
+            let base = path.rsplitn(dots + 1, '/').nth(dots).filter(|_| dots > 0);
+            let parts = base.into_iter().chain(below.split_terminator('.'));
+            let parts: Vec<&str> = parts.chain(member.as_deref()).chain([""]).collect();
+            found.extend(test_folder(&parts.join("/")).map(str::to_owned));
+        }
+    }
+    found
+}
+
+/// The outermost folder named `tests` in a path.
+fn test_folder(path: &str) -> Option<&str> {
+    let mut folders = path.match_indices('/').map(|(end, _)| path.split_at(end).0);
+    folders.find(|folder| folder.rsplit('/').next() == Some("tests"))
+}
+
+fn is_test_file(name: &str) -> bool {
+    name.starts_with("test_") || name == "conftest.py"
 }
 
 fn select(files: &Files, is_kept: impl Fn(&str) -> bool) -> FileStream {
@@ -114,13 +153,33 @@ mod tests {
     #[test]
     fn only_files_that_tasks_use_are_kept() {
         let kept = "a-1.dist-info/METADATA a/__init__.py a/fast.so a/lazy.py a/lazy.pyi \
-                    a/testing/b.py top.py";
-        let others = "a-1.dist-info/RECORD a/__init__.pyi a/lib/b.a a/tests/b.py bin/b.py";
+                    a/testing/b.py a/tests/helper.py top.py";
+        let others = "a-1.dist-info/RECORD a/__init__.pyi a/lib/b.a a/tests/test_b.py \
+                      a/tests/data.csv bin/b.py tests/b.py";
         let paths = kept.split(' ').chain(others.split(' '));
         let mut files: Files = paths.map(|path| (path.to_owned(), Bytes::new())).collect();
         files.insert("a/lazy.py".into(), "lazy.attach_stub(a, b)".into());
         let found: Vec<String> = needed(&files).files().map(|(path, _)| path).collect();
         assert_eq!(found.join(" "), kept);
         assert_eq!(top_level_modules(&files), ["a", "top"]);
+    }
+
+    #[test]
+    fn a_tests_folder_that_its_package_imports_is_kept_whole() {
+        for (path, source, is_kept) in [
+            ("a/__init__.py", "from .tests.runner import Runner", true),
+            ("a/__init__.py", "from . import b, tests", true),
+            ("a/b/c.py", "from ..tests import *", true),
+            ("other.py", "import a.tests.runner", true),
+            ("a/b/c.py", "from .tests import runner", false),
+            ("a/__init__.py", "'import a.tests'", false),
+            ("a/conftest.py", "import a.tests", false),
+            ("a/tests/helper.py", "import a.tests", false),
+        ] {
+            let files = [(path, source), ("a/tests/data.csv", "")];
+            let files = Files::from(files.map(|(path, text)| (path.to_owned(), text.into())));
+            let count = needed(&files).files().count();
+            assert_eq!(count == 2, is_kept, "{path}: {source}");
+        }
     }
 }

@@ -4,6 +4,7 @@
 use super::bytecode::FileStream;
 use super::release::Release;
 use super::resolver::Resolver;
+use super::size;
 use super::sources::{Sources, Wheel};
 use super::stage::Stage;
 use crate::console::Console;
@@ -87,6 +88,7 @@ impl Packages {
         engine: &EngineArgs,
         console: &Console,
     ) -> Result<Vec<(String, Bytes)>> {
+        size::check_job_files(&self.sources)?;
         let (program, sources) = (Digest::of(module), self.sources.digest());
         let name = Digest::of(&[program.0, sources.0].concat());
         let path = self.cache.join(format!("{name}.bytecode"));

@@ -16,6 +16,10 @@ use anyhow::{Context as _, Result};
 use shared::program::notes::PythonSet;
 use std::collections::{BTreeSet, VecDeque};
 
+/// Pyodide has wheels of these, but importing them registers a ctypes callback for their log
+/// (lightgbm's `basic.py`, xgboost's `core.py`).
+const NEED_CALLBACKS: [&str; 2] = ["lightgbm", "xgboost"];
+
 #[derive(Debug)]
 pub(super) struct Resolver<'a> {
     list: RequirementList,
@@ -33,8 +37,12 @@ enum Versions {
 
 impl<'a> Resolver<'a> {
     pub(super) fn new(requirements: &'a Requirements, sources: &'a Sources) -> Result<Self> {
+        let list = RequirementList::read(requirements)?;
+        for named in list.named().filter(|named| named.marker.is_none()) {
+            check_can_work(&named.name, || named.name.clone())?;
+        }
         Ok(Self {
-            list: RequirementList::read(requirements)?,
+            list,
             imports: &requirements.imports,
             sources,
         })
@@ -127,6 +135,9 @@ impl<'a> Resolver<'a> {
                     return Err(first.unwrap_or(failure).into_error());
                 }
             };
+            for package in &installed {
+                check_can_work(&package.name, || self.describe(package, &installed))?;
+            }
             let native = native_names(&installed, release);
             if versions == Versions::Tested && !native.iter().copied().all(is_tested) {
                 (versions, added) = (Versions::Lock, Pins::new());
@@ -306,6 +317,17 @@ impl<'a> Resolver<'a> {
             self.sources.console.say(&warning);
         }
     }
+}
+
+fn check_can_work(name: &str, describe: impl FnOnce() -> String) -> Result<()> {
+    if NEED_CALLBACKS.contains(&name) {
+        return Err(usage(format!(
+            "volunteers cannot run {}: it needs ctypes callbacks, which tasks do not have. For \
+             gradient boosting, use sklearn.ensemble",
+            describe()
+        )));
+    }
+    Ok(())
 }
 
 /// The pins with which the installer starts.

@@ -1,12 +1,15 @@
 """Runs pip for the volunteers' Python. Arguments: its version, its platform tags, then pip's own.
 
 pip has no options for this. It evaluates markers for the interpreter that runs it (pip #11664), and
-with --python-version it builds no package from source.
+with --python-version it builds no package from source. The user's Python can be as old as 3.6.
 """
 
+import re
 import runpy
 import sys
+from importlib.util import find_spec
 
+import pip
 from pip._internal.cli import cmdoptions
 from pip._internal.cli.req_command import RequirementCommand
 from pip._internal.models import target_python
@@ -16,6 +19,10 @@ version, platforms = sys.argv[1], sys.argv[2].split()
 major, minor, micro = version.split(".")
 del sys.argv[1:3]
 sys.argv.insert(2, f"--python-version={version}")
+# Without `wheel`, pip before 23.1 runs `setup.py install`, which writes no `.dist-info`.
+pip_version = [int(part) for part in re.findall(r"\d+", pip.__version__)]
+if pip_version < [23, 1] and not find_spec("wheel"):
+    sys.argv.insert(2, "--use-pep517")
 
 # The names are those of "Dependency specifiers" in the Python Packaging User Guide.
 ENVIRONMENT = {
@@ -35,7 +42,7 @@ get_supported = target_python.get_supported
 make_resolver = RequirementCommand.make_resolver
 
 
-def accepted_tags(**_: object) -> list[tags.Tag]:
+def accepted_tags(**_: object) -> "list[tags.Tag]":
     """Pure wheels come first, then those for WebAssembly.
 
     Wheels for this machine come last. They show that a package is native, where pip would otherwise

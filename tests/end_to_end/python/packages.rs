@@ -24,6 +24,11 @@ fn wheel(user: &CommandLine, (name, tag): (&str, &str), needs: &str, code: &str)
     let files = [
         (format!("{name}/__init__.py"), code.to_owned()),
         (format!("{name}/word.txt"), "Hello".to_owned()),
+        (format!("{name}/tests/runner.py"), "RUNS = 7".to_owned()),
+        (
+            format!("{name}/contrib/emscripten.py"),
+            "import js".to_owned(),
+        ),
         (
             format!("{name}/python2.py"),
             "print 'never imported'".to_owned(),
@@ -257,6 +262,62 @@ fn own_modules_and_inline_metadata_come_along_and_errors_name_the_cause() {
         );
     }
     assert!(!built.exists(), "a script has had a package built");
+}
+
+#[test]
+fn a_package_may_import_its_tests_and_its_support_for_browsers() {
+    let user = CommandLine::default();
+    copy_python_program(&user.data());
+    // The imports of astropy, pyarrow and urllib3.
+    let code = "from .tests.runner import RUNS\nimport unix_timezones\n\
+                from .contrib.emscripten import inject_into_urllib3\ninject_into_urllib3()";
+    let name = format!("urllib3-1.0-{PURE}.whl");
+    user.file(
+        &name,
+        fs::read(wheel(&user, ("urllib3", PURE), "", code)).unwrap(),
+    );
+    user.file("own.py", "import urllib3\ndef map(n): return urllib3.RUNS");
+    for option in ["--with urllib3", &format!("--files {name}")] {
+        let args = format!("program run --function own.py --range 0..1 {option}");
+        assert_eq!(run(&user, &args, true).ended(0).text(), "7\n");
+    }
+    user.file("own.py", "import js");
+    let said = run(&user, "program run --function own.py --range 0..1", true).stderr;
+    assert!(said.contains("; tasks have no JavaScript"), "{said}");
+}
+
+#[test]
+fn a_package_that_cannot_work_is_refused_by_name_with_any_installer() {
+    let user = CommandLine::default();
+    wheel(&user, ("lightgbm", NATIVE), "", "");
+    wheel(&user, ("wrapper", PURE), "Requires-Dist: lightgbm\n", "");
+    let args = "program add-python --local --python 3.14 --with";
+    let said = run(&user, &format!("{args} XGBoost"), true).ended(2).stderr;
+    assert!(
+        said.contains("cannot run xgboost") && !said.contains("Installing"),
+        "{said}"
+    );
+
+    for (module, code) in [
+        // This pip is too old, so uv takes over.
+        ("pip", "print('pip 20.3.4 from here')"),
+        // This makes pip believe that it is outside a virtual environment.
+        ("sitecustomize", "import sys; sys.base_prefix = sys.prefix"),
+    ] {
+        let folder = user.home().join(module);
+        write(&folder.join(format!("{module}.py")), code);
+        let mut command = with_pip(manyhands());
+        command
+            .env("PYTHONPATH", folder)
+            .env("PIP_REQUIRE_VIRTUALENV", "1");
+        let said = run_as(command, &user, &format!("{args} wrapper"), true)
+            .ended(2)
+            .stderr;
+        assert!(
+            said.contains("cannot run lightgbm 1.0 (needed by wrapper)"),
+            "{said}"
+        );
+    }
 }
 
 /// Serves what plain Python needs of the prepared wheels, and other bytes for numpy.

@@ -3,8 +3,26 @@
 use super::{prepare, run};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
-use tests::command_line::shared_cache;
+use tests::command_line::{CommandLine, shared_cache, words};
 use tests::python_program::{client_folder, with_client};
+
+#[test]
+fn a_set_that_is_too_large_is_refused_before_its_bytecode_is_compiled() {
+    let user = CommandLine::default();
+    let line = "program add-python --local --python 3.12 --with scikit-learn --with matplotlib \
+                --with pyarrow --wheels";
+    let mut command = user.command(&words(line));
+    let ran = command
+        .arg(tests::prepared("MANYHANDS_WHEELS"))
+        .output()
+        .unwrap();
+    let said = String::from_utf8_lossy(&ran.stderr);
+    assert!(
+        said.contains("too large") && said.contains("pyarrow ("),
+        "{said}"
+    );
+    assert!(!ran.status.success() && !said.contains("Linking"), "{said}");
+}
 
 /// A result needs both votes. Only Python 3.12 has these wheels here.
 #[test]
