@@ -198,6 +198,9 @@ pub struct Api {
     /// Locked while a job is paused or resumed, or gets another priority. The hub must hear of two
     /// changes in the order in which they were stored.
     job_control: tokio::sync::Mutex<()>,
+    /// Locked while a node's groups are read and passed to the hub, so that a stale list cannot
+    /// undo a removal.
+    regrouping: tokio::sync::Mutex<()>,
 }
 
 impl Api {
@@ -244,6 +247,7 @@ impl Api {
             downloads: download::Downloads::default(),
             sums: sums::SumsState::default(),
             job_control: tokio::sync::Mutex::default(),
+            regrouping: tokio::sync::Mutex::default(),
         })
     }
 

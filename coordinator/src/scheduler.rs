@@ -22,6 +22,7 @@ mod event_log;
 mod jobs;
 mod nodes;
 mod reputation;
+mod revocation;
 mod saved;
 mod seats;
 mod settling;
@@ -52,6 +53,7 @@ use seats::{Assignments, Pauses, ReturnReason};
 use shadows::HeldBack;
 use shared::api::jobs::Hold;
 use shared::ids::{JobId, NodeKey, UnixMs};
+use std::collections::HashMap;
 use std::panic::Location;
 use verdicts::OutputRequests;
 use votes::Vote;
@@ -66,6 +68,9 @@ pub struct Scheduler {
     effects: Vec<Effect>,
     draw: Draw,
     roster: Roster,
+    /// The private groups of each node whose groups have changed since the start. A node that is
+    /// joining at that moment still arrives with its former groups.
+    regrouped: HashMap<NodeKey, Vec<String>>,
     /// Whether a node became proven or unproven, or began or ended a rest, in the current event.
     ranks_changed: bool,
     jobs: Jobs,
@@ -98,6 +103,7 @@ impl Scheduler {
             effects: Vec::new(),
             draw: Draw::new(seed),
             roster: Roster::new(config.network_window),
+            regrouped: HashMap::new(),
             ranks_changed: false,
             jobs: Jobs::default(),
             recounts: Recounts::default(),

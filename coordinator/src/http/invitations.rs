@@ -131,8 +131,7 @@ pub(super) async fn accept(
         InvitationUse::UsedUp => return Err(refused("has admitted all of its machines")),
     };
     // Also after a repetition: the first request may have ended before this step.
-    let pools = api.store.pools_of(node_key).await?;
-    api.hub.pools_changed(node_key, pools).await?;
+    api.pools_changed(node_key).await?;
     Ok(axum::Json(PoolMember { pool, node_key }))
 }
 

@@ -91,6 +91,10 @@ pub struct SchedulerConfig {
     /// it.
     #[serde(skip)]
     pub waits_only_for_large_downloads: bool,
+    /// Whether a node keeps its seats and votes in a job from which an admin excludes it, as up to
+    /// version 0.4.0. Only the replay of their event logs needs it.
+    #[serde(skip)]
+    pub never_revokes: bool,
 }
 
 /// Default of `slow_start_from` in a deployment: two proven nodes are a majority at trust 3.
@@ -130,6 +134,7 @@ impl Default for SchedulerConfig {
             only_late_shadows: false,
             ignores_timeouts: false,
             waits_only_for_large_downloads: false,
+            never_revokes: false,
         }
     }
 }

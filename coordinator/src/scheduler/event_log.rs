@@ -29,6 +29,11 @@ enum Frame {
         config: SchedulerConfig,
         seed: [u8; 32],
     },
+    /// The first frame of version 0.4.0.
+    BeginWithoutRevocation {
+        config: SchedulerConfig,
+        seed: [u8; 32],
+    },
     /// The first frame.
     Begin {
         config: SchedulerConfig,
@@ -146,11 +151,17 @@ impl Replay {
                 config.only_late_shadows = true;
                 config.ignores_timeouts = true;
                 config.waits_only_for_large_downloads = true;
+                config.never_revokes = true;
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::BeginWithoutTimeouts { mut config, seed }, None) => {
                 config.ignores_timeouts = true;
                 config.waits_only_for_large_downloads = true;
+                config.never_revokes = true;
+                self.scheduler = Some(Scheduler::new(config, seed));
+            }
+            (Frame::BeginWithoutRevocation { mut config, seed }, None) => {
+                config.never_revokes = true;
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::Event { now, event }, Some(scheduler)) => {

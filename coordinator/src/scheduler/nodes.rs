@@ -19,6 +19,7 @@ use super::event::{NodeId, NodeInfo};
 use super::seats::ReturnReason;
 use super::{Scheduler, bug};
 use shared::ids::{Digest, NodeKey};
+use shared::job::Policy;
 use shared::volunteer::protocol::Capacity;
 
 impl Scheduler {
@@ -27,6 +28,9 @@ impl Scheduler {
             return bug("a connection joins twice");
         }
         let (key, reputation) = (info.key, std::mem::take(&mut info.reputation));
+        if let Some(pools) = self.regrouped.get(&key) {
+            info.pools.retain(|pool| pools.contains(pool));
+        }
         let at = self.roster.join(info, self.config.window_prefetch);
         let Some(node) = self.roster.get_mut(at) else {
             return bug("a node that joined is unknown");
@@ -88,13 +92,20 @@ impl Scheduler {
         }
     }
 
-    /// Replaces the private groups of a node.
+    /// Replaces the private groups of a node, and takes it out of the jobs of all other groups.
     pub(super) fn regroup(&mut self, key: &NodeKey, pools: Vec<String>) {
         if let Some(at) = self.roster.find_key(key) {
-            self.roster.regroup(at, pools);
+            self.roster.regroup(at, pools.clone());
             self.roster_changed();
             self.unstick_for(at);
             self.fill_node(at);
+        }
+        self.revoke(
+            key,
+            |policy| matches!(policy, Policy::Pool(name) if !pools.contains(name)),
+        );
+        if !self.config.never_revokes {
+            self.regrouped.insert(*key, pools);
         }
     }
 }

@@ -12,6 +12,7 @@ use super::Scheduler;
 use super::effect::Effect;
 use super::event::Network;
 use shared::ids::{NodeKey, UnixMs};
+use shared::job::Policy;
 
 impl Scheduler {
     /// Pairs of nodes that gave the same wrong answer, and how often.
@@ -70,9 +71,14 @@ impl Scheduler {
 
     /// Replaces a reputation that an admin has changed.
     pub(super) fn replace_reputation(&mut self, key: &NodeKey, reputation: Reputation) {
+        // The tally strikes the votes of a banned node, in all jobs.
+        let is_unproven = !reputation.is_proven(self.now) && !reputation.is_banned(self.now);
         self.reputations.replace(self.now, key, reputation);
         if let Some(at) = self.roster.find_key(key) {
             self.update_rank(at);
+        }
+        if is_unproven {
+            self.revoke(key, |policy| *policy == Policy::Proven);
         }
     }
 

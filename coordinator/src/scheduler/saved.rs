@@ -181,6 +181,10 @@ impl Scheduler {
         // A vote counts without its node, but a running seat is free once its node has left.
         let is_kept = |seat: &SavedSeat| seat.has_vote() || self.roster.find(seat.node).is_some();
         saved.seats.retain(is_kept);
+        let policy = &self.jobs.get(job_at)?.policy;
+        saved
+            .seats
+            .retain(|seat| !self.has_left_group(&seat.key, policy));
         let job = self.jobs.get_mut(job_at)?;
         let task = saved.to_task(job.trust)?;
         if !job.open_restored(saved.task, task) {

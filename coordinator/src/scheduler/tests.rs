@@ -16,6 +16,7 @@ mod replay;
 mod reputation;
 mod restarts;
 mod returning;
+mod revocation;
 mod seat_rules;
 mod settling;
 mod shadows;

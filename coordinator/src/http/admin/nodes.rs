@@ -90,11 +90,23 @@ pub(in super::super) async fn pools(
     } else {
         api.store.pool_remove(node_key, &pool).await?;
     }
-    let pools = api.store.pools_of(node_key).await?;
-    api.hub.pools_changed(node_key, pools.clone()).await?;
+    let pools = api.pools_changed(node_key).await?;
     let detail = format!("{node_key} member={member} of {pool}");
     api.audit(&token.id, "node.pool", &detail).await?;
     Ok(axum::Json(NodePools { node_key, pools }))
+}
+
+impl Api {
+    /// Passes a node's private groups from the store to the hub, and returns them.
+    pub(in super::super) async fn pools_changed(
+        &self,
+        key: NodeKey,
+    ) -> Result<Vec<String>, ApiError> {
+        let _turn = self.regrouping.lock().await;
+        let pools = self.store.pools_of(key).await?;
+        self.hub.pools_changed(key, pools.clone()).await?;
+        Ok(pools)
+    }
 }
 
 /// Pairs of volunteers that gave the same wrong answers.

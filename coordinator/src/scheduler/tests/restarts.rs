@@ -1,5 +1,6 @@
 //! Restarts: a new scheduler continues the long tasks that the last one has saved.
 
+use super::revocation::{lab_job, member};
 use super::world::{JOB, World, accepted, job, lie, node, program_job, signature, truth};
 use crate::scheduler::draw::Draw;
 use crate::scheduler::timeouts::LAST_WAIT_MS;
@@ -471,4 +472,21 @@ fn no_vote_is_lost_whenever_the_scheduler_restarts() {
         );
         assert_eq!(counted, cast, "seed {seed}");
     }
+}
+
+#[test]
+fn the_seats_and_votes_of_former_members_of_a_group_are_not_restored() {
+    let members = (1..=2).map(member).collect();
+    let mut one = Deployment::with(Defences::default(), members, lab_job(1));
+    let nonces = one.nonces();
+    one.vote_next(truth());
+    let restored = |one: &Deployment| {
+        let is_known = |nonce: &&SeatNonce| one.world.scheduler.knows_assignment(**nonce);
+        nonces.iter().filter(is_known).count()
+    };
+    one.restart(0);
+    assert_eq!(restored(&one), 2);
+    one.nodes = (1..=2).map(node).collect();
+    one.restart(0);
+    assert_eq!(restored(&one), 0);
 }

@@ -1,0 +1,113 @@
+//! Revocation: a node loses its seats and undecided votes in the jobs from which an admin has
+//! excluded it (TRUST.md section 3). That is no fault of the node, so its reputation stays.
+
+use super::effect::{Effect, NodeFact};
+use super::jobs::{Phase, SeatState, Task};
+use super::seats::ReturnReason;
+use super::votes::{CountedVote, Holder};
+use super::{Scheduler, bug};
+use shared::ids::NodeKey;
+use shared::job::Policy;
+use shared::volunteer::protocol::Settlement;
+
+impl Scheduler {
+    /// Takes a node out of all jobs whose policy `excludes` it. The node need not be connected.
+    /// Update the roster first, or the node gets the same seats again.
+    pub(super) fn revoke(&mut self, key: &NodeKey, excludes: impl Fn(&Policy) -> bool) {
+        if self.config.never_revokes {
+            return;
+        }
+        for job_at in 0..self.jobs.places() {
+            let Some(job) = self.jobs.get(job_at).filter(|job| excludes(&job.policy)) else {
+                continue;
+            };
+            for number in job.open_tasks() {
+                self.revoke_vote(key, job_at, number);
+                let task = self.jobs.task(job_at, number);
+                if let Some(Holder { node, nonce, .. }) = task.and_then(|task| task.run_of(key)) {
+                    self.effects.push(Effect::Cancel { node, nonce });
+                    self.take_back(nonce, ReturnReason::Left);
+                }
+            }
+        }
+    }
+
+    /// Whether a node is known to be outside the private group of a job with this policy.
+    pub(super) fn has_left_group(&self, key: &NodeKey, policy: &Policy) -> bool {
+        let Policy::Pool(name) = policy else {
+            return false;
+        };
+        let node = self.roster.find_key(key).and_then(|at| self.roster.get(at));
+        let pools = node.map(|node| &node.pools).or(self.regrouped.get(key));
+        !self.config.never_revokes && pools.is_some_and(|pools| !pools.contains(name))
+    }
+
+    fn revoke_vote(&mut self, key: &NodeKey, job_at: usize, number: u32) {
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a vote is revoked without a job");
+        };
+        let Some(task) = job.task_mut(number) else {
+            return bug("a vote is revoked without a task");
+        };
+        let Some(vote) = task.remove_vote(key) else {
+            return;
+        };
+        // The referee's answer needs the task as it is, and is followed by a tally.
+        let awaits_referee = task.awaits_referee();
+        if !awaits_referee {
+            task.reopen_voting();
+        }
+        job.refile(number);
+        self.settle(&vote, Settlement::Superseded, Some(NodeFact::Superseded));
+        if !awaits_referee {
+            self.release(job_at, number);
+        }
+    }
+}
+
+impl Task {
+    /// The seat on which this node is still computing.
+    fn run_of(&self, key: &NodeKey) -> Option<Holder> {
+        self.states().find_map(|state| match state {
+            SeatState::Assigned(holder) if holder.key == *key => Some(*holder),
+            _ => None,
+        })
+    }
+
+    /// Removes a node's vote from an undecided task. A shadow vote that the referee is checking
+    /// stays, because no certificate counts it.
+    fn remove_vote(&mut self, key: &NodeKey) -> Option<CountedVote> {
+        if matches!(self.phase, Phase::Decided(_)) {
+            return None;
+        }
+        for seat in &mut self.seats {
+            if let SeatState::Voted(vote) = &seat.state
+                && vote.holder.key == *key
+            {
+                let vote = **vote;
+                seat.state = SeatState::Empty;
+                return Some(vote);
+            }
+        }
+        self.void_copy(|voter| voter == key)
+    }
+
+    fn awaits_referee(&self) -> bool {
+        match self.phase {
+            Phase::Disputed => true,
+            Phase::Held(_) => self.shadow_vote().is_some(),
+            Phase::Voting | Phase::Output(_) | Phase::Decided(_) => false,
+        }
+    }
+
+    /// Lets the shadow seat check the next majority. Its node may also take the free seat once it
+    /// has voted: in a small group, there may be no other.
+    fn reopen_voting(&mut self) {
+        self.phase = Phase::Voting;
+        self.shadow
+            .take_if(|shadow| matches!(shadow.state, SeatState::Wanted));
+        if let Some(shadow) = self.shadow.as_mut().filter(|shadow| !shadow.is_lie) {
+            shadow.has_held_task = false;
+        }
+    }
+}
