@@ -59,6 +59,10 @@ class Row(dict[str, object]):
 class Table:
     def __init__(self, lines: list[str], separator: str = "") -> None:
         _csv.field_size_limit(2**31 - 1)
+        self.is_exact = not separator and is_exact(harness.task_input)
+        if self.is_exact:
+            # `lines` lacks the CR of a CR LF in a cell.
+            lines, separator = harness.task_input.removesuffix("\n").split("\n"), ","
         self.lines = lines
         self.separator = separator or self.find_separator()
         reader = self.reader(self.separator)
@@ -75,7 +79,7 @@ class Table:
         self.marks: dict[str | None, set[str]] = {}
         self.has_hash_values: bool | None = None
         self.beside_lists: set[str] | None = None
-        if any(map(is_number, self.names)):
+        if not self.is_exact and any(map(is_number, self.names)):
             warn("the first row has a number, but is taken as the names of the columns")
 
     def reader(self, separator: str) -> "Any":
@@ -177,7 +181,7 @@ class Table:
         try:
             for written in reader:
                 line, end = end + 1, reader.line_num
-                cells = list(map(str.strip, written))
+                cells = written if self.is_exact else list(map(str.strip, written))
                 text = "\n".join(self.lines[line - 1 : end])
                 if cells and end > len(self.lines):
                     fail_in_line(line, text, "a quote in this row is never closed")
@@ -186,7 +190,7 @@ class Table:
                     is_comment = self.is_comment(text, cells[0])
                     advice = "remove it if it is a comment" if is_comment else NAME_ALL
                     fail_in_line(line, text, f"this row {problem}: {advice}")
-                if any(cells):
+                if any(cells) or (cells and self.is_exact):
                     yield line, text, cells + [""] * (width - len(cells))
         except _csv.Error:
             fail_in_line(end + 1, self.lines[end], "a cell with a CR needs quotes")
@@ -197,7 +201,8 @@ class Table:
         unchecked: list[int] | None = None
         for count, (line, text, cells) in enumerate(self.records()):
             harness.line_number = line
-            self.warn_of_row(text, cells, count == 0)
+            if not self.is_exact:
+                self.warn_of_row(text, cells, count == 0)
             if "" in cells:
                 unchecked = self.unchecked_numbers() if unchecked is None else unchecked
                 if empty := [self.names[at] for at in unchecked if not cells[at]]:
@@ -256,6 +261,14 @@ class Table:
                 if has_lists({cell: marks_of(cell) for cell in column if "," in cell}):
                     self.beside_lists.update(row[at] for _, _, row in self.records())
         return text in self.beside_lists
+
+
+def is_exact(text: str) -> bool:
+    """Whether an earlier stage wrote this table, as `is_exact` in `record.rs`."""
+    if not text.startswith('"') or '"\r\n"' not in text:
+        return False
+    ends = (part for part in text.split('"')[::2] if part not in ("", ","))
+    return (next(ends, ""), next(ends, "")) == ("\r\n", "\n")
 
 
 def cuts_in_brackets(header: list[str]) -> int:

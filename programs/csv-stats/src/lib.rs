@@ -9,11 +9,13 @@ mod cells;
 mod column;
 mod decimal;
 
-use cells::Cells;
+use cells::{Cells, is_amount};
 use column::Column;
 use guest::{Args, Problem, without_mark};
 use std::collections::BTreeMap;
 use tables::{EMPTY_CELL, Marks, RowDoubt, Table};
+
+const AMOUNT: &str = "amounts like (3.25), 3.25- or $12 count as texts, and are left out of the sum; write them like -3.25";
 
 /// Describes the columns of a text whose first record is the header. The split `csv` repeats the
 /// header of a file in each of its tasks.
@@ -42,11 +44,18 @@ fn describe(input: &[u8], mut warn: impl FnMut(&str)) -> Vec<u8> {
     let has_numbers = table.number_columns();
     // Line and column of the first empty cell among numbers. The result counts all of them.
     let mut first_empty = None;
+    // For each column, the line of the first amount that is not read as a number.
+    let mut amounts = BTreeMap::new();
     for record in table.records() {
         for (at, column) in columns.iter_mut().enumerate() {
-            let cell = record.cell(at);
+            // An exact table keeps the spaces around a number.
+            let cell = record.cell(at).trim_ascii();
+            let is_among_numbers = has_numbers.get(at) == Some(&true);
+            if is_amount(cell, is_among_numbers) {
+                amounts.entry(at).or_insert(record.line);
+            }
             column.add(cell, separator);
-            if cell.is_empty() && first_empty.is_none() && has_numbers.get(at) == Some(&true) {
+            if cell.is_empty() && first_empty.is_none() && is_among_numbers {
                 first_empty = table.names.get(at).map(|name| (record.line, name));
             }
         }
@@ -65,7 +74,10 @@ fn describe(input: &[u8], mut warn: impl FnMut(&str)) -> Vec<u8> {
     let doubts = doubts
         .into_iter()
         .map(|(doubt, line)| (doubt.to_owned(), line));
-    for (doubt, line) in doubts.chain(empty) {
+    let amounts = amounts.into_iter().filter_map(|(at, line)| {
+        Some((format!("column {}: {AMOUNT}", table.names.get(at)?), line))
+    });
+    for (doubt, line) in doubts.chain(empty).chain(amounts) {
         // The submitter turns this into the line of the file.
         warn(&format!("line {line} of this task's input: {doubt}"));
     }

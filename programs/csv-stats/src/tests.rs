@@ -211,3 +211,14 @@ proptest! {
         prop_assert_eq!(reduce(&args, &output).unwrap(), output);
     }
 }
+
+#[test]
+fn an_amount_that_is_left_out_of_the_sum_gets_a_warning() {
+    for cell in ["(3.25)", "3.25-", "$1200.5", "\"-1,200 €\"", "5%", "12 EUR"] {
+        let table = format!("a,b\nx,1\ny,2\nz,{cell}\n");
+        assert_eq!(last_sum(&table), ("3".to_owned(), true), "{cell}");
+    }
+    assert_eq!(last_sum("a,b\nx,$1\ny,$2\n"), (String::new(), true));
+    let plain = "a,b\nA1,-1\nB2,+.5\nC3,none\n2025-03-01,-\n";
+    assert_eq!(last_sum(plain), ("-0.5".to_owned(), false));
+}

@@ -21,7 +21,7 @@ pub fn lines_above_header(head: &str) -> usize {
     let find = |text: &str| {
         let found = SEPARATORS.map(|separator| {
             let rows: Vec<_> = Records::new(text, separator).take(MAX_RECORDS).collect();
-            header_line(&rows)
+            header_line(&rows, true).or_else(|| header_line(&rows, false))
         });
         found.into_iter().flatten().min().map(|line| line - 1)
     };
@@ -79,7 +79,10 @@ pub fn separator_before_header(head: &str) -> Option<u8> {
 
 /// Line of the first row that has several cells, and as many as most rows below it. `None` if it
 /// may be data, or if a row above it may be the header.
-fn header_line(rows: &[Record<'_>]) -> Option<usize> {
+///
+/// Spreadsheets pad notes with empty cells to the width of the table. `skips_padded` passes over
+/// rows that are narrower without these cells than the rows of numbers below them.
+fn header_line(rows: &[Record<'_>], skips_padded: bool) -> Option<usize> {
     let (above, header, below) = (0..rows.len()).find_map(|at| {
         let (above, rest) = rows.split_at(at);
         let (header, below) = rest.split_first()?;
@@ -89,8 +92,13 @@ fn header_line(rows: &[Record<'_>]) -> Option<usize> {
         let alike = others
             .clone()
             .filter(|row| row.cells.len() == header.cells.len());
-        let is_header =
-            filled(header) > 1 && 2 * alike.count() > others.count() && !is_note(header, below);
+        let wider = others.clone().filter(|row| row.width() > header.width());
+        let is_padded =
+            skips_padded && 2 * wider.count() > others.clone().count() && have_numbers(below);
+        let is_header = !is_padded
+            && filled(header) > 1
+            && 2 * alike.count() > others.count()
+            && !is_note(header, below);
         is_header.then_some((above, header, below))
     })?;
     let Some(last) = above.last() else {
@@ -107,7 +115,8 @@ fn header_line(rows: &[Record<'_>]) -> Option<usize> {
         // "Smith, John" is a cell of a table with one column.
         let is_prose = header.cells.iter().any(|cell| cell.is_padded);
         let is_fact = |row: &Record<'_>| is_narrow(row) && has_number(row) && have_numbers(below);
-        above.iter().all(|row| is_title(row) || is_fact(row)) && !has_number(header) && !is_prose
+        let has_names = !has_number(header) || (has_years(header) && !below.iter().any(has_years));
+        above.iter().all(|row| is_title(row) || is_fact(row)) && has_names && !is_prose
     };
     are_titles.then_some(header.line)
 }
@@ -147,6 +156,14 @@ fn has_number(row: &Record<'_>) -> bool {
     row.texts().any(is_numeric)
 }
 
+/// Whether a row is like `place,2023,2024`: it has several numbers, and all are different years.
+fn has_years(row: &Record<'_>) -> bool {
+    let numbers = || row.texts().filter(|cell| is_numeric(cell));
+    let is_year = |cell: &&str| matches!(cell.parse::<u16>(), Ok(1900..=2100));
+    let years: BTreeSet<&str> = numbers().filter(is_year).collect();
+    years.len() > 1 && years.len() == numbers().count()
+}
+
 /// Whether most of these rows have a number.
 fn have_numbers(rows: &[Record<'_>]) -> bool {
     let rows = rows.iter().filter(|row| row.width() > 0);
@@ -173,6 +190,14 @@ mod tests {
             ("Sales, 2026\n", "item;sold\nsalt;1\n"),
             ("Made on,2026-05-01\n\n", "item,sold,left\nsalt,1,2\n"),
             ("Sales\n\n", "item,2025,2026\nsalt,1,2\n"),
+            ("Rain,,\n", "place,2023,2024\nUlm,10,1\n"),
+            (
+                "Station,North,\nYear,2025,\n,,\n",
+                "place,rain,days\nUlm,10,1\nRome,20,2\n",
+            ),
+            ("Rain,,\n", "place,rain,\nUlm,10,wet\nRome,20,dry\n"),
+            ("", "name,,\nAnn,1950,2020\nBob,1960,2021\n"),
+            ("", "place,rain,\nUlm,none,dry\nRome,20,wet\nOslo,30,wet\n"),
             ("# station 12\n# 3 May, 2026\n", "place,rain\nUlm,3.5\n"),
             ("# rain, daily\n", "place;rain\nUlm;3,5\nRome;2,5\n"),
             ("# station 12\n", "rain\n3.5\n2\n"),

@@ -15,7 +15,7 @@ mod table;
 pub use header::{begins_with_header, lines_above_header, separator_before_header};
 pub use marks::{Choice, Commas, MAY_BE_LISTS, Marks};
 pub use number::{Mark, Reading};
-pub use record::{Cell, NO_SEPARATOR, Record, Records};
+pub use record::{Cell, NO_SEPARATOR, Record, Records, is_exact};
 pub use row_kind::{RowDoubt, Summary, is_missing};
 pub use table::{EMPTY_CELL, Table};
 

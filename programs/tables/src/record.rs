@@ -7,7 +7,7 @@ pub const NO_SEPARATOR: u8 = b'\n';
 
 #[derive(Debug, Clone)]
 pub struct Cell<'a> {
-    /// Without its quotes and the white space around it.
+    /// Without its quotes and the white space around it, which only an exact table keeps.
     pub text: Cow<'a, str>,
     pub is_quoted: bool,
     /// Whether a space stands before it.
@@ -50,6 +50,8 @@ pub struct Records<'a> {
     /// Line in which `rest` begins.
     pub line: usize,
     pub separator: u8,
+    /// Whether cells keep their white space and line ends ([`is_exact`]).
+    pub(crate) is_exact: bool,
     /// Cells of the last record. The next one gets memory for as many.
     last_len: usize,
 }
@@ -62,6 +64,7 @@ impl<'a> Records<'a> {
             rest: text,
             line: 1,
             separator,
+            is_exact: false,
             last_len: 0,
         }
     }
@@ -76,6 +79,10 @@ impl<'a> Records<'a> {
             let (part, rest) = inside.split_once('"')?;
             match part.matches('\n').count() {
                 0 => quoted.push_str(part),
+                lines if self.is_exact => {
+                    self.line += lines;
+                    quoted.push_str(part);
+                }
                 lines => {
                     self.line += lines;
                     quoted.push_str(&part.replace("\r\n", "\n"));
@@ -92,6 +99,8 @@ impl<'a> Records<'a> {
         self.rest = rest;
         let text = if quoted.is_empty() {
             plain.trim().into()
+        } else if self.is_exact {
+            (quoted + plain.trim_end()).into()
         } else {
             (quoted + plain).trim().to_owned().into()
         };
@@ -139,4 +148,15 @@ impl<'a> Iterator for Records<'a> {
             has_open_quote,
         })
     }
+}
+
+/// Whether a text begins like the table that one stage of a job hands to the next (docs/stages.md).
+///
+/// All its cells are quoted and separated by commas. The header ends with CR LF, and the rows with
+/// LF alone, so every task can recognise it. Nothing in such a table is guessed, trimmed or skipped.
+#[must_use]
+pub fn is_exact(head: &str) -> bool {
+    let outside_quotes = head.split('"').step_by(2);
+    let line_ends = outside_quotes.filter(|text| !matches!(*text, "" | ","));
+    head.starts_with('"') && line_ends.take(2).eq(["\r\n", "\n"])
 }

@@ -2,7 +2,7 @@
 
 use crate::SAMPLE_ROWS;
 use crate::number::Reading;
-use crate::record::{Record, Records};
+use crate::record::{Record, Records, is_exact};
 use crate::row_kind::{RowDoubt, Summary, is_missing};
 use crate::separator::separator_of;
 use std::collections::BTreeMap;
@@ -27,12 +27,20 @@ pub struct Table<'a> {
 impl<'a> Table<'a> {
     #[must_use]
     pub fn new(text: &'a str) -> Self {
+        if is_exact(text) {
+            let mut records = Records::new(text, b',');
+            records.is_exact = true;
+            return Self::of_records(records);
+        }
         Self::with_separator(text, separator_of(text))
     }
 
     #[must_use]
     pub fn with_separator(text: &'a str, separator: u8) -> Self {
-        let mut body = Records::new(text, separator);
+        Self::of_records(Records::new(text, separator))
+    }
+
+    fn of_records(mut body: Records<'a>) -> Self {
         let first = body.next();
         let header = first.iter().flat_map(Record::texts);
         let header: Vec<String> = header.map(str::to_owned).collect();
@@ -66,16 +74,20 @@ impl<'a> Table<'a> {
         has_unit.then_some(first.line)
     }
 
-    /// The records that are not empty.
+    /// The records that are not empty. In an exact table, empty cells make a row too.
     pub fn records(&self) -> impl Iterator<Item = Record<'a>> + use<'a> {
-        self.body.clone().filter(|record| record.width() > 0)
+        let is_exact = self.body.is_exact;
+        self.body
+            .clone()
+            .filter(move |record| record.width() > 0 || (is_exact && !record.text.is_empty()))
     }
 
     /// The warning for a header that may be a row of data.
     #[must_use]
     pub fn header_warning(&self) -> Option<&'static str> {
         let has_number = self.names.iter().any(|name| Reading::of(name).is_number());
-        has_number.then_some("the first row has a number, but is taken as the names of the columns")
+        (has_number && !self.body.is_exact)
+            .then_some("the first row has a number, but is taken as the names of the columns")
     }
 
     /// Checks the shape of a record.
@@ -102,6 +114,9 @@ impl<'a> Table<'a> {
 
     #[must_use]
     pub fn doubt(&self, record: &Record<'_>) -> Option<RowDoubt> {
+        if self.body.is_exact {
+            return None;
+        }
         if record.texts().eq(&self.header) {
             return Some(RowDoubt::RepeatsHeader);
         }

@@ -74,6 +74,23 @@ fn functions_read_the_common_tables() {
 }
 
 #[test]
+fn an_exact_table_keeps_all_rows_and_white_space() {
+    let table = "\"a;b:\",\"7\"\r\n\" x\r\ny \",\"\"\"\"\n\"\",\"\"\n\"total\",\" \"\n";
+    assert_eq!(task_of(table), table);
+    for job in table_jobs(
+        "const mapRow = row => JSON.stringify(row['a;b:'] + '|' + row[7])",
+        "import json\ndef map_row(row): return json.dumps(row['a;b:'] + '|' + row['7'])",
+    ) {
+        let (rows, said) = run(&job, &[table]);
+        assert_eq!(rows, "\" x\\r\\ny |\\\"\"\n\"|\"\n\"total| \"\n");
+        assert_eq!(said, "");
+        // With only one kind of line end, it is an ordinary table.
+        let (rows, _) = run(&job, &[&table.replace('\r', "")]);
+        assert_eq!(rows, "\"x\\ny|\\\"\"\n\"total|\"\n");
+    }
+}
+
+#[test]
 fn csv_stats_and_sweeps_read_the_common_tables() {
     let job = Job::of("csv-stats", &[]);
     assert_reads_all("csv-stats", "3.5 2.5", |file| {
