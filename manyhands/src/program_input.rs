@@ -21,6 +21,7 @@ use shared::program::notes::{Notes, check_range, whole_range_end};
 use shared::submitter::job_request::{NamedArg, RangeArg};
 use std::fs::File;
 use std::io::Read as _;
+use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, WorkbookFile};
@@ -43,6 +44,10 @@ pub(super) struct InputArgs {
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME", conflicts_with = "range")]
     sheet: Option<String>,
+    /// Row of a table that has the column names, counted from 1; rows above it are left out
+    /// [default: found automatically]
+    #[arg(long, value_name = "N", conflicts_with = "range")]
+    header_row: Option<NonZeroU32>,
     /// Range of numbers to process instead of an input; END is not included
     #[arg(long, value_name = "START..END", allow_hyphen_values = true)]
     range: Option<RangeArg>,
@@ -94,6 +99,7 @@ impl InputArgs {
             split: None,
             encoding: None,
             sheet: None,
+            header_row: None,
             range: None,
             chunk: None,
             files: Vec::new(),
@@ -138,6 +144,10 @@ impl InputArgs {
         !self.files.is_empty() || !self.sweep.is_empty()
     }
 
+    pub(super) const fn has_header_row(&self) -> bool {
+        self.header_row.is_some()
+    }
+
     /// Whether the user has chosen the size of tasks.
     pub(super) const fn names_size(&self) -> bool {
         self.split.is_some() || self.chunk.is_some()
@@ -164,8 +174,10 @@ impl InputArgs {
         if self.input.is_empty() && self.split.is_some() {
             return Err(usage("--split needs --input"));
         }
-        let has_sweep_file = self.sweep.iter().any(|text| files::names_file(text));
-        if self.input.is_empty() && self.encoding.is_some() && !has_sweep_file {
+        if self.input.is_empty() && self.has_header_row() && !self.sweeps_file() {
+            return Err(usage("--header-row needs --input, or --sweep with a file"));
+        }
+        if self.input.is_empty() && self.encoding.is_some() && !self.sweeps_file() {
             return Err(usage("--encoding needs --input, or --sweep with a file"));
         }
         if self.input.is_empty() && self.sheet.is_some() && !self.sweeps_workbook() {
@@ -189,12 +201,18 @@ impl InputArgs {
         Ok(())
     }
 
-    /// Applies `--encoding` and `--sheet`.
+    /// Applies `--encoding`, `--sheet` and `--header-row`.
     fn converted(&self, files: InputFiles) -> Result<ProgramInput> {
         let is_for_input = files.has_workbook() || !self.sweeps_workbook();
         let sheet = self.sheet.as_deref().filter(|_| is_for_input);
         let files = files.in_encoding(self.encoding)?.with_sheet(sheet)?;
-        Ok(ProgramInput::Files(files))
+        let is_table = matches!(files.split(), SplitSpec::Csv { .. });
+        let header_row = self.header_row.filter(|_| is_table || !self.sweeps_file());
+        Ok(ProgramInput::Files(files.with_header_row(header_row)?))
+    }
+
+    fn sweeps_file(&self) -> bool {
+        self.sweep.iter().any(|text| files::names_file(text))
     }
 
     fn sweeps_workbook(&self) -> bool {

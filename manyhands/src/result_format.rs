@@ -8,7 +8,7 @@ use shared::job::sweep::TableFormat;
 use shared::submitter::rows::{BEGINNING_BYTES, Layout, Rows};
 use std::io::{self, IsTerminal as _, Write};
 use submitter::output_file::{Output, Written};
-use submitter::spreadsheet::workbook;
+use submitter::spreadsheet::{workbook, workbook_with_warnings};
 
 /// Largest result that is converted, bytes. It is kept in memory meanwhile.
 const MAX_RESULT_BYTES: usize = 256 << 20;
@@ -80,6 +80,10 @@ impl FormatArgs {
                 bytes: Vec::new(),
             };
             let written = write(&mut watched)?;
+            // A program may write such a file itself, which then is binary.
+            if self.format.is_none() && !watched.bytes.contains(&0) {
+                warn_of_spreadsheet_name(output, console);
+            }
             let expects_commas = self.format.is_none() && output.table_format() == TableFormat::Csv;
             if expects_commas && *layout != Layout::Values && Rows::is_table(&watched.bytes) {
                 console.say(&format!(
@@ -97,9 +101,27 @@ impl FormatArgs {
             // The program has made the workbook itself.
             out.write_all(&result)?;
         } else {
-            out.write_all(&workbook(result, layout).map_err(refused)?)?;
+            let (bytes, warnings) = workbook_with_warnings(result, layout).map_err(refused)?;
+            out.write_all(&bytes)?;
+            for warning in warnings {
+                console.say(&warning);
+            }
         }
         Ok(written)
+    }
+}
+
+/// Warns if text is written to a file that is named like a spreadsheet of another format.
+pub(crate) fn warn_of_spreadsheet_name(output: &Output, console: &Console) {
+    let Output::File(path) = output else { return };
+    let ending = path.extension().unwrap_or_default();
+    if ["xls", "xlsm", "xlsb", "ods"]
+        .iter()
+        .any(|other| ending.eq_ignore_ascii_case(other))
+    {
+        console.say(&format!(
+            "Warning: {output} is plain text. For a workbook, use a name that ends in .xlsx"
+        ));
     }
 }
 

@@ -1,8 +1,8 @@
-//! A result as a workbook (`.xlsx`). Its cells are numbers, booleans or texts, and never formulas.
+//! A result as a workbook (`.xlsx`). Its cells are numbers, dates, booleans or texts, never formulas.
 
-use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
+use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
 use shared::submitter::rows::{Layout, Rows};
-use shared::text::cell::SheetValue;
+use shared::text::cell::{Cell, SheetValue};
 
 /// Most cells that are kept in memory, where each takes about 150 bytes. Native programs write a
 /// larger sheet through a temporary file. Browsers have none, and refuse it.
@@ -17,6 +17,8 @@ const MAX_COLUMNS: usize = 16_384;
 const MAX_CELL_CHARS: usize = 32_767;
 /// Widest column, pixels.
 const MAX_WIDTH: u32 = 400;
+/// Width of a column of dates, characters. Excel shows `###` for a date that does not fit.
+const DATE_WIDTH: u8 = 19;
 
 /// Why a result cannot be a workbook.
 #[derive(Debug, thiserror::Error)]
@@ -42,10 +44,49 @@ struct Column {
     has_codes: bool,
     /// Long ids stay text together, also those that happen to fit into a double.
     has_long_digits: bool,
+    /// What all its filled cells have in common. `None` if there are none.
+    look: Option<Look>,
+}
+
+/// What a filled cell looks like, where that is not its type.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Look {
+    /// A date without a type, as between tabs.
+    Date,
+    /// A JSON string with a number, a date or a boolean. It stays text.
+    QuotedValue,
+    /// A line with commas, and no tabs.
+    CsvLine,
+    Other,
+}
+
+impl Look {
+    fn of(cell: &Cell<'_>, is_whole_row: bool) -> Self {
+        let text = &*cell.text;
+        let is_value = || {
+            matches!(text, "true" | "false")
+                || matches!(Cell::plain(text).sheet_value(), SheetValue::Number(_))
+                || date(text).is_some()
+        };
+        match cell.sheet_value() {
+            SheetValue::Text if !cell.is_untyped() && is_value() => Self::QuotedValue,
+            SheetValue::Text if date(text).is_some() => Self::Date,
+            SheetValue::Text if is_whole_row && text.contains(',') => Self::CsvLine,
+            _ => Self::Other,
+        }
+    }
 }
 
 /// The bytes of a workbook with one sheet.
 pub fn workbook(result: Vec<u8>, layout: &Layout) -> Result<Vec<u8>, SpreadsheetError> {
+    workbook_with_warnings(result, layout).map(|(bytes, _)| bytes)
+}
+
+/// Like [`workbook`]. Also returns warnings about cells that a spreadsheet cannot calculate with.
+pub fn workbook_with_warnings(
+    result: Vec<u8>,
+    layout: &Layout,
+) -> Result<(Vec<u8>, Vec<String>), SpreadsheetError> {
     let text = String::from_utf8(result).map_err(|_| SpreadsheetError::NotText)?;
     let rows = Rows::new(text, layout);
     let above = u32::from(!rows.header().is_empty());
@@ -67,8 +108,21 @@ pub fn workbook(result: Vec<u8>, layout: &Layout) -> Result<Vec<u8>, Spreadsheet
     let as_text = Format::new().set_num_format("@");
     // Without wrapping, Excel shows the lines of a cell as one.
     let as_lines = as_text.clone().set_text_wrap();
+    let [as_day, as_time] =
+        ["yyyy-mm-dd", "yyyy-mm-dd hh:mm:ss"].map(|code| Format::new().set_num_format(code));
     for (line, row) in (above..).zip(0..rows.len()) {
         for ((at, cell), column) in (0..).zip(rows.cells(row)).zip(&columns) {
+            if column.look == Some(Look::Date)
+                && let Some(date) = date(&cell.text)
+            {
+                let format = if cell.text.contains(':') {
+                    &as_time
+                } else {
+                    &as_day
+                };
+                sheet.write_with_format(line, at, &date, format)?;
+                continue;
+            }
             let is_code = column.has_codes && cell.is_untyped();
             match cell.sheet_value() {
                 SheetValue::Boolean(value) => sheet.write_boolean(line, at, value)?,
@@ -87,7 +141,47 @@ pub fn workbook(result: Vec<u8>, layout: &Layout) -> Result<Vec<u8>, Spreadsheet
     if fits_in_memory {
         sheet.set_autofit_max_width(MAX_WIDTH).autofit();
     }
-    Ok(workbook.save_to_buffer()?)
+    for (at, column) in (0..).zip(&columns) {
+        if column.look == Some(Look::Date) {
+            sheet.set_column_width(at, DATE_WIDTH)?;
+        }
+    }
+    Ok((
+        workbook.save_to_buffer()?,
+        warnings(&columns, rows.header()),
+    ))
+}
+
+/// Reads `2025-03-01` or `2025-03-01T14:30:00`. A spreadsheet would lose a time zone.
+fn date(text: &str) -> Option<ExcelDateTime> {
+    // The library also takes other forms, and reads what it cannot parse as 0.
+    let shape = text
+        .bytes()
+        .map(|byte| if byte.is_ascii_digit() { b'0' } else { byte });
+    let forms = ["0000-00-00", "0000-00-00T00:00:00", "0000-00-00 00:00:00"];
+    let is_date = forms.iter().any(|form| form.bytes().eq(shape.clone()));
+    is_date.then(|| ExcelDateTime::parse_from_str(text).ok())?
+}
+
+fn warnings(columns: &[Column], header: &[String]) -> Vec<String> {
+    let name = |at: usize| {
+        header
+            .get(at)
+            .map_or_else(|| (at + 1).to_string(), |name| format!("{name:?}"))
+    };
+    let quoted = columns
+        .iter()
+        .enumerate()
+        .filter(|(_, column)| column.look == Some(Look::QuotedValue));
+    let quoted: Vec<_> = quoted.map(|(at, _)| name(at)).collect();
+    let mut warnings = Vec::new();
+    if !quoted.is_empty() {
+        warnings.push(format!("Warning: these columns are text in the workbook, because their values are strings: {}. To calculate with them, return numbers and booleans, or tab-separated lines for dates", quoted.join(", ")));
+    }
+    if matches!(columns, [only] if only.look == Some(Look::CsvLine)) {
+        warnings.push("Warning: each line of the result is one cell of the workbook, because only tabs separate cells. If the lines are CSV, use --output NAME.csv".to_owned());
+    }
+    warnings
 }
 
 fn write_header(sheet: &mut Worksheet, names: &[String]) -> Result<(), XlsxError> {
@@ -118,7 +212,13 @@ fn survey(rows: &Rows, above: usize) -> Result<(Vec<Column>, usize), Spreadsheet
             let value = cell.sheet_value();
             column.has_codes |= value == SheetValue::Code;
             column.has_long_digits |= value == SheetValue::LongDigits;
-            cell_count += usize::from(!cell.text.is_empty());
+            if !cell.text.is_empty() {
+                cell_count += 1;
+                let look = Look::of(cell, cells.len() == 1);
+                if *column.look.get_or_insert(look) != look {
+                    column.look = Some(Look::Other);
+                }
+            }
         }
     }
     Ok((columns, cell_count))

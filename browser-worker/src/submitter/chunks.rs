@@ -7,8 +7,9 @@ use shared::job::input::{
     InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, Remark, is_system_file,
 };
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitError, SplitSpec};
-use shared::page::submit::{Cause, ErrorCode, PageError, TEXT_FILE};
+use shared::page::submit::{Cause, Draft, ErrorCode, PageError, TEXT_FILE};
 use std::io::{self, BufReader, Read};
+use std::num::NonZeroU32;
 use submitter::input::{InputFile, ReadError, TaskReader};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -39,6 +40,22 @@ impl InputFile for InputBlob {
 /// A cutter for chunks of at most `limit` bytes.
 pub(super) fn cutter(split: &SplitSpec, limit: u64) -> Result<InputCutter<'static>, PageError> {
     InputCutter::new(split, chunk_limit(limit)).map_err(|error| of_split(&error))
+}
+
+/// The header row that the user has typed, if any. It needs a table as input or as parameters.
+pub(super) fn header_row(
+    draft: &Draft,
+    is_input_table: bool,
+) -> Result<Option<NonZeroU32>, PageError> {
+    let typed = draft.header_row.trim();
+    match typed.parse() {
+        _ if typed.is_empty() => Ok(None),
+        Ok(row) if is_input_table || draft.sweep_file.is_some() => Ok(Some(row)),
+        _ => Err(
+            PageError::new(ErrorCode::Split, format!("no table has a row {typed}"))
+                .caused_by(Cause::HeaderRow),
+        ),
+    }
 }
 
 /// Reads the blobs in this order. System files such as `.DS_Store` are left out, unless there are

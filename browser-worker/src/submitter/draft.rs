@@ -177,6 +177,10 @@ pub(super) async fn keep_upload(job: JobId, posting: &Posting) {
         fields.extend([
             (IS_CONVERTED, (!files.is_unchanged).into()),
             ("split", files.split.to_string().into()),
+            (
+                "header_row",
+                files.header_row.map(|row| row.to_string()).into(),
+            ),
             ("files", array(&files.blobs)),
         ]);
         if let Some(draft) = &files.labels {
@@ -218,13 +222,17 @@ pub(super) async fn load_upload(api: &Api, job: JobId) -> Option<Posting> {
         field("sweep_file")?.dyn_into().ok(),
         field("is_for_function")?.is_truthy(),
     );
+    let header_row = field("header_row")?
+        .as_string()
+        .and_then(|row| row.parse().ok());
     let labels = field("sweep")?
         .as_string()
-        .map(|typed| DraftLabels::read(typed, table, is_for_function));
+        .map(|typed| DraftLabels::read(typed, table, header_row, is_for_function));
     let files = match field("split")?.as_string() {
         Some(split) => Some(Files {
             blobs: blobs(&field("files")?),
             split: split.parse().ok()?,
+            header_row,
             is_unchanged: field(IS_CONVERTED).and_then(|is| is.as_bool()) != Some(true),
             labels: labels.transpose().ok()?,
         }),

@@ -8,6 +8,7 @@ use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::page::submit::PageError;
 use std::cell::Cell;
+use std::num::NonZeroU32;
 use std::rc::Rc;
 use submitter::error::ClientError;
 use submitter::input::TaskReader;
@@ -22,6 +23,8 @@ const PROGRESS_PARTS: u64 = 256;
 pub(super) struct Files {
     pub(super) blobs: Vec<Blob>,
     pub(super) split: SplitSpec,
+    /// Also applies to the file of parameters in `labels`.
+    pub(super) header_row: Option<NonZeroU32>,
     /// Whether the upload was started by a version that did not convert files.
     pub(super) is_unchanged: bool,
     /// Set in a job with files.
@@ -37,7 +40,9 @@ impl Files {
         } else if self.is_unchanged {
             chunks::read_unchanged(&self.blobs, &self.split, limit)?
         } else {
-            chunks::read(&self.blobs, chunks::cutter(&self.split, limit)?)
+            let mut cutter = chunks::cutter(&self.split, limit)?;
+            cutter.set_header_row(self.header_row);
+            chunks::read(&self.blobs, cutter)
         };
         Ok(reader.with_labels(labels, limit))
     }

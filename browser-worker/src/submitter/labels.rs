@@ -7,6 +7,7 @@ use shared::job::sweep::{Axis, Sweep, SweepError};
 use shared::page::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
+use std::num::NonZeroU32;
 use submitter::input::Labels;
 use web_sys::Blob;
 
@@ -24,6 +25,7 @@ impl DraftLabels {
     pub(super) fn read(
         typed: String,
         table: Option<Blob>,
+        header_row: Option<NonZeroU32>,
         is_for_function: bool,
     ) -> Result<Self, PageError> {
         let lines = typed.lines().filter(|line| !line.trim().is_empty());
@@ -31,7 +33,8 @@ impl DraftLabels {
         let mut axes = axes.map_err(of_sweep)?;
         if let Some(table) = &table {
             let source = BlobReader::open(table)?;
-            axes.push(Axis::from_csv(&chunks::name(table), source, None).map_err(of_sweep)?);
+            let read = Axis::from_csv_with_header(&chunks::name(table), source, None, header_row);
+            axes.push(read.map_err(of_sweep)?);
         }
         let sweep = (!axes.is_empty()).then(|| Sweep::new(axes));
         let sweep = sweep.transpose().map_err(of_sweep)?;
@@ -68,6 +71,7 @@ impl DraftLabels {
         let read = Self::read(
             draft.sweep.clone(),
             table.transpose()?,
+            chunks::header_row(draft, true)?,
             runs_functions(manifest),
         )?;
         if let Some(sweep) = read.labels.sweep() {

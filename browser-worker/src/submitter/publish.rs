@@ -43,7 +43,14 @@ pub(super) async fn publish(
         tasks: limits.source_chunks,
         ..limits
     };
-    let cutting = split_cache.cut(FilesOrText::Files(files), split, None, &limits, |_, _| true);
+    let cutting = split_cache.cut(
+        FilesOrText::Files(files),
+        split,
+        None,
+        None,
+        &limits,
+        |_, _| true,
+    );
     let (files, leaves) = match cutting.await {
         Ok((CutFiles { files, leaves }, _, _)) => (Some(files), leaves),
         // Unlike a job, a version may be empty.

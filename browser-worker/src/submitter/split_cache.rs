@@ -12,6 +12,7 @@ use shared::job::split::SplitSpec;
 use shared::page::submit::{ErrorCode, PageError, PreviewTask, SplitFacts};
 use shared::submitter::output_tree::label_text;
 use std::cell::RefCell;
+use std::num::NonZeroU32;
 use std::rc::Rc;
 use submitter::input::{TaskInput, leaf_of};
 use submitter::trial::TrialInput;
@@ -42,6 +43,7 @@ impl SplitCache {
         &self,
         input: FilesOrText,
         split: SplitSpec,
+        header_row: Option<NonZeroU32>,
         labels: Option<DraftLabels>,
         limits: &ServerLimits,
         on_progress: impl Fn(u64, u64) -> bool,
@@ -49,6 +51,7 @@ impl SplitCache {
         if let Some((last, cut)) = &*self.0.borrow()
             && *last == input
             && cut.0.files.split == split
+            && cut.0.files.header_row == header_row
             && cut.0.files.labels == labels
         {
             return Ok(cut.clone());
@@ -71,6 +74,7 @@ impl SplitCache {
         let files = Files {
             blobs,
             split,
+            header_row,
             is_unchanged: false,
             labels,
         };

@@ -139,6 +139,15 @@ pub(super) async fn try_job(
             ));
             Ok(NOT_TRIED)
         }
+        Err(error) => {
+            if let SubmissionInput::Files(files) = &submission.input {
+                // These notes may explain the failure.
+                for note in files.notes() {
+                    session.console.say(&note);
+                }
+            }
+            Err(error)
+        }
         tried => tried,
     }
 }

@@ -201,11 +201,11 @@ fn read_axis(text: &str, args: &InputArgs, console: &Console) -> Result<Axis> {
         let workbook = workbook.with_sheet(args.sheet.as_deref());
         let csv = workbook.read()?;
         console.say(&workbook.notes().join("\n"));
-        Axis::from_csv(text, Cursor::new(csv), decoders)
+        Axis::from_csv_with_header(text, Cursor::new(csv), decoders, args.header_row)
     } else if names_file(text) {
         let file =
             File::open(path).map_err(|error| unreadable(path, &error).context(SweepError::Form))?;
-        Axis::from_csv(text, file, decoders)
+        Axis::from_csv_with_header(text, file, decoders, args.header_row)
     } else {
         text.parse()
     };

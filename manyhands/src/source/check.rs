@@ -16,6 +16,7 @@ use shared::source::assembly::Assembly;
 use shared::source::difference::Difference;
 use std::fs::File;
 use std::io::Read as _;
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::input_chunks::{hash_leaves, or_empty};
@@ -48,6 +49,10 @@ pub(crate) struct CheckArgs {
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME", conflicts_with = "repair")]
     sheet: Option<String>,
+    /// Row of a table that has the column names, counted from 1; rows above it are left out
+    /// [default: found automatically]
+    #[arg(long, value_name = "N", conflicts_with = "repair")]
+    header_row: Option<NonZeroU32>,
     /// Replace the parts of the file that differ from the published data; only those parts are
     /// downloaded
     #[arg(long)]
@@ -68,7 +73,7 @@ impl CheckArgs {
             self.check_repairable(&split)?;
         }
         let joined = match self.input.as_slice() {
-            [path] if path.is_file() && self.encoding.is_none() => {
+            [path] if path.is_file() && self.encoding.is_none() && self.header_row.is_none() => {
                 Some(path).zip(Assembly::new(&split))
             }
             _ => None,
@@ -78,6 +83,7 @@ impl CheckArgs {
         let most = client.status().limits.chunk_bytes;
         let most = most.max(split.size().unwrap_or_default());
         let files = InputFiles::open(&self.input, split, most)?.in_encoding(self.encoding)?;
+        let files = files.with_header_row(self.header_row)?;
         let files = Arc::new(files.with_sheet(self.sheet.as_deref())?);
         if self.repair && files.has_workbook() {
             return Err(usage(

@@ -20,6 +20,7 @@ use shared::source::next_version::{Changes, Earlier, next_version};
 use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{KEEP_ALL, Reach, Source, bytes_of, empty_chunk};
 use std::collections::BTreeSet;
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
@@ -58,6 +59,10 @@ pub(crate) struct PublishArgs {
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME", conflicts_with = "outputs_of")]
     sheet: Option<String>,
+    /// Row of a table that has the column names, counted from 1; rows above it are left out
+    /// [default: found automatically]
+    #[arg(long, value_name = "N", conflicts_with = "outputs_of")]
+    header_row: Option<NonZeroU32>,
     /// Publish the outputs of one of your jobs, each as a file
     #[arg(long, value_name = "JOB", conflicts_with = "split")]
     outputs_of: Option<IdArg<JobId>>,
@@ -191,6 +196,7 @@ impl PublishArgs {
         }
         let files = InputFiles::open(&self.input, split.clone(), limits.chunk_bytes)?;
         let files = files.in_encoding(self.encoding)?;
+        let files = files.with_header_row(self.header_row)?;
         let files = Arc::new(files.with_sheet(self.sheet.as_deref())?);
         let bars = Arc::new(UploadBars::new(&session.console, files.total_bytes()));
         let progress = Arc::clone(&bars) as Arc<dyn Progress>;
@@ -224,7 +230,8 @@ impl PublishArgs {
         let original = &version.source;
         let split = original.split.parse::<SplitSpec>().ok();
         let assembly = split.as_ref().and_then(Assembly::new);
-        let is_converted = self.encoding.is_some() || self.sheet.is_some();
+        let is_converted =
+            self.encoding.is_some() || self.sheet.is_some() || self.header_row.is_some();
         let path = match self.input.as_slice() {
             [path] if path.is_file() && self.split.is_none() && !is_converted => Some(path),
             _ => None,

@@ -11,7 +11,7 @@ use crate::engine_args::EngineArgs;
 use crate::failure::{Exit, usage, with_exit};
 use crate::output_check::{check_writable, write_error};
 use crate::print::plain_lines;
-use crate::result_format::write_table;
+use crate::result_format::{warn_of_spreadsheet_name, write_table};
 use crate::short_id::IdArg;
 use crate::source::on_ledger::check_on_ledger;
 use anyhow::Result;
@@ -83,6 +83,7 @@ impl TotalOutput {
         let (figures, reports) = reader.total(&sum, total, &secret).await?;
         let output = Output::of(self.output.as_deref(), true);
         if self.output.is_some() {
+            warn_of_spreadsheet_name(&output, console);
             let written = write_table(&output, |format| Figure::table(&figures, format));
             written.map_err(|error| {
                 write_error("the total", &output, &error, "try another --output")

@@ -5,6 +5,8 @@
 //! browser. [`InputNotes`] tell the submitter what was changed or left out.
 
 mod encoding;
+mod header;
+mod json;
 mod legacy;
 mod line_ends;
 mod non_text;
@@ -37,6 +39,7 @@ pub use table_doubt::TableDoubt;
 use crate::job::split::{SplitError, SplitSpec, Splitter};
 use open_file::OpenFile;
 use std::io::{self, Read};
+use std::num::NonZeroU32;
 
 /// Number of bytes read at once. The first piece also shows what kind of file it is.
 const PIECE_BYTES: usize = 256 << 10;
@@ -60,6 +63,14 @@ pub enum InputProblem {
         /// What the user can do about it.
         way_out: &'static str,
     },
+    #[error(
+        "it is JSON or JSON Lines, and a table is needed: convert it to CSV, or read JSON Lines with a function map(line)"
+    )]
+    Json,
+    #[error(
+        "row {0} cannot be the header: it is empty, or not within the first 256 KiB of the file"
+    )]
+    NoHeader(NonZeroU32),
     #[error(transparent)]
     Split(#[from] SplitError),
 }
@@ -104,13 +115,14 @@ impl Rules {
 ///   end with CR alone, CR becomes LF. For `lines`, CR LF becomes LF too; CSV and FASTA allow it,
 ///   so there it stays. Titles and comments above a CSV header are left out. A file with NUL
 ///   bytes is not text, and nothing in it is changed. Archives, office documents and images are
-///   refused.
+///   refused, and so is JSON for `csv`.
 /// - All other splits: the bytes stay as they are.
 /// - An empty file makes no chunk.
 pub struct InputCutter<'a> {
     splitter: Splitter,
     rules: Rules,
     legacy: Option<NewDecoder<'a>>,
+    header_row: Option<NonZeroU32>,
     notes: InputNotes,
     file: Option<OpenFile<'a>>,
     /// Whether each file is a chunk.
@@ -125,6 +137,7 @@ impl<'a> InputCutter<'a> {
             splitter: Splitter::new(split, chunk_limit)?,
             rules: Rules::of(split),
             legacy: None,
+            header_row: None,
             notes: InputNotes::default(),
             file: None,
             is_by_file: *split == SplitSpec::Files,
@@ -157,6 +170,12 @@ impl<'a> InputCutter<'a> {
         self.legacy = Some(legacy);
     }
 
+    /// Takes this row of each table as its header, instead of guessing. Rows count from 1, as in a
+    /// spreadsheet: empty rows count, and a quoted cell with several lines is in one row.
+    pub const fn set_header_row(&mut self, row: Option<NonZeroU32>) {
+        self.header_row = row;
+    }
+
     /// Notes that a system file in a folder was left out.
     pub fn leave_out(&mut self, name: &str) {
         self.notes.add(Remark::SystemFile, name);
@@ -176,7 +195,7 @@ impl<'a> InputCutter<'a> {
         let Some(file) = &mut self.file else {
             return Ok(false);
         };
-        let has_more = file.read_piece()?;
+        let has_more = file.read_piece(self.header_row, &mut self.notes)?;
         let mut emit = |chunk: Vec<u8>| {
             if self.is_by_file {
                 self.places.push(file.place.clone());
@@ -237,33 +256,4 @@ impl std::fmt::Debug for InputCutter<'_> {
 /// Whether the first record of a table can be its header: it has no number.
 pub fn begins_with_header(head: &[u8]) -> bool {
     tables::begins_with_header(&String::from_utf8_lossy(head))
-}
-
-/// Gives the header an empty first cell if it has none above the names of the rows. Returns whether
-/// it did so.
-fn add_cell_above_row_names(head: &mut Vec<u8>) -> bool {
-    let separator = tables::separator_before_header(&String::from_utf8_lossy(head));
-    head.splice(..0, separator);
-    separator.is_some()
-}
-
-/// Length of what stands above the header in a text that begins with `head`: empty rows, titles,
-/// comments, and the line `sep=;` that tells Excel the separator.
-fn before_header(head: &[u8]) -> usize {
-    let mut len = 0;
-    for line in head.split_inclusive(|byte| *byte == b'\n') {
-        let row = line.trim_ascii_end();
-        let is_separator_line = matches!(row, [b's' | b'S', b'e' | b'E', b'p' | b'P', b'=', _]);
-        let is_empty = row
-            .iter()
-            .all(|byte| matches!(byte, b',' | b';' | b'\t' | b' '));
-        if !line.ends_with(b"\n") || !is_empty && !is_separator_line {
-            break;
-        }
-        len += line.len();
-    }
-    let (_, rest) = head.split_at(len);
-    let titles = tables::lines_above_header(&String::from_utf8_lossy(rest));
-    let titles = rest.split_inclusive(|byte| *byte == b'\n').take(titles);
-    len + titles.map(<[u8]>::len).sum::<usize>()
 }

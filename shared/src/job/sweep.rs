@@ -108,20 +108,20 @@ impl FromStr for Axis {
                 let problem = "quotes do not keep a comma in a value: use brackets, or a file";
                 return Err(wrong(problem.to_owned()));
             }
+            check_value(item).map_err(wrong)?;
             if is_meant_as_range(item) && !has_two_integers(item) {
                 let range = SteppedRange::parse(item).map_err(wrong)?;
                 if range.count + values.len() as u128 > u128::from(MAX_TASKS) {
                     return Err(SweepError::TooManyPoints);
                 }
-                values.extend(range.values());
+                values.extend(padded(item, range.values()));
             } else if is_meant_as_range(item) {
                 let RangeArg { start, end } = item.parse().map_err(wrong)?;
                 if end.abs_diff(start).saturating_add(values.len() as u64) > u64::from(MAX_TASKS) {
                     return Err(SweepError::TooManyPoints);
                 }
-                values.extend((start..end).map(|number| number.to_string()));
+                values.extend(padded(item, (start..end).map(|number| number.to_string())));
             } else {
-                check_value(item).map_err(wrong)?;
                 values.push(item.to_owned());
             }
         }
@@ -150,6 +150,20 @@ fn split_items(items: &str) -> impl Iterator<Item = &str> {
 fn is_meant_as_range(item: &str) -> bool {
     let is_of_range = |char: char| char.is_ascii_digit() || ".-+=:_eE ".contains(char);
     item.contains("..") && item.chars().all(is_of_range)
+}
+
+/// Gives the values of a range such as `001..100` the leading zeros that its start or end has.
+fn padded(range: &str, values: impl Iterator<Item = String>) -> impl Iterator<Item = String> {
+    let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
+    let ends = range
+        .split("..")
+        .map(|end| end.trim().trim_start_matches(['-', '+']));
+    let width = ends.filter(|end| end.starts_with('0')).map(digits).max();
+    values.map(move |value| {
+        let (sign, number) = value.split_at(usize::from(value.starts_with('-')));
+        let zeros = "0".repeat(width.unwrap_or(0).saturating_sub(digits(number)));
+        format!("{sign}{zeros}{number}")
+    })
 }
 
 fn has_two_integers(range: &str) -> bool {

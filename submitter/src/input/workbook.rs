@@ -3,11 +3,12 @@
 
 mod cell;
 mod copies;
+mod formula;
 mod grid;
 #[cfg(test)]
 mod tests;
 
-use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Xlsx};
+use calamine::{Reader as _, SheetType, SheetVisible, Xlsx};
 use grid::Grid;
 use shared::job::input::{
     CellDoubt, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
@@ -47,7 +48,7 @@ pub fn read_sheet(
     if file.starts_with(COMPOUND_FILE) {
         return Err(SheetProblem::Locked);
     }
-    check_size(file)?;
+    let is_stale = formula::asks_for_recalculation(&mut checked_archive(file)?)?;
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(file)).map_err(damaged)?;
     let sheets = workbook.sheets_metadata().iter();
     let mut sheets = sheets.filter(|sheet| sheet.typ == SheetType::WorkSheet);
@@ -59,7 +60,7 @@ pub fn read_sheet(
     if !report.sheets.contains(&report.sheet) {
         return Err(SheetProblem::NoSheet(report.sheet.clone()));
     }
-    let csv = read_cells(&mut workbook, report)?.into_csv();
+    let csv = read_cells(&mut workbook, is_stale, report)?.into_csv();
     if csv.is_empty() {
         return Err(SheetProblem::Empty(report.sheet.clone()));
     }
@@ -74,7 +75,7 @@ pub fn read_sheet(
 
 /// The sizes that an archive declares are enough for its parts, because `zip` fails as soon as a
 /// part grows beyond its own (`Crc32Reader::size_limit`).
-fn check_size(file: &[u8]) -> Result<(), SheetProblem> {
+fn checked_archive(file: &[u8]) -> Result<copies::Archive<'_>, SheetProblem> {
     let len = file.len() as u64;
     if len > MAX_FILE_BYTES {
         return Err(SheetProblem::TooLarge);
@@ -94,23 +95,26 @@ fn check_size(file: &[u8]) -> Result<(), SheetProblem> {
     if unpacked > (len * MAX_RATIO).clamp(HARMLESS_BYTES, most) {
         return Err(SheetProblem::TooLarge);
     }
-    copies::check(&mut archive)
+    copies::check(&mut archive)?;
+    Ok(archive)
 }
 
 /// Reads cell by cell. `worksheet_range` would take memory for every empty cell between them.
-fn read_cells(workbook: &mut Workbook<'_>, report: &mut SheetReport) -> Result<Grid, SheetProblem> {
+fn read_cells(
+    workbook: &mut Workbook<'_>,
+    is_stale: bool,
+    report: &mut SheetReport,
+) -> Result<Grid, SheetProblem> {
     let is_1904 = workbook.has_1904_epoch();
     let cells = workbook.worksheet_cells_reader(&report.sheet);
     let mut cells = cells.map_err(damaged)?;
+    let shows_ms = cells.styles().iter().any(cell::shows_milliseconds);
     let mut grid = Grid::default();
     while let Some(found) = cells.next_cell_with_formula_metadata().map_err(damaged)? {
         let (text, doubt) = cell::text(&found.value, is_1904);
-        if let Some(doubt) = doubt {
+        let doubt = doubt.filter(|doubt| !shows_ms || *doubt != CellDoubt::HiddenMilliseconds);
+        for doubt in doubt.into_iter().chain(formula::doubt(&found, is_stale)) {
             add_doubt(report, doubt, found.pos);
-        }
-        // A formula that gives an empty text has that text as its value.
-        if found.formula.is_some() && matches!(found.value, DataRef::Empty) {
-            add_doubt(report, CellDoubt::NotComputed, found.pos);
         }
         if !text.is_empty() {
             grid.push(found.pos, &text)?;

@@ -27,6 +27,7 @@ use shared::submitter::job_files::task_path;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Read};
+use std::num::NonZeroU32;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -45,6 +46,7 @@ pub struct InputFiles {
     split: SplitSpec,
     chunk_limit: usize,
     encoding: Option<InputEncoding>,
+    header_row: Option<NonZeroU32>,
     left_out: InputNotes,
     /// Notes about the last read, and about files that were left out.
     notes: Arc<Mutex<InputNotes>>,
@@ -118,6 +120,7 @@ impl InputFiles {
             split,
             chunk_limit,
             encoding: None,
+            header_row: None,
             notes: Arc::new(Mutex::new(left_out.clone())),
             left_out,
             overlaps: Vec::new(),
@@ -153,6 +156,17 @@ impl InputFiles {
             file.workbook = file.workbook.take().map(|book| book.with_sheet(sheet));
         }
         Ok(self)
+    }
+
+    /// Takes this row of each file as its header. Fails unless the files are split as tables.
+    pub fn with_header_row(self, header_row: Option<NonZeroU32>) -> Result<Self, InputError> {
+        if header_row.is_some() && !matches!(self.split, SplitSpec::Csv { .. }) {
+            return Err(InputError::Refused(format!(
+                "--header-row needs a split by csv; {} has no header",
+                self.split
+            )));
+        }
+        Ok(Self { header_row, ..self })
     }
 
     /// Whether a file is a workbook of which a sheet is read.
@@ -225,13 +239,17 @@ impl InputFiles {
         if let Some(encoding) = self.encoding {
             cutter.convert_with(encoding.decoders());
         }
+        cutter.set_header_row(self.header_row);
         Ok(TaskReader::new(self.files.clone(), cutter))
     }
 
     /// Reads the first tasks. Blocks. `None` if something is wrong with the first one, which is
     /// reported when all of the input is read.
     pub fn for_trial(&self) -> Option<TrialInput> {
-        TrialInput::of_tasks(self.split.clone(), self.tasks().ok()?.map_while(Result::ok))
+        let mut tasks = self.tasks().ok()?;
+        let first = TrialInput::of_tasks(self.split.clone(), tasks.by_ref().map_while(Result::ok));
+        self.keep_notes(&tasks);
+        first
     }
 
     /// Reads all files into one buffer, for an input that is one task. They are converted as for
@@ -299,10 +317,14 @@ impl InputFiles {
                 break Err(InputError::Stopped);
             }
         };
+        self.keep_notes(&tasks);
+        ended
+    }
+
+    fn keep_notes(&self, tasks: &TaskReader<FoundFile>) {
         let mut notes = tasks.notes().clone();
         notes.append(&self.left_out);
         *self.notes.lock().unwrap_or_else(PoisonError::into_inner) = notes;
-        ended
     }
 
     /// Leaves out files of folders that the input has already. A file that is named twice stays

@@ -228,3 +228,52 @@ fn an_older_encoding_is_converted_only_on_request() {
             .contains("klingon")
     );
 }
+
+#[test]
+fn the_header_row_is_suggested_and_then_honoured_or_refused() {
+    let user = CommandLine::default();
+    let rows = ["''|'Rain'", "'place'|'mm'|'days'", "'Ulm'|10|1"];
+    user.file("b.xlsx", spreadsheet::workbook(&[("Rain", &rows[..])]));
+    user.file("t.jsonl", "{\"mm\":1}\n{\"mm\":2}\n");
+    let script = "const mapRow = row => row.mm";
+    let (_, said) = written(&user, script, "--input b.xlsx", "r");
+    assert!(said.contains("add --header-row N"), "{said}");
+    let (file, _) = written(&user, script, "--input b.xlsx --header-row 2", "r");
+    assert_eq!(file, b"10\n");
+    let (file, _) = written(&user, script, "--sweep b.xlsx --header-row 2", "r.csv");
+    assert_eq!(file, b"place,mm,days,result\nUlm,10,1,10\n");
+    for (flags, cause) in [
+        ("wordcount --input b.xlsx --header-row 2", "a split by csv"),
+        ("csv-stats --input b.xlsx --header-row 9", "row 9 cannot"),
+        (
+            "--function own.js --sweep n=1 --header-row 2",
+            "with a file",
+        ),
+        ("--function own.js --sweep t.jsonl", "JSON Lines"),
+        ("--function own.js --input t.jsonl", "JSON Lines"),
+    ] {
+        let line = format!("program run {flags}");
+        let ran = user.run(&line.split(' ').collect::<Vec<_>>()).ended(2);
+        assert!(ran.stderr.contains(cause), "{}", ran.stderr);
+    }
+}
+
+#[test]
+fn dates_between_tabs_become_dates_and_unexpected_text_gets_a_warning() {
+    let user = CommandLine::default();
+    let dates = r"n => '2025-03-01\t2025-03-01T12:00:00\t2025-02-30\t2025-03-01T12:00:00Z'";
+    let (file, _) = written(&user, dates, "--range 0..1", "r.xlsx");
+    assert_eq!(
+        spreadsheet::rows(&file),
+        ["45717|45717.5|'2025-02-30'|'2025-03-01T12:00:00Z'"]
+    );
+    let strings = "n => ({ n, zip: '01067', day: '2025-03-01', amount: '3.5' })";
+    for (script, name, warning) in [
+        (strings, "r.xlsx", "are strings: \"day\", \"amount\"."),
+        ("n => 'Ulm,3'", "r.xlsx", "use --output NAME.csv"),
+        ("n => n", "r.ods", "ends in .xlsx"),
+    ] {
+        let (_, said) = written(&user, script, "--range 0..1", name);
+        assert!(said.contains(warning), "{said}");
+    }
+}

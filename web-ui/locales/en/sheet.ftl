@@ -11,9 +11,22 @@ sheet-doubt-formula = Formulas without a saved result are read as empty. To comp
 sheet-doubt-date = Dates that don’t exist are read as numbers.
 sheet-doubt-merged = Merged cells have their value only in their first row.
 sheet-doubt-rounded = Numbers with 16 or more digits may be rounded. Store long IDs as text.
+sheet-doubt-zero = Formulas that were never computed are read as 0. Recalculate and save the file in a spreadsheet program.
+sheet-doubt-total = Formulas over their own column may be totals, but their rows are read as data.
+sheet-doubt-digits = Numbers keep digits that Excel hides, as in 1.2000000000000002. Use ROUND to remove them.
+sheet-doubt-milliseconds = Times keep milliseconds that Excel hides, so midnight may be read as 23:59:59.995 of the day before.
 sheet-refused = { $file } can’t be read as a table.
 sheet-locked = It has a password, or is in the old .xls format. Save it as .xlsx without a password.
 sheet-damaged = It is damaged, or is not a workbook. Save it again as .xlsx or as CSV.
 sheet-too-large = It is too large. A workbook may have { $size } MiB, unpack to 200 times its size up to { $unpacked } MiB, and give { $csv } MiB of CSV. Save the sheet as CSV instead.
 sheet-missing = It has no sheet “{ $sheet }”.
 sheet-empty = Its sheet “{ $sheet }” is empty.
+sheet-distant-cell = Its cell { $cell } is so far from the others that the table is too large. Delete that cell.
+
+## The header and the format of a table
+
+sheet-header-row = Header row
+sheet-header-row-what = The number of the row with the column names. Rows above it are left out. Leave this empty to find the row automatically.
+sheet-unnamed-column = a column with data has no name: { $files }; if the names are in another row, enter its number under “Header row”
+sheet-json-array = one JSON array, not JSON Lines: { $files }; to read one item per line, convert it first, for example with jq -c '.[]'
+sheet-text-among-numbers = the cell is text, but is read as a number, because its column has numbers

@@ -11,9 +11,22 @@ sheet-doubt-formula = 未保存结果的公式将读作空值。请用电子表�
 sheet-doubt-date = 不存在的日期将作为数字读取。
 sheet-doubt-merged = 合并单元格的值只出现在其第一行。
 sheet-doubt-rounded = 16 位及以上的数字可能被舍入。请将较长的编号存为文本。
+sheet-doubt-zero = 从未计算过的公式将读作 0。请用电子表格程序重新计算并保存该文件。
+sheet-doubt-total = 引用本列的公式可能是合计，但其所在行仍作为数据读取。
+sheet-doubt-digits = 数字会保留 Excel 不显示的位数，如 1.2000000000000002。可用 ROUND 去除。
+sheet-doubt-milliseconds = 时间会保留 Excel 不显示的毫秒，因此午夜可能读作前一天的 23:59:59.995。
 sheet-refused = 无法将 { $file } 作为表格读取。
 sheet-locked = 该文件设有密码，或是旧的 .xls 格式。请另存为不带密码的 .xlsx 文件。
 sheet-damaged = 该文件已损坏，或不是工作簿。请重新另存为 .xlsx 或 CSV 文件。
 sheet-too-large = 该文件过大。工作簿最大为 { $size } MiB，解压后不得超过原大小的 200 倍和 { $unpacked } MiB，转成 CSV 后最大为 { $csv } MiB。请将工作表另存为 CSV 文件。
 sheet-missing = 该文件没有工作表“{ $sheet }”。
 sheet-empty = 其工作表“{ $sheet }”是空的。
+sheet-distant-cell = 单元格 { $cell } 离其他单元格太远，导致表格过大。请删除该单元格。
+
+## The header and the format of a table
+
+sheet-header-row = 表头行
+sheet-header-row-what = 列名所在的行号，其上方各行将被略去。留空则自动查找。
+sheet-unnamed-column = 有一列包含数据但没有列名：{ $files }。如果列名在其他行，请在“表头行”中填写行号
+sheet-json-array = 这是一个 JSON 数组，而不是 JSON Lines：{ $files }。如需每行读取一项，请先转换，例如使用 jq -c '.[]'
+sheet-text-among-numbers = 该单元格是文本，但因所在列含有数字而按数字读取

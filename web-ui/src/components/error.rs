@@ -110,6 +110,8 @@ fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
         Cause::OpenQuote { line } => texts.say_with("error-open-quote", [("line", (*line).into())]),
         Cause::NotFasta { line } => texts.say_with("error-not-fasta", [("line", (*line).into())]),
         Cause::NotText => texts.say("error-not-text"),
+        Cause::JsonAsTable => texts.say("error-json-table"),
+        Cause::HeaderRow => texts.say("error-header-row"),
         Cause::NotUnpacked => texts.say("error-not-unpacked"),
         Cause::TooManyTasks => texts.say("error-many-tasks"),
         Cause::Split => texts.say("error-unknown-split"),

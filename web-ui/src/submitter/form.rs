@@ -309,6 +309,7 @@ impl Form {
         self.files.clear();
         self.folder = None;
         self.draft.sheet.clear();
+        self.draft.header_row.clear();
         self.draft_changed();
     }
 

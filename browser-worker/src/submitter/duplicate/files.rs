@@ -205,6 +205,8 @@ impl Download<'_> {
             }
         }
         copy.encoding.clear();
+        // Recovered tables begin with their header.
+        copy.header_row.clear();
         let Some(split) = found.split else {
             copy.input = InputDraft::Parameters;
             return Ok(());

@@ -1,6 +1,7 @@
 //! Cuts the input of a draft into tasks.
 
 use crate::submitter::api::Api;
+use crate::submitter::chunks::header_row;
 use crate::submitter::files::CutFiles;
 use crate::submitter::labels::DraftLabels;
 use crate::submitter::program::ChosenProgram;
@@ -65,12 +66,14 @@ impl DraftInput<'_> {
         let (limits, splits) = (&api.status().limits, &self.splits);
         let (data, split) = match &draft.input {
             InputDraft::Range { start, end, chunk } => {
+                header_row(draft, false)?;
                 let range = range_of(start, end, chunk, splits, limits.tasks)?;
                 fits_args(range, program, draft)?;
                 let first = Rc::new(TrialInput::of_range(range));
                 return Ok((PreparedInput::Range(range), range_facts(range), first));
             }
             InputDraft::Source { source } => {
+                header_row(draft, false)?;
                 let finding = caches
                     .versions
                     .find(api, source.trim(), &program.manifest.splits);
@@ -102,7 +105,8 @@ impl DraftInput<'_> {
         } else {
             &caches.files
         };
-        let cutting = cache.cut(data, split, self.labels, limits, on_progress);
+        let row = header_row(draft, matches!(split, SplitSpec::Csv { .. }))?;
+        let cutting = cache.cut(data, split, row, self.labels, limits, on_progress);
         let (cut, facts, first) = cutting.await?;
         Ok((PreparedInput::Chunks(cut), facts, first))
     }

@@ -64,6 +64,10 @@ pub enum Remark {
     RowNames,
     /// A row or cell in a file of parameters may be misread.
     InTable(TableDoubt),
+    /// A column with data has no name, so the guessed header may be a title.
+    UnnamedColumn,
+    /// It is one JSON array, and is split into lines.
+    JsonArray,
 }
 
 impl Remark {
@@ -136,6 +140,12 @@ impl Remark {
             Self::DamagedCharacters => {
                 format!("contains invalid characters, which are read as U+FFFD: {files}")
             }
+            Self::UnnamedColumn => format!(
+                "a column with data has no name: {files}; if the names are in another row, add --header-row N"
+            ),
+            Self::JsonArray => format!(
+                "one JSON array, not JSON Lines: {files}; to read one item per line, convert it first, for example with jq -c '.[]'"
+            ),
             Self::RichText => format!(
                 "rich text (RTF), whose formatting codes are read as text too: {files}; save it as plain text"
             ),

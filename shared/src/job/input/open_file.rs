@@ -10,8 +10,9 @@ use super::place::ChunkPlace;
 use super::secret_files::{has_secret_name, is_key};
 use super::utf8::Utf8Check;
 use super::{InputProblem, PIECE_BYTES, Rules, TextKind};
-use super::{add_cell_above_row_names, before_header, non_text};
+use super::{header, json, non_text};
 use std::io::{self, Cursor, Read};
+use std::num::NonZeroU32;
 
 pub(super) struct OpenFile<'a> {
     pub(super) name: String,
@@ -28,10 +29,6 @@ pub(super) struct OpenFile<'a> {
 }
 
 /// Converts the text of a file to UTF-8 with known line ends.
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "they are independent findings"
-)]
 struct Text {
     wide: Option<WideDecoder>,
     legacy: Option<Box<dyn LegacyDecoder>>,
@@ -42,10 +39,8 @@ struct Text {
     /// Whether the legacy decoder has met invalid bytes.
     is_damaged: bool,
     line_ends: LineEnds,
-    /// Whether the CSV header is still to come.
-    looks_for_header: bool,
-    has_rows_above: bool,
-    has_row_names: bool,
+    /// How the text is split, until its first piece has been examined.
+    unexamined: Option<TextKind>,
     utf8: Utf8Check,
 }
 
@@ -110,16 +105,18 @@ impl<'a> OpenFile<'a> {
             has_only_ascii: true,
             is_damaged: false,
             line_ends: LineEnds::new(kind == TextKind::Lines),
-            looks_for_header: kind == TextKind::Csv,
-            has_rows_above: false,
-            has_row_names: false,
+            unexamined: Some(kind),
             utf8: Utf8Check::default(),
         });
         Ok(file)
     }
 
     /// Reads the next piece, which may be empty. Returns whether more may follow.
-    pub(super) fn read_piece(&mut self) -> Result<bool, InputProblem> {
+    pub(super) fn read_piece(
+        &mut self,
+        header_row: Option<NonZeroU32>,
+        notes: &mut InputNotes,
+    ) -> Result<bool, InputProblem> {
         if let Some(head) = self.head.take() {
             self.piece = head;
         } else {
@@ -147,12 +144,14 @@ impl<'a> OpenFile<'a> {
             }
             text.line_ends.convert(&mut self.piece, !has_more);
             text.utf8.look_at(&self.piece, !has_more);
-            if std::mem::take(&mut text.looks_for_header) {
-                let above = before_header(&self.piece);
-                let line_feeds = self.piece.drain(..above).filter(|byte| *byte == b'\n');
-                self.place.lines_above = line_feeds.count() as u64;
-                text.has_rows_above = above > 0;
-                text.has_row_names = add_cell_above_row_names(&mut self.piece);
+            let mut note = |remark| notes.add(remark, &self.name);
+            match text.unexamined.take() {
+                Some(TextKind::Csv) => {
+                    self.place.lines_above =
+                        header::move_to_start(&mut self.piece, header_row, note)?;
+                }
+                Some(TextKind::Lines) if json::is_array(&self.piece) => note(Remark::JsonArray),
+                _ => {}
             }
         }
         Ok(has_more)
@@ -168,12 +167,6 @@ impl<'a> OpenFile<'a> {
         }
         if let Some(remark) = text.line_ends.changed() {
             notes.add(remark, &self.name);
-        }
-        if text.has_rows_above {
-            notes.add(Remark::RowsAboveHeader, &self.name);
-        }
-        if text.has_row_names {
-            notes.add(Remark::RowNames, &self.name);
         }
         if text.is_damaged || text.wide.as_ref().is_some_and(WideDecoder::is_damaged) {
             notes.add(Remark::DamagedCharacters, &self.name);

@@ -37,6 +37,14 @@ pub enum CellDoubt {
     Merged,
     /// Its number is so large that its last digits may be lost.
     Rounded,
+    /// Its formula has the result 0, in a workbook that asks to be recalculated.
+    SavedZero,
+    /// Its formula combines other cells of its column.
+    Total,
+    /// Its number differs from a short one only after the 15 digits that Excel shows.
+    HiddenDigits,
+    /// Its time has milliseconds, which no format of the workbook shows.
+    HiddenMilliseconds,
 }
 
 /// Why a workbook gives no table.
@@ -50,6 +58,8 @@ pub enum SheetProblem {
         "it is too large: a workbook may have {MAX_WORKBOOK_MIB} MiB, unpack to 200 times its size up to {MAX_UNPACKED_WORKBOOK_MIB} MiB, and give {MAX_SHEET_CSV_MIB} MiB of CSV; save the sheet as CSV"
     )]
     TooLarge,
+    #[error("its cell {0} is so far from the others that the table is too large: delete that cell")]
+    DistantCell(String),
     #[error("it has no sheet {0:?}")]
     NoSheet(String),
     #[error("its sheet {0:?} is empty")]
@@ -62,6 +72,18 @@ impl CellDoubt {
             Self::Error => "errors such as #DIV/0! are read as text",
             Self::NotComputed => {
                 "formulas without a saved result are read as empty; open and save the file in a spreadsheet program"
+            }
+            Self::SavedZero => {
+                "formulas that were never computed are read as 0; recalculate and save the file in a spreadsheet program"
+            }
+            Self::Total => {
+                "formulas over their own column may be totals, but their rows are read as data"
+            }
+            Self::HiddenDigits => {
+                "numbers keep digits that Excel hides, as in 1.2000000000000002; use ROUND to remove them"
+            }
+            Self::HiddenMilliseconds => {
+                "times keep milliseconds that Excel hides, so midnight may be read as 23:59:59.995 of the day before"
             }
             Self::NoDate => "dates that do not exist are read as numbers",
             Self::Merged => "merged cells have their value only in their first row",

@@ -19,6 +19,8 @@ pub enum TableDoubt {
     QuotedNumber,
     /// A word such as `no` or `FALSCH` is no boolean.
     WordForFalse,
+    /// A text cell of a workbook, such as `1.10`, is a number like others in its column.
+    TextAmongNumbers,
 }
 
 impl TableDoubt {
@@ -26,7 +28,7 @@ impl TableDoubt {
     pub const fn is_about_types(self) -> bool {
         matches!(
             self,
-            Self::MixedTypes | Self::QuotedNumber | Self::WordForFalse
+            Self::MixedTypes | Self::QuotedNumber | Self::WordForFalse | Self::TextAmongNumbers
         )
     }
 
@@ -44,6 +46,9 @@ impl TableDoubt {
             Self::MixedTypes => "some cells of the column are numbers, and others are text",
             Self::QuotedNumber => {
                 "the cell is read as a number; quotes mark a number as text only if other numbers have no quotes"
+            }
+            Self::TextAmongNumbers => {
+                "the cell is text, but is read as a number, because its column has numbers"
             }
             Self::WordForFalse => {
                 "the cell is text, which counts as true in a condition; write true and false"

@@ -353,3 +353,56 @@ proptest! {
         let _ = cut(split, &[&file]);
     }
 }
+
+#[test]
+fn json_is_never_read_as_a_table() {
+    let long = format!("{{\"a\":\"{}\"}}\n", "x".repeat(PIECE_BYTES));
+    for json in [
+        "{\"a\":1,\"b\":2}\r\n\r\n{\"a\":3,\"b\":4}\r\n",
+        "\u{feff}{\"a\":NaN}\n{\"a\":1}",
+        "[\"a\",1]\n[\"b\",2]\n",
+        "[\n  {\"a\": 1, \"b\": 2}\n]\n",
+        &long,
+    ] {
+        assert!(problem("csv:99", json.as_bytes()).contains("JSON Lines"));
+    }
+    for table in ["[a],[b]\n1,2\n", "[1],[2]\n1,2\n", "[1]\n2\n", "a\n{}\n"] {
+        assert_eq!(text_of("csv:99", table.as_bytes()), table);
+    }
+}
+
+#[test]
+fn a_json_array_is_told_from_json_lines() {
+    for (text, is_array) in [
+        ("[\n {\"a\": 1}\n]\n", true),
+        ("[{\"a\":1},{\"a\":2}]", true),
+        ("[{\"a\":1}]\n[{\"a\":2}]\n", false),
+        ("[1,2]\n", false),
+        ("[12:00] up\n[12:01] down\n", false),
+    ] {
+        let (_, notes) = cut("lines:99", &[text.as_bytes()]).unwrap();
+        assert_eq!(
+            notes.concat().contains("one JSON array"),
+            is_array,
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_named_header_row_replaces_the_guess() {
+    let file = "\"Rain,\nall\",\n,\nplace,7\nUlm,1\n";
+    let read = |row| -> Result<_, InputProblem> {
+        let mut cutter = InputCutter::new(&"csv:99".parse().unwrap(), 99)?;
+        cutter.set_header_row(NonZeroU32::new(row));
+        cutter.open("a", file.as_bytes())?;
+        let mut task = Vec::new();
+        while cutter.read_on(|chunk| task = chunk)? {}
+        Ok((task, cutter.take_places()[0].lines_above))
+    };
+    assert_eq!(read(1).unwrap(), (file.into(), 0));
+    assert_eq!(read(3).unwrap(), ("place,7\nUlm,1\n".into(), 3));
+    for row in [2, 5, u32::MAX] {
+        assert!(matches!(read(row), Err(InputProblem::NoHeader(_))), "{row}");
+    }
+}

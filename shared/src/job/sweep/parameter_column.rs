@@ -31,6 +31,8 @@ pub(super) struct Style {
     marks: Marks,
     /// Some programs put quotes around every value. Then they say nothing about its type.
     quotes_keep_texts: bool,
+    /// The CSV of a workbook has quotes only around text cells.
+    is_workbook: bool,
 }
 
 impl Style {
@@ -39,12 +41,15 @@ impl Style {
         columns: &mut [ParameterColumn<'_>],
         table: &Table<'_>,
         is_header_quoted: bool,
+        is_workbook: bool,
     ) -> Self {
         let separator = table.body.separator;
         let mut style = Self {
             separator,
             marks: Marks::default(),
-            quotes_keep_texts: columns.iter().any(ParameterColumn::has_bare_number)
+            is_workbook,
+            quotes_keep_texts: is_workbook
+                || columns.iter().any(ParameterColumn::has_bare_number)
                 || (separator == NO_SEPARATOR && !is_header_quoted),
         };
         for column in &mut *columns {
@@ -173,8 +178,12 @@ impl<'a> ParameterColumn<'a> {
         let may_be_lists = self
             .first_converted
             .filter(|_| style.marks.point && !self.marks.point);
+        let is_text_cell =
+            |value: &Value<'_>| style.is_workbook && value.is_quoted && is_number(&value.text);
         if let Some(row) = may_be_lists {
             Some((TableDoubt::MayBeLists, row))
+        } else if let Some(row) = self.values.iter().position(is_text_cell) {
+            Some((TableDoubt::TextAmongNumbers, row))
         } else if texts > 0 && rows(is_formatted_number).count() == texts {
             first(TableDoubt::NumberStaysText, is_text)
         } else if texts > 0 && numbers > 0 {

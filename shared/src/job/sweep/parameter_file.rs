@@ -5,11 +5,13 @@ use super::{Axis, MAX_PARAMETERS, SweepError, check_value, read_name};
 use crate::job::MAX_TASKS;
 use crate::job::input::{
     InputCutter, InputNote, InputProblem, NewDecoder, Remark, RemarkedFiles, TableDoubt,
+    has_workbook_name,
 };
 use crate::job::split::SplitError;
 use crate::program::function::TABLE_SPLIT;
 use std::collections::BTreeMap;
 use std::io::Read;
+use std::num::NonZeroU32;
 use tables::{Record, RowDoubt, Table};
 
 /// Largest file of parameters, unpacked, bytes.
@@ -35,11 +37,21 @@ impl Axis {
         source: impl Read + 'a,
         legacy: Option<NewDecoder<'a>>,
     ) -> Result<Self, SweepError> {
+        Self::from_csv_with_header(file, source, legacy, None)
+    }
+
+    /// Like [`from_csv`](Self::from_csv), with the row of the header if the user has named it.
+    pub fn from_csv_with_header<'a>(
+        file: &str,
+        source: impl Read + 'a,
+        legacy: Option<NewDecoder<'a>>,
+        header_row: Option<NonZeroU32>,
+    ) -> Result<Self, SweepError> {
         let in_file = |problem| SweepError::File {
             file: file.to_owned(),
             problem,
         };
-        let read = read_text(file, source, legacy).map_err(in_file)?;
+        let read = read_text(file, source, legacy, header_row).map_err(in_file)?;
         let Ok(text) = str::from_utf8(&read.bytes) else {
             let mut remarks = read.notes.iter().flat_map(|note| &note.remarks);
             let guess = remarks.find_map(|(remark, _)| match remark {
@@ -49,7 +61,7 @@ impl Axis {
             let file = file.to_owned();
             return Err(SweepError::NotUtf8 { file, guess });
         };
-        let (mut axis, doubts) = read_table(text).map_err(in_file)?;
+        let (mut axis, doubts) = read_table(text, has_workbook_name(file)).map_err(in_file)?;
         axis.notes = read.notes;
         for ((column, doubt), line) in doubts {
             let place = RemarkedFiles {
@@ -69,6 +81,7 @@ fn read_text<'a>(
     file: &str,
     source: impl Read + 'a,
     legacy: Option<NewDecoder<'a>>,
+    header_row: Option<NonZeroU32>,
 ) -> Result<FileText, String> {
     let mut chunks = Vec::new();
     let read = || -> Result<InputCutter<'a>, InputProblem> {
@@ -77,6 +90,7 @@ fn read_text<'a>(
         if let Some(legacy) = legacy {
             cutter.convert_with(legacy);
         }
+        cutter.set_header_row(header_row);
         cutter.open(file, source)?;
         while chunks.len() < 2 && cutter.read_on(|chunk| chunks.push(chunk))? {}
         Ok(cutter)
@@ -98,7 +112,7 @@ fn read_text<'a>(
     })
 }
 
-fn read_table(text: &str) -> Result<(Axis, Doubts), String> {
+fn read_table(text: &str, is_workbook: bool) -> Result<(Axis, Doubts), String> {
     let table = Table::new(text);
     let mut columns = Vec::new();
     for (place, name) in table.header.iter().enumerate() {
@@ -128,7 +142,7 @@ fn read_table(text: &str) -> Result<(Axis, Doubts), String> {
     if lines.is_empty() || columns.is_empty() {
         return Err(NO_ROWS.to_owned());
     }
-    let style = Style::of(&mut columns, &table, text.starts_with('"'));
+    let style = Style::of(&mut columns, &table, text.starts_with('"'), is_workbook);
     let mut texts = Vec::new();
     for column in &mut columns {
         column
@@ -163,7 +177,7 @@ fn check_row(table: &Table<'_>, record: &Record<'_>) -> Result<Option<TableDoubt
         check_value(value)?;
         // pandas and R number the rows in a first column without a name.
         if place > 0 && name.is_empty() && !value.is_empty() {
-            return Err("a value is in a column without a name: name the column".to_owned());
+            return Err("a value is in a column without a name: name the column, or choose the header row (--header-row)".to_owned());
         }
     }
     let mut missing = table.header.iter().skip(record.cells.len());

@@ -35,6 +35,9 @@ fn a_range_with_a_step_gives_the_same_sweep_as_its_typed_values() {
         ("a=0.1..0.4:0.1", "a=0.1,0.2,0.3"),
         ("a=0.7..1.0:0.10,5", "a=0.7,0.8,0.9,5"),
         ("a=-0.5 .. 1.1 : 0.5", "a=-0.5,0,0.5,1"),
+        ("a=001..004", "a=001,002,003"),
+        ("a=08..100:45", "a=08,53,98"),
+        ("a=-01..1", "a=-01,00"),
         ("a=0..250:100", "a=0,100,200"),
         ("a=1..0:-0.25", "a=1,0.75,0.5,0.25"),
         ("a=1e-3..2.5e-3:1e-3", "a=0.001,0.002"),
@@ -284,4 +287,17 @@ fn ever_new_keys_stop_adding_columns() {
     let text = table_of(TableFormat::Tsv, &[&lines.join("\n")]);
     assert!(text.lines().next().unwrap().ends_with("\tk254\tresult"));
     assert!(text.ends_with("\t{\"k299\":1}\n"));
+}
+
+#[test]
+fn text_cells_of_a_workbook_stay_text_or_get_a_warning() {
+    let read = |text: &str| Axis::from_csv("p.xlsx", text.as_bytes(), None).unwrap();
+    let ids = read("id,kind\n\"1.10\",a\n\"1.1\",b\n");
+    assert_eq!((ids.texts, ids.notes), (vec!["id".to_owned()], Vec::new()));
+    let mixed = read("id,kind\n2,a\n\"1.10\",b\n");
+    assert!(
+        mixed.notes[0]
+            .text
+            .contains("(line 3), column id: the cell is text")
+    );
 }

@@ -83,6 +83,10 @@ pub enum Cause {
     },
     /// The reduce stage failed. The error's details are what it wrote to stderr.
     Reduce(Box<Outcome>),
+    /// The input is JSON or JSON Lines, and the split needs a table.
+    JsonAsTable,
+    /// The header row is not a filled row of a table.
+    HeaderRow,
 }
 
 impl Cause {
@@ -115,6 +119,8 @@ impl Cause {
             InputProblem::Unreadable(_) => None,
             InputProblem::Damaged { .. } => Some(Self::NotUnpacked),
             InputProblem::NotText { .. } => Some(Self::NotText),
+            InputProblem::Json => Some(Self::JsonAsTable),
+            InputProblem::NoHeader(_) => Some(Self::HeaderRow),
             InputProblem::Split(error) => Some(Self::of_split(error)),
         }
     }

@@ -42,6 +42,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
         &draft.sweep_sheet
     };
     words.extend((!sheet.is_empty()).then(|| option("sheet", sheet)));
+    words.extend(given("header-row", &draft.header_row));
     words.extend(draft.sweep.lines().filter_map(|axis| given("sweep", axis)));
     words.extend(
         draft

@@ -30,6 +30,10 @@ pub struct Draft {
     /// The sheet that was read from the input files; empty unless they were workbooks.
     #[serde(default)]
     pub sheet: String,
+    /// Number of the row with the column names, in the input and in the file of parameters. Empty if
+    /// it is guessed.
+    #[serde(default)]
+    pub header_row: String,
     /// Parameters of a sweep, `NAME=VALUES` on each line.
     #[serde(default)]
     pub sweep: String,

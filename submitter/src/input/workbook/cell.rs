@@ -1,6 +1,6 @@
 //! A cell of a workbook as a cell of CSV.
 
-use calamine::{DataRef, ExcelDateTime};
+use calamine::{DataRef, ExcelDateTime, Style};
 use shared::job::input::CellDoubt;
 
 /// Serial number of the day after 9999-12-31, in the 1900 and in the 1904 date system. Beyond it,
@@ -19,19 +19,46 @@ pub(super) fn text(value: &DataRef<'_>, is_1904: bool) -> (String, Option<CellDo
         DataRef::Float(value) if value.abs() >= FIRST_INEXACT => {
             return (number(*value), Some(CellDoubt::Rounded));
         }
-        DataRef::Float(value) => number(*value),
+        DataRef::Float(value) => {
+            let text = number(*value);
+            let doubt = has_hidden_digits(*value, &text).then_some(CellDoubt::HiddenDigits);
+            return (text, doubt);
+        }
         DataRef::Bool(value) => value.to_string(),
         DataRef::SharedString(text) => quoted(text),
         DataRef::String(text) | DataRef::DateTimeIso(text) | DataRef::DurationIso(text) => {
             quoted(text)
         }
         DataRef::DateTime(value) => match date_or_time(value, is_1904) {
+            Some(text) if text.contains('.') => return (text, Some(CellDoubt::HiddenMilliseconds)),
             Some(text) => text,
             None => return (number(value.as_f64()), Some(CellDoubt::NoDate)),
         },
         DataRef::Error(error) => return (quoted(&error.to_string()), Some(CellDoubt::Error)),
     };
     (text, None)
+}
+
+/// Whether a number with more than 15 digits has at most 8 after rounding to the 15 that Excel
+/// shows. A number such as 1/3 is long in Excel too.
+fn has_hidden_digits(value: f64, text: &str) -> bool {
+    let digits = text
+        .trim_start_matches(['-', '0', '.'])
+        .bytes()
+        .take_while(|byte| *byte != b'e');
+    text.contains('.')
+        && digits.filter(u8::is_ascii_digit).count() > 15
+        && format!("{value:.14e}").contains("0000000e")
+}
+
+/// Whether a format is like `mm:ss.0`.
+pub(super) fn shows_milliseconds(style: &Style) -> bool {
+    let format = style.number_format.as_ref();
+    format.is_some_and(|format| {
+        ["s.0", "S.0", "s].0"]
+            .iter()
+            .any(|code| format.format_code.contains(code))
+    })
 }
 
 /// The name of a cell, such as `B7`. Rows and columns count from 0.

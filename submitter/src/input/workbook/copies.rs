@@ -14,7 +14,7 @@ const MAX_BYTES: u64 = 512 << 20;
 /// About what calamine keeps of a font, a border, a cell format or a sheet, besides its texts.
 const BYTES_PER_TAG: u64 = 256;
 
-type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
+pub(super) type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
 /// Unpacks parts, so their sizes must have been checked.
 pub(super) fn check(archive: &mut Archive<'_>) -> Result<(), SheetProblem> {
@@ -48,14 +48,17 @@ pub(super) fn check(archive: &mut Archive<'_>) -> Result<(), SheetProblem> {
 
 /// A part's name without its folder, which the workbook chooses, and the length with it. Like
 /// calamine's `normalize_zip_path`, it ignores the case and takes `\` for `/`.
-fn file_name(archive: &Archive<'_>, index: usize) -> Result<(Vec<u8>, u64), SheetProblem> {
+pub(super) fn file_name(
+    archive: &Archive<'_>,
+    index: usize,
+) -> Result<(Vec<u8>, u64), SheetProblem> {
     let part = archive.by_index_data(index).map_err(damaged)?;
     let path = part.name_raw();
     let name = path.rsplit(|byte| b"/\\".contains(byte)).next();
     Ok((name.unwrap_or(path).to_ascii_lowercase(), path.len() as u64))
 }
 
-fn unpack(archive: &mut Archive<'_>, index: usize) -> Result<Vec<u8>, SheetProblem> {
+pub(super) fn unpack(archive: &mut Archive<'_>, index: usize) -> Result<Vec<u8>, SheetProblem> {
     let mut xml = Vec::new();
     let mut part = archive.by_index(index).map_err(damaged)?;
     part.read_to_end(&mut xml).map_err(damaged)?;

@@ -1,6 +1,7 @@
 //! Puts the filled cells of a sheet into rows of equal width. Empty rows stay, so that messages
 //! about a line of the CSV give the number of the row.
 
+use super::cell::address;
 use super::damaged;
 use shared::job::input::{MAX_SHEET_CSV_MIB, SheetProblem};
 use std::iter::repeat_n;
@@ -16,6 +17,8 @@ pub(super) struct Grid {
     columns: Option<(usize, usize)>,
     /// Length of the cells without their separators, bytes.
     cell_bytes: u64,
+    /// The last cell that has made the table more than ten times as long or as wide.
+    distant: Option<(u32, u32)>,
 }
 
 #[derive(Debug, Default)]
@@ -30,7 +33,7 @@ impl Grid {
     /// Adds a cell that follows all earlier ones, row by row.
     pub(super) fn push(
         &mut self,
-        (row, column): (u32, u32),
+        position @ (row, column): (u32, u32),
         cell: &str,
     ) -> Result<(), SheetProblem> {
         let misplaced = || damaged("its cells are out of order");
@@ -38,13 +41,21 @@ impl Grid {
         if row >= MAX_ROWS || count < self.rows.len() {
             return Err(misplaced());
         }
+        let rows_before = self.rows.len();
         self.rows.resize_with(count, Row::default);
         let (left, right) = self.columns.unwrap_or((column, column));
+        let is_far = |before: usize, now: usize| before > 0 && now > 10 * before;
+        if is_far(rows_before, count) || is_far(right + 1, column + 1) {
+            self.distant = Some(position);
+        }
         self.columns = Some((left.min(column), right.max(column)));
         self.cell_bytes += cell.len() as u64;
         // Two distant cells make a huge table, and so does one long text that many cells share.
         if self.csv_bytes() > MAX_CSV_BYTES {
-            return Err(SheetProblem::TooLarge);
+            let distant = self.distant.filter(|_| self.cell_bytes < MAX_CSV_BYTES / 4);
+            return Err(distant
+                .map(address)
+                .map_or(SheetProblem::TooLarge, SheetProblem::DistantCell));
         }
         let row = self.rows.last_mut().ok_or_else(misplaced)?;
         let (first, last) = match row.columns {

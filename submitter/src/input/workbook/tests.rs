@@ -88,7 +88,8 @@ fn dates_and_times_are_those_of_the_calendar_in_both_systems() {
         let row = format!(r#"<row><c s="{style}"><v>{serial}</v></c></row>"#);
         let (csv, report) = read(&workbook(is_1904, &row, ""), None);
         assert_eq!(csv.unwrap().trim_end(), expected);
-        assert_eq!(report.doubts.is_empty(), serial != expected, "{serial}");
+        let is_as_shown = serial != expected && !expected.contains('.');
+        assert_eq!(report.doubts.is_empty(), is_as_shown, "{serial}");
     }
 }
 
@@ -206,11 +207,51 @@ fn an_oversized_or_damaged_workbook_is_refused() {
     let corners = r#"<row><c r="A1"><v>1</v></c></row><row><c r="XFD1048576"><v>1</v></c></row>"#;
     assert_eq!(
         problem(&workbook(false, corners, "")),
-        SheetProblem::TooLarge
+        SheetProblem::DistantCell("XFD1048576".into())
     );
     assert_eq!(problem(b"\xd0\xcf\x11\xe0rest"), SheetProblem::Locked);
     let backwards = r#"<row><c r="B1"><v>1</v></c><c r="A1"><v>1</v></c></row>"#;
     let file = workbook(false, backwards, "");
     assert!(problem(&file).to_string().contains("out of order"));
     assert!(matches!(problem(&file[..200]), SheetProblem::Damaged(_)));
+}
+
+#[test]
+fn totals_and_hidden_digits_keep_their_values_and_cause_a_doubt() {
+    for (formula, value, doubt) in [
+        ("SUM(B$2:B4)", "60", Some(CellDoubt::Total)),
+        ("B2+B3", "30", Some(CellDoubt::Total)),
+        ("SUBTOTAL(109,Sales[amount])", "60", Some(CellDoubt::Total)),
+        ("SUM(Old!B2:B4)+SUM(AB2:AB4)+B4*B4", "0", None),
+        (
+            "B4+0.1",
+            "1.2000000000000002",
+            Some(CellDoubt::HiddenDigits),
+        ),
+        (
+            "B4+0.1",
+            "0.7999999999999999",
+            Some(CellDoubt::HiddenDigits),
+        ),
+        ("1/3", "0.3333333333333333", None),
+    ] {
+        let row = format!(r#"<row><c r="B5"><f>{formula}</f><v>{value}</v></c></row>"#);
+        let (csv, report) = read(&workbook(false, &row, ""), None);
+        assert_eq!(csv.unwrap().trim(), value);
+        let expected = doubt.map(|doubt| (doubt, "B5".to_owned()));
+        assert_eq!(report.doubts, Vec::from_iter(expected), "{formula}");
+    }
+}
+
+#[test]
+fn a_formula_from_a_library_causes_a_doubt_and_shown_milliseconds_do_not() {
+    let mut book = rust_xlsxwriter::Workbook::new();
+    let sheet = book.add_worksheet();
+    let precise = rust_xlsxwriter::Format::new().set_num_format("mm:ss.000");
+    sheet.write_with_format(0, 0, 0.000_01, &precise).unwrap();
+    sheet.write(0, 1, 0).unwrap();
+    sheet.write_formula(0, 2, "=2*5").unwrap();
+    let (csv, report) = read(&book.save_to_buffer().unwrap(), None);
+    assert_eq!(csv.unwrap(), "00:00:00.864,0,0\n");
+    assert_eq!(report.doubts, [(CellDoubt::SavedZero, "C1".to_owned())]);
 }

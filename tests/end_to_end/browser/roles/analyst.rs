@@ -47,6 +47,19 @@ fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     browser.opens_until_text(".first-tasks", "München");
     browser.opens_until_text("#submit-line", "--encoding windows-1252");
 
+    browser.upload(
+        "#files",
+        &cluster.user.file("sales.jsonl", "{\"Ort\":\"Ulm\"}\n"),
+    );
+    browser.until_text("#tasks", "This file is JSON");
+    let titled = ",Sales,\nOrt,Jahr,Umsatz\nUlm,2025,2\n";
+    browser.upload("#files", &cluster.user.file("titled.csv", titled));
+    browser.opens_until_text("#tasks", "a column with data has no name");
+    browser.fill("#header-row", "2");
+    browser.opens_until_text("#tasks", "lines above the CSV header left out");
+    browser.opens_until_text("#submit-line", "--header-row 2");
+    browser.fill("#header-row", " ");
+
     let workbook = spreadsheet::workbook(&SHEETS);
     let damaged = cluster.user.file("damaged.xlsx", &workbook[..200]);
     browser.upload("#files", &damaged);

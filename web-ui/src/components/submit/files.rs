@@ -152,7 +152,7 @@ fn gets_bytes(form: &Form) -> bool {
 
 /// A callback that makes files the input.
 #[hook]
-pub(super) fn use_take(form: &UseReducerHandle<Form>) -> Callback<Chosen> {
+fn use_take(form: &UseReducerHandle<Form>) -> Callback<Chosen> {
     let submitter = use_submitter();
     let dispatcher = form.dispatcher();
     Callback::from(move |(chosen, folder): Chosen| {

@@ -117,6 +117,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
             draft.sweep_file = None;
             draft.sweep_sheet.clear();
         }
+        draft.header_row.clear();
         draft.input = kind.map(Kind::empty).unwrap_or_default();
     });
     html! {
@@ -137,6 +138,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                         InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
                         InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                     } }
+                    <HeaderRow form={form.clone()} />
                     <Args form={form.clone()} />
                     <TaskFiles form={form.clone()} />
                 </div>
@@ -174,6 +176,7 @@ fn example(props: &PartProps, texts: &Texts) -> Html {
     let (input, args) = (program.example_input.clone(), program.example_args.clone());
     let onclick = props.edit(move |draft, _: MouseEvent| {
         draft.input = input.clone();
+        draft.header_row.clear();
         draft.args.clone_from(&args);
     });
     html! {
@@ -190,6 +193,32 @@ fn text_field(props: &PartProps, texts: &Texts, text: &str) -> Html {
     html! {
         <textarea id="input-text" rows="7" value={text.to_owned()} {oninput}
             aria-label={texts.say("submit-input-text")} placeholder={texts.say("submit-input-text-paste")} />
+    }
+}
+
+/// The row with the column names, if a table is read.
+#[component]
+fn HeaderRow(props: &PartProps) -> Html {
+    let texts = use_texts();
+    let (form, draft) = (&props.form, &props.form.draft);
+    // The form has no split while an edit is checked, and the field must keep the focus meanwhile.
+    let is_table = use_mut_ref(|| false);
+    if let Some(facts) = &form.split {
+        is_table.replace(facts.split.starts_with("csv"));
+    }
+    let is_own =
+        matches!(Kind::of(&draft.input), Kind::Files | Kind::Text) && form.input_from.is_none();
+    let has_table = (is_own && *is_table.borrow()) || draft.sweep_file.is_some();
+    let oninput = props.edit(|draft, event: InputEvent| draft.header_row = input_value(&event));
+    html! {
+        if has_table || !draft.header_row.is_empty() {
+            <div class="field">
+                <label for="header-row">{ texts.say("sheet-header-row") }</label>
+                <input id="header-row" type="text" inputmode="numeric" value={draft.header_row.clone()} {oninput}
+                    autocomplete="off" aria-describedby="header-row-note" />
+                <span id="header-row-note" class="note">{ texts.say("sheet-header-row-what") }</span>
+            </div>
+        }
     }
 }
 

@@ -52,6 +52,8 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         Remark::CrReplaced => texts.say_with("submit-input-cr", [("files", files.into())]),
         Remark::RowsAboveHeader => texts.say_with("submit-input-rows", [("files", files.into())]),
         Remark::RowNames => texts.say_with("submit-input-row-names", [("files", files.into())]),
+        Remark::UnnamedColumn => texts.say_with("sheet-unnamed-column", [("files", files.into())]),
+        Remark::JsonArray => texts.say_with("sheet-json-array", [("files", files.into())]),
         Remark::InTable(doubt) => doubt_words(texts, doubt, about),
         Remark::CommentsLeftOut => {
             texts.say_with("submit-input-comments", [("files", files.into())])
@@ -114,6 +116,7 @@ fn doubt_words(texts: &Texts, doubt: TableDoubt, about: &RemarkedFiles) -> Strin
         TableDoubt::NumberStaysText => texts.say("submit-doubt-stays-text"),
         TableDoubt::MixedTypes => texts.say("submit-doubt-mixed"),
         TableDoubt::QuotedNumber => texts.say("submit-doubt-quoted"),
+        TableDoubt::TextAmongNumbers => texts.say("sheet-text-among-numbers"),
         TableDoubt::WordForFalse => texts.say("submit-doubt-false"),
     };
     let (files, line) = (
@@ -164,7 +167,7 @@ mod tests {
         Encoding, InputNotes, LegacyEncoding, PASTED_TEXT, Packing, Remark, SHARED_FILE, TableDoubt,
     };
 
-    const REMARKS: [Remark; 30] = [
+    const REMARKS: [Remark; 33] = [
         Remark::Unpacked(Packing::Gzip),
         Remark::Decoded(Encoding::Utf16Le),
         Remark::MarkRemoved,
@@ -185,6 +188,9 @@ mod tests {
         Remark::RichText,
         Remark::OddResidues,
         Remark::RowNames,
+        Remark::UnnamedColumn,
+        Remark::JsonArray,
+        Remark::InTable(TableDoubt::TextAmongNumbers),
         Remark::InTable(TableDoubt::Total),
         Remark::InTable(TableDoubt::Comment),
         Remark::InTable(TableDoubt::Units),
@@ -206,7 +212,7 @@ mod tests {
             }
         }
         let notes = notes.list();
-        assert_eq!(notes.len(), 20, "all changes are one note");
+        assert_eq!(notes.len(), 23, "all changes are one note");
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
             // The page has a button where the command line names its option.
@@ -214,6 +220,8 @@ mod tests {
                 "If it is text in an older encoding, name that with --encoding",
                 "It may be text in an older encoding.",
             );
+            let expected =
+                expected.replace("add --header-row N", "enter its number under “Header row”");
             let expected = match expected.split_once(": to convert it, add --encoding ") {
                 Some((advice, _)) => format!("{advice}."),
                 None => expected,

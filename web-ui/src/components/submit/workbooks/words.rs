@@ -24,6 +24,10 @@ fn report_notes(texts: &Texts, file: &str, report: &SheetReport) -> Html {
         let doubt = match doubt {
             CellDoubt::Error => texts.say("sheet-doubt-error"),
             CellDoubt::NotComputed => texts.say("sheet-doubt-formula"),
+            CellDoubt::SavedZero => texts.say("sheet-doubt-zero"),
+            CellDoubt::Total => texts.say("sheet-doubt-total"),
+            CellDoubt::HiddenDigits => texts.say("sheet-doubt-digits"),
+            CellDoubt::HiddenMilliseconds => texts.say("sheet-doubt-milliseconds"),
             CellDoubt::NoDate => texts.say("sheet-doubt-date"),
             CellDoubt::Merged => texts.say("sheet-doubt-merged"),
             CellDoubt::Rounded => texts.say("sheet-doubt-rounded"),
@@ -71,6 +75,9 @@ fn refusal(texts: &Texts, file: &str, problem: &SheetProblem) -> Html {
                 ("csv", MAX_SHEET_CSV_MIB.into()),
             ],
         ),
+        SheetProblem::DistantCell(cell) => {
+            texts.say_with("sheet-distant-cell", [("cell", cell.as_str().into())])
+        }
         SheetProblem::NoSheet(sheet) => {
             texts.say_with("sheet-missing", [("sheet", sheet.as_str().into())])
         }
