@@ -81,7 +81,7 @@ fn report(deletion: &Deletion) -> String {
         let _ = writeln!(text, "Job {job} has read it, and keeps its results.");
     }
     text.push_str(
-        "The ledger keeps hashes, sizes and arguments permanently. Backups and copies that others have downloaded are not affected.",
+        "The ledger keeps hashes, sizes and arguments permanently. Backups, copies that others have downloaded, and later stages that took a result as their input (--input-from) are not affected.",
     );
     text
 }

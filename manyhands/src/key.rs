@@ -97,7 +97,7 @@ pub(super) struct ExportArgs {
 pub(super) struct ApproveArgs {
     /// Public key, 64 hex digits, as printed by `key show`
     public_key: SubmitterKey,
-    /// Note, such as the name of the key's owner
+    /// Note, such as the name of the key's owner [default: the note of its request]
     #[arg(long, default_value = "", hide_default_value = true)]
     note: String,
     /// End the approval after this many days; its running jobs continue [default: no limit, or

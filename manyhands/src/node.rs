@@ -182,11 +182,12 @@ async fn list(args: &ListArgs, console: &Console) -> Result<()> {
     })
 }
 
-const fn state(state: NodeState) -> &'static str {
-    match state {
-        NodeState::Offline => "offline",
-        NodeState::Idle => "idle",
-        NodeState::Computing => "computing",
+const fn state(node: &NodeView) -> &'static str {
+    match (node.state, node.pause) {
+        (NodeState::Offline, _) => "offline",
+        (_, Some(_)) => "paused",
+        (NodeState::Idle, None) => "idle",
+        (NodeState::Computing, None) => "computing",
     }
 }
 
@@ -194,7 +195,7 @@ fn row(node: &NodeView, ids: IdColumn) -> Vec<String> {
     let record = &node.record;
     let mut row = vec![
         ids.text(&node.node_key),
-        state(node.state).to_owned(),
+        state(node).to_owned(),
         if node.proven { "yes" } else { "no" }.to_owned(),
         node.slots.to_string(),
     ];
@@ -230,7 +231,7 @@ fn describe(node: &NodeView) -> String {
     if let Some(name) = &node.name {
         add("name", &plain(name));
     }
-    add("state", &state(node.state));
+    add("state", &state(node));
     add("running", &node.running);
     add("slots", &node.slots);
     add("engine", &plain(&node.engine));

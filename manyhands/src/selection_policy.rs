@@ -20,6 +20,7 @@ use shared::vote::tally::majority;
 use std::path::PathBuf;
 use std::str::FromStr;
 use submitter::connection::ApiClient;
+use submitter::error::ClientError;
 
 const CHOICES: &str = "use balanced, random, fast, proven, diverse, pool:NAME, a .js or .wasm file, or a name from `manyhands program list --policies`";
 const TOO_OLD: &str = "this server takes no policy programs: the coordinator or a storage node is of an older release, or a storage node does not answer";
@@ -106,6 +107,13 @@ impl ChosenPolicy {
 
     async fn named(client: &ApiClient, name: &str) -> Result<Self> {
         let view = match client.program(name).await {
+            // The code is the same as for a name that was never published.
+            Err(ClientError::Refused(problem)) if problem.detail.contains(" was withdrawn") => {
+                let detail = plain(&problem.detail);
+                return Err(usage(format!(
+                    "{detail}. Choose another policy with --policy"
+                )));
+            }
             Err(error) if error.code() == Some(ProblemCode::NotFound) => {
                 let mut words = format!("there is no policy {name} here; {CHOICES}");
                 if !client.takes_policies() {

@@ -60,13 +60,17 @@ async fn run_until_stopped(
         recovering::check_keys(&data)?;
     }
     let follower = config.peer_url.as_ref().map(|_| follower(&config));
+    let waits = match config.database {
+        None | Some(StoreTarget::Sqlite(_)) => Waits::Start,
+        Some(_) => Waits::Lease,
+    };
     let mut coordinator = Coordinator {
         follower: follower.transpose()?,
         config,
         clock,
         data,
         store: OnceCell::new(),
-        waits: watch::Sender::new(Waits::Lease),
+        waits: watch::Sender::new(waits),
         stop,
     };
     let served = Box::pin(coordinator.serve(listening)).await;

@@ -17,6 +17,8 @@ use tokio::sync::watch;
 /// Why the coordinator does not serve requests.
 #[derive(Debug, Clone)]
 pub(super) enum Waits {
+    /// It is starting, and no other coordinator shares its database.
+    Start,
     /// It does not hold the lease.
     Lease,
     /// Its database or disk fails.
@@ -76,6 +78,10 @@ async fn metrics(extensions: Extensions, follower: Option<Arc<Follower>>) -> imp
 impl Waits {
     fn problem(&self) -> impl IntoResponse + use<> {
         let (code, detail) = match self {
+            Self::Start => (
+                ProblemCode::Busy,
+                "the coordinator is starting; try again in a moment".to_owned(),
+            ),
             Self::Lease => (
                 ProblemCode::NotLeader,
                 "it stands by for the leader, and takes over if there is none; try the leader, or try again later"
@@ -109,6 +115,7 @@ mod tests {
         let (_progress, seen) = watch::channel((40, 168));
         for (waits, words) in [
             (Waits::Rebuild(seen), "block 40 of 168"),
+            (Waits::Start, "is starting"),
             (Waits::Lease, "stands by for the leader"),
         ] {
             let answer = waits.problem().into_response();

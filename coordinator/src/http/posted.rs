@@ -13,7 +13,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::status::Submitters;
 use shared::api::tokens::Scope;
 use shared::crypto::http_auth::Credentials;
-use shared::ids::{Digest, SubmitterKey};
+use shared::ids::{Digest, SubmitterKey, UnixMs};
 use std::sync::Arc;
 
 /// A JSON body that a submitter may post.
@@ -176,25 +176,31 @@ pub(super) async fn posting_refusal(
         Some(approval) if approval.is_valid(api.clock.now()) => return Ok(None),
         approval => approval.and_then(|approval| approval.expires_at_ms),
     };
-    Ok(Some(match (elsewhere, expired_at) {
-        (Some(elsewhere), _) => ApiError::new(
+    Ok(Some(match elsewhere {
+        Some(elsewhere) => ApiError::new(
             ProblemCode::ForeignOrigin,
             format!(
-                "posting is open to this machine only, and {elsewhere}; post from this machine, or have an admin run `manyhands key approve {key}`"
+                "posting is open to this machine only, and {elsewhere}; post from this machine, or have an admin run `{}`",
+                approval_command(key, expired_at)
             ),
         ),
-        (None, Some(at)) => ApiError::new(
-            ProblemCode::NotApproved,
-            format!(
-                "the approval of the key {key} expired at {} UTC; an admin renews it with `manyhands key approve {key}`",
-                platform::clock::in_words(at)
-            ),
-        ),
-        (None, None) => ApiError::new(
-            ProblemCode::NotApproved,
-            format!(
-                "the key {key} may not post here; an admin allows it with `manyhands key approve {key}`"
-            ),
-        ),
+        None => not_approved(key, expired_at),
     }))
+}
+
+pub(super) fn not_approved(key: SubmitterKey, expired_at: Option<UnixMs>) -> ApiError {
+    let command = approval_command(key, expired_at);
+    let detail = match expired_at.map(platform::clock::in_words) {
+        Some(at) => format!(
+            "the approval of the key {key} expired at {at} UTC; an admin renews it with `{command}`"
+        ),
+        None => format!("the key {key} may not post here; an admin allows it with `{command}`"),
+    };
+    ApiError::new(ProblemCode::NotApproved, detail)
+}
+
+/// Without `--days`, renewing an approval that has expired would make it permanent.
+fn approval_command(key: SubmitterKey, expired_at: Option<UnixMs>) -> String {
+    let days = expired_at.map_or("", |_| " --days N");
+    format!("manyhands key approve {key}{days}")
 }

@@ -13,6 +13,7 @@ const ASK: &str = "INSERT INTO posting_requests (submitter_key, note, asked_at_m
      AND (SELECT COUNT(*) FROM posting_requests WHERE network = $4) < 50 \
      ON CONFLICT (submitter_key) DO NOTHING";
 const ASKED_AT: &str = "SELECT asked_at_ms FROM posting_requests WHERE submitter_key = $1";
+const NOTE: &str = "SELECT note FROM posting_requests WHERE submitter_key = $1";
 const ALL: &str = "SELECT submitter_key, note, asked_at_ms FROM posting_requests ORDER BY asked_at_ms, submitter_key";
 const END: &str = "DELETE FROM posting_requests WHERE submitter_key = $1";
 
@@ -28,6 +29,11 @@ impl Store {
         );
         ask.execute(&self.writer).await?;
         Ok(())
+    }
+
+    pub async fn posting_note(&self, key: SubmitterKey) -> Result<Option<String>> {
+        let row = sql!(NOTE, key).fetch_optional(&self.reader).await?;
+        row.map(|row| row.string("note")).transpose()
     }
 
     pub async fn posting_asked_at(&self, key: SubmitterKey) -> Result<Option<UnixMs>> {

@@ -74,6 +74,9 @@ macro_rules! select_programs {
 const GET: &str = select_programs!("WHERE name = $1 AND version = $2");
 const VERSIONS: &str =
     "SELECT version FROM programs WHERE name = $1 AND refused IS NULL AND withdrawn IS NULL";
+const LAST_WITHDRAWN: &str = select_programs!(
+    "WHERE name = $1 AND refused IS NULL AND withdrawn IS NOT NULL ORDER BY added_at_ms DESC, version DESC LIMIT 1"
+);
 const BY_HASHES: &str = select_programs!(
     "WHERE module_sha256 = $1 AND manifest_sha256 = $2 \
      ORDER BY CASE WHEN refused IS NULL AND withdrawn IS NULL THEN 0 ELSE 1 END, added_at_ms, name, version LIMIT 1"
@@ -229,6 +232,17 @@ impl Store {
         }
         let query = sql!(GET, name, version);
         let row = query.fetch_optional(&self.reader).await?;
+        row.as_ref().map(record).transpose()
+    }
+
+    /// Among the withdrawn versions of a program, the one that was published last.
+    pub async fn program_last_withdrawn(&self, name: &str) -> Result<Option<ProgramRecord>> {
+        if name.contains('\0') {
+            return Ok(None);
+        }
+        let row = sql!(LAST_WITHDRAWN, name)
+            .fetch_optional(&self.reader)
+            .await?;
         row.as_ref().map(record).transpose()
     }
 

@@ -5,15 +5,16 @@ mod inputs;
 use super::page::{is_link, page_of};
 use super::shared_outputs::say_what_readers_get;
 use crate::console::Console;
-use crate::coordinator_args::CoordinatorArgs;
+use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::expiry::{days_parser, until};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use inputs::{ReadersArg, share_inputs};
 use serde_json::json;
-use shared::api::public::{JobLink, ShareJob};
+use shared::api::public::{InputReaders, JobLink, ShareJob};
 use shared::ids::JobId;
+use shared::job::Shown;
 
 #[derive(Debug, Args)]
 pub(crate) struct ShareArgs {
@@ -64,6 +65,8 @@ impl ShareArgs {
         if shared {
             let undo = format!("manyhands job share {job} --take-back");
             say_what_readers_get(&session, job, "People with the link", &undo).await;
+        } else {
+            say_what_stays_public(&session, job).await;
         }
         if expires_at_ms.is_some() {
             console.say(&format!("The link works{}.", until(expires_at_ms)));
@@ -76,5 +79,21 @@ impl ShareArgs {
         session.print.show(&answer, || {
             url.unwrap_or_else(|| format!("the link of job {job} no longer works"))
         })
+    }
+}
+
+/// The link is already revoked, so a failed request here does not fail the command.
+async fn say_what_stays_public(session: &Session, job: JobId) {
+    let progress = session.client.progress(job).await;
+    if progress.is_ok_and(|progress| progress.job.shown != Shown::Nothing) {
+        session.console.say(&format!(
+            "The job is still public. To end that: manyhands job publish {job} --show nothing"
+        ));
+    }
+    let inputs = session.client.shared_inputs(job).await;
+    if inputs.is_ok_and(|inputs| inputs.readers == InputReaders::Everybody) {
+        session.console.say(&format!(
+            "Everybody can still read its inputs. To end that: manyhands job share {job} --inputs nobody"
+        ));
     }
 }

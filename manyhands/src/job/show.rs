@@ -3,6 +3,7 @@
 use super::page::SharedPage;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
+use crate::expiry::until;
 use crate::failure::{Exit, usage, with_exit};
 use crate::print::{plain, plain_lines, table, time};
 use crate::selection_policy::shown::{ShownPolicy, look_up};
@@ -13,8 +14,8 @@ use indicatif::HumanDuration;
 use serde::Serialize;
 use shared::api::jobs::Headline;
 use shared::api::problem::ProblemCode;
-use shared::api::public::JobProgress;
-use shared::ids::JobId;
+use shared::api::public::{InputReaders, JobProgress};
+use shared::ids::{JobId, UnixMs};
 use shared::text::plural::counted;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -45,6 +46,17 @@ struct Shown<'a> {
     progress: &'a JobProgress,
     /// `None` if the viewer may not see the signed job.
     selection_policies: Option<&'a [ShownPolicy]>,
+    /// `None` unless the viewer is the submitter or an admin.
+    sharing: Option<&'a Sharing>,
+}
+
+/// Who else can read a job. The links are secrets, so only `job share` prints them.
+#[derive(Debug, Serialize)]
+struct Sharing {
+    has_link: bool,
+    link_expires_at_ms: Option<UnixMs>,
+    inputs: InputReaders,
+    inputs_expire_at_ms: Option<UnixMs>,
 }
 
 impl ShowArgs {
@@ -65,12 +77,16 @@ impl ShowArgs {
         let progress = session.client.progress(job).await;
         let progress = progress.map_err(|error| self.explain(job, error))?;
         let policies = Box::pin(policies_of(&session.client, job)).await?;
+        let sharing = Box::pin(sharing_of(&session.client, job)).await?;
         let shown = Shown {
             progress: &progress,
             selection_policies: policies.as_deref(),
+            sharing: sharing.as_ref(),
         };
         let policies = policies.as_deref().unwrap_or_default();
-        session.print.show(&shown, || text(&progress, policies))
+        session
+            .print
+            .show(&shown, || text(&progress, policies, shown.sharing))
     }
 
     /// Says why a job cannot be seen. The server does not tell whether it exists.
@@ -122,7 +138,26 @@ async fn policies_of(client: &ApiClient, job: JobId) -> Result<Option<Vec<ShownP
     Ok(Some(look_up(client, signed, Some(&view)).await?))
 }
 
-fn text(progress: &JobProgress, policies: &[ShownPolicy]) -> String {
+async fn sharing_of(client: &ApiClient, job: JobId) -> Result<Option<Sharing>> {
+    let link = match client.link(job).await {
+        Err(error) if !error.is_temporary() => return Ok(None),
+        link => link?,
+    };
+    let (inputs, inputs_expire_at_ms) = match client.shared_inputs(job).await {
+        Ok(inputs) => (inputs.readers, inputs.expires_at_ms),
+        // Older coordinators cannot share inputs.
+        Err(error) if error.code() == Some(ProblemCode::NotFound) => (InputReaders::Nobody, None),
+        Err(error) => return Err(error.into()),
+    };
+    Ok(Some(Sharing {
+        has_link: link.link.is_some(),
+        link_expires_at_ms: link.expires_at_ms,
+        inputs,
+        inputs_expire_at_ms,
+    }))
+}
+
+fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Sharing>) -> String {
     let job = &progress.job;
     let title = match job.title.as_str() {
         "" => "A job without a title".to_owned(),
@@ -166,6 +201,22 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy]) -> String {
     for policy in policies {
         add("policy", &policy.words("             "));
     }
+    if let Some(sharing) = sharing {
+        let link = if sharing.has_link { "active" } else { "none" };
+        add(
+            "link",
+            &format!("{link}{}", until(sharing.link_expires_at_ms)),
+        );
+        let inputs = match sharing.inputs {
+            InputReaders::Nobody => "not shared",
+            InputReaders::Link => "shared by a link of their own",
+            InputReaders::Everybody => "shared with everybody",
+        };
+        add(
+            "inputs",
+            &format!("{inputs}{}", until(sharing.inputs_expire_at_ms)),
+        );
+    }
     add("posted", &time(job.created_at_ms));
     add("id", &job.job_id);
     let named = progress.helpers.len();
@@ -202,7 +253,7 @@ mod tests {
             "reason": null, "reruns": 0, "squares": "", "tasks_per_square": 1,
             "helpers": [{"name": "Theo\u{1b}", "results": 4}],
         });
-        let shown = text(&serde_json::from_value(progress).unwrap(), &[]);
+        let shown = text(&serde_json::from_value(progress).unwrap(), &[], None);
         let (facts, helpers) = shown.split_once("\n\n").unwrap();
         assert!(
             facts.starts_with("A fractal\n  by         Ms Abel\n"),

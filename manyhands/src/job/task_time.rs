@@ -6,8 +6,8 @@ use crate::coordinator_args::Session;
 use crate::print::size;
 use indicatif::HumanDuration;
 use shared::api::programs::ProgramView;
-use shared::job::Limits;
 use shared::job::split::SplitSpec;
+use shared::job::{Limits, Policy};
 use shared::submitter::sizing::TaskSize;
 use shared::submitter::time_estimate::{
     Cut, VolunteerCapacity, is_faster, job_seconds, local_seconds, volunteer_ms,
@@ -105,7 +105,12 @@ pub(super) fn times(
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let cores = u32::try_from(cores).unwrap_or(u32::MAX);
     let here = local_seconds(task.fuel, program.speed, job.task_count, cores);
+    // If enough volunteers are connected, only the policy prevents an estimate.
+    let all = VolunteerCapacity::of(session.client.status(), &Policy::Balanced, job.trust);
     let (cause, verdict) = match on_volunteers {
+        None if crew.is_none() && all.is_some() => {
+            (" It depends on the volunteers that the policy admits.", "")
+        }
         None => (" Too few volunteers are known to take this job.", ""),
         Some(seconds) if !is_faster(here, seconds) => ("", ""),
         Some(_) if task.is_lower_bound => ("", " This machine is likely to be faster."),

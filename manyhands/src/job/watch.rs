@@ -17,6 +17,7 @@ use clap::Args;
 use polling::{Poller, Watched};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
+use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, StandingJobId};
 use shared::submitter::job_request;
@@ -25,6 +26,7 @@ use shared::text::plural::counted_as;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Status;
 use std::time::Duration;
+use submitter::connection::HttpTransport;
 use submitter::events::JobEvents;
 
 /// Retry an unreachable coordinator this long. Long enough to restart it.
@@ -118,7 +120,7 @@ impl WatchArgs {
     }
 
     async fn print_events(&self, job: JobId, console: &Console) -> Result<()> {
-        let session = self
+        let mut session = self
             .coordinator
             .connect_with_retries(RETRY_TIME, console)
             .await?;
@@ -133,8 +135,9 @@ impl WatchArgs {
         if let Some(words) = &reuse {
             console.say(words);
         }
+        session.retry_for(SHORT_RETRY_TIME);
         let mut events = JobEvents::new(&session.client, job);
-        while let Some(list) = events.next().await? {
+        while let Some(list) = next_events(&mut events, console).await? {
             for event in list {
                 let notice = notice_of_event(&view.program, &event);
                 if let Some(words) = notice.as_ref().filter(|_| notice != told) {
@@ -148,6 +151,8 @@ impl WatchArgs {
                 }
             }
         }
+        drop(events);
+        session.retry_for(RETRY_TIME);
         let ended = session.client.job(job).await?;
         if let Some(words) = reuse_words(&ended).filter(|_| reuse.is_none()) {
             console.say(&words);
@@ -156,6 +161,24 @@ impl WatchArgs {
             tell_failures(&session, job, &OwnFiles::default()).await;
         }
         Ok(())
+    }
+}
+
+/// Waits through an outage of any length, and reports it.
+async fn next_events(
+    events: &mut JobEvents<'_, HttpTransport>,
+    console: &Console,
+) -> Result<Option<Vec<JobEvent>>> {
+    let notice = console.notice();
+    loop {
+        match events.next().await {
+            Err(error)
+                if error.is_temporary() || error.code() == Some(ProblemCode::StaleSignature) =>
+            {
+                notice(&format!("{error} (trying again)"));
+            }
+            next => return Ok(next?),
+        }
     }
 }
 

@@ -64,4 +64,6 @@ fn a_request_to_post_waits_until_it_is_declined_or_approved() {
     assert!(!may_post() && waiting());
     let _ = cluster.run_as_admin(&["key", "approve", &key]).ended(0);
     assert!(may_post() && !waiting());
+    let listed = cluster.run_as_admin(&["key", "list"]).ended(0);
+    assert!(listed.text().contains("Ann, for my thesis"), "{listed:?}");
 }

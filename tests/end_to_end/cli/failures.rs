@@ -101,7 +101,7 @@ fn a_job_is_still_watched_when_a_proxy_has_no_coordinator_for_a_while() {
     let job = format!("/api/v1/jobs/{}", view.job_id);
     fake.answers(&job, 200, serde_json::to_string(&view).unwrap());
     let events = format!("{job}/events");
-    for away in [502, 503, 504] {
+    for away in [502, 503, 504, 504] {
         fake.answers(&events, away, "<html>Nobody is behind this proxy</html>");
     }
     let end = JobEvent::JobState {
@@ -115,8 +115,10 @@ fn a_job_is_still_watched_when_a_proxy_has_no_coordinator_for_a_while() {
     fake.answers(&events, 200, format!("id: 7\ndata: {end}\n\n"));
     let id = view.job_id.to_string();
     let watched = user.run(&["job", "watch", &id, "--url", fake.url()]);
+    // The outage is longer than the time for which the client repeats a request.
+    assert!(watched.stderr.contains("(trying again)"), "{watched:?}");
     assert!(watched.ended(0).text().starts_with("complete: "));
-    assert_eq!(fake.asked(&events), 4);
+    assert_eq!(fake.asked(&events), 5);
 }
 
 #[test]

@@ -78,6 +78,13 @@ fn guests_get_the_lowest_priority_and_the_owner_pauses_and_resumes_a_volunteer()
     assert_eq!(paused("status"), json!([]));
     assert_eq!(paused("pause"), json!(["request"]));
     until_pause_is(&cluster, Some(Pause::Other));
+    let key = cluster.node("ann").unwrap().node_key.to_string();
+    for command in [&["node", "list"][..], &["node", "show", &key]] {
+        let shown = cluster
+            .user
+            .run(&[command, &["--url", &cluster.url()]].concat());
+        assert!(shown.text().contains(" paused"), "{shown:?}");
+    }
     assert_eq!(paused("resume"), json!([]));
     until_pause_is(&cluster, None);
     cluster.kill_volunteer("ann");

@@ -213,6 +213,31 @@ fn a_standing_job_runs_under_its_policy_and_keeps_it_when_renewed() {
     assert!(policy_in(&format!("standing show {third}")).starts_with("careful@"));
 }
 
+#[test]
+fn a_policy_that_admits_enough_raises_no_doubt_and_a_withdrawn_one_gives_its_reason() {
+    let cluster = cluster_with(&["ann", "bob"]);
+    let _ = run(
+        &cluster,
+        "program add --policy roomy.js --name roomy --version 1.0.0 --summary Roomy",
+    )
+    .ended(0);
+    cluster.user.file("one.js", "function map(x) { return 1; }");
+    let submit = "job submit --function one.js --range 0..2 --policy roomy";
+    let said = run(&cluster, submit).ended(0).stderr;
+    assert!(
+        said.contains("that the policy admits") && !said.contains("Too few"),
+        "{said}"
+    );
+    let _ = run(&cluster, "program withdraw roomy@1.0.0 --reason unfair").ended(0);
+    for (line, code) in [(submit, 2), ("program show roomy", 3)] {
+        let said = run(&cluster, line).ended(code).stderr;
+        assert!(
+            said.contains("roomy@1.0.0 was withdrawn") && said.contains("unfair"),
+            "{said}"
+        );
+    }
+}
+
 /// The guide's blocks in a language.
 fn blocks(language: &str) -> Vec<&'static str> {
     let all = GUIDE.split("\n```").skip(1).step_by(2);

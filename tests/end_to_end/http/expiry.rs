@@ -57,6 +57,7 @@ async fn approval_expires(server: TestServerBuilder) {
     let refused = ann.put(b"bytes").send().await.problem();
     assert_eq!(refused.code, ProblemCode::NotApproved);
     assert!(refused.detail.contains("expired at"), "{refused:?}");
+    assert!(refused.detail.contains(" --days N`"), "{refused:?}");
     let guessed = ann.post("posting", &json!({"code": "mha_0"})).await;
     assert_eq!(guessed.code(), ProblemCode::NotApproved);
     let approved: Page<ApprovedKey> = admin.get("admin/keys").await.ok();

@@ -150,6 +150,65 @@ fn approvals_and_shares_end_after_the_given_days() {
 }
 
 #[test]
+fn an_owner_is_told_what_stays_shared_and_cannot_share_a_deleted_job() {
+    let cluster = Cluster::start(&[]);
+    cluster.text_file(100);
+    let job = cluster.count_words("lines:1KiB", &["--title", "Tides", "--show", "result"]);
+    let run = |line: &str| {
+        cluster
+            .user
+            .run(&words(&format!("job {line} {job} --url {}", cluster.url())))
+    };
+    let _ = run("share --days 7").ended(0);
+    let _ = run("share --inputs everybody --yes").ended(0);
+    let shown = run("show").ended(0);
+    for line in [
+        "link       active until ",
+        "inputs     shared with everybody\n",
+    ] {
+        assert!(shown.text().contains(line), "{shown:?}");
+    }
+    assert!(run("show --key no.key --json").ended(0).json()["sharing"].is_null());
+    let said = run("share --take-back").ended(0).stderr;
+    assert!(
+        said.contains("--inputs nobody") && said.contains("--show nothing"),
+        "{said}"
+    );
+    assert_eq!(
+        run("show --json").ended(0).json()["sharing"]["has_link"],
+        false
+    );
+
+    deleted(&cluster, || run("delete --json"));
+    assert!(run("delete").ended(0).text().contains("later stages"));
+    for line in [
+        "share",
+        "share --inputs link --yes",
+        "publish --show result --title Tides",
+    ] {
+        let refused = run(line).ended(3);
+        assert!(refused.stderr.contains("was deleted"), "{refused:?}");
+    }
+    assert_eq!(run("share --take-back").ended(0).stderr, "");
+}
+
+#[test]
+#[ignore = "needs the right to mount"]
+fn an_owner_revokes_a_link_on_a_full_disk() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.kill_server();
+    let disk = SmallDisk::mount(&cluster.coordinator.directory());
+    cluster.start_server();
+    cluster.text_file(100);
+    let job = cluster.count_words_later("lines:1KiB");
+    let shared = cluster.run(&["job", "share", &job]).ended(0).json();
+    disk.fill();
+    let _ = cluster.run(&["job", "share", &job, "--take-back"]).ended(0);
+    let show = ["job", "show", "--link", shared["url"].as_str().unwrap()];
+    let _ = cluster.user.run(&show).ended(3);
+}
+
+#[test]
 fn lists_show_owners_and_a_revoked_key_loses_its_jobs_on_request() {
     let cluster = Cluster::start(&["--submitters", "approved"]);
     let key = own_key(&cluster);

@@ -25,7 +25,8 @@ const MAX_NOTE_CHARS: usize = 200;
 /// Approves a submitter key, so that it may post.
 ///
 /// Approving it again changes the note, and the expiry time if `expires_in_days` is given. An empty
-/// note then keeps the earlier one. An approval that expires ends as if it were revoked.
+/// note then keeps the earlier one. An approval that expires ends as if it were revoked. A key
+/// without a note gets that of its request to post.
 #[utoipa::path(post, path = "/api/v1/admin/keys", tag = "admin", request_body = ApproveKey,
     security(("token" = ["admin"])),
     responses((status = 200, body = ApprovedKey), (status = 400, body = Problem), (status = 403, body = Problem)))]
@@ -53,6 +54,9 @@ pub(in super::super) async fn approve(
         && let Some(earlier) = api.store.key_approval(key).await?
     {
         note = earlier.note;
+    }
+    if note.is_empty() {
+        note = api.store.posting_note(key).await?.unwrap_or_default();
     }
     api.store
         .key_approve(key, &note, now, expires_at_ms)

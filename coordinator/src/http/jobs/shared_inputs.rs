@@ -6,7 +6,7 @@ use super::super::expiry::expiry_of_share;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::{Api, ApiError};
-use super::sharing::{new_link, shared_job};
+use super::sharing::{new_link, prepare_change, shared_job};
 use axum::Json;
 use axum::extract::State;
 use axum::http::request::Parts;
@@ -63,6 +63,7 @@ pub(in super::super) async fn set_readers(
         let detail = "only the submitter's key can share the inputs of a job";
         return Err(ApiError::new(ProblemCode::Forbidden, detail));
     }
+    prepare_change(&api, id, body.readers != InputReaders::Nobody).await?;
     if body.readers == InputReaders::Everybody {
         check_may_post(&api, &parts, &caller).await?;
         check_shows_result(&api, id).await?;

@@ -52,6 +52,7 @@ pub(in super::super) async fn set_listing(
     if listing.shown != Shown::Nothing {
         check_may_post(&api, &parts, &caller).await?;
     }
+    prepare_change(&api, id, listing.shown != Shown::Nothing).await?;
     caller.change_once(&api).await?;
     if !api
         .store
@@ -132,6 +133,7 @@ pub(in super::super) async fn set_link(
     let id = shared_job(&api, &caller, id).await?;
     let (now, days) = (api.clock.now(), body.expires_in_days);
     let expires_at_ms = expiry_of_share(now, days, body.shared)?;
+    prepare_change(&api, id, body.shared).await?;
     caller.change_once(&api).await?;
     if body.shared {
         let link = new_link();
@@ -146,6 +148,19 @@ pub(in super::super) async fn set_link(
         api.audit(&token.id, "job.share", &detail).await?;
     }
     Ok(Json(api.store.job_link(id, now).await?))
+}
+
+/// Refuses to share a deleted job, and lets an owner end the sharing even on a full disk.
+pub(super) async fn prepare_change(api: &Api, id: JobId, shares: bool) -> Result<(), ApiError> {
+    if !shares {
+        api.make_room();
+    } else if let Some(record) = api.store.job_get(id).await?
+        && record.deleted_at_ms.is_some()
+    {
+        let detail = format!("job {id} was deleted, so it cannot be shared");
+        return Err(ApiError::new(ProblemCode::NotFound, detail));
+    }
+    Ok(())
 }
 
 pub(super) fn new_link() -> String {

@@ -129,6 +129,16 @@ pub(super) async fn by_name(api: &Api, program: &str) -> Result<ProgramRecord, A
         None => (program, None),
     };
     let record = api.store.program_by_name(name, version).await?;
+    if record.is_none()
+        && version.is_none()
+        && let Some(last) = api.store.program_last_withdrawn(name).await?
+        && let Some(reason) = last.withdrawn
+    {
+        let version = last.prog.version;
+        let detail =
+            format!("{name}@{version} was withdrawn, and no other version takes jobs: {reason}");
+        return Err(ApiError::new(ProblemCode::NotFound, detail));
+    }
     record.ok_or_else(|| {
         let detail =
             "no program of this name and version is published here; `manyhands program list` and GET programs list them";

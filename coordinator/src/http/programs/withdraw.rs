@@ -54,6 +54,7 @@ pub(in super::super) async fn withdraw(
         // nonces into the store.
         return Ok(Json(view(&api, record).await?));
     }
+    api.make_room();
     caller.change_once(&api).await?;
     let detail = format!("{program}: {}", withdraw.reason);
     let signed = SignedWithdraw {

@@ -71,6 +71,8 @@ pub(in super::super) async fn allow(
         check_not_taken_down(&record)?;
         check_readers(&grant, present.len(), new)?;
         count_keys(&api, &grant).await?;
+    } else {
+        api.make_room();
     }
     caller.change_once(&api).await?;
     let granted = api.store.source_grant(&api.lease, &grant, &body.grant);

@@ -44,6 +44,7 @@ pub(in super::super) async fn cancel(
         return Err(ApiError::new(ProblemCode::Forbidden, detail));
     }
     let how = ended_by(&api, &caller, submitter, JobId(id.0), &body)?;
+    api.make_room();
     caller.change_once(&api).await?;
     let done = Done {
         job_id: JobId(id.0),

@@ -5,6 +5,7 @@ use super::super::jobs::check::{check_limits, check_title};
 use super::super::jobs::files::check_files;
 use super::super::jobs::recording::{check_policy, offered_program};
 use super::super::ledger_features::require;
+use super::super::posted::not_approved;
 use super::super::sources::reading::readable_version;
 use super::super::{Api, ApiError};
 use super::cycle::{Step, cycle};
@@ -135,10 +136,8 @@ pub(super) async fn check_submitter(api: &Api, key: SubmitterKey) -> Result<(), 
     if api.config.submitters == Submitters::Open || api.store.key_is_approved(key, now).await? {
         return Ok(());
     }
-    let detail = format!(
-        "the key {key} may not post here; an admin allows it with `manyhands key approve {key}`"
-    );
-    Err(ApiError::new(ProblemCode::NotApproved, detail))
+    let expired = api.store.key_approval(key).await?;
+    Err(not_approved(key, expired.and_then(|one| one.expires_at_ms)))
 }
 
 /// The source that gets the outputs must be the submitter's or new, and open for versions.

@@ -94,6 +94,7 @@ pub(in super::super) async fn change(
         return Err(invalid("each list has at most 1,000 keys"));
     }
     let _room = if admit.is_empty() {
+        api.make_room();
         None
     } else {
         check_may_post(&api, &parts, &caller).await?;
