@@ -384,7 +384,9 @@ impl TestServerBuilder {
             let target = StoreTarget::Postgres(url.parse().expect("our own address"));
             (target, Some(url))
         } else {
-            (StoreTarget::Sqlite(dir.path().join("store.sqlite")), None)
+            let file = dir.path().join("store.sqlite");
+            std::fs::write(&file, empty_database().await).expect("a copy of the database");
+            (StoreTarget::Sqlite(file), None)
         };
         (Store::open(&target).await.expect("a new database"), url)
     }
@@ -461,4 +463,19 @@ impl Drop for TestServer {
         self.serving.stop_taking_requests();
         self.ordering.abort();
     }
+}
+
+/// The file of a new SQLite database. Its migrations take longer than most tests, so they run once.
+async fn empty_database() -> &'static [u8] {
+    static FILE: tokio::sync::OnceCell<Vec<u8>> = tokio::sync::OnceCell::const_new();
+    let migrate = async || {
+        let dir = temp_dir();
+        let file = dir.path().join("store.sqlite");
+        let store = Store::open(&StoreTarget::Sqlite(file.clone())).await;
+        // Closing the last connection moves the write-ahead log into the file (SQLite,
+        // "Write-Ahead Logging", section 4).
+        store.expect("a new database").close().await;
+        std::fs::read(file).expect("the database has a file")
+    };
+    FILE.get_or_init(migrate).await
 }
