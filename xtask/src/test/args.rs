@@ -10,6 +10,7 @@ use std::process::Command;
 
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("suites").args(["suite", "full", "ci"])))]
+#[command(group(ArgGroup::new("resumable").args(["suite", "full"])))]
 pub(crate) struct TestArgs {
     /// Of the chosen suites, run only the tests whose names contain this, or those of the crate
     /// with this name.
@@ -21,7 +22,7 @@ pub(crate) struct TestArgs {
     #[arg(long)]
     full: bool,
     /// With --full or --suite: leave out the parts that have passed on this commit.
-    #[arg(long, requires = "suites", conflicts_with_all = ["filter", "ci"])]
+    #[arg(long, requires = "resumable", conflicts_with_all = ["filter", "ci"])]
     pub(super) resume: bool,
     /// Run what CI runs: the core tests, the lints, the demos and .ci/main-paths.txt.
     #[arg(long, conflicts_with = "filter")]
