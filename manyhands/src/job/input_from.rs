@@ -1,16 +1,23 @@
 //! `job submit --input-from`: waits for earlier jobs, and writes their verified results as input.
 
+mod table;
+
+pub(super) use table::NextTable;
+
 use super::result::OutputArgs;
 use super::results::ResultsArgs;
 use super::submit::SubmitArgs;
 use crate::coordinator_args::Session;
 use crate::failure::usage;
+use crate::own_function::OwnFunction;
 use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use clap::Args;
 use shared::api::programs::ProgramView;
 use shared::ids::JobId;
+use shared::program::function::{FunctionNeeds, runs_functions};
 use shared::program::manifest::Manifest;
+use shared::submitter::rows::reads_table;
 use std::path::PathBuf;
 use tempfile::TempDir;
 
@@ -46,6 +53,7 @@ impl InputFromArgs {
         &self,
         session: &Session,
         program: &ProgramView,
+        function: Option<&OwnFunction>,
         args: &SubmitArgs,
     ) -> Result<Option<EarlierResults>> {
         if !self.is_given() {
@@ -54,8 +62,21 @@ impl InputFromArgs {
         let console = &session.console;
         // The wait may take days, so mistakes are looked for first.
         let manifest = Manifest::parse(&program.manifest).context("the program cannot be used")?;
-        args.tool.args_for(&manifest)?;
+        let program_args = args.tool.args_for(&manifest)?;
         args.input.check_split(&manifest)?;
+        // `--common` can be a function too. A pipe can be read only once, when the job is made.
+        let common = args
+            .common
+            .as_ref()
+            .filter(|path| runs_functions(&manifest) && path.is_file());
+        let common = common.map(std::fs::read).transpose().context("--common")?;
+        let script = function
+            .map(|function| &*function.source)
+            .or(common.as_deref());
+        let needs = FunctionNeeds::of(&manifest, &program_args, script);
+        let next_table = reads_table(&manifest, needs).then(|| NextTable {
+            has_header_row: args.input.has_header_row(),
+        });
         let mut jobs = Vec::new();
         for job in &self.input_from {
             let job = job.resolve(&args.coordinator, console).await?;
@@ -76,7 +97,8 @@ impl InputFromArgs {
             console.say(&format!("Waiting for the result of job {job}"));
             let path = private.join(format!("result-{number:0digits$}"));
             console.remove_on_interrupt(&path);
-            let output = OutputArgs::for_file(path.clone(), args.output.engine.clone());
+            let mut output = OutputArgs::for_file(path.clone(), args.output.engine.clone());
+            output.next_table = next_table;
             let reading = ResultsArgs::for_next_stage(job, output, args.coordinator.clone());
             let written = Box::pin(reading.read(console)).await;
             written.with_context(|| format!("--input-from {job}: nothing was submitted"))?;

@@ -175,7 +175,7 @@ impl SubmitArgs {
         self.check()?;
         if let Some(job) = self.rerun.job() {
             self.check_read_files(None)?;
-            return self.run_again(job, console).await;
+            return Box::pin(self.run_again(job, console)).await;
         }
         let function = self.function.read(console)?;
         let program = program_name(function.as_ref(), self.program.as_deref())?;
@@ -243,7 +243,7 @@ impl SubmitArgs {
             }
         };
         let program = found?;
-        let earlier = Box::pin(self.earlier.fetch(&session, &program, self)).await?;
+        let earlier = Box::pin(self.earlier.fetch(&session, &program, function, self)).await?;
         let mut input = self.input.clone();
         if let Some(results) = &earlier {
             input = input.with_input(results.paths.clone());

@@ -1,6 +1,9 @@
 //! A result as rows of cells, for tables on pages and for spreadsheets.
 
+mod next_stage;
+
 pub use crate::text::cell::Cell;
+pub use next_stage::reads_table;
 
 use crate::job::sweep::{TableFormat, without_mark};
 use crate::program::notes::{Notes, column_names};
@@ -161,6 +164,18 @@ impl Rows {
         &self.header
     }
 
+    /// Gives the columns without a name the names `column 1`, `column 2` and so on.
+    #[must_use]
+    pub fn with_column_names(mut self) -> Self {
+        if !matches!(self.format, Format::Objects(_) | Format::Values) {
+            let width = (0..self.len()).map(|row| self.cells(row).len()).max();
+            let unnamed = self.header.len() + 1..=width.unwrap_or_default();
+            self.header
+                .extend(unnamed.map(|number| format!("column {number}")));
+        }
+        self
+    }
+
     pub const fn len(&self) -> usize {
         self.starts.len()
     }
@@ -225,7 +240,7 @@ impl Rows {
 /// every line is a JSON object.
 fn object_keys(text: &str) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
     let (mut keys, mut places) = (Vec::new(), BTreeMap::new());
-    for line in text.lines() {
+    for line in text.lines().filter(|line| *line != "{}") {
         for (key, _) in json::object_fields(line)? {
             if !places.contains_key(&key) {
                 places.insert(key.clone(), keys.len());

@@ -51,6 +51,51 @@ fn a_job_waits_for_earlier_jobs_and_reads_their_results_in_the_given_order() {
 }
 
 #[test]
+fn a_table_keeps_its_header_rows_and_values_and_a_reader_of_lines_gets_its_lines() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    let user = &cluster.user;
+    user.file("row.js", "const mapRow = (row) => row;");
+    user.file("line.js", "const map = (line) => line;");
+    user.file(
+        "note.js",
+        r#"const mapRow = () => ({ note: ' "a" or\r\nb' });"#,
+    );
+    let first = |options: &str| cluster.submit(&words(&format!("--no-trial --function {options}")));
+    let printing = |text: &str| {
+        user.file("lines.txt", text);
+        first("line.js --input lines.txt")
+    };
+    let second = |job: &str, options: &str| {
+        let line =
+            format!("job submit --no-trial --input-from {job} {options} --wait --output next");
+        let said = cluster.run(&words(&line)).ended(0).stderr;
+        (read(&cluster, "next"), said)
+    };
+
+    let sweep = first("note.js --sweep flag=-O2");
+    let (rows, _) = second(&sweep, "--function row.js");
+    assert_eq!(rows.trim_end(), r#"{"flag":"-O2","note":" \"a\" or\r\nb"}"#);
+    let (lines, _) = second(&sweep, "--function line.js");
+    assert_eq!(lines.as_bytes(), cluster.result(&sweep));
+
+    let objects = printing("{\"n\":1}\n{\"n\":null}\n{\"n\":3}\n");
+    let (rows, said) = second(&objects, "--function row.js --split csv:count=1");
+    assert_eq!(rows, "{\"n\":\"1\"}\n{\"n\":\"\"}\n{\"n\":\"3\"}\n");
+    assert!(said.contains("3 rows. Its columns: n"), "{said}");
+
+    let counts = count(&cluster, "a b total total\n");
+    user.file("counts.csv", "word,count\nc,2\na,1\nb,1\n");
+    let (stats, _) = second(&counts, "--program csv-stats");
+    let expected = String::from_utf8(cluster.local("csv-stats", "counts.csv")).unwrap();
+    assert_eq!(stats.lines().last(), expected.lines().last());
+
+    let (rows, said) = second(&printing("town\tside\nUlm\tsouth\n"), "--function row.js");
+    assert_eq!(rows, "{\"town\":\"Ulm\",\"side\":\"south\"}\n");
+    assert!(said.contains("its first row as the header"), "{said}");
+}
+
+#[test]
 fn mistakes_are_reported_before_the_wait_and_a_job_without_a_result_is_no_input() {
     let cluster = Cluster::start(&[]);
     let (waiting, cancelled) = (count(&cluster, "a\n"), count(&cluster, "b\n"));

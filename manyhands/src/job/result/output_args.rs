@@ -2,6 +2,7 @@
 
 use crate::engine_args::EngineArgs;
 use crate::failure::usage;
+use crate::job::input_from::NextTable;
 use crate::output_check::check_writable;
 use crate::output_dir::check_output_dir;
 use crate::result_format::FormatArgs;
@@ -45,6 +46,9 @@ pub(crate) struct OutputArgs {
     /// Whether each task is printed by itself, as for `job results --stream`.
     #[arg(skip)]
     pub(in crate::job) is_streamed: bool,
+    /// Set if the result is the input of a job that reads a table.
+    #[arg(skip)]
+    pub(in crate::job) next_table: Option<NextTable>,
 }
 
 impl OutputArgs {
@@ -60,6 +64,7 @@ impl OutputArgs {
             success_exit_codes: None,
             engine,
             is_streamed: false,
+            next_table: None,
         }
     }
 

@@ -7,6 +7,7 @@ use crate::job::progress::byte_bar;
 use crate::output_check::write_error;
 use crate::output_dir::{check_spares_possible_input, write_output_dir};
 use anyhow::Result;
+use shared::job::sweep::TableFormat;
 use shared::submitter::rows::Layout;
 use submitter::job_files::FilesSource;
 use submitter::output_file::{Output, Written};
@@ -54,8 +55,10 @@ impl ResultCollector {
         } else {
             args.header_line(&self.about)?
         };
-        self.reduction
-            .set_table_format(args.format.table_format(output));
+        self.reduction.set_table_format(match args.next_table {
+            Some(_) => TableFormat::Values,
+            None => args.format.table_format(output),
+        });
         let reducing = self.reduction.finish(&mut self.collection, args.partial);
         let pieces = reducing.await?;
         let (spool, joining) = (self.collection.host(), self.reduction.joining());
@@ -66,7 +69,11 @@ impl ResultCollector {
                     spool.copy(joining, &pieces, &mut out)
                 })
         });
-        written.map_err(|error| write_error("the result", output, &error, again))
+        let written = written.map_err(|error| write_error("the result", output, &error, again))?;
+        if let (Some(table), Output::File(path)) = (args.next_table, output) {
+            table.convert(path, &layout, console)?;
+        }
+        Ok(written)
     }
 
     /// Writes the files of `--output-dir` and returns their number. Without that option, warns if

@@ -1,0 +1,70 @@
+//! Converts an earlier job's result for a program that reads a table.
+
+use crate::console::Console;
+use crate::print::plain;
+use shared::submitter::rows::{BEGINNING_BYTES, Layout, Rows};
+use shared::text::plural::counted;
+use std::fs::{self, File};
+use std::io::{self, BufWriter, Read as _, Write as _};
+use std::path::Path;
+
+/// Characters of the column names in a message.
+const SHOWN_CHARS: usize = 200;
+
+#[derive(Debug, Clone, Copy)]
+pub(in crate::job) struct NextTable {
+    /// Whether the user has said which row is the header.
+    pub(super) has_header_row: bool,
+}
+
+impl NextTable {
+    /// Replaces the result in this file by CSV, if it is a table.
+    pub(in crate::job) fn convert(
+        self,
+        path: &Path,
+        layout: &Layout,
+        console: &Console,
+    ) -> io::Result<()> {
+        let mut file = File::open(path)?;
+        let mut result = Vec::new();
+        (&mut file)
+            .take(BEGINNING_BYTES as u64)
+            .read_to_end(&mut result)?;
+        if result.is_empty() {
+            return Ok(());
+        }
+        // A program's own CSV may be larger than memory.
+        if Rows::may_be_next_table(&result, layout) {
+            file.read_to_end(&mut result)?;
+        }
+        drop(file);
+        // Scripts rely on a first line of words between tabs being the header, as it is in a file.
+        let rows = Rows::for_next_stage(result, layout).filter(|rows| {
+            !(rows.is_plain_text(layout) && (self.has_header_row || rows.may_have_header()))
+        });
+        let Some(rows) = rows.map(Rows::with_column_names) else {
+            if !self.has_header_row {
+                console.say(
+                    "Warning: this result is read like a CSV file, with its first row as the header. \
+                     Confirm that with --header-row 1, or let the earlier function return objects.",
+                );
+            }
+            return Ok(());
+        };
+        if rows.is_empty() {
+            return fs::write(path, "");
+        }
+        let mut names = rows.header().join(", ");
+        if let Some((end, _)) = names.char_indices().nth(SHOWN_CHARS) {
+            names.replace_range(end.., "…");
+        }
+        let count = counted(rows.len() as u64, "row");
+        console.say(&format!(
+            "The result is a table with {count}. Its columns: {}",
+            plain(&names)
+        ));
+        let mut out = BufWriter::new(File::create(path)?);
+        rows.write_exact(&mut out)?;
+        out.flush()
+    }
+}

@@ -1,0 +1,137 @@
+//! The result of one job as the table that another job reads.
+
+use super::{BEGINNING_BYTES, Cell, Format, Layout, Rows};
+use crate::job::split::SplitSpec;
+use crate::program::function::FunctionNeeds;
+use crate::program::manifest::{DefaultSplit, Manifest};
+use std::io::{self, Write};
+
+/// Whether a program reads a table. One that reads lines does not, even if the user chooses the
+/// split `csv` to skip the first line.
+pub fn reads_table(manifest: &Manifest, needs: FunctionNeeds) -> bool {
+    matches!(
+        needs.default_split(manifest),
+        DefaultSplit::Data(SplitSpec::Csv { .. })
+    )
+}
+
+impl Rows {
+    /// Whether a result with this beginning is worth reading with [`Self::for_next_stage`].
+    pub fn may_be_next_table(result: &[u8], layout: &Layout) -> bool {
+        let beginning = String::from_utf8_lossy(result.get(..BEGINNING_BYTES).unwrap_or(result));
+        let first = beginning.lines().next().unwrap_or_default();
+        *layout != Layout::Unknown
+            || first.starts_with(['{', '['])
+            || first.contains('\t')
+            || is_number(first)
+    }
+
+    /// `None` if the result is neither a table nor a list of numbers. It may still be CSV, which
+    /// the next job reads like a file.
+    pub fn for_next_stage(result: Vec<u8>, layout: &Layout) -> Option<Self> {
+        if !Self::may_be_next_table(&result, layout) {
+            return None;
+        }
+        let rows = Self::new(String::from_utf8(result).ok()?, layout);
+        let all = |is_row: fn(&str) -> bool| rows.text.lines().all(is_row);
+        let is_table =
+            !rows.is_plain_text(layout) || all(|line| line.contains('\t')) || all(is_number);
+        is_table.then_some(rows)
+    }
+
+    /// Whether neither the program nor JSON says what the rows and columns are.
+    pub fn is_plain_text(&self, layout: &Layout) -> bool {
+        *layout == Layout::Unknown && self.format == Format::Tabs
+    }
+
+    /// Whether the first row counts as data, although it has only words and may be a header.
+    pub fn may_have_header(&self) -> bool {
+        self.header.is_empty() && self.cells(0).iter().all(|cell| cell.value().is_none())
+    }
+
+    /// Writes CSV that programs read without trimming a cell or skipping a row: every cell is
+    /// quoted, and only the header ends with CR LF (`tables::is_exact`).
+    pub fn write_exact(&self, out: &mut dyn Write) -> io::Result<()> {
+        let mut write = |cells: Vec<Cell<'_>>, line_end: &str| {
+            let quote = |cell: &Cell<'_>| format!("\"{}\"", cell.text.replace('"', "\"\""));
+            let quoted: Vec<String> = cells.iter().map(quote).collect();
+            write!(out, "{}{line_end}", quoted.join(","))
+        };
+        write(self.header.iter().map(Cell::string).collect(), "\r\n")?;
+        (0..self.len()).try_for_each(|row| write(self.cells(row), "\n"))
+    }
+}
+
+fn is_number(line: &str) -> bool {
+    line.parse::<f64>().is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The header and the rows as a program reads them, with `|` between cells.
+    fn read_by_next_job(result: &str, layout: &Layout) -> Option<Vec<String>> {
+        let rows = Rows::for_next_stage(result.into(), layout)?;
+        let mut csv = Vec::new();
+        rows.with_column_names().write_exact(&mut csv).unwrap();
+        let csv = String::from_utf8(csv).unwrap();
+        assert_eq!(tables::lines_above_header(&csv), 0, "{csv}");
+        let table = tables::Table::new(&csv);
+        let rows = table
+            .records()
+            .map(|row| row.texts().collect::<Vec<_>>().join("|"));
+        Some([table.names.join("|")].into_iter().chain(rows).collect())
+    }
+
+    #[test]
+    fn the_next_job_reads_the_header_every_row_and_the_exact_values() {
+        let named = Layout::Named(vec!["word".into(), "n".into()]);
+        for (result, layout, expected) in [
+            (
+                "{\"a\":\" x \",\"2024\":12345678901234567890}\n{\"a\":null}\n{}\n",
+                Layout::Unknown,
+                vec!["a|2024", " x |12345678901234567890", "|", "|"],
+            ),
+            (
+                "[\"a;b\"]\n[[\"-O2\"]]\n[\"\\\"a\\\" or\\r\\nb\"]\n",
+                Layout::Values,
+                vec!["a;b", "-O2", "\"a\" or\r\nb"],
+            ),
+            (
+                "#the\t2\ntotal\t1\n",
+                named,
+                vec!["word|n", "#the|2", "total|1"],
+            ),
+            (
+                "Ulm\t2\nRom\t3",
+                Layout::Unknown,
+                vec!["column 1|column 2", "Ulm|2", "Rom|3"],
+            ),
+            (
+                "[1]\n[2,3]\n",
+                Layout::Unknown,
+                vec!["column 1|column 2", "1", "2|3"],
+            ),
+            (
+                "town\tn\nUlm\t2\n",
+                Layout::Unknown,
+                vec!["town|n", "Ulm|2"],
+            ),
+            ("1.5\n2\n", Layout::Unknown, vec!["column 1", "1.5", "2"]),
+        ] {
+            assert_eq!(
+                read_by_next_job(result, &layout).unwrap(),
+                expected,
+                "{result}"
+            );
+        }
+    }
+
+    #[test]
+    fn other_text_is_not_converted() {
+        for text in ["a,b\n1,2\n", "a\tb\ntitle\n", "{\"a\":1}\nplain\n", ""] {
+            assert_eq!(read_by_next_job(text, &Layout::Unknown), None, "{text}");
+        }
+    }
+}
