@@ -16,6 +16,7 @@ use web_sys::{Blob, File};
 
 const DRAFT: &str = "draft";
 const FILES: &str = "draft-files";
+const TABLES: &str = "draft-tables";
 const COMMON: &str = "draft-common";
 const TASK_FILES: &str = "draft-task-files";
 const SWEEP: &str = "draft-sweep";
@@ -100,6 +101,8 @@ pub(super) async fn keep_copy(job: JobId, copy: &Draft) {
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Kind {
     Input,
+    /// The input as a table, if it is the result of a job.
+    InputTable,
     Common,
     /// Files for every task.
     Task,
@@ -110,8 +113,9 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 6] = [
         Self::Input,
+        Self::InputTable,
         Self::Common,
         Self::Task,
         Self::Sweep,
@@ -125,6 +129,7 @@ impl Kind {
     const fn name(self) -> &'static str {
         match self {
             Self::Input => FILES,
+            Self::InputTable => TABLES,
             Self::Common => COMMON,
             Self::Task => TASK_FILES,
             Self::Sweep => SWEEP,

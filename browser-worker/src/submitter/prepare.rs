@@ -24,6 +24,7 @@ use shared::page::submit::{
 use shared::program::function::{FunctionError, FunctionInput, FunctionNeeds, TABLE_SPLIT};
 use shared::program::manifest::{AcceptedSplits, ArgError};
 use shared::submitter::job_request::{self, JobRequest, LimitArg, Tasks};
+use shared::submitter::rows::reads_table;
 use shared::submitter::sizing::TaskSize;
 use shared::submitter::time_estimate::{Cut, TrialRun, volunteer_ms};
 use shared::vote::outcome::{self, Outcome};
@@ -54,6 +55,8 @@ pub(super) struct Prepared {
 pub(super) struct Material {
     pub(super) program: Option<Rc<ChosenProgram>>,
     pub(super) files: Vec<Blob>,
+    /// What a program that reads a table gets instead, if the files are the result of a job.
+    pub(super) tables: Vec<Blob>,
     pub(super) common: Option<Blob>,
     pub(super) task_files: ChosenFiles,
     pub(super) sweep_file: Option<Blob>,
@@ -114,6 +117,7 @@ impl Prepared {
         } else {
             (common, None)
         };
+        let gets_tables = !material.tables.is_empty() && reads_table(manifest, needs);
         let input = DraftInput {
             draft,
             program: &program,
@@ -121,7 +125,11 @@ impl Prepared {
                 default: default_split(manifest, needs, &request.args, labels.is_some()),
                 ..manifest.splits.clone()
             },
-            files: material.files,
+            files: if gets_tables {
+                material.tables
+            } else {
+                material.files
+            },
             labels,
         };
         let (input, facts, trial_input) = input.cut(api, caches, on_progress).await?;

@@ -127,7 +127,9 @@ impl Session {
                 workbook::answer(&self.port, number, sheet, &files).await;
             }
             ToSubmitter::PreviewPicture => self.form.preview_picture().await?,
-            ToSubmitter::Spreadsheet { columns } => self.job.save_spreadsheet(columns).await?,
+            ToSubmitter::Spreadsheet { export, columns } => {
+                self.job.save_spreadsheet(export, columns).await?;
+            }
             ToSubmitter::CheckPosting { code } => self.account.check_posting(code).await?,
             ToSubmitter::Programs => self.form.list_programs().await?,
             ToSubmitter::ChooseProgram { name } => self.form.choose_program(&name).await?,
@@ -135,7 +137,8 @@ impl Session {
                 self.form.check_module(&files).await?;
                 draft::keep_files(Kind::Module, &files).await;
             }
-            ToSubmitter::InputFiles => self.form.take_files(files).await,
+            ToSubmitter::InputFiles => self.form.take_files(files, Vec::new()).await,
+            ToSubmitter::InputResult => self.form.take_result(files).await,
             ToSubmitter::CommonFile => self.form.take_common(files).await,
             ToSubmitter::TaskFiles { kept } => self.form.take_task_files(&kept, files).await,
             ToSubmitter::SweepFile => self.form.take_sweep_file(files).await,
@@ -253,6 +256,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::CheckModule
         | ToSubmitter::LoadDraft
         | ToSubmitter::InputFiles
+        | ToSubmitter::InputResult
         | ToSubmitter::TaskFiles { .. }
         | ToSubmitter::SweepFile
         | ToSubmitter::CommonFile => RequestKind::Program,

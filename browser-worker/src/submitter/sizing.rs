@@ -3,14 +3,17 @@
 use super::api::Api;
 use super::prepare::Prepared;
 use super::stop::Stop;
-use super::trial::trial_of;
+use super::trial::{messages, trial_of};
 use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
-use shared::page::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing};
+use shared::page::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing, TrialFailure};
 use shared::submitter::job_request::JobRequest;
 use std::cell::RefCell;
 use std::rc::Rc;
 use submitter::trial::can_measure;
+
+/// The size of tasks, and how the first one has failed, if it has.
+type Measured = (TaskSizing, Option<TrialFailure>);
 
 /// The last sizing. It goes on while the user edits what does not matter to it, such as the title.
 #[derive(Debug, Default)]
@@ -19,7 +22,7 @@ pub(super) struct SizingCache(RefCell<Option<Sizing>>);
 #[derive(Debug)]
 struct Sizing {
     of: Rc<Prepared>,
-    result: Shared<LocalBoxFuture<'static, Result<TaskSizing, PageError>>>,
+    result: Shared<LocalBoxFuture<'static, Result<Measured, PageError>>>,
     stop: Stop,
 }
 
@@ -49,7 +52,7 @@ impl SizingCache {
         &self,
         api: &Rc<Api>,
         prepared: &Rc<Prepared>,
-    ) -> Result<TaskSizing, PageError> {
+    ) -> Result<Measured, PageError> {
         self.keep_only(prepared);
         let begin = || {
             let stop = Stop::default();
@@ -106,25 +109,34 @@ pub(super) fn with_units(prepared: &Prepared, units: u64) -> Draft {
     draft
 }
 
-async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<TaskSizing, PageError> {
+async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measured, PageError> {
     if !can_measure(prepared.program.rewriter) {
-        return Ok(TaskSizing::UNKNOWN);
+        return Ok((TaskSizing::UNKNOWN, None));
     }
     let trial = match trial_of(&api, &prepared, stop).await {
         Ok(trial) => trial,
         Err(error) if error.is_temporary() => return Err(error),
         // Volunteers may run what this browser cannot.
-        Err(_) => return Ok(TaskSizing::UNKNOWN),
+        Err(_) => return Ok((TaskSizing::UNKNOWN, None)),
     };
     let max_tasks = may_cut(&prepared).then_some(api.status().limits.tasks);
     let sizing = trial.size_tasks(max_tasks).await;
     let interrupts = |error: &PageError| error.is_temporary() || error.code == ErrorCode::Stopped;
-    match sizing.errors.into_iter().rfind(interrupts) {
-        Some(error) => Err(error),
-        None => Ok(TaskSizing {
-            size: sizing.size,
-            fuel: sizing.fuel,
-            speed: prepared.program.speed,
-        }),
+    if let Some(error) = sizing.errors.into_iter().rfind(interrupts) {
+        return Err(error);
     }
+    // A program may fail on a part of a task and still do the whole.
+    let failed = sizing
+        .failed
+        .filter(|_| sizing.fuel.is_none_or(|task| task.is_lower_bound));
+    let failure = failed.map(|run| TrialFailure {
+        outcome: run.outcome,
+        stderr: messages(&run, Some(&prepared.trial_input.first)),
+    });
+    let measured = TaskSizing {
+        size: sizing.size,
+        fuel: sizing.fuel,
+        speed: prepared.program.speed,
+    };
+    Ok((measured, failure))
 }

@@ -1,14 +1,15 @@
 //! Rows of the open job's result.
 
-use super::chunks::whole;
+use super::chunks::{blob_of, len, whole};
 use super::pieces::{Outputs, Piece};
 use crate::spreadsheet;
-use js_sys::Uint8Array;
 use shared::job::sweep::{TableFormat, TextParameters};
-use shared::page::submit::{MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery};
+use shared::page::submit::{
+    MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery, TableExport,
+};
 use shared::program::notes::ChartNotes;
 use shared::submitter::output_tree::StoredOutput;
-use shared::submitter::rows::Layout;
+use shared::submitter::rows::{Layout, Rows};
 use std::cell::OnceCell;
 use submitter::collection::Host as _;
 use submitter::reduction::sweep_table;
@@ -67,21 +68,55 @@ impl ResultRows {
         })
     }
 
-    /// The result as a workbook. `columns` replace the names that the program's notes have.
-    pub(super) async fn workbook(&self, columns: Vec<String>) -> Result<Uint8Array, PageError> {
+    /// The rows in another form. `None` if they are no table for the next stage. `columns` replace
+    /// the names that the program's notes have.
+    pub(super) async fn export(
+        &self,
+        export: TableExport,
+        columns: Vec<String>,
+    ) -> Result<Option<Blob>, PageError> {
+        let max_bytes = match export {
+            TableExport::Workbook => MAX_TABLE_BYTES,
+            TableExport::Csv | TableExport::NextStage => len(&self.result),
+        };
+        let (bytes, layout) = self.values(columns, max_bytes).await?;
+        let mut csv = Vec::new();
+        let written = match export {
+            TableExport::Workbook => {
+                let workbook = spreadsheet::make(&layout, &bytes).await?;
+                return Piece::of_array(&workbook)?.to_blob().map(Some);
+            }
+            TableExport::Csv => Rows::new(text(bytes), &layout)
+                .with_column_names()
+                .write(TableFormat::Csv, &mut csv),
+            TableExport::NextStage => match Rows::for_next_stage(bytes, &layout) {
+                Some(rows) => rows.with_column_names().write_exact(&mut csv),
+                None => return Ok(None),
+            },
+        };
+        written.expect("a vector takes all bytes");
+        blob_of(&csv).map(Some)
+    }
+
+    /// The result with its exact values, and how to read it.
+    async fn values(
+        &self,
+        columns: Vec<String>,
+        max_bytes: u64,
+    ) -> Result<(Vec<u8>, Layout), PageError> {
         // Also refuses a sweep that is too large.
-        let printed = whole(&self.result, MAX_TABLE_BYTES).await?;
+        let printed = whole(&self.result, max_bytes).await?;
         if let Some(outputs) = &self.sweep {
             let mut host = Outputs::default();
             let values =
                 sweep_table(&mut host, outputs.clone(), self.texts, TableFormat::Values).await?;
-            return spreadsheet::make(&Layout::Values, &host.load(&values).await?).await;
+            return Ok((host.load(&values).await?, Layout::Values));
         }
         let layout = match &self.layout {
             Layout::Named(_) if !columns.is_empty() => Layout::Named(columns),
             layout => layout.clone(),
         };
-        spreadsheet::make(&layout, &printed).await
+        Ok((printed, layout))
     }
 }
 

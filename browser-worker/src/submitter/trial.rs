@@ -116,7 +116,7 @@ async fn describe_crash(api: &Api, prepared: &Prepared, mut trap: Trap) -> Strin
 }
 
 /// The messages of a run. Those of a task name the user's file and line.
-fn messages(run: &Run, task: Option<&TaskInput>) -> String {
+pub(super) fn messages(run: &Run, task: Option<&TaskInput>) -> String {
     let Some(mut place) = task.and_then(|task| task.place.clone()) else {
         return run.stderr.clone();
     };

@@ -46,9 +46,9 @@ pub use source::{Beginning, Permission, SourceRequest, SourceRights, SourceUpdat
 pub use standing_job::{
     OutputsDraft, StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest,
 };
-pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery};
+pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};
-pub use trial::{FunctionReport, LikelyFault, TryReport};
+pub use trial::{FunctionReport, LikelyFault, TrialFailure, TryReport};
 
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
@@ -99,6 +99,9 @@ pub enum ToSubmitter {
     CheckModule,
     /// Use the files that come with this message as the input.
     InputFiles,
+    /// Use the result that comes with this message as the input. A second file is the same result
+    /// for programs that read a table.
+    InputResult,
     /// Convert the input files to UTF-8 from the encoding with this label.
     ConvertInput { encoding: String },
     /// Draw the picture of the prepared draft in a small size.
@@ -148,8 +151,9 @@ pub enum ToSubmitter {
     FoldPartial,
     /// Run the open job's tasks that have no output in this browser, without a vote.
     ComputeHere,
-    /// Make a spreadsheet of the open job's result.
+    /// Convert the rows of the open job's result.
     Spreadsheet {
+        export: TableExport,
         /// Names of the columns in the user's language, if the program's notes have some.
         columns: Vec<String>,
     },
@@ -261,8 +265,8 @@ pub enum FromSubmitter {
     },
     /// A small picture comes with this message, unless the program cannot draw one.
     PicturePreview,
-    /// The spreadsheet comes with this message.
-    Spreadsheet,
+    /// The converted rows come with this message, unless the result is no table.
+    Spreadsheet(TableExport),
     /// The published programs.
     Programs(Vec<ProgramLine>),
     /// The program that is used from now on.
@@ -296,6 +300,11 @@ pub enum FromSubmitter {
         /// Number of the request.
         number: u32,
         error: PageError,
+    },
+    /// The draft with this number has failed while its tasks were measured.
+    TrialFailed {
+        number: u32,
+        failure: Box<TrialFailure>,
     },
     /// The trial run has begun.
     Trying,

@@ -72,13 +72,16 @@ fn each_built_in_program_is_tried_and_posted_with_its_example_and_gives_a_result
             browser.until_text("#preview thead", "CIGAR");
             browser.press("中文");
             browser.until_text("#preview thead", "得分");
-            browser.click("#download-named");
-            let short = job.get(..8).expect("an id is long");
-            let named = browser.downloaded(&format!("result-{short}-named.tsv"));
-            let named = std::fs::read_to_string(named).expect("a table is text");
-            let (header, rows) = named.split_once('\n').expect("it has lines");
-            assert!(header.starts_with("得分\t名称\t"), "{header}");
-            assert_eq!(rows.as_bytes(), result, "the rest is as verified");
+            browser.click("#download-csv.primary");
+            let csv =
+                String::from_utf8(browser.downloaded_result(&job, "csv")).expect("a table is text");
+            let (header, rows) = csv.split_once('\n').expect("it has lines");
+            assert!(header.starts_with("得分,名称,"), "{header}");
+            assert_eq!(
+                rows.replace(',', "\t").as_bytes(),
+                result,
+                "the rows are as verified"
+            );
             browser.press("English");
         }
         if name == "fractal" {

@@ -27,3 +27,30 @@ fn the_form_waits_for_a_job_and_takes_its_verified_result_as_input() {
     let expected = cluster.local("wordcount", "counts.tsv");
     assert_eq!(browser.result_of(&second), expected);
 }
+
+#[test]
+fn a_table_is_downloaded_as_csv_and_reaches_the_next_function_whole_also_after_a_reload() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster
+        .user
+        .file("first.js", r#"const mapRow = () => ({ text: " a\nb" });"#);
+    let first = cluster.submit(&["--function", "first.js", "--sweep", "flag=-O2,x"]);
+    let browser = owner_of(&cluster, &first);
+    browser.click("#download-csv.primary");
+    let csv = b"flag,text\n'-O2,\" a\nb\"\nx,\" a\nb\"\n";
+    assert_eq!(browser.downloaded_result(&first, "csv"), csv);
+    browser.assert_is_in_order_in_both_languages("table-downloads");
+
+    browser.click("#next-stage a");
+    browser.until_text("#files-note", "result-");
+    browser.press("Your own function");
+    browser.fill("#function", "const mapRow = (row) => row;");
+    browser.click("#try-first");
+    browser.until_text("#tried", r#"{"flag":"-O2""#);
+    browser.reload();
+    browser.until_text("#task-count", "1 task");
+    let second = browser.agrees_and_submits();
+    let rows = b"{\"flag\":\"-O2\",\"text\":\" a\\nb\"}\n{\"flag\":\"x\",\"text\":\" a\\nb\"}\n";
+    assert_eq!(browser.result_as(&second, "txt"), rows);
+}

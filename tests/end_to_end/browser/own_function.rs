@@ -131,6 +131,53 @@ fn each_example_works_at_once_and_the_own_function_comes_back_after_it() {
 }
 
 #[test]
+fn choosing_an_example_can_be_undone_and_editing_it_keeps_the_earlier_code() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    writes_function(&browser, &cluster);
+    let until_own_code = || {
+        browser.until("the own function is back", |browser| {
+            (typed(browser) == WORKS).then_some(())
+        });
+        browser.until_text(".code-lines", "nowhere");
+    };
+    browser.fill("#function", WORKS);
+    browser.choose("#function-example", "Days above");
+    browser.until_text(".code-lines", "dust");
+    // Control (WebDriver, "Keyboard actions") and Z.
+    browser.types("#function", "\u{e009}z");
+    until_own_code();
+
+    browser.choose("#function-example", "Days above");
+    browser.until_text(".code-lines", "dust");
+    browser.types("#function", "x");
+    browser.choose("#function-example", "Your earlier code");
+    until_own_code();
+}
+
+#[test]
+fn a_function_that_fails_in_the_background_is_posted_only_after_a_warning() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    writes_function(&browser, &cluster);
+    browser.fill("#input-text", "{}");
+    browser.fill("#function", FAILS);
+    browser.until_text("#trial-failure", "function.js:2:");
+    browser.fill("#function", WORKS);
+    browser.until_text("#submit-job", "Post the job");
+    assert!(!browser.has("#trial-failure"));
+
+    browser.press("Parameters");
+    browser.fill("#sweep", "n=0..30");
+    browser.fill("#function", "const mapRow = (row) => Math.sqr(row.n);");
+    browser.until_text("#trial-failure", "not a function");
+    browser.until_text("#submit-job", "Post anyway");
+    browser.assert_is_in_order_in_both_languages("trial-failure");
+    let job = browser.agrees_and_submits();
+    assert!(browser.path().ends_with(&job));
+}
+
+#[test]
 fn the_job_has_the_result_that_the_test_has_shown() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);

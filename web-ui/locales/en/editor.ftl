@@ -5,6 +5,7 @@ editor-loading = Loading the editor… You can already type.
 editor-not-loaded = The editor could not be loaded. You can still write and post your function, without colours and indenting.
 editor-outdated = This server has a new version. Reload the page to get colours and indenting.
 editor-examples-follow = The examples match the kind of data that you choose in step 2. Choose “Parameters” there for a sweep with a chart.
+editor-earlier-code = Your earlier code
 editor-example-primes = Count prime numbers
 editor-example-queue = Waiting time in a queue, as a chart
 editor-example-epidemic = Epidemic with scipy, as a chart

@@ -141,7 +141,7 @@ job-result-zip =
         [one] Download { $count } file (zip)
        *[other] Download { $count } files (zip)
     }
-job-result-download-named = Download with column names
+job-result-download-original = Original text
 job-result-download-combined = Download the combined output
 job-warnings =
     { $count ->
@@ -307,7 +307,7 @@ job-cancel-no = Keep running
 job-delete = Delete the job…
 job-delete-question = Delete this job permanently?
 job-delete-what = The job stops. Its data, files, results, title and link are deleted on all servers, along with those of its reruns.
-job-delete-kept = The public ledger keeps the job’s program, arguments and hashes.
+job-delete-kept = The public ledger keeps the job’s program, arguments and hashes. Later stages keep their copy of its result.
 job-delete-yes = Delete the job
 job-delete-no = Keep the job
 job-deleting = Deleting the job
@@ -427,6 +427,7 @@ job-result-unvoted-what =
         [one] { $count } task was computed only in this browser. Nobody checked it, and it is not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
        *[other] { $count } tasks were computed only in this browser. Nobody checked them, and they are not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
     }
+job-result-csv = Download as CSV
 job-result-xlsx = Download for Excel
 job-result-xlsx-making = Making the spreadsheet…
 job-function = Function
@@ -434,6 +435,7 @@ job-chart-draw = Draw a chart
 job-chart-by = { $value } by { $x }
 job-chart-by-two = { $value } by { $x } (across) and { $y }
 job-chart-mean = Where several rows fall on the same point, the chart shows their mean.
+job-chart-thinned = There are too many rows to draw each one, so the line connects the lowest and highest values among neighbouring rows.
 job-chart-cut = There are too many rows for the chart. Use the search to select some.
 job-chart-change = Change the chart
 job-chart-save = Save the chart (SVG)

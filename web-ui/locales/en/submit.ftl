@@ -322,6 +322,8 @@ submit-time-faster = This computer alone is faster: { $time } with
 submit-time-limits = The job will take longer if some volunteers do not accept tasks with your limits.
 submit-time-longer = The test did not finish, so the job may take much longer.
 submit-post = Post the job
+submit-post-anyway = Post anyway
+submit-trial-failed = A trial in this browser failed.
 submit-volunteers =
     { $count ->
         [one] { $count } volunteer can take this job now.

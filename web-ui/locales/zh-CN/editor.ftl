@@ -5,6 +5,7 @@ editor-loading = 正在加载编辑器…您现在就可以输入。
 editor-not-loaded = 无法加载编辑器。您仍可编写并提交函数，只是没有语法高亮和自动缩进。
 editor-outdated = 服务器有新版本。请重新加载页面，以使用语法高亮和自动缩进。
 editor-examples-follow = 示例会随第 2 步所选的数据类型而变化。在那里选择“参数扫描”，即可得到带图表的参数扫描。
+editor-earlier-code = 之前写的代码
 editor-example-primes = 统计素数个数
 editor-example-queue = 排队等待时间（图表）
 editor-example-epidemic = 用 scipy 模拟传染病（图表）

@@ -10,8 +10,9 @@ use shared::job::Shown;
 use shared::page::submit::{
     CheckedPolicy, Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError,
     PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts, ToolCommand,
-    TryReport,
+    TrialFailure, TryReport,
 };
+use shared::vote::outcome;
 use std::mem::discriminant;
 use std::rc::Rc;
 use yew::Reducible;
@@ -75,6 +76,8 @@ pub(crate) struct Form {
     pub(crate) crash: String,
     /// Why that run failed.
     pub(crate) try_error: Option<PageError>,
+    /// How the draft has failed, in that run or in the background.
+    pub(crate) failure: Option<TrialFailure>,
     /// Progress of the submission: bytes done, and all bytes.
     pub(crate) submitting: Option<(u64, u64)>,
     /// Why the submission failed.
@@ -146,8 +149,13 @@ impl Reducible for Form {
                 if !matches!(draft.input, InputDraft::Files { .. }) {
                     form.input_from = None;
                 }
+                let failure = form
+                    .failure
+                    .take()
+                    .filter(|_| is_same_work(&form.draft, &draft));
                 form.draft = *draft;
                 form.draft_changed();
+                form.failure = failure;
             }
             Change::Program(choice) => form.choose_program(choice),
             Change::ProgramWithExample(name) => {
@@ -268,13 +276,13 @@ impl Form {
 
     fn choose_example(&mut self, example: Option<Example>) {
         let language = FunctionLanguage::of(&self.draft);
-        self.typed.keep(language, &self.draft.function);
-        let function = match example {
-            Some(example) => Some(example.function(language).to_owned()),
-            None => self.typed.take(language),
-        };
-        if let Some(function) = function {
-            self.draft.function = function;
+        if let Some(example) = example {
+            self.typed.keep(language, &self.draft.function);
+            example
+                .function(language)
+                .clone_into(&mut self.draft.function);
+        } else {
+            self.typed.go_back(language, &mut self.draft.function);
         }
         self.use_example_input();
         self.draft_changed();
@@ -364,6 +372,7 @@ impl Form {
         self.preparing = None;
         self.tried = None;
         self.try_error = None;
+        self.failure = None;
         self.submit_error = None;
     }
 
@@ -448,7 +457,18 @@ impl Form {
                 self.tried = None;
                 self.try_error = None;
             }
+            FromSubmitter::TrialFailed { number, failure } if self.is_current(number) => {
+                self.failure = Some(*failure);
+            }
             FromSubmitter::Tried(report) => {
+                // For a tool, other exit codes may count as success.
+                if self.draft.own_function().is_some() {
+                    let has_failed = report.outcome.status != outcome::Status::Ok;
+                    self.failure = has_failed.then(|| TrialFailure {
+                        outcome: report.outcome,
+                        stderr: report.stderr.clone(),
+                    });
+                }
                 self.is_trying = false;
                 self.tried = Some((*report, output));
                 self.crash.clear();
@@ -517,7 +537,8 @@ impl Form {
             }
             RequestKind::Submit => {
                 self.submitting = None;
-                self.submit_error = Some(error);
+                let is_explained = error.code == ErrorCode::Stopped && self.failure.is_some();
+                self.submit_error = (!is_explained).then_some(error);
             }
             RequestKind::Worker => {
                 self.loaded();
@@ -553,6 +574,16 @@ impl Form {
             | RequestKind::StandingJobs
             | RequestKind::StandingJob => {}
         }
+    }
+}
+
+/// Whether two drafts differ only in the last step of the form.
+fn is_same_work(one: &Draft, other: &Draft) -> bool {
+    *one == Draft {
+        title: one.title.clone(),
+        listing: one.listing.clone(),
+        trust: one.trust,
+        ..other.clone()
     }
 }
 

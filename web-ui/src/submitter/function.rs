@@ -118,11 +118,11 @@ impl FunctionLanguage {
 }
 
 /// Functions that the user has typed and that the draft does not have now, because it has an
-/// example or a function in the other language.
+/// example or another function. The latest comes last.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct TypedFunctions {
-    javascript: String,
-    python: String,
+    javascript: Vec<String>,
+    python: Vec<String>,
 }
 
 impl TypedFunctions {
@@ -137,23 +137,36 @@ impl TypedFunctions {
 
     /// Keeps a function, unless it is an example or empty.
     pub(crate) fn keep(&mut self, language: FunctionLanguage, function: &str) {
-        if !function.trim().is_empty() && Example::of(function).is_none() {
-            function.clone_into(self.text(language));
+        if is_own(function) {
+            self.texts(language).push(function.to_owned());
         }
     }
 
-    /// Removes the function in this language and returns it.
+    /// Removes the latest function in this language and returns it.
     pub(crate) fn take(&mut self, language: FunctionLanguage) -> Option<String> {
-        let text = std::mem::take(self.text(language));
-        (!text.is_empty()).then_some(text)
+        self.texts(language).pop()
     }
 
-    fn text(&mut self, language: FunctionLanguage) -> &mut String {
+    /// Replaces `function` by the latest one. Repeating this goes through all of them.
+    pub(crate) fn go_back(&mut self, language: FunctionLanguage, function: &mut String) {
+        if let Some(earlier) = self.take(language) {
+            let replaced = std::mem::replace(function, earlier);
+            if is_own(&replaced) {
+                self.texts(language).insert(0, replaced);
+            }
+        }
+    }
+
+    fn texts(&mut self, language: FunctionLanguage) -> &mut Vec<String> {
         match language {
             FunctionLanguage::JavaScript => &mut self.javascript,
             FunctionLanguage::Python => &mut self.python,
         }
     }
+}
+
+fn is_own(function: &str) -> bool {
+    !function.trim().is_empty() && Example::of(function).is_none()
 }
 
 /// Where a function failed.

@@ -13,7 +13,7 @@ use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
-use futures_util::future::{Either, select};
+use futures_util::future::{Either, join, select};
 use gloo_timers::future::TimeoutFuture;
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
@@ -45,6 +45,8 @@ pub(super) struct JobForm {
     newest: Cell<u32>,
     prepared: RefCell<Option<Rc<Prepared>>>,
     sizing: SizingCache,
+    /// Whether the page has been told that the newest draft fails.
+    has_failed: Cell<bool>,
     /// Stops the preview of an earlier draft.
     previewing: RefCell<Stop>,
 }
@@ -60,6 +62,7 @@ impl JobForm {
             newest: Cell::new(0),
             prepared: RefCell::default(),
             sizing: SizingCache::default(),
+            has_failed: Cell::new(false),
             previewing: RefCell::default(),
         }
     }
@@ -114,10 +117,25 @@ impl JobForm {
         self.port.post(&FromSubmitter::Program(facts));
     }
 
-    pub(super) async fn take_files(&self, mut files: Vec<Blob>) {
+    pub(super) async fn take_files(&self, mut files: Vec<Blob>, tables: Vec<Blob>) {
         chunks::sort_by_name(&mut files);
         self.material.borrow_mut().files.clone_from(&files);
-        draft::keep_files(Kind::Input, &files).await;
+        self.material.borrow_mut().tables.clone_from(&tables);
+        // After a reload, a result must not come back without its table.
+        if tables.iter().map(chunks::len).sum::<u64>() > draft::MAX_KEPT_BYTES {
+            files.clear();
+        }
+        join(
+            draft::keep_files(Kind::InputTable, &tables),
+            draft::keep_files(Kind::Input, &files),
+        )
+        .await;
+    }
+
+    /// Takes the result of a job, and the same as a table if it is one.
+    pub(super) async fn take_result(&self, mut files: Vec<Blob>) {
+        let tables = files.split_off(files.len().min(1));
+        self.take_files(files, tables).await;
     }
 
     /// Replaces the input files by copies in UTF-8.
@@ -133,7 +151,7 @@ impl JobForm {
         });
         let converted = converted.collect::<Result<Vec<_>, _>>()?;
         let files = converted.iter().map(draft::facts).collect();
-        self.take_files(converted).await;
+        self.take_files(converted, Vec::new()).await;
         self.port
             .post(&FromSubmitter::Converted { encoding, files });
         Ok(())
@@ -181,6 +199,7 @@ impl JobForm {
             return Ok(());
         };
         let files = draft::load_files(Kind::Input).await;
+        let tables = draft::load_files(Kind::InputTable).await;
         let common = draft::load_files(Kind::Common).await.into_iter().next();
         let task_files = ChosenFiles::new(draft::load_files(Kind::Task).await);
         let sweep_file = draft::load_files(Kind::Sweep).await.pop();
@@ -192,6 +211,7 @@ impl JobForm {
         self.material.replace(Material {
             program: None,
             files,
+            tables,
             common,
             task_files,
             sweep_file,
@@ -209,6 +229,7 @@ impl JobForm {
     /// Drops the tasks of earlier drafts.
     pub(super) fn begin_draft(&self, number: u32) {
         self.newest.set(number);
+        self.has_failed.set(false);
         self.prepared.replace(None);
     }
 
@@ -282,8 +303,13 @@ impl JobForm {
     /// Measures the tasks, cuts heavy ones, and tells the page.
     async fn size(&self, number: u32, prepared: &Rc<Prepared>) -> Result<Rc<Prepared>, PageError> {
         let api = self.account.api().await?;
-        let sizing = self.sizing.size(&api, prepared).await?;
+        let (sizing, failure) = self.sizing.size(&api, prepared).await?;
         let is_newest = || self.newest.get() == number;
+        if let Some(failure) = failure.filter(|_| is_newest()).map(Box::new) {
+            self.has_failed.set(true);
+            self.port
+                .post(&FromSubmitter::TrialFailed { number, failure });
+        }
         let made = match sizing.size {
             TaskSize::Units(units) if is_newest() => {
                 self.make_tasks(&with_units(prepared, units), |_, _| is_newest())
@@ -341,7 +367,15 @@ impl JobForm {
 
     /// Posts the prepared draft. Makes a key if there is none.
     pub(super) async fn submit(&self, job_page: &JobPage) -> Result<(), PageError> {
+        let was_warned = self.has_failed.get();
         let prepared = self.ready().await?;
+        // As on the command line, only a function is held back. The user can post it again.
+        if self.has_failed.get() && !was_warned && prepared.draft.own_function().is_some() {
+            return Err(PageError::new(
+                ErrorCode::Stopped,
+                "the function has failed in its trial",
+            ));
+        }
         self.account.make_key().await?;
         let api = self.account.api().await?;
         let posting = Posting::sign(&api, &prepared).await?;

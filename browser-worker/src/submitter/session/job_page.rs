@@ -9,7 +9,6 @@ use crate::submitter::duplicate::{draft_of, recover_files};
 use crate::submitter::file_list;
 use crate::submitter::follow::{OpenJob, follow};
 use crate::submitter::listing;
-use crate::submitter::pieces::Piece;
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
 use crate::submitter::prepare::limit_args;
@@ -23,7 +22,7 @@ use shared::ids::JobId;
 use shared::job::{Cancel, Input};
 use shared::page::submit::{
     ErrorCode, FromSubmitter, JobDeletion, LimitsDraft, ListingDraft, PageError, RequestKind,
-    RowsQuery,
+    RowsQuery, TableExport,
 };
 use shared::submitter::job_request;
 use shared::submitter::verified_job::VerifiedJob;
@@ -170,13 +169,17 @@ impl JobPage {
         Ok(())
     }
 
-    pub(super) async fn save_spreadsheet(&self, columns: Vec<String>) -> Result<(), PageError> {
+    pub(super) async fn save_spreadsheet(
+        &self,
+        export: TableExport,
+        columns: Vec<String>,
+    ) -> Result<(), PageError> {
         let open = self.open_job()?;
         let rows = open
             .rows()
             .ok_or_else(|| PageError::new(ErrorCode::NotFound, "there is no result yet"))?;
-        let workbook = Piece::of_array(&rows.workbook(columns).await?)?;
-        open.post_with(&FromSubmitter::Spreadsheet, &workbook.to_blob()?.into());
+        let converted = rows.export(export, columns).await?;
+        open.post_with(&FromSubmitter::Spreadsheet(export), &converted.into());
         Ok(())
     }
 

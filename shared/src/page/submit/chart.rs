@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_BARS: usize = 14;
 const MAX_LINES: usize = 6;
-/// Maximum number of points of a line. Beyond that, neighbours are averaged.
+/// Maximum number of points of a line. Beyond that, only the extremes among neighbours are drawn.
 const MAX_POINTS: usize = 400;
 /// Maximum number of columns of a heat map, and of rows.
 const MAX_SIDE: usize = 60;
@@ -45,6 +45,8 @@ pub struct Chart {
     pub is_cut: bool,
     /// Whether some values are the mean of several rows.
     pub is_mean: bool,
+    /// Whether lines have only the lowest and the highest of neighbouring values.
+    pub is_thinned: bool,
 }
 
 impl From<ChartNotes> for ChartChoice {
@@ -140,6 +142,7 @@ impl Chart {
             series: vec![(String::new(), values)],
             is_cut,
             is_mean: false,
+            is_thinned: false,
         }
     }
 
@@ -147,21 +150,16 @@ impl Chart {
     fn grid(points: &[Point<'_>], choice: ChartChoice) -> Self {
         let xs = Axis::of(points.iter().map(|point| &point.x));
         let ys = Axis::of(points.iter().map(|point| &point.y));
-        let (per_place, width, height) = if choice.kind == ChartKind::Lines {
-            (
-                xs.labels.len().div_ceil(MAX_POINTS).max(1),
-                MAX_POINTS,
-                MAX_LINES,
-            )
+        let (width, height) = if choice.kind == ChartKind::Lines {
+            (xs.labels.len(), MAX_LINES)
         } else {
-            (1, MAX_SIDE, MAX_SIDE)
+            (xs.labels.len().min(MAX_SIDE), MAX_SIDE)
         };
-        let places: Vec<_> = xs.labels.iter().step_by(per_place).take(width).collect();
-        let mut means = vec![vec![(0.0, 0_u32); places.len()]; ys.labels.len().min(height)];
+        let mut means = vec![vec![(0.0, 0_u32); width]; ys.labels.len().min(height)];
         let mut is_cut = false;
         for point in points {
             let row = means.get_mut(ys.place(&point.y));
-            match row.and_then(|row| row.get_mut(xs.place(&point.x) / per_place)) {
+            match row.and_then(|row| row.get_mut(xs.place(&point.x))) {
                 Some((mean, count)) => {
                     *count += 1;
                     // A sum of large values could become infinite.
@@ -170,10 +168,14 @@ impl Chart {
                 None => is_cut = true,
             }
         }
+        let drawn = drawn_places(&means, width);
+        let places: Vec<_> = drawn.iter().filter_map(|at| xs.labels.get(*at)).collect();
         let series = ys.labels.iter().zip(&means).map(|((_, name), row)| {
             (
                 shown(name),
-                row.iter()
+                drawn
+                    .iter()
+                    .filter_map(|at| row.get(*at))
                     .map(|(mean, count)| (*count > 0).then_some(*mean))
                     .collect(),
             )
@@ -194,8 +196,31 @@ impl Chart {
             series: series.collect(),
             is_cut,
             is_mean: means.iter().flatten().any(|(_, count)| *count > 1),
+            is_thinned: drawn.len() < width,
         }
     }
+}
+
+/// The places that a chart has room for: both ends, and where a line is lowest and highest in each
+/// group of neighbours. `lines` have a value and its number of rows for each of `width` places.
+fn drawn_places(lines: &[Vec<(f64, u32)>], width: usize) -> BTreeSet<usize> {
+    if width <= MAX_POINTS {
+        return (0..width).collect();
+    }
+    let neighbours = width.div_ceil((MAX_POINTS - 2) / (2 * lines.len()));
+    let mut drawn = BTreeSet::from([0, width - 1]);
+    for (number, group) in lines
+        .iter()
+        .flat_map(|line| line.chunks(neighbours).enumerate())
+    {
+        let values = (number * neighbours..)
+            .zip(group)
+            .filter_map(|(at, (value, rows))| (*rows > 0).then_some((at, *value)));
+        let order = |one: &(usize, f64), other: &(usize, f64)| one.1.total_cmp(&other.1);
+        let extremes = [values.clone().min_by(order), values.max_by(order)];
+        drawn.extend(extremes.into_iter().flatten().map(|(at, _)| at));
+    }
+    drawn
 }
 
 /// The different cells of a column in order: numbers by value, other texts by letter.
@@ -287,11 +312,24 @@ mod tests {
     }
 
     #[test]
-    fn a_long_line_keeps_all_rows_in_few_points() {
-        let rows: Vec<_> = (0..4000).map(|x| format!("{x}\t{x}\n")).collect();
+    fn a_long_line_keeps_its_peaks_at_their_places() {
+        let value = |x| match x {
+            548 => 267,
+            3001 => -9,
+            _ => x % 7,
+        };
+        let rows: Vec<_> = (0..4000).map(|x| format!("{x}\t{}\n", value(x))).collect();
         let line = chart(&format!("x\tv\n{}", rows.concat())).unwrap();
-        assert_eq!(line.xs.len(), MAX_POINTS);
-        assert!((line.series[0].1[399].unwrap() - 3994.5).abs() < 1e-6);
-        assert!(line.is_mean && !line.is_cut);
+        assert!(line.xs.len() <= MAX_POINTS);
+        for x in [0, 548, 3001, 3999] {
+            let at = line
+                .xs
+                .iter()
+                .position(|label| *label == x.to_string())
+                .unwrap();
+            assert_eq!(line.series[0].1[at], Some(f64::from(value(x))));
+            assert!((line.positions[at] - f64::from(x) / 3999.0).abs() < 1e-9);
+        }
+        assert!(line.is_thinned && !line.is_mean && !line.is_cut);
     }
 }

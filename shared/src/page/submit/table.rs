@@ -15,6 +15,16 @@ const CELL_CHARS: usize = 500;
 /// Whole numbers that are taken for years if a column has no others.
 const YEARS: RangeInclusive<u32> = 1000..=2100;
 
+/// What the rows of a result are converted to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TableExport {
+    Workbook,
+    /// CSV for people. No spreadsheet takes one of its cells for a formula.
+    Csv,
+    /// CSV with the exact values, for another job.
+    NextStage,
+}
+
 /// Which rows a page asks for.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowsQuery {

@@ -5,6 +5,14 @@ use crate::submitter::lost_files::LostByStage;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
 
+/// How a program has failed in a trial run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrialFailure {
+    pub outcome: Outcome,
+    /// Untrusted text.
+    pub stderr: String,
+}
+
 /// Result of a trial run in this browser.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TryReport {

@@ -512,6 +512,7 @@ fn rows_and_programs_are_read_back() {
             series: vec![("b".into(), vec![Some(0.5), None])],
             is_cut: true,
             is_mean: false,
+            is_thinned: false,
         }),
     };
     assert_read_back(&FromSubmitter::Rows(Box::new(page)));

@@ -83,6 +83,9 @@ pub(super) fn ResultChart(props: &ResultChartProps) -> Html {
     if chart.is_mean {
         notes.push(texts.say("job-chart-mean"));
     }
+    if chart.is_thinned {
+        notes.push(texts.say("job-chart-thinned"));
+    }
     if chart.is_cut && choice.kind != ChartKind::Bars {
         notes.push(texts.say("job-chart-cut"));
     }

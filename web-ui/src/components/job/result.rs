@@ -13,19 +13,16 @@ use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use js_sys::Array;
 use shared::api::jobs::Warning;
-use shared::page::submit::{ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, ToSubmitter};
-use shared::program::notes::header_line;
+use shared::page::submit::{
+    ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport, ToSubmitter,
+};
 use shared::submitter::equal_runs::EqualRuns;
 use shared::text::plain::plain;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use web_sys::Blob;
 use yew::prelude::*;
 
-/// Ending of tab-separated files.
-const TABLE: &str = "tsv";
 /// Media type of the result of a program that says nothing about its output.
 const BYTES: &str = "application/octet-stream";
 
@@ -141,10 +138,17 @@ fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Ht
     let has_zip = update.output_files > 0 && update.result != ResultState::Waiting;
     let is_zip_main = has_zip && (result.is_none() || is_in_files(update));
     let columns = update.columns_in(texts.language().tag()).to_vec();
+    let id = update.view.job_id;
+    let is_table = matches!(update.result, ResultState::Ready { is_table: true, .. });
+    let csv = html! { <SaveSpreadsheet {id} export={TableExport::Csv} is_main={!is_zip_main} columns={columns.clone()} /> };
     html! {
         <div class="row downloads">
             if let Some(blob) = result.filter(|_| !is_zip_main) {
-                { download(texts, update, blob, true) }
+                if is_table {
+                    { csv.clone() }
+                } else {
+                    { download(update, blob, true, texts.say("job-result-download")) }
+                }
             }
             if has_zip {
                 <SaveFiles update={Rc::clone(update)} is_main={is_zip_main} />
@@ -152,12 +156,15 @@ fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Ht
             { verdict(texts, update, !is_zip_main) }
             if let Some(blob) = result {
                 if is_zip_main {
-                    { download(texts, update, blob, false) }
+                    { download(update, blob, false, texts.say("job-result-download-combined")) }
+                    if is_table { { csv } }
                 }
                 if has_rows(update) {
-                    <SaveSpreadsheet id={update.view.job_id} {columns} />
+                    <SaveSpreadsheet {id} export={TableExport::Workbook} {columns} />
                 }
-                { download_named(texts, update, blob) }
+                if is_table && !is_zip_main {
+                    { download(update, blob, false, texts.say("job-result-download-original")) }
+                }
             }
         </div>
     }
@@ -254,41 +261,18 @@ fn warnings(texts: &Texts, update: &JobUpdate) -> Html {
     }
 }
 
-fn download(texts: &Texts, update: &JobUpdate, blob: &Blob, is_main: bool) -> Html {
+/// Saves the bytes that were verified.
+fn download(update: &JobUpdate, blob: &Blob, is_main: bool, words: String) -> Html {
     let name = file_name(update);
     let blob = blob.clone();
     let save = Callback::from(move |_: MouseEvent| browser::download_blob(&name, &blob));
-    let (class, words) = if is_main {
-        ("primary", texts.say("job-result-download"))
-    } else {
-        ("quiet", texts.say("job-result-download-combined"))
-    };
+    let class = if is_main { "primary" } else { "quiet" };
     html! {
         <button type="button" {class} id="download" onclick={save}>
-            <Icon name={IconName::Down} />{ words }
+            if is_main { <Icon name={IconName::Down} /> }
+            { words }
         </button>
     }
-}
-
-/// The result with the names of its columns in the first line. It has other bytes than the result
-/// that was verified. Shows nothing if the columns have no names, or if the program writes them.
-fn download_named(texts: &Texts, update: &JobUpdate, blob: &Blob) -> Html {
-    let names = update.columns_in(texts.language().tag());
-    if names.is_empty() || update.has_header || ending(&update.media_type) != TABLE {
-        return Html::default();
-    }
-    let header = JsValue::from(header_line(names));
-    // A blob is made of texts and other blobs (File API, "process blob parts").
-    let parts: Array = [header, blob.clone().into()].into_iter().collect();
-    let id = short_id(update.view.job_id);
-    let name = format!("result-{id}-named.{TABLE}");
-    let save = Callback::from(move |_: MouseEvent| {
-        // Ignored: without blobs there is no way to offer a file.
-        if let Ok(named) = Blob::new_with_blob_sequence(&parts) {
-            browser::download_blob(&name, &named);
-        }
-    });
-    html! { <button type="button" class="quiet" id="download-named" onclick={save}>{ texts.say("job-result-download-named") }</button> }
 }
 
 /// File name of the result.
@@ -301,7 +285,7 @@ pub(crate) fn file_name(update: &JobUpdate) -> String {
 pub(crate) fn ending(media_type: &str) -> &'static str {
     match media_type {
         "text/plain" => "txt",
-        "text/tab-separated-values" => TABLE,
+        "text/tab-separated-values" => "tsv",
         "application/json" => "json",
         "image/png" => "png",
         "image/jpeg" => "jpg",

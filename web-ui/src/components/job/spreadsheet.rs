@@ -1,18 +1,24 @@
-//! Button that saves a result as a spreadsheet.
+//! Button that saves a result as a workbook or as CSV.
 
 use crate::browser;
 use crate::components::error::ErrorBox;
+use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::use_texts;
 use shared::ids::JobId;
-use shared::page::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
+use shared::page::submit::{FromSubmitter, PageError, RequestKind, TableExport, ToSubmitter};
+use std::cell::Cell;
+use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct SaveSpreadsheetProps {
     pub(super) id: JobId,
+    pub(super) export: TableExport,
+    #[prop_or_default]
+    pub(super) is_main: bool,
     /// Names of the columns, if the program's notes have some.
     pub(super) columns: Vec<String>,
 }
@@ -29,38 +35,45 @@ pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let stage = use_state(|| Stage::Idle);
-    let (setter, name) = (
-        stage.setter(),
-        format!("result-{}.xlsx", short_id(props.id)),
-    );
+    let export = props.export;
+    let (ending, words) = if export == TableExport::Workbook {
+        ("xlsx", texts.say("job-result-xlsx"))
+    } else if props.is_main {
+        ("csv", texts.say("job-result-download"))
+    } else {
+        ("csv", texts.say("job-result-csv"))
+    };
+    let name = format!("result-{}.{ending}", short_id(props.id));
+    let is_making = use_memo((), |()| Cell::new(false));
+    let (setter, was_making) = (stage.setter(), Rc::clone(&is_making));
     use_messages(move |message, attached| match message {
-        FromSubmitter::Spreadsheet => {
+        FromSubmitter::Spreadsheet(made) if *made == export => {
+            was_making.set(false);
             browser::download_blob(&name, attached.unchecked_ref());
             setter.set(Stage::Idle);
         }
         FromSubmitter::Failed {
             what: RequestKind::Spreadsheet,
             error,
-        } => setter.set(Stage::Failed(error.clone())),
+        } if was_making.take() => setter.set(Stage::Failed(error.clone())),
         _ => {}
     });
-    let (setter, columns, is_making) = (
-        stage.setter(),
-        props.columns.clone(),
-        *stage == Stage::Making,
-    );
+    let (setter, columns) = (stage.setter(), props.columns.clone());
     // Not disabled meanwhile: the button would lose the focus.
     let onclick = Callback::from(move |_: MouseEvent| {
-        if !is_making {
+        if !is_making.replace(true) {
             setter.set(Stage::Making);
-            submitter.send(&ToSubmitter::Spreadsheet {
-                columns: columns.clone(),
-            });
+            let columns = columns.clone();
+            submitter.send(&ToSubmitter::Spreadsheet { export, columns });
         }
     });
+    let class = if props.is_main { "primary" } else { "quiet" };
     html! {
         <>
-            <button type="button" class="quiet" id="download-xlsx" {onclick}>{ texts.say("job-result-xlsx") }</button>
+            <button type="button" {class} id={format!("download-{ending}")} {onclick}>
+                if props.is_main { <Icon name={IconName::Down} /> }
+                { words }
+            </button>
             { match &*stage {
                 Stage::Idle => Html::default(),
                 Stage::Making => html! { <span class="note" role="status">{ texts.say("job-result-xlsx-making") }</span> },

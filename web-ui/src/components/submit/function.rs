@@ -8,6 +8,7 @@ use super::select::Select;
 use super::try_here::{TryButton, TryResult, error_place};
 use super::upload::writing_programs;
 use super::{PartProps, input_value};
+use crate::browser;
 use crate::components::tabs::Tabs;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::function::{Example, FunctionLanguage};
@@ -110,12 +111,28 @@ fn Examples(props: &PartProps) -> Html {
     let examples = offered.into_iter();
     let examples = examples.map(|example| (example.name().into(), title(&texts, example).into()));
     let mut options: Vec<(AttrValue, AttrValue)> = examples.collect();
-    if chosen.is_none() || form.typed.has(FunctionLanguage::of(&form.draft)) {
+    let has_earlier = form.typed.has(FunctionLanguage::of(&form.draft));
+    if chosen.is_none() && has_earlier {
+        options.insert(
+            0,
+            ("earlier".into(), texts.say("editor-earlier-code").into()),
+        );
+    }
+    if chosen.is_none() || has_earlier {
         options.insert(0, ("".into(), texts.say("submit-function-own").into()));
     }
     let on_choose = {
         let form = form.clone();
-        Callback::from(move |name: String| form.dispatch(Change::Example(Example::named(&name))))
+        Callback::from(move |name: String| {
+            form.dispatch(Change::Example(Example::named(&name)));
+            // The earlier code is the current one now, and can be chosen again.
+            if name == "earlier"
+                && let Some(select) = browser::document().get_element_by_id("function-example")
+            {
+                // Cannot fail: every select has this property.
+                let _ = js_sys::Reflect::set(&select, &"value".into(), &"".into());
+            }
+        })
     };
     html! {
         <Select id="function-example" value={chosen.map_or("", Example::name)} {options} {on_choose} />

@@ -1,10 +1,10 @@
 //! The result of an earlier job as input: this browser waits for the job, verifies and reduces its
-//! result, and takes it like a file that the user has chosen.
+//! result, and takes it like a file that the user has chosen. The user can still change the
+//! program, so a table is kept both as its lines and as CSV.
 
-use super::PartProps;
-use super::files::use_take;
 use super::key::use_key;
 use super::select::Select;
+use super::{PartProps, file_facts};
 use crate::components::error::ErrorBox;
 use crate::components::job::result::file_name;
 use crate::components::short::short_id;
@@ -12,13 +12,14 @@ use crate::components::waiting::waiting_sentence;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::form::Change;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{Submitter, use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use js_sys::Array;
 use shared::api::jobs::{JobState, JobView, WaitingReason};
 use shared::ids::JobId;
 use shared::page::submit::{
-    ErrorCode, FromSubmitter, JobUpdate, PageError, RequestKind, ResultState, ToSubmitter,
+    ErrorCode, FromSubmitter, JobUpdate, PageError, RequestKind, ResultState, TableExport,
+    ToSubmitter,
 };
 use std::cell::Cell;
 use std::rc::Rc;
@@ -34,9 +35,19 @@ type Report = Result<Rc<JobUpdate>, PageError>;
 pub(super) fn InputFrom(props: &PartProps) -> Html {
     let texts = use_texts();
     let jobs = use_own_jobs();
-    let take = use_take(&props.form);
+    let submitter = use_submitter();
+    let dispatcher = props.form.dispatcher();
+    let take = Callback::from(move |forms: Vec<File>| {
+        let files = forms.iter().take(1).map(file_facts).collect();
+        let sent: Vec<JsValue> = forms.into_iter().map(Into::into).collect();
+        submitter.send_with_files(&ToSubmitter::InputResult, &sent);
+        dispatcher.dispatch(Change::Files {
+            files,
+            folder: None,
+        });
+    });
     let chosen = props.form.input_from;
-    let report = use_result(chosen, take.reform(|file: File| (vec![file], None)));
+    let report = use_result(chosen, take);
     if jobs.is_empty() && chosen.is_none() {
         return Html::default();
     }
@@ -139,9 +150,10 @@ fn may_have_result(job: &JobView) -> bool {
     !is_cut_short && !job.outputs_expired && job.deleted_at_ms.is_none() && job.parent.is_none()
 }
 
-/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole.
+/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole,
+/// followed by its table if it is one.
 #[hook]
-fn use_result(job: Option<JobId>, on_result: Callback<File>) -> Option<Report> {
+fn use_result(job: Option<JobId>, on_result: Callback<Vec<File>>) -> Option<Report> {
     let submitter = use_submitter();
     let report = use_state(|| None::<Report>);
     let setter = report.setter();
@@ -151,7 +163,8 @@ fn use_result(job: Option<JobId>, on_result: Callback<File>) -> Option<Report> {
             // The worker has its own list of the input files.
             submitter.send(&ToSubmitter::InputFiles);
             let number = submitter.next_number();
-            let subscription = submitter.subscribe(listener(number, setter, on_result));
+            let subscription =
+                submitter.subscribe(listener(submitter.clone(), number, setter, on_result));
             submitter.send(&ToSubmitter::OpenJob {
                 number,
                 job_id,
@@ -171,23 +184,37 @@ fn use_result(job: Option<JobId>, on_result: Callback<File>) -> Option<Report> {
 
 /// Takes the worker's messages about the job that is opened with this number.
 fn listener(
+    submitter: Submitter,
     number: u32,
     setter: UseStateSetter<Option<Report>>,
-    on_result: Callback<File>,
+    on_result: Callback<Vec<File>>,
 ) -> impl Fn(&FromSubmitter, &JsValue) + 'static {
     // Messages before `Opened` are about the job that was open before.
     let is_open = Cell::new(false);
+    let result = Cell::new(None::<File>);
     move |message: &FromSubmitter, attached: &JsValue| match message {
         FromSubmitter::Opened { number: opened } => is_open.set(*opened == number),
         FromSubmitter::Job(update) if is_open.get() => match whole_result(update, attached) {
-            Some(file) => on_result.emit(file),
+            Some(file) => {
+                result.set(Some(file));
+                submitter.send(&ToSubmitter::Spreadsheet {
+                    export: TableExport::NextStage,
+                    columns: Vec::new(),
+                });
+            }
             None => setter.set(Some(Ok(Rc::new((**update).clone())))),
         },
+        FromSubmitter::Spreadsheet(TableExport::NextStage) => {
+            if let Some(file) = result.take() {
+                let table = file_of(attached, &file.name());
+                on_result.emit([file].into_iter().chain(table).collect());
+            }
+        }
         FromSubmitter::OnlyProgress if is_open.get() => {
             setter.set(Some(Err(PageError::new(ErrorCode::NotFound, ""))));
         }
         FromSubmitter::Failed {
-            what: RequestKind::Job,
+            what: RequestKind::Job | RequestKind::Spreadsheet,
             error,
         } if is_open.get() => setter.set(Some(Err(error.clone()))),
         _ => {}
@@ -204,6 +231,10 @@ fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
     else {
         return None;
     };
+    file_of(attached, &file_name(update))
+}
+
+fn file_of(attached: &JsValue, name: &str) -> Option<File> {
     let bytes = attached.dyn_ref::<Blob>()?;
-    File::new_with_blob_sequence(&Array::of1(bytes), &file_name(update)).ok()
+    File::new_with_blob_sequence(&Array::of1(bytes), name).ok()
 }

@@ -5,7 +5,7 @@ use super::policy::{use_check_before, verdict};
 use super::preview::missing_input;
 use super::time::local_time;
 use super::trust::{Trust, price_of};
-use super::try_here::{TryButton, TryResult};
+use super::try_here::{TryButton, TryResult, failure};
 use super::volunteers::Volunteers;
 use super::{PartProps, input_value};
 use crate::browser;
@@ -82,10 +82,11 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                         <Volunteers form={form.clone()} />
                     </div>
                     <button type="button" class="primary large" id="submit-job" disabled={!is_ready} onclick={submit} aria-describedby="submit-lacks">
-                        { texts.say("submit-post") }
+                        { if form.failure.is_some() { texts.say("submit-post-anyway") } else { texts.say("submit-post") } }
                     </button>
                     <p id="submit-lacks" class="note" role="status">{ lacks }</p>
                     // Below the button, which must not move when these arrive.
+                    { failure(&texts, form) }
                     { verdict(&texts, form, "post-policy") }
                     { local_time(&texts, form) }
                     if let Some((done, total)) = form.submitting {

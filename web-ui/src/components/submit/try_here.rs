@@ -14,7 +14,7 @@ use crate::submitter::function::{ErrorPlace, FunctionLanguage};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use shared::guest::files::LostFiles;
-use shared::page::submit::{ToSubmitter, TryReport};
+use shared::page::submit::{ToSubmitter, TrialFailure, TryReport};
 use shared::submitter::lost_files::LostByStage;
 use shared::text::plain::plain;
 use shared::vote::outcome::Status;
@@ -131,6 +131,26 @@ pub(super) fn TryResult(props: &PartProps) -> Html {
             { lost_files(&texts, report) }
             { hints(&texts, form, report) }
             { stderr }
+        </div>
+    }
+}
+
+/// Why the job would probably fail, if a trial has shown that.
+pub(super) fn failure(texts: &Texts, form: &Form) -> Html {
+    let Some(TrialFailure { outcome, stderr }) = &form.failure else {
+        return Html::default();
+    };
+    html! {
+        <div id="trial-failure" class="tight" role="alert">
+            <p>
+                { state_mark(IconName::Failed, &texts.say("submit-trial-failed")) }
+                if outcome.status != Status::Exit || stderr.is_empty() {
+                    { " " }{ texts.say_with("submit-try-why", [("why", outcome_words(texts, outcome).into())]) }
+                }
+            </p>
+            if !stderr.is_empty() {
+                <pre tabindex="0" class="job-text" lang={lang_of_words(stderr)}><code>{ for_page(texts, stderr) }</code></pre>
+            }
         </div>
     }
 }

@@ -97,6 +97,21 @@ fn functions_that_the_user_typed_come_back_after_examples_and_other_languages() 
 }
 
 #[test]
+fn editing_an_example_loses_none_of_the_earlier_functions() {
+    let mut form = form([write(JAVASCRIPT)]);
+    for own in ["first", "second"] {
+        let change = typed(&form, own);
+        form = form
+            .reduce(change)
+            .reduce(Change::Example(Some(Example::Dice)));
+    }
+    for own in ["second", "first", "second"] {
+        form = form.reduce(Change::Example(None));
+        assert_eq!(form.draft.function, own);
+    }
+}
+
+#[test]
 fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
     let prepared = |form: &Form| {
         let message = FromSubmitter::Prepared {

@@ -190,6 +190,7 @@ mod tests {
                 series: vec![(hostile(), vec![Some(1.0), Some(4.0)])],
                 is_cut: false,
                 is_mean: true,
+                is_thinned: false,
             };
             let notes = ["Means".to_owned()];
             let file = svg(&chart, &axes, &hostile(), &notes, &|_| hostile());

@@ -3,6 +3,7 @@
 //! Until the code of the editor is fetched, and if that fails, the same field is a plain one.
 
 mod part;
+mod undoable;
 
 use super::EDITOR;
 use crate::browser;
@@ -43,6 +44,7 @@ pub(super) fn Editor(props: &EditorProps) -> Html {
         PartState::Loading | PartState::Failed => None,
     };
     let field = use_node_ref();
+    let is_replacing = undoable::use_value(&field, &props.code);
     let on_retry = {
         let field = field.clone();
         Callback::from(move |_: MouseEvent| {
@@ -67,8 +69,10 @@ pub(super) fn Editor(props: &EditorProps) -> Html {
     let oninput = {
         let (is_editing, on_change) = (Rc::clone(&is_editing), props.on_change.clone());
         Callback::from(move |event: InputEvent| {
-            is_editing.set(true);
-            on_change.emit(event);
+            if !is_replacing.get() {
+                is_editing.set(true);
+                on_change.emit(event);
+            }
         })
     };
     let language = props.language;
@@ -92,7 +96,7 @@ pub(super) fn Editor(props: &EditorProps) -> Html {
                     if let Some(lines) = lines {
                         <code class="code-lines" aria-hidden="true">{ lines }</code>
                     }
-                    <textarea id={EDITOR} ref={field} value={props.code.clone()} {oninput} {onkeydown} {onfocus} {onclick}
+                    <textarea id={EDITOR} ref={field} {oninput} {onkeydown} {onfocus} {onclick}
                         spellcheck="false" autocapitalize="off" autocomplete="off" autocorrect="off"
                         aria-label={texts.say("submit-function")} aria-describedby={notes} aria-invalid={is_wrong.then_some("true")} />
                 </div>
