@@ -207,7 +207,9 @@ def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
     is_importing = getattr(sys.modules.get("harness_imports"), "importing", None)
     if is_importing or callers & SYSTEM_MODULES:
         return
-    if not f"{path}/".startswith((*SYSTEM_FOLDERS, *_task_files.inputs)):
+    # The user may work in a folder such as /dev/shm or /usr/local/src.
+    system = (one for one in SYSTEM_FOLDERS if not _task_files.start.startswith(one))
+    if not f"{path}/".startswith((*system, *_task_files.inputs)):
         spelled = "." if path == _task_files.start else _task_files.spelled(text)
         table = setup_searches if _task.entered is None else searches
         if len(table) < MOST_SEARCHES:
