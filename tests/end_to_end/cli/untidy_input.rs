@@ -79,6 +79,21 @@ fn no_result_replaces_a_file_that_its_command_reads() {
 }
 
 #[test]
+fn in_a_folder_that_is_read_a_result_replaces_an_earlier_result_but_no_other_workbook() {
+    let user = CommandLine::default();
+    let book = tests::spreadsheet::workbook(&[("Plan", &["1"][..]), ("Notes", &["2"][..])]);
+    user.file("f.js", "const mapRow = (row) => row.n;");
+    fs::create_dir(user.home().join("d")).unwrap();
+    user.file("d/plan.xlsx", &book);
+    for (name, code) in [("new", 0), ("new", 0), ("plan", 2)] {
+        let line =
+            format!("program run --function f.js --sweep n=1 --files d --output d/{name}.xlsx");
+        let _ = user.run(&words(&line)).ended(code);
+    }
+    assert_eq!(fs::read(user.home().join("d/plan.xlsx")).unwrap(), book);
+}
+
+#[test]
 fn all_commands_leave_out_empty_files_and_name_those_with_secrets() {
     let cluster = Cluster::start(&[]);
     folder(
