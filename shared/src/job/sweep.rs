@@ -125,10 +125,13 @@ impl FromStr for Axis {
                 values.push(item.to_owned());
             }
         }
+        // `08` is a text, so the `10` of the same range must be one too.
+        let is_padded =
+            split_items(items).any(|item| is_meant_as_range(item) && padded_width(item) > 1);
         Ok(Self {
+            texts: Vec::from_iter(is_padded.then(|| name.clone())),
             names: vec![name],
             values,
-            texts: Vec::new(),
             notes: Vec::new(),
         })
     }
@@ -154,16 +157,26 @@ fn is_meant_as_range(item: &str) -> bool {
 
 /// Gives the values of a range such as `001..100` the leading zeros that its start or end has.
 fn padded(range: &str, values: impl Iterator<Item = String>) -> impl Iterator<Item = String> {
-    let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
+    let width = padded_width(range);
+    values.map(move |value| {
+        let (sign, number) = value.split_at(usize::from(value.starts_with('-')));
+        let zeros = "0".repeat(width.saturating_sub(digits(number)));
+        format!("{sign}{zeros}{number}")
+    })
+}
+
+fn padded_width(range: &str) -> usize {
     let ends = range
         .split("..")
         .map(|end| end.trim().trim_start_matches(['-', '+']));
-    let width = ends.filter(|end| end.starts_with('0')).map(digits).max();
-    values.map(move |value| {
-        let (sign, number) = value.split_at(usize::from(value.starts_with('-')));
-        let zeros = "0".repeat(width.unwrap_or(0).saturating_sub(digits(number)));
-        format!("{sign}{zeros}{number}")
-    })
+    ends.filter(|end| end.starts_with('0'))
+        .map(digits)
+        .max()
+        .unwrap_or(0)
+}
+
+fn digits(text: &str) -> usize {
+    text.bytes().take_while(u8::is_ascii_digit).count()
 }
 
 fn has_two_integers(range: &str) -> bool {

@@ -35,9 +35,6 @@ fn a_range_with_a_step_gives_the_same_sweep_as_its_typed_values() {
         ("a=0.1..0.4:0.1", "a=0.1,0.2,0.3"),
         ("a=0.7..1.0:0.10,5", "a=0.7,0.8,0.9,5"),
         ("a=-0.5 .. 1.1 : 0.5", "a=-0.5,0,0.5,1"),
-        ("a=001..004", "a=001,002,003"),
-        ("a=08..100:45", "a=08,53,98"),
-        ("a=-01..1", "a=-01,00"),
         ("a=0..250:100", "a=0,100,200"),
         ("a=1..0:-0.25", "a=1,0.75,0.5,0.25"),
         ("a=1e-3..2.5e-3:1e-3", "a=0.001,0.002"),
@@ -300,4 +297,17 @@ fn text_cells_of_a_workbook_stay_text_or_get_a_warning() {
             .text
             .contains("(line 3), column id: the cell is text")
     );
+}
+
+#[test]
+fn all_values_of_a_range_with_leading_zeros_are_texts() {
+    for (range, values) in [
+        ("a=001..004", "001,002,003"),
+        ("a=08..100:45", "08,53,98"),
+        ("a=-01..1", "-01,00"),
+    ] {
+        let axis: Axis = range.parse().unwrap();
+        assert_eq!(axis.values.join(","), values);
+        assert_eq!(axis.texts, ["a"]);
+    }
 }
