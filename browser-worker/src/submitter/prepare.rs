@@ -14,7 +14,7 @@ use super::task_files::{ChosenFiles, TaskFiles, refused};
 use input::DraftInput;
 use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
-use shared::job::input::{InputNotes, SHARED_FILE, note_unchanged};
+use shared::job::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
 use shared::page::submit::{
@@ -56,6 +56,7 @@ pub(super) struct Material {
     pub(super) program: Option<Rc<ChosenProgram>>,
     pub(super) files: Vec<Blob>,
     /// What a program that reads a table gets instead, if the files are the result of a job.
+    /// An empty file stands for a result that is no table.
     pub(super) tables: Vec<Blob>,
     pub(super) common: Option<Blob>,
     pub(super) task_files: ChosenFiles,
@@ -117,7 +118,9 @@ impl Prepared {
         } else {
             (common, None)
         };
-        let gets_tables = !material.tables.is_empty() && reads_table(manifest, needs);
+        let wants_table =
+            matches!(draft.input, InputDraft::Files { .. }) && reads_table(manifest, needs);
+        let table = material.tables.first().filter(|_| wants_table);
         let input = DraftInput {
             draft,
             program: &program,
@@ -125,11 +128,7 @@ impl Prepared {
                 default: default_split(manifest, needs, &request.args, labels.is_some()),
                 ..manifest.splits.clone()
             },
-            files: if gets_tables {
-                material.tables
-            } else {
-                material.files
-            },
+            files: table_or_files(table, material.files, &mut notes),
             labels,
         };
         let (input, facts, trial_input) = input.cut(api, caches, on_progress).await?;
@@ -268,6 +267,15 @@ impl Prepared {
             sizing,
         }
     }
+}
+
+fn table_or_files(table: Option<&Blob>, files: Vec<Blob>, notes: &mut InputNotes) -> Vec<Blob> {
+    match (table, files.first()) {
+        (Some(table), _) if chunks::len(table) > 0 => return vec![table.clone()],
+        (Some(_), Some(result)) => notes.add(Remark::ResultAsCsv, &chunks::name(result)),
+        _ => {}
+    }
+    files
 }
 
 fn request_of(

@@ -1,6 +1,7 @@
 //! Tells the header of a table from titles and comments above it, and from a first row of data.
 
 use crate::record::{Record, Records};
+use crate::row_kind::is_missing;
 use crate::separator::{SEPARATORS, separator_of};
 use std::collections::BTreeSet;
 
@@ -101,6 +102,14 @@ fn header_line(rows: &[Record<'_>], skips_padded: bool) -> Option<usize> {
             && !is_note(header, below);
         is_header.then_some((above, header, below))
     })?;
+    // Below a header with an unnamed column, a row such as `Ulm,NA,wet` is data.
+    if skips_padded
+        && header
+            .texts()
+            .any(|cell| !cell.is_empty() && is_missing(cell))
+    {
+        return None;
+    }
     let Some(last) = above.last() else {
         return Some(1);
     };
@@ -196,6 +205,7 @@ mod tests {
                 "place,rain,days\nUlm,10,1\nRome,20,2\n",
             ),
             ("Rain,,\n", "place,rain,\nUlm,10,wet\nRome,20,dry\n"),
+            ("", "place,2024,\nUlm,NA,wet\nRome,20,dry\nOslo,3,x\n"),
             ("", "name,,\nAnn,1950,2020\nBob,1960,2021\n"),
             ("", "place,rain,\nUlm,none,dry\nRome,20,wet\nOslo,30,wet\n"),
             ("# station 12\n# 3 May, 2026\n", "place,rain\nUlm,3.5\n"),

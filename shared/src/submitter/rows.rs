@@ -96,7 +96,7 @@ impl Rows {
     }
 
     fn recognise(&mut self) {
-        if let Some((header, columns)) = object_keys(&self.text) {
+        if let Some((header, columns)) = object_keys(&self.text, MAX_KEYS) {
             (self.header, self.format) = (header, Format::Objects(columns));
             return;
         }
@@ -112,13 +112,17 @@ impl Rows {
         }
     }
 
-    /// Whether the first row has only words, and one of them stands above nothing but numbers.
+    /// Whether the first row has only words or several years, and one of them stands above nothing
+    /// but numbers.
     fn begins_with_header(&self) -> bool {
         let first = self.cells(0);
+        let years = |cells: &[Cell<'_>]| cells.iter().filter(|cell| is_year(cell)).count();
+        let has_years =
+            years(&first) > 1 && (1..self.len()).all(|row| years(&self.cells(row)) < years(&first));
         if self.len() < 2
-            || first
+            || !first
                 .iter()
-                .any(|cell| cell.text.is_empty() || cell.value().is_some())
+                .all(|cell| is_word(cell) || (has_years && is_year(cell)))
         {
             return false;
         }
@@ -155,7 +159,7 @@ impl Rows {
         let all = |is_row: fn(&str) -> bool| beginning.lines().all(is_row);
         !beginning.is_empty()
             && (all(|line| line.contains('\t'))
-                || object_keys(beginning).is_some()
+                || object_keys(beginning, MAX_KEYS).is_some()
                 || all(|line| json::array_items(line).is_some()))
     }
 
@@ -236,9 +240,18 @@ impl Rows {
     }
 }
 
+/// Whether a cell can name a column. `n/a` is a missing value instead.
+fn is_word(cell: &Cell<'_>) -> bool {
+    !cell.text.is_empty() && cell.value().is_none() && !tables::is_missing(&cell.text)
+}
+
+fn is_year(cell: &Cell<'_>) -> bool {
+    matches!(cell.text.parse::<u16>(), Ok(1900..=2100))
+}
+
 /// The keys of all lines in the order in which they come, and the place of each. `None` unless
 /// every line is a JSON object.
-fn object_keys(text: &str) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
+fn object_keys(text: &str, max_keys: usize) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
     let (mut keys, mut places) = (Vec::new(), BTreeMap::new());
     for line in text.lines().filter(|line| *line != "{}") {
         for (key, _) in json::object_fields(line)? {
@@ -247,7 +260,7 @@ fn object_keys(text: &str) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
                 keys.push(key);
             }
         }
-        if keys.len() > MAX_KEYS {
+        if keys.len() > max_keys {
             return None;
         }
     }

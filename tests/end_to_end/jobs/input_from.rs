@@ -90,6 +90,13 @@ fn a_table_keeps_its_header_rows_and_values_and_a_reader_of_lines_gets_its_lines
     let expected = String::from_utf8(cluster.local("csv-stats", "counts.csv")).unwrap();
     assert_eq!(stats.lines().last(), expected.lines().last());
 
+    let arrays = printing("[\"town\"]\n[\"Ulm\"]\n");
+    let (rows, _) = second(&arrays, "--function row.js --header-row 1");
+    assert_eq!(rows, "{\"town\":\"Ulm\"}\n");
+    let line = format!("job submit --input-from {objects} --function row.js --header-row 2");
+    let said = cluster.run(&words(&line)).ended(2).stderr;
+    assert!(said.contains("have names already"), "{said}");
+
     let (rows, said) = second(&printing("town\tside\nUlm\tsouth\n"), "--function row.js");
     assert_eq!(rows, "{\"town\":\"Ulm\",\"side\":\"south\"}\n");
     assert!(said.contains("its first row as the header"), "{said}");

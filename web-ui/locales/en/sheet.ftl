@@ -28,5 +28,6 @@ sheet-distant-cell = Its cell { $cell } is so far from the others that the table
 sheet-header-row = Header row
 sheet-header-row-what = The number of the row with the column names. Rows above it are left out. Leave this empty to find the row automatically.
 sheet-unnamed-column = a column with data has no name: { $files }; if the names are in another row, enter its number under “Header row”
+sheet-result-as-csv = a result is read like a CSV file, with its first row as the header: { $files }
 sheet-json-array = one JSON array, not JSON Lines: { $files }; to read one item per line, convert it first, for example with jq -c '.[]'
 sheet-text-among-numbers = the cell is text, but is read as a number, because its column has numbers

@@ -28,5 +28,6 @@ sheet-distant-cell = 单元格 { $cell } 离其他单元格太远，导致表格
 sheet-header-row = 表头行
 sheet-header-row-what = 列名所在的行号，其上方各行将被略去。留空则自动查找。
 sheet-unnamed-column = 有一列包含数据但没有列名：{ $files }。如果列名在其他行，请在“表头行”中填写行号
+sheet-result-as-csv = 结果按 CSV 文件读取，第一行被当作表头：{ $files }
 sheet-json-array = 这是一个 JSON 数组，而不是 JSON Lines：{ $files }。如需每行读取一项，请先转换，例如使用 jq -c '.[]'
 sheet-text-among-numbers = 该单元格是文本，但因所在列含有数字而按数字读取

@@ -134,7 +134,10 @@ impl JobForm {
 
     /// Takes the result of a job, and the same as a table if it is one.
     pub(super) async fn take_result(&self, mut files: Vec<Blob>) {
-        let tables = files.split_off(files.len().min(1));
+        let mut tables = files.split_off(files.len().min(1));
+        if tables.is_empty() {
+            tables.extend(chunks::blob_of(&[]).ok());
+        }
         self.take_files(files, tables).await;
     }
 

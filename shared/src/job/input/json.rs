@@ -8,7 +8,9 @@ use serde::de::IgnoredAny;
 pub(super) fn is_json(head: &[u8]) -> bool {
     let head = head.trim_ascii_start();
     let opens = |text: &[u8]| matches!(text, [b'{' | b'[', ..]);
-    opens(head) && after_first_value(head).is_some_and(|rest| rest.is_empty() || opens(rest))
+    let is_object = head.starts_with(b"{") && !head.starts_with(b"{}");
+    opens(head)
+        && after_first_value(head).is_some_and(|rest| is_object || rest.is_empty() || opens(rest))
 }
 
 /// Whether a file is one JSON array, of objects or on several lines. `[1,2]` may be JSON Lines.

@@ -68,6 +68,8 @@ pub enum Remark {
     UnnamedColumn,
     /// It is one JSON array, and is split into lines.
     JsonArray,
+    /// The result of an earlier job is no table, and is read like a CSV file.
+    ResultAsCsv,
 }
 
 impl Remark {
@@ -142,6 +144,9 @@ impl Remark {
             }
             Self::UnnamedColumn => format!(
                 "a column with data has no name: {files}; if the names are in another row, add --header-row N"
+            ),
+            Self::ResultAsCsv => format!(
+                "a result is read like a CSV file, with its first row as the header: {files}"
             ),
             Self::JsonArray => format!(
                 "one JSON array, not JSON Lines: {files}; to read one item per line, convert it first, for example with jq -c '.[]'"

@@ -362,6 +362,7 @@ fn json_is_never_read_as_a_table() {
         "\u{feff}{\"a\":NaN}\n{\"a\":1}",
         "[\"a\",1]\n[\"b\",2]\n",
         "[\n  {\"a\": 1, \"b\": 2}\n]\n",
+        "{\"a\":1,\"b\":2}\nskipped\n",
         &long,
     ] {
         assert!(problem("csv:99", json.as_bytes()).contains("JSON Lines"));

@@ -1,6 +1,6 @@
 //! The result of one job as the table that another job reads.
 
-use super::{BEGINNING_BYTES, Cell, Format, Layout, Rows};
+use super::{BEGINNING_BYTES, Cell, Format, Layout, Rows, is_word, object_keys};
 use crate::job::split::SplitSpec;
 use crate::program::function::FunctionNeeds;
 use crate::program::manifest::{DefaultSplit, Manifest};
@@ -32,10 +32,21 @@ impl Rows {
         if !Self::may_be_next_table(&result, layout) {
             return None;
         }
-        let rows = Self::new(String::from_utf8(result).ok()?, layout);
+        let mut rows = Self::new(String::from_utf8(result).ok()?, layout);
+        if !rows.is_plain_text(layout) {
+            return Some(rows);
+        }
+        // Objects may have any number of keys, as long as the table is not mostly empty cells.
+        if let Some((header, columns)) =
+            object_keys(&rows.text, rows.text.len() / rows.len().max(1))
+        {
+            (rows.header, rows.format) = (header, Format::Objects(columns));
+            return Some(rows);
+        }
+        // R puts quotes around its names and texts, and they are no part of the values.
+        let has_quotes = !rows.header.is_empty() && rows.text.starts_with('"');
         let all = |is_row: fn(&str) -> bool| rows.text.lines().all(is_row);
-        let is_table =
-            !rows.is_plain_text(layout) || all(|line| line.contains('\t')) || all(is_number);
+        let is_table = !has_quotes && (all(|line| line.contains('\t')) || all(is_number));
         is_table.then_some(rows)
     }
 
@@ -46,7 +57,19 @@ impl Rows {
 
     /// Whether the first row counts as data, although it has only words and may be a header.
     pub fn may_have_header(&self) -> bool {
-        self.header.is_empty() && self.cells(0).iter().all(|cell| cell.value().is_none())
+        self.header.is_empty()
+            && self
+                .cells(0)
+                .iter()
+                .all(|cell| cell.text.is_empty() || is_word(cell))
+    }
+
+    /// Makes the first of JSON arrays the header. `None` if the rows are something else.
+    pub fn with_first_array_as_header(mut self) -> Option<Self> {
+        if self.header.is_empty() {
+            self.take_header();
+        }
+        (self.format == Format::Arrays).then_some(self)
     }
 
     /// Writes CSV that programs read without trimming a cell or skipping a row: every cell is
@@ -118,6 +141,16 @@ mod tests {
                 Layout::Unknown,
                 vec!["town|n", "Ulm|2"],
             ),
+            (
+                "town\t2023\t2024\nUlm\t1\t2\n",
+                Layout::Unknown,
+                vec!["town|2023|2024", "Ulm|1|2"],
+            ),
+            (
+                "Ulm\tn/a\nRom\t3\n",
+                Layout::Unknown,
+                vec!["column 1|column 2", "Ulm|n/a", "Rom|3"],
+            ),
             ("1.5\n2\n", Layout::Unknown, vec!["column 1", "1.5", "2"]),
         ] {
             assert_eq!(
@@ -129,8 +162,24 @@ mod tests {
     }
 
     #[test]
+    fn objects_may_have_many_keys_unless_most_cells_would_be_empty() {
+        let fields: Vec<_> = (0..300).map(|key| format!("\"k{key}\":1")).collect();
+        let read = |between| {
+            read_by_next_job(&format!("{{{}}}\n", fields.join(between)), &Layout::Unknown)
+        };
+        assert_eq!(read(",").unwrap()[1], ["1"; 300].join("|"));
+        assert_eq!(read("}\n{"), None);
+    }
+
+    #[test]
     fn other_text_is_not_converted() {
-        for text in ["a,b\n1,2\n", "a\tb\ntitle\n", "{\"a\":1}\nplain\n", ""] {
+        for text in [
+            "\"a\"\t\"n\"\n\"x\"\t1\n",
+            "a,b\n1,2\n",
+            "a\tb\ntitle\n",
+            "{\"a\":1}\nplain\n",
+            "",
+        ] {
             assert_eq!(read_by_next_job(text, &Layout::Unknown), None, "{text}");
         }
     }

@@ -53,6 +53,7 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         Remark::RowsAboveHeader => texts.say_with("submit-input-rows", [("files", files.into())]),
         Remark::RowNames => texts.say_with("submit-input-row-names", [("files", files.into())]),
         Remark::UnnamedColumn => texts.say_with("sheet-unnamed-column", [("files", files.into())]),
+        Remark::ResultAsCsv => texts.say_with("sheet-result-as-csv", [("files", files.into())]),
         Remark::JsonArray => texts.say_with("sheet-json-array", [("files", files.into())]),
         Remark::InTable(doubt) => doubt_words(texts, doubt, about),
         Remark::CommentsLeftOut => {
@@ -167,7 +168,7 @@ mod tests {
         Encoding, InputNotes, LegacyEncoding, PASTED_TEXT, Packing, Remark, SHARED_FILE, TableDoubt,
     };
 
-    const REMARKS: [Remark; 33] = [
+    const REMARKS: [Remark; 34] = [
         Remark::Unpacked(Packing::Gzip),
         Remark::Decoded(Encoding::Utf16Le),
         Remark::MarkRemoved,
@@ -190,6 +191,7 @@ mod tests {
         Remark::RowNames,
         Remark::UnnamedColumn,
         Remark::JsonArray,
+        Remark::ResultAsCsv,
         Remark::InTable(TableDoubt::TextAmongNumbers),
         Remark::InTable(TableDoubt::Total),
         Remark::InTable(TableDoubt::Comment),
@@ -212,7 +214,7 @@ mod tests {
             }
         }
         let notes = notes.list();
-        assert_eq!(notes.len(), 23, "all changes are one note");
+        assert_eq!(notes.len(), 24, "all changes are one note");
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
             // The page has a button where the command line names its option.
