@@ -131,11 +131,12 @@ fn wine_prefix(target: &Path) -> PathBuf {
 
 /// Lines of a script that set up Wine (wine(1)). Its drive Z: is the root folder. All tests share
 /// one Windows user, so each keeps its keys and its cache in its own home, as on Linux. Without
-/// `mscoree` and `mshtml`, Wine does not offer to download .NET and a browser engine.
+/// `mscoree` and `mshtml`, Wine does not offer to download .NET and a browser engine. A desktop
+/// (`explorer.exe`) would outlive the command that starts it, and keep that command's stderr open.
 fn wine_variables(target: &Path) -> String {
     format!(
         "export PATH=/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8 WINEDEBUG=\"${{WINEDEBUG:--all}}\"\n\
-         export WINEPREFIX={} WINEDLLOVERRIDES='mscoree,mshtml='\n\
+         export WINEPREFIX={} WINEDLLOVERRIDES='explorer.exe,mscoree,mshtml='\n\
          export MANYHANDS_DATA=\"Z:$HOME/.local/share/manyhands\" MANYHANDS_CACHE=\"Z:$HOME/cache\"\n",
         quote(&wine_prefix(target))
     )
