@@ -4,6 +4,7 @@ use super::console::Console;
 use super::data_args::DataArgs;
 use super::job::SharedPage;
 use super::print::Printer;
+use super::read_files::ReadFiles;
 use anyhow::{Context as _, Result};
 use clap::Args;
 use platform::remote::address::Address;
@@ -124,6 +125,16 @@ impl CoordinatorArgs {
             Some(path) => Ok(path.clone()),
             None => Ok(self.data.directory()?.join(SUBMITTER_KEY)),
         }
+    }
+
+    /// The key, token and certificates, whether they are named or found in the data directory.
+    pub(super) fn read_files(&self) -> ReadFiles {
+        let mut read = ReadFiles::default();
+        read.add("--key", self.key_path());
+        read.add("--token-file", &self.token_file);
+        read.add("--token-file", self.admin_token().unwrap_or_default());
+        read.add("--ca", self.ca(&self.url));
+        read
     }
 
     /// The submitter key, created if there is none.

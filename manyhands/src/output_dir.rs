@@ -61,7 +61,7 @@ pub(super) fn write_output_dir(
     let files = lay_out(outputs, task_count, Destination::Folder);
     // Tasks choose these names, so they cannot be checked before the job runs.
     for file in &files {
-        read.check_spared("--output-dir", Some(&folder.join(&file.path)))?;
+        read.check_in_output_dir(folder, &folder.join(&file.path))?;
     }
     let len = |pieces: &[Piece]| pieces.iter().map(|piece| piece.len).sum::<u64>();
     let bytes = files.iter().map(|file| len(&file.pieces)).sum();

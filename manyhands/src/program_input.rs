@@ -120,9 +120,8 @@ impl InputArgs {
             .map_err(|error| refused_choice(error, manifest))
     }
 
-    /// The files that these options name.
-    pub(super) fn read_files(&self) -> ReadFiles {
-        let mut read = ReadFiles::default();
+    /// Adds the files that these options name.
+    pub(super) fn add_files(&self, read: &mut ReadFiles) {
         read.add("--input", &self.input);
         read.add("--files", &self.files);
         read.add(
@@ -137,7 +136,6 @@ impl InputArgs {
             // The shell may have redirected it from a file. Windows has no such path.
             read.add("standard input", ["/dev/stdin"]);
         }
-        read
     }
 
     const fn has_files_or_sweep(&self) -> bool {

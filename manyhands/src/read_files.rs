@@ -6,10 +6,17 @@ use platform::files::identity;
 use rawzip::ZipArchive;
 use shared::submitter::rows::Layout;
 use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use submitter::input_files::WorkbookFile;
 use submitter::output_file::Output;
 use submitter::spreadsheet::workbook;
+
+/// Endings of functions, programs and foreign spreadsheets, which never count as earlier results.
+const PROTECTED_ENDINGS: [&str; 9] = ["py", "js", "mjs", "cjs", "ts", "wasm", "xls", "xlsb", "ods"];
+/// How every version of a proof begins.
+const PROOF_START: &[u8] = b"manyhands/bundle@";
 
 /// Each file or folder with the option that leads to it. The key is the same for all links and spellings.
 #[derive(Debug, Default)]
@@ -32,30 +39,56 @@ impl ReadFiles {
         }
     }
 
-    /// Fails if `path`, which is written for the option `writer`, is one of the files.
-    pub(crate) fn check_spared(&self, writer: &str, path: Option<&Path>) -> Result<()> {
-        let Output::File(path) = Output::of(path, true) else {
-            return Ok(());
+    /// Fails if `--output` would replace one of the files.
+    pub(crate) fn check_output(&self, path: Option<&Path>) -> Result<()> {
+        self.check("--output", path, |path, _| may_be_result(path))
+    }
+
+    /// Fails if `--proof` would replace one of the files.
+    pub(crate) fn check_proof(&self, path: Option<&Path>) -> Result<()> {
+        self.check("--proof", path, |path, _| {
+            let mut start = [0; PROOF_START.len()];
+            Ok(File::open(path)?.read_exact(&mut start).is_ok() && start == PROOF_START)
+        })
+    }
+
+    /// Fails if this file of `--output-dir` would replace one of the files.
+    pub(crate) fn check_in_output_dir(&self, output_dir: &Path, file: &Path) -> Result<()> {
+        self.check("--output-dir", Some(file), |path, read_folder| {
+            let output_dir = output_dir.canonicalize()?;
+            if output_dir == read_folder {
+                return may_be_result(path);
+            }
+            Ok(output_dir.starts_with(read_folder))
+        })
+    }
+
+    /// A command must be able to run twice, even if it writes into a folder that it reads.
+    /// `is_earlier_result` decides for such a file, given its path and that folder.
+    fn check(
+        &self,
+        writer: &str,
+        path: Option<&Path>,
+        is_earlier_result: impl FnOnce(&Path, &Path) -> Result<bool>,
+    ) -> Result<()> {
+        let path = match Output::of(path, true) {
+            Output::File(path) if path.is_file() => path,
+            _ => return Ok(()),
         };
-        if path.is_file()
-            && let Some((reader, file)) = identity(&path).ok().and_then(|file| self.0.get(&file))
-        {
+        let find = |path: &Path| self.0.get(&identity(path).ok()?);
+        if let Some((reader, file)) = find(&path) {
             return Err(usage(format!(
                 "{writer} would replace {}, which this command reads ({reader}): choose another {writer}",
                 file.display()
             )));
         }
-        // A file in a folder that is read counts as an earlier result, and is left out of the input.
-        if writer == "--output"
-            && WorkbookFile::at(&path).is_some()
-            && let Some((reader, folder)) = path
-                .canonicalize()?
-                .ancestors()
-                .find_map(|folder| self.0.get(&identity(folder).ok()?))
-            && !may_be_result(&path)?
+        // An open file that was deleted, as behind /dev/stdout, is in no folder.
+        if let Ok(real) = path.canonicalize()
+            && let Some((reader, folder)) = real.ancestors().find_map(find)
+            && !is_earlier_result(&real, &folder.canonicalize()?)?
         {
             return Err(usage(format!(
-                "--output would replace the workbook {} in {}, which this command reads ({reader}): choose another --output, or delete the workbook",
+                "{writer} would replace {} in the folder {}, which this command reads ({reader}): choose another {writer}, or delete the file",
                 path.display(),
                 folder.display()
             )));
@@ -64,9 +97,19 @@ impl ReadFiles {
     }
 }
 
-/// Whether a workbook has the same parts in the same order as those that we write. Saving it in a
+/// A workbook must have the same parts in the same order as those that we write. Saving it in a
 /// spreadsheet program changes them.
 fn may_be_result(path: &Path) -> Result<bool> {
+    let ending = path.extension().unwrap_or_default();
+    if PROTECTED_ENDINGS
+        .iter()
+        .any(|one| ending.eq_ignore_ascii_case(one))
+    {
+        return Ok(false);
+    }
+    if WorkbookFile::at(path).is_none() {
+        return Ok(true);
+    }
     let ours = parts_of(&workbook(Vec::new(), &Layout::Unknown)?)?;
     Ok(parts_of(&std::fs::read(path)?).is_ok_and(|parts| parts == ours))
 }

@@ -117,6 +117,9 @@ impl ResultsArgs {
         let mut output = self.output.clone();
         output.is_streamed = self.stream;
         output.check()?;
+        let read = self.coordinator.read_files();
+        read.check_output(output.output.as_deref())?;
+        read.check_proof(output.proof.as_deref())?;
         let summary = match (&self.from, &self.job) {
             (Some(_), _) if output.proof.is_some() => {
                 return Err(usage(

@@ -301,7 +301,8 @@ impl SubmitArgs {
 
     /// The files that the command reads. Fails if the result or the proof would replace one.
     fn check_read_files(&self, function: Option<&OwnFunction>) -> Result<ReadFiles> {
-        let mut read = self.input.read_files();
+        let mut read = self.coordinator.read_files();
+        self.input.add_files(&mut read);
         self.function.add_files(function, &mut read);
         read.add(
             "--program",
@@ -312,8 +313,8 @@ impl SubmitArgs {
         if let Some(PolicyArg::File(path)) = &self.policy {
             read.add("--policy", [path]);
         }
-        read.check_spared("--output", self.output.output.as_deref())?;
-        read.check_spared("--proof", self.output.proof.as_deref())?;
+        read.check_output(self.output.output.as_deref())?;
+        read.check_proof(self.output.proof.as_deref())?;
         Ok(read)
     }
 

@@ -259,13 +259,14 @@ impl RunArgs {
 
     /// The files that the run reads. Fails if the result would replace one.
     fn check_read_files(&self, program: &str, function: Option<&OwnFunction>) -> Result<ReadFiles> {
-        let mut read = self.input.read_files();
+        let mut read = ReadFiles::default();
+        self.input.add_files(&mut read);
         self.function.add_files(function, &mut read);
         read.add("the program", is_module_path(program).then_some(program));
         read.add("--manifest", &self.manifest);
         read.add("--common", &self.common);
         read.add("--compare", &self.compare.compare);
-        read.check_spared("--output", self.output.as_deref())?;
+        read.check_output(self.output.as_deref())?;
         Ok(read)
     }
 

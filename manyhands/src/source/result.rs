@@ -50,6 +50,9 @@ pub(crate) struct ResultArgs {
 impl ResultArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         check_writable(self.output.as_deref())?;
+        self.coordinator
+            .read_files()
+            .check_output(self.output.as_deref())?;
         self.format
             .check(&Output::of(self.output.as_deref(), false), true)?;
         let session = self.coordinator.connect_as_submitter(console).await?;

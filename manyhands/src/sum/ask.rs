@@ -74,7 +74,7 @@ impl AskArgs {
         if self.open_for > MAX_OPEN_MS {
             return Err(usage("a question is open for at most 90d"));
         }
-        self.total.check(self.total.wait)?;
+        self.total.check(self.total.wait, &self.coordinator)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         let VerifiedStudy {

@@ -45,10 +45,13 @@ pub(super) struct TotalOutput {
 }
 
 impl TotalOutput {
-    pub(super) fn check(&self, has_total: bool) -> Result<()> {
+    pub(super) fn check(&self, has_total: bool, coordinator: &CoordinatorArgs) -> Result<()> {
         if self.output.is_some() && !has_total {
             return Err(usage("--output needs --wait"));
         }
+        coordinator
+            .read_files()
+            .check_output(self.output.as_deref())?;
         check_writable(self.output.as_deref())
     }
 
@@ -183,7 +186,7 @@ async fn own_questions(
 
 impl TotalArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        self.total.check(true)?;
+        self.total.check(true, &self.coordinator)?;
         let name = &self.study;
         let (mut session, invitation) = self.link.connect(&self.coordinator, name, console).await?;
         session.retry_for(RETRY_TIME);

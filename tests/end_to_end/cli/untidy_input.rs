@@ -76,6 +76,23 @@ fn no_result_replaces_a_file_that_its_command_reads() {
     assert_refused(&format!(
         "{submit} --program grep --input f.js --common t.csv --proof t.csv"
     ));
+    assert_refused("program run --function f.js --range 0..1 --files . --output own.py");
+    assert_refused(&format!(
+        "{submit} --function f.js --range 0..1 --files . --proof t.csv"
+    ));
+    for command in [
+        "job submit --wait --function f.js --range 0..1",
+        "job results 0123456789abcdef",
+        "source result counts",
+        "sum total wards",
+    ] {
+        for secret in ["--key", "--token-file", "--ca"] {
+            assert_refused(&format!(
+                "{command} --url {} {secret} t.csv --output t.csv",
+                cluster.url()
+            ));
+        }
+    }
 }
 
 #[test]
@@ -91,6 +108,25 @@ fn in_a_folder_that_is_read_a_result_replaces_an_earlier_result_but_no_other_wor
         let _ = user.run(&words(&line)).ended(code);
     }
     assert_eq!(fs::read(user.home().join("d/plan.xlsx")).unwrap(), book);
+}
+
+#[test]
+fn an_output_folder_may_lie_in_a_folder_that_is_read_but_replaces_nothing_else_there() {
+    let user = CommandLine::default();
+    let script = "const fs = require('fs');
+        function map(n) { fs.mkdirSync('out/d'); fs.writeFileSync('out/d/t.csv', 'new'); }";
+    user.file("f.js", script);
+    fs::create_dir(user.home().join("d")).unwrap();
+    let data = user.file("d/t.csv", "raw");
+    let run = |output_dir: &str| {
+        user.run(&words(&format!(
+            "program run --function f.js --range 0..1 --files d --output-dir {output_dir}"
+        )))
+    };
+    let _ = run("d/results").ended(0);
+    assert_says(&run("d/results").ended(0), "replaced");
+    assert_says(&run(".").ended(2), "which this command reads");
+    assert_eq!(fs::read(data).unwrap(), b"raw");
 }
 
 #[test]
