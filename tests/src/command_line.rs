@@ -5,6 +5,7 @@ use crate::shifted_clock;
 use crate::temp_dir::{TempDir, temp_dir};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use platform::known_ledgers::LedgersFile;
 use shared::ids::UnixMs;
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -106,6 +107,15 @@ impl CommandLine {
     /// The user's default data directory.
     pub fn data(&self) -> PathBuf {
         self.home().join(".local/share/manyhands")
+    }
+
+    /// Number of entries in the checkpoint that the user has saved of their only ledger.
+    pub fn kept_ledger_size(&self) -> u64 {
+        let known = LedgersFile::new(self.data())
+            .read()
+            .expect("it can be read");
+        let kept = known.ledgers.values().next().expect("a ledger is known");
+        kept.pinned().checkpoint().expect("a checkpoint").1.size
     }
 
     /// A file in the home.

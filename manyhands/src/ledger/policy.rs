@@ -40,7 +40,7 @@ impl PolicyArgs {
         }
         // Without a kept head: the policy in force counts here, and not the pinned one.
         let reading = head::accept_newest(&source, None, Clock::System.now());
-        let (_, newest) = reading.await.map_err(LedgerError::from)?;
+        let (note, newest) = reading.await.map_err(LedgerError::from)?;
         let text = newest.pinned.first_policy();
         let chain = ChainId::of_origin(newest.policy.origin());
         if let Some(known) = self.place.known()?.ledger(chain)?
@@ -53,7 +53,9 @@ impl PolicyArgs {
         }
         let size = newest.certified.checkpoint.size;
         let json = as_json(text, &newest.policy, Some(size));
-        self.place.print().show(&json, || plain_lines(text))
+        self.place.print().show(&json, || plain_lines(text))?;
+        // This comes last, so that the policy of a rewritten ledger can still be read.
+        self.place.compare(&source, &note).await
     }
 
     /// Prints the policy that this user has pinned for the ledger of `source`.

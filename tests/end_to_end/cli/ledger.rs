@@ -69,25 +69,18 @@ fn grown() -> (CommandLine, PathBuf, String) {
     (user, folder, url)
 }
 
-fn kept_size(user: &CommandLine) -> u64 {
-    let kept = KnownLedgers::new(user.data()).ledger(chain());
-    let kept = kept
-        .expect("it can be read")
-        .and_then(|kept| kept.checkpoint());
-    kept.expect("the ledger is known").1.size
-}
-
 #[test]
 fn show_and_export_remember_a_newer_checkpoint_and_verify_keeps_its_progress() {
     for (first, second) in [
         (&["show"][..], &["show"][..]),
+        (&["policy"], &["policy"]),
         (&["export", "one"], &["export", "two"]),
     ] {
         let (user, folder, url) = grown();
         let run =
             |args: &[&str]| user.run(&[&["ledger"], args, &["--url", &url, "--json"]].concat());
         let _ = run(first).ended(0);
-        assert_eq!(kept_size(&user), 315);
+        assert_eq!(user.kept_ledger_size(), 315);
         assert_eq!(run(&["verify"]).ended(0).json()["verified_before"], 8);
         write(&fork(), &folder);
         let refused = run(second).ended(7);
@@ -140,7 +133,7 @@ fn concurrent_commands_keep_the_newest_checkpoint_and_tell_a_lagging_server_from
     end(&lagging).unwrap();
     let refused = end(&forked).unwrap_err().to_string();
     assert!(refused.contains("rule fork: "), "{refused}");
-    assert_eq!(kept_size(&user), 315);
+    assert_eq!(user.kept_ledger_size(), 315);
 }
 
 #[test]

@@ -54,6 +54,8 @@ fn survives_ten_kills(serve_args: &[&str]) {
     let over_log = ["--program", "wordcount", "--source", "log"];
     let bounds = ["--runs", "10", "--most-tasks", "50", "--publish", "counts"];
     let id = cluster.submit_standing(&[&over_log[..], &bounds].concat());
+    let _ = cluster.run(&["ledger", "verify"]).ended(0);
+    let kept_before = cluster.user.kept_ledger_size();
     for (version, step) in (1..=VERSIONS).zip(STEPS.into_iter().cycle()) {
         if version > 1 {
             publish(&cluster, version);
@@ -74,7 +76,9 @@ fn survives_ten_kills(serve_args: &[&str]) {
     let each_once = (1..=VERSIONS).rev().map(|version| (version, Some(version)));
     assert_eq!(runs, each_once.collect::<Vec<_>>());
     let result = ["source", "result", "counts", "--output", "counts.tsv"];
+    assert_eq!(cluster.user.kept_ledger_size(), kept_before);
     let _ = cluster.run(&result).ended(0);
+    assert!(cluster.user.kept_ledger_size() > kept_before);
     let counts = std::fs::read(cluster.user.home().join("counts.tsv"));
     assert_eq!(counts.unwrap(), cluster.local("wordcount", "log.txt"));
     let _ = cluster.run(&["ledger", "verify"]).ended(0);

@@ -3,6 +3,7 @@
 use super::{create, sum, with_helper};
 use std::fmt::Write as _;
 use std::path::Path;
+use tests::command_line::CommandLine;
 use tests::files::{files_with, files_with_bytes};
 use tests::verifier::by_python;
 
@@ -75,6 +76,8 @@ fn three_clinics_get_their_total_and_no_server_has_their_data() {
 
     // The owner's home has the files and logs of both servers. They are searched while the
     // aggregators have one report, and when they have made the total.
+    let kept = || [&cluster.user, &first.user].map(CommandLine::kept_ledger_size);
+    let kept_before = kept();
     let _ = sum(&cluster, "ask wards --mean stay").ended(0);
     first.contributes("name,stay\nMARKED-NAME,287.3\n");
     assert_nowhere(home, 1, 2873);
@@ -86,6 +89,12 @@ fn three_clinics_get_their_total_and_no_server_has_their_data() {
     );
     assert_nowhere(home, 1, 2873);
     assert_nowhere(home, 3, 3028);
+    for (now, before) in kept().into_iter().zip(kept_before) {
+        assert!(
+            now > before,
+            "asker and contributor save the newer checkpoint"
+        );
+    }
 
     let kinds: Vec<String> = cluster.entries().map(|entry| entry.kind).collect();
     for (kind, count) in [("Study", 1), ("Question", 2), ("Total", 2)] {
