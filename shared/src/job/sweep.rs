@@ -125,9 +125,14 @@ impl FromStr for Axis {
                 values.push(item.to_owned());
             }
         }
-        // `08` is a text, so the `10` of the same range must be one too.
-        let is_padded =
-            split_items(items).any(|item| is_meant_as_range(item) && padded_width(item) > 1);
+        // `08` is a text, so the `10` of the same range must be one too. Beside a shorter number,
+        // such as `7`, the values are no codes.
+        let ranges = split_items(items).filter(|item| is_meant_as_range(item));
+        let width = ranges.map(padded_width).filter(|width| *width > 1).min();
+        let is_padded = width.is_some_and(|width| {
+            let mut numbers = values.iter().filter(|value| number(value).is_some());
+            numbers.all(|value| digits(value.trim_start_matches(['-', '+'])) >= width)
+        });
         Ok(Self {
             texts: Vec::from_iter(is_padded.then(|| name.clone())),
             names: vec![name],

@@ -30,17 +30,24 @@ impl Recovery<'_> {
             let combinations = lengths.into_iter().fold(1, usize::saturating_mul);
             let rows = points.get(..points.len() / combinations)?;
             let lines = lines.join("\n");
-            let table = (count < first.len()).then(|| self.table(rows, count));
-            let sweep = read_sweep(&lines, table.as_deref()).ok()?;
-            self.has_points(&sweep, points).then_some((lines, table))
+            // Quotes mark texts only in a file that also has unquoted numbers. Row numbers will do.
+            [false, true].into_iter().find_map(|is_numbered| {
+                let table = (count < first.len()).then(|| self.table(rows, count, is_numbered));
+                let sweep = read_sweep(&lines, table.as_deref()).ok()?;
+                self.has_points(&sweep, points)
+                    .then(|| (lines.clone(), table))
+            })
         })
     }
 
     /// A CSV file with the parameters from the column `from` on.
-    fn table(&self, rows: &[Task<'_>], from: usize) -> String {
+    fn table(&self, rows: &[Task<'_>], from: usize, is_numbered: bool) -> String {
         let first = rows.iter().take(1).flat_map(|row| &row.label.parameters);
         let mut table = TableFormat::Csv.line(first.skip(from).map(|(name, _)| name));
-        for row in rows {
+        if is_numbered {
+            table.insert(0, ',');
+        }
+        for (number, row) in (1_u32..).zip(rows) {
             let cells = row.label.parameters.iter().enumerate().skip(from);
             let cells = cells.map(|(column, (_, value))| {
                 if self.texts.contains(column) || value.contains([',', ';', '\t', '"', '\n', '\r'])
@@ -50,6 +57,10 @@ impl Recovery<'_> {
                     value.clone()
                 }
             });
+            let cells = is_numbered
+                .then(|| number.to_string())
+                .into_iter()
+                .chain(cells);
             table.push_str(&cells.collect::<Vec<_>>().join(","));
             table.push('\n');
         }

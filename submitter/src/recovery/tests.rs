@@ -96,6 +96,25 @@ fn rows_and_quoted_numbers_come_back_as_a_table() {
 }
 
 #[test]
+fn parameters_that_are_all_texts_come_back_in_numbered_rows() {
+    let cells = "version,mode\n\"1.10\",a\n\"1.20\",b\n";
+    let workbook = Axis::from_csv("own.xlsx", cells.as_bytes(), None).unwrap();
+    for (sweep, table) in [
+        (
+            Sweep::new(vec![workbook]).unwrap(),
+            ",version,mode\n1,\"1.10\",a\n2,\"1.20\",b\n",
+        ),
+        (
+            sweep(&["id=09..11", "mode=a"], None),
+            ",id,mode\n1,\"09\",a\n2,\"10\",a\n",
+        ),
+    ] {
+        assert!(sweep.text_parameters().contains(0));
+        assert_eq!(of_function(&sweep), (String::new(), Some(table.to_owned())));
+    }
+}
+
+#[test]
 fn a_tool_gets_each_named_file_once_and_its_parameters() {
     let sweep = sweep(&["rate=1,2"], None);
     let mut inputs = Vec::new();

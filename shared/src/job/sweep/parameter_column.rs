@@ -50,6 +50,7 @@ impl Style {
             is_workbook,
             quotes_keep_texts: is_workbook
                 || columns.iter().any(ParameterColumn::has_bare_number)
+                || has_bare_row_numbers(table)
                 || (separator == NO_SEPARATOR && !is_header_quoted),
         };
         for column in &mut *columns {
@@ -72,6 +73,15 @@ impl Style {
         let is_text = || self.quotes_keep_texts && !value.text.contains(',');
         self.separator == b',' || (value.is_quoted && (self.separator == NO_SEPARATOR || is_text()))
     }
+}
+
+/// Whether an unnamed first column numbers the rows without quotes, as pandas does.
+fn has_bare_row_numbers(table: &Table<'_>) -> bool {
+    let is_numbered = |record: Record<'_>| {
+        let first = record.cells.first();
+        first.is_some_and(|cell| !cell.is_quoted && is_number(&cell.text))
+    };
+    table.header.first().is_some_and(String::is_empty) && table.records().all(is_numbered)
 }
 
 struct Value<'a> {
