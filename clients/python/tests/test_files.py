@@ -199,6 +199,15 @@ def test_a_search_for_unsent_files_gets_one_warning(anywhere: None) -> None:
     ]
 
 
+def test_a_search_above_the_working_directory_is_reported(
+    anywhere: None, home: Path
+) -> None:
+    (home.parent / "config.json").touch()
+    with pytest.warns(UserWarning, match=r"add files=.*config\.json"):
+        with manyhands.Executor(check=False) as pool:
+            assert not pool.submit(lambda: os.path.exists("../config.json")).result()
+
+
 def test_numpy_saves_and_loads_without_the_dup_that_wasi_lacks(here: None) -> None:
     def work() -> None:
         del os.dup

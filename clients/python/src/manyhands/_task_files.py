@@ -86,7 +86,11 @@ def link_each_file(folder: str, target: str) -> None:
 
 
 def spelled(path: str) -> str:
-    return path if os.path.isabs(path) else os.path.relpath(path, start)
+    if os.path.isabs(path):
+        return path
+    if start == "/":  # Here `relpath` would drop a leading "..".
+        return os.path.normpath(os.path.join(os.getcwd()[1:], path))
+    return os.path.relpath(path, start)
 
 
 def touch(given: object, flags: int, event: str) -> None:

@@ -210,7 +210,8 @@ def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
     # The user may work in a folder such as /dev/shm or /usr/local/src.
     system = (one for one in SYSTEM_FOLDERS if not _task_files.start.startswith(one))
     if not f"{path}/".startswith((*system, *_task_files.inputs)):
-        spelled = "." if path == _task_files.start else _task_files.spelled(text)
+        is_start = path == _task_files.start and os.path.isabs(text)
+        spelled = "." if is_start else _task_files.spelled(text)
         table = setup_searches if _task.entered is None else searches
         if len(table) < MOST_SEARCHES:
             table[spelled, pattern] = None
