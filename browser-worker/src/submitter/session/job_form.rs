@@ -371,9 +371,13 @@ impl JobForm {
     /// Posts the prepared draft. Makes a key if there is none.
     pub(super) async fn submit(&self, job_page: &JobPage) -> Result<(), PageError> {
         let was_warned = self.has_failed.get();
-        let prepared = self.ready().await?;
+        let mut prepared = self.ready().await?;
         // As on the command line, only a function is held back. The user can post it again.
-        if self.has_failed.get() && !was_warned && prepared.draft.own_function().is_some() {
+        let is_function = prepared.draft.own_function().is_some();
+        if is_function && prepared.facts.pace.sizing.is_none() {
+            prepared = self.size(self.newest.get(), &prepared).await?;
+        }
+        if is_function && self.has_failed.get() && !was_warned {
             return Err(PageError::new(
                 ErrorCode::Stopped,
                 "the function has failed in its trial",
