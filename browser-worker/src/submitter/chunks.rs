@@ -230,6 +230,11 @@ pub(super) fn blob_of(bytes: &[u8]) -> Result<Blob, PageError> {
     Blob::new_with_u8_array_sequence(&parts).map_err(|error| unreadable(&error))
 }
 
+pub(super) fn with_type(blob: &Blob, media_type: &str) -> Result<Blob, PageError> {
+    blob.slice_with_f64_and_f64_and_content_type(0.0, blob.size(), media_type)
+        .map_err(|error| unreadable(&error))
+}
+
 /// Reading fails if the file was changed or removed after the user chose it.
 fn unreadable(error: &JsValue) -> PageError {
     PageError::new(ErrorCode::InputChanged, words(error))

@@ -10,6 +10,7 @@ use super::guest::Runner;
 use super::labels::DraftLabels;
 use super::listing;
 use super::program::ChosenProgram;
+use super::table::GUESSED_HEADER;
 use super::task_files::{ChosenFiles, TaskFiles, refused};
 use input::DraftInput;
 use shared::api::status::Status;
@@ -270,12 +271,16 @@ impl Prepared {
 }
 
 fn table_or_files(table: Option<&Blob>, files: Vec<Blob>, notes: &mut InputNotes) -> Vec<Blob> {
-    match (table, files.first()) {
-        (Some(table), _) if chunks::len(table) > 0 => return vec![table.clone()],
-        (Some(_), Some(result)) => notes.add(Remark::ResultAsCsv, &chunks::name(result)),
-        _ => {}
+    let Some(table) = table else { return files };
+    let is_converted = chunks::len(table) > 0;
+    if !is_converted || table.type_() == GUESSED_HEADER {
+        notes.add(Remark::ResultAsCsv, &chunks::name(table));
     }
-    files
+    if is_converted {
+        vec![table.clone()]
+    } else {
+        files
+    }
 }
 
 fn request_of(

@@ -1,6 +1,6 @@
 //! Rows of the open job's result.
 
-use super::chunks::{blob_of, len, whole};
+use super::chunks::{blob_of, len, whole, with_type};
 use super::pieces::{Outputs, Piece};
 use crate::spreadsheet;
 use shared::job::sweep::{TableFormat, TextParameters};
@@ -14,6 +14,10 @@ use std::cell::OnceCell;
 use submitter::collection::Host as _;
 use submitter::reduction::sweep_table;
 use web_sys::Blob;
+
+/// Media type of a table for the next stage whose header may be a row of data. The type is kept
+/// with the form's draft, so that the warning survives a reload.
+pub(super) const GUESSED_HEADER: &str = "text/csv;header=guessed";
 
 /// A result in text. It is read when the page first asks for rows.
 #[derive(Debug)]
@@ -89,10 +93,7 @@ impl ResultRows {
             TableExport::Csv => Rows::new(text(bytes), &layout)
                 .with_column_names()
                 .write(TableFormat::Csv, &mut csv),
-            TableExport::NextStage => match Rows::for_next_stage(bytes, &layout) {
-                Some(rows) => rows.with_column_names().write_exact(&mut csv),
-                None => return Ok(None),
-            },
+            TableExport::NextStage => return next_table(bytes, &layout),
         };
         written.expect("a vector takes all bytes");
         blob_of(&csv).map(Some)
@@ -124,4 +125,22 @@ impl ResultRows {
 fn text(bytes: Vec<u8>) -> String {
     String::from_utf8(bytes)
         .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())
+}
+
+/// As on the command line, lines between tabs that begin with a row of words are read like a file.
+fn next_table(result: Vec<u8>, layout: &Layout) -> Result<Option<Blob>, PageError> {
+    let rows = Rows::for_next_stage(result, layout);
+    let Some(rows) = rows.filter(|rows| !(rows.is_plain_text(layout) && rows.may_have_header()))
+    else {
+        return Ok(None);
+    };
+    let media_type = if rows.has_guessed_header(layout) {
+        GUESSED_HEADER
+    } else {
+        "text/csv"
+    };
+    let mut csv = Vec::new();
+    let written = rows.with_column_names().write_exact(&mut csv);
+    written.expect("a vector takes all bytes");
+    with_type(&blob_of(&csv)?, media_type).map(Some)
 }

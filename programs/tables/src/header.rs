@@ -125,7 +125,9 @@ fn header_line(rows: &[Record<'_>], skips_padded: bool) -> Option<usize> {
         let is_prose = header.cells.iter().any(|cell| cell.is_padded);
         let is_fact = |row: &Record<'_>| is_narrow(row) && has_number(row) && have_numbers(below);
         let has_names = !has_number(header) || (has_years(header) && !below.iter().any(has_years));
-        above.iter().all(|row| is_title(row) || is_fact(row)) && has_names && !is_prose
+        // `place,2024,` at the top is more likely a header than a padded note.
+        let may_skip = !skips_padded || above.first().is_some_and(is_title);
+        may_skip && above.iter().all(|row| is_title(row) || is_fact(row)) && has_names && !is_prose
     };
     are_titles.then_some(header.line)
 }
@@ -206,6 +208,10 @@ mod tests {
             ),
             ("Rain,,\n", "place,rain,\nUlm,10,wet\nRome,20,dry\n"),
             ("", "place,2024,\nUlm,NA,wet\nRome,20,dry\nOslo,3,x\n"),
+            (
+                "",
+                "place,2024,\nUlm,closed,repair\nRome,20,ok\nOslo,30,ok\n",
+            ),
             ("", "name,,\nAnn,1950,2020\nBob,1960,2021\n"),
             ("", "place,rain,\nUlm,none,dry\nRome,20,wet\nOslo,30,wet\n"),
             ("# station 12\n# 3 May, 2026\n", "place,rain\nUlm,3.5\n"),

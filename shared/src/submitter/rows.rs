@@ -112,13 +112,20 @@ impl Rows {
         }
     }
 
-    /// Whether the first row has only words or several years, and one of them stands above nothing
-    /// but numbers.
+    /// Whether the first row has only words or a series of years, and one of them stands above
+    /// nothing but numbers.
     fn begins_with_header(&self) -> bool {
         let first = self.cells(0);
         let years = |cells: &[Cell<'_>]| cells.iter().filter(|cell| is_year(cell)).count();
-        let has_years =
-            years(&first) > 1 && (1..self.len()).all(|row| years(&self.cells(row)) < years(&first));
+        // Columns are years or decades apart. `Ann 1950 2020` is data.
+        let series: Vec<u16> = first
+            .iter()
+            .filter_map(|cell| cell.text.parse().ok())
+            .collect();
+        let is_series = series.is_sorted_by(|one, next| (1..=10).contains(&one.abs_diff(*next)));
+        let has_years = years(&first) > 1
+            && is_series
+            && (1..self.len()).all(|row| years(&self.cells(row)) < years(&first));
         if self.len() < 2
             || !first
                 .iter()

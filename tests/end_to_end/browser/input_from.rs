@@ -59,14 +59,20 @@ fn a_table_is_downloaded_as_csv_and_reaches_the_next_function_whole_also_after_a
 fn the_form_warns_if_a_table_program_takes_the_first_line_of_a_result_for_its_header() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
-    cluster
-        .user
-        .file("first.js", "const map = (n) => `town ${n}`;");
-    let first = cluster.submit(&["--function", "first.js", "--range", "0..3"]);
-    let browser = owner_of(&cluster, &first);
-    browser.until_has("#result-ready");
-    browser.click("#next-stage a");
-    browser.until_text("#files-note", "result-");
-    browser.click("#program-csv-stats");
-    browser.until_text("#tasks", "with its first row as the header");
+    for line in [
+        "`town ${n}`",
+        r"`town${n}\tside`",
+        r"`town\t${n || 'closed'}`",
+    ] {
+        cluster
+            .user
+            .file("first.js", format!("const map = (n) => {line};"));
+        let first = cluster.submit(&["--function", "first.js", "--range", "0..3"]);
+        let browser = owner_of(&cluster, &first);
+        browser.until_has("#result-ready");
+        browser.click("#next-stage a");
+        browser.until_text("#files-note", "result-");
+        browser.click("#program-csv-stats");
+        browser.until_text("#tasks", "with its first row as the header");
+    }
 }

@@ -100,6 +100,8 @@ fn a_table_keeps_its_header_rows_and_values_and_a_reader_of_lines_gets_its_lines
     let (rows, said) = second(&printing("town\tside\nUlm\tsouth\n"), "--function row.js");
     assert_eq!(rows, "{\"town\":\"Ulm\",\"side\":\"south\"}\n");
     assert!(said.contains("its first row as the header"), "{said}");
+    let (_, said) = second(&printing("Ulm\tclosed\nRom\t3\n"), "--function row.js");
+    assert!(said.contains("looks like a header"), "{said}");
 }
 
 #[test]

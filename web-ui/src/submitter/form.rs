@@ -165,6 +165,10 @@ impl Reducible for Form {
             Change::Function(name) => form.write_function(name),
             Change::Example(example) => form.choose_example(example),
             Change::Files { files, folder } => {
+                // The row was chosen for the former files, unless it belongs to the sweep's file.
+                if !form.files.is_empty() && form.draft.sweep_file.is_none() {
+                    form.draft.header_row.clear();
+                }
                 form.files = files;
                 form.folder = folder;
                 form.input_from = None;

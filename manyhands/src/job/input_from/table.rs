@@ -70,6 +70,11 @@ impl NextTable {
         } else if rows.header().is_empty() {
             console.say("Warning: this result has no column names, so its first row counts as data. If that \
                  row is the header, add --header-row 1.");
+        } else if rows.has_guessed_header(layout) {
+            console.say(
+                "Warning: the first row of this result looks like a header, and is read as one. \
+                 Confirm that with --header-row 1, or let the earlier function return objects.",
+            );
         }
         let rows = rows.with_column_names();
         let mut names = rows.header().join(", ");

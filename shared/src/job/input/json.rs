@@ -13,6 +13,16 @@ pub(super) fn is_json(head: &[u8]) -> bool {
         && after_first_value(head).is_some_and(|rest| is_object || rest.is_empty() || opens(rest))
 }
 
+/// Lines with one JSON string or number each are valid CSV too, so only the file's name tells.
+pub(super) fn is_named_json_lines(name: &str, head: &[u8]) -> bool {
+    let name = name.to_ascii_lowercase();
+    // The last ending may be that of a compressed file.
+    let mut endings = name.rsplit('.').take(name.matches('.').count().min(2));
+    let first_line = head.split(|byte| *byte == b'\n').next().unwrap_or_default();
+    endings.any(|ending| matches!(ending, "jsonl" | "ndjson"))
+        && serde_json::from_slice::<IgnoredAny>(first_line).is_ok()
+}
+
 /// Whether a file is one JSON array, of objects or on several lines. `[1,2]` may be JSON Lines.
 pub(super) fn is_array(head: &[u8]) -> bool {
     let head = head.trim_ascii();

@@ -68,7 +68,7 @@ pub enum Remark {
     UnnamedColumn,
     /// It is one JSON array, and is split into lines.
     JsonArray,
-    /// The result of an earlier job is no table, and is read like a CSV file.
+    /// The first row of an earlier job's result is read as the header, but may be data.
     ResultAsCsv,
 }
 

@@ -146,6 +146,9 @@ impl<'a> OpenFile<'a> {
             text.utf8.look_at(&self.piece, !has_more);
             let mut note = |remark| notes.add(remark, &self.name);
             match text.unexamined.take() {
+                Some(TextKind::Csv) if json::is_named_json_lines(&self.name, &self.piece) => {
+                    return Err(InputProblem::Json);
+                }
                 Some(TextKind::Csv) => {
                     self.place.lines_above =
                         header::move_to_start(&mut self.piece, header_row, note)?;

@@ -373,6 +373,21 @@ fn json_is_never_read_as_a_table() {
 }
 
 #[test]
+fn json_lines_of_plain_values_are_told_from_a_table_by_their_name() {
+    for (name, is_json) in [
+        ("k.jsonl", true),
+        ("k.NDJSON", true),
+        ("k.csv", false),
+        ("jsonl", false),
+    ] {
+        let mut cutter = InputCutter::new(&"csv:99".parse().unwrap(), 99).unwrap();
+        let opened = cutter.open(name, &b"\"x\"\n\"y\"\n"[..]);
+        let read = opened.and_then(|()| cutter.read_on(drop));
+        assert_eq!(matches!(read, Err(InputProblem::Json)), is_json, "{name}");
+    }
+}
+
+#[test]
 fn a_json_array_is_told_from_json_lines() {
     for (text, is_array) in [
         ("[\n {\"a\": 1}\n]\n", true),

@@ -64,6 +64,13 @@ impl Rows {
                 .all(|cell| cell.text.is_empty() || is_word(cell))
     }
 
+    /// Whether the first row was taken as the header only because it looks like one.
+    pub fn has_guessed_header(&self, layout: &Layout) -> bool {
+        *layout == Layout::Unknown
+            && !self.header.is_empty()
+            && !matches!(self.format, Format::Objects(_))
+    }
+
     /// Makes the first of JSON arrays the header. `None` if the rows are something else.
     pub fn with_first_array_as_header(mut self) -> Option<Self> {
         if self.header.is_empty() {
@@ -150,6 +157,15 @@ mod tests {
                 "Ulm\tn/a\nRom\t3\n",
                 Layout::Unknown,
                 vec!["column 1|column 2", "Ulm|n/a", "Rom|3"],
+            ),
+            (
+                "Ann\t1950\t2020\nBob\t1890\t1960\n",
+                Layout::Unknown,
+                vec![
+                    "column 1|column 2|column 3",
+                    "Ann|1950|2020",
+                    "Bob|1890|1960",
+                ],
             ),
             ("1.5\n2\n", Layout::Unknown, vec!["column 1", "1.5", "2"]),
         ] {

@@ -24,7 +24,7 @@ use shared::page::submit::{
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
-use web_sys::{Blob, File};
+use web_sys::{Blob, File, FilePropertyBag};
 use yew::prelude::*;
 
 /// What the worker has last said of the earlier job.
@@ -236,5 +236,7 @@ fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
 
 fn file_of(attached: &JsValue, name: &str) -> Option<File> {
     let bytes = attached.dyn_ref::<Blob>()?;
-    File::new_with_blob_sequence(&Array::of1(bytes), name).ok()
+    let options = FilePropertyBag::new();
+    options.set_type(&bytes.type_());
+    File::new_with_blob_sequence_and_options(&Array::of1(bytes), name, &options).ok()
 }

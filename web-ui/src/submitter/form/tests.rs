@@ -235,6 +235,22 @@ fn an_awaited_result_replaces_the_input_and_stays_until_files_are_there() {
 }
 
 #[test]
+fn a_header_row_is_forgotten_with_the_files_that_it_was_chosen_for() {
+    let files = || Change::Files {
+        files: vec![FileFacts {
+            name: "rain.csv".to_owned(),
+            bytes: 9,
+        }],
+        folder: None,
+    };
+    let mut empty = Form::new();
+    "3".clone_into(&mut empty.draft.header_row);
+    let first = Rc::new(empty).reduce(files());
+    assert_eq!(first.draft.header_row, "3");
+    assert_eq!(first.reduce(files()).draft.header_row, "");
+}
+
+#[test]
 fn the_check_of_a_policy_counts_only_for_the_script_that_was_checked() {
     let script = |text: &str| PolicySource::Script(text.to_owned());
     let edit = |text: &str, title: &str| {
