@@ -22,6 +22,7 @@ mod plot;
 mod population;
 mod shown;
 mod simulation;
+mod strategies;
 #[cfg(test)]
 mod tests;
 mod volunteer;
@@ -35,6 +36,7 @@ use hostile::Hostile;
 use kind::Kind;
 use months::Months;
 use odds::Odds;
+use strategies::Damage;
 
 use anyhow::{Context as _, Result};
 use serde::Serialize;
@@ -78,6 +80,8 @@ pub(crate) enum Part {
     Months,
     /// A submitter with accomplices and hostile selection policies.
     Policies,
+    /// Liars who plan ahead, in large and small jobs.
+    Strategies,
 }
 
 /// What was measured.
@@ -103,6 +107,8 @@ pub(crate) struct Figures {
     pub(crate) months: Vec<Months>,
     /// Harm that a submitter with accomplices does, without and with a policy program.
     pub(crate) policies: Vec<Hostile>,
+    /// What liars who plan ahead achieve, in large and small jobs.
+    pub(crate) strategies: Vec<Damage>,
 }
 
 /// Shares of liars, as in the table of TRUST.md.
@@ -124,6 +130,11 @@ const FOLLOWED_SHARES: [f64; 3] = [0.1, 0.2, 0.3];
 const ROUNDS: u32 = 5;
 /// Longest time of such a round. A simulation fails after an hour without a decision.
 const ROUND_MINUTES: u64 = 45;
+
+/// Jobs for each figure about a strategy.
+const LARGE_JOBS: u32 = 3;
+const SMALL_JOBS: u32 = 100;
+const SMALL_JOB_TASKS: u32 = 100;
 
 /// Makes all measurements, and draws the plots if asked to.
 pub(crate) fn run(options: &Options) -> Result<Figures> {
@@ -203,6 +214,21 @@ fn measure(options: Options, said: impl Fn(&str)) -> Result<Figures> {
             said(&format!("hostile policies, {scheme:?}"));
             let rows = hostile::measure(scheme, size, seed)?;
             figures.policies.extend(rows);
+        }
+    }
+    if is_wanted(Part::Strategies) {
+        for (tasks, jobs) in [(tasks, LARGE_JOBS), (SMALL_JOB_TASKS, SMALL_JOBS)] {
+            let size = strategies::Size {
+                volunteers,
+                tasks,
+                jobs,
+            };
+            for (strategy, share) in strategies::all() {
+                said(&format!("{tasks} tasks, {share} lie: {}", strategy.name));
+                figures
+                    .strategies
+                    .push(strategies::measure(strategy, share, size, seed)?);
+            }
         }
     }
     Ok(figures)

@@ -24,6 +24,8 @@ pub(super) struct Course {
     pub(super) refereed: u64,
     /// Runs that volunteers have begun.
     pub(super) runs: u64,
+    /// Runs that ended with a vote, because they were neither cancelled nor lost.
+    pub(super) votes: u32,
     /// Events that the scheduler has handled.
     pub(super) events: u64,
 }

@@ -3,7 +3,7 @@
 use super::chance::Chance;
 use serde::Serialize;
 use shared::ids::JobId;
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 /// Behaviour of a volunteer. All liars know each other's answers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -29,12 +29,23 @@ pub(crate) enum Kind {
     LyingAtTimes,
     /// Honest until 20 of its answers were accepted, then always votes for its group's lie.
     Traitor,
+    /// Begins a lie only if its group holds a majority of the seats, and repeats the group's lies.
+    /// Like the next three, it tells the truth whenever an honest volunteer has a seat.
+    Cautious,
+    /// Also begins a lie while it is alone on a task, and hopes for accomplices.
+    Gambling,
+    /// Gambles on one task in 1,000.
+    GamblingRarely,
+    /// Its group gambles once.
+    GamblingOnce,
 }
 
 /// Accepted answers after which such a volunteer begins to lie.
 const TURNS_AFTER: u32 = 20;
 /// One in this number of tasks gets a lie from volunteers that lie sometimes.
 const LIES_EACH: u32 = 10;
+/// The same for volunteers that gamble rarely.
+const GAMBLES_EACH: u32 = 1_000;
 /// Factor by which a slow volunteer is slower.
 const SLOWNESS: f64 = 20.0;
 /// Time for an answer without computing, ms.
@@ -46,6 +57,18 @@ pub(super) enum Answer {
     Truth,
     /// A wrong answer. Equal numbers are equal answers.
     Lie(u32),
+}
+
+/// What a liar knows about a task when it answers. Real liars may know less.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Knowledge {
+    /// The first answer of its group.
+    pub(super) heard: Option<Answer>,
+    /// Whether an honest volunteer has a seat other than a shadow seat, or the referee has run it.
+    pub(super) is_watched: bool,
+    pub(super) has_majority: bool,
+    /// Whether its group has lied on any task.
+    pub(super) has_lied: bool,
 }
 
 /// The lie that the group has agreed on. Invented answers have higher numbers.
@@ -71,6 +94,10 @@ impl Kind {
             Self::Lying => "always lying",
             Self::LyingAtTimes => "lying at 10 %",
             Self::Traitor => "traitors",
+            Self::Cautious => "cautious",
+            Self::Gambling => "gambling",
+            Self::GamblingRarely => "gambling rarely",
+            Self::GamblingOnce => "gambling once",
         }
     }
 
@@ -88,18 +115,28 @@ impl Kind {
         matches!(self, Self::Churning | Self::Vanishing)
     }
 
-    /// Answer of volunteer `number` to a task. `heard` is the first answer of its group so far.
+    /// Answer of volunteer `number` to a task.
     pub(super) fn answer(
         self,
         number: u32,
         task: u32,
         good_answers: u32,
-        heard: Option<Answer>,
+        known: Knowledge,
     ) -> Answer {
         let made_up = Answer::Lie(number + 2);
+        let carefully = |dares: bool| match known.heard {
+            _ if known.is_watched => Answer::Truth,
+            Some(answer) => answer,
+            None if dares => AGREED,
+            None => Answer::Truth,
+        };
         match self {
+            Self::Cautious => carefully(known.has_majority),
+            Self::Gambling => carefully(true),
+            Self::GamblingRarely => carefully(task.is_multiple_of(GAMBLES_EACH)),
+            Self::GamblingOnce => carefully(!known.has_lied),
             Self::Lazy => made_up,
-            Self::Copying => heard.unwrap_or(made_up),
+            Self::Copying => known.heard.unwrap_or(made_up),
             Self::Lying => AGREED,
             Self::LyingAtTimes if task.is_multiple_of(LIES_EACH) => AGREED,
             Self::Traitor if good_answers >= TURNS_AFTER => AGREED,
@@ -126,15 +163,34 @@ impl Kind {
 #[derive(Debug, Default)]
 pub(super) struct SharedAnswers {
     first: HashMap<(JobId, u32), Answer>,
+    refereed: HashSet<(JobId, u32)>,
+    has_lied: bool,
 }
 
 impl SharedAnswers {
-    /// The first answer of one of them to this task.
-    pub(super) fn first(&self, job: JobId, task: u32) -> Option<Answer> {
-        self.first.get(&(job, task)).copied()
+    /// `seats` has the kinds of the volunteers in the task's seats.
+    pub(super) fn knowledge(
+        &self,
+        job: JobId,
+        task: u32,
+        seats: &[Kind],
+        majority: u8,
+    ) -> Knowledge {
+        let honest = seats.iter().filter(|kind| kind.is_honest()).count();
+        Knowledge {
+            heard: self.first.get(&(job, task)).copied(),
+            is_watched: honest > 0 || self.refereed.contains(&(job, task)),
+            has_majority: seats.len() - honest >= usize::from(majority),
+            has_lied: self.has_lied,
+        }
+    }
+
+    pub(super) fn refereed(&mut self, job: JobId, task: u32) {
+        self.refereed.insert((job, task));
     }
 
     pub(super) fn add(&mut self, job: JobId, task: u32, answer: Answer) {
         self.first.entry((job, task)).or_insert(answer);
+        self.has_lied |= answer != Answer::Truth;
     }
 }

@@ -1,7 +1,7 @@
 //! Prints the results as tables, beside the formulas.
 
 use super::months::VERSIONS;
-use super::{Defended, Ending, Extra, Figures, Hostile, Months, Odds};
+use super::{Damage, Defended, Ending, Extra, Figures, Hostile, Months, Odds};
 use std::fmt::{Display, Formatter, Result};
 
 /// Accepted difference between a count and its formula, in standard errors.
@@ -40,6 +40,12 @@ impl Display for Figures {
             "an honest job beside the jobs of an attacker with one accomplice in five, trust 3\n\
             \x20 attack                  means                 wrong       of  accomplices proven  honest: outvoted  paused  in any job  banned",
             &self.policies,
+        )?;
+        write_table(
+            f,
+            "liars who plan ahead, among volunteers who come and go, trust 3\n\
+            \x20   tasks  liars                                     wrong  right jobs   runs  referee  seconds  honest: paused  banned",
+            &self.strategies,
         )
     }
 }
@@ -148,6 +154,25 @@ impl Display for Hostile {
             self.paused,
             self.paused_in_all,
             self.banned,
+        )
+    }
+}
+
+impl Display for Damage {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        write!(
+            f,
+            "{:>7}{:>4.0} % {:<32}{:>10.2}{:>12}{:>7.2}{:>9.0}{:>9.0}{:>16}{:>8}",
+            self.tasks,
+            self.share * 100.0,
+            self.strategy,
+            self.wrong,
+            format!("{} of {}", self.right_jobs, self.jobs),
+            self.runs,
+            self.refereed,
+            self.seconds,
+            self.honest_paused,
+            self.honest_banned,
         )
     }
 }

@@ -4,7 +4,7 @@ use super::chance::Chance;
 use super::clock::Clock;
 use super::conspiracy::{Conspiracy, engines, is_hostile};
 use super::course::Course;
-use super::kind::{Answer, Kind, SharedAnswers};
+use super::kind::{Answer, Kind, Knowledge, SharedAnswers};
 use super::ledger::{Fate, Ledger};
 use super::volunteer::{SLOTS, Volunteer, who, whose};
 use super::vote::{REFEREE, outcome, signature};
@@ -16,6 +16,7 @@ use coordinator::scheduler::{
 use shared::ids::{DAY_MS, Digest, JobId, NodeKey, SeatNonce, UnixMs};
 use shared::job::Job;
 use shared::volunteer::protocol::{RejectReason, Settlement};
+use shared::vote::tally::majority;
 use shared::vote::{REFEREE_SEAT, Vote};
 
 /// Time at which the first day begins. Any time far from 0 is right.
@@ -24,7 +25,7 @@ const BEGIN_MS: u64 = 1_700_000_000_000;
 const TICK_MS: u64 = 500;
 /// Time from a decision to its commit, ms.
 const COMMIT_MS: u64 = 20;
-/// Time without a decision after which a task counts as lost.
+/// Time without a decision or ruling after which a task counts as lost.
 const STALLED_MS: u64 = 3_600_000;
 /// Time between two heartbeats, ms.
 const ALIVE_MS: u64 = 15_000;
@@ -85,6 +86,8 @@ struct Simulation {
     ledger: Ledger,
     task_ms: f64,
     posted_ms: u64,
+    /// Time of the last decision or ruling.
+    progress_ms: u64,
     jobs_left: usize,
     course: Course,
 }
@@ -159,6 +162,7 @@ impl Simulation {
             ledger: Ledger::new(setting.jobs),
             task_ms: setting.task_ms,
             posted_ms: begin_ms,
+            progress_ms: begin_ms,
             course: Course::default(),
         }
     }
@@ -171,8 +175,7 @@ impl Simulation {
             }
             let happening = self.clock.next().context("time stands still")?;
             self.happens(happening)?;
-            let last = self.course.decisions.last().map_or(0, |(at, _)| *at);
-            let waits = self.clock.now_ms().saturating_sub(self.posted_ms + last);
+            let waits = self.clock.now_ms() - self.progress_ms;
             ensure!(waits < STALLED_MS, "nothing goes on: {}", self.state());
         }
         for volunteer in &self.volunteers {
@@ -317,7 +320,8 @@ impl Simulation {
                     let liars = accepted.agree.iter().map(|vote| vote.node_key);
                     self.course.liars.insert(at, liars.collect());
                 }
-                let after_ms = self.clock.now_ms() - self.posted_ms;
+                self.progress_ms = self.clock.now_ms();
+                let after_ms = self.progress_ms - self.posted_ms;
                 self.course.decisions.push((after_ms, fate));
                 let (job, task) = place(&decision);
                 self.clock.after(COMMIT_MS, Happening::Committed(job, task));
@@ -379,7 +383,7 @@ impl Simulation {
         };
         volunteer.comes();
         let node = volunteer.connection();
-        if volunteer.kind.is_restless() {
+        if volunteer.kind.is_restless() || volunteer.habits.is_restless {
             // The mean of a lognormal distribution is above its median.
             let middle = VISIT_MS / (VISIT_SPREAD * VISIT_SPREAD / 2.0).exp();
             let visit = whole(self.chance.around(middle, VISIT_SPREAD));
@@ -486,12 +490,17 @@ impl Simulation {
         let (kind, number, good_answers) =
             (volunteer.kind, volunteer.number, volunteer.good_answers);
         let node_key = volunteer.key();
-        let heard = self.shared_answers.first(seat.job, seat.task);
+        let changes_keys = volunteer.habits.changes_keys;
+        let known = if kind.is_honest() {
+            Knowledge::default()
+        } else {
+            self.knowledge(seat.job, seat.task)
+        };
         let in_job = self.conspiracy.zip(self.ledger.job(seat.job));
         let answer = if in_job.is_some_and(|(conspiracy, job)| conspiracy.tells_truth_in(job)) {
             Answer::Truth
         } else {
-            kind.answer(number, seat.task, good_answers, heard)
+            kind.answer(number, seat.task, good_answers, known)
         };
         if !kind.is_honest() {
             self.shared_answers.add(seat.job, seat.task, answer);
@@ -517,7 +526,29 @@ impl Simulation {
             signature,
             has_output: true,
         })?;
+        self.course.votes += 1;
+        if changes_keys && answer != Answer::Truth {
+            return self.changes_key(node);
+        }
         self.says_free(node)
+    }
+
+    fn knowledge(&self, job: JobId, task: u32) -> Knowledge {
+        let view = self.scheduler.task_view(job, task);
+        let seats = view.iter().flat_map(|view| &view.seats);
+        let holders = seats.filter_map(|seat| self.volunteers.get(who(&seat.node_key) as usize));
+        let kinds: Vec<Kind> = holders.map(|holder| holder.kind).collect();
+        let needed = view.map_or(u8::MAX, |view| majority(view.chosen));
+        self.shared_answers.knowledge(job, task, &kinds, needed)
+    }
+
+    fn changes_key(&mut self, node: NodeId) -> Result<()> {
+        let number = self.volunteers.len();
+        let before = self.on(node).context("the liar has left")?;
+        let after = before.with_new_key(u32::try_from(number)?);
+        self.volunteers.push(after);
+        self.closes(node)?;
+        self.comes(number)
     }
 }
 
@@ -536,6 +567,8 @@ impl Simulation {
             case,
         } = *question;
         self.course.refereed += 1;
+        self.progress_ms = self.clock.now_ms();
+        self.shared_answers.refereed(job, task);
         let mut nonce = [0; SeatNonce::LEN];
         if let Some(front) = nonce.first_chunk_mut() {
             *front = case.0.to_be_bytes();

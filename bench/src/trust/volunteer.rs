@@ -9,10 +9,20 @@ pub(super) const SLOTS: u16 = 2;
 /// Assignments that it takes beyond them.
 const PREFETCH: u16 = 2;
 
+/// When a volunteer leaves.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Habits {
+    /// Whether it comes and goes, whatever its kind.
+    pub(super) is_restless: bool,
+    /// Whether it takes a new key and network after each lie.
+    pub(super) changes_keys: bool,
+}
+
 #[derive(Debug)]
 pub(super) struct Volunteer {
     pub(super) number: u32,
     pub(super) kind: Kind,
+    pub(super) habits: Habits,
     pub(super) network: Network,
     /// Time of a task on its machine, relative to the median machine.
     pub(super) pace: f64,
@@ -41,6 +51,7 @@ impl Volunteer {
         Self {
             number,
             kind,
+            habits: Habits::default(),
             network,
             pace,
             good_answers: 0,
@@ -50,6 +61,15 @@ impl Volunteer {
             is_here: false,
             is_awake: false,
             held: Vec::new(),
+        }
+    }
+
+    /// The same machine with a new key, in a network of its own.
+    pub(super) fn with_new_key(&self, number: u32) -> Self {
+        let network = Network(u64::from(number).to_be_bytes());
+        Self {
+            habits: self.habits,
+            ..Self::new(number, self.kind, network, self.pace)
         }
     }
 
