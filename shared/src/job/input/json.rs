@@ -16,8 +16,9 @@ pub(super) fn is_json(head: &[u8]) -> bool {
 /// Lines with one JSON string or number each are valid CSV too, so only the file's name tells.
 pub(super) fn is_named_json_lines(name: &str, head: &[u8]) -> bool {
     let name = name.to_ascii_lowercase();
-    // The last ending may be that of a compressed file.
-    let mut endings = name.rsplit('.').take(name.matches('.').count().min(2));
+    // The last ending may be that of a compressed file, or show that the file was converted.
+    let endings = name.rsplit('.').take(name.matches('.').count().min(2));
+    let mut endings = endings.take_while(|ending| !matches!(*ending, "csv" | "tsv"));
     let first_line = head.split(|byte| *byte == b'\n').next().unwrap_or_default();
     endings.any(|ending| matches!(ending, "jsonl" | "ndjson"))
         && serde_json::from_slice::<IgnoredAny>(first_line).is_ok()

@@ -378,6 +378,7 @@ fn json_lines_of_plain_values_are_told_from_a_table_by_their_name() {
         ("k.jsonl", true),
         ("k.NDJSON", true),
         ("k.csv", false),
+        ("k.jsonl.csv", false),
         ("jsonl", false),
     ] {
         let mut cutter = InputCutter::new(&"csv:99".parse().unwrap(), 99).unwrap();
