@@ -129,7 +129,7 @@ impl CoordinatorArgs {
 
     /// The key, token and certificates, whether they are named or found in the data directory.
     pub(super) fn read_files(&self) -> ReadFiles {
-        let mut read = ReadFiles::default();
+        let mut read = ReadFiles::new(self.data.directory().ok());
         read.add("--key", self.key_path());
         read.add("--token-file", &self.token_file);
         read.add("--token-file", self.admin_token().unwrap_or_default());

@@ -61,7 +61,7 @@ pub(super) fn write_output_dir(
     let files = lay_out(outputs, task_count, Destination::Folder);
     // Tasks choose these names, so they cannot be checked before the job runs.
     for file in &files {
-        read.check_in_output_dir(folder, &folder.join(&file.path))?;
+        read.check_in_output_dir(&folder.join(&file.path))?;
     }
     let len = |pieces: &[Piece]| pieces.iter().map(|piece| piece.len).sum::<u64>();
     let bytes = files.iter().map(|file| len(&file.pieces)).sum();
@@ -71,7 +71,9 @@ pub(super) fn write_output_dir(
     let mut replaced = 0_usize;
     for file in &files {
         let written = root.write(&file.path, |out| spool.copy(joining, &file.pieces, out));
-        replaced += usize::from(written.with_context(|| cannot_write(&folder.join(&file.path)))?);
+        let path = folder.join(&file.path);
+        replaced += usize::from(written.with_context(|| cannot_write(&path))?);
+        read.record_result(Some(&path));
         bar.inc(len(&file.pieces));
     }
     bar.finish_and_clear();

@@ -1,28 +1,42 @@
 //! The user's files that a command reads, which its results must not replace.
+//!
+//! A command must be able to run twice, even if it writes into a folder that it reads. The hash of
+//! such a result is recorded, which tells it from the user's own files.
 
 use crate::failure::usage;
 use anyhow::Result;
 use platform::files::identity;
-use rawzip::ZipArchive;
-use shared::submitter::rows::Layout;
+use platform::links::folder_of;
+use platform::private_file::make_folder;
+use shared::ids::Digest;
 use std::collections::BTreeMap;
-use std::fs::File;
-use std::io::Read as _;
+use std::fs::{self, File};
+use std::io;
 use std::path::{Path, PathBuf};
-use submitter::input_files::WorkbookFile;
 use submitter::output_file::Output;
-use submitter::spreadsheet::workbook;
 
-/// Endings of functions, programs and foreign spreadsheets, which never count as earlier results.
-const PROTECTED_ENDINGS: [&str; 9] = ["py", "js", "mjs", "cjs", "ts", "wasm", "xls", "xlsb", "ods"];
-/// How every version of a proof begins.
-const PROOF_START: &[u8] = b"manyhands/bundle@";
+/// Folder in the data directory with one record for each path of a result.
+const RECORDS: &str = "result-hashes";
 
-/// Each file or folder with the option that leads to it. The key is the same for all links and spellings.
+/// The option that leads to a file or folder, and its path.
+type Named = (&'static str, PathBuf);
+
 #[derive(Debug, Default)]
-pub(crate) struct ReadFiles(BTreeMap<(u64, u64), (&'static str, PathBuf)>);
+pub(crate) struct ReadFiles {
+    /// The key is the same for all links and spellings.
+    named: BTreeMap<(u64, u64), Named>,
+    records: Option<PathBuf>,
+}
 
 impl ReadFiles {
+    /// Without a data directory, no results are recorded.
+    pub(crate) fn new(data: Option<PathBuf>) -> Self {
+        Self {
+            named: BTreeMap::new(),
+            records: data.map(|data| data.join(RECORDS)),
+        }
+    }
+
     /// Adds the paths that are regular files or folders. A terminal can be both input and output.
     pub(crate) fn add(
         &mut self,
@@ -34,49 +48,45 @@ impl ReadFiles {
             if (path.is_file() || path.is_dir())
                 && let Ok(file) = identity(path)
             {
-                self.0.insert(file, (option, path.to_owned()));
+                self.named.insert(file, (option, path.to_owned()));
             }
         }
     }
 
     /// Fails if `--output` would replace one of the files.
     pub(crate) fn check_output(&self, path: Option<&Path>) -> Result<()> {
-        self.check("--output", path, |path, _| may_be_result(path))
+        self.check("--output", path)
     }
 
     /// Fails if `--proof` would replace one of the files.
     pub(crate) fn check_proof(&self, path: Option<&Path>) -> Result<()> {
-        self.check("--proof", path, |path, _| {
-            let mut start = [0; PROOF_START.len()];
-            Ok(File::open(path)?.read_exact(&mut start).is_ok() && start == PROOF_START)
-        })
+        self.check("--proof", path)
     }
 
     /// Fails if this file of `--output-dir` would replace one of the files.
-    pub(crate) fn check_in_output_dir(&self, output_dir: &Path, file: &Path) -> Result<()> {
-        self.check("--output-dir", Some(file), |path, read_folder| {
-            let output_dir = output_dir.canonicalize()?;
-            if output_dir == read_folder {
-                return may_be_result(path);
-            }
-            Ok(output_dir.starts_with(read_folder))
-        })
+    pub(crate) fn check_in_output_dir(&self, file: &Path) -> Result<()> {
+        self.check("--output-dir", Some(file))
     }
 
-    /// A command must be able to run twice, even if it writes into a folder that it reads.
-    /// `is_earlier_result` decides for such a file, given its path and that folder.
-    fn check(
-        &self,
-        writer: &str,
-        path: Option<&Path>,
-        is_earlier_result: impl FnOnce(&Path, &Path) -> Result<bool>,
-    ) -> Result<()> {
-        let path = match Output::of(path, true) {
-            Output::File(path) if path.is_file() => path,
-            _ => return Ok(()),
+    /// Records a result that was just written into one of the folders. Also updates an existing
+    /// record, because a rerun may complete a result without reading its folder.
+    pub(crate) fn record_result(&self, path: Option<&Path>) {
+        if let Some(path) = regular_file(path)
+            && let Ok(real) = path.canonicalize()
+            && let Some(record) = self.record_path(&real)
+            && (self.folder_above(&real).is_some() || record.exists())
+            && let Ok(hash) = hash_file(&real)
+        {
+            // A missing or damaged record only makes the next run ask the user to delete the file.
+            let _ = make_folder(folder_of(&record)).and_then(|()| fs::write(&record, hash.0));
+        }
+    }
+
+    fn check(&self, writer: &str, path: Option<&Path>) -> Result<()> {
+        let Some(path) = regular_file(path) else {
+            return Ok(());
         };
-        let find = |path: &Path| self.0.get(&identity(path).ok()?);
-        if let Some((reader, file)) = find(&path) {
+        if let Some((reader, file)) = self.find(&path) {
             return Err(usage(format!(
                 "{writer} would replace {}, which this command reads ({reader}): choose another {writer}",
                 file.display()
@@ -84,8 +94,8 @@ impl ReadFiles {
         }
         // An open file that was deleted, as behind /dev/stdout, is in no folder.
         if let Ok(real) = path.canonicalize()
-            && let Some((reader, folder)) = real.ancestors().find_map(find)
-            && !is_earlier_result(&real, &folder.canonicalize()?)?
+            && let Some((reader, folder)) = self.folder_above(&real)
+            && !self.may_replace(&real)
         {
             return Err(usage(format!(
                 "{writer} would replace {} in the folder {}, which this command reads ({reader}): choose another {writer}, or delete the file",
@@ -95,32 +105,41 @@ impl ReadFiles {
         }
         Ok(())
     }
+
+    fn find(&self, path: &Path) -> Option<&Named> {
+        self.named.get(&identity(path).ok()?)
+    }
+
+    fn folder_above(&self, real: &Path) -> Option<&Named> {
+        real.ancestors().find_map(|path| self.find(path))
+    }
+
+    /// Whether the file is empty, or an earlier result that has not changed.
+    fn may_replace(&self, real: &Path) -> bool {
+        if real.metadata().is_ok_and(|about| about.len() == 0) {
+            return true;
+        }
+        self.record_path(real)
+            .and_then(|record| fs::read(record).ok())
+            .is_some_and(|recorded| hash_file(real).is_ok_and(|hash| recorded == hash.0))
+    }
+
+    fn record_path(&self, real: &Path) -> Option<PathBuf> {
+        let name = Digest::of(real.as_os_str().as_encoded_bytes());
+        Some(self.records.as_ref()?.join(name.to_string()))
+    }
 }
 
-/// A workbook must have the same parts in the same order as those that we write. Saving it in a
-/// spreadsheet program changes them.
-fn may_be_result(path: &Path) -> Result<bool> {
-    let ending = path.extension().unwrap_or_default();
-    if PROTECTED_ENDINGS
-        .iter()
-        .any(|one| ending.eq_ignore_ascii_case(one))
-    {
-        return Ok(false);
+/// The path of an output, if a regular file is there.
+fn regular_file(path: Option<&Path>) -> Option<PathBuf> {
+    match Output::of(path, true) {
+        Output::File(path) if path.is_file() => Some(path),
+        _ => None,
     }
-    if WorkbookFile::at(path).is_none() {
-        return Ok(true);
-    }
-    let ours = parts_of(&workbook(Vec::new(), &Layout::Unknown)?)?;
-    Ok(parts_of(&std::fs::read(path)?).is_ok_and(|parts| parts == ours))
 }
 
-/// Leaves out the table of strings, which a workbook has only if it needs one.
-fn parts_of(workbook: &[u8]) -> Result<Vec<Vec<u8>>> {
-    let archive = ZipArchive::from_slice(workbook)?;
-    let (mut entries, mut parts) = (archive.entries(), Vec::new());
-    while let Some(entry) = entries.next_entry()? {
-        parts.push(entry.file_path().as_ref().to_vec());
-    }
-    parts.retain(|part| part != b"xl/sharedStrings.xml");
-    Ok(parts)
+fn hash_file(path: &Path) -> io::Result<Digest> {
+    let mut file = File::open(path)?;
+    let written = Output::Nowhere.write(|out| io::copy(&mut file, out).map(drop))?;
+    Ok(written.sha256)
 }

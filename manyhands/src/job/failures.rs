@@ -50,7 +50,7 @@ pub(super) struct OwnFiles {
     input: Option<Arc<InputFiles>>,
     /// Set in a job with files.
     pub(super) read_only: Option<JobFiles>,
-    /// Files that `--output-dir` must not replace.
+    /// Files that results must not replace.
     pub(super) read: ReadFiles,
 }
 

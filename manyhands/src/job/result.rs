@@ -338,7 +338,9 @@ impl ResultCollector {
                 // A result that was streamed may have been declared void since.
                 self.collection.used_mut().reopen();
                 let save = args.proof.as_deref().filter(|_| !fails);
-                Some(proof::compare(session, &mut self.collection, save, again).await?)
+                let ledger = proof::compare(session, &mut self.collection, save, again).await?;
+                self.own_files.read.record_result(save);
+                Some(ledger)
             }
             None => None,
         };
@@ -362,7 +364,9 @@ impl ResultCollector {
         let output = Output::of(args.output.as_deref(), json);
         let written = if args.wants_result() {
             Box::pin(self.fetch_files(session, console)).await?;
-            Some(self.write_result(args, &output, console, again).await?)
+            let written = self.write_result(args, &output, console, again).await?;
+            self.own_files.read.record_result(args.output.as_deref());
+            Some(written)
         } else {
             None
         };

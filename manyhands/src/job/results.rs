@@ -149,7 +149,8 @@ impl ResultsArgs {
                 let again = format!("manyhands job results --from {directory} --output FILE");
                 let how = (print.is_json(), console);
                 let mut stream = self.task_stream();
-                let collecting = reading.await?;
+                let mut collecting = reading.await?;
+                collecting.own_files.read = read;
                 let finishing = collecting.finish(&output, None, stream.as_mut(), how, &again);
                 finishing.await?
             }
@@ -285,6 +286,7 @@ impl ResultsArgs {
         mut stream: Option<&mut TaskStream>,
     ) -> Result<ResultCollector> {
         let mut collecting = ResultCollector::begin(session, job, output).await?;
+        collecting.own_files.read = self.coordinator.read_files();
         if let Some(stream) = &mut stream {
             stream.begin(&session.client, collecting.collection.job())?;
         }

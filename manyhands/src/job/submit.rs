@@ -174,7 +174,6 @@ impl SubmitArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         self.check()?;
         if let Some(job) = self.rerun.job() {
-            self.check_read_files(None)?;
             return Box::pin(self.run_again(job, console)).await;
         }
         let function = self.function.read(console)?;
@@ -183,13 +182,15 @@ impl SubmitArgs {
     }
 
     async fn run_again(&self, job: &IdArg<JobId>, console: &Console) -> Result<()> {
+        let read = self.check_read_files(None)?;
         let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let job = job.resolve(&self.coordinator, console).await?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         self.check_limits(&session.client.status().limits)?;
         let posting = self.rerun.post(&session, job, self, policy_file.as_ref());
-        let (collecting, posted) = Box::pin(posting).await?;
+        let (mut collecting, posted) = Box::pin(posting).await?;
+        collecting.own_files.read = read;
         if !self.wait {
             let summary = summary(&posted, job);
             return session.print.show(&summary, || posted.id().to_string());

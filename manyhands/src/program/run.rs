@@ -231,6 +231,7 @@ impl RunArgs {
             Printer::new(true).show(&summary, String::new)?;
         }
         let (tasks, written) = ran?;
+        read.record_result(self.output.as_deref());
         let written = wants_result.then_some(written);
         let result = written.map_or_else(String::new, |written| {
             let (bytes, replaced) = (size(written.bytes), written.replaced_words());
@@ -259,7 +260,7 @@ impl RunArgs {
 
     /// The files that the run reads. Fails if the result would replace one.
     fn check_read_files(&self, program: &str, function: Option<&OwnFunction>) -> Result<ReadFiles> {
-        let mut read = ReadFiles::default();
+        let mut read = ReadFiles::new(self.data.directory().ok());
         self.input.add_files(&mut read);
         self.function.add_files(function, &mut read);
         read.add("the program", is_module_path(program).then_some(program));

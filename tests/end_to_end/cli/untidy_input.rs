@@ -22,11 +22,12 @@ fn assert_says(ran: &Ran, part: &str) {
 #[test]
 fn neither_an_earlier_result_nor_a_file_beside_its_folder_is_counted() {
     let user = CommandLine::default();
-    folder(&user, &[("t", "red blue red\n"), ("counts", "red\t2\n")]);
+    folder(&user, &[("t", "red blue red\n")]);
     let count = |more| {
         user.run(&words(&format!("program run wordcount {more}")))
             .ended(0)
     };
+    let _ = count("--input in --output in/counts");
     let ran = count("--input in --input ./in/t --output in/../in/counts");
     let counts = fs::read_to_string(user.home().join("in/counts")).unwrap();
     assert_eq!(counts, "blue\t1\nred\t2\n");
@@ -96,18 +97,40 @@ fn no_result_replaces_a_file_that_its_command_reads() {
 }
 
 #[test]
-fn in_a_folder_that_is_read_a_result_replaces_an_earlier_result_but_no_other_workbook() {
+fn in_a_folder_that_is_read_a_result_replaces_only_an_unchanged_result_or_an_empty_file() {
     let user = CommandLine::default();
-    let book = tests::spreadsheet::workbook(&[("Plan", &["1"][..]), ("Notes", &["2"][..])]);
-    user.file("f.js", "const mapRow = (row) => row.n;");
-    fs::create_dir(user.home().join("d")).unwrap();
-    user.file("d/plan.xlsx", &book);
-    for (name, code) in [("new", 0), ("new", 0), ("plan", 2)] {
-        let line =
-            format!("program run --function f.js --sweep n=1 --files d --output d/{name}.xlsx");
-        let _ = user.run(&words(&line)).ended(code);
+    user.file("f.js", "const mapRow = (row) => row.x;");
+    folder(&user, &[("a", "red\n")]);
+    for (flags, name) in [
+        ("wordcount --input in", "in/b.csv"),
+        ("--function f.js --sweep x=1 --files in", "in/b.json"),
+        ("--function f.js --sweep x=1 --files in", "in/b.xlsx"),
+    ] {
+        let run = || user.run(&words(&format!("program run {flags} --output {name}")));
+        let assert_kept = |bytes: &[u8]| {
+            let path = user.file(name, bytes);
+            assert_says(&run().ended(2), "which this command reads");
+            assert_eq!(fs::read(path).unwrap(), bytes, "{name}");
+        };
+        assert_kept(b"[1]\n");
+        let path = user.file(name, "");
+        let _ = run().ended(0);
+        assert_says(&run().ended(0), "replaced");
+        let mut edited = fs::read(path).unwrap();
+        edited[0] ^= 1;
+        assert_kept(&edited);
     }
-    assert_eq!(fs::read(user.home().join("d/plan.xlsx")).unwrap(), book);
+}
+
+#[test]
+fn a_result_is_written_even_if_it_cannot_be_recorded() {
+    let user = CommandLine::default();
+    folder(&user, &[("a", "red\n")]);
+    user.file("result-hashes", "not a folder");
+    let line = words("program run wordcount --data . --input in --output in/b");
+    let _ = user.run(&line).ended(0);
+    assert_eq!(fs::read(user.home().join("in/b")).unwrap(), b"red\t1\n");
+    assert_says(&user.run(&line).ended(2), "delete the file");
 }
 
 #[test]
@@ -127,6 +150,9 @@ fn an_output_folder_may_lie_in_a_folder_that_is_read_but_replaces_nothing_else_t
     assert_says(&run("d/results").ended(0), "replaced");
     assert_says(&run(".").ended(2), "which this command reads");
     assert_eq!(fs::read(data).unwrap(), b"raw");
+    let edited = user.file("d/results/d/t.csv", "edited");
+    assert_says(&run("d/results").ended(2), "which this command reads");
+    assert_eq!(fs::read(edited).unwrap(), b"edited");
 }
 
 #[test]

@@ -162,6 +162,42 @@ fn lost_files_and_equal_runs_are_warned_of_on_volunteers_as_on_this_machine() {
 }
 
 #[test]
+fn a_job_that_writes_into_its_folder_can_be_repeated_after_tasks_have_failed() {
+    let cluster = cluster();
+    let job = "job submit --wait --program join.wasm --files data --sweep d=x,z";
+    let outputs = "-o data/r.csv --proof data/proof --output-dir data/to";
+    let run = |more: &str| {
+        cluster.run(&words(&format!(
+            "{job} {outputs} {more} out/all data/{{d}}"
+        )))
+    };
+    let _ = run("--partial --").ended(0);
+    let _ = run("--").ended(1);
+    cluster.user.file("data/z", "Z");
+    let _ = run("--").ended(0);
+    assert_eq!(text(&cluster, "data/r.csv"), "d,result\nx,X\nz,Z\n");
+}
+
+#[test]
+fn no_file_of_a_task_replaces_the_key() {
+    let cluster = cluster();
+    let job = cluster.submit(&words("--program join.wasm --files data -- out/key data/x"));
+    assert_eq!(cluster.result(&job), b"X");
+    let _ = cluster
+        .run(&["job", "export", &job, "-o", "saved"])
+        .ended(0);
+    let key = cluster.user.data().join("submitter.key");
+    let copy = cluster.user.home().join("in/key");
+    fs::copy(&key, &copy).unwrap();
+    for source in [job.as_str(), "--from saved"] {
+        let line = format!("job results {source} --key in/key --output-dir in");
+        let said = cluster.run(&words(&line)).ended(2).stderr;
+        assert!(said.contains("reads (--key)"), "{said}");
+        assert_eq!(fs::read(&copy).unwrap(), fs::read(&key).unwrap());
+    }
+}
+
+#[test]
 fn files_of_a_rerun_are_named_by_the_task_of_its_parent() {
     let cluster = cluster();
     let job = "--program join.wasm --files data --range 0..2 --chunk 1 --limit output=1 -- out/all data/x";
