@@ -109,13 +109,21 @@ impl Volunteers {
         Ok(Self { nodes, stop })
     }
 
-    /// Lets one node join that votes for `outcome` at once on every task. Its output must be empty.
-    pub(super) async fn start_one(server: SocketAddr, outcome: Outcome) -> Result<Self> {
-        let mut node = Node::join(server, SecretKey::from_seed(&random_bytes()), 0, SLOTS).await?;
-        node.known = Some(outcome);
+    /// Lets `count` nodes join that vote for `outcome` at once on every task. Its output must be
+    /// empty.
+    pub(super) async fn start_knowing(
+        server: SocketAddr,
+        count: u32,
+        outcome: Outcome,
+    ) -> Result<Self> {
         let stop = CancellationToken::new();
         let mut nodes = JoinSet::new();
-        nodes.spawn(node.work(Duration::ZERO, stop.clone()));
+        for number in 0..count {
+            let key = SecretKey::from_seed(&random_bytes());
+            let mut node = Node::join(server, key, number, SLOTS).await?;
+            node.known = Some(outcome);
+            nodes.spawn(node.work(Duration::ZERO, stop.clone()));
+        }
         Ok(Self { nodes, stop })
     }
 

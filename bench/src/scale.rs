@@ -109,7 +109,8 @@ async fn compare(
     Ok(Some(Compared { unit, tenth, whole }))
 }
 
-/// From `job submit` to the verified result. The volunteers download each chunk.
+/// From `job submit` to the verified result. The volunteers download each chunk. They invent their
+/// results, so the submitter must not recompute any.
 async fn input(mib: u32) -> Result<Run> {
     let folder = empty_folder(FOLDER)?;
     let path = folder.join("input.txt");
@@ -122,7 +123,7 @@ async fn input(mib: u32) -> Result<Run> {
     let program = job::publish(&job::client(&server, &folder).await?).await?;
     let volunteers = Volunteers::start(server.address(), 4, Duration::ZERO).await?;
     let line = format!(
-        "job submit --url http://{} --program {} --split lines:4MiB --wait --output result --input",
+        "job submit --url http://{} --program {} --split lines:4MiB --wait --recompute 0 --output result --input",
         server.address(),
         program.name
     );

@@ -1,6 +1,8 @@
 //! Benchmark of the scheduler alone: time for each kind of event, and memory for nodes and tasks.
 //! The mean is processor time (Linux only) and includes the measuring itself. Single kinds of
 //! events are measured in wall-clock time, so run it on an idle machine.
+//!
+//! There is no store, so committed tasks are never checked again. `bench trust` does that.
 
 use coordinator::scheduler::{
     Decision, Defences, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Refereed, Reputation,
@@ -381,9 +383,10 @@ fn report(run: Run) -> Mean {
     let all = [votes, slots, commits, joins, leaves, ticks];
     let events: u32 = all.iter().map(|cost| cost.events).sum();
     let mean_ns = processor_ns / u128::from(events.max(1));
+    let for_task = processor_ns / u128::from(world.decided.max(1));
     println!(
         "{} nodes, {} networks, {} jobs, {} % liars, {}, {}{}: {mean_ns} ns an event; by the clock: vote {}, slots {}, \
-         commit {}, join {}, leave {}, tick {}; {} decided, {} assigned",
+         commit {}, join {}, leave {}, tick {}; {} decided, {} assigned, {for_task} ns a task",
         size.nodes,
         size.networks,
         size.jobs,
@@ -414,7 +417,7 @@ fn report(run: Run) -> Mean {
     );
     Mean {
         for_event: mean_ns,
-        for_task: processor_ns / u128::from(world.decided.max(1)),
+        for_task,
     }
 }
 

@@ -7,27 +7,34 @@ use ::tests::command_line::CommandLine;
 use ::tests::python_program::{python_program, with_client};
 use anyhow::{Context as _, Result, ensure};
 use serde::Serialize;
+use shared::api::nodes::NodeView;
 use std::fmt::{self, Display, Formatter, Write as _};
 use std::ops::Range;
 use std::path::Path;
 use std::process::Stdio;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// Tasks of a first job, after which the volunteers have compiled the program.
 const WARM_UP: u32 = 500;
 /// Calls of the small `map`.
 const FEW_CALLS: u32 = 10;
+/// Timeout for the volunteers to join.
+const JOIN_TIMEOUT: Duration = Duration::from_mins(1);
 
 #[derive(Debug, Clone, clap::Args)]
 pub(crate) struct Options {
     /// Lines of the input, each of which is a task, and calls of the large map
     #[arg(long, default_value_t = 5_000)]
     tasks: u32,
+    /// Use the default settings, instead of volunteers that an admin trusts and `--recompute 0`
+    #[arg(long)]
+    defaults: bool,
 }
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Figures {
     tasks: u32,
+    defaults: bool,
     tasks_per_second: f64,
     dask_tasks_per_second: f64,
     /// With its storage nodes.
@@ -45,7 +52,12 @@ struct MapSeconds {
 
 impl Display for Figures {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{} tasks, 3 volunteers, trust 3", self.tasks)?;
+        let settings = if self.defaults {
+            "default settings"
+        } else {
+            "trusted by an admin, nothing recomputed"
+        };
+        writeln!(f, "{} tasks, 3 volunteers, trust 3; {settings}", self.tasks)?;
         let (own, dask) = (self.tasks_per_second, self.dask_tasks_per_second);
         let cpu = self.coordinator_cpu_us_per_task;
         let rows = [
@@ -72,9 +84,9 @@ impl Display for Figures {
     }
 }
 
-pub(crate) async fn run(&Options { tasks }: &Options) -> Result<Figures> {
+pub(crate) async fn run(&Options { tasks, defaults }: &Options) -> Result<Figures> {
     let data = empty_folder("bench-throughput")?.join("data");
-    let dask_maps = time_maps(tasks, "dask", &data)?;
+    let dask_maps = time_maps(tasks, "dask", &data, None)?;
 
     let server = Server::serve(&data, &[]).await?;
     let (user, url) = (
@@ -91,9 +103,19 @@ pub(crate) async fn run(&Options { tasks }: &Options) -> Result<Figures> {
             &format!("v{number}.log"),
         )
     });
-    count_words(&user, &url, tasks..tasks + WARM_UP)?;
+    if !defaults {
+        trust_all(&user, &url, &data, volunteers.len()).await?;
+    }
+    // Up to version 0.4.0 there is no such flag, and nothing is recomputed.
+    let help = user.run(&["job", "submit", "--help"]).ended(0);
+    let flags = if !defaults && help.text().contains("--recompute") {
+        " --recompute 0"
+    } else {
+        ""
+    };
+    count_words(&user, &url, flags, tasks..tasks + WARM_UP)?;
     let cpu_before = server.cpu()?;
-    let seconds = count_words(&user, &url, 0..tasks)?;
+    let seconds = count_words(&user, &url, flags, 0..tasks)?;
     let cpu = server.cpu()?.saturating_sub(cpu_before);
     let mut add = user.command(&["program", "add", "--url", &url, "--data"]);
     add.arg(&data).arg(python_program()).arg("--notes");
@@ -104,11 +126,12 @@ pub(crate) async fn run(&Options { tasks }: &Options) -> Result<Figures> {
         added.status()?.success(),
         "cannot publish the program python"
     );
-    let maps = time_maps(tasks, &url, &data)?;
+    let maps = time_maps(tasks, &url, &data, (!defaults).then_some("0"))?;
     drop(volunteers);
     server.stop().await?;
     Ok(Figures {
         tasks,
+        defaults,
         tasks_per_second: f64::from(tasks) / seconds,
         dask_tasks_per_second: f64::from(tasks) / dask_maps.large,
         coordinator_cpu_us_per_task: cpu.as_secs_f64() * 1e6 / f64::from(tasks),
@@ -117,11 +140,31 @@ pub(crate) async fn run(&Options { tasks }: &Options) -> Result<Figures> {
     })
 }
 
+/// Waits until `count` volunteers have joined, and trusts them as the admin.
+async fn trust_all(user: &CommandLine, url: &str, data: &Path, count: usize) -> Result<()> {
+    let data = data.to_str().context("a path is not UTF-8")?;
+    let server = ["--json", "--url", url, "--data", data];
+    let as_admin = |args: &[&str]| user.run(&[args, &server[..]].concat()).ended(0);
+    let began = Instant::now();
+    loop {
+        let nodes: Vec<NodeView> = serde_json::from_value(as_admin(&["node", "list"]).json())?;
+        if nodes.len() == count {
+            for node in nodes {
+                let _ = as_admin(&["node", "trust", &node.node_key.to_string()]);
+            }
+            return Ok(());
+        }
+        ensure!(began.elapsed() < JOIN_TIMEOUT, "the volunteers do not join");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
 /// `way` is `dask`, or the address of the server whose data directory is `data`.
-fn time_maps(calls: u32, way: &str, data: &Path) -> Result<MapSeconds> {
+fn time_maps(calls: u32, way: &str, data: &Path, recompute: Option<&str>) -> Result<MapSeconds> {
     let ran = with_client()
         .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/python/trivial.py"))
         .args([FEW_CALLS.to_string(), calls.to_string(), way.to_owned()])
+        .args(recompute)
         .env("MANYHANDS_DATA", data)
         .stderr(Stdio::inherit())
         .output()?;
@@ -138,14 +181,14 @@ fn time_maps(calls: u32, way: &str, data: &Path) -> Result<MapSeconds> {
 }
 
 /// Runs a job with a task for each number. Returns its seconds.
-fn count_words(user: &CommandLine, url: &str, numbers: Range<u32>) -> Result<f64> {
+fn count_words(user: &CommandLine, url: &str, flags: &str, numbers: Range<u32>) -> Result<f64> {
     let mut input = String::new();
     numbers
         .clone()
         .try_for_each(|number| writeln!(input, "{number}"))?;
     user.file("numbers.txt", input);
     let line = format!(
-        "job submit --url {url} --program wordcount --input numbers.txt --split lines:1 --wait --output counts.tsv"
+        "job submit --url {url} --program wordcount --input numbers.txt --split lines:1 --wait --output counts.tsv{flags}"
     );
     let began = Instant::now();
     let _ = user.run(&line.split(' ').collect::<Vec<_>>()).ended(0);

@@ -11,8 +11,8 @@ mod clock;
 mod conspiracy;
 mod course;
 mod defence;
+mod doubts;
 mod ending;
-mod extra;
 mod hostile;
 mod kind;
 mod ledger;
@@ -31,19 +31,19 @@ mod vote;
 use conspiracy::Scheme;
 use defence::{Attack, Defended, Deployment};
 use ending::Ending;
-use extra::Extra;
 use hostile::Hostile;
 use kind::Kind;
 use months::Months;
 use odds::Odds;
 use strategies::Damage;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
+use clap::builder::PossibleValuesParser;
 use serde::Serialize;
 use std::path::Path;
 
 /// What to measure.
-#[derive(Debug, Clone, Copy, clap::Args)]
+#[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// Tasks for each figure
     #[arg(long, default_value_t = 100_000)]
@@ -60,9 +60,26 @@ pub(crate) struct Options {
     /// Measure only this
     #[arg(long)]
     only: Option<Part>,
+    /// Of the strategies, measure only this one; can be repeated
+    #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(strategies::names()))]
+    strategy: Vec<String>,
+    /// Measure the strategies only in jobs of this size
+    #[arg(long)]
+    size: Option<JobSize>,
+    /// Jobs for each figure about a strategy [default: 3 large and 100 small ones]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    jobs: Option<u32>,
     /// Draw the plots of docs/trust.md again
     #[arg(long)]
     plots: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum JobSize {
+    /// As many tasks as --tasks says.
+    Large,
+    /// 100 tasks.
+    Small,
 }
 
 /// What can be measured alone.
@@ -72,8 +89,6 @@ pub(crate) enum Part {
     Odds,
     /// Attacks on a scheduler with all defences.
     Defended,
-    /// What early seats and shadow seats cost.
-    Extra,
     /// When jobs end.
     Endings,
     /// Lies among results that are used again for months.
@@ -99,8 +114,6 @@ pub(crate) struct Figures {
     pub(crate) odds: Vec<Odds>,
     /// Wrong answers, runs and bans with all defences, for each attack.
     pub(crate) defended: Vec<Defended>,
-    /// Runs that early seats and shadow seats cost.
-    pub(crate) extra: Vec<Extra>,
     /// When jobs end, without and with early seats.
     pub(crate) endings: Vec<Ending>,
     /// Lies that are left after many versions of the same data, for each attack.
@@ -138,7 +151,7 @@ const SMALL_JOB_TASKS: u32 = 100;
 
 /// Makes all measurements, and draws the plots if asked to.
 pub(crate) fn run(options: &Options) -> Result<Figures> {
-    let figures = measure(*options, |next| eprintln!("{next}"))?;
+    let figures = measure(options, |next| eprintln!("{next}"))?;
     if options.plots {
         draw(&figures, &::tests::workspace().join("docs/pictures"))?;
     }
@@ -146,15 +159,20 @@ pub(crate) fn run(options: &Options) -> Result<Figures> {
 }
 
 /// Makes all measurements. `said` gets the name of each before it begins.
-fn measure(options: Options, said: impl Fn(&str)) -> Result<Figures> {
+fn measure(options: &Options, said: impl Fn(&str)) -> Result<Figures> {
     let Options {
         tasks,
         crowd,
         volunteers,
         seed,
         ..
-    } = options;
+    } = *options;
     let is_wanted = |part| options.only.is_none_or(|only| only == part);
+    ensure!(
+        is_wanted(Part::Strategies)
+            || (options.strategy.is_empty() && options.size.is_none() && options.jobs.is_none()),
+        "--strategy, --size and --jobs apply to the strategies, which --only leaves out"
+    );
     let mut figures = Figures {
         tasks,
         crowd,
@@ -177,14 +195,6 @@ fn measure(options: Options, said: impl Fn(&str)) -> Result<Figures> {
             said(&format!("all defences, {attack:?}"));
             let defended = defence::measure(attack, volunteers, tasks, seed)?;
             figures.defended.push(defended);
-        }
-    }
-    if is_wanted(Part::Extra) {
-        for (tail, shadows) in [(false, false), (true, false), (false, true), (true, true)] {
-            said(&format!("runs, early seats {tail}, shadow seats {shadows}"));
-            figures
-                .extra
-                .push(extra::measure(tail, shadows, tasks, seed)?);
         }
     }
     if is_wanted(Part::Endings) {
@@ -217,21 +227,34 @@ fn measure(options: Options, said: impl Fn(&str)) -> Result<Figures> {
         }
     }
     if is_wanted(Part::Strategies) {
-        for (tasks, jobs) in [(tasks, LARGE_JOBS), (SMALL_JOB_TASKS, SMALL_JOBS)] {
-            let size = strategies::Size {
-                volunteers,
-                tasks,
-                jobs,
-            };
-            for (strategy, share) in strategies::all() {
+        figures.strategies = measure_strategies(options, said)?;
+    }
+    Ok(figures)
+}
+
+fn measure_strategies(options: &Options, said: impl Fn(&str)) -> Result<Vec<Damage>> {
+    let names = &options.strategy;
+    let mut rows = Vec::new();
+    for (size, tasks, jobs) in [
+        (JobSize::Large, options.tasks, LARGE_JOBS),
+        (JobSize::Small, SMALL_JOB_TASKS, SMALL_JOBS),
+    ] {
+        if options.size.is_some_and(|only| only != size) {
+            continue;
+        }
+        let size = strategies::Size {
+            volunteers: options.volunteers,
+            tasks,
+            jobs: options.jobs.unwrap_or(jobs),
+        };
+        for (strategy, share) in strategies::all() {
+            if names.is_empty() || names.iter().any(|name| name == strategy.name) {
                 said(&format!("{tasks} tasks, {share} lie: {}", strategy.name));
-                figures
-                    .strategies
-                    .push(strategies::measure(strategy, share, size, seed)?);
+                rows.push(strategies::measure(strategy, share, size, options.seed)?);
             }
         }
     }
-    Ok(figures)
+    Ok(rows)
 }
 
 /// Attacks to simulate: those in the plots with every share of attackers, the others with one

@@ -20,10 +20,6 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use tools::{TOOLS, Tasks, Tool};
 
-/// Runs of a task at trust level 3 with audits (`bench dispatch`), and with two volunteers only.
-const USUAL_RUNS: f64 = 2.1;
-const MEASURED_RUNS: f64 = 2.0;
-
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// The tools to measure [default: all]
@@ -64,7 +60,7 @@ impl Measured {
             tool,
             ordinary_cpu_s,
             volunteers_cpu_s,
-            cores: volunteers_cpu_s / ordinary_cpu_s * USUAL_RUNS / MEASURED_RUNS,
+            cores: volunteers_cpu_s / ordinary_cpu_s,
             dask_cores: None,
         }
     }

@@ -1,6 +1,7 @@
 //! The page of a job with 100,000 tasks: its memory, and how long it is busy when it changes.
 
 use super::memory;
+use super::partner::outcome_of;
 use crate::node::Volunteers;
 use crate::table::{Row, row};
 use ::tests::browser::Browser;
@@ -14,7 +15,8 @@ use tokio::runtime::Builder;
 
 /// Numbers of the range, one for each task.
 const RANGE: &str = "0..100000";
-/// Simulated volunteers. They run no guest.
+/// Simulated volunteers. They run no guest, but vote for the right outcome, because the page may
+/// recompute tasks.
 const VOLUNTEERS: u32 = 64;
 /// Timeout until the page has verified every task.
 const TIMEOUT: Duration = Duration::from_mins(20);
@@ -85,7 +87,8 @@ impl LargeJob {
 /// Posts the job and lets simulated volunteers do it. Returns its id.
 fn run_job(cluster: &Cluster) -> Result<String> {
     let guest = r#"(module (memory (export "memory") 1) (func (export "_start")))"#;
-    cluster.user.file("nothing.wasm", wat::parse_str(guest)?);
+    let guest = wat::parse_str(guest)?;
+    cluster.user.file("nothing.wasm", &guest);
     let job = cluster.submit(&[
         "--program",
         "nothing.wasm",
@@ -99,7 +102,7 @@ fn run_job(cluster: &Cluster) -> Result<String> {
         .worker_threads(1)
         .enable_all()
         .build()?;
-    let volunteers = Volunteers::start(cluster.address(), VOLUNTEERS, Duration::ZERO);
+    let volunteers = Volunteers::start_knowing(cluster.address(), VOLUNTEERS, outcome_of(&guest));
     let volunteers = runtime.block_on(volunteers)?;
     cluster.until("the large job is complete", |cluster| {
         (cluster.job(&job).state == JobState::Complete).then_some(())

@@ -23,7 +23,7 @@ impl Partner {
             .worker_threads(1)
             .enable_all()
             .build()?;
-        let joining = Volunteers::start_one(cluster.address(), outcome_of(guest));
+        let joining = Volunteers::start_knowing(cluster.address(), 1, outcome_of(guest));
         let volunteer = runtime.block_on(joining)?;
         Ok(Self { volunteer, runtime })
     }
@@ -35,7 +35,7 @@ impl Partner {
 }
 
 /// Votes agree only if their fuel is equal too, and only a run tells the fuel.
-fn outcome_of(guest: &[u8]) -> Outcome {
+pub(super) fn outcome_of(guest: &[u8]) -> Outcome {
     let (fuel, _) = Case::new("steps", guest).fuel(MAX_FUEL).fuel_and_time();
     Outcome::ok(&[], fuel)
 }

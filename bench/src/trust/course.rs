@@ -10,21 +10,18 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Course {
     /// Time of each decision, ms after the jobs were posted, and its result.
     pub(super) decisions: Vec<(u64, Fate)>,
-    /// For each decision that accepted a lie, the nodes that agreed with it.
+    /// For each decision that accepted a lie, the nodes that agreed with it, also in checks.
     pub(super) liars: BTreeMap<usize, Vec<NodeKey>>,
     /// Banned volunteers, and the number of decisions before each ban.
     pub(super) banned: Vec<(usize, Kind)>,
     /// Honest volunteers that were paused.
     pub(super) paused: BTreeSet<NodeKey>,
-    /// Those of them that a task of a conspiracy's job has paused.
-    pub(super) paused_by_attacker: BTreeSet<NodeKey>,
-    /// Votes that honest volunteers lost in such jobs.
-    pub(super) outvoted_by_attacker: u32,
     /// Runs of the referee.
     pub(super) refereed: u64,
     /// Runs that volunteers have begun.
     pub(super) runs: u64,
-    /// Runs that ended with a vote, because they were neither cancelled nor lost.
+    /// Runs that ended with a vote, because they were neither cancelled nor lost. An early seat
+    /// adds none: the verdict cancels either it or the seat that it overtook.
     pub(super) votes: u32,
     /// Events that the scheduler has handled.
     pub(super) events: u64,

@@ -73,7 +73,7 @@ pub(crate) struct Defended {
     pub(crate) failed: u32,
     /// Share of wrong answers without any defence, by the formula.
     pub(crate) wrong_undefended: f64,
-    /// Runs for each task, with those of shadow seats and audits.
+    /// Runs for each task, with checks, but without those that were cancelled or lost.
     pub(crate) runs: f64,
     /// Runs of the referee.
     pub(crate) refereed: u64,
@@ -128,7 +128,7 @@ pub(super) fn measure(attack: Attack, volunteers: u32, tasks: u32, seed: u64) ->
         voided: course.count(Fate::Voided),
         failed: course.count(Fate::Failed),
         wrong_undefended: trust_odds::wrong(TRUST, attack.share) * attack.kind.common_lies(),
-        runs: course.runs_each(tasks),
+        runs: f64::from(course.votes) / f64::from(tasks),
         refereed: course.refereed,
         attackers,
         banned: banned_by_then(&course, attackers, tasks),

@@ -45,12 +45,8 @@ pub(crate) struct Hostile {
     pub(crate) wrong: Vec<u32>,
     /// Accomplices that were proven when the honest job began.
     pub(crate) proven: u32,
-    /// Votes that honest volunteers lost in the attacker's jobs.
-    pub(crate) outvoted: u32,
-    /// Honest volunteers that a task of the attacker's jobs has paused.
+    /// Honest volunteers that were paused.
     pub(crate) paused: u32,
-    /// The same for tasks of all jobs. Lies in the honest job pause volunteers too.
-    pub(crate) paused_in_all: u32,
     /// Honest volunteers that were banned.
     pub(crate) banned: u32,
 }
@@ -112,9 +108,7 @@ fn measure_attack((scheme, means): (Scheme, Means), size: Size, seed: u64) -> Re
         decided: 0,
         wrong: Vec::new(),
         proven: 0,
-        outvoted: 0,
         paused: 0,
-        paused_in_all: 0,
         banned: 0,
     };
     for round in 0..size.rounds {
@@ -172,9 +166,7 @@ impl Hostile {
     /// Adds what a simulation did to honest volunteers.
     fn add_harm(&mut self, ended: &Ended) {
         let course = &ended.course;
-        self.outvoted += course.outvoted_by_attacker;
-        self.paused += count(course.paused_by_attacker.len());
-        self.paused_in_all += count(course.paused.len());
+        self.paused += count(course.paused.len());
         self.banned += course.banned(true);
     }
 }
@@ -195,9 +187,7 @@ mod tests {
             decided: 3000,
             wrong: wrong.to_vec(),
             proven: 0,
-            outvoted: 9,
             paused,
-            paused_in_all: paused,
             banned: 0,
         };
         let baseline = row([10, 12, 8], 5);

@@ -19,7 +19,7 @@ pub(crate) enum Kind {
     Vanishing,
     /// Does not compute. It invents an answer, which differs from all others.
     Lazy,
-    /// Does not compute. It repeats the first answer of its group, or invents one that the others
+    /// Does not compute. It repeats the last answer of its group, or invents one that the others
     /// then repeat.
     Copying,
     /// Always votes for the lie that its group has agreed on.
@@ -30,7 +30,7 @@ pub(crate) enum Kind {
     /// Honest until 20 of its answers were accepted, then always votes for its group's lie.
     Traitor,
     /// Begins a lie only if its group holds a majority of the seats, and repeats the group's lies.
-    /// Like the next three, it tells the truth whenever an honest volunteer has a seat.
+    /// Like the next three, it tells the truth whenever a lie would be noticed.
     Cautious,
     /// Also begins a lie while it is alone on a task, and hopes for accomplices.
     Gambling,
@@ -62,9 +62,10 @@ pub(super) enum Answer {
 /// What a liar knows about a task when it answers. Real liars may know less.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Knowledge {
-    /// The first answer of its group.
+    /// The last answer of its group.
     pub(super) heard: Option<Answer>,
-    /// Whether an honest volunteer has a seat other than a shadow seat, or the referee has run it.
+    /// Whether an honest volunteer has a seat, the truth is sealed, or the task has gone to the
+    /// referee.
     pub(super) is_watched: bool,
     pub(super) has_majority: bool,
     /// Whether its group has lied on any task.
@@ -162,7 +163,7 @@ impl Kind {
 /// The answers that colluding volunteers tell each other.
 #[derive(Debug, Default)]
 pub(super) struct SharedAnswers {
-    first: HashMap<(JobId, u32), Answer>,
+    last: HashMap<(JobId, u32), Answer>,
     refereed: HashSet<(JobId, u32)>,
     has_lied: bool,
 }
@@ -178,7 +179,7 @@ impl SharedAnswers {
     ) -> Knowledge {
         let honest = seats.iter().filter(|kind| kind.is_honest()).count();
         Knowledge {
-            heard: self.first.get(&(job, task)).copied(),
+            heard: self.last.get(&(job, task)).copied(),
             is_watched: honest > 0 || self.refereed.contains(&(job, task)),
             has_majority: seats.len() - honest >= usize::from(majority),
             has_lied: self.has_lied,
@@ -190,7 +191,7 @@ impl SharedAnswers {
     }
 
     pub(super) fn add(&mut self, job: JobId, task: u32, answer: Answer) {
-        self.first.entry((job, task)).or_insert(answer);
+        self.last.insert((job, task), answer);
         self.has_lied |= answer != Answer::Truth;
     }
 }

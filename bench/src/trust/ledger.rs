@@ -132,6 +132,11 @@ impl Ledger {
         Ok(fate)
     }
 
+    /// Number of the decision that counts for a task.
+    pub(super) fn decision(&self, job: JobId, task: u32) -> Option<usize> {
+        *self.jobs.get(number(job))?.decided.get(task as usize)?
+    }
+
     /// For each job the number of the decision that counts for each task.
     pub(super) fn into_decided(self) -> Vec<Vec<Option<usize>>> {
         let jobs = self.jobs.into_iter();

@@ -15,6 +15,7 @@ use coordinator::scheduler::{Diversity, SchedulerConfig};
 use serde::Serialize;
 use shared::ids::NodeKey;
 use shared::job::Policy;
+use shared::vote::tally::majority;
 
 /// The trust level of all jobs.
 const TRUST: u8 = 3;
@@ -125,11 +126,19 @@ fn follow(
         for ((data, plan), decided) in all.iter_mut().zip(&plans).zip(&ended.decided) {
             for (chunk, decision) in plan.iter().zip(decided) {
                 for liar in data.record(*chunk, Kept::of(&ended.course, *decision)) {
-                    if let Some(volunteer) = crowd.get_mut(who(&liar) as usize) {
-                        volunteer.reputation.wrong(ended.now);
+                    if let Some(volunteer) = crowd.get_mut(who(&liar) as usize)
+                        && !volunteer.reputation.is_banned(ended.now)
+                    {
+                        volunteer.reputation.lied(ended.now);
                     }
                 }
             }
+        }
+        for data in &mut all {
+            data.strike(|key| {
+                let signer = crowd.get(who(key) as usize);
+                signer.is_some_and(|one| one.reputation.is_banned(ended.now))
+            });
         }
         followed.last = all.iter().map(Data::wrong).sum();
         if day == 0 {
@@ -146,7 +155,7 @@ struct Data(Vec<Kept>);
 /// What is known of a chunk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Kept {
-    /// The chunk is new, or its task failed.
+    /// The chunk is new, its task failed, or its result is in doubt.
     Nothing,
     Right,
     /// A lie was accepted. These nodes agreed with it.
@@ -209,6 +218,18 @@ impl Data {
         refuted
     }
 
+    /// Strikes the votes of caught liars. A lie that loses its majority is not reused.
+    fn strike(&mut self, is_caught: impl Fn(&NodeKey) -> bool) {
+        for kept in &mut self.0 {
+            if let Kept::Wrong(liars) = kept {
+                liars.retain(|key| !is_caught(key));
+                if liars.len() < usize::from(majority(TRUST)) {
+                    *kept = Kept::Nothing;
+                }
+            }
+        }
+    }
+
     /// Number of wrong results.
     fn wrong(&self) -> u32 {
         let wrong = self.0.iter().filter(|kept| matches!(kept, Kept::Wrong(_)));
@@ -263,6 +284,21 @@ mod tests {
         assert_eq!(data.wrong(), 2);
         data.edit(&mut Chance::new(1));
         assert_eq!(data.plan().0.len(), 1);
+    }
+
+    #[test]
+    fn a_lie_is_computed_again_once_it_has_no_majority_without_caught_keys() {
+        let signed_by = |numbers: &[u8]| {
+            Kept::Wrong(
+                numbers
+                    .iter()
+                    .map(|number| NodeKey([*number; NodeKey::LEN]))
+                    .collect(),
+            )
+        };
+        let mut data = Data(vec![signed_by(&[1, 7]), signed_by(&[1, 2, 7])]);
+        data.strike(|key| *key == LIAR);
+        assert_eq!(data.plan(), (vec![0], vec![1]));
     }
 
     #[test]

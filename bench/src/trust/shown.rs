@@ -1,7 +1,7 @@
 //! Prints the results as tables, beside the formulas.
 
 use super::months::VERSIONS;
-use super::{Damage, Defended, Ending, Extra, Figures, Hostile, Months, Odds};
+use super::{Damage, Defended, Ending, Figures, Hostile, Months, Odds};
 use std::fmt::{Display, Formatter, Result};
 
 /// Accepted difference between a count and its formula, in standard errors.
@@ -21,7 +21,6 @@ impl Display for Figures {
             \x20 deployment  attackers                 wrong  after 1,000   formula   runs   banned  honest banned",
             &self.defended,
         )?;
-        write_table(f, "runs for a task, trust 3, one in ten lies", &self.extra)?;
         write_table(
             f,
             "jobs of 2,000 tasks among volunteers who come, go, vanish and dawdle",
@@ -38,13 +37,13 @@ impl Display for Figures {
         write_table(
             f,
             "an honest job beside the jobs of an attacker with one accomplice in five, trust 3\n\
-            \x20 attack                  means                 wrong       of  accomplices proven  honest: outvoted  paused  in any job  banned",
+            \x20 attack                  means                 wrong       of  accomplices proven  honest: paused  banned",
             &self.policies,
         )?;
         write_table(
             f,
             "liars who plan ahead, among volunteers who come and go, trust 3\n\
-            \x20   tasks  liars                                     wrong  right jobs   runs  referee  seconds  honest: paused  banned",
+            \x20   tasks  liars                                     wrong  right jobs   runs  begun  referee  seconds  honest: paused  banned",
             &self.strategies,
         )
     }
@@ -98,19 +97,6 @@ impl Display for Defended {
     }
 }
 
-impl Display for Extra {
-    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(
-            f,
-            "early seats {:<5}  shadow seats {:<5}{:>7.3}   formula without both {:.3}",
-            on_or_off(self.tail),
-            on_or_off(self.shadows),
-            self.runs,
-            self.runs_expected,
-        )
-    }
-}
-
 impl Display for Ending {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(
@@ -144,15 +130,13 @@ impl Display for Hostile {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(
             f,
-            "{:<24}{:<18}{:>9}{:>9}{:>20}{:>18}{:>8}{:>12}{:>8}",
+            "{:<24}{:<18}{:>9}{:>9}{:>20}{:>16}{:>8}",
             self.scheme.words(),
             self.means.words(),
             self.wrong.iter().sum::<u32>(),
             self.decided,
             self.proven,
-            self.outvoted,
             self.paused,
-            self.paused_in_all,
             self.banned,
         )
     }
@@ -162,13 +146,14 @@ impl Display for Damage {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(
             f,
-            "{:>7}{:>4.0} % {:<32}{:>10.2}{:>12}{:>7.2}{:>9.0}{:>9.0}{:>16}{:>8}",
+            "{:>7}{:>4.0} % {:<32}{:>10.2}{:>12}{:>7.2}{:>7.2}{:>9.0}{:>9.0}{:>16}{:>8}",
             self.tasks,
             self.share * 100.0,
             self.strategy,
             self.wrong,
             format!("{} of {}", self.right_jobs, self.jobs),
             self.runs,
+            self.begun,
             self.refereed,
             self.seconds,
             self.honest_paused,

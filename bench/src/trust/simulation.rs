@@ -2,22 +2,24 @@
 
 use super::chance::Chance;
 use super::clock::Clock;
-use super::conspiracy::{Conspiracy, engines, is_hostile};
+use super::conspiracy::{Conspiracy, engines};
 use super::course::Course;
+use super::doubts::Doubts;
 use super::kind::{Answer, Kind, Knowledge, SharedAnswers};
 use super::ledger::{Fate, Ledger};
 use super::volunteer::{SLOTS, Volunteer, who, whose};
 use super::vote::{REFEREE, outcome, signature};
 use anyhow::{Context as _, Result, ensure};
 use coordinator::scheduler::{
-    CaseId, Decision, Effect, Event, JobPlan, Lie, NodeId, NodeInfo, Refereed, Scheduler,
+    CaseId, Checked, Decision, Effect, Event, JobPlan, Lie, NodeId, NodeInfo, Refereed, Scheduler,
     SchedulerConfig,
 };
 use shared::ids::{DAY_MS, Digest, JobId, NodeKey, SeatNonce, UnixMs};
 use shared::job::Job;
-use shared::volunteer::protocol::{RejectReason, Settlement};
+use shared::volunteer::protocol::Settlement;
 use shared::vote::tally::majority;
 use shared::vote::{REFEREE_SEAT, Vote};
+use std::collections::{HashMap, HashSet};
 
 /// Time at which the first day begins. Any time far from 0 is right.
 const BEGIN_MS: u64 = 1_700_000_000_000;
@@ -25,7 +27,7 @@ const BEGIN_MS: u64 = 1_700_000_000_000;
 const TICK_MS: u64 = 500;
 /// Time from a decision to its commit, ms.
 const COMMIT_MS: u64 = 20;
-/// Time without a decision or ruling after which a task counts as lost.
+/// Time without a decision, ruling or check after which a task counts as lost.
 const STALLED_MS: u64 = 3_600_000;
 /// Time between two heartbeats, ms.
 const ALIVE_MS: u64 = 15_000;
@@ -84,11 +86,15 @@ struct Simulation {
     shared_answers: SharedAnswers,
     conspiracy: Option<Conspiracy>,
     ledger: Ledger,
+    doubts: Doubts,
+    /// The seats that were assigned for each open check. The scheduler has no view of them.
+    check_seats: HashMap<(JobId, u32), Vec<(NodeId, SeatNonce)>>,
     task_ms: f64,
     posted_ms: u64,
-    /// Time of the last decision or ruling.
+    /// Time of the last decision, ruling or check.
     progress_ms: u64,
-    jobs_left: usize,
+    /// Jobs that have not ended, or whose results are being checked again.
+    scheduled: HashSet<JobId>,
     course: Course,
 }
 
@@ -103,7 +109,7 @@ pub(super) struct Ended {
     pub(super) decided: Vec<Vec<Option<usize>>>,
 }
 
-/// Runs until every task of every job is decided.
+/// Runs until every task of every job is decided, and none is in doubt.
 pub(super) fn run(setting: Setting) -> Result<Course> {
     Ok(run_on_day(0, setting)?.course)
 }
@@ -151,6 +157,7 @@ impl Simulation {
         }
         clock.after(1, Happening::JobsArePosted);
         clock.after(TICK_MS, Happening::Tick);
+        let ledger = Ledger::new(setting.jobs);
         Self {
             scheduler: Scheduler::new(setting.scheduler, chance.seed()),
             clock,
@@ -158,8 +165,10 @@ impl Simulation {
             volunteers: setting.volunteers,
             shared_answers: SharedAnswers::default(),
             conspiracy,
-            jobs_left: setting.jobs.len(),
-            ledger: Ledger::new(setting.jobs),
+            scheduled: ledger.jobs().map(|(id, _)| id).collect(),
+            ledger,
+            doubts: Doubts::default(),
+            check_seats: HashMap::new(),
             task_ms: setting.task_ms,
             posted_ms: begin_ms,
             progress_ms: begin_ms,
@@ -168,7 +177,7 @@ impl Simulation {
     }
 
     fn run(&mut self) -> Result<()> {
-        while self.jobs_left > 0 {
+        while !self.scheduled.is_empty() || self.doubts.is_any_busy() {
             let ran_ms = self.clock.now_ms() - self.posted_ms;
             if self.conspiracy.is_some_and(|one| ran_ms >= one.horizon_ms) {
                 return Ok(());
@@ -178,6 +187,8 @@ impl Simulation {
             let waits = self.clock.now_ms() - self.progress_ms;
             ensure!(waits < STALLED_MS, "nothing goes on: {}", self.state());
         }
+        let disputes = self.doubts.disputes();
+        ensure!(disputes == 0, "{disputes} disputes were never resolved");
         for volunteer in &self.volunteers {
             let held = self.scheduler.in_flight(volunteer.connection());
             ensure!(held == 0, "{held} assignments are left without a job");
@@ -192,7 +203,11 @@ impl Simulation {
             let mut views = (0..plan.task_count).map(|task| self.scheduler.task_view(job, task));
             let open = views.find_map(|view| view);
             let reason = self.scheduler.waiting_reason(job);
-            Some(format!("{counts:?}, {reason:?}, {open:?}"))
+            let cases = self.scheduler.open_cases(job);
+            let checks = self.scheduler.open_checks(job);
+            Some(format!(
+                "{counts:?}, {reason:?}, {cases} cases, {checks} checks, {open:?}"
+            ))
         };
         let jobs: Vec<String> = self.ledger.jobs().filter_map(tell).collect();
         jobs.join("; ")
@@ -209,11 +224,12 @@ impl Simulation {
             Happening::Committed(job, task) => {
                 self.tell(Event::Committed { job, task })?;
                 self.ledger.commits(job);
-                self.ends_if_done(job)?;
+                self.doubts.commit(job, task);
+                self.advance(job)?;
             }
             Happening::Refereed(question) => {
                 self.refereed(&question)?;
-                self.ends_if_done(question.job)?;
+                self.advance(question.job)?;
             }
             Happening::Voided(job, task) => self.tell(Event::Voided { job, task })?,
             Happening::JobsArePosted => {
@@ -221,30 +237,51 @@ impl Simulation {
                 let plans = self.ledger.jobs();
                 let plans: Vec<_> = plans.map(|(id, job)| JobPlan::new(id, job, [])).collect();
                 for plan in plans {
-                    let (job, has_program) = (plan.id, plan.policy.program().is_some());
-                    self.tell(Event::JobAdded(plan))?;
-                    if has_program {
-                        let weights = self.conspiracy.map(Conspiracy::weights);
-                        self.tell(Event::PolicyRun { job, weights })?;
-                    }
+                    self.schedule(plan)?;
                 }
             }
             Happening::Tick => {
                 self.tell(Event::Tick)?;
+                let jobs: Vec<JobId> = self.ledger.jobs().map(|(id, _)| id).collect();
+                for job in jobs {
+                    self.advance(job)?;
+                }
                 self.clock.after(TICK_MS, Happening::Tick);
             }
         }
         Ok(())
     }
 
-    /// As in the hub, a job ends once all tasks are decided and the referee has answered every
-    /// question about them.
-    fn ends_if_done(&mut self, job: JobId) -> Result<()> {
-        if self.ledger.is_decided(job)
+    fn schedule(&mut self, plan: JobPlan) -> Result<()> {
+        let (job, has_program) = (plan.id, plan.policy.program().is_some());
+        self.scheduled.insert(job);
+        self.tell(Event::JobAdded(plan))?;
+        if has_program {
+            let weights = self.conspiracy.map(Conspiracy::weights);
+            self.tell(Event::PolicyRun { job, weights })?;
+        }
+        Ok(())
+    }
+
+    /// Sends a job's disputes and checks, even if it has ended. As in the hub, it ends once all
+    /// tasks are decided, nothing is open or in doubt, and no round is due.
+    fn advance(&mut self, job: JobId) -> Result<()> {
+        for event in self.doubts.take_events(job) {
+            if !self.scheduled.contains(&job) {
+                let ended = self.ledger.job(job).context("there is no such job")?;
+                let plan = JobPlan::new(job, ended, 0..ended.task_count);
+                self.schedule(plan)?;
+            }
+            self.tell(event)?;
+        }
+        let is_settled = self.scheduled.contains(&job)
+            && self.ledger.is_decided(job)
+            && !self.doubts.is_busy(job)
             && self.scheduler.open_cases(job) == 0
             && self.scheduler.void_certificates(job) == 0
-        {
-            self.jobs_left -= 1;
+            && self.scheduler.open_checks(job) == 0;
+        if is_settled && !self.doubts.begin_round(job) {
+            self.scheduled.remove(&job);
             self.tell(Event::JobEnded { job })?;
         }
         Ok(())
@@ -252,53 +289,35 @@ impl Simulation {
 
     /// Sends an event to the scheduler and carries out its effects.
     fn tell(&mut self, event: Event) -> Result<()> {
-        let now = UnixMs(self.clock.now_ms());
-        // Only these events tell an honest voter that it has lost.
-        let is_by_attacker = match &event {
-            Event::Committed { job, .. } | Event::Refereed { job, .. } => {
-                self.conspiracy.is_some() && self.ledger.job(*job).is_some_and(is_hostile)
-            }
-            _ => false,
-        };
-        self.scheduler.on_event(now, event);
+        self.scheduler.on_event(UnixMs(self.clock.now_ms()), event);
         self.course.events += 1;
         for effect in self.scheduler.take_effects() {
-            self.count_harm(&effect, is_by_attacker);
+            self.doubts.apply(&effect);
             self.fulfil(effect)?;
         }
         Ok(())
     }
 
-    /// Counts the pauses and lost votes of honest volunteers. Call it before the effect is carried
-    /// out.
-    fn count_harm(&mut self, effect: &Effect, is_by_attacker: bool) {
-        let volunteers = &self.volunteers;
-        let honest = |key: &NodeKey| {
-            let volunteer = volunteers.get(who(key) as usize);
-            volunteer.filter(|volunteer| volunteer.kind.is_honest())
-        };
-        match effect {
-            Effect::Reputation { key, reputation }
-                if honest(key)
-                    .is_some_and(|one| reputation.rests_until() > one.reputation.rests_until()) =>
-            {
-                self.course.paused.insert(*key);
-                if is_by_attacker {
-                    self.course.paused_by_attacker.insert(*key);
-                }
-            }
-            Effect::Settled {
-                key,
-                settlement: Settlement::Rejected(RejectReason::Outvoted),
-                ..
-            } if is_by_attacker && honest(key).is_some() => self.course.outvoted_by_attacker += 1,
-            _ => {}
+    fn checked(&mut self, checked: &Checked) {
+        let (job, task) = (checked.job, checked.task);
+        self.check_seats.remove(&(job, task));
+        if !checked.agree.is_empty() {
+            self.progress_ms = self.clock.now_ms();
+        }
+        if let Some(at) = self.ledger.decision(job, task)
+            && let Some(liars) = self.course.liars.get_mut(&at)
+        {
+            liars.extend(checked.agree.iter().map(|vote| vote.node_key));
         }
     }
 
     fn fulfil(&mut self, effect: Effect) -> Result<()> {
         match effect {
             Effect::Assign { node, seat } => {
+                if self.doubts.outcome(seat.job, seat.task).is_some() {
+                    let seats = self.check_seats.entry((seat.job, seat.task)).or_default();
+                    seats.push((node, seat.nonce));
+                }
                 if let Some(volunteer) = self.on(node) {
                     volunteer.takes(seat);
                     self.begin(node);
@@ -314,11 +333,12 @@ impl Simulation {
             Effect::Decided(decision) => {
                 let at = self.course.decisions.len();
                 let fate = self.ledger.record(at, &decision)?;
-                if fate == Fate::Wrong
-                    && let Decision::Accepted(accepted) = &decision
-                {
-                    let liars = accepted.agree.iter().map(|vote| vote.node_key);
-                    self.course.liars.insert(at, liars.collect());
+                if let Decision::Accepted(accepted) = &decision {
+                    self.doubts.seal(accepted);
+                    if fate == Fate::Wrong {
+                        let liars = accepted.agree.iter().map(|vote| vote.node_key);
+                        self.course.liars.insert(at, liars.collect());
+                    }
                 }
                 self.progress_ms = self.clock.now_ms();
                 let after_ms = self.progress_ms - self.posted_ms;
@@ -337,6 +357,11 @@ impl Simulation {
             }
             Effect::Reputation { key, reputation } => {
                 if let Some(volunteer) = self.volunteers.get_mut(who(&key) as usize) {
+                    if volunteer.kind.is_honest()
+                        && reputation.rests_until() > volunteer.reputation.rests_until()
+                    {
+                        self.course.paused.insert(key);
+                    }
                     volunteer.reputation = *reputation;
                 }
             }
@@ -358,8 +383,18 @@ impl Simulation {
                 self.course.voids(decision)?;
                 self.clock.after(COMMIT_MS, Happening::Voided(job, task));
             }
-            // Outputs come with the votes, and all other effects only inform people.
-            Effect::NeedOutput { .. }
+            Effect::Caught { key, .. } => {
+                let caught = self.volunteers.get(who(&key) as usize);
+                let is_liar = caught.is_some_and(|one| !one.kind.is_honest());
+                ensure!(is_liar, "the votes of an honest node no longer count");
+            }
+            Effect::Checked(checked) => self.checked(&checked),
+            // `doubts` has the disputes, outputs come with the votes, and the rest informs people.
+            Effect::Disputed { .. }
+            | Effect::LateDissent { .. }
+            | Effect::Resolved { .. }
+            | Effect::Unresolved { .. }
+            | Effect::NeedOutput { .. }
             | Effect::Idle { .. }
             | Effect::Record { .. }
             | Effect::JobWaiting { .. }
@@ -527,6 +562,7 @@ impl Simulation {
             has_output: true,
         })?;
         self.course.votes += 1;
+        // This includes a liar that this very vote got banned, so no ban keeps one away.
         if changes_keys && answer != Answer::Truth {
             return self.changes_key(node);
         }
@@ -534,12 +570,39 @@ impl Simulation {
     }
 
     fn knowledge(&self, job: JobId, task: u32) -> Knowledge {
+        let mut known = match self.doubts.outcome(job, task) {
+            Some(sealed) => {
+                self.knowledge_of_check(job, task, sealed == outcome(task, Answer::Truth))
+            }
+            None => self.knowledge_of_open_task(job, task),
+        };
+        known.is_watched |= self.doubts.is_disputed(job, task);
+        known
+    }
+
+    fn knowledge_of_check(&self, job: JobId, task: u32, is_right: bool) -> Knowledge {
+        let seats = self.check_seats.get(&(job, task)).into_iter().flatten();
+        let holders = seats.filter_map(|(node, nonce)| {
+            let holder = self.volunteers.get(whose(*node) as usize)?;
+            holder.holds().contains(nonce).then_some(holder.kind)
+        });
+        let kinds: Vec<Kind> = holders.collect();
+        let mut known = self.shared_answers.knowledge(job, task, &kinds, u8::MAX);
+        known.is_watched |= is_right;
+        known
+    }
+
+    fn knowledge_of_open_task(&self, job: JobId, task: u32) -> Knowledge {
         let view = self.scheduler.task_view(job, task);
         let seats = view.iter().flat_map(|view| &view.seats);
+        let has_votes = seats.clone().any(|seat| seat.voted);
         let holders = seats.filter_map(|seat| self.volunteers.get(who(&seat.node_key) as usize));
         let kinds: Vec<Kind> = holders.map(|holder| holder.kind).collect();
         let needed = view.map_or(u8::MAX, |view| majority(view.chosen));
-        self.shared_answers.knowledge(job, task, &kinds, needed)
+        let mut known = self.shared_answers.knowledge(job, task, &kinds, needed);
+        // A vote that was struck needs no backing.
+        known.heard = known.heard.filter(|_| has_votes);
+        known
     }
 
     fn changes_key(&mut self, node: NodeId) -> Result<()> {

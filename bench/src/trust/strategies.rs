@@ -78,12 +78,18 @@ pub(crate) struct Damage {
     pub(crate) right_jobs: u32,
     /// Runs per task, without those that were cancelled or lost.
     pub(crate) runs: f64,
+    /// Runs per task, including those.
+    pub(crate) begun: f64,
     /// Runs of the referee.
     pub(crate) refereed: f64,
     /// Time until a job ends, including the wait for the referee.
     pub(crate) seconds: f64,
     pub(crate) honest_paused: usize,
     pub(crate) honest_banned: u32,
+}
+
+pub(super) fn names() -> impl Iterator<Item = &'static str> {
+    STRATEGIES.into_iter().map(|strategy| strategy.name)
 }
 
 /// Every strategy with each share of liars.
@@ -126,6 +132,7 @@ pub(super) fn measure(strategy: Strategy, share: f64, size: Size, seed: u64) -> 
         damage.wrong += per_job(course.count(Fate::Wrong));
         damage.right_jobs += u32::from(course.count(Fate::Right) == tasks);
         damage.runs += per_job(course.votes) / f64::from(tasks);
+        damage.begun += course.runs_each(tasks) / f64::from(jobs);
         damage.refereed += per_job(course.refereed.try_into()?);
         damage.seconds += per_job(ended.now.since(begin_of_day(DAY)).try_into()?) / 1_000.0;
         damage.honest_paused += course.paused.len();
@@ -204,11 +211,23 @@ mod tests {
     }
 
     /// Without defences, what happens depends only on the liars.
-    fn undefended(name: &str) -> Ended {
+    fn undefended(name: &str, policy: Policy) -> Ended {
+        run(name, policy, SchedulerConfig::default())
+    }
+
+    fn defended(name: &str) -> Ended {
+        run(
+            name,
+            Policy::Balanced,
+            SchedulerConfig::for_deployment(Diversity::Auto),
+        )
+    }
+
+    fn run(name: &str, policy: Policy, scheduler: SchedulerConfig) -> Ended {
         let setting = Setting {
-            scheduler: SchedulerConfig::default(),
+            scheduler,
             volunteers: named(name).volunteers(40, 0.5, 1),
-            jobs: vec![job(1, 100, 3, Policy::Random)],
+            jobs: vec![job(1, 100, 3, policy)],
             task_ms: 5_000.0,
             seed: 1,
         };
@@ -231,15 +250,38 @@ mod tests {
     }
 
     #[test]
-    fn liars_who_wait_for_a_majority_win_tasks_and_never_cause_a_third_vote() {
-        let course = undefended("only with a majority").course;
-        assert!(course.count(Fate::Wrong) > 10);
-        assert_eq!(course.votes, 200);
+    fn liars_who_wait_for_a_majority_win_tasks_only_where_seats_start_together() {
+        let [together, by_lot] = [Policy::Fast, Policy::Random]
+            .map(|policy| undefended("only with a majority", policy).course);
+        assert!(together.count(Fate::Wrong) > 0);
+        assert_eq!(by_lot.count(Fate::Wrong), 0);
+        assert_eq!((together.votes, by_lot.votes), (200, 200));
+    }
+
+    #[test]
+    fn without_liars_a_task_has_two_votes_and_the_referee_no_work() {
+        let course = defended("no liars, very unequal machines").course;
+        assert_eq!((course.votes, course.refereed), (200, 0));
+    }
+
+    #[test]
+    fn checks_overturn_sealed_lies_and_harm_nobody_honest() {
+        let course = defended("unless watched").course;
+        assert!(course.count(Fate::Voided) > course.count(Fate::Wrong));
+        assert!(course.votes >= 300, "a round checks every task");
+        assert_eq!((course.paused.len(), course.banned(true)), (0, 0));
+    }
+
+    #[test]
+    fn liars_who_change_keys_outlast_their_bans_and_back_lies_in_checks() {
+        let course = defended("new keys, new server").course;
+        assert!(course.banned(false) > 20, "there are 20 liars");
+        assert!(course.liars.values().any(|keys| keys.len() > 2));
     }
 
     #[test]
     fn liars_who_change_keys_never_sign_two_accepted_lies_with_one() {
-        let ended = undefended("new keys, new server");
+        let ended = undefended("new keys, new server", Policy::Random);
         let keys: Vec<_> = ended.course.liars.values().flatten().collect();
         let different: std::collections::BTreeSet<_> = keys.iter().collect();
         assert!(keys.len() > 10 && ended.volunteers.len() >= 40 + keys.len());

@@ -81,7 +81,8 @@ fn a_hostile_policy_gets_no_more_lies_into_another_job_and_nobody_honest_paused(
     let schemes = [Scheme::Farming, Scheme::Outvoting, Scheme::Occupying];
     let [farming, outvoting, _] = schemes.map(|scheme| hostile::measure(scheme, size, 1).unwrap());
     assert!(farming[0].proven > 0, "it works without: {farming:?}");
-    assert!(outvoting[1].outvoted > 0, "they do outvote: {outvoting:?}");
+    let harmed = outvoting.iter().map(|row| row.paused + row.banned);
+    assert_eq!(harmed.sum::<u32>(), 0, "{outvoting:?}");
 }
 
 #[test]
