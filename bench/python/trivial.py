@@ -1,6 +1,6 @@
 """Prints the seconds that warm workers need for a small and a large map of trivial calls.
 
-trivial.py SMALL LARGE dask | URL
+trivial.py SMALL LARGE dask | URL [RECOMPUTE]
 """
 
 import statistics
@@ -30,7 +30,7 @@ def measure(run: Callable[[list[str]], list[int]], small: int, large: int) -> No
     print(statistics.median(seconds(small) for _ in range(ROUNDS)), seconds(large))
 
 
-def main(small: int, large: int, way: str) -> None:
+def main(small: int, large: int, way: str, recompute: int | None) -> None:
     if way == "dask":
         from dask.distributed import Client, LocalCluster
 
@@ -43,9 +43,12 @@ def main(small: int, large: int, way: str) -> None:
     else:
         import manyhands
 
-        with manyhands.Pool(url=way, fresh=True, progress=False) as pool:
+        with manyhands.Pool(
+            url=way, fresh=True, progress=False, recompute=recompute
+        ) as pool:
             measure(lambda lines: pool.map(count_words, lines), small, large)
 
 
 if __name__ == "__main__":
-    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3])
+    recompute = int(sys.argv[4]) if sys.argv[4:] else None
+    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3], recompute)

@@ -101,7 +101,8 @@ def results(
             return list(client.gather(client.map(function, calls)))
     import manyhands
 
-    with manyhands.Executor(way, **options) as pool:
+    # Only the volunteers are measured.
+    with manyhands.Executor(way, recompute=0, **options) as pool:
         return list(pool.map(function, calls))
 
 

@@ -3,7 +3,13 @@
 import pytest
 
 import without_server
-from manyhands import _batch
+from manyhands import Executor, _batch
+
+
+@pytest.fixture(autouse=True)
+def no_sample(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Saves a run of Python in the sandbox for each pool. test_trust.py has the default."""
+    monkeypatch.setitem(Executor.__init__.__kwdefaults__, "recompute", 0)
 
 
 @pytest.fixture

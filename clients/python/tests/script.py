@@ -109,7 +109,7 @@ if __name__ == "__main__":
     calls = [*((function, 20) for function in functions), (Square.area, Square(2))]
     calls += [(Square(3).area,)]
     calls += [(lambda: MODEL,), (lambda: time.strptime("2026", "%Y").tm_year,)]
-    with manyhands.Executor(initializer=load, initargs=(3,)) as pool:
+    with manyhands.Executor(initializer=load, initargs=(3,), recompute=0) as pool:
         futures = [pool.submit(*call) for call in calls]
         load(3)
         for future, (function, *args) in zip(futures, calls):

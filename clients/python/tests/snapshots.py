@@ -151,5 +151,5 @@ def numpy_has_the_same_rules(pool):
 if __name__ == "__main__":
     if "MANYHANDS_URL" not in os.environ:
         manyhands._batch.Batch.post = without_server.post
-    with manyhands.Executor() as pool:
+    with manyhands.Executor(recompute=0) as pool:
         globals()[sys.argv[1]](pool)

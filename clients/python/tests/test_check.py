@@ -75,7 +75,7 @@ def failure(name, traceback=""):
 def warnings_for(check, theirs):
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
-        check.compare(check.line, theirs)
+        check.compare(check.line, theirs, lambda: "")
         check.stop()
     return [str(one.message) for one in caught]
 
@@ -185,14 +185,14 @@ def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatc
 @pytest.mark.parametrize(
     ("count", "chunksize", "most"), [(200, None, None), (200, 7, None), (999, None, 3)]
 )
-def test_the_checked_call_is_the_first_of_its_task(tmp_path, count, chunksize, most):
+def test_the_checked_call_is_the_first_of_any_task(tmp_path, count, chunksize, most):
     executor = manyhands.Pool(maxtasksperchild=most)._executor
     batch = executor._batch_of(abs, zip(range(count)), chunksize)
     _job_files.write(batch, tmp_path / "job")
-    line = batch.calls[_check.index_of_call(batch)][0]
+    lines = {batch.calls[_check.index_of_call(batch)][0] for _ in range(10_000)}
     files = (tmp_path / "job" / _job_files.CALLS).iterdir()
     tasks = [file.read_text().splitlines()[:: chunksize or count] for file in files]
-    assert any(line in firsts for firsts in tasks)
+    assert lines == {line for firsts in tasks for line in firsts}
 
 
 def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):

@@ -95,7 +95,7 @@ def test_modules_keep_their_place_and_failed_imports_are_explained(tmp_path, sta
     for name, text in PROJECT.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
-    flags = ["--no-check", "--files=data", "--files=src/study"]
+    flags = ["--no-check", "--recompute=0", "--files=data", "--files=src/study"]
     ran = subprocess.run(
         [sys.executable, *start, *flags, "src/main.py"],
         cwd=root,

@@ -91,7 +91,7 @@ def test_files_travel_both_ways_by_relative_and_absolute_paths(home: Path) -> No
     texts = {"../data/in": "in", "unsent": "", "run.py": SCRIPT, "helper.py": HELPER}
     for name, text in texts.items():
         Path(name).write_text(text)
-    flags = ["--files=../data", "--outputs=results", "--outputs=out"]
+    flags = ["--files=../data", "--outputs=results", "--outputs=out", "--recompute=0"]
     command = [sys.executable, "-m", "manyhands", *flags, "run.py"]
     ran = subprocess.run(command, capture_output=True, text=True)
     assert ran.returncode == 0, ran.stderr

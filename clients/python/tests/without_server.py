@@ -25,6 +25,7 @@ class Job(_job.Job):
     def __init__(self, batch):
         super().__init__(batch.settings.server, "0" * 64, batch.settings.outputs)
         batch.job, self._finished = self, batch.finished
+        self._suspects.compare = lambda _: None  # Nobody lies here.
         with tempfile.TemporaryDirectory() as folder:
             _job_files.write(batch, Path(folder))
             files = sorted(Path(folder, "manyhands/calls").iterdir())

@@ -39,6 +39,15 @@ pub(super) fn pytest_with_marks(mut python: Command, marks: &str) -> Command {
     python
 }
 
+/// Both volunteers tell the same lies, and no referee bans them.
+fn cluster_of_liars(misbehaviour: &str) -> Cluster {
+    let mut cluster = with_python(Cluster::start(&["--referee", "off"]), &[]);
+    let flags = ["--engine", "wasmi", "--misbehave", misbehaviour];
+    cluster.add_volunteers_with(&["eve", "mal"], &flags);
+    cluster
+}
+
+/// `file` may end with `::` and the name of a test.
 fn pytest(file: &str, cluster: &Cluster) {
     let mut pytest = pytest_with_marks(with_client(), "server");
     pytest.env("MANYHANDS_URL", cluster.url());
@@ -56,7 +65,7 @@ fn every_file_with_a_test_that_needs_a_server_gets_one() {
     let files: BTreeSet<&str> = tests.map(|(file, _)| file).collect();
     assert!(files.contains("test_pool.py"), "{listed}");
     for file in files {
-        let call = format!("pytest({file:?}");
+        let call = format!("pytest(\"{file}");
         assert!(
             include_str!("client.rs").contains(&call),
             "no test runs {file}"
@@ -77,6 +86,25 @@ fn pools_and_unedited_scripts_run_on_volunteers() {
 #[test]
 fn one_call_is_checked_on_the_machine_of_the_user() {
     pytest("test_check.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn a_pool_refuses_the_values_of_an_earlier_job() {
+    let cluster = cluster_of_liars("copy:7@50");
+    pytest("test_trust.py::test_copied_answers", &cluster);
+}
+
+#[test]
+fn an_empty_lie_is_recomputed_and_reported_to_the_server() {
+    let cluster = cluster_of_liars("copy");
+    pytest("test_trust.py::test_empty_answers", &cluster);
+}
+
+#[test]
+fn the_client_says_what_it_has_recomputed_and_what_is_in_doubt() {
+    let mut cluster = cluster(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    pytest("test_trust.py::test_sample_and_doubt", &cluster);
 }
 
 #[test]

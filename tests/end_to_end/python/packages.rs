@@ -151,7 +151,8 @@ fn packages_are_the_same_bytes_however_they_are_named_and_whoever_installs_them(
     );
     user.file("list.txt", "\u{feff}# saved on Windows\r\ngreet>=1\r\n");
     let url = cluster.url();
-    let submit = format!("job submit --url {url} --function own.py --input names --wait");
+    let submit =
+        format!("job submit --url {url} --function own.py --input names --wait --recompute 0");
     let first = run(user, &format!("{submit} --with greet"), true).ended(0);
     assert_eq!(first.text(), "Hello Ann!\nHello Bob!\n");
     let second = run(user, &format!("{submit} --requirements list.txt"), false).ended(0);

@@ -84,7 +84,8 @@ fn a_package_in_cpp_is_linked_and_gives_the_same_with_and_without_a_snapshot() {
     let added = linking(&format!(
         "program add {file} --notes {notes} --data stranger"
     ));
-    let submit = format!("job submit --function own.py --with contourpy --wait {seeded}");
+    let submit =
+        format!("job submit --function own.py --with contourpy --wait --recompute 0 {seeded}");
     let first = linking(&submit);
     assert_eq!(first.text(), expected);
     let name = added.text().split('@').next().unwrap().to_owned();
@@ -135,7 +136,7 @@ def gram(matrix):
     return matrix.T @ matrix
 
 matrices = [np.arange(6.0).reshape(3, 2) + shift for shift in range(3)]
-with Pool() as pool:
+with Pool(recompute=0) as pool:
     results = pool.map(gram, matrices)
 np.testing.assert_array_equal(results, [gram(matrix) for matrix in matrices], strict=True)
 print(type(results[0]).__name__, pool.jobs[0].status()['program'])

@@ -26,6 +26,10 @@ def limit(text: str) -> tuple[str, str]:
     return name, value
 
 
+def count(text: str) -> int | str:
+    return text if text == "all" else int(text)
+
+
 def make_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="python -m manyhands",
@@ -77,6 +81,18 @@ def make_parser() -> argparse.ArgumentParser:
         help="run one call of each job on this machine too, and warn if the results "
         "differ (default: only where the call can be kept from the network and from "
         "changing your files)",
+    )
+    add(
+        "--recompute",
+        type=count,
+        metavar="N|all|0",
+        help="recompute so many random tasks of each job on this machine, and wait for "
+        "them (default: up to 5%% of the script's tasks, while its jobs run)",
+    )
+    add(
+        "--accept-doubt",
+        action="store_true",
+        help="use results that are in doubt, even if only caught liars have signed them",
     )
     add("--title", help="title of the jobs, shown to volunteers")
     for flag in ("--data", "--key", "--token-file", "--ca"):

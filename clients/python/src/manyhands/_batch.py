@@ -1,6 +1,7 @@
 """Calls that travel as one job: its files, and the futures of its answers."""
 
 import concurrent.futures
+import contextlib
 import functools
 import hashlib
 import itertools
@@ -23,6 +24,7 @@ from ._finished import FinishedCall, Task
 from ._job import JOB_ID, Job, Server
 from ._outputs import Outputs
 from ._pickling import PROTOCOL, Outdated, SentGenerator, Store
+from ._sample import Budget, Sample
 from ._snapshot import Snapshot
 from ._values import text
 
@@ -57,6 +59,7 @@ class Settings:
     most_calls: int | None = None
     # Whether one call runs on this machine too. With None, only if it can be confined.
     check: bool | None = False
+    budget: Budget = field(default_factory=Budget)
 
 
 @dataclass
@@ -139,6 +142,12 @@ class Batch:
         self.is_closed = False
         self.posting: Command | None = None
         self.check = Check()
+        # False for a job that runs without this process.
+        self.is_followed = True
+        # The number of the task that has answered each call, by the call's position.
+        self.task_of: dict[int, int] = {}
+        # A wrong result that the check has led to, possibly in its own thread.
+        self.failure: VerificationFailed | None = None
 
     def sibling(self) -> "Batch":
         """An empty batch of the same `map`, with the variables that `complete` has fixed."""
@@ -278,8 +287,10 @@ class Batch:
         except BaseException as error:  # noqa: BLE001
             # Such as `sys.exit` in a callback or a log handler. No future may be left waiting.
             problem = Error(f"{error!r} has ended the delivery of the job's results")
+        self.check.stop()
+        problem = self.failure or problem
         if isinstance(problem, VerificationFailed):
-            self.finished.clear()
+            self.withdraw(problem)
         returned = sum(call.error is None for call in self.finished)
         if self.job and returned == len(self.calls):
             # The caller has all values. Keeping them would fill the memory of a long loop.
@@ -287,9 +298,19 @@ class Batch:
         for _, _, future in self.calls:
             if not future.done():
                 future.resolve(None, problem)
-        self.check.stop()
-        self.calls, self.pending, self.finished = [], {}, []
+        self.calls, self.pending, self.finished, self.task_of = [], {}, [], {}
         self.ended.set()
+
+    def withdraw(self, error: VerificationFailed) -> None:
+        """Tells the error which of the delivered calls it affects."""
+        tasks, delivered = set(error.tasks), sorted(one.index for one in self.finished)
+        error.calls = tuple(
+            n for n in delivered if not tasks or self.task_of[n] in tasks
+        )
+        self.finished.clear()
+        self.settings.budget.renew()
+        if self.job:
+            self.job._withdraw(error)
 
     def follow(self, job: Job, bar: Any) -> Task | None:
         """Delivers all tasks but the last, which it returns.
@@ -299,14 +320,56 @@ class Batch:
         keys = (_task.key_of(line).encode() for line, _, _ in self.calls)
         self.pending, last = dict(zip(keys, itertools.count())), None
         job._delivery.written = self.written
-        for task in job._tasks(bar, ["--wait"]):
-            if self.pending.keys() <= set(task.keys):
-                last = task
-            elif not self.is_unwanted():
-                self.deliver(job, task)
-                if self.is_unwanted():
-                    cancel_quietly(job)
+        positions, is_complete = dict(self.pending), True
+        with contextlib.closing(job._tasks(bar, ["--wait"])) as tasks:
+            for task in tasks:
+                is_complete &= task.is_decided
+                self.examine(job, task, positions)
+                if self.pending.keys() <= set(task.keys):
+                    last = task
+                elif not self.is_unwanted():
+                    self.deliver(job, task)
+                    if self.is_unwanted():
+                        cancel_quietly(job)
+        self.check.stop()
+        if self.failure:
+            raise self.failure
+        if is_complete and not last:
+            self.examine_gap(job)
+        job._show_verdict(bar)
         return last
+
+    def examine(self, job: Job, task: Task, positions: dict[bytes, int]) -> None:
+        """Raises `VerificationFailed` if a suspicious task turns out to be wrong."""
+        if task.answers and positions.keys().isdisjoint(task.answers):
+            job._suspects.recompute([task.number], "answers to other calls")
+        recompute = functools.partial(self.recompute_checked, job, task.number)
+        for key in positions.keys() & task.keys:
+            self.task_of.setdefault(positions[key], task.number)
+            line, _, future = self.calls[positions[key]]
+            if (answer := task.answers.get(key)) and not future.cancelled():
+                self.check.compare(line, answer, recompute)
+        if self.failure:
+            raise self.failure
+
+    def examine_gap(self, job: Job) -> None:
+        """Tasks have consecutive calls, so a task next to a gap has left out its answers."""
+        gaps = (n for n in self.pending.values() if n not in self.task_of)
+        if (gap := min(gaps, default=None)) is not None:
+            after = min((n for n in self.task_of if n > gap), default=gap)
+            if tasks := {
+                self.task_of[n] for n in (gap - 1, after) if n in self.task_of
+            }:
+                job._suspects.recompute(tasks, "missing answer")
+
+    def recompute_checked(self, job: Job, task: int) -> str | None:
+        """See `Check.compare`."""
+        try:
+            return job._suspects.recompute([task], "differs from this Python")
+        except VerificationFailed as error:
+            self.failure = error.with_traceback(None)
+            job._stop_following()
+            return None
 
     def deliver(self, job: Job, task: Task) -> None:
         """Reads all answers first, because an exception may cancel the other futures."""
@@ -314,13 +377,11 @@ class Batch:
         for key in task.keys:
             if (index := self.pending.pop(key, None)) is None:
                 continue
-            line, call, future = self.calls[index]
+            _, call, future = self.calls[index]
             if future.cancelled():
                 continue
-            if answer := task.answers.get(key):
-                self.check.compare(line, answer)
             pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
-            value = functools.partial(job._delivery.value, task, key, call, pickles)
+            value = functools.partial(job._value, task, key, call, pickles)
             arrived.append((future, _finished.finish(index, call, value)))
         self.finished += [finished for _, finished in arrived]
         for future, finished in arrived:
@@ -334,6 +395,10 @@ class Batch:
         with tempfile.TemporaryDirectory() as folder:
             named = _job_files.write(self, Path(folder))
             args = ["job", "submit", *self.settings.flags, *named]
+            budget = self.settings.budget if self.is_followed else Budget()
+            sample = Sample(server.recompute, budget)
+            if self.is_followed:
+                args += sample.keep_inputs()
             if len(self.calls) <= _job_files.TASKS:
                 # A trial would take longer than a small job, whose tasks it cannot cut.
                 args.append("--no-trial")
@@ -342,7 +407,9 @@ class Batch:
                     return None
                 self.posting = posting = server.command(args, Path(folder), bar)
             try:
-                job = Job(server, posting.answer()["job_id"], self.settings.outputs)
+                posted = posting.answer()
+                job = Job(server, posted["job_id"], self.settings.outputs)
+                job._sample, sample.task_count = sample, posted["task_count"]
             except BaseException as error:
                 # It may have been posted before the command was ended.
                 if found := JOB_ID.search("\n".join(posting.messages)):
@@ -360,7 +427,9 @@ class Batch:
 
 
 def cancel_quietly(job: Job) -> None:
+    job._suspects.stop()
     try:
         job.cancel()
     except Error:
-        pass  # It has ended already, or the wait for its result reports the cause.
+        # If it has ended already, the command may still wait for its sample or a repair.
+        job._stop_following()

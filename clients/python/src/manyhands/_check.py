@@ -5,10 +5,12 @@ import copy
 import functools
 import json
 import os
+import secrets
 import subprocess
 import sys
 import threading
 import warnings
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -55,11 +57,12 @@ def can_confine() -> bool:
 
 
 class Check:
-    """The check of one job. No method waits for the call."""
+    """The check of one job. No method waits for the call, only for the sandbox."""
 
     def __init__(self) -> None:
         self.name = self.line = self.off_option = ""
         self.code: object = None
+        self.recompute: Callable[[], str | None] | None = None
         # Guards the four attributes below it.
         self.lock = threading.RLock()
         self.is_stopped = False
@@ -89,11 +92,17 @@ class Check:
             with contextlib.suppress(RuntimeError):
                 self.thread.start()
 
-    def compare(self, line: str, answer: bytes) -> None:
-        """Takes the volunteers' answer to any call of the job."""
+    def compare(
+        self, line: str, answer: bytes, recompute: Callable[[], str | None]
+    ) -> None:
+        """Takes the volunteers' answer to any call of the job.
+
+        After a difference, `recompute` runs the call's task in the sandbox. It returns
+        a remark for the warning, or None if no warning is due.
+        """
         if line == self.line:
             with self.lock:
-                self.theirs = answer
+                self.theirs, self.recompute = answer, recompute
                 self.judge()
 
     def stop(self, *, has_warned: bool = False) -> None:
@@ -102,7 +111,7 @@ class Check:
             if not self.is_stopped and not has_warned and claims.get(key) is self:
                 del claims[key]
             self.is_stopped, self.ours, self.theirs = True, [], None
-            self.input = None
+            self.input = self.recompute = None
             # Closing the pipe would not do, because a forked process may have it too.
             self.send(b"\0")
 
@@ -191,14 +200,14 @@ class Check:
                 found = None
         except Exception:  # noqa: BLE001
             found = None  # The call's future reports an answer that is not well formed.
-        if found:
+        if found and self.recompute and (remark := self.recompute()) is not None:
             place = f", first at result{found.place}" if found.place else ""
             try:
                 given = f" for the input {brief(self.input)}"
             except ValueError:  # An integer has too many digits to print.
                 given = ""
             self.warn(
-                f"{self.name} gives different results{given}{place}:\n"
+                f"{self.name} gives different results{given}{place}{remark}:\n"
                 f"  this machine: {found.ours}\n"
                 f"  volunteers:   {found.theirs}\n{CAUSES} "
                 f"{self.off_option} turns this check off."
@@ -215,15 +224,12 @@ class Check:
 
 
 def index_of_call(batch: "Batch") -> int:
-    """A late call, because the first input is often trivial.
+    """A call that volunteers cannot predict.
 
     It is the first of its task (see `_job_files.write`), so it sees nothing that other
     calls have left in variables.
     """
-    last = len(batch.calls) - 1
-    if batch.chunksize:
-        return last - last % batch.chunksize
-    return 0 if batch.settings.most_calls else 1 << last.bit_length() >> 1
+    return secrets.choice(range(0, len(batch.calls), _job_files.calls_per_task(batch)))
 
 
 def function_of(call: Call, mapped: object) -> object:

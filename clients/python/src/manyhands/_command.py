@@ -122,8 +122,11 @@ class Command:
         """Raises the error of a command that has ended, if it has failed."""
         if self.process.returncode != 0:
             error = self.error or {"kind": "", "message": "\n".join(self.messages)}
-            is_forged = error["kind"] == "verification_failed"
-            raise (VerificationFailed if is_forged else Error)(error["message"])
+            if error["kind"] != "verification_failed":
+                raise Error(error["message"])
+            failure = VerificationFailed(error["message"])
+            failure.tasks = tuple(error.get("tasks", ()))
+            raise failure
 
 
 def piped(stream: IO[str] | None) -> IO[str]:

@@ -6,7 +6,14 @@ class Error(Exception):
 
 
 class VerificationFailed(Error):
-    """The server has sent something other than what was signed, or has revoked a result."""
+    """A result is forged, revoked, signed only by caught liars, or differs when recomputed."""
+
+    #: The job whose results were being read, if any.
+    job_id: str | None = None
+    #: The numbers of the affected tasks. If it is empty, any task may be affected.
+    tasks: tuple[int, ...] = ()
+    #: The positions in the job of those tasks' calls whose results you have received.
+    calls: tuple[int, ...] = ()
 
 
 class CannotTravel(Error):

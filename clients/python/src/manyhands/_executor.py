@@ -24,6 +24,7 @@ from ._errors import Error
 from ._job import Job, Priority, Server
 from ._outputs import Outputs
 from ._pickling import Outdated
+from ._sample import Budget, Recompute, Sample, check_recompute
 
 if TYPE_CHECKING:
     from ._joblib import Backend
@@ -140,7 +141,12 @@ class Executor(concurrent.futures.Executor):
         limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
         seed: Changes all random numbers.
         fresh: Whether to compute again what earlier jobs have computed.
-        check: Whether to run one call of each job on this machine too, and to warn if
+        recompute: How many random tasks of each job this machine recomputes in the
+            sandbox, or `"all"`. A difference raises `VerificationFailed`. By default
+            up to 5 % of the tasks of all maps, from 1 to 300, while the jobs run.
+        accept_doubt: Whether to use results that are in doubt without waiting for their
+            repair, even if only caught liars have signed them.
+        check: Whether to run a random call of each job in this Python too, and to warn if
             the results differ. By default only a `Pool` does, and only where the call
             can be kept from the network and from changing your files.
         title: What volunteers see.
@@ -166,6 +172,8 @@ class Executor(concurrent.futures.Executor):
         limits: Mapping[str, object] | None = None,
         seed: int = 0,
         fresh: bool = False,
+        recompute: Recompute = None,
+        accept_doubt: bool = False,
         check: bool | None = None,
         title: str | None = None,
         initializer: Callable[..., object] | None = None,
@@ -181,6 +189,7 @@ class Executor(concurrent.futures.Executor):
                 raise TypeError("max_workers is given twice")
             url, max_workers = None, url
         check_count("max_workers", max_workers)
+        check_recompute(recompute)
         paths = {"data": data, "key": key, "token_file": token_file, "ca": ca}
         flags = flags_of(
             url=url, **{name: absolute(one) for name, one in paths.items()}
@@ -189,7 +198,9 @@ class Executor(concurrent.futures.Executor):
         named = {job_path(one): os.fspath(one) for one in several(files)}
         needed = [one for one in (requirements, *paths.values()) if one is not None]
         self._settings = Settings(
-            Server(tuple(flags), _progress.is_wanted(progress)),
+            Server(
+                tuple(flags), _progress.is_wanted(progress), recompute, accept_doubt
+            ),
             tuple(
                 flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
                 + flags_of(policy=policy_of(policy), priority=priority)
@@ -265,6 +276,7 @@ class Executor(concurrent.futures.Executor):
     ) -> Job:
         """Posts the job of `map` and returns at once. It runs without this program."""
         batch = self._batch_of(fn, zip(*iterables), chunksize)
+        batch.is_followed = False
         with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
             job = batch.post(bar)
         if not job:
@@ -324,12 +336,19 @@ class Executor(concurrent.futures.Executor):
             arg=args if isinstance(args, Mapping) else None,
         )
         earlier = [input_from] if isinstance(input_from, Job) else input_from
-        flags += [f"--input-from={job.id}" for job in earlier]
+        server = self._settings.server
+        if stages := [f"--input-from={job.id}" for job in earlier]:
+            flags += stages + server.reading_flags()
+        sample = Sample(server.recompute, Budget())
+        flags += sample.keep_inputs()
         flags += self._settings.flags
         flags += [f"--files={place}" for place in self._given_files()]
         plain = [] if isinstance(args, Mapping) else several(args)
         posted = self._with_input(["job", "submit", *flags], input, plain)
-        return self.job(posted["job_id"])
+        sample.task_count = posted["task_count"]
+        job = self.job(posted["job_id"])
+        job._sample = sample
+        return job
 
     def publish(
         self,

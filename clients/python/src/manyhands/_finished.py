@@ -6,17 +6,14 @@ import io
 import pickle
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _answers, _hints
 from ._answers import Call
-from ._errors import Error
+from ._errors import Error, VerificationFailed
 from ._output import printable
 from ._pickling import Pickles
 from ._task import key_of
-
-if TYPE_CHECKING:
-    from ._delivery import Delivery
 
 TOO_MUCH_OUTPUT = (
     "A task's output includes the values and files of all its calls. Pass chunksize=1 to map, "
@@ -128,6 +125,8 @@ def finish(index: int, call: Call | None, value: Callable[[], Any]) -> FinishedC
     try:
         return FinishedCall(index, given, value())
     except Exception as error:  # noqa: BLE001
+        if type(error) is VerificationFailed:
+            raise  # It concerns the whole job.
         return FinishedCall(index, given, error=error.with_traceback(None))
 
 
@@ -141,7 +140,10 @@ def call_of(line: str) -> Call | None:
 
 
 def calls_of(
-    tasks: Iterable[Task], delivery: "Delivery", *, with_input: bool
+    tasks: Iterable[Task],
+    value_of: Callable[[Task, bytes, Call | None, Pickles], Any],
+    *,
+    with_input: bool,
 ) -> Iterator[FinishedCall]:
     """Indexes are right only `with_input`, which also counts the undecided calls."""
     first, pickles = 0, Pickles()
@@ -150,6 +152,6 @@ def calls_of(
             raise Error(task.failure)
         for place, key in enumerate(task.keys if task.is_decided else []):
             call = call_of(task.lines[place]) if with_input else None
-            value = functools.partial(delivery.value, task, key, call, pickles)
+            value = functools.partial(value_of, task, key, call, pickles)
             yield finish(first + place, call, value)
         first += len(task.keys)

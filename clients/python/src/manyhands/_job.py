@@ -1,23 +1,28 @@
 """A posted job: its progress, its verified result, and cancelling it."""
 
 import contextlib
+import functools
 import json
 import re
 import tempfile
 import threading
 import warnings
-from collections.abc import Generator, Iterable
+from collections.abc import Generator, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _finished, _progress
+from . import _finished, _hints, _progress
+from ._answers import Call
 from ._command import Command
 from ._delivery import Delivery
-from ._errors import Error
+from ._errors import Error, VerificationFailed
 from ._finished import FinishedCall, Task
 from ._output import printable
 from ._outputs import Outputs
+from ._pickling import Pickles
+from ._sample import Recompute, Sample
+from ._suspects import Suspects
 
 if TYPE_CHECKING:
     from tqdm import tqdm
@@ -32,6 +37,7 @@ STATE = re.compile(r"(.*…)|Job \w{64}: (?!\d+ tasks?$)(.*)")
 LOST_FILES = "Warning: files that tasks write outside out/"
 # What the command line says of a job that it has posted.
 JOB_ID = re.compile(r"(?:Job |\"job_id\": ?\")([0-9a-f]{64})")
+NO_MAP = "this job did not run a Python map: call result()"
 
 
 @dataclass(frozen=True)
@@ -40,6 +46,13 @@ class Server:
 
     flags: tuple[str, ...]
     shows_progress: bool
+    recompute: Recompute = None
+    accepts_doubt: bool = False
+
+    def reading_flags(self) -> list[str]:
+        """Further flags for the commands that read results."""
+        flags = [] if self.recompute is None else [f"--recompute={self.recompute}"]
+        return [*flags, "--accept-doubt"] if self.accepts_doubt else flags
 
     def command(
         self,
@@ -68,16 +81,21 @@ class Job:
         self._server, self._delivery = server, Delivery(outputs or Outputs())
         #: With this, `Executor.job` returns to the job, from anywhere with the same key.
         self.id = id
-        #: What was verified, once there is a result: `votes`, `task_count` and more.
+        #: What was verified, once there is a result: `in_doubt`, `recomputed` and more.
         self.summary: dict[str, Any] | None = None
         # The calls that this process has received, unless all of them have succeeded.
         self._finished: list[FinishedCall] | None = None
+        # Set if this process has posted the job, until it first waits for the results.
+        self._sample: Sample | None = None
+        self._suspects = Suspects(server.flags, id)
+        # The command of that first wait.
+        self._follower: Command | None = None
 
     def __repr__(self) -> str:
         return f"<manyhands.Job {self.id}>"
 
     def status(self) -> dict[str, Any]:
-        """The server's unverified view of it, with `state` and `tasks`.
+        """The server's unverified view of it, with `state`, `tasks` and `doubts`.
 
         `selection_policies` lists the policy programs that its submitter has signed.
         """
@@ -119,7 +137,7 @@ class Job:
         # The files of all calls arrive, even if an early one has failed.
         for task in tasks:
             self._delivery.receive(task)
-        for call in _finished.calls_of(tasks, self._delivery, with_input=False):
+        for call in _finished.calls_of(tasks, self._value, with_input=False):
             if call.error is not None and errors == "raise":
                 raise call.error
             values.append(call.value if call.error is None else call.error)
@@ -133,7 +151,7 @@ class Job:
         if (received := self._finished) is not None:
             return sorted(received, key=lambda call: call.index)
         tasks = self._all_tasks(["--with-input"])
-        return list(_finished.calls_of(tasks, self._delivery, with_input=True))
+        return list(_finished.calls_of(tasks, self._value, with_input=True))
 
     def _bar(self) -> "tqdm[Any]":
         return _progress.bar(is_shown=self._server.shows_progress)
@@ -146,15 +164,20 @@ class Job:
 
     def _all_tasks(self, flags: list[str]) -> list[Task]:
         """In their order. After a rerun, a task's last line counts."""
+        self._suspects.is_stopped = False
         with self._bar() as bar:
             tasks = {task.number: task for task in self._tasks(bar, flags)}
+            self._show_verdict(bar)
         return [tasks[number] for number in sorted(tasks)]
 
     def _tasks(self, bar: "tqdm[Any]", flags: list[str]) -> Generator[Task, None, None]:
         """Yields each task as soon as the command has verified it."""
-        args = ["job", "results", "--stream", "--partial", *flags, "--", self.id]
-        command = self._server.command(args, bar=bar)
-        with contextlib.closing(command.lines()) as lines:
+        # The task that has answered each call, by the call's key.
+        owners: dict[bytes, int] = {}
+        with (
+            self._reading(["--stream", "--partial", *flags], bar) as command,
+            contextlib.closing(command.lines()) as lines,
+        ):
             for line in lines:
                 if not line.endswith("\n"):
                     continue  # The command was killed, which `check` reports.
@@ -162,19 +185,73 @@ class Job:
                 if "summary" in printed:
                     self.summary = printed["summary"]
                     continue
-                name = printed["name"] or ""
-                # `finished` unpickles inputs, and those of other jobs may be anybody's data.
-                has_data = printed["state"] == "ok" or printed["input"] is not None
-                if has_data and not name.startswith(CALLS):
-                    raise Error("this job did not run a Python map: call result()")
-                has_flags = self._delivery.outputs.has_flags
-                task = _finished.task_of(printed, has_flags=has_flags)
+                task = self._task_of(printed, owners)
                 bar.total = printed["task_count"]
                 bar.set_postfix_str("", refresh=False)
                 bar.update(int(task.is_decided))
                 yield task
-        command.check()
-        bar.set_postfix_str("verified")
+            command.check()
+
+    def _task_of(self, printed: dict[str, Any], owners: dict[bytes, int]) -> Task:
+        self._suspects.note(printed)
+        number, is_ok = printed["task"], printed["state"] == "ok"
+        if not (printed["name"] or "").startswith(CALLS):
+            # `finished` unpickles inputs, and those of other jobs may be anybody's data.
+            if printed["input"] is not None:
+                raise Error(NO_MAP)
+            if is_ok:
+                raise Error(NO_MAP + self._suspects.recompute([number], NO_MAP))
+        task = _finished.task_of(printed, has_flags=self._delivery.outputs.has_flags)
+        # Native code may print other lines between the answers.
+        keys = [key for key, answer in task.answers.items() if answer.startswith(b"{")]
+        if is_ok and not keys:
+            self._suspects.recompute([number], "no answers")
+        if others := {owners.setdefault(key, number) for key in keys} - {number}:
+            symptom = "two tasks have answered the same call"
+            if remark := self._suspects.recompute([number, min(others)], symptom):
+                raise Error(symptom + remark)
+        return task
+
+    def _value(
+        self, task: Task, key: bytes, call: Call | None, pickles: Pickles
+    ) -> Any:
+        value = functools.partial(self._delivery.value, task, key, call, pickles)
+        if task.failure:
+            return value()
+        try:
+            return self._suspects.read(task.number, bool(task.answers.get(key)), value)
+        except VerificationFailed as error:
+            self._withdraw(error)
+            raise
+
+    @contextlib.contextmanager
+    def _reading(self, flags: list[str], bar: "tqdm[Any]") -> Iterator[Command]:
+        """Starts `job results`. The block sets `summary`."""
+        sample = None
+        if "--wait" in flags:
+            sample, self._sample = self._sample, None
+        with contextlib.ExitStack() as stack:
+            args = ["job", "results", *flags, *self._server.reading_flags()]
+            if sample:
+                args += stack.enter_context(sample.flags(lambda: self.summary))
+            command = self._server.command([*args, "--", self.id], bar=bar)
+            if sample:
+                self._follower, self.summary = command, None
+            try:
+                yield command
+            except VerificationFailed as error:
+                self._withdraw(error)
+                raise
+
+    def _withdraw(self, error: VerificationFailed) -> None:
+        """Drops the claim that the job is verified, and completes the error."""
+        has_flags = self._delivery.outputs.has_flags
+        error.args = (_hints.in_message(str(error), has_flags=has_flags),)
+        error.job_id, self.summary = self.id, None
+
+    def _stop_following(self) -> None:
+        if self._follower:
+            self._follower.interrupt()
 
     def _collect(self, bar: "tqdm[Any]", file: Path) -> None:
         watch = None
@@ -183,14 +260,20 @@ class Job:
             counter = threading.Thread(target=count, args=[watch, bar], daemon=True)
             counter.start()
         try:
-            args = ["job", "results", "--wait", f"--output={file}", "--", self.id]
-            self.summary = summary = self._server.command(args, bar=bar).answer()
+            with self._reading(["--wait", f"--output={file}"], bar) as command:
+                self.summary = summary = command.answer()
         finally:
             if watch:
                 watch.interrupt()
                 counter.join()
         bar.total, bar.n = summary["task_count"], summary["accepted"]
-        bar.set_postfix_str("verified")
+        self._show_verdict(bar)
+
+    def _show_verdict(self, bar: "tqdm[Any]") -> None:
+        if self.summary:
+            doubts, sample = self.summary["in_doubt"], self.summary["recomputed"]
+            state = f"{doubts} in doubt" if doubts else "verified"
+            bar.set_postfix_str(f"{state}, {sample['tasks']} recomputed here")
 
 
 def warning_in(message: str) -> str | None:

@@ -67,6 +67,13 @@ def used_packages(batch: "Batch") -> dict[str, str | None]:
     return {name: place for one in usages for name, place in one.packages().items()}
 
 
+def calls_per_task(batch: "Batch") -> int:
+    """The command may cut tasks further. A power of two keeps the cuts as calls are added."""
+    tasks = max(TASKS, 2 * batch.settings.workers)
+    size = 1 << ((len(batch.calls) - 1) // tasks).bit_length()
+    return batch.chunksize or min(size, batch.settings.most_calls or size)
+
+
 def write(batch: "Batch", folder: Path) -> list[str]:
     """Writes the job's files, and returns the flags that name them."""
     settings, package = batch.settings, folder / "manyhands"
@@ -145,10 +152,8 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         logging=_output.logging_settings(),
     )
     (folder / "manyhands_job.py").write_text(imports + script, "utf-8", newline="\n")
-    # No task has lines of two files. A power of two keeps the cuts as calls are added.
-    tasks = max(TASKS, 2 * settings.workers)
-    size = 1 << ((len(batch.calls) - 1) // tasks).bit_length()
-    size = batch.chunksize or min(size, settings.most_calls or size)
+    # No task has lines of two files.
+    size = calls_per_task(batch)
     per_file = len(batch.calls) if batch.chunksize else size
     for start in range(0, len(batch.calls), per_file):
         with open(folder / CALLS / f"{start:012}", "w", newline="\n") as calls:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ._answers import Call
 from ._batch import Batch
-from ._errors import Error
+from ._errors import Error, VerificationFailed
 from ._job_files import TASKS
 
 if TYPE_CHECKING:
@@ -91,7 +91,10 @@ class AsyncResult(Generic[T]):
         try:
             self._value = self._combine(iter([value_of(one) for one in futures]))
         except Exception as error:  # noqa: BLE001
-            self._error = error
+            # An earlier call's exception may be one of the wrong results.
+            errors = (one.exception() for one in futures if not one.cancelled())
+            failures = (one for one in errors if isinstance(one, VerificationFailed))
+            self._error = next(failures, error)
         try:
             if not any(future.cancelled() for future in futures):
                 self._call_back()

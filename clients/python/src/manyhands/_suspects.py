@@ -1,0 +1,108 @@
+"""Recomputes a task whose answer looks wrong, before the user's code is blamed for it."""
+
+import contextlib
+import hashlib
+import json
+import threading
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from ._answers import MALFORMED
+from ._command import Command
+from ._errors import Error, RemoteTraceback, VerificationFailed
+from ._finished import bytes_of
+
+
+class Suspects:
+    """The suspicious tasks of one job."""
+
+    def __init__(self, server_flags: Iterable[str], job_id: str) -> None:
+        self.server_flags, self.job_id = server_flags, job_id
+        # The hash of each task's output, as this process has received it.
+        self.received: dict[int, bytes] = {}
+        # What `recompute` has returned, by symptom.
+        self.remarks: dict[str, str] = {}
+        # Guards the two attributes below it.
+        self.lock = threading.Lock()
+        self.commands: list[Command] = []
+        self.is_stopped = False
+
+    def note(self, printed: dict[str, Any]) -> None:
+        """Takes a line of the job's stream."""
+        self.received[printed["task"]] = digest_of(printed)
+
+    def recompute(self, tasks: Iterable[int], symptom: str) -> str:
+        """Raises `VerificationFailed` if a task is wrong.
+
+        Returns a remark to append to the symptom, which is empty if all tasks match.
+        Each symptom is examined once, because a mistake in a function affects all tasks.
+        """
+        if symptom not in self.remarks:
+            try:
+                self.compare(set(tasks))
+                self.remarks[symptom] = ""
+            except VerificationFailed:
+                raise
+            except Error as error:
+                self.remarks[symptom] = (
+                    " (the volunteers may be wrong: this machine could not recompute "
+                    f"the task: {error})"
+                )
+        return self.remarks[symptom]
+
+    def read(self, task: int, has_answer: bool, value: Callable[[], Any]) -> Any:
+        """Calls `value`, and recomputes the task if its answer cannot be read."""
+        try:
+            return value()
+        except (Error, TypeError) as error:
+            if not has_answer or is_unreadable(error):
+                symptom = str(error) if has_answer else "missing answer"
+                error.args = (f"{error}{self.recompute([task], symptom)}",)
+            raise
+
+    def stop(self) -> None:
+        with self.lock:
+            self.is_stopped = True
+            for command in self.commands:
+                command.interrupt()
+
+    def compare(self, tasks: set[int]) -> None:
+        args = ["job", "results", "--json", *self.server_flags, "--stream", "--partial"]
+        # Doubt about other tasks is left to the command that follows the job.
+        args += ["--accept-doubt", "--recompute=0"]
+        args.append(f"--recompute-task={','.join(map(str, sorted(tasks)))}")
+        with self.lock:
+            if self.is_stopped:
+                raise Error("the job was cancelled")
+            self.commands.append(command := Command([*args, "--", self.job_id]))
+        current, recomputed = {}, {}
+        with contextlib.closing(command.lines()) as lines:
+            for printed in (json.loads(one) for one in lines if one.endswith("\n")):
+                if "summary" in printed:
+                    recomputed = printed["summary"]["recomputed"]
+                elif printed["task"] in tasks:
+                    current[printed["task"]] = digest_of(printed)
+        command.check()
+        # The command has compared the server's present results, which may be newer.
+        if revoked := [n for n in sorted(tasks) if current.get(n) != self.received[n]]:
+            error = VerificationFailed(
+                f"the server has revoked the results of the tasks {revoked}: "
+                "read the results again"
+            )
+            error.tasks = tuple(revoked)
+            raise error
+        if not tasks <= set(recomputed["named"]):
+            raise Error(recomputed["problem"])
+
+
+def digest_of(printed: dict[str, Any]) -> bytes:
+    output = printed["state"].encode() + bytes_of(printed["stdout"])
+    return hashlib.sha256(output).digest()
+
+
+def is_unreadable(error: Exception) -> bool:
+    """Whether `_answers.read` has refused an answer, or `Delivery` a record of files."""
+    if isinstance(error.__cause__, RemoteTraceback):
+        return False
+    lacks_type = type(error) is TypeError or isinstance(error.__cause__, ImportError)
+    return lacks_type or error.args == (MALFORMED,)

@@ -1,0 +1,303 @@
+"""Wrong results, doubt, and the tasks that this machine recomputes.
+
+Each test with the mark `server` has its own cluster in tests/end_to_end/python/client.rs.
+"""
+
+import json
+import threading
+import warnings
+from pathlib import Path
+
+import joblib
+import pytest
+
+import manyhands
+from manyhands import _batch, _check, _job, _processes, _sample, _suspects, _task
+from manyhands.__main__ import make_parser
+from manyhands._command import Command
+from test_executor import until
+
+
+@pytest.fixture(autouse=True)
+def no_sample(monkeypatch):
+    """Replaces the fixture of conftest.py, so that the real default applies."""
+    monkeypatch.setattr(_check, "claims", {})
+
+
+@pytest.mark.server
+def test_copied_answers(monkeypatch):
+    """Both volunteers answer half of all tasks with their last accepted output."""
+
+    def is_refused(factor, **options):
+        # As in a new process, so that an earlier job's answers have the right keys.
+        monkeypatch.setattr(_processes, "HISTORY", _batch.History())
+        with manyhands.Pool(check=True, **options) as pool:
+            try:
+                values = pool.map(lambda x: x * factor, [2, 3, 4], chunksize=3)
+            except manyhands.VerificationFailed as error:
+                assert (error.job_id, error.tasks) == (pool.jobs[0].id, (0,))
+                assert pool.jobs[0].summary is None
+                return True
+        assert values == [2 * factor, 3 * factor, 4 * factor]
+        return False
+
+    def post_after_the_check(batch, bar):
+        batch.check.thread.join()
+        return post(batch, bar)
+
+    factors, post = iter(range(1, 60)), _batch.Batch.post
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        # After an honest answer, lies look plausible.
+        assert not all(map(is_refused, factors))
+        assert any(map(is_refused, factors))
+        monkeypatch.setattr(_batch.Batch, "post", post_after_the_check)
+        assert any(is_refused(factor, recompute=0) for factor in factors)
+    assert not [one for one in caught if "32 bits" in str(one.message)]
+
+
+@pytest.mark.server
+def test_empty_answers():
+    """Both volunteers answer every task with nothing."""
+    with manyhands.Pool(recompute=0, check=False) as pool:
+        with pytest.raises(manyhands.VerificationFailed) as caught:
+            pool.map(abs, [-1])
+    assert caught.value.tasks == (0,)
+    (job,) = pool.jobs
+    assert job.status()["doubts"]["contradicted"] == 1
+    with pytest.raises(manyhands.VerificationFailed):
+        manyhands.Executor(recompute=0, accept_doubt=True).job(job.id).values()
+    with pytest.raises(manyhands.VerificationFailed):
+        manyhands.Executor().run("wordcount", b"a\n").result()
+
+
+@pytest.mark.server
+def test_sample_and_doubt(capsys):
+    """Both volunteers are honest, and an admin casts doubt on them."""
+
+    def reader(**options):
+        return manyhands.Executor(progress=True, **options).job(job.id)
+
+    def ban(key, count):
+        args = ["node", "ban", "--json", "--doubt", "--reason=a test", key]
+        Command(args).answer()
+        until(lambda: (job.status()["doubts"] or {}).get(count) == 2)
+
+    with manyhands.Pool(progress=True, check=False) as pool:
+        assert pool.map(abs, [-1, -2]) == [1, 2]
+    (job,) = pool.jobs
+    assert "verified, 1 recomputed here" in capsys.readouterr().err
+    executor = manyhands.Executor(recompute="all")
+    words = executor.run("wordcount", b"a\nb\nc\n", split="lines:count=1")
+    assert words.result() and words.summary["recomputed"]["tasks"] == 3
+
+    first, second = [
+        node["node_key"] for node in Command(["node", "list", "--json"]).answer()
+    ]
+    ban(first, "results")
+    doubted = reader(recompute=0)
+    with pytest.warns(UserWarning, match="2 results are in doubt"):
+        assert doubted.values(partial=True) == [1, 2]
+    shown = capsys.readouterr().err
+    assert "2 in doubt, 0 recomputed here" in shown and "verified" not in shown
+    assert not doubted.summary["verified"]
+
+    ban(second, "only_liars")
+    with pytest.raises(manyhands.VerificationFailed, match="accept_doubt=True"):
+        reader(recompute=0).values(partial=True)
+    with pytest.warns(UserWarning, match="in doubt"):
+        assert reader(recompute=0, accept_doubt=True).values() == [1, 2]
+    assert reader(recompute="all").values(partial=True) == [1, 2]
+
+
+class Script:
+    """Plays the command, for lies that `--misbehave` cannot tell. Calls return their index."""
+
+    def __init__(self):
+        # Changes the lines of the tasks' outputs.
+        self.lie = lambda outputs: None
+        # The tasks that differ in the sandbox, and those that the sample finds.
+        self.wrong, self.found = set(), []
+        self.problem = None
+        self.before_last = lambda: None
+        self.interrupted = threading.Event()
+        self.readings, self.named = [], []
+
+    def post(self, folder):
+        files = sorted((folder / _job.CALLS).iterdir())
+        lines = [line for file in files for line in file.read_text().splitlines()]
+        answers = [
+            f'{_task.key_of(line)} {{"value":{n}}}' for n, line in enumerate(lines)
+        ]
+        self.outputs = [answers[n : n + 2] for n in range(0, len(answers), 2)]
+        self.lie(self.outputs)
+        return {"job_id": "0" * 64, "task_count": len(self.outputs)}
+
+    def run(self, args, folder):
+        if args[1] != "results":
+            yield self.post(folder) if folder else {}
+            return
+        flags = dict(arg.partition("=")[::2] for arg in args)
+        named = json.loads(f"[{flags.get('--recompute-task', '')}]")
+        (self.named if named else self.readings).append(named or flags)
+        for task, lines in enumerate(self.outputs):
+            if not named and task == len(self.outputs) - 1:
+                self.before_last()
+            line = dict(
+                task=task, task_count=3, state="ok", name=_job.CALLS, input=None
+            )
+            yield {**line, "stdout": {"text": "\n".join(lines)}}
+        if tasks := sorted(self.wrong.intersection(named)) if named else self.found:
+            yield {"kind": "verification_failed", "message": "wrong", "tasks": tasks}
+        matched = [] if self.problem else named
+        sample = dict(tasks=1, waited_ms=1500, named=matched, problem=self.problem)
+        yield {"summary": {"in_doubt": 0, "recomputed": sample}}
+
+
+@pytest.fixture
+def script(monkeypatch):
+    script = Script()
+
+    class Scripted(Command):
+        def __init__(self, args, folder=None, on_message=None):
+            self.printed = script.run(args, folder)
+            self.process, self.returncode = self, 0
+            self.interrupt = script.interrupted.set
+
+        def lines(self):
+            for one in self.printed:
+                if "kind" in one:
+                    self.error, self.returncode = one, 7
+                    return
+                yield json.dumps(one) + "\n"
+
+    for module in (_job, _suspects):
+        monkeypatch.setattr(module, "Command", Scripted)
+    return script
+
+
+def six_calls(check=False):
+    return manyhands.Pool(check=check).map(abs, range(6), 2)
+
+
+def garble(outputs):
+    for lines in outputs[1:]:
+        lines[0] = lines[0][:-1]
+
+
+@pytest.mark.parametrize(
+    "lie",
+    [
+        garble,
+        lambda outputs: outputs[1].clear(),
+        lambda outputs: outputs[1].pop(),
+        lambda outputs: outputs[1].pop(0),
+        lambda outputs: outputs[1].extend(outputs[2]),
+        lambda outputs: outputs[1].append(outputs[1].pop() + "\tno record"),
+        lambda outputs: outputs.__setitem__(1, ['other {"value":1}']),
+    ],
+)
+def test_an_unreadable_answer_is_recomputed_before_anything_is_blamed(script, lie):
+    script.lie, script.wrong = lie, {1}
+    with pytest.raises(manyhands.VerificationFailed) as caught:
+        six_calls()
+    assert caught.value.tasks == (1,)
+
+
+@pytest.mark.parametrize(
+    ("problem", "end"), [(None, "tasks write$"), ("no memory", "may be wrong.*memory")]
+)
+def test_an_answer_that_is_not_refuted_keeps_its_error(script, problem, end):
+    script.lie, script.problem = garble, problem
+    with pytest.raises(manyhands.Error, match=f"not in the format.*{end}"):
+        six_calls()
+    assert script.named == [[1]]
+
+
+def test_a_repair_does_not_vouch_for_the_answer_that_it_has_replaced(script):
+    script.lie = lambda outputs: outputs[2].clear()
+    script.before_last = lambda: script.outputs.__setitem__(2, ["repaired"])
+    with pytest.raises(manyhands.VerificationFailed, match="revoked"):
+        six_calls()
+
+
+def test_a_late_difference_fails_the_rest_and_names_the_delivered_calls(script):
+    script.found = [1, 2]
+    with manyhands.Pool(check=False) as pool:
+        futures = pool._executor._launch(
+            pool._executor._batch_of(abs, zip(range(6)), 2)
+        )
+        assert [future.result() for future in futures[:4]] == [0, 1, 2, 3]
+        (error,) = {future.exception() for future in futures[4:]}
+    assert (error.job_id, error.tasks, error.calls) == ("0" * 64, (1, 2), (2, 3))
+    assert pool.jobs[0].finished() == []
+    # It also takes precedence over the exception of an earlier call.
+    script.lie = garble
+    with pytest.raises(manyhands.VerificationFailed):
+        six_calls()
+
+
+def test_a_check_that_ends_after_its_task_stops_the_job(script, monkeypatch, recwarn):
+    delivered = threading.Event()
+
+    def call(*_):
+        delivered.wait()
+        return b'{"value":99}'
+
+    def wait_for_the_interrupt():
+        delivered.set()
+        script.interrupted.wait(60)
+
+    monkeypatch.setattr(_check, "index_of_call", lambda _: 0)
+    monkeypatch.setattr(_check.Check, "call", call)
+    script.wrong, script.before_last = {0}, wait_for_the_interrupt
+    with pytest.raises(manyhands.VerificationFailed) as caught:
+        six_calls(check=True)
+    assert caught.value.calls == (0, 1) and script.interrupted.is_set()
+    assert not [one for one in recwarn if one.category is RuntimeWarning]
+
+
+def test_the_maps_of_a_pool_share_one_budget_until_a_result_is_wrong(script):
+    with manyhands.Executor(check=False) as base:
+        for script.found in [[], [], [0], []]:
+            manyhands.Pool(executor=base).map_async(abs, range(80), 2).wait()
+    budgets = [flags["--recompute-budget"] for flags in script.readings]
+    assert budgets == ["2,2000,1", "2,500,0", "2,0,0", "2,2000,1"]
+    assert not any(Path(flags["--sample"]).parent.exists() for flags in script.readings)
+
+
+def test_running_jobs_share_one_core_and_at_most_300_tasks():
+    budget = _sample.Budget()
+    with budget.share(4000, dict) as first, budget.share(4000, dict) as second:
+        assert first[0].endswith("=200,2000,1") and second[0].endswith("=100,2000,0")
+        assert first[1] == second[1]
+
+
+def test_one_in_twenty_small_jobs_is_sampled():
+    small = _sample.Budget()
+    with small.share(1, dict):
+        drawn = 0
+        for _ in range(2000):
+            with small.share(1, dict) as flags:
+                drawn += "=1," in flags[0]
+    assert 40 < drawn < 170
+
+
+@pytest.mark.parametrize("count", ["0", "7", "all"])
+def test_the_options_of_a_script_reach_its_pools_and_joblib(script, count):
+    args = make_parser().parse_args([f"--recompute={count}", "--accept-doubt", "a.py"])
+    options = {"recompute": args.recompute, "accept_doubt": args.accept_doubt}
+    with manyhands.Executor(check=False, **options) as base:
+        manyhands.Pool(executor=base).map(abs, [0])
+        script.found = [0]
+        with pytest.raises(manyhands.VerificationFailed):
+            joblib.Parallel(backend=base.joblib())([joblib.delayed(abs)(0)])
+    assert [flags["--recompute"] for flags in script.readings] == [count, count]
+    for flags in script.readings:
+        assert "--accept-doubt" in flags and "--recompute-budget" not in flags
+
+
+@pytest.mark.parametrize("count", [-1, True, False, 0.05, "some"])
+def test_a_wrong_count_is_refused(count):
+    with pytest.raises(ValueError, match="recompute"):
+        manyhands.Pool(recompute=count)
