@@ -4,29 +4,34 @@
 //! kept only here, except that of long tasks (`saved`). Decisions are stored before any node is
 //! told.
 //!
-//! The files follow the road of a task. A node gets a seat (`seats`) and votes (`votes`). The votes
-//! are tallied (`verdicts`), one more node may check them (`shadows`), and votes that differ may go
-//! to the referee (`disputes`). After the commit the voters are told (`settling`), which changes
-//! what they may do next (`reputation`). The parts in the folders own their state and return what
+//! The files follow the road of a task. A node gets its first seat (`seats`) and votes (`votes`).
+//! The other seats are drawn (`lots`), the votes are tallied (`tally`), and votes that differ go to
+//! the referee (`disputes`). After the verdict (`verdicts`) and its commit the voters are told
+//! (`settling`), which changes what they may do next (`reputation`). A committed task can get
+//! further votes later (`checks`). The parts in the folders own their state and return what
 //! follows. Only the head file of each folder applies it to the [`Scheduler`].
 //!
 //! Maps by our own nonces and numbers use `FxHashMap`, which is fast. Outsiders choose the keys of
 //! nodes, submitters and jobs: these stay in the standard maps, which resist chosen collisions.
 
+mod checks;
 mod config;
 mod disputes;
 mod draw;
+mod early_seats;
 mod effect;
 mod event;
 mod event_log;
 mod jobs;
+mod lots;
 mod nodes;
+mod released;
 mod reputation;
 mod revocation;
 mod saved;
 mod seats;
 mod settling;
-mod shadows;
+mod tally;
 #[cfg(test)]
 mod tests;
 mod timeouts;
@@ -34,26 +39,30 @@ mod verdicts;
 mod view;
 mod votes;
 
+pub use checks::Rounds;
 pub use config::{Defences, Diversity, SchedulerConfig};
-pub use effect::{Accepted, Contradicted, Decision, DoubleVote, Effect, Failed, Lie, NodeFact};
-pub use event::{CaseId, Event, Network, NodeId, NodeInfo, Refereed, SeatRef};
+pub use effect::{
+    Accepted, Checked, Contradicted, Decision, DoubleVote, Effect, Failed, Lie, NodeFact,
+};
+pub use event::{CaseId, Check, Event, Network, NodeId, NodeInfo, Refereed, Sealed, SeatRef};
 pub use event_log::{EventLog, Replay, ReplayError};
 pub use jobs::{JobPlan, NeededFiles, Needs, TaskSet};
+pub use released::Release;
 pub use reputation::{Reputation, Source};
 pub use saved::{SavedSeat, SavedTask};
 pub use view::Counters;
 
-use disputes::{Disputes, TieBreaks};
+use disputes::RefereeQueue;
 use draw::Draw;
 use jobs::{Jobs, Recounts};
 use nodes::Roster;
+use released::Released;
 use reputation::{Conduct, Reputations};
 use saved::Unscheduled;
 use seats::{Assignments, Pauses, ReturnReason};
-use shadows::HeldBack;
 use shared::api::jobs::Hold;
 use shared::ids::{JobId, NodeKey, UnixMs};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::panic::Location;
 use verdicts::OutputRequests;
 use votes::Vote;
@@ -78,9 +87,15 @@ pub struct Scheduler {
     assignments: Assignments,
     pauses: Pauses,
     outputs: OutputRequests,
-    held_back: HeldBack,
-    disputes: Disputes,
-    tie_breaks: TieBreaks,
+    referee: RefereeQueue,
+    /// Tasks to tally at the end of the current event, by job index and number. One ban can affect
+    /// thousands, and each tally can lead to another ban.
+    to_tally: BTreeSet<(usize, u32)>,
+    /// Tasks with a majority that wait for their extra seats, by the end of that wait.
+    extra_waits: BTreeSet<(UnixMs, JobId, u32)>,
+    /// Indexes of the jobs that begin no tasks until lots or the referee have caught up.
+    throttled: BTreeSet<usize>,
+    released: Released,
     reputations: Reputations,
     unscheduled: Unscheduled,
     counters: Counters,
@@ -110,9 +125,11 @@ impl Scheduler {
             assignments: Assignments::default(),
             pauses: Pauses::default(),
             outputs: OutputRequests::default(),
-            held_back: HeldBack::default(),
-            disputes: Disputes::default(),
-            tie_breaks: TieBreaks::default(),
+            referee: RefereeQueue::default(),
+            to_tally: BTreeSet::new(),
+            extra_waits: BTreeSet::new(),
+            throttled: BTreeSet::new(),
+            released: Released::default(),
             reputations: Reputations::new(config.defences.reputation),
             unscheduled: Unscheduled::default(),
             counters: Counters::default(),
@@ -175,6 +192,20 @@ impl Scheduler {
                 self.output_arrived(job, task, sha256);
             }
             Event::Committed { job, task } => self.committed(job, task),
+            Event::Refereed { case, result, .. } if self.config.is_released() => {
+                self.released_refereed(case, result)
+            }
+            Event::Voided { job, task } if self.config.is_released() => {
+                self.released_voided(job, task)
+            }
+            Event::Checks { job, checks } => self.add_checks(job, checks),
+            Event::Dispute {
+                job,
+                task,
+                votes,
+                sealed,
+            } => self.restore_dispute((job, task), votes, sealed.as_ref()),
+            Event::Lied { key, lie } => self.convict(key, lie),
             Event::Refereed { case, result, .. } => self.refereed(case, result),
             Event::Voided { job, task } => self.voided(job, task),
             Event::SetReputation { key, reputation } => self.replace_reputation(&key, reputation),
@@ -193,7 +224,23 @@ impl Scheduler {
                 }
             }
         }
-        self.apply_rank_changes();
+        self.follow_up();
+    }
+
+    /// Handles what an event has changed for other tasks and jobs.
+    fn follow_up(&mut self) {
+        loop {
+            self.apply_rank_changes();
+            self.resume_throttled();
+            if self.to_tally.is_empty() {
+                return self.call_referee();
+            }
+            while let Some((job_at, number)) = self.to_tally.pop_first() {
+                if self.jobs.task(job_at, number).is_some() {
+                    self.tally_votes(job_at, number);
+                }
+            }
+        }
     }
 
     /// Returns the effects to carry out now, in order.
@@ -205,8 +252,9 @@ impl Scheduler {
     fn tick(&mut self) {
         self.expire_leases();
         self.expire_outputs();
-        self.expire_held_back();
-        self.expire_tie_breaks();
+        self.released_tick();
+        self.expire_lots();
+        self.expire_extra_waits();
         self.end_pauses();
         self.assignments.forget_cancelled(self.now);
         self.expire_rests();

@@ -1,5 +1,6 @@
 //! Scheduler configuration: seat rules, time limits and defences.
 
+use super::released::Release;
 use serde::{Deserialize, Serialize};
 use shared::volunteer::protocol::LEASE_MS;
 
@@ -23,11 +24,9 @@ pub struct Defences {
     /// Whether votes change a node's reputation, which sets its quota, rests and bans
     /// ([`super::Effect::Reputation`]).
     pub reputation: bool,
-    /// How many of 1000 tasks one more node runs before they are committed. Twice as many while
-    /// most nodes are unproven.
+    /// How many of 1000 tasks get one more seat by lot.
     pub shadows: u16,
-    /// How many of 1000 decided tasks a proven node of another network runs again before they are
-    /// committed.
+    /// Adds to `shadows`.
     pub audits: u16,
     /// Whether there is a referee ([`super::Effect::Referee`], [`super::Effect::Lied`],
     /// [`super::Effect::Void`]).
@@ -35,21 +34,17 @@ pub struct Defences {
 }
 
 impl Defences {
-    /// All defences, at the rates of TRUST.md section 5.
+    /// The defaults of `manyhands serve`.
     pub const FULL: Self = Self {
         reputation: true,
-        shadows: 50,
-        audits: 10,
+        shadows: 0,
+        audits: 0,
         referee: true,
     };
 }
 
 /// Settings of the scheduler. Times are in milliseconds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "they are independent switches"
-)]
 pub struct SchedulerConfig {
     /// Assignments that a node may hold beyond its slots, to hide the round trip. More keep nodes
     /// busier on slow links but make the end of a job slower.
@@ -75,26 +70,12 @@ pub struct SchedulerConfig {
     /// fewer there is no one whose votes newcomers could outnumber, and the limit would only slow a
     /// new deployment (ADR 17).
     pub slow_start_from: usize,
-    /// Whether idle nodes get the remaining seats of a job's last tasks early (TRUST.md section 2).
+    /// Whether the remaining seats of a job's last tasks are opened early (TRUST.md section 2).
     /// Jobs then end sooner when a node is slow, but some tasks run more often than necessary.
     pub tail: bool,
-    /// Whether every shadow seat comes after the votes, as up to version 0.2.0. Only the replay of
-    /// their event logs needs it.
+    /// The released version whose rules apply instead of today's. Only a replay sets it.
     #[serde(skip)]
-    pub only_late_shadows: bool,
-    /// Whether a task that timed out on all connected nodes waits for more, as up to version 0.3.0.
-    /// Only the replay of their event logs needs it.
-    #[serde(skip)]
-    pub ignores_timeouts: bool,
-    /// Whether downloads of up to 16 MiB get no time of their own, and the time of all downloads
-    /// counts for a node's speed, as up to version 0.3.0. Only the replay of their event logs needs
-    /// it.
-    #[serde(skip)]
-    pub waits_only_for_large_downloads: bool,
-    /// Whether a node keeps its seats and votes in a job from which an admin excludes it, as up to
-    /// version 0.4.0. Only the replay of their event logs needs it.
-    #[serde(skip)]
-    pub never_revokes: bool,
+    pub release: Option<Release>,
 }
 
 /// Default of `slow_start_from` in a deployment: two proven nodes are a majority at trust 3.
@@ -131,10 +112,7 @@ impl Default for SchedulerConfig {
             defences: Defences::default(),
             slow_start_from: 0,
             tail: false,
-            only_late_shadows: false,
-            ignores_timeouts: false,
-            waits_only_for_large_downloads: false,
-            never_revokes: false,
+            release: None,
         }
     }
 }

@@ -1,353 +1,284 @@
-//! Disputes: votes that differ. A random node may break the tie, and the referee, which is the
-//! coordinator itself, runs a task to settle it and before every ban (TRUST.md sections 1 and 4).
+//! Disputes: when votes on a task differ, the referee runs it (TRUST.md section 5). The referee is
+//! the coordinator itself.
+//!
+//! A dispute does not depend on its task being open. The caller stores it, and hands it back when
+//! the job is scheduled again.
 
-mod lane;
 mod queue;
 mod ruling;
-mod tie_breaks;
+mod table;
 
-pub(super) use queue::Disputes;
-pub(super) use ruling::Answer;
-pub(super) use tie_breaks::{TieBreak, TieBreaker, TieBreaks};
+pub(super) use queue::RefereeQueue;
+pub(super) use table::Disputes;
 
-use super::effect::{Contradicted, Effect, Lie, NodeFact};
-use super::event::{CaseId, Refereed};
-use super::jobs::{Phase, Task};
-use super::reputation::Conduct;
-use super::seats::may_take;
-use super::votes::SeatedVote;
+use super::effect::Effect;
+use super::event::{Refereed, Sealed, SeatRef};
+use super::jobs::Task;
 use super::{Scheduler, bug};
-use queue::{Certificate, Matter};
-use shared::api::jobs::AttemptReason;
 use shared::ids::JobId;
-use shared::ledger::entry::void::VoidReason;
-use shared::volunteer::protocol::{RejectReason, Settlement};
-use shared::vote::cert::RefereeVote;
-use shared::vote::fail::FailReason;
-use shared::vote::outcome::{Outcome, Status};
+use shared::vote::cert::Dissent;
+use shared::vote::outcome::Outcome;
+use table::Dispute;
+
+/// A result of the referee. Later votes for an outcome that it refutes cannot win either.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Answer {
+    /// The attempt that the referee was asked about. Its vote names this attempt.
+    pub(crate) attempt: u16,
+    pub(crate) truth: Refereed,
+}
 
 impl Scheduler {
-    /// Questions to the referee about a job that are still open. Ending the job drops them, so it
-    /// should wait until there are none.
+    /// Disputes of a job that have no ruling yet.
     pub fn open_cases(&self, job: JobId) -> usize {
-        self.disputes.open_cases(job)
+        self.jobs.by_id(job).map_or(0, |job| job.disputes.unruled())
     }
 
     /// Certificates of a job that are being declared void. The job must not end before there are
     /// none.
     pub fn void_certificates(&self, job: JobId) -> usize {
-        self.disputes.void_certificates(job)
+        self.jobs
+            .by_id(job)
+            .map_or(0, |job| job.disputes.void_certificates())
     }
 
-    /// Assigns a node a seat that waited for it.
-    pub(super) fn assign_tie_break(&mut self, at: usize) -> bool {
-        let rules = self.rules();
-        loop {
-            let node = self.roster.get(at).filter(|node| node.free() > 0);
-            let next = node.and_then(|node| self.tie_breaks.next_for(node.id));
-            let Some((job_at, number)) = next else {
-                return false;
-            };
-            let (Some(node), Some(job)) = (self.roster.able(at), self.jobs.get(job_at)) else {
-                continue; // its network holds too much, or the job has ended
-            };
-            let may = |task: &Task| {
-                task.tie_break.is_some_and(|chosen| chosen.node == node.id)
-                    && task.wanted().is_some()
-                    && rules.admit(node, job)
-                    && may_take(rules, node, job, task)
-            };
-            if job.task(number).is_some_and(may) {
-                self.set_tie_break(job_at, number, None);
-                let has_assigned = self.assign_seat(at, job_at, number);
-                self.offer(job_at, number);
-                return has_assigned;
-            }
+    /// Number of jobs that begin no tasks, because too many of their disputes wait for the referee.
+    pub fn jobs_behind_referee(&self) -> usize {
+        self.jobs
+            .iter()
+            .filter(|job| job.disputes.is_backlogged())
+            .count()
+    }
+
+    /// Adds the votes of an open task to its dispute, or begins one if they differ. `late` is a vote
+    /// on a seat that was cancelled.
+    pub(super) fn note_dissent(&mut self, job_at: usize, number: u32, late: Option<Dissent>) {
+        let Some((job, task)) = self
+            .jobs
+            .get(job_at)
+            .and_then(|job| Some((job, job.task(number)?)))
+        else {
+            return bug("votes are compared without a task");
+        };
+        let known = job.disputes.get(number);
+        let shadow = task.shadow_cast(job.id, number).map(|cast| cast.dissent());
+        let uncounted = late.into_iter().chain(shadow);
+        let differs = |one: Dissent| task.counted_votes().any(|vote| vote.outcome != one.outcome);
+        if known.is_none() && !task.is_contested() && !uncounted.clone().any(differs) {
+            return;
         }
-    }
-
-    pub(super) fn set_tie_break(
-        &mut self,
-        job_at: usize,
-        number: u32,
-        tie_break: Option<TieBreak>,
-    ) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a tie is broken without a job");
-        };
-        let Some(task) = job.task_mut(number) else {
-            return bug("a tie is broken without a task");
-        };
-        task.tie_break = tie_break;
-        job.refile(number);
-    }
-
-    /// Offers a seat again if its node did not take it in time.
-    pub(super) fn expire_tie_breaks(&mut self) {
-        while let Some((until, id, number)) = self.tie_breaks.next_expired(self.now) {
-            let Some(job_at) = self.jobs.find(id) else {
-                continue; // the job has ended
-            };
-            let task = self.jobs.task(job_at, number);
-            let still_waits = |task: &Task| task.tie_break.is_some_and(|one| one.until == until);
-            if task.is_some_and(still_waits) {
-                self.set_tie_break(job_at, number, None);
-                self.offer(job_at, number);
-            }
+        if task.check.is_none() && (!self.config.defences.referee || task.is_beyond_referee) {
+            return; // further volunteers decide
         }
-    }
-
-    /// Handles a task on which no outcome can reach a majority of 15 seats: the referee settles it,
-    /// or it fails.
-    pub(super) fn no_majority(&mut self, job_at: usize, number: u32) {
-        let may_ask = self.config.defences.referee
-            && self.jobs.get(job_at).is_some_and(|job| job.may_referee);
-        let Some((id, task)) = self.jobs.open_task(job_at, number) else {
-            return bug("a task without majority is not open");
-        };
-        // The referee's vote names an attempt, so it can only settle that attempt.
-        let of_attempt = |answer: &Answer| answer.attempt == task.attempt;
-        if let Some(answer) = task.answer.filter(of_attempt).filter(|_| may_ask) {
-            let Refereed {
-                nonce,
-                outcome,
-                signature,
-            } = answer.truth;
-            let referee = RefereeVote { nonce, signature };
-            return self.certify(job_at, number, outcome, Some(referee));
-        }
-        if !may_ask || task.was_refereed {
-            return self.fail(job_at, number, FailReason::NoMajority);
-        }
-        task.phase = Phase::Disputed;
-        task.was_refereed = true;
-        let attempt = task.attempt;
-        self.call_back(job_at, number, None);
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a task is disputed whose job is gone");
-        };
-        job.refile(number);
-        let matter = Matter::NoMajority;
-        let question = self.disputes.ask_urgently((id, number), attempt, matter);
-        self.effects.extend(question);
-        self.say_waiting(job_at);
-    }
-
-    /// Asks the referee because the shadow seat's vote differs. Returns false if there is no
-    /// referee.
-    pub(super) fn ask_about_shadow(&mut self, job_at: usize, number: u32) -> bool {
-        if !self.config.defences.referee {
-            return false;
-        }
-        let Some((id, task)) = self.jobs.open_task(job_at, number) else {
-            return bug("a task that is held back is not open");
-        };
-        let (attempt, matter) = (task.attempt, Matter::Shadow);
-        let question = self.disputes.ask_urgently((id, number), attempt, matter);
-        self.effects.extend(question);
-        true
-    }
-
-    /// Handles the referee's answer; `None` if it could not run the task.
-    pub(super) fn refereed(&mut self, id: CaseId, truth: Option<Refereed>) {
-        let Some(case) = self.disputes.answered(id) else {
-            return; // its job has ended
-        };
-        let answer = truth.map(|truth| Answer {
-            attempt: case.attempt,
-            truth,
-        });
-        match (self.jobs.find(case.job), &case.matter) {
-            (None, _) => bug("the job of a case has ended"),
-            (Some(job_at), Matter::NoMajority) => self.resolve_dispute(job_at, case.task, answer),
-            (Some(job_at), Matter::Shadow) => self.resolve_shadow(job_at, case.task, answer),
-            (Some(job_at), Matter::Certificate { outcome, votes }) => {
-                if let Some(answer) = answer {
-                    self.resolve_certificate(job_at, case.task, (*outcome, votes), answer);
-                }
-            }
-        }
-        self.disputes.release_voters(&case, &mut self.reputations);
-        let question = self.disputes.start_next();
-        self.effects.extend(question);
-    }
-
-    fn resolve_dispute(&mut self, job_at: usize, number: u32, answer: Option<Answer>) {
-        let Some(task) = self.jobs.task_mut(job_at, number) else {
-            return bug("a disputed task is not open");
-        };
-        task.answer = answer.or(task.answer);
-        task.phase = Phase::Voting;
-        self.tally_votes(job_at, number);
-    }
-
-    /// Finds out who is wrong: the voters of a held-back outcome or the shadow seat.
-    fn resolve_shadow(&mut self, job_at: usize, number: u32, answer: Option<Answer>) {
-        let Some((id, task)) = self.jobs.open_task(job_at, number) else {
-            return bug("a task that is held back is not open");
-        };
-        let (Phase::Held(held), Some(answer)) = (&task.phase, answer) else {
-            return self.release(job_at, number);
-        };
-        let held = *held;
-        task.answer = Some(answer);
-        if answer.truth.outcome == held {
-            if let Some(shadow) = &mut task.shadow {
-                shadow.is_lie = true;
-            }
-            if let Some(vote) = &task.shadow_cast(id, number) {
-                self.convict(vote, answer);
-            }
-        } else {
-            self.refute(job_at, number, (held, answer));
-        }
-        self.release(job_at, number);
-    }
-
-    /// Voids the votes for an outcome that the referee contradicts. Other nodes then decide the
-    /// task.
-    pub(super) fn refute(
-        &mut self,
-        job_at: usize,
-        number: u32,
-        (outcome, answer): (Outcome, Answer),
-    ) {
-        let Some((id, task)) = self.jobs.open_task(job_at, number) else {
-            return bug("a refuted task is not open");
-        };
-        let attempt = task.attempt;
-        let casts = task.casts(id, number);
-        let shadow = task.shadow_cast(id, number);
-        let mut votes = casts.iter().chain(&shadow);
-        let is_backed = votes.any(|vote| vote.counted.outcome == answer.truth.outcome);
-        let wrong = casts.iter().filter(|vote| vote.counted.outcome == outcome);
-        for vote in wrong.clone() {
-            task.strike(usize::from(vote.seat.seat), &vote.counted.holder.key);
-        }
-        let counted_votes = wrong.clone().map(|vote| &vote.counted);
-        self.reputations
-            .pairs
-            .count(counted_votes, &answer.truth.outcome);
-        self.effects.push(Effect::Attempt {
-            job: id,
-            task: number,
-            attempt,
-            reason: AttemptReason::Void,
-        });
-        for vote in wrong {
-            let fact = is_backed.then_some(NodeFact::Outvoted);
-            let outvoted = Settlement::Rejected(RejectReason::Outvoted);
-            if is_backed {
-                self.judge(&vote.counted.holder.key, Conduct::Wrong);
-                self.convict(vote, answer);
-            }
-            self.settle(&vote.counted, outvoted, fact);
-        }
-    }
-
-    /// Applies the referee's answer about a committed certificate.
-    fn resolve_certificate(
-        &mut self,
-        job_at: usize,
-        number: u32,
-        (outcome, votes): (Outcome, &[SeatedVote]),
-        answer: Answer,
-    ) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("the job of a case has ended");
-        };
-        let (place, has_policy_program) = ((job.id, number), job.has_policy_program());
-        let ruling = self.disputes.rule(place, (outcome, votes), answer);
-        if ruling.is_void {
-            job.answers.insert(number, answer);
-            self.effects.push(Effect::Void(Box::new(Contradicted {
+        let (_, mut votes) = task.split(None);
+        votes.extend(uncounted);
+        votes.retain(|vote| known.is_none_or(|dispute| !dispute.has(vote)));
+        if !votes.is_empty() {
+            let sealed = task.check.as_ref().map(|check| check.sealed.clone());
+            self.effects.push(Effect::Disputed {
                 job: job.id,
                 task: number,
-                reason: VoidReason::Referee,
-                votes: ruling.dissent,
-                truth: answer.truth,
-            })));
-        }
-        let counted_votes = || votes.iter().map(|vote| &vote.counted);
-        let truth = &answer.truth.outcome;
-        if has_policy_program {
-            // The certificate has cost nobody anything. Clearing a voter would take back a penalty
-            // from another job.
-            self.reputations.pairs.count(counted_votes(), truth);
-            for lie in &ruling.lies {
-                self.judge(&lie.counted.holder.key, Conduct::Wrong);
-                self.record(lie.counted.holder.key, NodeFact::Outvoted);
-            }
-        } else if ruling.is_void {
-            self.reputations.pairs.uncount(counted_votes(), &outcome);
-            self.reputations.pairs.count(counted_votes(), truth);
-            for key in &ruling.cleared {
-                self.judge(key, Conduct::Cleared);
-            }
-            for key in &ruling.wrong {
-                self.judge(key, Conduct::Wrong);
-            }
-        }
-        for lie in &ruling.lies {
-            self.convict(lie, answer);
+                votes: votes.clone(),
+            });
+            self.add_to_dispute(job_at, number, votes, sealed.as_ref());
         }
     }
 
-    /// Handles a committed certificate. If the referee has run the task before, its voters may be
-    /// banned now. Otherwise the certificate may go to the referee.
-    pub(super) fn certified(&mut self, place: (JobId, u32), task: &Task, outcome: Outcome) {
-        if let Some(refuted) = self.disputes.backed(place, task) {
-            // These votes were for an earlier certificate of the task, which is void.
-            for vote in &refuted.votes {
-                self.convict(vote, refuted.answer);
-            }
+    /// Compares a vote on a cancelled seat with the other votes, or with the `verdict`.
+    pub(super) fn voted_late(&mut self, seat: SeatRef, vote: Dissent, verdict: Option<Outcome>) {
+        let SeatRef { job, task, .. } = seat;
+        if self.reputations.is_banned(&vote.vote.node_key, self.now) {
+            return;
         }
-        if let Some(answer) = task.answer {
-            let votes = task.casts(place.0, place.1);
-            if votes.iter().any(|vote| vote.counted.outcome == outcome) {
-                for vote in votes.iter().filter(|vote| vote.counted.outcome != outcome) {
-                    self.convict(vote, answer);
-                }
-            }
-        } else if self.config.defences.referee {
-            let certificate = Certificate::new(place, task, outcome);
-            let question = self
-                .disputes
-                .certified(self.now, certificate, &mut self.reputations);
-            self.effects.extend(question);
+        let job_at = self.jobs.find(job);
+        if let Some(job_at) =
+            job_at.filter(|at| self.jobs.task(*at, task).is_some_and(Task::is_undecided))
+        {
+            self.note_dissent(job_at, task, Some(vote));
+            self.to_tally.insert((job_at, task));
+        } else if let Some(job_at) = job_at.filter(|at| self.dispute(*at, task).is_some()) {
+            self.effects.push(Effect::Disputed {
+                job,
+                task,
+                votes: vec![vote],
+            });
+            self.add_to_dispute(job_at, task, vec![vote], None);
+        } else if verdict.is_some_and(|verdict| verdict != vote.outcome) {
+            self.effects.push(Effect::LateDissent {
+                job,
+                task,
+                vote: Box::new(vote),
+            });
         }
     }
 
-    /// Bans a node for a vote that the referee and at least one volunteer contradict.
-    fn convict(&mut self, vote: &SeatedVote, answer: Answer) {
-        let holder = vote.counted.holder;
-        let Some(until) = self.ban(&holder.key, holder.network) else {
+    /// Takes up a stored dispute. Its votes count in no new certificate, because their outputs and
+    /// connections are gone.
+    pub(super) fn restore_dispute(
+        &mut self,
+        (id, number): (JobId, u32),
+        votes: Vec<Dissent>,
+        sealed: Option<&Sealed>,
+    ) {
+        let Some(job_at) = self.jobs.find(id) else {
             return;
         };
-        let lie = Box::new(Lie {
-            seat: vote.seat,
-            outcome: vote.counted.outcome,
-            signature: vote.counted.signature,
-            attempt: answer.attempt,
-            truth: answer.truth,
-        });
-        let key = holder.key;
-        self.effects.push(Effect::Lied { key, until, lie });
-        let question = self.disputes.review_wins(&key, &mut self.reputations);
-        self.effects.extend(question);
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a job has an id but no place");
+        };
+        job.open_restored(number, job.new_task());
+        // The certificate may have become void since it was read.
+        let sealed = sealed.filter(|_| !job.task(number).is_some_and(Task::is_undecided));
+        let is_appeal = votes.is_empty();
+        self.add_to_dispute(job_at, number, votes, sealed);
+        self.change_dispute(job_at, number, |dispute| dispute.is_appeal |= is_appeal);
+        self.to_tally.insert((job_at, number));
     }
 
-    /// Opens a task again after its certificate was declared void.
-    pub(super) fn voided(&mut self, id: JobId, number: u32) {
-        let was = self.disputes.voided((id, number));
-        let was_ok = was.is_none_or(|outcome| outcome.status == Status::Ok);
-        if let Some(job_at) = self.jobs.find(id)
-            && let Some(job) = self.jobs.get_mut(job_at)
-            && job.reopen(number, was_ok)
-        {
-            self.jobs.enlist(job_at);
-            self.assign_job(job_at);
-            self.say_waiting(job_at);
+    fn add_to_dispute(
+        &mut self,
+        job_at: usize,
+        number: u32,
+        mut votes: Vec<Dissent>,
+        sealed: Option<&Sealed>,
+    ) {
+        if let Some(Sealed { outcome, agree, .. }) = sealed {
+            votes.extend(agree.iter().map(|vote| Dissent {
+                vote: *vote,
+                outcome: *outcome,
+            }));
         }
+        let is_new = self.dispute(job_at, number).is_none();
+        let answer = self.jobs.task(job_at, number).and_then(|task| task.answer);
+        self.update_dispute(job_at, number, |dispute| {
+            let dispute = dispute.get_or_insert_default();
+            for vote in votes {
+                if !dispute.has(&vote) {
+                    dispute.votes.push(vote);
+                }
+            }
+            dispute.sealed = dispute
+                .sealed
+                .or(sealed.map(|one| (one.attempt, one.outcome)));
+            if is_new {
+                (dispute.answer, dispute.is_appeal) = (answer, !dispute.has_dissent());
+            }
+        });
+        self.forget_caught_votes(job_at, number);
+        match self.dispute(job_at, number).map(|dispute| dispute.answer) {
+            Some(Some(answer)) => self.apply_ruling(job_at, number, answer),
+            Some(None) if !self.config.defences.referee => self.give_up(job_at, number),
+            Some(None) if is_new => self.ask_referee(job_at, number),
+            Some(None) | None => {}
+        }
+    }
+
+    /// Removes the votes of caught liars from a dispute. If no other vote differs, it is over
+    /// without a run of the referee.
+    fn forget_caught_votes(&mut self, job_at: usize, number: u32) {
+        let Some(dispute) = self.dispute(job_at, number) else {
+            return;
+        };
+        let mut votes = dispute.votes.clone();
+        votes.retain(|one| !self.reputations.is_caught(&one.vote.node_key, self.now));
+        self.change_dispute(job_at, number, |dispute| dispute.votes = votes);
+        let is_over = |dispute: &Dispute| {
+            dispute.answer.is_none() && !dispute.is_appeal && !dispute.has_dissent()
+        };
+        if self.dispute(job_at, number).is_some_and(is_over) {
+            self.resolve(job_at, number);
+        }
+    }
+
+    /// Queues a dispute for the referee.
+    pub(super) fn ask_referee(&mut self, job_at: usize, number: u32) {
+        self.change_dispute(job_at, number, |dispute| dispute.answer = None);
+        if let Some(job) = self.jobs.get(job_at) {
+            self.referee.add(job, number);
+        }
+    }
+
+    /// Gives the referee its next tasks.
+    pub(super) fn call_referee(&mut self) {
+        let attempt_of = |id: JobId, number: u32| {
+            let job = self.jobs.by_id(id)?;
+            let dispute = job
+                .disputes
+                .get(number)
+                .filter(|dispute| dispute.answer.is_none())?;
+            let sealed = dispute.sealed.map(|(attempt, _)| attempt);
+            Some(
+                sealed
+                    .or(job.task(number).map(|task| task.attempt))
+                    .unwrap_or(1),
+            )
+        };
+        while let Some(case) = self.referee.start_next(attempt_of) {
+            self.effects.push(Effect::Referee {
+                job: case.job,
+                task: case.task,
+                attempt: case.attempt,
+                case: case.id,
+            });
+        }
+    }
+
+    /// Ends the dispute about a task, if it has one.
+    pub(super) fn resolve(&mut self, job_at: usize, task: u32) {
+        if let Some(job) = self
+            .jobs
+            .get(job_at)
+            .filter(|job| job.disputes.get(task).is_some())
+        {
+            self.effects.push(Effect::Resolved { job: job.id, task });
+            self.update_dispute(job_at, task, |dispute| *dispute = None);
+            self.to_tally.insert((job_at, task));
+        }
+    }
+
+    /// Ends a dispute that the referee cannot settle. A committed result stays in doubt.
+    fn give_up(&mut self, job_at: usize, number: u32) {
+        if let Some(task) = self.jobs.task_mut(job_at, number) {
+            task.is_beyond_referee = true;
+        }
+        let is_sealed = self
+            .dispute(job_at, number)
+            .is_some_and(|dispute| dispute.sealed.is_some());
+        let Some(job) = self.jobs.get(job_at).filter(|_| is_sealed) else {
+            return self.resolve(job_at, number);
+        };
+        self.effects.push(Effect::Unresolved {
+            job: job.id,
+            task: number,
+        });
+        self.update_dispute(job_at, number, |dispute| *dispute = None);
+        self.end_check(job_at, number, false);
+    }
+
+    fn dispute(&self, job_at: usize, number: u32) -> Option<&Dispute> {
+        self.jobs.get(job_at)?.disputes.get(number)
+    }
+
+    fn change_dispute(&mut self, job_at: usize, number: u32, change: impl FnOnce(&mut Dispute)) {
+        self.update_dispute(job_at, number, |dispute| {
+            if let Some(dispute) = dispute {
+                change(dispute);
+            }
+        });
+    }
+
+    fn update_dispute(
+        &mut self,
+        job_at: usize,
+        number: u32,
+        change: impl FnOnce(&mut Option<Dispute>),
+    ) {
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a dispute has no job");
+        };
+        let released = job.disputes.update(number, change);
+        self.to_tally
+            .extend(released.into_iter().map(|task| (job_at, task)));
+        self.note_throttled(job_at);
     }
 }

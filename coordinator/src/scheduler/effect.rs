@@ -2,7 +2,7 @@
 
 use super::event::{CaseId, NodeId, Refereed, SeatRef};
 use super::reputation::Reputation;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use shared::api::jobs::{AttemptReason, WaitingReason};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, UnixMs};
 use shared::ledger::entry::void::VoidReason;
@@ -78,10 +78,46 @@ pub enum Effect {
         attempt: u16,
         reason: AttemptReason,
     },
+    /// Add these votes to the stored dispute about a task, and keep it until [`Effect::Resolved`].
+    Disputed {
+        job: JobId,
+        task: u32,
+        votes: Vec<Dissent>,
+    },
+    /// A vote contradicts a task that is already decided. Store it as for [`Effect::Disputed`], then
+    /// send [`super::Event::Dispute`]. The job may have ended.
+    LateDissent {
+        job: JobId,
+        task: u32,
+        vote: Box<Dissent>,
+    },
+    /// The dispute about a task is over: delete it.
+    Resolved { job: JobId, task: u32 },
+    /// The referee is off, or cannot run a committed task that is in dispute. The result stays in
+    /// doubt.
+    Unresolved { job: JobId, task: u32 },
+    /// A node has lied in this job. None of its votes counts any longer, in any job: send
+    /// [`super::Event::Checks`] for the results that lose their majority.
+    Caught { key: NodeKey, job: JobId },
+    /// A check has ended. Store its votes if the task still has this outcome.
+    Checked(Box<Checked>),
+}
+
+/// What a check has collected.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Checked {
+    pub job: JobId,
+    pub task: u32,
+    /// The outcome that was checked.
+    pub outcome: Outcome,
+    /// New votes for it. Fewer than were missing if the result is void or stays in dispute.
+    pub agree: Vec<SeatVote>,
+    /// Whether the check ended because too many nodes could not run the task.
+    pub is_beyond_nodes: bool,
 }
 
 /// A vote that the referee's run refutes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lie {
     pub seat: SeatRef,
     /// The outcome that the node claimed.

@@ -1,5 +1,6 @@
 //! Events: everything that the hub tells the scheduler.
 
+use super::effect::Lie;
 use super::jobs::{JobPlan, Needs};
 use super::reputation::Reputation;
 use super::saved::SavedTask;
@@ -9,6 +10,7 @@ use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::ledger::entry::void::RefereeOutcome;
 use shared::selection::Weights;
 use shared::volunteer::protocol::{Capacity, UnableReason};
+use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 
 /// One connection of a node. The hub never reuses a number.
@@ -150,6 +152,42 @@ pub enum Event {
         /// `None` if the run failed.
         weights: Option<Weights>,
     },
+    /// Other nodes are to run these committed tasks again. Each check is answered by one
+    /// [`super::Effect::Checked`], unless the job is unknown or ends first.
+    Checks { job: JobId, checks: Vec<Check> },
+    /// A dispute from the store: a late dissent, an appeal, or one that was open when the job was
+    /// last scheduled. The referee runs the task even if no vote differs. Ignored if the job is
+    /// unknown.
+    Dispute {
+        job: JobId,
+        task: u32,
+        /// Without the votes of caught liars.
+        votes: Vec<Dissent>,
+        /// `None` if the task has no certificate.
+        sealed: Option<Sealed>,
+    },
+    /// The referee and the certificate of another job both contradict this node's vote.
+    Lied { key: NodeKey, lie: Box<Lie> },
+}
+
+/// The committed result of a task.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sealed {
+    /// The attempt of its certificate.
+    pub attempt: u16,
+    pub outcome: Outcome,
+    /// The votes for it in the certificate and in earlier checks, without those of caught liars.
+    pub agree: Vec<SeatVote>,
+}
+
+/// A request for further votes on a committed task.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Check {
+    pub task: u32,
+    pub sealed: Sealed,
+    /// Votes that the result lacks for a majority. The check waits for volunteers until it has
+    /// them. With 0 it collects one vote, or none if no other volunteer can run the task.
+    pub missing: u8,
 }
 
 /// A seat that is assigned to a node.
@@ -162,7 +200,7 @@ pub struct SeatRef {
     /// The attempt that opened the seat, from 1.
     pub attempt: u16,
     pub seat: u8,
-    /// Whether this is the shadow of that seat. No certificate counts its vote. The node must not
-    /// learn this.
+    /// Whether this is a copy of that seat, whose vote no certificate counts. Only versions up to
+    /// 0.4.0 assigned such seats.
     pub is_shadow: bool,
 }

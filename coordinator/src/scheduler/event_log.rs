@@ -4,7 +4,7 @@
 //! shows where a replay differs. The log contains the secret seed: keep it as private as the
 //! coordinator's keys.
 
-use super::{Effect, Event, Scheduler, SchedulerConfig};
+use super::{Effect, Event, Release, Scheduler, SchedulerConfig};
 use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, UnixMs};
 
@@ -148,20 +148,15 @@ impl Replay {
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::BeginWithLateShadows { mut config, seed }, None) => {
-                config.only_late_shadows = true;
-                config.ignores_timeouts = true;
-                config.waits_only_for_large_downloads = true;
-                config.never_revokes = true;
+                config.release = Some(Release::V0_2);
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::BeginWithoutTimeouts { mut config, seed }, None) => {
-                config.ignores_timeouts = true;
-                config.waits_only_for_large_downloads = true;
-                config.never_revokes = true;
+                config.release = Some(Release::V0_3);
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::BeginWithoutRevocation { mut config, seed }, None) => {
-                config.never_revokes = true;
+                config.release = Some(Release::V0_4);
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
             (Frame::Event { now, event }, Some(scheduler)) => {

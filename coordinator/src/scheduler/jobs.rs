@@ -20,7 +20,7 @@ pub use needs::{NeededFiles, Needs};
 pub use plan::{JobPlan, TaskSet};
 pub(super) use pool::Wants;
 pub(super) use table::Jobs;
-pub(super) use task::{OutputWait, Phase, Seat, SeatState, Task};
+pub(super) use task::{OutputWait, Phase, Seat, SeatState, Seating, Task};
 pub(super) use turns::{Offer, Turn};
 
 use super::effect::Effect;
@@ -31,6 +31,7 @@ use super::{Scheduler, bug};
 use census::{Effort, FEW_JOBS};
 use shared::api::jobs::{Hold, PolicyWait, WaitingReason};
 use shared::ids::JobId;
+use shared::job::Policy;
 use shared::selection::Weights;
 use shared::volunteer::protocol::IdleReason;
 use waiting::{has_candidate, idle_reason, waiting_reason};
@@ -54,11 +55,8 @@ impl Scheduler {
         if self.jobs.find(plan.id).is_some() {
             return;
         }
-        if needs.is_long() {
-            self.disputes.add_long_job(plan.id);
-        }
-        if plan.policy.program().is_some() {
-            self.disputes.add_policy_job(plan.id, plan.submitter_key);
+        if self.config.is_released() {
+            self.released_job_added(&plan, needs);
         }
         let at = self.jobs.insert(plan, needs);
         if let Some(job) = self.jobs.get_mut(at) {
@@ -142,8 +140,8 @@ impl Scheduler {
                 self.drop_task(task);
             }
         }
-        let question = self.disputes.drop_job(id, &mut self.reputations);
-        self.effects.extend(question);
+        self.referee.drop_job(id);
+        self.released_job_ended(id);
     }
 
     /// Holds all new tasks back, or stops doing so.
@@ -174,6 +172,40 @@ impl Scheduler {
         let world = (&self.roster, &mut self.draw);
         let diversity = self.config.diversity;
         self.recounts.recount(job, world, diversity, effort);
+        if self.config.is_released() {
+            return;
+        }
+        job.lots
+            .set_slots(self.roster.slots_of(job.census.eligible));
+        job.needs_trust = !matches!(job.policy, Policy::Fast | Policy::Pool(_));
+        let is_together = !job.needs_trust || !job.census.has_strangers;
+        if is_together != std::mem::replace(&mut job.is_together, is_together) {
+            let waiting = job
+                .pool()
+                .first(usize::MAX)
+                .chain(job.stuck().iter().copied());
+            self.to_tally.extend(waiting.map(|number| (at, number)));
+        }
+        self.note_throttled(at);
+    }
+
+    /// Remembers a job that begins nothing for now.
+    pub(super) fn note_throttled(&mut self, at: usize) {
+        if self.jobs.get(at).is_some_and(Job::is_throttled) {
+            self.throttled.insert(at);
+        }
+    }
+
+    /// Lets the jobs go on whose lots and referee have caught up.
+    pub(super) fn resume_throttled(&mut self) {
+        if self.throttled.is_empty() {
+            return;
+        }
+        let may_go_on = |at: &usize| !self.jobs.get(*at).is_some_and(Job::is_throttled);
+        for at in self.throttled.extract_if(.., may_go_on).collect::<Vec<_>>() {
+            self.jobs.enlist(at);
+            self.assign_job(at);
+        }
     }
 
     fn recount(&mut self, at: usize, effort: Effort) {
@@ -290,7 +322,7 @@ impl Scheduler {
 
     /// Reports what a job waits for, if that has changed.
     pub(super) fn say_waiting(&mut self, at: usize) {
-        let (diversity, disputes) = (self.config.diversity, &self.disputes);
+        let (diversity, disputes) = (self.config.diversity, &self.released.disputes);
         let Some(job) = self.jobs.get_mut(at) else {
             return; // a free place
         };
@@ -299,7 +331,9 @@ impl Scheduler {
         } else if self.held && !job.is_all_open() {
             Some(WaitingReason::storage_quorum(true))
         } else {
-            waiting_reason(job, diversity, || disputes.open_cases(job.id))
+            waiting_reason(job, diversity, || {
+                job.disputes.unruled() + disputes.open_cases(job.id)
+            })
         };
         if reason != job.waiting {
             job.waiting = reason;

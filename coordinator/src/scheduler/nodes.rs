@@ -5,14 +5,12 @@ mod file_voters;
 mod free;
 mod node;
 mod roster;
-mod share;
 mod speed;
 mod takers;
 
 pub(super) use free::Load;
 pub(super) use node::{HeldSeat, Node};
 pub(super) use roster::Roster;
-pub(super) use share::{JobSeats, RecentSeats, Share};
 pub(super) use speed::{Runs, Speed, smooth, speed};
 
 use super::event::{NodeId, NodeInfo};
@@ -57,11 +55,14 @@ impl Scheduler {
         let Some(node) = self.roster.leave(at) else {
             return bug("a node leaves twice");
         };
+        for lot in &node.lots {
+            self.draw_again(id, *lot);
+        }
         for nonce in node.settled() {
             self.assignments.remove(*nonce);
         }
         self.reputations.leave(self.now, node.key, node.lately);
-        self.tie_breaks.node_left(id);
+        self.released.tie_breaks.node_left(id);
         self.close_output_requests(id);
         self.roster_changed();
     }
@@ -104,7 +105,7 @@ impl Scheduler {
             key,
             |policy| matches!(policy, Policy::Pool(name) if !pools.contains(name)),
         );
-        if !self.config.never_revokes {
+        if !self.config.is_released() {
             self.regrouped.insert(*key, pools);
         }
     }

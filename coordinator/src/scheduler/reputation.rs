@@ -10,7 +10,6 @@ pub(super) use table::{ChangedReputation, Conduct, Rank, Reputations};
 
 use super::Scheduler;
 use super::effect::Effect;
-use super::event::Network;
 use shared::ids::{NodeKey, UnixMs};
 use shared::job::Policy;
 
@@ -46,8 +45,8 @@ impl Scheduler {
 
     /// Bans a node whose own signature proves that it lied. Returns the end of the ban; `None` if
     /// the node is already banned or reputation is off.
-    pub(super) fn ban(&mut self, key: &NodeKey, network: Network) -> Option<UnixMs> {
-        let (until, changed) = self.reputations.ban(self.now, key, network)?;
+    pub(super) fn ban(&mut self, key: &NodeKey) -> Option<UnixMs> {
+        let (until, changed) = self.reputations.ban(self.now, key)?;
         if let Some(changed) = changed {
             self.apply_reputation(changed);
         }
@@ -76,6 +75,8 @@ impl Scheduler {
         self.reputations.replace(self.now, key, reputation);
         if let Some(at) = self.roster.find_key(key) {
             self.update_rank(at);
+            // Whether all nodes of a job are trusted decides how its seats begin.
+            self.ranks_changed |= !self.config.is_released();
         }
         if is_unproven {
             self.revoke(key, |policy| *policy == Policy::Proven);

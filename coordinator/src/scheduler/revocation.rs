@@ -14,7 +14,7 @@ impl Scheduler {
     /// Takes a node out of all jobs whose policy `excludes` it. The node need not be connected.
     /// Update the roster first, or the node gets the same seats again.
     pub(super) fn revoke(&mut self, key: &NodeKey, excludes: impl Fn(&Policy) -> bool) {
-        if self.config.never_revokes {
+        if self.config.is_released() {
             return;
         }
         for job_at in 0..self.jobs.places() {
@@ -39,7 +39,7 @@ impl Scheduler {
         };
         let node = self.roster.find_key(key).and_then(|at| self.roster.get(at));
         let pools = node.map(|node| &node.pools).or(self.regrouped.get(key));
-        !self.config.never_revokes && pools.is_some_and(|pools| !pools.contains(name))
+        !self.config.is_released() && pools.is_some_and(|pools| !pools.contains(name))
     }
 
     fn revoke_vote(&mut self, key: &NodeKey, job_at: usize, number: u32) {
@@ -52,16 +52,9 @@ impl Scheduler {
         let Some(vote) = task.remove_vote(key) else {
             return;
         };
-        // The referee's answer needs the task as it is, and is followed by a tally.
-        let awaits_referee = task.awaits_referee();
-        if !awaits_referee {
-            task.reopen_voting();
-        }
-        job.refile(number);
+        task.phase = Phase::Voting;
         self.settle(&vote, Settlement::Superseded, Some(NodeFact::Superseded));
-        if !awaits_referee {
-            self.release(job_at, number);
-        }
+        self.tally_votes(job_at, number);
     }
 }
 
@@ -74,8 +67,7 @@ impl Task {
         })
     }
 
-    /// Removes a node's vote from an undecided task. A shadow vote that the referee is checking
-    /// stays, because no certificate counts it.
+    /// Removes a node's vote from an undecided task. The referee still rules on it if it is in dispute.
     fn remove_vote(&mut self, key: &NodeKey) -> Option<CountedVote> {
         if matches!(self.phase, Phase::Decided(_)) {
             return None;
@@ -90,24 +82,5 @@ impl Task {
             }
         }
         self.void_copy(|voter| voter == key)
-    }
-
-    fn awaits_referee(&self) -> bool {
-        match self.phase {
-            Phase::Disputed => true,
-            Phase::Held(_) => self.shadow_vote().is_some(),
-            Phase::Voting | Phase::Output(_) | Phase::Decided(_) => false,
-        }
-    }
-
-    /// Lets the shadow seat check the next majority. Its node may also take the free seat once it
-    /// has voted: in a small group, there may be no other.
-    fn reopen_voting(&mut self) {
-        self.phase = Phase::Voting;
-        self.shadow
-            .take_if(|shadow| matches!(shadow.state, SeatState::Wanted));
-        if let Some(shadow) = self.shadow.as_mut().filter(|shadow| !shadow.is_lie) {
-            shadow.has_held_task = false;
-        }
     }
 }

@@ -2,12 +2,12 @@
 //! section 5, Restart).
 //!
 //! Saving only reads the scheduler, so it has no events or effects. A restored task begins in the
-//! voting phase. Its tally then asks again for whatever it waited for: output, shadow seat, referee.
+//! voting phase. Its tally then asks again for whatever it waited for: seats, output, referee.
 
 use super::event::{Network, NodeId, SeatRef};
-use super::jobs::{Job, Phase, Seat, SeatState, Task};
+use super::jobs::{Job, Seat, SeatState, Seating, Task};
+use super::released::{Shadow, ShadowKind};
 use super::seats::{Assignment, AssignmentState};
-use super::shadows::{Shadow, ShadowKind};
 use super::votes::{CountedVote, Holder};
 use super::{Scheduler, bug};
 use serde::{Deserialize, Serialize};
@@ -99,7 +99,7 @@ impl Scheduler {
         let task = job.task(number)?;
         let seats = task.states().filter_map(|state| self.save_seat(state));
         let seats: Vec<SavedSeat> = seats.collect();
-        if seats.is_empty() || matches!(task.phase, Phase::Decided(_)) {
+        if seats.is_empty() || !task.is_undecided() {
             return None;
         }
         Some(SavedTask {
@@ -114,7 +114,7 @@ impl Scheduler {
 
     fn save_seat(&self, state: &SeatState) -> Option<SavedSeat> {
         let (holder, state) = match state {
-            SeatState::Empty | SeatState::Wanted => return None,
+            SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => return None,
             SeatState::Assigned(holder) => {
                 let given_at = self.assignments.lease(holder.nonce)?.given_at;
                 (*holder, SavedState::Running { given_at })
@@ -222,7 +222,7 @@ impl SavedTask {
         if self.seats.is_empty() || self.opened_in.len() > usize::from(chosen) {
             return None;
         }
-        let mut task = Task::new(chosen);
+        let mut task = Task::new(chosen, Seating::Together);
         task.attempt = self.attempt;
         task.shadow_draw = self.shadow_draw;
         let empty = |attempt: &u16| Seat {

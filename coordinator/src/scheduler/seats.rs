@@ -14,25 +14,23 @@ pub(super) use backoff::{Former, Leavers, Loss, Pauses};
 pub(super) use eligible::{
     JobRule, Rules, is_welcome, job_rule, keeps_networks_apart, limits_newcomers, may_take,
 };
-pub(super) use preference::sample;
+pub(super) use preference::{choose, pick, sample};
 pub(super) use return_reason::ReturnReason;
 
-use super::disputes::TieBreaker;
 use super::draw::Draw;
 use super::effect::{Effect, NodeFact};
 use super::event::{NodeId, SeatRef};
-use super::jobs::{Depth, Job, Offer, SearchResult, SeatState, Task, Turn};
+use super::jobs::{Depth, Job, SearchResult, SeatState, Seating, Task, Turn};
 use super::nodes::{Load, Node};
 use super::reputation::Conduct;
 use super::votes::Holder;
 use super::{Scheduler, bug};
 use assignments::Lease;
 use eligible::search_order;
-use preference::{best_suit, choose, find_preferred, pick, suits};
+use preference::{best_suit, find_preferred, sample_among, suits};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, NodeKey, SeatNonce, UnixMs};
-use shared::volunteer::protocol::{Settlement, UnableReason};
-use shared::vote::tally::majority;
+use shared::volunteer::protocol::UnableReason;
 
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
 const POOL: std::ops::RangeInclusive<usize> = 8..=256;
@@ -42,16 +40,15 @@ pub(super) const ASSIGNED_AT_ONCE: usize = 16_384;
 const FED_TOGETHER: usize = 128;
 /// Ended pauses that one tick handles.
 const PAUSES_PER_TICK: usize = 16_384;
-/// Tasks that one tick examines for early seats.
-const TAIL_PER_TICK: usize = 256;
-/// A seat of a heavy job is late after this many times the time that other nodes needed.
+/// A seat is late after this many times the time that other nodes needed.
 pub(super) const LATE_AFTER_RUNS: u64 = 2;
 
 impl Scheduler {
-    /// Assigns a node as many seats as it can take. Returns their number.
+    /// Assigns a node as many seats as it can take. Returns the number of turns that were used.
     pub(super) fn fill_node(&mut self, node: usize) -> usize {
         let mut assigned = 0;
-        while self.assign_tie_break(node) || self.assign_next(node) {
+        self.serve_lots(node);
+        while self.assign_next(node) {
             assigned += 1;
         }
         self.say_idle(node);
@@ -71,55 +68,49 @@ impl Scheduler {
         }
     }
 
-    /// Assigns a node one seat of the job whose turn it is.
+    /// Gives the next job its turn, because this node has a free slot. A check uses a turn too,
+    /// although the lot decides who runs it.
     fn assign_next(&mut self, at: usize) -> bool {
+        if self.config.is_released() {
+            return self.released_assign_next(at);
+        }
         let (depth, rules) = (self.depth(), self.rules());
         let Some(node) = self.roster.able(at).filter(|node| node.free() > 0) else {
             return false;
         };
         let draw = &mut self.draw;
-        let mut is_shadow = false;
-        let found = self.jobs.offer_turn(|job_at, job, offer| {
-            if offer == Offer::ShadowSeat {
-                if job.shadows.is_empty() {
-                    return Turn::NoWork;
-                }
-                let task = job.find_shadow(rules, node);
-                let task = task.filter(|_| rules.admit(node, job));
-                is_shadow = task.is_some();
-                return task.map_or(Turn::NotForThisNode, |task| Turn::Taken((job_at, task)));
+        let found = self.jobs.offer_turn(|job_at, job, _| {
+            if !job.has_work() {
+                return Turn::NoWork;
             }
-            let found = if !rules.admit(node, job) {
-                if job.has_work() {
-                    SearchResult::NotForThisNode
-                } else {
-                    SearchResult::NoWork
-                }
-            } else if let Some(task) = job.find_shadow(rules, node) {
-                is_shadow = true;
-                SearchResult::Task(task)
-            } else {
-                find(job, node, (&mut *draw, depth, rules))
-            };
-            match found {
-                SearchResult::Task(task) => Turn::Taken((job_at, task)),
+            if !rules.admit(node, job) {
+                return Turn::NotForThisNode;
+            }
+            if job.may_begin_check() {
+                return Turn::Taken((job_at, None));
+            }
+            match find(job, node, (&mut *draw, depth, rules)) {
+                SearchResult::Task(task) => Turn::Taken((job_at, Some(task))),
                 SearchResult::NotForThisNode => Turn::NotForThisNode,
-                // Another node may still take a shadow seat.
-                SearchResult::NoWork if !job.shadows.is_empty() => Turn::NotForThisNode,
                 SearchResult::NoWork => Turn::NoWork,
             }
         });
-        found.is_some_and(|(job, task)| {
-            if is_shadow {
-                self.assign_shadow(at, job, task)
-            } else {
-                self.assign_to_preferred(at, job, task)
-            }
+        found.is_some_and(|(job_at, task)| match task {
+            Some(number) => self.assign_to_preferred(at, job_at, number),
+            None => self.begin_check(job_at),
         })
     }
 
-    /// Assigns a seat to the node that asked for work, or to a free node that the job prefers.
-    fn assign_to_preferred(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+    /// Assigns a seat to the node that asked for work, unless the lot or the job's policy chooses
+    /// another.
+    pub(super) fn assign_to_preferred(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+        if self
+            .jobs
+            .task(job_at, number)
+            .is_some_and(|task| task.seating == Seating::ByLot)
+        {
+            return self.draw_seat(job_at, number) || self.assign_seat(at, job_at, number);
+        }
         let (job, rules) = (self.jobs.get(job_at), self.rules());
         let other = job.and_then(|job| {
             let world = (&self.roster, &mut self.draw, rules);
@@ -131,6 +122,17 @@ impl Scheduler {
     /// Assigns a job's seats to free nodes, one seat each in every round. Idle nodes come first,
     /// and among equally busy nodes those that the job's policy prefers.
     pub(super) fn assign_job(&mut self, job_at: usize) {
+        let diversity = self.config.diversity;
+        let begins_with_proven =
+            |job: &Job| !job.is_together && limits_newcomers(diversity, job, job.trust);
+        // A random sample of all nodes would hardly find a few proven ones.
+        if self.jobs.get(job_at).is_some_and(begins_with_proven) {
+            self.assign_job_among(job_at, true);
+        }
+        self.assign_job_among(job_at, false);
+    }
+
+    fn assign_job_among(&mut self, job_at: usize, only_proven: bool) {
         let rules = self.rules();
         for load in Load::ALL {
             while self.may_assign > 0 {
@@ -142,7 +144,7 @@ impl Scheduler {
                     let node = roster.able(at);
                     node.is_some_and(|node| rules.admit(node, job))
                 };
-                let mut able = sample(roster, draw, job, load, may);
+                let mut able = sample_among(roster, draw, job, (load, only_proven), may);
                 let mut has_assigned = false;
                 while let Some(job) = self.jobs.get(job_at)
                     && let Some(node) = choose(&self.roster, &mut self.draw, job, None, &able)
@@ -158,45 +160,46 @@ impl Scheduler {
     }
 
     /// Assigns a node one seat of this job.
-    fn assign_from(&mut self, at: usize, job: usize) -> bool {
+    fn assign_from(&mut self, at: usize, job_at: usize) -> bool {
         let (depth, rules) = (self.depth(), self.rules());
-        let found = match (self.roster.able(at), self.jobs.get_mut(job)) {
+        let found = match (self.roster.able(at), self.jobs.get_mut(job_at)) {
             (Some(node), Some(job)) if node.free() > 0 && rules.admit(node, job) => {
+                if job.may_begin_check() {
+                    return self.begin_check(job_at);
+                }
                 let how = (&mut self.draw, depth, rules);
                 find(job, node, how)
             }
             _ => SearchResult::NoWork,
         };
         match found {
-            SearchResult::Task(task) => self.assign_to_preferred(at, job, task),
+            SearchResult::Task(task) => self.assign_to_preferred(at, job_at, task),
             SearchResult::NotForThisNode | SearchResult::NoWork => false,
         }
     }
 
-    /// Finds nodes for the open seats of one task.
+    /// Finds nodes for the open seats of one task. Seats that find none stay in the job's pool.
     pub(super) fn offer(&mut self, job_at: usize, number: u32) {
+        if self.config.is_released() {
+            return self.released_offer(job_at, number);
+        }
+        let rules = self.rules();
         while let Some(job) = self.jobs.get(job_at)
             && let Some(task) = job.task(number).filter(|task| task.wanted().is_some())
         {
-            let rules = self.rules(); // each seat that is assigned changes the share of newcomers
-            let world = (&self.roster, &mut self.draw, rules);
-            let node = match TieBreaker::choose(world, (job, task)) {
-                TieBreaker::Free(node) => node,
-                TieBreaker::Busy(tie_break) => {
-                    self.tie_breaks.wait(tie_break, (job.id, job_at, number));
-                    self.set_tie_break(job_at, number, Some(tie_break));
-                    break;
-                }
-                TieBreaker::Chosen => break,
-                TieBreaker::Anyone => {
-                    let world = (&self.roster, &mut self.draw, rules);
-                    let Some(node) = pick(world, (job, task), &Load::ALL) else {
-                        break;
-                    };
-                    node
-                }
+            let has_node = if task.seating == Seating::ByLot {
+                !job.lots.is_full() && self.draw_seat(job_at, number)
+            } else {
+                let node = pick(
+                    (&self.roster, &mut self.draw, rules),
+                    (job, task),
+                    &Load::ALL,
+                );
+                node.is_some_and(|node| self.assign_seat(node, job_at, number))
             };
-            self.assign_seat(node, job_at, number);
+            if !has_node {
+                break;
+            }
         }
         self.jobs.enlist(job_at);
     }
@@ -210,7 +213,7 @@ impl Scheduler {
         }
     }
 
-    fn depth(&self) -> Depth {
+    pub(super) fn depth(&self) -> Depth {
         // Two tasks for each node, shared between the jobs.
         let share = self.roster.len().saturating_mul(2) / self.jobs.len().max(1);
         let pool = share.clamp(*POOL.start(), *POOL.end());
@@ -252,15 +255,12 @@ impl Scheduler {
             seat: u8::try_from(place).expect("a task has at most 15 seats"),
             is_shadow: false,
         };
-        // No node checks its own vote.
-        let own_copy = task.void_copy(|key| *key == holder.key);
-        job.refile(number);
-        self.roster.count_recent_seat(at, job);
-        if let Some(vote) = own_copy {
-            self.settle(&vote, Settlement::Superseded, Some(NodeFact::Superseded));
+        if self.config.is_released() {
+            self.released_assign((at, holder), job_at, seat, wants);
+        } else {
+            job.refile(number);
+            self.assign(at, job_at, holder, seat);
         }
-        self.assign(at, job_at, holder, seat);
-        self.copy_seat(job_at, seat, wants);
         if waited {
             self.say_waiting(job_at);
         }
@@ -292,7 +292,7 @@ impl Scheduler {
         let length_ms = self.config.lease_ms.saturating_add(needs.resume_ms());
         let until = self.now.plus(length_ms);
         let longest = wall_ms.saturating_mul(u64::from(self.config.hold_factor));
-        let waits = needs.has_large_download() || !self.config.waits_only_for_large_downloads;
+        let waits = needs.has_large_download() || !self.config.waits_only_for_large_downloads();
         let preparation_ms = if waits { needs.preparation_ms() } else { 0 };
         let given_at = held_since.map_or(self.now, |since| since.min(self.now));
         let hold_until = given_at.plus(length_ms).plus(preparation_ms).plus(longest);
@@ -363,12 +363,14 @@ impl Scheduler {
             // that of a real seat, because the task may need this node.
             task.shadow = None;
         }
-        self.effects.push(Effect::Attempt {
-            job: id,
-            task: number,
-            attempt: task.attempt,
-            reason: why.reason(),
-        });
+        if task.check.is_none() {
+            self.effects.push(Effect::Attempt {
+                job: id,
+                task: number,
+                attempt: task.attempt,
+                reason: why.reason(),
+            });
+        }
         if why.blames_task(self.now, self.store_failed_at, task) {
             task.count_unable(&key);
         }
@@ -376,7 +378,7 @@ impl Scheduler {
             task.count_timeout(key);
         }
         let has_failed = task.is_beyond_nodes(trust);
-        if task.has_timed_out() && !self.config.ignores_timeouts {
+        if task.has_timed_out() && !self.config.ignores_timeouts() {
             job.timed_out.insert(number, None);
         }
         self.pauses.begin(self.now, job, number, loss);
@@ -448,70 +450,10 @@ impl Scheduler {
         }
         self.say_idle(at);
     }
-
-    /// Opens extra seats of the last tasks of jobs, for idle nodes only, so that one slow node does
-    /// not delay the end. The verdict cancels those that have not voted.
-    pub(super) fn run_tail(&mut self) {
-        if !self.config.tail || self.roster.free().len(Load::Nothing, false) == 0 {
-            return;
-        }
-        let mut left = TAIL_PER_TICK;
-        for at in 0..self.jobs.places() {
-            let Some(job) = self.jobs.get(at).filter(|job| job.is_at_its_end()) else {
-                continue;
-            };
-            let is_heavy = job.needs.is_heavy();
-            for number in job.open_tasks().into_iter().take(left) {
-                // The tasks of a heavy job stay open for hours, and must not hide later jobs.
-                left -= usize::from(!is_heavy);
-                while self.open_early(at, number) {}
-            }
-        }
-    }
-
-    /// Whether a task of a heavy job has no majority without its late seats. Only then is it worth
-    /// another node's hours or download.
-    fn needs_spare_seat(&self, job: &Job, task: &Task) -> bool {
-        let known = task.longest_run_ms().or(job.runs.longest_ms);
-        let patience_ms = known.map_or(u64::from(job.wall_ms), |ms| {
-            ms.saturating_mul(LATE_AFTER_RUNS)
-        });
-        let leases = task
-            .holders()
-            .filter_map(|holder| self.assignments.lease(holder.nonce));
-        let in_time = leases.filter(|lease| self.now.since(lease.given_at) <= patience_ms);
-        let agreeing = task
-            .counted_votes()
-            .map(|vote| task.agreeing(&vote.outcome).len());
-        agreeing.max().unwrap_or(0) + in_time.count() < usize::from(majority(task.chosen))
-    }
-
-    fn open_early(&mut self, job_at: usize, number: u32) -> bool {
-        let rules = self.rules();
-        let Some(job) = self.jobs.get(job_at) else {
-            return bug("a job at its end is gone");
-        };
-        let Some(task) = job.task(number).filter(|task| task.may_open_early()) else {
-            return false;
-        };
-        if job.needs.is_heavy() && !self.needs_spare_seat(job, task) {
-            return false;
-        }
-        let world = (&self.roster, &mut self.draw, rules);
-        let Some(node) = pick(world, (job, task), &[Load::Nothing]) else {
-            return false;
-        };
-        let Some(task) = self.jobs.task_mut(job_at, number) else {
-            return bug("a task that was just found is gone");
-        };
-        task.open_early();
-        self.counters.early_runs += 1;
-        self.assign_seat(node, job_at, number)
-    }
 }
 
 /// Finds a task of the job that the node may vote on.
-fn find(
+pub(super) fn find(
     job: &mut Job,
     node: &Node,
     (draw, depth, rules): (&mut Draw, Depth, Rules),

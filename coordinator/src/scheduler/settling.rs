@@ -6,19 +6,21 @@
 
 use super::effect::{Effect, NodeFact};
 use super::event::NodeId;
-use super::jobs::{Phase, SeatState, Task};
+use super::jobs::{Phase, SeatState, Seating, Task};
 use super::nodes::{smooth, speed};
 use super::reputation::{Conduct, Source};
 use super::seats::{AssignmentState, LateVote, SettledVote};
 use super::votes::CountedVote;
 use super::{Scheduler, bug};
-use shared::ids::{JobId, NodeKey, SeatNonce, SubmitterKey};
+use shared::ids::{JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{RejectReason, SHORT_WALL_MS, Settlement};
-use shared::vote::outcome::Outcome;
 
-const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
-const OUTVOTED: Settlement = Settlement::Rejected(RejectReason::Outvoted);
+pub(super) const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
+pub(super) const OUTVOTED: Settlement = Settlement::Rejected(RejectReason::Outvoted);
 const TASK_FAILED: Settlement = Settlement::Rejected(RejectReason::TaskFailed);
+/// One vote in this many on tasks with a lot counts for [`Source::Canary`]. Without this second
+/// source, nobody would become proven on a server with one submitter.
+const CANARY_EACH: usize = 10;
 
 impl Scheduler {
     /// Tells the voters the result of a task whose decision is stored.
@@ -42,10 +44,21 @@ impl Scheduler {
         for counted in task.counted_votes() {
             match verdict {
                 Some(outcome) if outcome == counted.outcome => {
-                    self.settle_agreeing(job_at, submitter, counted);
+                    let is_canary =
+                        task.seating == Seating::ByLot && self.draw.below(CANARY_EACH) == 0;
+                    let source = submitter.map(|key| {
+                        if is_canary {
+                            Source::Canary
+                        } else {
+                            Source::Submitter(key)
+                        }
+                    });
+                    self.settle_agreeing(job_at, source, counted);
                 }
                 Some(_) if blames_dissent => {
-                    self.judge(&counted.holder.key, Conduct::Wrong);
+                    if self.config.is_released() {
+                        self.judge(&counted.holder.key, Conduct::Wrong);
+                    }
                     self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
                 }
                 Some(_) => self.settle(counted, OUTVOTED, None),
@@ -54,64 +67,40 @@ impl Scheduler {
         }
         self.settle_shadow(&task, submitter, verdict);
         if let Some(outcome) = verdict {
-            self.certified((id, number), &task, outcome);
+            if self.config.is_released() {
+                self.certified((id, number), &task, outcome);
+            }
             if blames_dissent {
                 self.reputations.pairs.count(task.counted_votes(), &outcome);
             }
         }
+        self.settle_cancelled(&task);
+        self.jobs.enlist(job_at);
+    }
+
+    /// Answers the votes that came after their seats were cancelled.
+    pub(super) fn settle_cancelled(&mut self, task: &Task) {
         for nonce in &task.cancelled {
             if let Some(late) = self.assignments.commit_cancelled(self.now, *nonce) {
                 self.settle_late(late);
             }
         }
-        self.jobs.enlist(job_at);
     }
 
-    /// Settles a counted vote for the accepted outcome. Without a `submitter` it earns only credit.
-    fn settle_agreeing(
+    /// Settles a counted vote for the accepted outcome. Without a `source` it earns only credit.
+    pub(super) fn settle_agreeing(
         &mut self,
         job_at: usize,
-        submitter: Option<&SubmitterKey>,
+        source: Option<Source<'_>>,
         counted: &CountedVote,
     ) {
         self.learn_speed(job_at, counted);
-        if submitter.is_some() {
+        if source.is_some() {
             self.credit_heavy_run(job_at, counted);
         }
-        self.reward(&counted.holder.key, submitter.map(Source::Submitter));
+        self.reward(&counted.holder.key, source);
         let credit = counted.outcome.fuel;
         self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
-    }
-
-    /// Settles the vote of a shadow seat like any other. A vote that differs costs nothing unless
-    /// the referee has refuted it.
-    fn settle_shadow(
-        &mut self,
-        task: &Task,
-        submitter: Option<&SubmitterKey>,
-        verdict: Option<Outcome>,
-    ) {
-        let (Some(shadow), Some(counted)) = (&task.shadow, task.shadow_vote()) else {
-            return; // it had none, or that has not voted
-        };
-        let key = &counted.holder.key;
-        if let Some(outcome) = verdict.filter(|outcome| *outcome == counted.outcome) {
-            // A test that the node may have recognised proves no more than a normal vote.
-            let source = if shadow.is_copy() || self.config.only_late_shadows {
-                submitter.and(Some(Source::Canary))
-            } else {
-                submitter.map(Source::Submitter)
-            };
-            self.reward(key, source);
-            let credit = outcome.fuel;
-            self.settle(counted, ACCEPTED, Some(NodeFact::Accepted { credit }));
-        } else if shadow.is_lie {
-            self.judge(key, Conduct::Wrong);
-            self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
-        } else {
-            let fact = NodeFact::Superseded;
-            self.settle(counted, Settlement::Superseded, Some(fact));
-        }
     }
 
     /// Records what an accepted vote shows about its node in a job with files or long tasks.
@@ -142,7 +131,7 @@ impl Scheduler {
         job.runs.longest_ms = job.runs.longest_ms.max(Some(ran_ms));
         let at = self.roster.find(counted.holder.node);
         let mut measured = Some((counted.outcome.fuel, ran_ms));
-        if job.needs.preparation_ms() > 0 && !self.config.waits_only_for_large_downloads {
+        if job.needs.preparation_ms() > 0 && !self.config.waits_only_for_large_downloads() {
             measured = measured
                 .zip(at.and_then(|at| self.roster.get(at)))
                 .and_then(|(run, node)| job.runs.without_start(node.id, node.slots, run));
@@ -220,7 +209,7 @@ impl Scheduler {
     pub(super) fn drop_task(&mut self, task: &Task) {
         for state in task.states() {
             let holder = match state {
-                SeatState::Empty | SeatState::Wanted => continue,
+                SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => continue,
                 SeatState::Assigned(holder) => {
                     let (node, nonce) = (holder.node, holder.nonce);
                     self.effects.push(Effect::Cancel { node, nonce });

@@ -50,7 +50,7 @@ impl Scheduler {
     /// fault, so these nodes get their losses back. Otherwise a job with many such tasks would wait
     /// for pauses that grow to a day.
     pub(super) fn fail_as_unable(&mut self, job_at: usize, number: u32) {
-        if !self.config.ignores_timeouts
+        if !self.config.ignores_timeouts()
             && let Some(job) = self.jobs.get_mut(job_at)
             && let Some(task) = job.task(number).filter(|task| task.has_timed_out())
         {

@@ -1,5 +1,5 @@
-//! Verdicts: tallies the votes on a task, then accepts an outcome, opens more seats or fails the
-//! task. Before an outcome is accepted, its bytes must be in hand, and one more node may check it.
+//! Verdicts: accepts an outcome or fails a task. Before an outcome is accepted, its bytes must be in
+//! hand.
 
 mod output;
 
@@ -9,118 +9,48 @@ use super::effect::{Decision, Effect, Failed, NodeFact};
 use super::event::NodeId;
 use super::jobs::{OutputWait, Phase, SeatState, Task};
 use super::seats::{Cancelled, Loss};
+use super::settling::OUTVOTED;
 use super::votes::Holder;
 use super::{Scheduler, bug};
 use output::{HadItsTime, OutputRequest, Search};
 use shared::api::jobs::AttemptReason;
-use shared::ids::{Digest, JobId};
+use shared::ids::{Digest, JobId, NodeKey};
 use shared::volunteer::protocol::{RejectReason, Settlement, UnableReason};
-use shared::vote::cert::{RefereeVote, chosen_seats};
+use shared::vote::cert::RefereeVote;
 use shared::vote::fail::FailReason;
 use shared::vote::outcome::Outcome;
-use shared::vote::tally::{Verdict, tally};
 
 impl Scheduler {
-    /// Tallies the votes on a task. Decides it, or opens as many seats as a verdict still needs.
-    pub(super) fn tally_votes(&mut self, job_at: usize, number: u32) {
-        self.strike_banned(job_at, number);
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("votes are tallied without a job");
-        };
-        let (id, trust) = (job.id, job.trust);
-        let Some(task) = job.task_mut(number) else {
-            return bug("votes are tallied without a task");
-        };
-        match task.phase {
-            Phase::Decided(_) | Phase::Held(_) | Phase::Disputed => return,
-            Phase::Output(_) | Phase::Voting => {}
-        }
-        let outcomes: Vec<Outcome> = task
-            .counted_votes()
-            .map(|counted| counted.outcome)
-            .collect();
-        let mut is_new_attempt = false;
-        let more = loop {
-            match tally(&outcomes, task.chosen) {
-                Verdict::Accepted(outcome) => {
-                    return self.accept(job_at, number, outcome);
-                }
-                Verdict::Ask { more } => break more,
-                Verdict::Impossible => {
-                    let attempt = task.attempt.saturating_add(1);
-                    let Some(chosen) = chosen_seats(trust, attempt) else {
-                        return self.no_majority(job_at, number);
-                    };
-                    task.attempt = attempt;
-                    task.chosen = chosen;
-                    is_new_attempt = true;
-                }
-            }
-        };
-        task.phase = Phase::Voting;
-        let opened = task.want(more);
-        let reason = match (is_new_attempt, opened) {
-            (true, _) => Some(AttemptReason::NoMajority),
-            (false, 1..) => Some(AttemptReason::VotesDiffer),
-            (false, 0) => None,
-        };
-        let attempt = task.attempt;
-        self.effects.extend(reason.map(|reason| Effect::Attempt {
-            job: id,
-            task: number,
-            attempt,
-            reason,
-        }));
-        if task.wanted().is_some() {
-            job.withdraw_copy(number);
-        }
-        job.refile(number);
-        self.offer(job_at, number);
-    }
-
     /// Voids the votes of banned nodes and opens their seats again. Storage nodes refuse a decision
     /// that lists such a vote.
-    fn strike_banned(&mut self, job_at: usize, number: u32) {
+    pub(super) fn strike_banned(&mut self, job_at: usize, number: u32) {
         if !self.reputations.has_bans() {
             return;
         }
-        let Some(task) = self.jobs.task_mut(job_at, number) else {
+        let Some((id, task)) = self.jobs.open_task(job_at, number) else {
             return bug("votes are tallied without a task");
         };
-        let copy = task.void_copy(|key| self.reputations.is_banned(key, self.now));
-        let mut void = Vec::from_iter(copy);
-        for at in 0..task.seats.len() {
-            if let Some(SeatState::Voted(counted)) = task.seats.get(at).map(|seat| &seat.state)
-                && self.reputations.is_banned(&counted.holder.key, self.now)
-            {
-                let counted = **counted;
-                void.push(counted);
-                task.strike(at, &counted.holder.key);
-            }
-        }
-        for counted in &void {
-            let outvoted = Settlement::Rejected(RejectReason::Outvoted);
-            self.settle(counted, outvoted, None);
+        let is_banned = |key: &NodeKey| self.reputations.is_banned(key, self.now);
+        let copy = task.void_copy(is_banned);
+        let struck = task.strike_all((id, number), |vote| is_banned(&vote.holder.key));
+        for counted in copy.iter().chain(&struck) {
+            self.settle(counted, OUTVOTED, None);
         }
     }
 
-    /// Accepts an outcome that has a majority, once its bytes are in hand and no shadow seat is
-    /// awaited.
-    fn accept(&mut self, job_at: usize, number: u32, outcome: Outcome) {
-        let Some(task) = self.jobs.task(job_at, number) else {
-            return bug("an outcome is accepted without a task");
-        };
-        // The referee has refuted this outcome before.
-        if let Some(answer) = task.answer
-            && answer.truth.outcome != outcome
+    /// Voids the votes for outcomes that the referee contradicts, if the task is open.
+    pub(super) fn strike_votes(
+        &mut self,
+        job_at: usize,
+        number: u32,
+        is_wrong: impl Fn(Outcome) -> bool,
+    ) {
+        if let Some((id, task)) = self.jobs.open_task(job_at, number)
+            && !matches!(task.phase, Phase::Decided(_))
         {
-            self.refute(job_at, number, (outcome, answer));
-            return self.tally_votes(job_at, number);
-        }
-        if !task.has_output(&outcome) {
-            self.want_output(job_at, number, outcome);
-        } else if !self.hold_back(job_at, number, outcome) {
-            self.certify(job_at, number, outcome, None);
+            for counted in task.strike_all((id, number), |vote| is_wrong(vote.outcome)) {
+                self.settle(&counted, OUTVOTED, None);
+            }
         }
     }
 
@@ -146,6 +76,9 @@ impl Scheduler {
         let Some((job, task)) = self.jobs.open_task(job_at, number) else {
             return bug("a task fails that is not open");
         };
+        if task.check.is_some() {
+            return self.end_check(job_at, number, true);
+        }
         let failed = Failed {
             job,
             task: number,
@@ -163,11 +96,19 @@ impl Scheduler {
             return bug("a task is closed that is not open");
         };
         task.phase = Phase::Decided(verdict);
+        if !self.config.is_released() {
+            for nonce in &task.cancelled {
+                self.assignments.set_verdict(*nonce, verdict);
+            }
+        }
         self.call_back(job_at, number, verdict);
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a task is closed whose job is gone");
         };
         job.decided(number);
+        if !job.disputes.awaits_ruling(number) {
+            self.resolve(job_at, number);
+        }
     }
 
     /// Cancels the runs that can no longer change the verdict of a task.
@@ -185,6 +126,8 @@ impl Scheduler {
         for state in task.states_mut() {
             if let SeatState::Assigned(holder) = state {
                 called_back.push(*holder);
+            }
+            if matches!(state, SeatState::Drawn(_) | SeatState::Assigned(_)) {
                 *state = SeatState::Empty;
             }
         }
@@ -207,7 +150,7 @@ impl Scheduler {
     }
 
     /// Requests an output that a majority agrees on and whose bytes are missing.
-    fn want_output(&mut self, job_at: usize, number: u32, outcome: Outcome) {
+    pub(super) fn want_output(&mut self, job_at: usize, number: u32, outcome: Outcome) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("an output is wanted without a job");
         };

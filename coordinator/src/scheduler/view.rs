@@ -20,8 +20,8 @@ pub struct Counters {
     pub early_runs: u64,
     /// Votes that came after the verdict and earned credit.
     pub late_votes: u64,
-    /// Assignments of shadow seats and audits.
-    pub shadow_runs: u64,
+    /// Seats beyond those of a majority: checks of committed tasks, and extra seats by lot.
+    pub check_runs: u64,
 }
 
 impl Scheduler {
@@ -65,7 +65,11 @@ impl Scheduler {
     /// An open task; `None` if it has not started or is committed. Outcomes are hidden until the
     /// verdict.
     pub fn task_view(&self, job: JobId, task: u32) -> Option<TaskView> {
-        let open = self.jobs.by_id(job)?.task(task)?;
+        let open = self
+            .jobs
+            .by_id(job)?
+            .task(task)
+            .filter(|open| open.check.is_none())?;
         let (state, outcome) = match &open.phase {
             Phase::Decided(verdict) => (TaskState::Voted, *verdict),
             _ if open.is_running() => (TaskState::Running, None),
@@ -95,15 +99,16 @@ impl Scheduler {
         let referee = open.answer.map(|answer| answer.truth.outcome);
         let has_failed = matches!(open.phase, Phase::Decided(None));
         let shadow = open.shadow_cast(job, task);
+        let uncounted = open.struck.iter().chain(&shadow);
         let outcomes = open
             .counted_votes()
-            .chain(shadow.as_ref().map(|cast| &cast.counted));
+            .chain(uncounted.clone().map(|cast| &cast.counted));
         let mut outcomes = outcomes.map(|counted| counted.outcome).chain(referee);
         let first = outcomes.next()?;
         if !has_failed && outcomes.all(|outcome| outcome == first) {
             return None;
         }
-        let casts = open.casts(job, task).into_iter().chain(shadow);
+        let casts = open.casts(job, task).into_iter().chain(uncounted.copied());
         let verdict = match open.phase {
             Phase::Decided(verdict) => verdict,
             _ => None,
@@ -199,7 +204,7 @@ fn seats(task: &Task) -> Vec<SeatView> {
     };
     let view = |(number, seat): (usize, &Seat)| {
         let (holder, vote) = match &seat.state {
-            SeatState::Empty | SeatState::Wanted => return None,
+            SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => return None,
             SeatState::Assigned(holder) => (holder, None),
             SeatState::Voted(counted) => (&counted.holder, Some(counted.outcome)),
         };

@@ -6,11 +6,12 @@ pub(super) use counted::{CountedVote, Holder, SeatedVote};
 
 use super::effect::{DoubleVote, NodeFact};
 use super::event::{Network, NodeId, SeatRef};
-use super::jobs::{Phase, SeatState};
+use super::jobs::{SeatState, Task};
 use super::seats::{AssignmentState, LateVote, ReturnReason};
 use super::{Scheduler, bug};
 use shared::ids::{NodeKey, SeatNonce, Signature};
 use shared::volunteer::protocol::Settlement;
+use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 
 #[derive(Debug, Clone, Copy)]
@@ -20,6 +21,22 @@ pub(super) struct Vote {
     pub(super) has_output: bool,
     /// Time that the node spent on the task; `None` if the coordinator cannot tell.
     pub(super) ran_ms: Option<u64>,
+}
+
+impl Vote {
+    const fn signed(self, node_key: NodeKey, seat: SeatRef) -> Dissent {
+        let vote = SeatVote {
+            node_key,
+            attempt: seat.attempt,
+            seat: seat.seat,
+            nonce: seat.nonce,
+            signature: self.signature,
+        };
+        Dissent {
+            vote,
+            outcome: self.outcome,
+        }
+    }
 }
 
 impl Scheduler {
@@ -34,10 +51,9 @@ impl Scheduler {
             return false;
         };
         match assignment.state {
-            AssignmentState::Assigned(_) => true,
-            AssignmentState::Voted => {
+            AssignmentState::Assigned(_) | AssignmentState::Voted => {
                 let task = self.jobs.task(assignment.job, assignment.seat.task);
-                task.is_some_and(|task| !matches!(task.phase, Phase::Decided(_)))
+                task.is_some_and(Task::is_undecided)
             }
             AssignmentState::Cancelled(_) | AssignmentState::Settled(_) => false,
         }
@@ -68,21 +84,25 @@ impl Scheduler {
             AssignmentState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),
             AssignmentState::Cancelled(cancelled) => {
                 let agrees = cancelled.verdict == Some(vote.outcome) && self.now <= cancelled.until;
-                if !cancelled.is_committed {
+                let (verdict, is_new) = (cancelled.verdict, cancelled.late.is_none());
+                if cancelled.is_committed {
+                    let late = LateVote {
+                        node: id,
+                        key,
+                        nonce,
+                        agrees,
+                        credit: vote.outcome.fuel,
+                        submitter: cancelled.submitter,
+                    };
+                    self.assignments.remove(nonce);
+                    self.settle_late(late);
+                } else {
                     // No voter is told a result before the commit.
                     cancelled.late.get_or_insert((id, agrees));
-                    return;
                 }
-                let late = LateVote {
-                    node: id,
-                    key,
-                    nonce,
-                    agrees,
-                    credit: vote.outcome.fuel,
-                    submitter: cancelled.submitter,
-                };
-                self.assignments.remove(nonce);
-                self.settle_late(late);
+                if is_new && !self.config.is_released() {
+                    self.voted_late(seat, vote.signed(key, seat), verdict);
+                }
             }
             AssignmentState::Settled(settled) => {
                 let settlement = settled.settlement;
@@ -95,9 +115,17 @@ impl Scheduler {
                 }
                 self.tell_result((id, key, nonce), settlement);
                 if is_double {
-                    self.ban(&key, network);
+                    self.ban_double_voter((key, network), seat);
                 }
             }
+        }
+    }
+
+    fn ban_double_voter(&mut self, (key, network): (NodeKey, Network), seat: SeatRef) {
+        if self.config.is_released() {
+            self.ban_and_watch(&key, network);
+        } else if self.ban(&key).is_some() {
+            self.catch(key, seat.job);
         }
     }
 
@@ -112,9 +140,15 @@ impl Scheduler {
             return bug("a vote is counted whose job is gone");
         };
         job.leavers.voted(&key);
+        if let Some(ms) = vote.ran_ms {
+            job.lots.add_run(ms.min(job.wall_ms.into()));
+        }
         job.seat_returned(&self.roster, id);
         if seat.is_shadow {
             self.shadow_voted(job_at, seat.task, vote);
+            if !self.config.is_released() {
+                self.tally_votes(job_at, seat.task);
+            }
         } else {
             self.count(job_at, seat, vote);
         }
@@ -135,7 +169,7 @@ impl Scheduler {
         if counted.outcome != vote.outcome {
             let first = (counted.outcome, counted.signature);
             self.record(key, double_vote(seat, first, vote));
-            self.ban(&key, network);
+            self.ban_double_voter((key, network), seat);
             return;
         }
         // The output can now be requested over this connection.

@@ -1,80 +1,174 @@
-//! Rulings: what follows for a certificate and its voters from the referee's answer.
+//! Rulings: what follows for a task and its voters from the referee's answer.
 //!
 //! The referee's word alone bans no node: the signed vote of another volunteer must agree (ADR 16).
 
-use crate::scheduler::event::Refereed;
-use crate::scheduler::votes::SeatedVote;
-use shared::ids::NodeKey;
+use super::Answer;
+use crate::scheduler::effect::{Contradicted, Effect, Lie, NodeFact};
+use crate::scheduler::event::{CaseId, Refereed, SeatRef};
+use crate::scheduler::jobs::Task;
+use crate::scheduler::reputation::Conduct;
+use crate::scheduler::{Scheduler, bug};
+use shared::ids::{JobId, NodeKey};
+use shared::ledger::entry::void::VoidReason;
 use shared::vote::cert::Dissent;
-use shared::vote::outcome::Outcome;
+use shared::vote::outcome::Status;
 
-/// A result of the referee. Later votes for an outcome that it refutes cannot win either.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Answer {
-    /// The attempt that the referee was asked about. Its vote names this attempt.
-    pub(super) attempt: u16,
-    pub(crate) truth: Refereed,
-}
-
-/// Votes that only the referee has refuted so far.
-#[derive(Debug)]
-pub(super) struct Refuted {
-    pub(super) answer: Answer,
-    pub(super) votes: Vec<SeatedVote>,
-}
-
-/// What follows for a committed certificate and its voters.
-#[derive(Debug)]
-pub(super) struct Ruling {
-    /// Whether the referee contradicts the certificate.
-    pub(super) is_void: bool,
-    /// Whether a volunteer's vote agrees with the referee.
-    pub(super) is_backed: bool,
-    /// Votes against a void certificate, sorted by node key.
-    pub(super) dissent: Vec<Dissent>,
-    /// Voters that were right, and were penalised by a void certificate.
-    pub(super) cleared: Vec<NodeKey>,
-    /// Voters that were wrong, and were rewarded by a void certificate.
-    pub(super) wrong: Vec<NodeKey>,
-    /// Proven lies.
-    pub(super) lies: Vec<SeatedVote>,
-}
-
-impl Ruling {
-    /// Compares a certificate's outcome and votes with the referee's answer.
-    pub(super) fn new((outcome, votes): (Outcome, &[SeatedVote]), answer: Answer) -> Self {
-        let truth = answer.truth.outcome;
-        let of = |is_meant: &dyn Fn(Outcome) -> bool| -> Vec<SeatedVote> {
-            let votes = votes.iter().copied();
-            votes
-                .filter(|vote| is_meant(vote.counted.outcome))
-                .collect()
+impl Scheduler {
+    /// Handles the referee's answer; `None` if it could not run the task.
+    pub(crate) fn refereed(&mut self, id: CaseId, truth: Option<Refereed>) {
+        let Some(case) = self.referee.end(|case| case.id == id) else {
+            return; // its job has ended
         };
-        let keys = |votes: Vec<SeatedVote>| -> Vec<NodeKey> {
-            let votes = votes.iter();
-            votes.map(|vote| vote.counted.holder.key).collect()
+        let Some(job_at) = self.jobs.find(case.job) else {
+            return bug("the job of a case has ended");
         };
-        let right = of(&|voted| voted == truth);
-        let mut ruling = Self {
-            is_void: outcome != truth,
-            is_backed: !right.is_empty(),
-            dissent: Vec::new(),
-            cleared: Vec::new(),
-            wrong: Vec::new(),
-            lies: Vec::new(),
+        let (number, attempt) = (case.task, case.attempt);
+        let Some(dispute) = self.dispute(job_at, number) else {
+            return; // the dissenter was caught elsewhere
         };
-        if ruling.is_void {
-            let dissent = of(&|voted| voted != outcome);
-            ruling.dissent = dissent.iter().map(SeatedVote::dissent).collect();
-            ruling.dissent.sort_unstable_by_key(|one| one.vote.node_key);
-            ruling.cleared = keys(right);
+        match truth {
+            None => self.give_up(job_at, number),
+            // A Void needs a vote of the referee that names the certificate's attempt.
+            Some(_) if dispute.sealed.is_some_and(|(sealed, _)| sealed != attempt) => {
+                self.ask_referee(job_at, number)
+            }
+            Some(truth) => self.apply_ruling(job_at, number, Answer { attempt, truth }),
         }
-        if ruling.is_backed {
-            ruling.lies = of(&|voted| voted != truth);
-            if ruling.is_void {
-                ruling.wrong = keys(of(&|voted| voted == outcome));
+        self.to_tally.insert((job_at, number));
+    }
+
+    /// Applies the referee's answer to a dispute, and again after each further vote.
+    pub(super) fn apply_ruling(&mut self, job_at: usize, number: u32, answer: Answer) {
+        let (Some(job), Some(dispute)) = (self.jobs.get(job_at), self.dispute(job_at, number))
+        else {
+            return bug("a ruling has no dispute");
+        };
+        let (id, truth) = (job.id, answer.truth.outcome);
+        let is_undecided = job.task(number).is_some_and(Task::is_undecided);
+        let is_backed = dispute.outcomes().any(|outcome| outcome == truth);
+        let (was_void, is_void) = (
+            dispute.is_void,
+            dispute.sealed.is_some_and(|(_, outcome)| outcome != truth),
+        );
+        let (right, wrong): (Vec<Dissent>, Vec<Dissent>) =
+            dispute.votes.iter().partition(|vote| vote.outcome == truth);
+        self.change_dispute(job_at, number, |dispute| {
+            (dispute.answer, dispute.is_void) = (Some(answer), is_void);
+            dispute
+                .votes
+                .retain(|vote| !is_backed || vote.outcome == truth);
+        });
+        if let Some(task) = self.jobs.task_mut(job_at, number) {
+            task.answer = Some(answer);
+            for one in &wrong {
+                task.former.bar(&one.vote.node_key);
             }
         }
-        ruling
+        if is_backed {
+            self.strike_votes(job_at, number, |outcome| outcome != truth);
+            self.reputations.pairs.count_lies(&wrong);
+            for one in &wrong {
+                self.convict(one.vote.node_key, Box::new(lie((id, number), one, answer)));
+            }
+        }
+        if is_void && !was_void {
+            if !is_backed {
+                // They are judged when the task is decided again, and the certificate is gone by then.
+                self.effects.push(Effect::Disputed {
+                    job: id,
+                    task: number,
+                    votes: wrong,
+                });
+            }
+            // One vote shows that the referee is not alone. Those of different checks can share a seat.
+            let unbanned = right
+                .into_iter()
+                .filter(|one| !self.reputations.is_banned(&one.vote.node_key, self.now));
+            self.effects.push(Effect::Void(Box::new(Contradicted {
+                job: id,
+                task: number,
+                reason: VoidReason::Referee,
+                votes: unbanned.take(1).collect(),
+                truth: answer.truth,
+            })));
+            self.end_check(job_at, number, false);
+        } else if !is_void && !is_undecided {
+            self.resolve(job_at, number);
+        }
+    }
+
+    /// Bans a node for a vote that the referee and at least one volunteer contradict.
+    pub(crate) fn convict(&mut self, key: NodeKey, lie: Box<Lie>) {
+        if self.reputations.is_caught(&key, self.now) {
+            return;
+        }
+        let job = lie.seat.job;
+        self.record(key, NodeFact::Outvoted);
+        if !self.reputations.is_banned(&key, self.now) {
+            self.judge(&key, Conduct::Wrong);
+        }
+        if let Some(until) = self.ban(&key) {
+            self.effects.push(Effect::Lied { key, until, lie });
+        }
+        self.catch(key, job);
+    }
+
+    /// Takes the votes of a liar out of all disputes. Other open tasks lose them at their next tally.
+    pub(crate) fn catch(&mut self, key: NodeKey, job: JobId) {
+        self.reputations.set_caught(key);
+        self.effects.push(Effect::Caught { key, job });
+        for job_at in 0..self.jobs.places() {
+            let disputed = self.jobs.get(job_at).map(|job| job.disputes.of_key(&key));
+            for number in disputed.unwrap_or_default() {
+                self.forget_caught_votes(job_at, number);
+                self.to_tally.insert((job_at, number));
+            }
+        }
+    }
+
+    /// Opens a task again after its certificate was declared void.
+    pub(crate) fn voided(&mut self, id: JobId, number: u32) {
+        let Some(job_at) = self.jobs.find(id) else {
+            return;
+        };
+        self.drop_checks(job_at, number);
+        let (mut sealed, mut answer) = (None, None);
+        self.change_dispute(job_at, number, |dispute| {
+            (sealed, answer) = (dispute.sealed.take(), dispute.answer);
+            dispute.is_void = false;
+        });
+        let Some(job) = self.jobs.get_mut(job_at) else {
+            return bug("a job has an id but no place");
+        };
+        job.reopen(
+            number,
+            sealed.is_none_or(|(_, outcome)| outcome.status == Status::Ok),
+        );
+        if job.disputes.get(number).is_some() {
+            job.open_restored(number, job.new_task());
+        }
+        if let Some(answer) = answer {
+            self.apply_ruling(job_at, number, answer);
+        }
+        self.jobs.enlist(job_at);
+        self.assign_job(job_at);
+        self.say_waiting(job_at);
+    }
+}
+
+fn lie((job, task): (JobId, u32), Dissent { vote, outcome }: &Dissent, answer: Answer) -> Lie {
+    Lie {
+        seat: SeatRef {
+            nonce: vote.nonce,
+            job,
+            task,
+            attempt: vote.attempt,
+            seat: vote.seat,
+            is_shadow: false,
+        },
+        outcome: *outcome,
+        signature: vote.signature,
+        attempt: answer.attempt,
+        truth: answer.truth,
     }
 }

@@ -32,6 +32,8 @@ pub(crate) struct Census {
     pub(crate) eligible: usize,
     pub(crate) networks: usize,
     pub(crate) proven: usize,
+    /// Whether there is one among them that no admin trusts.
+    pub(crate) has_strangers: bool,
     /// Number of connected nodes that take the job; `None` if all do.
     pub(crate) takers: Option<usize>,
     /// Number of connected nodes that the job's policy program excludes.
@@ -70,6 +72,7 @@ impl Census {
             eligible: roster.len(),
             networks: roster.networks(),
             proven: roster.proven(),
+            has_strangers: roster.trusted() < roster.len(),
             ..Self::default()
         }
     }
@@ -95,6 +98,7 @@ impl Census {
             }
             census.eligible += 1;
             census.proven += usize::from(node.proven);
+            census.has_strangers |= !node.trusted;
             networks.insert(node.network);
             let has_enough = census.eligible >= ENOUGH
                 && networks.len() >= roster.networks().min(ENOUGH)

@@ -5,10 +5,12 @@ use super::needs::Needs;
 use super::plan::{JobPlan, TaskSet};
 use super::pool::{Pool, PoolPlace, Wants};
 use super::selection::Selection;
-use super::task::{Phase, Task, TaskQueue};
+use super::task::{Phase, Seating, Task, TaskQueue};
 use crate::scheduler::bug;
-use crate::scheduler::disputes::Answer;
+use crate::scheduler::disputes::{Answer, Disputes};
 use crate::scheduler::draw::Draw;
+use crate::scheduler::event::Check;
+use crate::scheduler::lots::JobLots;
 use crate::scheduler::nodes::{Runs, Speed};
 use crate::scheduler::seats::Leavers;
 use rustc_hash::FxHashMap;
@@ -25,7 +27,11 @@ const LAST_TASKS: u32 = 20;
 /// Share of decided tasks, in percent, from which a job is at its end too.
 const MOSTLY_DECIDED: u64 = 85;
 
+/// A job with fewer tasks has too few other chances to catch a liar, so its tasks fill all seats.
+const SMALL_JOB: u32 = 20;
+
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Job {
     pub(crate) id: JobId,
     pub(crate) submitter_key: SubmitterKey,
@@ -57,11 +63,23 @@ pub(crate) struct Job {
     pub(crate) timed_out: BTreeMap<u32, Option<UnixMs>>,
     /// Long tasks that have changed since they were last saved.
     pub(crate) unsaved: BTreeSet<u32>,
-    /// Tasks whose shadow seat waits for a node.
+    /// Whether the seats of its tasks begin together.
+    pub(crate) is_together: bool,
+    /// Whether they may do so only on nodes that an admin trusts.
+    pub(crate) needs_trust: bool,
+    /// Whether it has so few tasks that each fills all its seats.
+    pub(crate) is_small: bool,
+    pub(crate) lots: JobLots,
+    pub(crate) disputes: Disputes,
+    /// Checks that have not begun.
+    pub(crate) checks: VecDeque<Check>,
+    /// How many of the open tasks are checks.
+    begun_checks: usize,
+    /// Only in a replay: tasks whose shadow seat waits for a node.
     pub(crate) shadows: VecDeque<u32>,
     /// Whether the referee may settle its tasks.
     pub(crate) may_referee: bool,
-    /// The referee's results for tasks that must be decided again.
+    /// Only in a replay: the referee's results for tasks that must be decided again.
     pub(crate) answers: BTreeMap<u32, Answer>,
     pub(crate) leavers: Leavers,
     pub(crate) census: Census,
@@ -126,6 +144,13 @@ impl Job {
             wall_ms: plan.wall_ms,
             needs,
             takers: 0,
+            is_together: true,
+            needs_trust: false,
+            is_small: plan.undecided.len() + plan.accepted + plan.failed < SMALL_JOB,
+            lots: JobLots::default(),
+            disputes: Disputes::default(),
+            checks: VecDeque::new(),
+            begun_checks: 0,
             unopened: plan.undecided,
             open: FxHashMap::default(),
             pool: Pool::default(),
@@ -165,9 +190,58 @@ impl Job {
 
     /// Whether a node may find work here: a seat to assign or a task to open.
     pub(crate) fn has_work(&self) -> bool {
-        !self.pool.is_empty()
-            || !self.shadows.is_empty()
-            || (self.census.may_start && self.hold.is_none() && !self.unopened.is_empty())
+        !self.is_throttled()
+            && (!self.pool.is_empty()
+                || !self.shadows.is_empty()
+                || self.may_begin_check()
+                || (self.census.may_start && self.hold.is_none() && !self.unopened.is_empty()))
+    }
+
+    /// Whether it begins nothing, because too many seats wait for their nodes or too many disputes
+    /// for the referee.
+    pub(crate) const fn is_throttled(&self) -> bool {
+        self.lots.is_full() || self.disputes.is_backlogged()
+    }
+
+    /// A check that needs no vote would be skipped while the volunteers are away, so it waits.
+    pub(crate) fn may_begin_check(&self) -> bool {
+        let is_ready = |check: &Check| check.missing > 0 || self.census.may_start;
+        self.checks.front().is_some_and(is_ready) && self.hold.is_none() && !self.is_throttled()
+    }
+
+    /// Checks that have not ended.
+    pub(crate) fn open_checks(&self) -> usize {
+        self.checks.len() + self.begun_checks
+    }
+
+    /// Whether a task is neither open nor still to be opened.
+    pub(crate) fn is_at_rest(&self, number: u32) -> bool {
+        !self.open.contains_key(&number) && !self.unopened.contains(number)
+    }
+
+    /// The task must be at rest.
+    pub(crate) fn insert_check(&mut self, number: u32, task: Task) {
+        self.open.insert(number, task);
+        self.begun_checks += 1;
+    }
+
+    pub(crate) fn remove_check(&mut self, number: u32) -> Option<Task> {
+        self.task_mut(number)?.phase = Phase::Decided(None);
+        self.refile(number);
+        self.begun_checks -= 1;
+        self.open.remove(&number)
+    }
+
+    /// A task on which nothing has happened yet.
+    pub(crate) fn new_task(&self) -> Task {
+        Task::new(
+            self.trust,
+            if self.is_together {
+                Seating::Together
+            } else {
+                Seating::First
+            },
+        )
     }
 
     /// Why it begins no tasks.
@@ -194,23 +268,23 @@ impl Job {
         open.saturating_sub(self.voted)
     }
 
-    /// Whether a node is running one of its tasks.
+    /// Whether a node is running one of its tasks, or was drawn for one.
     pub(crate) const fn is_fully_assigned(&self) -> bool {
-        self.assigned > 0
+        self.assigned + self.lots.waiting > 0
     }
 
     /// Whether a node runs this task or has voted on it. That holds for decided tasks too.
     pub(crate) fn has_begun(&self, number: u32) -> bool {
         match self.open.get(&number) {
-            Some(task) => matches!(task.phase, Phase::Decided(_)) || task.is_running(),
+            Some(task) => !task.is_undecided() || task.is_running(),
             // Committed tasks are neither open nor unopened.
             None => !self.unopened.contains(number),
         }
     }
 
-    /// Whether every task is decided and committed.
+    /// Whether every task is decided and committed, and no check is open.
     pub(crate) fn is_done(&self) -> bool {
-        self.open.is_empty() && self.unopened.is_empty()
+        self.open.is_empty() && self.unopened.is_empty() && self.checks.is_empty()
     }
 
     /// Whether every task has been opened.
@@ -238,7 +312,7 @@ impl Job {
 
     pub(crate) fn counts(&self) -> TaskCounts {
         let unopened = usize::try_from(self.unopened.len()).unwrap_or(usize::MAX);
-        let open = unopened.saturating_add(self.open.len());
+        let open = unopened.saturating_add(self.open.len() - self.begun_checks);
         let open = u32::try_from(open).unwrap_or(u32::MAX);
         TaskCounts {
             waiting: open.saturating_sub(self.running).saturating_sub(self.voted),
@@ -260,6 +334,9 @@ impl Job {
         may: impl Fn(&Self, &Task) -> bool,
         (best, suits): (u8, impl Fn(&Self, &Task) -> u8),
     ) -> SearchResult {
+        if self.is_throttled() {
+            return SearchResult::NoWork;
+        }
         while self.pool.len() < depth.pool && self.open_next(depth).is_some() {}
         if self.pool.is_empty() {
             return SearchResult::NoWork;
@@ -299,14 +376,14 @@ impl Job {
             return None;
         }
         let task = self.unopened.pop_first()?;
-        let mut opened = Task::new(self.trust);
+        let mut opened = self.new_task();
         opened.answer = self.answers.remove(&task);
         self.open.insert(task, opened);
         self.refile(task);
         Some(task)
     }
 
-    /// Opens a task with its saved seats. Returns false if it is open or decided already.
+    /// Opens a task out of turn, for its saved seats or its dispute. Returns false if it is open or decided already.
     pub(crate) fn open_restored(&mut self, number: u32, task: Task) -> bool {
         if !self.unopened.contains(number) {
             return false;
@@ -325,7 +402,7 @@ impl Job {
         if self.needs.is_long() {
             self.unsaved.insert(number);
         }
-        let is_running = task.is_running();
+        let is_running = task.is_running() && task.check.is_none();
         match (task.counted_running, is_running) {
             (false, true) => self.running += 1,
             (true, false) => self.running -= 1,
@@ -335,6 +412,9 @@ impl Job {
         let assigned = task.assigned();
         self.assigned =
             self.assigned + assigned - std::mem::replace(&mut task.counted_assigned, assigned);
+        let drawn = task.drawn();
+        self.lots.waiting =
+            self.lots.waiting + drawn - std::mem::replace(&mut task.counted_drawn, drawn);
         let place = task.place;
         let wants = task.looks_for_nodes().then(|| task.wants());
         match (place, wants) {
@@ -403,7 +483,7 @@ impl Job {
     /// Makes a task undecided again because its certificate is void. `was_ok` says whether it
     /// counted as accepted. Returns false if the task already was undecided.
     pub(crate) fn reopen(&mut self, number: u32, was_ok: bool) -> bool {
-        if self.open.contains_key(&number) || self.unopened.contains(number) {
+        if !self.is_at_rest(number) {
             return false;
         }
         let count = if was_ok {

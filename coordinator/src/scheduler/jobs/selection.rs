@@ -2,7 +2,8 @@
 
 use super::job::Job;
 use crate::scheduler::event::NodeId;
-use crate::scheduler::nodes::{JobSeats, Roster};
+use crate::scheduler::nodes::Roster;
+use crate::scheduler::released::JobSeats;
 use shared::api::jobs::PolicyWait;
 use shared::ids::SubmitterKey;
 use shared::job::Policy;

@@ -2,16 +2,18 @@
 
 use super::pool::{PoolPlace, Wants};
 use crate::scheduler::bug;
-use crate::scheduler::disputes::{Answer, TieBreak};
+use crate::scheduler::checks::OpenCheck;
+use crate::scheduler::disputes::Answer;
 use crate::scheduler::event::SeatRef;
+use crate::scheduler::released::{Shadow, TieBreak};
 use crate::scheduler::seats::Former;
-use crate::scheduler::shadows::Shadow;
-use crate::scheduler::votes::{CountedVote, Holder};
+use crate::scheduler::votes::{CountedVote, Holder, SeatedVote};
 use shared::ids::{Digest, NodeKey, SeatNonce, UnixMs};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
 
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Task {
     /// From 1.
     pub(crate) attempt: u16,
@@ -20,6 +22,15 @@ pub(crate) struct Task {
     pub(crate) chosen: u8,
     pub(crate) seats: Vec<Seat>,
     pub(crate) phase: Phase,
+    pub(crate) seating: Seating,
+    /// `Some` if the task is committed, and its seats only check that result.
+    pub(crate) check: Option<Box<OpenCheck>>,
+    /// Whether an early seat was opened beside the first, and neither has voted.
+    pub(crate) has_two_firsts: bool,
+    /// Until when its majority waits for the votes of extra seats.
+    pub(crate) extra_until: Option<UnixMs>,
+    /// Votes that were removed because of a ban or a ruling.
+    pub(crate) struck: Vec<SeatedVote>,
     pub(crate) former: Former,
     /// Whether the rules on networks and newcomers are off, because no connected node could take it
     /// otherwise.
@@ -32,16 +43,19 @@ pub(crate) struct Task {
     pub(crate) timed_out: Vec<NodeKey>,
     /// When a node first failed to fetch the program or input.
     pub(crate) unfetched_since: Option<UnixMs>,
-    /// The random number below 1000 that decides whether it gets a shadow seat.
+    /// The random number below 1000 that decides whether it gets an extra seat.
     pub(crate) shadow_draw: Option<usize>,
+    /// Only in a replay, or in a long task that version 0.4.0 has saved.
     pub(crate) shadow: Option<Box<Shadow>>,
     /// Whether the referee was asked because no majority was possible.
     pub(crate) was_refereed: bool,
+    /// Whether the referee could not run it.
+    pub(crate) is_beyond_referee: bool,
     /// The last result of the referee.
     pub(crate) answer: Option<Answer>,
     /// Assignments that were cancelled at the verdict.
     pub(crate) cancelled: Vec<SeatNonce>,
-    /// The node that its next seat waits for.
+    /// Only in a replay.
     pub(crate) tie_break: Option<TieBreak>,
     /// Kept up to date by [`super::job::Job::refile`].
     pub(crate) place: TaskQueue,
@@ -49,6 +63,19 @@ pub(crate) struct Task {
     pub(crate) counted_running: bool,
     /// How many of its seats the job counts as assigned.
     pub(crate) counted_assigned: usize,
+    /// How many of its seats the job counts as waiting for their nodes.
+    pub(crate) counted_drawn: usize,
+}
+
+/// How the next seats of a task find their nodes (TRUST.md section 3).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Seating {
+    /// Free nodes take all seats of a majority at once.
+    Together,
+    /// A free node takes one seat. The others wait for its vote.
+    First,
+    /// They are drawn among all nodes, busy or not.
+    ByLot,
 }
 
 /// Where a task with seats to assign waits for nodes.
@@ -75,6 +102,8 @@ pub(crate) enum SeatState {
     Empty,
     /// To be assigned.
     Wanted,
+    /// The lot has chosen this node, which is busy. There is no nonce yet.
+    Drawn(Holder),
     Assigned(Holder),
     Voted(Box<CountedVote>),
 }
@@ -85,10 +114,10 @@ pub(crate) enum Phase {
     Voting,
     /// An outcome has a majority. Its voters are asked for the bytes.
     Output(OutputWait),
-    /// An outcome has a majority and its bytes are in hand. The task is held back for its shadow
-    /// seat.
+    /// An outcome has a majority and its bytes are in hand. The task is held back, because some of
+    /// these voters are in a dispute.
     Held(Outcome),
-    /// No outcome can reach a majority. The referee runs the task.
+    /// Further votes would not help. The task waits for the referee.
     Disputed,
     /// Decided but not committed; `None` if the task failed.
     Decided(Option<Outcome>),
@@ -107,12 +136,19 @@ pub(crate) struct OutputWait {
 }
 
 impl Task {
-    pub(crate) fn new(chosen: u8) -> Self {
+    pub(crate) fn new(chosen: u8, seating: Seating) -> Self {
         let mut task = Self {
             attempt: 1,
             chosen,
             seats: Vec::new(),
             phase: Phase::Voting,
+            seating,
+            check: None,
+            has_two_firsts: false,
+            extra_until: None,
+            struck: Vec::new(),
+            is_beyond_referee: false,
+            counted_drawn: 0,
             former: Former::default(),
             is_relaxed: false,
             outputs: Vec::new(),
@@ -129,21 +165,18 @@ impl Task {
             counted_running: false,
             counted_assigned: 0,
         };
-        task.want(majority(chosen));
+        task.want(match seating {
+            Seating::Together => majority(chosen),
+            Seating::First => 1,
+            Seating::ByLot => 0,
+        });
         task
     }
 
     /// Opens or closes seats so that `more` votes are on their way. Seats that are already assigned
     /// stay assigned. Returns the number of new seats.
     pub(crate) fn want(&mut self, more: u8) -> u8 {
-        let underway =
-            |state: &SeatState| matches!(state, SeatState::Wanted | SeatState::Assigned(_));
-        let mut underway: usize = self
-            .seats
-            .iter()
-            .filter(|seat| underway(&seat.state))
-            .count();
-        let more = usize::from(more);
+        let mut underway = self.underway();
         for seat in &mut self.seats {
             match seat.state {
                 SeatState::Empty if underway < more => {
@@ -168,6 +201,22 @@ impl Task {
         opened
     }
 
+    /// Number of votes that are on their way.
+    pub(crate) fn underway(&self) -> u8 {
+        let is_underway =
+            |seat: &Seat| !matches!(seat.state, SeatState::Empty | SeatState::Voted(_));
+        self.seats
+            .iter()
+            .map(|seat| u8::from(is_underway(seat)))
+            .sum()
+    }
+
+    /// Number of seats that wait for their nodes.
+    pub(crate) fn drawn(&self) -> usize {
+        let is_drawn = |seat: &&Seat| matches!(seat.state, SeatState::Drawn(_));
+        self.seats.iter().filter(is_drawn).count()
+    }
+
     /// Index of the first seat that is to be assigned.
     pub(crate) fn wanted(&self) -> Option<usize> {
         if !matches!(self.phase, Phase::Voting) {
@@ -182,21 +231,27 @@ impl Task {
         self.counted_votes().filter_map(|vote| vote.ran_ms).max()
     }
 
-    /// Whether its votes differ.
+    /// Whether its votes differ from each other, or from the result that they check.
     pub(crate) fn is_contested(&self) -> bool {
         let mut outcomes = self.counted_votes().map(|counted| counted.outcome);
-        let first = outcomes.next();
+        let checked = self.check.as_ref().map(|check| check.sealed.outcome);
+        let first = checked.or_else(|| outcomes.next());
         outcomes.any(|outcome| Some(outcome) != first)
     }
 
     /// Which nodes it may still take, where newcomers must not be a majority.
     pub(crate) fn wants(&self) -> Wants {
-        let newcomers = self.holders().filter(|holder| !holder.proven).count();
-        if newcomers + 1 < usize::from(majority(self.chosen)) {
-            Wants::Anyone
-        } else {
-            Wants::Proven
+        match self.seating {
+            Seating::ByLot => Wants::Anyone,
+            Seating::Together if self.has_room_for_newcomer() => Wants::Anyone,
+            Seating::Together | Seating::First => Wants::Proven,
         }
+    }
+
+    /// Whether newcomers would still be no majority with one more.
+    pub(crate) fn has_room_for_newcomer(&self) -> bool {
+        let newcomers = self.holders().filter(|holder| !holder.proven).count();
+        newcomers + 1 < usize::from(majority(self.chosen))
     }
 
     /// Number of seats that are to be assigned.
@@ -210,16 +265,14 @@ impl Task {
         self.wanted().is_some() && self.tie_break.is_none()
     }
 
+    /// Whether its votes are for a verdict that it does not have yet.
+    pub(crate) const fn is_undecided(&self) -> bool {
+        self.check.is_none() && !matches!(self.phase, Phase::Decided(_))
+    }
+
     /// Whether a node holds a seat or has voted.
     pub(crate) fn is_running(&self) -> bool {
         !matches!(self.phase, Phase::Decided(_)) && self.holders().next().is_some()
-    }
-
-    /// Whether an extra seat may be opened: all needed seats are taken, and the attempt has more.
-    pub(crate) fn may_open_early(&self) -> bool {
-        matches!(self.phase, Phase::Voting)
-            && self.wanted().is_none()
-            && self.seats.len() < usize::from(self.chosen)
     }
 
     /// Opens an extra seat. The caller must assign it at once.
@@ -248,14 +301,6 @@ impl Task {
             .chain(shadow)
     }
 
-    /// The vote of its shadow seat.
-    pub(crate) fn shadow_vote(&self) -> Option<&CountedVote> {
-        match &self.shadow.as_ref()?.state {
-            SeatState::Voted(counted) => Some(counted),
-            _ => None,
-        }
-    }
-
     pub(crate) fn counted_votes(&self) -> impl Iterator<Item = &CountedVote> + Clone {
         self.seats.iter().filter_map(|seat| match &seat.state {
             SeatState::Voted(counted) => Some(&**counted),
@@ -263,11 +308,11 @@ impl Task {
         })
     }
 
-    /// Nodes that hold a seat or have voted, without the shadow seat.
+    /// Nodes that were drawn for a seat, hold one or have voted.
     pub(crate) fn holders(&self) -> impl Iterator<Item = &Holder> {
         self.seats.iter().filter_map(|seat| match &seat.state {
             SeatState::Voted(counted) => Some(&counted.holder),
-            SeatState::Assigned(holder) => Some(holder),
+            SeatState::Drawn(holder) | SeatState::Assigned(holder) => Some(holder),
             _ => None,
         })
     }
@@ -290,7 +335,7 @@ impl Task {
         let has_shadow = |shadow: &Shadow| match &shadow.state {
             SeatState::Voted(counted) => shadow.has_held_task && counted.holder.key == *key,
             SeatState::Assigned(holder) => holder.key == *key,
-            SeatState::Empty | SeatState::Wanted => false,
+            SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => false,
         };
         self.holders().any(|holder| holder.key == *key)
             || self.shadow.as_deref().is_some_and(has_shadow)

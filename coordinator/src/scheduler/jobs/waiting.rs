@@ -65,7 +65,7 @@ pub(super) fn waiting_reason(
         let tasks = count(cases());
         (tasks > 0).then_some(WaitingReason::Referee { tasks })
     };
-    if job.is_done() {
+    if job.is_done() || job.disputes.is_backlogged() {
         return for_referee();
     }
     let Census {

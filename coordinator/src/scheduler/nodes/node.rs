@@ -1,21 +1,23 @@
 //! One connected node: what it offers, what it holds, and how much more it may take.
 
 use super::free::{FreeIndex, Load};
-use super::share::RecentSeats;
 use super::speed::{Pace, Speeds};
 use crate::scheduler::event::{Network, NodeId};
+use crate::scheduler::lots::Lot;
+use crate::scheduler::released::RecentSeats;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
 use shared::selection::Class;
 use shared::volunteer::protocol::{Capacity, IdleReason};
 use std::collections::VecDeque;
 
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Node {
     pub(crate) id: NodeId,
     pub(crate) key: NodeKey,
     /// Stands for the key in tables that are read for every seat. The hash has a secret seed, so
     /// nobody can choose keys that collide.
-    pub(super) key_hash: u64,
+    pub(crate) key_hash: u64,
     /// Submitter keys of its owner.
     pub(crate) owners: Vec<SubmitterKey>,
     pub(crate) network: Network,
@@ -34,6 +36,7 @@ pub(crate) struct Node {
     pub(crate) pools: Vec<String>,
     /// As of the last update from its reputation, like `streak` and `quota`.
     pub(crate) proven: bool,
+    pub(crate) trusted: bool,
     pub(crate) streak: u32,
     pub(super) quota: u16,
     pub(super) window: u16,
@@ -43,6 +46,10 @@ pub(crate) struct Node {
     pub(crate) in_flight: Vec<HeldSeat>,
     /// How many of these are long tasks.
     pub(super) long_seats: u16,
+    /// Seats that were drawn for it while it was busy, oldest first. Some may no longer be needed.
+    pub(crate) lots: VecDeque<Lot>,
+    /// When it last gave a seat back, or got one while it was idle.
+    pub(crate) moved_at: UnixMs,
     /// No lease of its assignments ends before this.
     pub(crate) leases_until: UnixMs,
     /// The reason it was told for having no work, since its last assignment.
@@ -96,7 +103,7 @@ impl Node {
     }
 
     /// Whether it holds as many long tasks as it can run. One more task could wait for hours.
-    pub(super) fn is_booked(&self) -> bool {
+    pub(crate) fn is_booked(&self) -> bool {
         self.long_seats >= self.slots.min(self.quota).max(1)
     }
 

@@ -4,12 +4,12 @@ use super::facts::first_facts;
 use super::file_voters::FileVoters;
 use super::free::Free;
 use super::node::{HeldSeat, Node};
-use super::share::{RecentSeats, Seats, Share};
 use super::speed::{Pace, Speed, Speeds};
 use super::takers::{Takers, TakersTable};
 use crate::scheduler::bug;
 use crate::scheduler::event::{Network, NodeId, NodeInfo};
 use crate::scheduler::jobs::Job;
+use crate::scheduler::released::{RecentSeats, Seats, Share};
 use crate::scheduler::reputation::Rank;
 use rustc_hash::FxHashMap;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
@@ -24,6 +24,9 @@ use std::hash::BuildHasher as _;
 const MAX_WINDOW: u16 = 256;
 /// Settled assignments remembered for each node, so that a repeated vote gets the same answer.
 const REMEMBERED: usize = 8;
+
+/// Nodes can claim any number of slots, so totals count no more than this of each.
+const COUNTED_SLOTS: u16 = 8;
 
 /// Totals of one network.
 #[derive(Debug, Default)]
@@ -53,6 +56,10 @@ pub(crate) struct Roster {
     reclassified: Vec<usize>,
     pub(crate) file_voters: FileVoters,
     proven: BTreeSet<usize>,
+    /// Nodes that an admin trusts.
+    trusted: usize,
+    /// Slots of all nodes, at most [`COUNTED_SLOTS`] of each.
+    slots: usize,
     /// Nodes that get no tasks for now.
     resting: usize,
     seats: Seats,
@@ -80,6 +87,7 @@ impl Roster {
         }
         *self.memory.entry(info.memory_pages).or_default() += 1;
         let (id, key, pools) = (info.id, info.key, info.pools.clone());
+        self.slots += usize::from(info.slots.min(COUNTED_SLOTS));
         let class = first_facts(&info).class();
         self.places = self.places.max(self.nodes.vacant_key() + 1);
         let at = self.nodes.insert(Node {
@@ -97,6 +105,9 @@ impl Roster {
             machine: info.machine,
             pools: info.pools,
             proven: false,
+            trusted: false,
+            lots: VecDeque::new(),
+            moved_at: UnixMs(0),
             streak: 0,
             quota: MAX_WINDOW,
             window: info.slots.saturating_add(prefetch).min(MAX_WINDOW),
@@ -231,6 +242,8 @@ impl Roster {
             }
         }
         self.proven.remove(&at);
+        self.trusted -= usize::from(node.trusted);
+        self.slots -= usize::from(node.slots.min(COUNTED_SLOTS));
         self.resting -= usize::from(!node.may_work());
         Some(node)
     }
@@ -284,6 +297,15 @@ impl Roster {
         &self.proven
     }
 
+    pub(crate) const fn trusted(&self) -> usize {
+        self.trusted
+    }
+
+    /// Slots of this many average nodes.
+    pub(crate) fn slots_of(&self, nodes: usize) -> usize {
+        self.slots * nodes / self.len().max(1)
+    }
+
     pub(crate) const fn resting(&self) -> usize {
         self.resting
     }
@@ -318,6 +340,7 @@ impl Roster {
     pub(crate) fn set_rank(&mut self, at: usize, rank: Rank) -> bool {
         let Rank {
             proven,
+            trusted,
             streak,
             quota,
         } = rank;
@@ -326,6 +349,8 @@ impl Roster {
         };
         let (was_proven, could_work) = (node.proven, node.may_work());
         (node.proven, node.streak, node.quota) = (proven, streak, quota);
+        self.trusted = self.trusted + usize::from(trusted) - usize::from(node.trusted);
+        node.trusted = trusted;
         let may_work = node.may_work();
         match (was_proven, proven) {
             (false, true) => self.proven.insert(at),
@@ -417,6 +442,9 @@ impl Roster {
         let Some(node) = self.nodes.get_mut(at) else {
             return bug("a seat is given to a node that is not connected");
         };
+        if node.in_flight.is_empty() {
+            node.moved_at = now;
+        }
         let has_slot = node.in_flight.len() < usize::from(node.slots);
         let begun = has_slot.then_some(now);
         node.in_flight.push(HeldSeat {
@@ -442,6 +470,7 @@ impl Roster {
             .iter()
             .position(|other| other.nonce == nonce)?;
         let HeldSeat { begun, is_long, .. } = node.in_flight.remove(held);
+        node.moved_at = now;
         node.long_seats -= u16::from(is_long);
         let last_slot = usize::from(node.slots).saturating_sub(1);
         // The next queued assignment gets the free slot.

@@ -1,17 +1,14 @@
-//! Bans: nodes whose votes must not count, and networks that are watched because of them.
+//! Bans: nodes whose votes must not count.
 
-use crate::scheduler::event::Network;
-use shared::ids::{DAY_MS, NodeKey, UnixMs};
-use std::collections::HashMap;
-
-/// How long the network of a banned node is watched.
-const WATCHED_MS: u64 = DAY_MS;
+use shared::ids::{NodeKey, UnixMs};
+use std::collections::{HashMap, HashSet};
 
 #[derive(Debug, Default)]
 pub(super) struct Bans {
     /// Nodes banned since the start, and until when. Certificates must not count their votes.
     banned: HashMap<NodeKey, UnixMs>,
-    watched: HashMap<Network, UnixMs>,
+    /// Those of them whose lie is proven.
+    pub(super) caught: HashSet<NodeKey>,
 }
 
 impl Bans {
@@ -27,24 +24,14 @@ impl Bans {
         self.banned.get(key).copied().filter(|until| *until > now)
     }
 
-    /// Whether a node of this network was banned in the last day.
-    pub(super) fn is_watched(&self, network: Network, now: UnixMs) -> bool {
-        !self.watched.is_empty() && self.watched.get(&network).is_some_and(|until| *until > now)
-    }
-
-    /// Records the ban of a liar, and watches its network.
-    pub(super) fn add(&mut self, now: UnixMs, key: NodeKey, network: Network, until: UnixMs) {
-        self.banned.retain(|_, until| *until > now);
-        self.banned.insert(key, until);
-        self.watched.retain(|_, until| *until > now);
-        self.watched.insert(network, now.plus(WATCHED_MS));
-    }
-
-    /// Replaces the end of a ban as an admin decided; `None` lifts it.
+    /// Sets the end of a ban; `None` lifts it.
     pub(super) fn replace(&mut self, key: NodeKey, until: Option<UnixMs>) {
         match until {
             Some(until) => self.banned.insert(key, until),
-            None => self.banned.remove(&key),
+            None => {
+                self.caught.remove(&key);
+                self.banned.remove(&key)
+            }
         };
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::scheduler::votes::CountedVote;
 use shared::ids::NodeKey;
+use shared::vote::cert::Dissent;
 use shared::vote::outcome::Outcome;
 use std::collections::BTreeMap;
 
@@ -23,7 +24,20 @@ impl Pairs {
         counted_votes: impl Iterator<Item = &'a CountedVote>,
         right: &Outcome,
     ) {
-        for pair in pairs_against(counted_votes, right) {
+        self.add(pairs_against(counted_votes, right));
+    }
+
+    /// Counts the pairs among votes that the referee has refuted.
+    pub(crate) fn count_lies(&mut self, lies: &[Dissent]) {
+        let lies: Vec<_> = lies
+            .iter()
+            .map(|lie| (lie.vote.node_key, lie.outcome))
+            .collect();
+        self.add(pairs_among(&lies));
+    }
+
+    fn add(&mut self, pairs: Vec<(NodeKey, NodeKey)>) {
+        for pair in pairs {
             if self.0.len() < MAX_PAIRS || self.0.contains_key(&pair) {
                 *self.0.entry(pair).or_default() += 1;
             }
@@ -51,17 +65,19 @@ fn pairs_against<'a>(
     counted_votes: impl Iterator<Item = &'a CountedVote>,
     outcome: &Outcome,
 ) -> Vec<(NodeKey, NodeKey)> {
-    let differ: Vec<&CountedVote> = counted_votes
-        .filter(|one| one.outcome != *outcome)
-        .collect();
+    let differ = counted_votes.filter(|one| one.outcome != *outcome);
+    let differ: Vec<_> = differ.map(|one| (one.holder.key, one.outcome)).collect();
+    pairs_among(&differ)
+}
+
+fn pairs_among(votes: &[(NodeKey, Outcome)]) -> Vec<(NodeKey, NodeKey)> {
     let mut pairs = Vec::new();
-    for (at, one) in differ.iter().enumerate() {
-        let others = differ.iter().skip(at + 1);
-        let alike = others.filter(|other| other.outcome == one.outcome);
-        pairs.extend(alike.map(|other| {
-            let (one, other) = (one.holder.key, other.holder.key);
-            (one.min(other), one.max(other))
-        }));
+    for (at, (one, outcome)) in votes.iter().enumerate() {
+        let alike = votes
+            .iter()
+            .skip(at + 1)
+            .filter(|(other, voted)| voted == outcome && other != one);
+        pairs.extend(alike.map(|(other, _)| (*one.min(other), *one.max(other))));
     }
     pairs
 }

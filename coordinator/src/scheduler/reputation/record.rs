@@ -44,7 +44,7 @@ const LEFT_AFTER_A_DAY: u64 = 997_925;
 pub enum Source<'a> {
     /// A task of this submitter.
     Submitter(&'a SubmitterKey),
-    /// A shadow seat that the node could not tell from a real one.
+    /// A seat that the lot chose, so that no submitter had a say.
     Canary,
 }
 

@@ -6,8 +6,7 @@
 use super::bans::Bans;
 use super::pairs::Pairs;
 use super::record::{Reputation, Source};
-use crate::scheduler::event::Network;
-use crate::scheduler::nodes::RecentSeats;
+use crate::scheduler::released::RecentSeats;
 use shared::ids::{NodeKey, UnixMs};
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, HashMap, VecDeque};
@@ -47,6 +46,8 @@ struct KnownNode {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Rank {
     pub(crate) proven: bool,
+    /// Whether an admin trusts it.
+    pub(crate) trusted: bool,
     pub(crate) streak: u32,
     /// Maximum number of assignments that it may hold. 0 while it rests or is banned.
     pub(crate) quota: u16,
@@ -100,13 +101,17 @@ impl Reputations {
         self.bans.until(key, now).is_some()
     }
 
-    pub(crate) fn has_bans(&self) -> bool {
-        !self.bans.is_empty()
+    /// Whether the node is banned, and not only on an admin's word.
+    pub(crate) fn is_caught(&self, key: &NodeKey, now: UnixMs) -> bool {
+        self.is_banned(key, now) && self.bans.caught.contains(key)
     }
 
-    /// Whether a node of this network was banned in the last day.
-    pub(crate) fn is_watched(&self, network: Network, now: UnixMs) -> bool {
-        self.bans.is_watched(network, now)
+    pub(crate) fn set_caught(&mut self, key: NodeKey) {
+        self.bans.caught.insert(key);
+    }
+
+    pub(crate) fn has_bans(&self) -> bool {
+        !self.bans.is_empty()
     }
 
     /// Whether the node is known and gets no tasks for now.
@@ -176,6 +181,7 @@ impl Reputations {
         };
         Some(Rank {
             proven: reputation.is_proven(now),
+            trusted: reputation.is_trusted(),
             streak: reputation.streak(now),
             quota,
         })
@@ -222,7 +228,6 @@ impl Reputations {
         &mut self,
         now: UnixMs,
         key: &NodeKey,
-        network: Network,
     ) -> Option<(UnixMs, Option<ChangedReputation>)> {
         if !self.is_on || self.is_banned(key, now) {
             return None;
@@ -231,7 +236,7 @@ impl Reputations {
         let changed = self.change(now, key, |reputation, _| until = Some(reputation.lied(now)));
         // Nothing is kept of a node that left long ago, so it gets the length of a first ban.
         let until = until.unwrap_or_else(|| Reputation::default().lied(now));
-        self.bans.add(now, *key, network, until);
+        self.bans.replace(*key, Some(until));
         Some((until, changed))
     }
 
@@ -300,6 +305,7 @@ impl Rank {
     /// That of a node of which nothing is known.
     const NONE: Self = Self {
         proven: false,
+        trusted: false,
         streak: 0,
         quota: 0,
     };

@@ -153,6 +153,15 @@ impl Assignments {
         }
     }
 
+    /// Gives an assignment that was cancelled before the verdict that verdict.
+    pub(crate) fn set_verdict(&mut self, nonce: SeatNonce, verdict: Option<Outcome>) {
+        if let Some(AssignmentState::Cancelled(cancelled)) =
+            self.get_mut(nonce).map(|one| &mut one.state)
+        {
+            cancelled.verdict = verdict;
+        }
+    }
+
     /// Records that the verdict on a cancelled assignment is committed. Returns the vote that came
     /// meanwhile, if any.
     pub(crate) fn commit_cancelled(&mut self, now: UnixMs, nonce: SeatNonce) -> Option<LateVote> {

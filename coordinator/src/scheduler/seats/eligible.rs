@@ -1,8 +1,9 @@
 //! Eligibility: which node may take a seat of which task (TRUST.md sections 2 and 3).
 
 use crate::scheduler::config::Diversity;
-use crate::scheduler::jobs::{Job, SearchOrder, Task, Wants};
-use crate::scheduler::nodes::{Node, Share};
+use crate::scheduler::jobs::{Job, SearchOrder, Seating, Task, Wants};
+use crate::scheduler::nodes::Node;
+use crate::scheduler::released::Share;
 use shared::ids::UnixMs;
 use shared::job::Policy;
 use shared::vote::tally::majority;
@@ -108,10 +109,25 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
         && (job.hold().is_none() || task.holders().next().is_some())
         && task.former.admits(&node.key, rules.now)
         && (!keeps_networks_apart(rules.diversity, job, task.chosen)
-            || task.holders().all(|other| other.network != node.network))
-        && (!rules.limits(node, job, task.chosen)
-            || task.holders().filter(|other| !other.proven).count() + 1
-                < usize::from(majority(task.chosen)))
+            || is_in_other_network(node, task))
+        && (!rules.limits(node, job, task.chosen) || admits_newcomer(rules, task))
+        // A stranger may have joined since the job's nodes were counted.
+        && (task.seating != Seating::Together || node.trusted || !job.needs_trust)
+}
+
+fn is_in_other_network(node: &Node, task: &Task) -> bool {
+    let mut signers = task.check.iter().flat_map(|check| &check.networks);
+    task.holders().all(|other| other.network != node.network)
+        && signers.all(|other| *other != node.network)
+}
+
+/// Whether the next seat may go to a newcomer although the newcomer rule applies.
+fn admits_newcomer(rules: Rules, task: &Task) -> bool {
+    match task.seating {
+        Seating::First => false,
+        Seating::ByLot if rules.diversity != Diversity::Strict || task.check.is_some() => true,
+        Seating::ByLot | Seating::Together => task.has_room_for_newcomer(),
+    }
 }
 
 /// Whether no newcomer may take the task's next seat.

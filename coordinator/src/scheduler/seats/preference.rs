@@ -122,7 +122,7 @@ pub(crate) fn sample(
 }
 
 /// Like [`sample`]. With `only_proven`, the caller knows that `may` holds for no newcomer.
-fn sample_among(
+pub(super) fn sample_among(
     roster: &Roster,
     draw: &mut Draw,
     job: &Job,

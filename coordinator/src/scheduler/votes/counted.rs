@@ -3,12 +3,15 @@
 use super::Vote;
 use crate::scheduler::effect::Accepted;
 use crate::scheduler::event::{Network, NodeId, SeatRef};
-use crate::scheduler::jobs::{Seat, SeatState, Task};
+use crate::scheduler::jobs::{Seat, SeatState, Seating, Task};
 use crate::scheduler::nodes::Node;
 use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
 use shared::vote::cert::{Dissent, RefereeVote, Relaxed, SeatVote};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
+
+/// Struck votes that a task keeps, to show them with its verdict.
+const MAX_STRUCK: usize = 15;
 
 /// The node that holds a seat. `proven` is as of the time when the seat was assigned.
 #[derive(Debug, Clone, Copy)]
@@ -114,6 +117,25 @@ impl Task {
         casts.collect()
     }
 
+    /// Removes the votes that must not count, and returns them.
+    pub(crate) fn strike_all(
+        &mut self,
+        (job, number): (JobId, u32),
+        is_void: impl Fn(&CountedVote) -> bool,
+    ) -> Vec<CountedVote> {
+        if !self.counted_votes().any(&is_void) {
+            return Vec::new();
+        }
+        let mut votes = self.casts(job, number);
+        votes.retain(|vote| is_void(&vote.counted));
+        for vote in &votes {
+            self.strike(usize::from(vote.seat.seat), &vote.counted.holder.key);
+        }
+        self.struck.extend(&votes);
+        self.struck.truncate(MAX_STRUCK);
+        votes.iter().map(|vote| vote.counted).collect()
+    }
+
     /// Which seat rules did not hold among the counted votes. 0x01: two of them, agreeing or not,
     /// come from one network. 0x02: unproven nodes alone are a majority for `outcome`.
     pub(crate) fn relaxed(&self, outcome: &Outcome) -> Relaxed {
@@ -130,7 +152,12 @@ impl Task {
         if networks.len() < counted {
             relaxed = relaxed.with(Relaxed::NETWORK);
         }
-        if unproven >= usize::from(majority(self.chosen)) {
+        // The lot may fill all other seats with newcomers, as long as a proven node agrees.
+        let is_vouched_for = self.seating == Seating::ByLot
+            && self
+                .counted_votes()
+                .any(|one| one.outcome == *outcome && one.holder.proven);
+        if unproven >= usize::from(majority(self.chosen)) && !is_vouched_for {
             relaxed = relaxed.with(Relaxed::UNPROVEN);
         }
         relaxed

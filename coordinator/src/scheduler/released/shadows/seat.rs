@@ -6,7 +6,7 @@ use crate::scheduler::draw::Draw;
 use crate::scheduler::event::SeatRef;
 use crate::scheduler::jobs::{Job, SeatState, Task, Wants};
 use crate::scheduler::nodes::{Load, Node, Roster};
-use crate::scheduler::reputation::Reputations;
+use crate::scheduler::released::Watched;
 use crate::scheduler::seats::{
     LATE_AFTER_RUNS, Rules, keeps_networks_apart, limits_newcomers, sample,
 };
@@ -52,6 +52,14 @@ pub(crate) enum ShadowKind {
 }
 
 impl Task {
+    /// The vote of its shadow seat.
+    pub(crate) fn shadow_vote(&self) -> Option<&CountedVote> {
+        match &self.shadow.as_ref()?.state {
+            SeatState::Voted(counted) => Some(counted),
+            _ => None,
+        }
+    }
+
     /// The copy of a seat, as long as the task has not been held back for it.
     pub(crate) fn early_copy(&self) -> Option<&SeatState> {
         let shadow = self.shadow.as_ref()?;
@@ -148,7 +156,7 @@ impl Job {
         number: u32,
         now: UnixMs,
         defences: Defences,
-        (roster, draw, reputations): (&Roster, &mut Draw, &Reputations),
+        (roster, draw, watched): (&Roster, &mut Draw, &Watched),
     ) -> Option<ShadowKind> {
         let (audits, shadows) = (usize::from(defences.audits), usize::from(defences.shadows));
         if audits + shadows == 0 || !self.may_hold_back() {
@@ -160,7 +168,11 @@ impl Job {
         };
         let task = self.task_mut(number).filter(|task| task.shadow.is_none())?;
         let drawn = *task.shadow_draw.get_or_insert_with(|| draw.below(1000));
-        let is_watched = |holder: &Holder| reputations.is_watched(holder.network, now);
+        let is_watched = |holder: &Holder| {
+            watched
+                .get(&holder.network)
+                .is_some_and(|until| *until > now)
+        };
         let times = if task.holders().any(is_watched) {
             WATCHED
         } else {

@@ -1,24 +1,23 @@
-//! Shadow seats and audits: one more node runs some tasks before they are committed (TRUST.md
-//! section 5).
+//! Shadow seats and audits: one more node runs some tasks before they are committed.
 //!
 //! A shadow seat is assigned right after a real seat and has its number, so its node cannot tell
 //! the two apart (ADR 15). A task with a majority is held back until that node has voted.
 
 mod seat;
 
-pub(super) use seat::{HeldBack, Shadow, ShadowKind};
+pub(crate) use seat::{HeldBack, Shadow, ShadowKind};
 
-use super::event::SeatRef;
-use super::jobs::{Phase, SeatState, Task, Wants};
-use super::seats::limits_newcomers;
-use super::votes::{CountedVote, Holder, Vote};
-use super::{Scheduler, bug};
+use crate::scheduler::event::SeatRef;
+use crate::scheduler::jobs::{Phase, SeatState, Task, Wants};
+use crate::scheduler::seats::limits_newcomers;
+use crate::scheduler::votes::{CountedVote, Holder, Vote};
+use crate::scheduler::{Scheduler, bug};
 use shared::vote::outcome::Outcome;
 
 impl Scheduler {
     /// At random, gives one more node a copy of the seat that was just assigned. `wants` says which
     /// nodes could have had that seat.
-    pub(super) fn copy_seat(&mut self, job_at: usize, seat: SeatRef, wants: Wants) {
+    pub(crate) fn copy_seat(&mut self, job_at: usize, seat: SeatRef, wants: Wants) {
         let (number, rules) = (seat.task, self.rules());
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat is copied without a job");
@@ -31,10 +30,10 @@ impl Scheduler {
         let is_last = task.wanted().is_none();
         let is_last_for_newcomers =
             task.wants() != wants && limits_newcomers(rules.diversity, job, task.chosen);
-        if self.config.only_late_shadows || !(is_last || is_last_for_newcomers) {
+        if self.config.only_late_shadows() || !(is_last || is_last_for_newcomers) {
             return;
         }
-        let world = (&self.roster, &mut self.draw, &self.reputations);
+        let world = (&self.roster, &mut self.draw, &self.released.watched);
         let drawn = job.draw_shadow(number, self.now, self.config.defences, world);
         if drawn.is_none_or(|kind| kind == ShadowKind::Audit) {
             return;
@@ -52,12 +51,12 @@ impl Scheduler {
 
     /// Holds a task with a majority back for its shadow seat, or for the referee if that has voted
     /// otherwise. Returns whether it did.
-    pub(super) fn hold_back(&mut self, job_at: usize, number: u32, outcome: Outcome) -> bool {
+    pub(crate) fn hold_back(&mut self, job_at: usize, number: u32, outcome: Outcome) -> bool {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a task is held back without a job");
         };
         job.withdraw_copy(number);
-        let world = (&self.roster, &mut self.draw, &self.reputations);
+        let world = (&self.roster, &mut self.draw, &self.released.watched);
         if let Some(kind) = job.draw_shadow(number, self.now, self.config.defences, world)
             && let Some(agreeing) = job.task(number).map(|task| task.agreeing(&outcome))
             && let Some(seat) = agreeing.get(self.draw.below(agreeing.len()))
@@ -87,7 +86,7 @@ impl Scheduler {
         if differs {
             return self.ask_about_shadow(job_at, number);
         }
-        self.held_back.add(until, id, number);
+        self.released.held_back.add(until, id, number);
         if is_wanted {
             self.offer_shadow(job_at, number);
         }
@@ -112,7 +111,7 @@ impl Scheduler {
         self.jobs.enlist(job_at);
     }
 
-    pub(super) fn assign_shadow(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+    pub(crate) fn assign_shadow(&mut self, at: usize, job_at: usize, number: u32) -> bool {
         let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get_mut(job_at)) else {
             return bug("a shadow seat is assigned without a node or job");
         };
@@ -134,13 +133,12 @@ impl Scheduler {
         };
         job.refile(number);
         self.roster.count_recent_seat(at, job);
-        self.counters.shadow_runs += 1;
         self.assign(at, job_at, holder, seat);
         true
     }
 
     /// Records the vote of the shadow seat. If it differs, the referee is asked.
-    pub(super) fn shadow_voted(&mut self, job_at: usize, number: u32, vote: Vote) {
+    pub(crate) fn shadow_voted(&mut self, job_at: usize, number: u32, vote: Vote) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a shadow seat votes without a job");
         };
@@ -173,7 +171,7 @@ impl Scheduler {
     }
 
     /// Assigns a shadow seat that came back to another node, if its task is still held back.
-    pub(super) fn shadow_returned(&mut self, job_at: usize, number: u32) {
+    pub(crate) fn shadow_returned(&mut self, job_at: usize, number: u32) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a shadow seat comes back without a job");
         };
@@ -194,7 +192,7 @@ impl Scheduler {
     }
 
     /// Stops holding a task back and lets its votes decide.
-    pub(super) fn release(&mut self, job_at: usize, number: u32) {
+    pub(crate) fn release(&mut self, job_at: usize, number: u32) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a task is released without a job");
         };
@@ -207,8 +205,8 @@ impl Scheduler {
     }
 
     /// Releases tasks whose shadow seat has not voted in time.
-    pub(super) fn expire_held_back(&mut self) {
-        while let Some((id, number)) = self.held_back.next_expired(self.now) {
+    pub(crate) fn expire_held_back(&mut self) {
+        while let Some((id, number)) = self.released.held_back.next_expired(self.now) {
             let Some(job_at) = self.jobs.find(id) else {
                 continue; // the job has ended
             };

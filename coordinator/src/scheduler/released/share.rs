@@ -3,7 +3,7 @@
 //! A node that answers without computing is free again at once. While no node is proven, such nodes
 //! would get most seats, and a few that agree on a lie would win most votes.
 
-use super::node::Node;
+use crate::scheduler::nodes::Node;
 use rustc_hash::FxHashMap;
 
 /// Seats for each connected node after which the earlier ones count half.
@@ -54,7 +54,7 @@ impl Seats {
     }
 
     /// Whether a newcomer had more recent seats than the mean of those at work.
-    pub(super) fn is_above_usual(&self, lately: &RecentSeats) -> bool {
+    pub(crate) fn is_above_usual(&self, lately: &RecentSeats) -> bool {
         lately.seats(self.halvings) > self.lately / self.at_work.max(1)
     }
 
