@@ -193,10 +193,10 @@ impl Scheduler {
             }
             Event::Committed { job, task } => self.committed(job, task),
             Event::Refereed { case, result, .. } if self.config.is_released() => {
-                self.released_refereed(case, result)
+                self.released_refereed(case, result);
             }
             Event::Voided { job, task } if self.config.is_released() => {
-                self.released_voided(job, task)
+                self.released_voided(job, task);
             }
             Event::Checks { job, checks } => self.add_checks(job, checks),
             Event::Dispute {

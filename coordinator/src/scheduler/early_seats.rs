@@ -76,7 +76,7 @@ impl Scheduler {
             return false;
         };
         let is_at_once = task.seating == Seating::Together && !job.needs.is_heavy();
-        if !is_at_once && !self.needs_spare_seat(job, task) {
+        if !is_at_once && (job.lots.are_many_late || !self.needs_spare_seat(job, task)) {
             return false;
         }
         if task.seating == Seating::ByLot {

@@ -147,17 +147,14 @@ impl Replay {
             (Frame::Begin { config, seed }, None) => {
                 self.scheduler = Some(Scheduler::new(config, seed));
             }
-            (Frame::BeginWithLateShadows { mut config, seed }, None) => {
-                config.release = Some(Release::V0_2);
-                self.scheduler = Some(Scheduler::new(config, seed));
+            (Frame::BeginWithLateShadows { config, seed }, None) => {
+                self.scheduler = Some(Release::V0_2.scheduler(config, seed));
             }
-            (Frame::BeginWithoutTimeouts { mut config, seed }, None) => {
-                config.release = Some(Release::V0_3);
-                self.scheduler = Some(Scheduler::new(config, seed));
+            (Frame::BeginWithoutTimeouts { config, seed }, None) => {
+                self.scheduler = Some(Release::V0_3.scheduler(config, seed));
             }
-            (Frame::BeginWithoutRevocation { mut config, seed }, None) => {
-                config.release = Some(Release::V0_4);
-                self.scheduler = Some(Scheduler::new(config, seed));
+            (Frame::BeginWithoutRevocation { config, seed }, None) => {
+                self.scheduler = Some(Release::V0_4.scheduler(config, seed));
             }
             (Frame::Event { now, event }, Some(scheduler)) => {
                 scheduler.on_event(now, event);

@@ -7,7 +7,7 @@ use super::draw::Draw;
 use super::event::NodeId;
 use super::jobs::{Job, Seat, SeatState, Task};
 use super::nodes::{Node, Roster};
-use super::seats::{Rules, choose, may_take};
+use super::seats::{LATE_AFTER_RUNS, Rules, choose, may_take};
 use super::votes::Holder;
 use super::{Scheduler, bug};
 use shared::ids::{SeatNonce, UnixMs};
@@ -21,13 +21,16 @@ const SEARCHED: usize = 1024;
 const COMPARED: usize = 8;
 /// Seats of a job that may wait, however few slots its nodes have.
 const LEAST_WAITING: usize = 8;
-/// A seat is overdue after this many usual runs.
-const PATIENCE_RUNS: u64 = 4;
+/// Seats of a job that may wait for each slot of its nodes. With more, honest nodes would miss
+/// their seats and quick liars would get them. With fewer, slow nodes would set the job's pace.
+const WAITING_PER_SLOT: usize = 2;
 /// Shortest wait, because very short runs say nothing about the network's delay.
 const LEAST_PATIENCE_MS: u64 = 100;
 /// A full node is stuck if it has returned no seat for this long. The job's runs alone cannot tell:
 /// at first, only liars may have answered.
 const STUCK_MS: u64 = 15_000;
+/// If one of this many nodes is late, they are slow rather than stuck, or the others do not compute.
+const MANY_LATE: usize = 4;
 /// Time that a node has to report a slot as free after its vote.
 const REPORT_MS: u64 = 2_000;
 
@@ -44,8 +47,11 @@ pub(crate) struct Lot {
 #[derive(Debug, Default)]
 pub(crate) struct JobLots {
     pub(crate) waiting: usize,
-    /// Slots of the job's nodes. If more seats waited, honest nodes would miss theirs.
+    /// Slots of the job's nodes.
     slots: usize,
+    /// Whether seats waited at the last tick while many nodes were late. Lots then wait up to the
+    /// wall-clock limit and no early seat opens, or quick liars would finish the job alone.
+    pub(crate) are_many_late: bool,
     sum_ms: u128,
     sum_of_squares: u128,
 }
@@ -56,7 +62,7 @@ impl JobLots {
     }
 
     pub(crate) const fn is_full(&self) -> bool {
-        self.waiting >= self.slots && self.waiting >= LEAST_WAITING
+        self.waiting >= self.slots * WAITING_PER_SLOT && self.waiting >= LEAST_WAITING
     }
 
     pub(crate) fn add_run(&mut self, ms: u64) {
@@ -77,7 +83,7 @@ impl JobLots {
     fn patience_ms(&self) -> u64 {
         let usual_ms = self.usual_run_ms().unwrap_or(0);
         usual_ms
-            .saturating_mul(PATIENCE_RUNS)
+            .saturating_mul(LATE_AFTER_RUNS)
             .max(LEAST_PATIENCE_MS)
     }
 }
@@ -213,10 +219,21 @@ impl Scheduler {
     }
 
     pub(super) fn expire_lots(&mut self) {
-        if self.jobs.iter().any(|job| job.lots.waiting > 0) {
-            for at in 0..self.roster.places() {
-                self.serve_lots(at);
-            }
+        let has_lots = self.jobs.iter().any(|job| job.lots.waiting > 0);
+        let places = if has_lots { self.roster.places() } else { 0 };
+        let mut quiet_ms: Vec<u64> = (0..places)
+            .filter_map(|at| self.roster.get(at))
+            .filter(|node| !node.in_flight.is_empty() && !node.is_booked())
+            .map(|node| self.now.since(node.moved_at))
+            .collect();
+        quiet_ms.sort_unstable();
+        for (_, job) in self.jobs.iter_mut() {
+            let in_time = quiet_ms.partition_point(|ms| *ms <= job.lots.patience_ms());
+            job.lots.are_many_late = job.lots.waiting > 0
+                && (quiet_ms.len() - in_time) * MANY_LATE >= job.census.eligible;
+        }
+        for at in 0..places {
+            self.serve_lots(at);
         }
     }
 }
@@ -247,8 +264,8 @@ fn is_worth_waiting_for(now: UnixMs, node: &Node, job: &Job) -> bool {
     if node.in_flight.is_empty() {
         return quiet_ms < REPORT_MS;
     }
-    let stuck_ms = if is_long {
-        u64::from(job.wall_ms)
+    let stuck_ms = if is_long || job.lots.are_many_late {
+        u64::from(job.wall_ms).max(STUCK_MS)
     } else {
         STUCK_MS
     };

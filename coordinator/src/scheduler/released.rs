@@ -5,12 +5,14 @@
 //! nor that of random draws may change here.
 
 mod disputes;
+mod refunds;
 mod seats;
 mod shadows;
 mod share;
 mod verdicts;
 
 pub(super) use disputes::TieBreak;
+pub(super) use seats::offer_shadows;
 pub(super) use shadows::{Shadow, ShadowKind};
 pub(super) use share::{JobSeats, RecentSeats, Seats, Share};
 
@@ -28,6 +30,13 @@ pub enum Release {
     V0_2,
     V0_3,
     V0_4,
+}
+
+impl Release {
+    pub(super) fn scheduler(self, mut config: SchedulerConfig, seed: [u8; 32]) -> Scheduler {
+        config.release = Some(self);
+        Scheduler::new(config, seed)
+    }
 }
 
 impl SchedulerConfig {

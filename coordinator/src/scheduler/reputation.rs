@@ -1,8 +1,8 @@
 //! Reputation: how the votes of a node change what it may do (TRUST.md section 4).
 
 mod bans;
-mod pairs;
-mod record;
+pub(super) mod pairs;
+pub(super) mod record;
 mod table;
 
 pub use record::{Reputation, Source};

@@ -208,7 +208,7 @@ impl Scheduler {
     pub(super) const fn rules(&self) -> Rules {
         Rules {
             diversity: self.config.diversity,
-            share: self.roster.share(),
+            share: self.roster.seats.share(),
             now: self.now,
         }
     }

@@ -1,7 +1,7 @@
 //! Tally: what a task needs next. That is more seats, a ruling, an output or its verdict.
 
 use super::effect::Effect;
-use super::jobs::{Phase, Seating};
+use super::jobs::{Phase, SeatState, Seating};
 use super::seats::LATE_AFTER_RUNS;
 use super::{Scheduler, bug};
 use shared::api::jobs::AttemptReason;
@@ -50,7 +50,7 @@ impl Scheduler {
         }
         match verdict {
             Verdict::Ask { more } => {
-                self.ask_for_votes(job_at, number, if is_first { 1 } else { more })
+                self.ask_for_votes(job_at, number, if is_first { 1 } else { more });
             }
             _ if awaits_ruling => self.set_phase(job_at, number, Phase::Disputed),
             Verdict::Accepted(outcome) => self.accept(job_at, number, outcome),
@@ -137,6 +137,11 @@ impl Scheduler {
         let Some(task) = self.jobs.task(job_at, number) else {
             return bug("an outcome is accepted without a task");
         };
+        if matches!(task.early_copy(), Some(SeatState::Assigned(_))) {
+            // Version 0.4.0 has saved this shadow seat. Its lease limits the wait.
+            self.ask_for_votes(job_at, number, 0);
+            return true;
+        }
         if task.counted_votes().count() >= seats || matches!(task.phase, Phase::Output(_)) {
             return false;
         }

@@ -15,7 +15,7 @@ use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Vote {
+pub(crate) struct Vote {
     pub(super) outcome: Outcome,
     pub(super) signature: Signature,
     pub(super) has_output: bool,

@@ -30,7 +30,7 @@ impl Scheduler {
             None => self.give_up(job_at, number),
             // A Void needs a vote of the referee that names the certificate's attempt.
             Some(_) if dispute.sealed.is_some_and(|(sealed, _)| sealed != attempt) => {
-                self.ask_referee(job_at, number)
+                self.ask_referee(job_at, number);
             }
             Some(truth) => self.apply_ruling(job_at, number, Answer { attempt, truth }),
         }
@@ -45,7 +45,9 @@ impl Scheduler {
         };
         let (id, truth) = (job.id, answer.truth.outcome);
         let is_undecided = job.task(number).is_some_and(Task::is_undecided);
-        let is_backed = dispute.outcomes().any(|outcome| outcome == truth);
+        // A certificate alone is no backing: the referee or caught liars may have signed it.
+        let is_backed = dispute.votes.iter().any(|vote| vote.outcome == truth);
+        let is_confirmed = dispute.outcomes().any(|outcome| outcome == truth);
         let (was_void, is_void) = (
             dispute.is_void,
             dispute.sealed.is_some_and(|(_, outcome)| outcome != truth),
@@ -64,8 +66,10 @@ impl Scheduler {
                 task.former.bar(&one.vote.node_key);
             }
         }
-        if is_backed {
+        if is_confirmed {
             self.strike_votes(job_at, number, |outcome| outcome != truth);
+        }
+        if is_backed {
             self.reputations.pairs.count_lies(&wrong);
             for one in &wrong {
                 self.convict(one.vote.node_key, Box::new(lie((id, number), one, answer)));

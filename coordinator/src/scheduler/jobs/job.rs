@@ -261,13 +261,6 @@ impl Job {
         }
     }
 
-    /// Tasks without a verdict.
-    pub(crate) fn undecided(&self) -> u32 {
-        let open = u32::try_from(self.open.len()).unwrap_or(u32::MAX);
-        let open = self.unopened.len().saturating_add(open);
-        open.saturating_sub(self.voted)
-    }
-
     /// Whether a node is running one of its tasks, or was drawn for one.
     pub(crate) const fn is_fully_assigned(&self) -> bool {
         self.assigned + self.lots.waiting > 0

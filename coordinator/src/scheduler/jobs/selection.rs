@@ -1,8 +1,6 @@
 //! Selection: the state of a job whose policy is a program (TRUST.md section 3).
 
 use super::job::Job;
-use crate::scheduler::event::NodeId;
-use crate::scheduler::nodes::Roster;
 use crate::scheduler::released::JobSeats;
 use shared::api::jobs::PolicyWait;
 use shared::ids::SubmitterKey;
@@ -15,7 +13,7 @@ pub(crate) struct Selection {
     pub(crate) weights: Weights,
     /// Why there are no weights yet; `None` once there are.
     pub(super) wait: Option<PolicyWait>,
-    /// Recent seats of newcomers in this job.
+    /// Only in a replay: recent seats of newcomers in this job.
     pub(crate) seats: JobSeats,
 }
 
@@ -47,15 +45,6 @@ impl Job {
     pub(crate) fn awaits_weights(&self) -> bool {
         let selection = self.selection.as_ref();
         selection.is_some_and(|selection| selection.wait.is_some())
-    }
-
-    /// Records that a node no longer holds one of the job's seats.
-    pub(crate) fn seat_returned(&mut self, roster: &Roster, node: NodeId) {
-        if let Some(selection) = &mut self.selection
-            && let Some(node) = roster.by_id(node)
-        {
-            selection.seats.returned(node);
-        }
     }
 
     /// How its policy program keeps volunteers from it, if it does.

@@ -329,16 +329,8 @@ impl Task {
         }
     }
 
-    /// Whether this node holds a seat or has voted, also on the shadow seat. A vote on the copy of
-    /// a seat is the exception: among three nodes, only that node can break a tie.
     pub(crate) fn is_held_by(&self, key: &NodeKey) -> bool {
-        let has_shadow = |shadow: &Shadow| match &shadow.state {
-            SeatState::Voted(counted) => shadow.has_held_task && counted.holder.key == *key,
-            SeatState::Assigned(holder) => holder.key == *key,
-            SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => false,
-        };
-        self.holders().any(|holder| holder.key == *key)
-            || self.shadow.as_deref().is_some_and(has_shadow)
+        self.holders().any(|holder| holder.key == *key) || self.is_shadowed_by(key)
     }
 
     /// Empties a seat. `former` says whether its node may have another.

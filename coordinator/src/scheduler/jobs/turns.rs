@@ -3,7 +3,7 @@
 //! A submitter with a thousand jobs gets as many turns as one with a single job.
 //! A submitter's turn goes to the jobs of the highest priority that have work for the node.
 
-use crate::scheduler::bug;
+use crate::scheduler::{bug, released::offer_shadows};
 use shared::api::jobs::Priority;
 use shared::ids::SubmitterKey;
 use slab::Slab;
@@ -16,8 +16,7 @@ const IN_VAIN: usize = 64;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Offer {
     AnySeat,
-    /// A task waits only briefly for its shadow seat. If that seat waited behind jobs of a higher
-    /// priority, a submitter could switch the checks of a job off.
+    /// Only in a replay, where shadow seats come before the jobs of a higher priority.
     ShadowSeat,
 }
 
@@ -183,7 +182,7 @@ impl Round {
         let most = *in_vain;
         let used = self.levels.iter().filter(|level| !level.jobs.is_empty());
         if used.count() > 1
-            && let Some(taken) = self.offer_shadows(visit, most)
+            && let Some(taken) = offer_shadows(&mut self.with_shadows, visit, most)
         {
             return Some(taken);
         }
@@ -193,24 +192,6 @@ impl Round {
             *in_vain = left.min(*in_vain);
             taken
         })
-    }
-
-    fn offer_shadows<T>(
-        &mut self,
-        visit: &mut impl FnMut(usize, Offer) -> Turn<T>,
-        most: usize,
-    ) -> Option<T> {
-        let jobs: Vec<usize> = self.with_shadows.iter().copied().take(most).collect();
-        for job in jobs {
-            match visit(job, Offer::ShadowSeat) {
-                Turn::Taken(value) => return Some(value),
-                Turn::NotForThisNode => {}
-                Turn::NoWork => {
-                    self.with_shadows.remove(&job);
-                }
-            }
-        }
-        None
     }
 }
 

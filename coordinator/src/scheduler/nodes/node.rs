@@ -63,8 +63,8 @@ pub(crate) struct Node {
     pub(super) crowd: usize,
     pub(super) counted_held: usize,
     /// Whether it counts among the newcomers that share the recent seats.
-    pub(super) counted_at_work: bool,
-    /// Seats that it got as a newcomer.
+    pub(crate) counted_at_work: bool,
+    /// Only in a replay: seats that it got as a newcomer.
     pub(crate) lately: RecentSeats,
     /// Settled assignments, oldest first.
     pub(super) settled: VecDeque<SeatNonce>,

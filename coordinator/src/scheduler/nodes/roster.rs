@@ -9,7 +9,7 @@ use super::takers::{Takers, TakersTable};
 use crate::scheduler::bug;
 use crate::scheduler::event::{Network, NodeId, NodeInfo};
 use crate::scheduler::jobs::Job;
-use crate::scheduler::released::{RecentSeats, Seats, Share};
+use crate::scheduler::released::{RecentSeats, Seats};
 use crate::scheduler::reputation::Rank;
 use rustc_hash::FxHashMap;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
@@ -62,7 +62,8 @@ pub(crate) struct Roster {
     slots: usize,
     /// Nodes that get no tasks for now.
     resting: usize,
-    seats: Seats,
+    /// Only in a replay.
+    pub(crate) seats: Seats,
     /// When to check the leases of each node that holds assignments.
     leases: BinaryHeap<Reverse<(UnixMs, usize)>>,
 }
@@ -310,12 +311,6 @@ impl Roster {
         self.resting
     }
 
-    /// How many recent seats a newcomer may have before it is kept from deciding with other
-    /// newcomers.
-    pub(crate) const fn share(&self) -> Share {
-        self.seats.share()
-    }
-
     /// Connected members of a private group.
     pub(crate) fn pool(&self, name: &str) -> Option<&BTreeSet<usize>> {
         self.pools.get(name)
@@ -403,23 +398,6 @@ impl Roster {
     /// have left since.
     pub(crate) fn take_reclassified(&mut self) -> Vec<usize> {
         std::mem::take(&mut self.reclassified)
-    }
-
-    /// Counts a new seat of a job among the recent seats of a newcomer (ADR 18).
-    pub(crate) fn count_recent_seat(&mut self, at: usize, job: &mut Job) {
-        let connected = self.nodes.len();
-        let Some(node) = self.nodes.get_mut(at).filter(|node| !node.proven) else {
-            return;
-        };
-        if let Some(selection) = &mut job.selection {
-            selection.seats.given(node, job.census.eligible);
-            // If all such seats counted, accomplices could raise the limit by working for each
-            // other. If none did, the nodes left for other jobs would all seem to get too many.
-            if self.seats.is_above_usual(&node.lately) {
-                return;
-            }
-        }
-        self.seats.given(&mut node.lately, connected);
     }
 
     pub(crate) fn told_free(&mut self, at: usize, free: u16) {
@@ -535,11 +513,7 @@ impl Roster {
         {
             crowd.held = crowd.held + held - before;
         }
-        // A booked node gets no seat for hours. Beside it, all others would seem to get too many.
-        let is_at_work = held > 0 && !node.is_booked();
-        if is_at_work != std::mem::replace(&mut node.counted_at_work, is_at_work) {
-            self.seats.count_at_work(is_at_work);
-        }
+        self.seats.note_held(node, held);
         let old = node.place;
         if old.map(|place| (place.load, place.proven)) == load.map(|load| (load, proven)) {
             return;

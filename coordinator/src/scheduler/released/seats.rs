@@ -7,6 +7,7 @@ use crate::scheduler::seats::{find, pick};
 use crate::scheduler::votes::Holder;
 use crate::scheduler::{NodeFact, Scheduler, SeatRef, bug};
 use shared::volunteer::protocol::Settlement;
+use std::collections::BTreeSet;
 
 impl Scheduler {
     /// `wants` says which nodes could have had the seat.
@@ -112,4 +113,23 @@ impl Scheduler {
         }
         self.jobs.enlist(job_at);
     }
+}
+
+/// Offers a turn to each of these jobs, and removes those without a shadow seat to assign.
+pub(crate) fn offer_shadows<T>(
+    with_shadows: &mut BTreeSet<usize>,
+    visit: &mut impl FnMut(usize, Offer) -> Turn<T>,
+    most: usize,
+) -> Option<T> {
+    let jobs: Vec<usize> = with_shadows.iter().copied().take(most).collect();
+    for job in jobs {
+        match visit(job, Offer::ShadowSeat) {
+            Turn::Taken(value) => return Some(value),
+            Turn::NotForThisNode => {}
+            Turn::NoWork => {
+                with_shadows.remove(&job);
+            }
+        }
+    }
+    None
 }

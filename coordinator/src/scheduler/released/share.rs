@@ -1,9 +1,12 @@
-//! Share of newcomers: limits those that got more recent seats than usual (ADR 18).
+//! Share of newcomers: limits those that got more recent seats than usual.
 //!
 //! A node that answers without computing is free again at once. While no node is proven, such nodes
 //! would get most seats, and a few that agree on a lie would win most votes.
 
-use crate::scheduler::nodes::Node;
+use crate::scheduler::event::NodeId;
+use crate::scheduler::jobs::Job;
+use crate::scheduler::nodes::{Node, Roster};
+use crate::scheduler::seats::Rules;
 use rustc_hash::FxHashMap;
 
 /// Seats for each connected node after which the earlier ones count half.
@@ -40,6 +43,15 @@ pub(crate) struct Seats {
 }
 
 impl Seats {
+    /// Records how many assignments a node holds as a newcomer.
+    pub(crate) fn note_held(&mut self, node: &mut Node, held: usize) {
+        // A booked node gets no seat for hours. Beside it, all others would seem to get too many.
+        let is_at_work = held > 0 && !node.is_booked();
+        if is_at_work != std::mem::replace(&mut node.counted_at_work, is_at_work) {
+            self.count_at_work(is_at_work);
+        }
+    }
+
     /// Counts one more seat for a newcomer among `connected` nodes.
     pub(crate) fn given(&mut self, to: &mut RecentSeats, connected: usize) {
         if self.lately > LATELY * ONE * (connected as u64) {
@@ -155,5 +167,50 @@ impl Share {
 
     pub(crate) fn is_exceeded_by(&self, lately: &RecentSeats) -> bool {
         lately.seats(self.halvings) > self.most
+    }
+}
+
+impl Roster {
+    /// Counts a new seat of a job among the recent seats of a newcomer.
+    pub(crate) fn count_recent_seat(&mut self, at: usize, job: &mut Job) {
+        let connected = self.len();
+        let Some(node) = self.get(at).filter(|node| !node.proven) else {
+            return;
+        };
+        if let Some(selection) = &mut job.selection {
+            selection.seats.given(node, job.census.eligible);
+            // If all such seats counted, accomplices could raise the limit by working for each
+            // other. If none did, the nodes left for other jobs would all seem to get too many.
+            if self.seats.is_above_usual(&node.lately) {
+                return;
+            }
+        }
+        let mut lately = node.lately;
+        self.seats.given(&mut lately, connected);
+        if let Some(node) = self.get_mut(at) {
+            node.lately = lately;
+        }
+    }
+}
+
+impl Rules {
+    /// Whether a newcomer had too many recent seats.
+    pub(crate) fn exceeds_share(self, node: &Node, job: &Job) -> bool {
+        let share = self.share.among(job.census.takers);
+        // `Share::ANY` lifts the limit within a job too.
+        let in_job = job.selection.as_ref().filter(|_| !self.share.is_any());
+        share.is_exceeded_by(&node.lately)
+            || in_job.is_some_and(|selection| selection.seats.is_exceeded_by(node))
+    }
+}
+
+impl Job {
+    /// Records that a node no longer holds one of the job's seats.
+    pub(crate) fn seat_returned(&mut self, roster: &Roster, node: NodeId) {
+        if let Some(selection) = &mut self.selection
+            && let Some(node) = roster.by_id(node)
+        {
+            selection.seats.returned(node);
+        }
     }
 }

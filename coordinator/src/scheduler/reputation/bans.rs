@@ -26,12 +26,11 @@ impl Bans {
 
     /// Sets the end of a ban; `None` lifts it.
     pub(super) fn replace(&mut self, key: NodeKey, until: Option<UnixMs>) {
-        match until {
-            Some(until) => self.banned.insert(key, until),
-            None => {
-                self.caught.remove(&key);
-                self.banned.remove(&key)
-            }
-        };
+        if let Some(until) = until {
+            self.banned.insert(key, until);
+        } else {
+            self.banned.remove(&key);
+            self.caught.remove(&key);
+        }
     }
 }

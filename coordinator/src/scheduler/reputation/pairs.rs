@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 const MAX_PAIRS: usize = 10_000;
 
 #[derive(Debug, Default)]
-pub(crate) struct Pairs(BTreeMap<(NodeKey, NodeKey), u32>);
+pub(crate) struct Pairs(pub(crate) BTreeMap<(NodeKey, NodeKey), u32>);
 
 impl Pairs {
     pub(super) fn iter(&self) -> impl Iterator<Item = (&NodeKey, &NodeKey, u32)> {
@@ -43,25 +43,9 @@ impl Pairs {
             }
         }
     }
-
-    /// Takes back what [`Pairs::count`] counted for an outcome that turned out to be wrong.
-    pub(crate) fn uncount<'a>(
-        &mut self,
-        counted_votes: impl Iterator<Item = &'a CountedVote>,
-        wrong: &Outcome,
-    ) {
-        for pair in pairs_against(counted_votes, wrong) {
-            if let Some(count) = self.0.get_mut(&pair) {
-                *count -= 1;
-                if *count == 0 {
-                    self.0.remove(&pair);
-                }
-            }
-        }
-    }
 }
 
-fn pairs_against<'a>(
+pub(crate) fn pairs_against<'a>(
     counted_votes: impl Iterator<Item = &'a CountedVote>,
     outcome: &Outcome,
 ) -> Vec<(NodeKey, NodeKey)> {

@@ -10,7 +10,7 @@ use shared::ids::{DAY_MS, SubmitterKey, UnixMs};
 /// Streak from which a node is proven.
 const PROVEN: u32 = 10;
 /// Number of different sources that a proven node's streak needs.
-const PROVEN_SOURCES: usize = 2;
+pub(crate) const PROVEN_SOURCES: usize = 2;
 /// Shortest time between the first accepted vote of a node and its being proven.
 const KNOWN_MS: u64 = 10 * 60 * 1000;
 /// Votes of one source that can add to the streak in a day.
@@ -63,29 +63,29 @@ impl Source<'_> {
 #[serde(default)]
 pub struct Reputation {
     /// In fixed point, as of `day`.
-    streak: u64,
+    pub(in crate::scheduler) streak: u64,
     /// Days since 1970.
     day: u32,
     /// Sources of the votes in the streak, no more than a proven node needs.
-    sources: Vec<u64>,
+    pub(in crate::scheduler) sources: Vec<u64>,
     /// Number of votes that each source added on `day`.
     today: Vec<(u64, u8)>,
     /// When its first vote was accepted; 0 before that.
     known_since: UnixMs,
     valid_votes: u32,
-    wrong_votes: u32,
-    quota: u16,
+    pub(in crate::scheduler) wrong_votes: u32,
+    pub(in crate::scheduler) quota: u16,
     /// Valid votes since the last doubling of the quota or wrong vote.
     towards_doubling: u8,
     /// The last assignments, the newest in the lowest bit: 1 if the node was unable to run it.
     unable: u32,
     /// How many assignments `unable` covers.
     looked_back: u8,
-    rests_until: UnixMs,
+    pub(in crate::scheduler) rests_until: UnixMs,
     /// How many rests it has had.
-    rests: u8,
-    /// What each wrong vote since yesterday cost, the newest last, in case it was right after all.
-    losses: Vec<Loss>,
+    pub(in crate::scheduler) rests: u8,
+    /// What each wrong vote since yesterday cost, the newest last. Only a replay refunds it.
+    pub(in crate::scheduler) losses: Vec<Loss>,
     trusted: bool,
     /// 0 if it was never banned or an admin lifted the ban.
     banned_until: UnixMs,
@@ -94,14 +94,14 @@ pub struct Reputation {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-struct Loss {
+pub(crate) struct Loss {
     /// Days since 1970.
     day: u32,
-    streak: u64,
-    sources: Vec<u64>,
-    quota: u16,
+    pub(in crate::scheduler) streak: u64,
+    pub(in crate::scheduler) sources: Vec<u64>,
+    pub(in crate::scheduler) quota: u16,
     /// End of the rest that it already had.
-    rests_until: UnixMs,
+    pub(in crate::scheduler) rests_until: UnixMs,
 }
 
 impl Default for Reputation {
@@ -271,23 +271,6 @@ impl Reputation {
         let rest = REST_MS << self.rests.min(MAX_DOUBLINGS);
         self.rests = self.rests.saturating_add(1);
         self.rests_until = self.rests_until.max(now.plus(rest));
-    }
-
-    /// Takes back the penalty of one wrong vote, because the certificate that contradicted it is
-    /// void. Once all wrong votes are cleared, the node has everything back.
-    pub fn cleared(&mut self) {
-        if let Some(loss) = self.losses.pop() {
-            self.streak = self.streak.saturating_add(loss.streak);
-            self.quota = self.quota.max(loss.quota);
-            for source in loss.sources {
-                if self.sources.len() < PROVEN_SOURCES && !self.sources.contains(&source) {
-                    self.sources.push(source);
-                }
-            }
-            self.rests_until = loss.rests_until;
-        }
-        self.wrong_votes = self.wrong_votes.saturating_sub(1);
-        self.rests = self.rests.saturating_sub(1);
     }
 
     /// Records that the node lacked time or memory for a task.

@@ -62,7 +62,7 @@ pub(crate) enum Conduct<'a> {
     RanLong { votes: u8 },
     /// Its vote was wrong.
     Wrong,
-    /// A vote that cost it was right after all.
+    /// Only in a replay: a vote that cost it was right after all.
     Cleared,
     /// It lacked time or memory for a task.
     Unable,
@@ -112,12 +112,6 @@ impl Reputations {
 
     pub(crate) fn has_bans(&self) -> bool {
         !self.bans.is_empty()
-    }
-
-    /// Whether the node is known and gets no tasks for now.
-    pub(crate) fn is_resting(&self, key: &NodeKey, now: UnixMs) -> bool {
-        let reputation = self.reputation(key);
-        reputation.is_some_and(|reputation| reputation.quota(now, 1) == 0)
     }
 
     /// Adds a node that joins. `stored` is its reputation in the store, which may be older than

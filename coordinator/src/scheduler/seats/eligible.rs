@@ -12,6 +12,7 @@ use shared::vote::tally::majority;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Rules {
     pub(crate) diversity: Diversity,
+    /// Limits nobody outside a replay.
     pub(crate) share: Share,
     pub(crate) now: UnixMs,
 }
@@ -36,15 +37,6 @@ impl Rules {
     /// Whether a node may have seats of a job now.
     pub(crate) fn admit(self, node: &Node, job: &Job) -> bool {
         job_rule(node, job) == JobRule::May && job.leavers.pause(&node.key, self.now).is_none()
-    }
-
-    /// Whether a newcomer had too many recent seats (ADR 18).
-    pub(crate) fn exceeds_share(self, node: &Node, job: &Job) -> bool {
-        let share = self.share.among(job.census.takers);
-        // `Share::ANY` lifts the limit within a job too.
-        let in_job = job.selection.as_ref().filter(|_| !self.share.is_any());
-        share.is_exceeded_by(&node.lately)
-            || in_job.is_some_and(|selection| selection.seats.is_exceeded_by(node))
     }
 
     /// Whether the node may take a seat only where newcomers with it are not a majority.

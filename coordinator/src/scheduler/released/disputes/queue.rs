@@ -371,3 +371,11 @@ impl Disputes {
         CaseId(self.last)
     }
 }
+
+impl Reputations {
+    /// Whether the node is known and gets no tasks for now.
+    pub(crate) fn is_resting(&self, key: &NodeKey, now: UnixMs) -> bool {
+        let reputation = self.reputation(key);
+        reputation.is_some_and(|reputation| reputation.quota(now, 1) == 0)
+    }
+}

@@ -52,6 +52,18 @@ pub(crate) enum ShadowKind {
 }
 
 impl Task {
+    /// Whether this node holds the shadow seat or has voted on it. A vote on the copy of a seat is
+    /// the exception: among three nodes, only that node can break a tie.
+    pub(crate) fn is_shadowed_by(&self, key: &NodeKey) -> bool {
+        self.shadow
+            .as_ref()
+            .is_some_and(|shadow| match &shadow.state {
+                SeatState::Voted(counted) => shadow.has_held_task && counted.holder.key == *key,
+                SeatState::Assigned(holder) => holder.key == *key,
+                SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => false,
+            })
+    }
+
     /// The vote of its shadow seat.
     pub(crate) fn shadow_vote(&self) -> Option<&CountedVote> {
         match &self.shadow.as_ref()?.state {
@@ -133,7 +145,8 @@ impl Shadow {
 
 impl Job {
     pub(super) fn may_hold_back(&self) -> bool {
-        self.undecided() > LAST_TASKS
+        let counts = self.counts();
+        counts.waiting + counts.running > LAST_TASKS
     }
 
     /// How long a task with a majority waits for its shadow seat. In a heavy job no node could
