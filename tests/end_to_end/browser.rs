@@ -4,6 +4,7 @@ mod at_storage_node;
 mod bad_ends;
 mod data;
 mod distributing;
+mod doubts;
 mod drafting;
 pub(crate) mod engines;
 mod examples;

@@ -2,19 +2,21 @@
 //!
 //! The loop takes one step, updates the page and pauses, until the page closes the job. After a
 //! temporary error the page keeps what it shows, marked as stale, and the pause doubles. If a
-//! certificate was declared void, the job is read again from the start, a limited number of times.
-//! Any other error ends the loop, and the page shows it.
+//! certificate was declared void, the job is read again from the start. Any other error ends
+//! the loop, and the page shows it.
 
+mod doubts;
 mod followed_job;
 mod local_run;
 mod logs;
 mod open_job;
 mod prover;
 mod result_builder;
+mod sample;
 mod task_list;
 mod updates;
 
-pub(super) use open_job::OpenJob;
+pub(super) use open_job::{OpenJob, PostedJob};
 
 use super::api::Api;
 use super::draft;
@@ -24,12 +26,14 @@ use crate::clock;
 use followed_job::FollowedJob;
 use prover::Prover;
 use result_builder::ResultBuilder;
+use sample::Sample;
 use shared::api::jobs::{JobState, JobView};
 use shared::ids::UnixMs;
 use shared::job::ReuseMode;
 use shared::ledger::bundle::VOID_CERT_RULE;
-use shared::page::submit::{ErrorCode, FromSubmitter, JobReader, PageError, ResultState};
+use shared::page::submit::{ErrorCode, Fault, FromSubmitter, JobReader, PageError, ResultState};
 use std::rc::Rc;
+use std::time::Duration;
 use submitter::following::{Fetch, Polling};
 use submitter::transport::Transport as _;
 use updates::{tell, tell_end, tell_stale};
@@ -40,7 +44,7 @@ const LEDGER_PAUSE_MS: u32 = 500;
 const FIRST_SILENCE_MS: u32 = 2_000;
 /// Longest pause between retries while the coordinator does not answer, ms.
 const LONGEST_SILENCE_MS: u32 = 15_000;
-/// How often a job is read again from the start because one of its certificates was declared void.
+/// How often a job that has ended, and is not being repaired, is read again for a void certificate.
 const MAX_RESTARTS: u32 = 8;
 /// How often a running job is read again to learn how many results were there already.
 const MAX_REUSE_READS: u32 = 8;
@@ -56,11 +60,13 @@ pub(super) async fn follow(api: Rc<Api>, pinned: Rc<Pinned>, open: Rc<OpenJob>) 
         open: Rc::clone(&open),
         known: None,
         reuse_reads_left: MAX_REUSE_READS,
+        restart_at: Duration::ZERO,
     };
     let mut silence_ms = FIRST_SILENCE_MS;
     let mut restarts_left = MAX_RESTARTS;
+    let mut restart_pause = Duration::from_millis(FIRST_SILENCE_MS.into());
     while !open.is_closed() {
-        let pause_ms = match watcher.step().await {
+        let pause_ms = match Box::pin(watcher.step()).await {
             Ok(()) => {
                 silence_ms = FIRST_SILENCE_MS;
                 watcher.pause_ms()
@@ -77,8 +83,14 @@ pub(super) async fn follow(api: Rc<Api>, pinned: Rc<Pinned>, open: Rc<OpenJob>) 
             Err(ResultError::Broken(fault))
                 if fault.rule == VOID_CERT_RULE && restarts_left > 0 =>
             {
-                restarts_left -= 1;
-                watcher.known = None;
+                let known = watcher.known.take();
+                restarts_left -= u32::from(known.is_none_or(|known| known.is_settled()));
+                restart_pause = restart_pause.saturating_mul(2);
+                watcher.restart_at = watcher
+                    .api
+                    .transport()
+                    .elapsed()
+                    .saturating_add(restart_pause);
                 watcher.polling.restart(None);
                 Some(FIRST_SILENCE_MS)
             }
@@ -101,11 +113,18 @@ struct JobWatcher {
     open: Rc<OpenJob>,
     known: Option<FollowedJob>,
     reuse_reads_left: u32,
+    /// During a repair, replaced results are not read again before this time. The pauses double,
+    /// because each restart fetches the whole job.
+    restart_at: Duration,
 }
 
 impl JobWatcher {
     /// One poll: asks how far the job is, verifies and reduces new results, and updates the page.
     async fn step(&mut self) -> Result<(), ResultError> {
+        // A difference must reach the page even if the server no longer answers.
+        if let Some(known) = &mut self.known {
+            known.compare(&self.open);
+        }
         self.ask().await?;
         let Some(mut known) = self.read().await? else {
             self.open.post(&FromSubmitter::OnlyProgress);
@@ -145,8 +164,11 @@ impl JobWatcher {
         if known.is_some_and(|known| known.proving.is_behind() || self.open.is_proof_wanted.get()) {
             return Some(LEDGER_PAUSE_MS);
         }
+        if let Some((_, pause)) = known.and_then(|known| known.sample.as_ref()?.pending.as_ref()) {
+            return u32::try_from(pause.as_millis()).ok();
+        }
         let is_done =
-            |known: &FollowedJob| known.jobs.has_ended() && known.collection.used().open() == 0;
+            |known: &FollowedJob| known.is_settled() && known.collection.used().open() == 0;
         let is_done = known.is_none_or(is_done);
         let now = self.api.transport().elapsed();
         let pause = self.polling.pause(now, self.open.is_hidden(), is_done)?;
@@ -160,9 +182,13 @@ impl JobWatcher {
         }
         let updating = known.jobs.update_subsets(&self.api, &mut known.collection);
         if updating.await? {
+            let reruns = known.collection.jobs().skip(1).cloned();
+            self.open.reruns.replace(reruns.collect());
             known.result = ResultState::Waiting;
         }
         self.fetch(known).await?;
+        // Before the proofs, with which results begin to count as verified.
+        self.review(known).await?;
         known.read_first_output().await?;
         let prover = Prover {
             api: &self.api,
@@ -179,7 +205,29 @@ impl JobWatcher {
         if self.open.is_fold_wanted.take() && matches!(known.result, ResultState::Failed(_)) {
             known.result = ResultState::Waiting;
         }
+        Sample::update(&self.api, &self.open, known).await?;
+        // The sample may have found a difference since the review above.
+        self.review(known).await?;
         self.update_result(known).await
+    }
+
+    /// Finds the results in doubt. Fails if it is time to read replaced results again.
+    async fn review(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
+        known.compare(&self.open);
+        // Storage nodes know no progress, and do not know who was caught.
+        if self.polling.progress().is_none() && !known.is_doubted() {
+            return Ok(());
+        }
+        Box::pin(known.review(&self.api, &self.open)).await?;
+        let is_due = known.is_settled() || self.api.transport().elapsed() >= self.restart_at;
+        if known.reviewing.doubt.replaced > 0 && is_due {
+            let fault = Fault::new(
+                VOID_CERT_RULE,
+                "the server sent a result that it calls void",
+            );
+            return Err(ResultError::Broken(fault));
+        }
+        Ok(())
     }
 
     /// Makes the result, or what there is of it.
@@ -217,8 +265,19 @@ impl JobWatcher {
         if !is_outdated {
             return Ok(());
         }
-        if matches!(known.result, ResultState::Ready { .. }) {
+        if matches!(
+            known.result,
+            ResultState::Ready { .. } | ResultState::Recomputing { .. }
+        ) {
             (known.result, known.good_at_standstill) = (ResultState::Waiting, 0);
+        }
+        if let Some((progress, _)) = known
+            .sample
+            .as_ref()
+            .and_then(|sample| sample.pending.as_ref())
+        {
+            known.result = progress.clone();
+            return Ok(());
         }
         let is_partial = shows_standstill || self.open.is_partial_wanted.get();
         let is_whole = is_on_ledger && (has_ended || is_partial);

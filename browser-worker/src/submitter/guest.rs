@@ -1,5 +1,7 @@
 //! Runs a guest in a sandbox and waits until it ends.
 
+use super::api::Api;
+use super::posted_files::PostedFiles;
 use super::stop::Stop;
 use super::task_files::TaskFiles;
 use crate::program::{Program, ProgramError};
@@ -10,9 +12,11 @@ use js_sys::{Function, Promise, Uint8Array};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::LostFiles;
 use shared::guest::wasi::REDUCE_RANDOM_TASK;
-use shared::ids::JobSeed;
+use shared::ids::{Digest, JobSeed};
+use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job, Limits, MAX_FUEL};
 use shared::page::submit::{Cause, ErrorCode, PageError};
+use shared::submitter::verified_job::VerifiedJob;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use std::cell::RefCell;
@@ -81,6 +85,39 @@ impl Runner {
             common,
             files: None,
         })
+    }
+
+    /// Downloads the program of a posted job, and its common file or all its files.
+    pub(super) async fn of_posted(
+        api: &Rc<Api>,
+        verified: &VerifiedJob,
+        stop: &Stop,
+    ) -> Result<Self, PageError> {
+        let (id, job) = (verified.id(), verified.job());
+        let module = api.module_of(job.module_sha256).await?;
+        let mut runner = Self::of_job(job, &module, None).await?;
+        if job.files {
+            let posted = PostedFiles::open(Rc::clone(api), id, job.common_sha256).await?;
+            runner.files = Some(posted.all(stop).await?);
+        } else if !job.common_sha256.is_none() {
+            let common = api.blob(id, job.common_sha256, MAX_CHUNK_LIMIT).await?;
+            runner.common = Some(common.to_vec());
+        }
+        Ok(runner)
+    }
+
+    /// Runs a task as a volunteer does. A rerun may have other `limits` than the job.
+    pub(super) async fn run_task(
+        &self,
+        job: &Job,
+        task: u32,
+        input: &[u8],
+        limits: &Limits,
+        stop: &Stop,
+    ) -> Result<Run, PageError> {
+        let randomness = job.randomness(task, Digest::of(input));
+        self.run_within(Stage::Map, randomness, input, limits, stop)
+            .await
     }
 
     /// Runs a stage on one input within the limits of its job. `randomness` is the seed and

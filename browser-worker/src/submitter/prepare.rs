@@ -303,6 +303,12 @@ fn request_of(
             .map_err(|error| of_arg(&error))?,
     };
     let requested = limit_args(&draft.limits)?;
+    if draft.sample().is_none() {
+        return Err(of_limit(
+            "recompute",
+            "the sample size is neither a number nor all".to_owned(),
+        ));
+    }
     let seed = match draft.seed.trim() {
         "" => "0",
         seed => seed,

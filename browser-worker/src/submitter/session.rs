@@ -76,6 +76,7 @@ impl Session {
             ToSubmitter::RetryNow => self.job.with_open(|open| open.notifier.notify()),
             ToSubmitter::FoldPartial => self.job.with_open(OpenJob::fold_partial),
             ToSubmitter::ComputeHere => self.job.with_open(OpenJob::compute_here),
+            ToSubmitter::SkipSample => self.job.with_open(OpenJob::skip_sample),
             ToSubmitter::SaveProof => self.job.with_open(OpenJob::save_proof),
             ToSubmitter::Head { number, check } => self.pinned.handle_message(number, check),
             ToSubmitter::StopVerifying => self.ledger.stop(),
@@ -162,7 +163,8 @@ impl Session {
             ToSubmitter::SetPriority(priority) => self.job.set_priority(priority).await?,
             ToSubmitter::Publish { title, listing } => self.job.show_job(&title, &listing).await?,
             ToSubmitter::Share { shared, days } => self.job.link_job(shared, days).await?,
-            ToSubmitter::Rerun { limits } => self.job.rerun(&limits).await?,
+            ToSubmitter::Rerun { limits } => self.job.rerun(Some(&limits)).await?,
+            ToSubmitter::RerunInDoubt => self.job.rerun(None).await?,
             ToSubmitter::Duplicate => self.job.duplicate().await?,
             ToSubmitter::Reuse(request) => self.job.reuse(request, &self.stop).await,
             ToSubmitter::CheckBundle { number, policies } => {
@@ -191,6 +193,7 @@ impl Session {
             | ToSubmitter::RetryNow
             | ToSubmitter::FoldPartial
             | ToSubmitter::ComputeHere
+            | ToSubmitter::SkipSample
             | ToSubmitter::SaveProof
             | ToSubmitter::Head { .. }
             | ToSubmitter::StopVerifying
@@ -270,12 +273,13 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Cancel => RequestKind::Cancel,
         ToSubmitter::SetPriority(_) => RequestKind::Priority,
         ToSubmitter::Duplicate | ToSubmitter::Reuse(_) => RequestKind::Duplicate,
-        ToSubmitter::Rerun { .. } => RequestKind::Rerun,
+        ToSubmitter::Rerun { .. } | ToSubmitter::RerunInDoubt => RequestKind::Rerun,
         ToSubmitter::OpenJob { .. }
         | ToSubmitter::CloseJob
         | ToSubmitter::RetryNow
         | ToSubmitter::Hidden { .. }
         | ToSubmitter::FoldPartial
+        | ToSubmitter::SkipSample
         | ToSubmitter::Head { .. } => RequestKind::Job,
         ToSubmitter::Rows(_) => RequestKind::Rows,
         ToSubmitter::OutputFiles { .. } => RequestKind::OutputFiles,

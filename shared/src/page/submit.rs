@@ -7,6 +7,7 @@
 mod cause;
 mod chart;
 mod command;
+mod doubt;
 mod draft;
 mod error;
 mod job_updates;
@@ -26,6 +27,7 @@ mod trial;
 pub use cause::Cause;
 pub use chart::{Chart, ChartChoice, ChartKind};
 pub use command::{command_line, quoted};
+pub use doubt::{Doubt, Recomputed};
 pub use draft::{
     ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, FileFacts, InputDraft, LimitsDraft,
     ListingDraft, POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts,
@@ -151,6 +153,8 @@ pub enum ToSubmitter {
     FoldPartial,
     /// Run the open job's tasks that have no output in this browser, without a vote.
     ComputeHere,
+    /// Stop recomputing the open job's sample, and go on to its result.
+    SkipSample,
     /// Convert the rows of the open job's result.
     Spreadsheet {
         export: TableExport,
@@ -199,6 +203,8 @@ pub enum ToSubmitter {
         /// The limits as typed.
         limits: LimitsDraft,
     },
+    /// Run the tasks of the open job again whose results are in doubt.
+    RerunInDoubt,
     /// The answer to [`FromSubmitter::Head`].
     Head {
         /// Number of the question.

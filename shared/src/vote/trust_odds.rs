@@ -2,23 +2,13 @@
 
 use crate::vote::tally::majority;
 
-/// Chance that a wrong answer is accepted: that more than half of the `trust` chosen volunteers
-/// lie. Assumes that all liars tell the same lie and that seats are assigned at random.
+/// Chance that the vote alone, without a referee, accepts a wrong answer: that more than half of
+/// the `trust` chosen volunteers lie. Assumes that all liars tell the same lie and that seats are
+/// assigned at random.
 pub fn wrong(trust: u8, liars: f64) -> f64 {
     (majority(trust)..=trust)
         .map(|lies| binomial(trust, lies, liars))
         .sum()
-}
-
-/// Like [`wrong`], when exactly `liars` of all `volunteers` lie. Nobody has two seats of a task, so
-/// fewer liars than a majority never win.
-pub fn wrong_among(trust: u8, liars: u32, volunteers: u32) -> f64 {
-    let chosen = u8::try_from(volunteers).map_or(trust, |all| all.min(trust));
-    let honest = volunteers.saturating_sub(liars);
-    let draws_with =
-        |lies: u8| ways(chosen, lies) * draws(liars, lies) * draws(honest, chosen - lies);
-    let won: f64 = (majority(trust)..=chosen).map(draws_with).sum();
-    won / draws(volunteers, chosen)
 }
 
 /// Average number of runs of a task when only as many seats are opened as can decide it.
@@ -51,13 +41,6 @@ fn ways(count: u8, hits: u8) -> f64 {
         .product()
 }
 
-/// Number of ways to draw `count` of `all` things, one after the other.
-fn draws(all: u32, count: u8) -> f64 {
-    (0..u32::from(count))
-        .map(|drawn| f64::from(all.saturating_sub(drawn)))
-        .product()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -83,25 +66,6 @@ mod tests {
         ] {
             let found = [0.0, 0.05, 0.1, 0.2].map(|liars| format!("{:.2}", runs(trust, liars)));
             assert_eq!(found, expected);
-        }
-    }
-
-    #[test]
-    fn among_few_volunteers_the_number_of_liars_counts() {
-        for (trust, liars, volunteers, expected) in [
-            (3, 1, 12, "0.0000"),
-            (7, 3, 7, "0.0000"),
-            // Two of the four possible groups have both liars.
-            (3, 2, 4, "0.5000"),
-            // 960 of 161,700 groups.
-            (3, 5, 100, "0.0059"),
-            // Every volunteer gets a seat.
-            (5, 3, 4, "1.0000"),
-            // As `wrong(5, 0.2)`.
-            (5, 200_000, 1_000_000, "0.0579"),
-        ] {
-            let chance = wrong_among(trust, liars, volunteers);
-            assert_eq!(format!("{chance:.4}"), expected, "{liars} of {volunteers}");
         }
     }
 

@@ -6,7 +6,7 @@ use tests::cluster::Cluster;
 
 /// Records notifications, which a headless browser does not show, and lets the test answer the
 /// request for permission. Timers of ten minutes end at once.
-const RECORD: &str = "(() => {
+pub(super) const RECORD: &str = "(() => {
     Object.assign(window, {testShown: [], testPermission: 'denied'});
     window.Notification = class {
         static async requestPermission() { return testPermission; }
@@ -20,7 +20,7 @@ fn shown(browser: &Browser) -> String {
     browser.string("return testShown.join('|')")
 }
 
-fn until_shown(browser: &Browser, text: &str) {
+pub(super) fn until_shown(browser: &Browser, text: &str) {
     browser.until(&format!("a notification says {text:?}"), |browser| {
         shown(browser).contains(text).then_some(())
     });

@@ -60,6 +60,7 @@ fn a_result_is_found_on_the_ledger_and_its_saved_proof_holds_without_any_server(
     browser.upload("#bundle-file", &proof);
     browser.until_text("#bundle-steps .check-good", "All checks passed");
     browser.until_text("#bundle-facts", &job);
+    browser.until_text("#bundle-limits", "caught cheating");
 }
 
 /// The text without the record of a Cert, said to be partial.

@@ -186,4 +186,10 @@ fn published_outputs_are_combined_by_a_reduce_stage_whose_exit_code_is_an_answer
     browser.click("#download-combined");
     let combined = std::fs::read_to_string(browser.downloaded("answers-1.txt"));
     assert_eq!(combined.expect("a finished download"), "some words\n");
+
+    let bob = cluster.node("bob").unwrap().node_key.to_string();
+    let _ = cluster
+        .run_as_admin(&["node", "ban", &bob, "--doubt", "--reason", "cheats"])
+        .ended(0);
+    browser.until_text("#doubt", "has 1 result in doubt");
 }

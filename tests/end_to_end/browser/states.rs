@@ -1,13 +1,14 @@
 //! The submitter's pages with everything that they can show: legible, operable, within the window.
 
 use super::results::owner_of;
+use super::volunteers::{NO_REFEREE, until_tied};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 use tests::guests::Guest;
 
 #[test]
 fn the_pages_of_submitters_are_in_order_whatever_has_happened() {
-    let mut cluster = Cluster::start(&[]);
+    let mut cluster = Cluster::start(&NO_REFEREE);
     cluster.volunteer("ann", &[]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     cluster.text_file_of_few_words(40_000);
@@ -33,6 +34,7 @@ fn the_pages_of_submitters_are_in_order_whatever_has_happened() {
     browser.click("#cancel");
     browser.assert_is_in_order_in_both_languages("job-running");
 
+    until_tied(&cluster, 2);
     cluster.volunteer("bob", &[]);
     let _ = browser.result_of(&job);
     browser.until_text("#dissent", "did not count");

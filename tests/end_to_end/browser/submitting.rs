@@ -1,6 +1,8 @@
 //! Jobs that are posted, followed, verified and reduced in a browser.
 
-use super::volunteers::{LIES_ON_HALF, expects_restart, kill_browser_with_seat, until_tied};
+use super::volunteers::{
+    LIES_ON_HALF, NO_REFEREE, expects_restart, kill_browser_with_seat, until_tied,
+};
 use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 
@@ -61,7 +63,8 @@ fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
 
 #[test]
 fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disagreed() {
-    let mut cluster = Cluster::start_with_volunteers(&[], 50_000);
+    let mut cluster = Cluster::start(&NO_REFEREE);
+    cluster.text_file(50_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     let stays = Browser::start();
     stays.volunteers(&cluster.url());
@@ -183,7 +186,8 @@ fn the_key_file_opens_the_job_in_a_new_profile_and_another_key_does_not() {
 
 #[test]
 fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
-    let mut cluster = Cluster::start_with_volunteers(&[], 40_000);
+    let mut cluster = Cluster::start(&NO_REFEREE);
+    cluster.text_file(40_000);
     // The page of a job that has ended asks nothing more, and would not notice the crash.
     cluster.volunteer("eve", &LIES_ON_HALF);
     let volunteer = Browser::start();

@@ -1,7 +1,7 @@
 //! Trust on the pages: its odds and costs before a job is posted, disagreements afterwards, and a
 //! volunteer's record.
 
-use super::volunteers::until_tied;
+use super::volunteers::{NO_REFEREE, until_tied};
 use serde_json::json;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::void::Void;
@@ -25,25 +25,28 @@ fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keybo
     let browser = Browser::start();
     browser.open(&format!("{}/jobs/new", cluster.url()));
     let chosen = ".trust-level.chosen";
-    for part in ["Standard", "about 137 in 138 tasks", "2.1 times", "Waits"] {
+    for part in ["Standard", "2.1 times", "Waits"] {
         browser.until_text(chosen, part);
     }
-    browser.until_text("#trust-strict", "about 5,165 in 5,166 tasks");
+    let risk = "#trust-risk";
+    browser.until_text(risk, "about 137 in 138 tasks");
+    browser.press("Strict");
+    browser.until_text(risk, "about 5,165 in 5,166 tasks");
     browser.press("Custom");
     browser.choose("#trust-count", "15");
     browser.until_text(chosen, "15 volunteers, 8 must agree");
     browser.opens_until_text("#submit-line", "--trust 15");
     browser.press("Careful");
-    browser.until_text(chosen, "about 862 in 863 tasks");
+    browser.until_text(risk, "about 862 in 863 tasks");
     browser.until_text(chosen, "3.2 times");
     browser.click("#liars-more");
     browser.until_text("label[for=liars]", "6% of volunteers");
-    browser.until_text(chosen, "about 507 in 508 tasks");
+    browser.until_text(risk, "about 507 in 508 tasks");
     browser.tabs_to("#liars");
     for _ in 0..6 {
         browser.key(Key::Down);
     }
-    browser.until_text(chosen, "If nobody cheats");
+    browser.until_text(risk, "If nobody cheats");
     assert!(browser.has("#liars:focus"));
 }
 
@@ -53,6 +56,7 @@ fn the_way_volunteers_are_chosen_is_part_of_the_job_and_of_its_line() {
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
     browser.drafts_word_count(&cluster.url(), &input, SHORT);
+    browser.until_text("label:has([value=fast])", "gives up the random draw");
     browser.click("input[name=policy][value='pool:']");
     browser.until("the group has no name yet", |browser| {
         let lacks = browser.text("#submit-lacks")?;
@@ -116,7 +120,7 @@ fn a_task_that_was_tried_here_brings_advice_although_nobody_else_has_run_the_pro
 
 #[test]
 fn a_dispute_shows_who_said_what_and_which_bytes_differ_and_only_to_the_submitter() {
-    let mut cluster = Cluster::start(&[]);
+    let mut cluster = Cluster::start(&NO_REFEREE);
     cluster.volunteer("ann", &[]);
     cluster.text_file_of_few_words(3_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
@@ -153,22 +157,25 @@ fn a_dispute_shows_who_said_what_and_which_bytes_differ_and_only_to_the_submitte
 
 #[test]
 fn what_was_accepted_first_and_then_found_wrong_is_shown_as_such() {
-    let mut cluster = Cluster::start(&["--shadows", "0", "--audits", "0", "--block-timeout", "1"]);
-    // They tell the same lie on about half of the tasks. The others wait for a third volunteer.
+    let mut cluster = Cluster::start(&["--block-timeout", "1"]);
     cluster.volunteer("eve", &["--misbehave", "wrong-fuel"]);
-    cluster.volunteer("mallory", &["--misbehave", "wrong-fuel@50"]);
+    cluster.volunteer("mallory", &["--misbehave", "wrong-fuel"]);
     let job = cluster.submit(&[
         "--program",
         "primes",
         "--range",
-        "0..20000",
+        "0..2000",
         "--chunk",
         "1000",
     ]);
     cluster.until("a lie is on the ledger", |cluster| {
-        (cluster.job(&job).tasks.stored > 0).then_some(())
+        cluster.job(&job).state.has_ended().then_some(())
     });
     cluster.add_volunteers(&["ann", "bob"]);
+    // The sample of this command finds the lie, and asks the referee.
+    let _ = cluster
+        .run(&["job", "results", &job, "--recompute", "all"])
+        .ended(7);
     let void = cluster.until("a Void is on the ledger", |cluster| {
         cluster.entries().find(|entry| entry.kind == "Void")
     });

@@ -5,6 +5,8 @@ use tests::between::{Deed, between};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
+/// Flags of a server on which a liar stays, and only further volunteers decide a dispute.
+pub(super) const NO_REFEREE: [&str; 2] = ["--referee", "off"];
 /// Flags of a volunteer that lies on about half of the tasks. While there is no volunteer to spare,
 /// these tasks stay open and the others are decided. So the job stands still in its middle.
 pub(super) const LIES_ON_HALF: [&str; 2] = ["--misbehave", "wrong-output@50"];
@@ -66,10 +68,12 @@ fn a_job_finishes_on_three_browsers_and_each_sees_its_verified_tasks() {
     cluster.text_file(10_000);
     let job = cluster.count_words("lines:2KiB", &[]);
     cluster.assert_wordcount(&job);
-    cluster.two_votes_were_enough(&job);
-    // Two quick browsers may have done all of that. This job needs the votes of all three.
-    let job = cluster.count_words("lines:16KiB", &["--trust", "5"]);
-    let _ = cluster.result(&job);
+    let view = cluster.job(&job);
+    assert_eq!(
+        view.votes,
+        3 * u64::from(view.task_count),
+        "a small job fills all seats"
+    );
     let mut is_looked_at = false;
     for browser in browsers {
         browser.until_a_task_is_verified();
@@ -92,7 +96,7 @@ fn a_job_finishes_on_three_browsers_and_each_sees_its_verified_tasks() {
 
 #[test]
 fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
-    let mut cluster = Cluster::start(&[]);
+    let mut cluster = Cluster::start(&NO_REFEREE);
     let browsers: [Browser; 2] = browsers(&cluster);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     cluster.text_file(400_000);
@@ -119,7 +123,7 @@ fn browsers_and_native_volunteers_agree_and_outvote_a_liar_among_them() {
 
 #[test]
 fn later_volunteers_finish_the_job_of_a_browser_that_was_killed() {
-    let mut cluster = Cluster::start(&[]);
+    let mut cluster = Cluster::start(&NO_REFEREE);
     let [first, second] = browsers(&cluster);
     cluster.volunteer("eve", &LIES_ON_HALF);
     cluster.text_file(100_000);
@@ -138,7 +142,7 @@ fn later_volunteers_finish_the_job_of_a_browser_that_was_killed() {
 
 #[test]
 fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
-    let mut cluster = Cluster::start(&[]);
+    let mut cluster = Cluster::start(&NO_REFEREE);
     let browsers: [Browser; 2] = browsers(&cluster);
     for browser in &browsers {
         expects_restart(browser);

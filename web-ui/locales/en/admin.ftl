@@ -35,6 +35,11 @@ admin-damaged =
         [one] { $count } blob is damaged and not repaired yet.
        *[other] { $count } blobs are damaged and not repaired yet.
     }
+admin-referee-behind =
+    { $count ->
+        [one] { $count } job is waiting because the server can’t settle disputes fast enough. Many volunteers may be cheating. Consider restricting who may join.
+       *[other] { $count } jobs are waiting because the server can’t settle disputes fast enough. Many volunteers may be cheating. Consider restricting who may join.
+    }
 admin-no-quorum = Too few storage nodes are working. No job can finish.
 admin-node-away = The storage node { $name } is unavailable.
 admin-certificate-ended = The TLS certificate has expired.
@@ -126,9 +131,10 @@ admin-unban = Lift the ban
 admin-ban-reason = Reason (stays on the public ledger)
 admin-days = Days (leave empty for no limit)
 admin-ban-effect = This volunteer is disconnected and can’t reconnect. Its { $count } tasks go to other volunteers, and its votes in undecided tasks no longer count.
+admin-ban-doubt = It has cheated: discard its earlier votes too, and have those results checked again. Lifting the ban does not undo this.
 admin-trust = Trust
 admin-distrust = Stop trusting
-admin-trust-effect = A trusted volunteer counts as proven without having earned that status. Trust only machines that you know.
+admin-trust-effect = A trusted volunteer counts as proven without having earned that status. If all volunteers of a job are trusted, they are not drawn at random. Trust only machines that you know.
 admin-storage-node = Storage node
 admin-quorum = { $threshold } of these { $count } must sign each block.
 admin-inside = inside this server

@@ -14,6 +14,11 @@ common-job-some-failed =
         [one] Done, { $failed } task failed
        *[other] Done, { $failed } tasks failed
     }
+common-job-in-doubt =
+    { $count ->
+        [one] { $count } result in doubt
+       *[other] { $count } results in doubt
+    }
 common-job-failed = Failed
 common-job-cancelled = Cancelled
 common-job-expired = Expired

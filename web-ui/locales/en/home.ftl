@@ -249,7 +249,7 @@ home-record-missing =
     }
 home-record-another = One of them must be for someone you have not helped yet.
 home-record-known = You can be proven from { $from }, ten minutes after your first accepted result.
-home-record-rests = One of your results was wrong. You get no new tasks until { $until }. Next time the wait doubles.
+home-record-rests = One of your results was invalid or proven wrong. You get no new tasks until { $until }. Next time the wait doubles.
 home-record-quota =
     { $why ->
         [wrong] After a wrong result you get

@@ -73,7 +73,7 @@ job-reuse-output = a lower limit on the result size
 job-reuse-failed = failed in the earlier job
 job-reuse-void = the earlier result was wrong
 job-reuse-output-deleted = the earlier result was deleted
-job-reuse-audited = computed again to check the earlier result
+job-reuse-audited = computed again to check the earlier result, or because it is in doubt
 job-picture-so-far =
     { $count ->
         [one] The picture so far. { $done } of { $count } task is done.
@@ -366,7 +366,7 @@ job-seat-agrees = agrees
 job-seat-outvoted = outvoted
 job-seat-secret = sent a result
 job-seat-computing = no result sent
-job-seat-test = a test, not counted
+job-seat-test = an extra check
 job-dispute-void = This result was accepted at first, then found to be wrong. The server ran the task itself, and the task was decided again.
 job-dispute-referee = The server ran the task itself:
 job-seat-seconds = { $seconds } s
@@ -405,7 +405,7 @@ job-trust = Volunteers per task
 job-policy = Choice of volunteers
 job-policy-balanced = balanced
 job-policy-random = at random
-job-policy-fast = the fastest
+job-policy-fast = the fastest, with less protection against cheating
 job-policy-proven = only proven volunteers
 job-policy-diverse = as different as possible
 job-policy-pool = only members of { $name }
@@ -448,3 +448,46 @@ job-chart-x = Group by
 job-chart-y = Then by
 job-chart-none = None
 job-result-incomplete-so-far = Incomplete: the verified results so far
+
+## Results in doubt, and the sample
+
+job-doubt-what = A result is in doubt if it is contradicted, or if it has no majority without volunteers who were caught cheating.
+job-doubt-liars =
+    { $count ->
+        [one] { $count } result was signed only by volunteers who were later caught cheating.
+       *[other] { $count } results were signed only by volunteers who were later caught cheating.
+    }
+job-doubt-differs = Tasks for which this browser got a different result than the volunteers: { $tasks }.
+job-doubt-repairing = The affected tasks are being checked again. This page updates automatically.
+job-doubt-round = Several volunteers were caught cheating in this job, so all its tasks are being checked again.
+job-doubt-no-volunteers = Waiting for other volunteers to check the affected tasks. This page updates automatically.
+job-doubt-held = The repair is held up by a pause, a quota or a full disk. It continues automatically afterwards.
+job-doubt-tell-owner = Tell the person who posted the job. Only they can ask the server to decide.
+job-doubt-upheld = The server was asked to decide, and kept the volunteers’ result. Either the server or this browser is wrong. Check on another device, and tell the operator{ $who }.
+job-doubt-appeal-failed = The server did not accept the request to decide. Reload this page later, and run the task again under “Check it yourself”.
+job-doubt-no-repair = The server can’t repair this: { $why }.
+job-doubt-inputs = the inputs are no longer stored
+job-doubt-grant = access to the job’s data has ended
+job-doubt-program = the program or the selection policy was withdrawn
+job-doubt-stopped = the operator{ $who } stopped the job that computed the results
+job-doubt-referee-off = it is not set up to run disputed tasks itself
+job-doubt-referee-unable = it could not settle the dispute by running the task itself
+job-doubt-volunteers-unable = other volunteers could not run the tasks
+job-doubt-other = reload this page to see why
+job-doubt-rerun = Run the affected tasks again
+job-result-withheld = The result is hidden because it is probably wrong.
+job-result-anyway = Show it anyway
+job-checked-doubt = Not verified: the signatures are valid, but there are results in doubt.
+job-checked-unknown = A storage node can’t tell whether a result is disputed, or whether its volunteers were later caught cheating.
+job-checked-page = This page itself comes from the server. If you don’t trust the server, get the result on the command line.
+job-sample = This browser recomputed { $done } of { $count } tasks, chosen at random, and found no difference. If { $wrong } or more were wrong, it would have noticed at least 19 times in 20; fewer can go unnoticed.
+job-sample-all =
+    { $count ->
+        [one] This browser recomputed { $count } of { $count } task and found no difference, so you don’t have to trust the volunteers.
+       *[other] This browser recomputed all { $count } tasks and found no difference, so you don’t have to trust the volunteers.
+    }
+job-sample-none = This browser recomputed no random sample, so the result rests on the volunteers’ votes.
+job-sample-differs = Tasks recomputed at random: { $done } of { $count }. This browser has found a difference, so any other task may be wrong too.
+job-sample-problem = A task of the sample could not run here.
+job-sample-progress = Recomputing a random sample: { $done } of { $count }
+job-sample-skip = Skip the rest

@@ -159,6 +159,7 @@ ledger-bundle-unpinned = This browser does not know yet whose signatures count. 
 ledger-bundle-only-policy = This is only the policy file. Choose the proof together with it.
 ledger-bundle-of = { $name }
 ledger-bundle-good = All checks passed.
+ledger-bundle-limits = A proof can’t show whether a result was later disputed or overturned, or whether its volunteers were caught cheating. No task was recomputed here. The job’s page has the current state.
 ledger-bundle-step-text = The file is a proof
 ledger-bundle-step-certificate = The ledger’s key and enough storage nodes have signed it
 ledger-bundle-step-records = Every entry is in the ledger

@@ -109,6 +109,11 @@ submit-from = Or use the result of one of your jobs
 submit-from-choose = Choose a job
 submit-from-waiting = Tasks done: { $done } of { $count }. Keep this page open. When the job has ended, your browser verifies its result and adds it here as a file.
 submit-from-no-result = This job has no complete result. Its page says why.
+submit-from-doubt =
+    { $count ->
+        [one] That job has { $count } result in doubt. It is used here once that is resolved. To use it anyway, open the job and download its result.
+       *[other] That job has { $count } results in doubt. It is used here once that is resolved. To use it anyway, open the job and download its result.
+    }
 submit-from-open = Open that job
 submit-files-chosen =
     { $count ->
@@ -280,22 +285,15 @@ submit-trust-level = { $k } volunteers, { $m } must agree
 submit-trust-time = Time: { $time }
 submit-trust-waits = Waits for more volunteers
 submit-trust-price = Each task runs about { $runs } times.
-submit-trust-needed = A wrong result needs { $m } volunteers who cheat together.
-submit-trust-outvoted =
-    { $cheaters ->
-        [one] If { $cheaters } of the { $count } available now cheats, no wrong result is accepted.
-       *[other] If { $cheaters } of the { $count } available now cheat, no wrong result is accepted.
-    }
-submit-trust-connected = If { $cheaters } of the { $count } available now do, about { $right } in { $tasks } tasks are still right.
-submit-trust-odds = If { $percent }% of many volunteers do, about { $right } in { $tasks } tasks are still right.
+submit-trust-odds = If { $percent }% of volunteers cheat together, the vote alone gets about { $right } in { $tasks } tasks right at this level.
 submit-trust-honest = If nobody cheats, no wrong result is accepted.
 submit-trust-assumes = How this is estimated
 submit-trust-share = Suppose { $percent }% of volunteers cheat together
 submit-trust-percent = { $percent }%
 submit-trust-fewer = Suppose that fewer cheat
 submit-trust-more = Suppose that more cheat
-submit-trust-assumption = The share of cheaters is only an assumption, and their number is rounded up. The estimate also assumes that all cheaters give the same wrong result, and that volunteers are chosen at random. The server gives each task to different networks, but nobody can prove that different volunteers are different people.
-submit-trust-least = Three volunteers are the minimum: with two there would be no majority.
+submit-trust-assumption = The share of cheaters is only an assumption. The estimate also assumes that all cheaters give the same wrong result, and that each volunteer is chosen at random from many. It leaves out that the server normally settles disagreements itself, and has the work of caught cheaters checked again. Even so, a single wrong result can survive, and nobody can prove that different volunteers are different people.
+submit-trust-least = Three volunteers are the minimum: with two there would be no majority. Jobs under 20 tasks normally use all volunteers of their level, so their tasks run more often.
 submit-trust-time-how = The time is estimated from a test in this browser, from how fast volunteers ran this program recently, and from how many are connected. Other jobs may need some of them.
 
 ## Posting
@@ -351,9 +349,9 @@ submit-advanced-limits = your own limits
 submit-advanced-no-file = no common file
 submit-advanced-file = a common file
 submit-policy = Choice of volunteers
-submit-policy-balanced = Balanced: prefers reliable and fast volunteers, but also gives newcomers a chance.
+submit-policy-balanced = Balanced: prefers a reliable and fast volunteer for a task’s first run, then draws the others at random.
 submit-policy-random = Random: everybody has the same chance.
-submit-policy-fast = Fast: the quickest volunteers first.
+submit-policy-fast = Fast: the quickest volunteers run a task at the same time. This gives up the random draw, so cheaters who answer quickly can form a majority.
 submit-policy-proven = Proven: only volunteers with a good record. The job waits while there are too few.
 submit-policy-diverse = Diverse: from as many networks, browsers and computers as possible.
 submit-policy-pool = A private group: only its members. They and the operators can read your data.
@@ -368,6 +366,10 @@ submit-common-what = One more file that every task can read, such as a word list
 submit-fresh = Earlier results
 submit-fresh-what = If one of your earlier jobs computed the same tasks, its results are reused.
 submit-fresh-choose = Compute everything again
+submit-sample = Check in this browser
+submit-sample-what = While the job’s page is open, your browser recomputes a secret random sample on one core. By default that is 5% of the tasks, at least 1 and at most 300, as far as time allows. If you choose a number, the result waits for it.
+submit-sample-size = Tasks to recompute: a number, 0 or “all” (optional)
+submit-sample-wrong = Enter a whole number or “all”, or leave it empty.
 submit-limits = Limits for each task
 submit-limits-what = Leave empty to use the program’s defaults.
 submit-limit-memory = Memory, for example 256MiB

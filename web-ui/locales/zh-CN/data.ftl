@@ -75,6 +75,7 @@ data-behind = 这不是最新结果
 data-behind-function = 尚未跟上：函数、程序或其参数已更改
 data-behind-correction = 尚未跟上：其中一部分已被证实有误
 data-behind-unknown = 可能尚未跟上：链条过长，无法全部检查
+data-doubt = 此版本可能有误：生成它的作业有 { $count } 个结果存疑。
 data-behind-through = { $what }（经由 { $name }）
 data-behind-job = 发布 { $name } 的常驻作业：
 data-written-by = 有一个常驻作业也在发布这份数据，它的下一次结果会取代您发布的内容。如果它会扩大读者范围或减少保留的版本，它将暂停。

@@ -210,7 +210,7 @@ home-record-proven = 您是可靠的志愿者：只要可靠志愿者的作业�
 home-record-missing = 再有 { $missing } 个结果被接受，您就成为可靠的志愿者。同一人的作业每天最多计入 3 个。
 home-record-another = 其中一个必须是为您还没帮过的人计算的。
 home-record-known = 最早要到 { $from }，即您的首个结果被接受十分钟之后。
-home-record-rests = 您有一个结果是错误的。{ $until } 起才有新任务。再错一次，等待时间加倍。
+home-record-rests = 您有一个结果无效或被证实有误。{ $until } 起才有新任务。再错一次，等待时间加倍。
 home-record-quota =
     { $why ->
         [wrong] 由于出现过错误的结果，您

@@ -146,6 +146,7 @@ ledger-bundle-unpinned = 本浏览器还不知道谁的签名算数。请重新�
 ledger-bundle-only-policy = 这只是策略文件。请同时选择证明文件。
 ledger-bundle-of = { $name }
 ledger-bundle-good = 全部检查通过。
+ledger-bundle-limits = 证明无法显示某个结果后来是否受到争议或被推翻，也无法显示其志愿者是否被查出作弊。这里没有重算任何任务。最新状态请见作业页面。
 ledger-bundle-step-text = 文件是一份证明
 ledger-bundle-step-certificate = 账本的密钥和足够多的存储节点签署了它
 ledger-bundle-step-records = 每个条目都在账本中

@@ -2,6 +2,7 @@
 
 use super::icon::{IconName, state_mark};
 use crate::texts::Texts;
+use shared::api::doubts::Doubts;
 use shared::api::jobs::{Headline, JobState};
 use yew::prelude::*;
 
@@ -22,6 +23,16 @@ pub(crate) fn headline(texts: &Texts, found: Headline) -> Html {
         Headline::Stopped => (IconName::Waiting, texts.say("common-job-stopped")),
     };
     state_mark(icon, &words)
+}
+
+/// Number of results in doubt, on a line below a headline. Shows nothing if there are none.
+pub(crate) fn doubt_mark(texts: &Texts, doubts: Option<Doubts>) -> Html {
+    let count = doubts.map_or(0, |doubts| doubts.results);
+    html! {
+        if count > 0 {
+            <br />{ state_mark(IconName::Disputed, &texts.say_with("common-job-in-doubt", [("count", count.into())])) }
+        }
+    }
 }
 
 /// State of a job in words, without its tasks. [`headline`] also knows whether tasks

@@ -8,6 +8,7 @@ pub(crate) mod delete;
 pub(crate) mod details;
 mod dispute;
 pub(crate) mod dissent;
+pub(crate) mod doubt;
 pub(crate) mod failures;
 mod files;
 pub(crate) mod fold;

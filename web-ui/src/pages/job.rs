@@ -17,6 +17,7 @@ use crate::components::job::{
     delete::{DeleteJob, Deleted, use_deletion},
     details::Details,
     dissent::Dissent,
+    doubt::DoubtNotice,
     failures::Failures,
     fold::ActionsFold,
     head::Head,
@@ -224,6 +225,7 @@ fn job(
     html! {
         <>
             <Head job={state.job.clone()} />
+            <DoubtNotice update={update.clone()} />
             { above }
             { early_result }
             <ProgressSoFar job={state.job.clone()} address={address.clone()} />

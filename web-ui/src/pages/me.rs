@@ -7,7 +7,7 @@ use crate::components::compute::helped::title;
 use crate::components::compute::record::{record_lines, use_own_record};
 use crate::components::compute::{name::Name, receipts::Receipts};
 use crate::components::fuel::steps;
-use crate::components::headline::headline;
+use crate::components::headline::{doubt_mark, headline};
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::polling::use_polled_every;
 use crate::public_jobs::PublicPicture;
@@ -214,6 +214,7 @@ fn JobCard(JobCardProps { job }: &JobCardProps) -> Html {
                 <p class="ends note">
                     if let Some(public) = &public {
                         { headline(&texts, Headline::of(public.state, public.tasks.failed, public.task_count).with_reason(public.waiting)) }
+                        { doubt_mark(&texts, public.doubts) }
                         if public.state.has_ended() && matches!(public.shown, Shown::Picture | Shown::Result) {
                             <span>{ texts.say("me-job-result") }</span>
                         }

@@ -88,6 +88,9 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
                 },
             } }
             if let Some(records) = records {
+                if let Some(doubts) = records.source.doubts.filter(|doubts| doubts.results > 0) {
+                    <p class="problem" role="status" id="doubt">{ texts.say_with("data-doubt", [("count", doubts.results.into())]) }</p>
+                }
                 <Shown {records} {pages} {answers} {on_act} {card} />
             }
         </>

@@ -223,6 +223,7 @@ mod tests {
 
     fn job(id: u8, height: Option<u32>) -> PublicJob {
         PublicJob {
+            doubts: None,
             waiting: None,
             job_id: JobId([id; 32]),
             shown: Shown::Picture,

@@ -1,7 +1,9 @@
 //! What is known and verified of the open job.
 
+use super::doubts::Reviewing;
 use super::logs::Logs;
 use super::prover::Proving;
+use super::sample::Sample;
 use crate::clock;
 use crate::submitter::api::Api;
 use crate::submitter::chunks;
@@ -61,6 +63,8 @@ pub(super) struct FollowedJob {
     pub(super) offered: ServerLimits,
     pub(super) collection: Collection<Outputs>,
     pub(super) proving: Proving,
+    pub(super) reviewing: Reviewing,
+    pub(super) sample: Option<Sample>,
     pub(super) reduction: Reduction<Piece, SandboxReducer>,
     pub(super) result: ResultState,
     /// Number of verified outputs when the job last stood still and a partial result was made.
@@ -149,6 +153,8 @@ impl FollowedJob {
             offered: api.status().limits,
             collection,
             proving: Proving::default(),
+            reviewing: Reviewing::default(),
+            sample: None,
             reduction: Reduction::new(manifest.reduce, joining, None),
             good_at_standstill: 0,
             function,
@@ -207,6 +213,12 @@ impl FollowedJob {
         let listing = listing::read(api.chain(), job.submitter_key, &jobs, signed);
         self.listing = Some(listing.map_err(ResultError::Broken)?);
         Ok(())
+    }
+
+    /// Number of verified decisions in the job and its reruns.
+    pub(super) fn decided(&self) -> u32 {
+        let jobs = self.collection.jobs();
+        jobs.map(|job| self.collection.decided(job.id())).sum()
     }
 
     /// Numbers for the page.

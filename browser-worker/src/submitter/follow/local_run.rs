@@ -6,8 +6,6 @@ use super::result_builder::{ResultBuilder, describe_sweep};
 use super::updates::tell;
 use crate::submitter::guest::Runner;
 use crate::submitter::pieces::Piece;
-use shared::guest::argv::Stage;
-use shared::ids::Digest;
 use shared::job::Input;
 use shared::job::leaf::{Leaf, decode_chunk_list, range_line};
 use shared::job::sweep::{TableFormat, TextParameters};
@@ -96,9 +94,8 @@ impl ResultBuilder<'_> {
                 Leaf::Range { start, end } => range_line(start, end).into_bytes(),
                 Leaf::Subset { .. } => return Err(no_inputs()),
             };
-            let randomness = job.randomness(task, Digest::of(&input));
             let run = runner
-                .run_within(Stage::Map, randomness, &input, &job.limits, &self.open.stop)
+                .run_task(job, task, &input, &job.limits, &self.open.stop)
                 .await?;
             if !known.collection.success().accept(&run.outcome) {
                 let detail = format!("task {task}: {}\n{}", run.outcome.words(), run.stderr);

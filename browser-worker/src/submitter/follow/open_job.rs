@@ -1,22 +1,33 @@
 //! The open job. Requests of the page use it to reach the task that follows the job.
 
 use super::task_list::TaskList;
+use crate::submitter::files::Files;
 use crate::submitter::port::Port;
 use crate::submitter::stop::{Notifier, Stop};
 use crate::submitter::table::ResultRows;
 use crate::submitter::zip::OutputFiles;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
+use shared::job::Limits;
 use shared::page::submit::FromSubmitter;
 use shared::submitter::verified_job::VerifiedJob;
+use shared::vote::outcome::Outcome;
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 use wasm_bindgen::JsValue;
 
 /// The verified job, and its decided tasks without output.
 type Verified = (Arc<VerifiedJob>, Arc<[u32]>);
+
+/// A job that this worker has just posted.
+#[derive(Debug, Clone)]
+pub(in crate::submitter) struct PostedJob {
+    pub(in crate::submitter) id: JobId,
+    /// Its input files, if it has any.
+    pub(in crate::submitter) files: Option<Files>,
+}
 
 #[derive(Debug)]
 pub(in crate::submitter) struct OpenJob {
@@ -40,6 +51,13 @@ pub(in crate::submitter) struct OpenJob {
     /// Whether the user has just asked to run the tasks in this browser.
     pub(super) is_computing_wanted: Cell<bool>,
     pub(in crate::submitter) is_proof_wanted: Cell<bool>,
+    pub(super) posted: Option<PostedJob>,
+    pub(super) is_sample_skipped: Cell<bool>,
+    /// The tasks that this browser has run, with the limits and the outcome of each run.
+    pub(super) runs: RefCell<BTreeMap<u32, (Limits, Outcome)>>,
+    pub(in crate::submitter) in_doubt: RefCell<BTreeSet<u32>>,
+    /// Jobs that run tasks of this one again, oldest first.
+    pub(in crate::submitter) reruns: RefCell<Vec<Arc<VerifiedJob>>>,
     verified: RefCell<Option<Verified>>,
     rows: RefCell<Option<Rc<ResultRows>>>,
     /// Set with the result of a job with files.
@@ -54,6 +72,7 @@ impl OpenJob {
         port: Port,
         id: JobId,
         link: Option<String>,
+        posted: Option<PostedJob>,
         is_page_hidden: Rc<Cell<bool>>,
     ) -> Self {
         Self {
@@ -70,6 +89,11 @@ impl OpenJob {
             is_fold_wanted: Cell::new(false),
             is_computing_wanted: Cell::new(false),
             is_proof_wanted: Cell::new(false),
+            posted,
+            is_sample_skipped: Cell::new(false),
+            runs: RefCell::default(),
+            in_doubt: RefCell::default(),
+            reruns: RefCell::default(),
             verified: RefCell::default(),
             rows: RefCell::default(),
             files: RefCell::default(),
@@ -118,6 +142,23 @@ impl OpenJob {
 
     pub(super) fn set_verified(&self, job: Arc<VerifiedJob>, failed: Arc<[u32]>) {
         self.verified.replace(Some((job, failed)));
+    }
+
+    /// Keeps the outcome of a run in this browser. The next step compares it with the result.
+    pub(in crate::submitter) fn add_run(&self, task: u32, limits: Limits, outcome: Outcome) {
+        self.runs.borrow_mut().insert(task, (limits, outcome));
+    }
+
+    pub(super) fn has_run(&self, task: u32, limits: &Limits) -> bool {
+        self.runs
+            .borrow()
+            .get(&task)
+            .is_some_and(|(used, _)| used == limits)
+    }
+
+    pub(in crate::submitter) fn skip_sample(&self) {
+        self.is_sample_skipped.set(true);
+        self.notifier.notify();
     }
 
     /// Rows of the result, once it is there.

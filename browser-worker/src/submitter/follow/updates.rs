@@ -133,6 +133,11 @@ fn update(
         success: known.collection.success().clone(),
         checked,
         ledger,
+        doubt: known.reviewing.doubt.clone(),
+        recomputed: known
+            .sample
+            .as_ref()
+            .and_then(|sample| sample.ended.clone()),
         result,
         output_files: known.output_files,
         has_written_files: known.has_written_files,

@@ -4,6 +4,7 @@ use super::account::Account;
 use super::job_page::JobPage;
 use crate::submitter::chunks;
 use crate::submitter::draft::{self, Kind};
+use crate::submitter::follow::PostedJob;
 use crate::submitter::picture_preview;
 use crate::submitter::port::Port;
 use crate::submitter::post::Posting;
@@ -402,6 +403,10 @@ impl JobForm {
         posting.upload_missing(&api, submitted, on_progress).await?;
         // Typing during the upload has stored the draft again.
         draft::forget().await;
+        job_page.posted.replace(Some(PostedJob {
+            id: job_id,
+            files: posting.files,
+        }));
         job_page.set_not_shown(shown.err().map(|error| (job_id, error)));
         self.prepared.take();
         self.sizing.stop();

@@ -7,7 +7,7 @@ use crate::submitter::api::{Api, connect};
 use crate::submitter::draft;
 use crate::submitter::duplicate::{draft_of, recover_files};
 use crate::submitter::file_list;
-use crate::submitter::follow::{OpenJob, follow};
+use crate::submitter::follow::{OpenJob, PostedJob, follow};
 use crate::submitter::listing;
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
@@ -47,6 +47,7 @@ pub(super) struct JobPage {
     /// A job that was just posted, and why it does not show what everybody should see. Its page
     /// says so.
     not_shown: RefCell<Option<(JobId, PageError)>>,
+    pub(super) posted: RefCell<Option<PostedJob>>,
     is_page_hidden: Rc<Cell<bool>>,
 }
 
@@ -58,6 +59,7 @@ impl JobPage {
             pinned,
             open: RefCell::default(),
             not_shown: RefCell::default(),
+            posted: RefCell::default(),
             is_page_hidden: Rc::default(),
         }
     }
@@ -84,7 +86,14 @@ impl JobPage {
             self.port.post(&FromSubmitter::Failed { what, error });
         }
         let is_page_hidden = Rc::clone(&self.is_page_hidden);
-        let open = Rc::new(OpenJob::new(self.port.clone(), id, link, is_page_hidden));
+        let posted = self.posted.borrow().clone().filter(|job| job.id == id);
+        let open = Rc::new(OpenJob::new(
+            self.port.clone(),
+            id,
+            link,
+            posted,
+            is_page_hidden,
+        ));
         self.open.replace(Some(Rc::clone(&open)));
         let page = Rc::clone(self);
         spawn_local(async move { page.follow(open).await });
@@ -267,13 +276,27 @@ impl JobPage {
         Ok(())
     }
 
-    /// Runs the failed tasks of the open job again, as a new job. The page shows it at once.
-    pub(super) async fn rerun(&self, limits: &LimitsDraft) -> Result<(), PageError> {
+    /// Runs tasks of the open job again, as a new job: the failed ones with these limits, or
+    /// without limits those in doubt. The page shows it at once.
+    pub(super) async fn rerun(&self, limits: Option<&LimitsDraft>) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.account.api().await?);
         let (job, failed) = open
             .verified()
             .ok_or_else(|| PageError::new(ErrorCode::NotFound, "the job is not verified yet"))?;
-        rerun_tasks(&api, &job, &failed, limits).await?;
+        let (tasks, limits) = if let Some(limits) = limits {
+            (failed, limits.clone())
+        } else {
+            let newest = open
+                .reruns
+                .borrow()
+                .last()
+                .map(|rerun| LimitsDraft::of(&rerun.job().limits));
+            (
+                open.in_doubt.borrow().iter().copied().collect(),
+                newest.unwrap_or_default(),
+            )
+        };
+        rerun_tasks(&api, &job, &tasks, &limits).await?;
         open.changed(None);
         Ok(())
     }

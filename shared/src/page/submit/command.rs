@@ -74,6 +74,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     words.extend(given("seed", &draft.seed));
     words.extend(given("title", &draft.title));
     words.extend(listing_options(&draft.listing));
+    words.extend(given("recompute", &draft.recompute));
     words.push("--wait --output result".to_owned());
     words.extend(draft.output_files.then(|| option("output-dir", "results")));
     // The form refuses a line that cannot be split, and says why.

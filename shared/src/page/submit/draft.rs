@@ -11,6 +11,7 @@ use crate::program::caveat::Caveat;
 use crate::program::notes::{PythonSet, Translation, whole_range_end};
 use crate::program::{JAVASCRIPT, is_python};
 use crate::submitter::job_request::{self, LimitArg};
+use crate::submitter::sample::Recompute;
 use crate::submitter::sizing::{TaskFuel, TaskSize};
 use crate::submitter::time_estimate::SplitAdvice;
 use serde::{Deserialize, Serialize};
@@ -79,6 +80,9 @@ pub struct Draft {
     /// Whether all tasks are computed, also those whose results earlier jobs have.
     #[serde(default)]
     pub fresh: bool,
+    /// Number of tasks that this browser recomputes, or `all`. Empty means the default sample.
+    #[serde(default)]
+    pub recompute: String,
     /// Limits of each task. An empty one means the program's limit.
     pub limits: LimitsDraft,
     /// Seed of the program's random numbers; empty means 0.
@@ -98,6 +102,14 @@ impl Draft {
     /// Whether the chosen program runs a function in Python.
     pub fn has_python(&self) -> bool {
         matches!(&self.program, ProgramChoice::Published(name) if is_python(name))
+    }
+
+    /// The chosen sample. `None` if the typed text is not valid.
+    pub fn sample(&self) -> Option<Recompute> {
+        match self.recompute.trim() {
+            "" => Some(Recompute::Default),
+            typed => typed.parse().ok(),
+        }
     }
 
     pub fn has_sweep(&self) -> bool {

@@ -1,6 +1,6 @@
 //! State of the open job: what the coordinator reports, and what this browser has verified.
 
-use super::{Fault, OnLedger, PageError};
+use super::{Doubt, Fault, OnLedger, PageError, Recomputed};
 use crate::api::jobs::{JobState, JobView, JobWarnings, TaskCounts};
 use crate::api::public::FailureGroup;
 use crate::api::status::ServerLimits;
@@ -69,6 +69,9 @@ pub struct JobUpdate {
     pub checked: Checked,
     /// How many of these results are on the ledger. Only they count as verified.
     pub ledger: OnLedger,
+    pub doubt: Doubt,
+    /// `None` until the sample has ended.
+    pub recomputed: Option<Recomputed>,
     /// State of the result.
     pub result: ResultState,
     /// Number of files in the zip of the outputs; 0 while there is none.
@@ -200,6 +203,8 @@ pub enum ResultState {
     /// Some tasks are still open. It also stays like this if the reduce stage needs a common file
     /// that this reader may not have.
     Waiting,
+    /// All results are in, and this browser is still recomputing its sample.
+    Recomputing { done: u32, count: u32 },
     /// The last reduction is running.
     Folding,
     /// This browser runs the tasks itself.

@@ -3,6 +3,7 @@
 use super::*;
 use crate::api::chain::{ChainInput, ChainSource, ChainView};
 use crate::api::disputes::{Dispute, KeptOutput};
+use crate::api::doubts::{Doubts, Obstacle};
 use crate::api::jobs::{
     Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts, TaskState,
     TaskView, WaitingReason,
@@ -19,10 +20,11 @@ use crate::page::ledger::{
     Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question,
 };
 use crate::page::submit::{
-    Chart, Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
-    LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine,
-    ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts, StandingJobBounds,
-    StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate, TaskSizing, ToSubmitter,
+    Chart, Checked, ColumnKind, Doubt, Draft, Fault, FromSubmitter, InputDraft, JobReader,
+    JobUpdate, LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice,
+    ProgramLine, ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts,
+    StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate,
+    TaskSizing, ToSubmitter,
 };
 use crate::program::notes::ChartNotes;
 use crate::program::picture::PictureShape;
@@ -159,6 +161,7 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
 #[test]
 fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
     let job = PublicJob {
+        doubts: None,
         waiting: None,
         job_id: JobId([1; 32]),
         number: Some(7),
@@ -355,6 +358,7 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
     let update = JobUpdate {
         view: JobView {
             reuse: Some(reuse),
+            doubts: Some(Doubts::default()),
             standing: Some(StandingJobId([2; 32])),
             ..job()
         },
@@ -385,6 +389,13 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
         success: SuccessCodes::default(),
         checked: Checked::default(),
         ledger: OnLedger::default(),
+        doubt: Doubt {
+            differing: vec![3],
+            appeal: Some(Ok(())),
+            obstacle: Some(Obstacle::RefereeOff),
+            ..Doubt::default()
+        },
+        recomputed: None,
         result: ResultState::Waiting,
         lacking: FailureCounts::default(),
         offered: ServerLimits::default(),
@@ -461,6 +472,7 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
 #[test]
 fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
     let job = PublicJob {
+        doubts: None,
         waiting: None,
         job_id: JobId([1; 32]),
         number: Some(7),

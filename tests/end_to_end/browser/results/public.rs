@@ -1,7 +1,7 @@
 //! What others see of a job: a class its picture, the holder of a link its result, and everybody
 //! what its submitter shows.
 
-use super::super::volunteers::LIES_ON_HALF;
+use super::super::volunteers::{LIES_ON_HALF, NO_REFEREE};
 use super::owner_of;
 use serde_json::json;
 use tests::between::{Deed, tamper_with};
@@ -31,7 +31,8 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     // Phones compute only at an https address.
     let address = "https://hands.example.org";
     let open = ["--submitters", "open", "--join-work", "0"];
-    let mut cluster = Cluster::start(&[&["--public-url", address][..], &open].concat());
+    let mut cluster =
+        Cluster::start(&[&["--public-url", address][..], &open, &NO_REFEREE].concat());
     let size = ["--arg", "width=96", "--arg", "height=64"];
     let tiles = ["--arg", "tiles=4", "--range", "0..16", "--chunk", "2"];
     let program = ["--program", "fractal", "--arg", "iterations=200"];

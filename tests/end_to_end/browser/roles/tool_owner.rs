@@ -51,7 +51,7 @@ fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
     browser.until_text("#task-count", "2 tasks");
     browser.until_text("#first-is-binary", "photos/a.jpg");
     assert!(!browser.has(".first-tasks"));
-    browser.until_text("#trust-standard", "If 1 of the 2 available now cheats");
+    browser.until_text("#trust-risk", "about 137 in 138 tasks");
     browser.until_text("#trust-careful", "Waits for more volunteers");
     browser.click("#try-first");
     browser.until_text("#tried", "It works");

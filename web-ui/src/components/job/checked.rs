@@ -3,6 +3,7 @@
 use super::known::JobUpdateProps;
 use super::proof::SaveProof;
 use crate::browser;
+use crate::components::error::error_sentence;
 use crate::components::icon::{Icon, IconName};
 use crate::components::ledger::joined;
 use crate::components::ledger::steps::fault_line;
@@ -11,6 +12,7 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use shared::page::submit::{JobUpdate, ResultState};
+use shared::submitter::sample::detectable;
 use yew::prelude::*;
 
 /// The rule that is broken. Nothing else of the job can be believed.
@@ -40,21 +42,32 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     if !is_verified && update.view.deleted_at_ms.is_some() {
         return Html::default();
     }
-    let icon = if is_verified {
+    let is_doubted = update.doubt.results > 0;
+    let icon = if is_doubted {
+        IconName::Disputed
+    } else if is_verified {
         IconName::Shield
     } else {
         IconName::Waiting
     };
     html! {
-        <section class="proof" aria-labelledby="checked">
+        <section class={classes!("proof", is_doubted.then_some("doubted"))} aria-labelledby="checked">
             <Icon name={icon} />
             <div>
                 <h2 id="checked" class="unseen">{ texts.say("job-checked") }</h2>
-                if is_verified {
+                if is_doubted {
+                    <p><strong>{ texts.say("job-checked-doubt") }</strong></p>
+                } else if is_verified {
                     <p id="verified"><strong>{ texts.say_with("job-checked-tasks", [("good", ledger.good.into()), ("count", update.view.task_count.into())]) }</strong></p>
                     <OneMachine />
                 } else {
                     <p>{ texts.say("job-checked-nothing") }</p>
+                }
+                if update.view.parent.is_none() && decided > 0 {
+                    { sample(&texts, update) }
+                }
+                if browser::is_at_storage_node() {
+                    <p class="note" id="doubt-unknown">{ texts.say("job-checked-unknown") }</p>
                 }
                 // The pages of a storage node are there for this.
                 <details open={browser::is_at_storage_node()}>
@@ -69,6 +82,41 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                 </details>
             </div>
         </section>
+    }
+}
+
+/// How many tasks this browser has recomputed, and what that shows.
+fn sample(texts: &Texts, update: &JobUpdate) -> Html {
+    let Some(recomputed) = &update.recomputed else {
+        return Html::default();
+    };
+    let (done, count) = (
+        recomputed.tasks,
+        update.checked.good + update.checked.not_good,
+    );
+    let words = match detectable(count, done) {
+        None => texts.say("job-sample-none"),
+        Some(_) if !update.doubt.differing.is_empty() => texts.say_with(
+            "job-sample-differs",
+            [("done", done.into()), ("count", count.into())],
+        ),
+        Some(_) if done == count => texts.say_with("job-sample-all", [("count", count.into())]),
+        Some(wrong) => texts.say_with(
+            "job-sample",
+            [
+                ("done", done.into()),
+                ("count", count.into()),
+                ("wrong", wrong.into()),
+            ],
+        ),
+    };
+    html! {
+        <p id="recomputed">
+            { words }
+            if let Some(error) = &recomputed.problem {
+                { " " }{ texts.say("job-sample-problem") }{ " " }{ error_sentence(texts, error.code) }
+            }
+        </p>
     }
 }
 
@@ -109,6 +157,7 @@ fn findings(texts: &Texts, update: &JobUpdate) -> Html {
                 <li>{ texts.say_with("job-checked-unproven", [("count", checked.unproven.into())]) }</li>
             }
             <li>{ texts.say("job-checked-here") }</li>
+            <li>{ texts.say("job-checked-page") }</li>
         </ul>
     }
 }

@@ -3,7 +3,7 @@
 use super::known::{KnownJob, KnownJobProps, decided};
 use crate::browser;
 use crate::components::error::error_sentence;
-use crate::components::headline::headline;
+use crate::components::headline::{doubt_mark, headline};
 use crate::components::icon::{IconName, state_mark};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
@@ -36,6 +36,8 @@ pub(crate) fn Head(KnownJobProps { job }: &KnownJobProps) -> Html {
                 <p>
                     <span id="job-state">{ state(&texts, job, found) }</span>
                     if let Some(reason) = reason(job) { { " · " }{ reason_words(&texts, &reason) } }
+                    // Readers of the result get a notice with the details instead.
+                    if let (None, Some(known)) = (&job.update, &job.progress) { { doubt_mark(&texts, known.job.doubts) } }
                 </p>
             }
             <p class="unseen" role="status">{ announced(&texts, job) }</p>

@@ -84,6 +84,16 @@ impl KnownJob {
         Some(Headline::of(self.state()?, tasks.failed, count).with_reason(self.waiting()))
     }
 
+    /// Number of results in doubt. The server's number counts until this browser has read them.
+    pub(crate) fn in_doubt(&self) -> u32 {
+        let reported = self.progress.as_ref().and_then(|known| known.job.doubts);
+        let reported = reported.map_or(0, |doubts| doubts.results);
+        match &self.update {
+            Some(update) if update.ledger.size > 0 => update.doubt.results,
+            _ => reported,
+        }
+    }
+
     /// Why the job waits. `None` once it has ended.
     pub(crate) fn waiting(&self) -> Option<WaitingReason> {
         if self.has_ended() {
@@ -150,7 +160,7 @@ impl KnownJob {
                 let percent = percent(decided(&tasks), count);
                 format!("{percent}% · {title}")
             }
-            (Some(Headline::Done), _) => format!("✓ {title}"),
+            (Some(Headline::Done), _) if self.in_doubt() == 0 => format!("✓ {title}"),
             _ => title.to_owned(),
         }
     }
@@ -191,6 +201,7 @@ mod tests {
             ..TaskCounts::default()
         };
         let job = PublicJob {
+            doubts: None,
             waiting: None,
             job_id: JobId([7; 32]),
             number: Some(38_080),

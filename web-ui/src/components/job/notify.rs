@@ -78,10 +78,20 @@ fn use_end_notification(props: &NotifyProps, is_on: bool) {
     // An update may say that the job has ended while the numbers of its tasks are still old.
     let progress = job.progress.as_ref();
     let has_ended = progress.map_or_else(|| job.has_ended(), |known| known.job.state.has_ended());
-    use_effect_with(is_on && has_ended, move |is_due| {
+    // A doubt that begins or ends later gets a notification of its own.
+    let count = job.in_doubt();
+    use_effect_with((is_on && has_ended, count > 0), move |(is_due, _)| {
         let headline = job.headline().filter(|_| *is_due);
         if let Some(words) = headline.and_then(|headline| end_words(&texts, headline)) {
-            show(&title, &words);
+            let doubt = texts.say_with("common-job-in-doubt", [("count", count.into())]);
+            show(
+                &title,
+                &if count > 0 {
+                    format!("{words} · {doubt}")
+                } else {
+                    words
+                },
+            );
         }
     });
 }

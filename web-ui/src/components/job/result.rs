@@ -8,6 +8,7 @@ use super::zip::SaveFiles;
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
+use crate::components::focus::use_focus_after_press;
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
@@ -26,7 +27,7 @@ use yew::prelude::*;
 /// Media type of the result of a program that says nothing about its output.
 const BYTES: &str = "application/octet-stream";
 
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ResultProps {
     pub(crate) update: Rc<JobUpdate>,
     /// `None` until the bytes are here.
@@ -37,9 +38,46 @@ pub(crate) struct ResultProps {
     pub(crate) is_finished: bool,
 }
 
-/// Shows nothing while there is neither a result nor a part of it.
+/// A result that is probably wrong is shown only on request.
 #[component]
 pub(crate) fn JobResult(props: &ResultProps) -> Html {
+    let texts = use_texts();
+    let is_wanted = use_state(|| false);
+    let place = use_node_ref();
+    let pressed = use_focus_after_press(place.clone(), *is_wanted);
+    let update = &props.update;
+    let has_outputs = matches!(
+        update.result,
+        ResultState::Folding | ResultState::Ready { .. } | ResultState::Failed(_)
+    );
+    let shown = html! { <ShownResult ..props.clone() /> };
+    if !has_outputs || !update.doubt.withholds_result() {
+        return shown;
+    }
+    let setter = is_wanted.setter();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        pressed.emit(());
+        setter.set(true);
+    });
+    html! {
+        <div class="stack" tabindex="-1" ref={place}>
+            if *is_wanted {
+                { shown }
+            } else {
+                <h2 id="result">{ texts.say("job-result") }</h2>
+                <p>{ texts.say("job-result-withheld") }</p>
+                <p><button type="button" id="show-anyway" {onclick}>{ texts.say("job-result-anyway") }</button></p>
+                if props.is_finished {
+                    <CheckedHere update={update.clone()} />
+                }
+            }
+        </div>
+    }
+}
+
+/// Shows nothing while there is neither a result nor a part of it.
+#[component]
+fn ShownResult(props: &ResultProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let ResultProps { update, result, .. } = props;
@@ -72,6 +110,13 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
             <div class="row">
                 <span role="status">{ texts.say("job-result-reducing") }</span>
                 <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
+            </div>
+        },
+        ResultState::Recomputing { done, count } => html! {
+            <div class="row">
+                <label for="recomputing">{ texts.say_with("job-sample-progress", [("done", (*done).into()), ("count", (*count).into())]) }</label>
+                <progress id="recomputing" max={count.to_string()} value={done.to_string()} />
+                <button type="button" id="skip-sample" onclick={submitter.on_click(ToSubmitter::SkipSample)}>{ texts.say("job-sample-skip") }</button>
             </div>
         },
         ResultState::Computing { done } => html! {
@@ -135,7 +180,11 @@ fn has_rows(update: &JobUpdate) -> bool {
 /// The main download, whether it is verified, and the other formats.
 fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Html {
     let result = result.filter(|_| matches!(update.result, ResultState::Ready { .. }));
-    let has_zip = update.output_files > 0 && update.result != ResultState::Waiting;
+    let has_zip = update.output_files > 0
+        && !matches!(
+            update.result,
+            ResultState::Waiting | ResultState::Recomputing { .. }
+        );
     let is_zip_main = has_zip && (result.is_none() || is_in_files(update));
     let columns = update.columns_in(texts.language().tag()).to_vec();
     let id = update.view.job_id;
@@ -185,7 +234,9 @@ fn verdict(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
     let is_so_far = missing > 0 && !update.view.state.has_ended();
     html! {
         <span role="status" id={if is_so_far { "result-ready-so-far" } else { "result-ready" }}>
-            if unvoted > 0 {
+            if update.doubt.results > 0 {
+                { state_mark(IconName::Disputed, &texts.say_with("common-job-in-doubt", [("count", update.doubt.results.into())])) }
+            } else if unvoted > 0 {
                 { state_mark(IconName::Disputed, &texts.say("job-result-unvoted")) }
             } else if is_so_far {
                 { state_mark(IconName::Waiting, &texts.say("job-result-incomplete-so-far")) }

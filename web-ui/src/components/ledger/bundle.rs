@@ -187,6 +187,7 @@ fn render(texts: &Texts, state: &BundleState) -> Html {
             <Steps id="bundle-steps" steps={shown} good={texts.say("ledger-bundle-good")} />
             if let BundleCheck::Verified(proven) = check {
                 { facts(texts, proven) }
+                <p class="notice" id="bundle-limits">{ texts.say("ledger-bundle-limits") }</p>
                 { for proven.policy_programs.iter().map(|program| html! { <JobPolicy program={*program} /> }) }
             }
         </>

@@ -5,11 +5,12 @@ use super::key::{Key, use_key};
 use super::limits::Limits;
 use super::policy::Policy;
 use super::split::Split;
-use super::{PartProps, chosen_files, file_facts};
+use super::{PartProps, chosen_files, file_facts, input_value};
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::command::Command;
 use crate::components::file_button::FileButton;
+use crate::components::icon::{IconName, state_mark};
 use crate::components::job::priority::priority_field;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
@@ -41,6 +42,7 @@ pub(crate) fn Advanced(props: &PartProps) -> Html {
                     <Split form={form.clone()} />
                     <SharedFile form={form.clone()} />
                 </section>
+                <SampleSize form={form.clone()} />
                 <Fresh form={form.clone()} />
                 <Limits form={form.clone()} />
                 <section aria-labelledby="key-heading" class="stack">
@@ -105,6 +107,29 @@ fn line(form: &Form) -> String {
         form.common.as_ref().map(|file| file.name.as_str())
     };
     command_line(&form.draft, &browser::origin(), &files, common)
+}
+
+/// How many tasks this browser recomputes.
+#[component]
+fn SampleSize(props: &PartProps) -> Html {
+    let texts = use_texts();
+    let draft = &props.form.draft;
+    let oninput = props.edit(|draft, event: InputEvent| draft.recompute = input_value(&event));
+    let is_wrong = draft.sample().is_none();
+    html! {
+        <section aria-labelledby="recompute-heading" class="stack">
+            <h3 id="recompute-heading">{ texts.say("submit-sample") }</h3>
+            <p class="note">{ texts.say("submit-sample-what") }</p>
+            <div class="field">
+                <label for="recompute">{ texts.say("submit-sample-size") }</label>
+                <input id="recompute" type="text" value={draft.recompute.clone()} {oninput} spellcheck="false" autocomplete="off" autocapitalize="none"
+                    aria-invalid={is_wrong.then_some("true")} aria-describedby={is_wrong.then_some("recompute-wrong")} />
+                if is_wrong {
+                    <span id="recompute-wrong">{ state_mark(IconName::Failed, &texts.say("submit-sample-wrong")) }</span>
+                }
+            </div>
+        </section>
+    }
 }
 
 /// Option to compute all tasks instead of reusing earlier results.

@@ -104,6 +104,13 @@ fn state(texts: &Texts, report: Option<&Report>) -> Html {
         (ResultState::Incomplete { .. } | ResultState::PartOf { .. }, _) => {
             problem(texts.say("submit-from-no-result"))
         }
+        _ if update.doubt.results > 0 => problem(texts.say_with(
+            "submit-from-doubt",
+            [("count", update.doubt.results.into())],
+        )),
+        (ResultState::Recomputing { done, count }, _) => html! {
+            <p class="note">{ texts.say_with("job-sample-progress", [("done", (*done).into()), ("count", (*count).into())]) }</p>
+        },
         _ => {
             let (done, count) = (update.view.tasks.stored, update.view.task_count);
             let progress = texts.say_with(
@@ -192,18 +199,28 @@ fn listener(
     // Messages before `Opened` are about the job that was open before.
     let is_open = Cell::new(false);
     let result = Cell::new(None::<File>);
+    // The bytes come only once, and a doubt about them may end later.
+    let held = Cell::new(JsValue::UNDEFINED);
     move |message: &FromSubmitter, attached: &JsValue| match message {
         FromSubmitter::Opened { number: opened } => is_open.set(*opened == number),
-        FromSubmitter::Job(update) if is_open.get() => match whole_result(update, attached) {
-            Some(file) => {
+        FromSubmitter::Job(update) if is_open.get() => {
+            let earlier = held.take();
+            let bytes = if attached.is_undefined() {
+                earlier
+            } else {
+                attached.clone()
+            };
+            if let Some(file) = whole_result(update, &bytes) {
                 result.set(Some(file));
                 submitter.send(&ToSubmitter::Spreadsheet {
                     export: TableExport::NextStage,
                     columns: Vec::new(),
                 });
+            } else {
+                held.set(bytes);
+                setter.set(Some(Ok(Rc::new((**update).clone()))));
             }
-            None => setter.set(Some(Ok(Rc::new((**update).clone())))),
-        },
+        }
         FromSubmitter::Spreadsheet(TableExport::NextStage) => {
             if let Some(file) = result.take() {
                 let table = file_of(attached, &file.name());
@@ -221,7 +238,8 @@ fn listener(
     }
 }
 
-/// The worker also sends partial results while a job stands still. Those are no input.
+/// The worker also sends partial results while a job stands still. Those are no input, and nor is
+/// a result that is in doubt or may still change.
 fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
     let ResultState::Ready {
         missing: 0,
@@ -231,6 +249,9 @@ fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
     else {
         return None;
     };
+    if update.doubt.results > 0 || update.doubt.may_change {
+        return None;
+    }
     file_of(attached, &file_name(update))
 }
 

@@ -1,12 +1,12 @@
-//! The trust level: how many volunteers compute each task. Each level shows its time and its risk
-//! with the volunteers that are connected now.
+//! The trust level: how many volunteers compute each task. Each level shows its time with the
+//! volunteers that are connected now, and the chosen one also its risk.
 
 use super::PartProps;
 use super::select::Select;
 use crate::components::time_range::time_range;
 use crate::submitter::form::Form;
 use crate::texts::{Texts, use_texts};
-use shared::job::{MAX_TRUST, Policy};
+use shared::job::MAX_TRUST;
 use shared::submitter::time_estimate::{VolunteerCapacity, job_seconds};
 use shared::vote::tally::majority;
 use shared::vote::trust_odds;
@@ -38,6 +38,7 @@ pub(super) fn Trust(props: &PartProps) -> Html {
                 { card("trust-strict", texts.say("submit-trust-strict"), 7) }
                 { card("trust-custom", texts.say("submit-trust-custom"), custom) }
             </div>
+            <p id="trust-risk" aria-live="polite">{ risk_words(&texts, props.form.draft.trust, *percent) }</p>
             <details>
                 <summary>{ texts.say("submit-trust-assumes") }</summary>
                 <div class="tight">
@@ -69,8 +70,6 @@ fn level(
     let time = time_words(texts, form, k, percent);
     let runs = (trust_odds::runs(k, share(percent)) * 10.0).round() / 10.0;
     let work = texts.say_with("submit-trust-price", [("runs", runs.into())]);
-    let needed = texts.say_with("submit-trust-needed", [("m", m.into())]);
-    let risk = Risk::of(k, percent, candidates(form)).words(texts);
     html! {
         <div {id} class={classes!("trust-level", is_chosen.then_some("chosen"))}>
             <label class="choice">
@@ -84,7 +83,6 @@ fn level(
             <div id={facts} class="tight">
                 <p>{ volunteers }</p>
                 <p class="note"><span class="trust-time">{ time }</span><br />{ work }</p>
-                <p class="note trust-risk" aria-live={is_chosen.then_some("polite")}>{ needed }{ " " }{ risk }</p>
             </div>
         </div>
     }
@@ -131,95 +129,30 @@ fn slider(texts: &Texts, percent: &UseStateHandle<u8>) -> Html {
     }
 }
 
-/// Number of volunteers among whom the server would choose now. Unknown if the job takes only some.
-fn candidates(form: &Form) -> Option<u32> {
-    let takes_all = !matches!(
-        form.draft.chosen_policy(),
-        Ok(Policy::Proven | Policy::Pool(_) | Policy::Program(_)) | Err(_)
-    );
-    form.able_volunteers.filter(|_| takes_all)
-}
-
 fn share(percent: u8) -> f64 {
     f64::from(percent) / 100.0
 }
 
-/// What happens at a level if the assumed share of volunteers cheats together.
-#[derive(Debug, Clone, Copy, PartialEq)]
-enum Risk {
-    NobodyCheats,
-    /// The cheaters among the connected volunteers are too few for a majority.
-    Outvoted {
-        cheaters: u32,
-        count: u32,
-    },
-    /// They win one in so many `tasks`.
-    Connected {
-        cheaters: u32,
-        count: u32,
-        tasks: f64,
-    },
-    /// Too few are connected, or nobody knows how many. These are the odds among very many.
-    Crowd {
-        percent: u8,
-        tasks: f64,
-    },
+/// The odds of a level. They ignore who is connected, so that all levels rest on one assumption.
+fn risk_words(texts: &Texts, k: u8, percent: u8) -> String {
+    if percent == 0 {
+        return texts.say("submit-trust-honest");
+    }
+    let tasks = one_wrong_in(k, percent);
+    texts.say_with(
+        "submit-trust-odds",
+        [
+            ("percent", percent.into()),
+            ("right", (tasks - 1.0).into()),
+            ("tasks", tasks.into()),
+        ],
+    )
 }
 
-impl Risk {
-    fn of(k: u8, percent: u8, candidates: Option<u32>) -> Self {
-        if percent == 0 {
-            return Self::NobodyCheats;
-        }
-        let one_in = |chance: f64| (1.0 / chance).round().min(MAX_ODDS);
-        let needed = u32::from(majority(k));
-        let Some(count) = candidates.filter(|count| *count >= needed) else {
-            let tasks = one_in(trust_odds::wrong(k, share(percent)));
-            return Self::Crowd { percent, tasks };
-        };
-        // Rounded up, so that a small group is not assumed to be honest.
-        let cheaters = count.saturating_mul(percent.into()).div_ceil(100);
-        if cheaters < needed {
-            return Self::Outvoted { cheaters, count };
-        }
-        let tasks = one_in(trust_odds::wrong_among(k, cheaters, count));
-        Self::Connected {
-            cheaters,
-            count,
-            tasks,
-        }
-    }
-
-    fn words(self, texts: &Texts) -> String {
-        match self {
-            Self::NobodyCheats => texts.say("submit-trust-honest"),
-            Self::Outvoted { cheaters, count } => texts.say_with(
-                "submit-trust-outvoted",
-                [("cheaters", cheaters.into()), ("count", count.into())],
-            ),
-            Self::Connected {
-                cheaters,
-                count,
-                tasks,
-            } => texts.say_with(
-                "submit-trust-connected",
-                [
-                    ("cheaters", cheaters.into()),
-                    ("count", count.into()),
-                    ("right", (tasks - 1.0).into()),
-                    ("tasks", tasks.into()),
-                ],
-            ),
-            Self::Crowd { percent, tasks } => texts.say_with(
-                "submit-trust-odds",
-                [
-                    ("percent", percent.into()),
-                    ("right", (tasks - 1.0).into()),
-                    ("tasks", tasks.into()),
-                ],
-            ),
-        }
-    }
+fn one_wrong_in(k: u8, percent: u8) -> f64 {
+    (1.0 / trust_odds::wrong(k, share(percent)))
+        .round()
+        .min(MAX_ODDS)
 }
 
 /// How long the job would take at this level.
@@ -265,30 +198,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_risk_is_that_among_the_connected_volunteers_if_they_are_enough() {
-        let outvoted = |cheaters, count| Risk::Outvoted { cheaters, count };
-        let connected = |cheaters, count, tasks| Risk::Connected {
-            cheaters,
-            count,
-            tasks,
-        };
-        let crowd = |tasks| Risk::Crowd { percent: 5, tasks };
-        for (k, candidates, expected) in [
-            (3, Some(2), outvoted(1, 2)),
-            (3, Some(20), outvoted(1, 20)),
-            (3, Some(21), connected(2, 21, 70.0)),
-            (5, Some(21), outvoted(2, 21)),
-            (3, Some(100), connected(5, 100, 168.0)),
-            (5, Some(2), crowd(863.0)),
-            (3, None, crowd(138.0)),
-            (15, None, crowd(MAX_ODDS)),
-        ] {
-            assert_eq!(
-                Risk::of(k, 5, candidates),
-                expected,
-                "{k} of {candidates:?}"
-            );
+    fn a_higher_level_never_reads_as_riskier() {
+        for percent in 1..=MAX_PERCENT {
+            let odds = (3..=MAX_TRUST).step_by(2).map(|k| one_wrong_in(k, percent));
+            assert!(odds.is_sorted(), "at {percent} %");
         }
-        assert_eq!(Risk::of(3, 0, Some(9)), Risk::NobodyCheats);
     }
 }

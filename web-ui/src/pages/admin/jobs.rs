@@ -4,7 +4,7 @@ use super::action::{Action, Field, use_admin};
 use super::deletion::delete;
 use super::list::{section, two_lines, use_list, use_read};
 use crate::components::compute::helped::{program_name, title};
-use crate::components::headline::headline;
+use crate::components::headline::{doubt_mark, headline};
 use crate::components::short::short;
 use crate::components::tabs::Tabs;
 use crate::components::waiting::waiting_sentence;
@@ -59,7 +59,10 @@ pub(super) fn Jobs() -> Html {
         let cells = vec![
             two_lines(link(&texts, job), program_name(&texts, &job.program)),
             two_lines(owner, texts.time(job.created_at_ms)),
-            two_lines(headline(&texts, state), why),
+            two_lines(
+                html! { <>{ headline(&texts, state) }{ doubt_mark(&texts, job.doubts) }</> },
+                why,
+            ),
             progress(&texts, job).into(),
             admin.buttons(actions),
         ];

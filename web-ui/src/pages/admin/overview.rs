@@ -76,6 +76,15 @@ fn problems(texts: &Texts, health: &Health) -> Vec<(String, String)> {
             String::new(),
         ));
     }
+    if health.jobs_behind_referee > 0 {
+        found.push((
+            texts.say_with(
+                "admin-referee-behind",
+                [("count", health.jobs_behind_referee.into())],
+            ),
+            String::new(),
+        ));
+    }
     if let Some(storage) = &health.storage {
         let (working, away): (Vec<_>, Vec<_>) = storage
             .nodes

@@ -100,28 +100,35 @@ fn state(texts: &Texts, node: &NodeView) -> Html {
 
 fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 3] {
     let key = node.node_key;
-    let set_ban = move |banned, days, reason| {
+    let set_ban = move |banned, days, reason, doubt| {
         routes::ban_node(
             key,
             &BanNode {
                 banned,
                 days,
                 reason,
+                doubt,
             },
         )
     };
     let ban = if node.reputation.banned_until_ms.is_some() {
-        let request = set_ban(false, None, String::new());
+        let request = set_ban(false, None, String::new(), false);
         Action::new("unban", texts.say("admin-unban"), request)
     } else {
         let fields = [
             Field::Text(texts.say("admin-ban-reason"), String::new()),
             Field::Text(texts.say("admin-days"), "7".into()),
+            Field::Check(texts.say("admin-ban-doubt"), false),
         ];
         let effect = texts.say_with("admin-ban-effect", [("count", node.running.into())]);
-        Action::with_fields("ban", texts.say("admin-ban"), fields, move |[why, text]| {
-            Ok(set_ban(true, days(text)?, why.clone()))
-        })
+        Action::with_fields(
+            "ban",
+            texts.say("admin-ban"),
+            fields,
+            move |[why, text, doubt]| {
+                Ok(set_ban(true, days(text)?, why.clone(), !doubt.is_empty()))
+            },
+        )
         .destroys(subject(node), effect)
     };
     let proven = !node.reputation.trusted;

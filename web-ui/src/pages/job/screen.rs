@@ -52,6 +52,9 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                     <span>{ texts.number(tasks.stored) }</span>
                     <small>{ texts.say_with("job-done-of", [("count", count.into())]) }</small>
                 </p>
+                if job.in_doubt() > 0 {
+                    <p role="status">{ texts.say_with("common-job-in-doubt", [("count", job.in_doubt().into())]) }</p>
+                }
                 // Nobody at the projector would notice that the picture stands still.
                 if let Some(code) = props.error {
                     <p role="alert" id="screen-trouble">{ error_sentence(&texts, code) }</p>

@@ -4,24 +4,18 @@ use super::JobPage;
 use crate::submitter::api::Api;
 use crate::submitter::follow::OpenJob;
 use crate::submitter::guest::Runner;
-use crate::submitter::posted_files::PostedFiles;
 use crate::submitter::result_error::ResultError;
 use crate::submitter::stop::Stop;
 use futures_util::future::{Either, select};
 use shared::api::public::{InputReaders, ShareInputs, SharedInputs};
-use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
-use shared::ids::Digest;
-use shared::job::Input;
-use shared::job::leaf::{Leaf, range_line};
-use shared::job::split::MAX_CHUNK_LIMIT;
+use shared::job::Limits;
 use shared::page::submit::{
     ErrorCode, FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, TaskRun,
 };
 use shared::submitter::verified_job::{Verdict, VerifiedJob};
-use shared::vote::outcome::Outcome;
+use shared::vote::outcome::{Outcome, Status};
 use std::cell::RefCell;
-use std::rc::Rc;
 
 /// How much of what a task has printed the page gets, bytes.
 const PRINTED_BYTES: usize = 1 << 10;
@@ -80,18 +74,26 @@ impl JobPage {
             .verified()
             .ok_or_else(|| PageError::new(ErrorCode::NotFound, "the job is not verified yet"))?;
         let (api, job) = (self.reader(open).await?, verified.job());
-        let input = input_of(&api, &verified, task).await?;
-        let runner = runner_of(&api, &verified, stop).await?;
-        let randomness = job.randomness(task, Digest::of(&input));
-        let run = runner.run_within(Stage::Map, randomness, &input, &job.limits, stop);
-        let run = run.await?;
+        let rerun = rerun_result(&api, open, task)
+            .await
+            .map_err(ResultError::into_error)?;
+        let limits = rerun.map_or(job.limits, |(limits, _)| limits);
+        let input = api.task_input(&verified, task).await?;
+        let runner = Runner::of_posted(&api, &verified, stop).await?;
+        let run = runner.run_task(job, task, &input, &limits, stop).await?;
+        // Read before the appeal, after which the certificate may be gone.
+        let voted = match rerun {
+            Some((_, outcome)) => Ok(Some(outcome)),
+            None => voted_outcome(&api, &verified, task).await,
+        };
+        open.add_run(task, limits, run.outcome);
+        open.notifier.notify();
         let output = run.output.to_vec();
         let printed = match TaskOutput::decode(&output) {
             Ok(unpacked) if job.files => unpacked.stdout,
             _ => output.as_slice(),
         };
         let printed = printed.get(..PRINTED_BYTES).unwrap_or(printed).to_vec();
-        let voted = voted_outcome(&api, &verified, task).await;
         Ok(TaskRun {
             task,
             here: run.outcome,
@@ -101,40 +103,26 @@ impl JobPage {
     }
 }
 
-async fn input_of(api: &Api, verified: &VerifiedJob, task: u32) -> Result<Vec<u8>, PageError> {
-    let input = verified.job().input;
-    if let Input::Range(range) = input
-        && let Some(Leaf::Range { start, end }) = range.leaf(task)
-    {
-        return Ok(range_line(start, end).into_bytes());
+/// The limits and the outcome of the newest rerun that has an output for the task.
+async fn rerun_result(
+    api: &Api,
+    open: &OpenJob,
+    task: u32,
+) -> Result<Option<(Limits, Outcome)>, ResultError> {
+    let reruns = open.reruns.borrow().clone();
+    for rerun in reruns.iter().rev() {
+        if let Some((_, own)) = rerun
+            .parent_tasks()
+            .iter()
+            .zip(0..)
+            .find(|(of, _)| **of == task)
+            && let Some(outcome) = voted_outcome(api, rerun, own).await?
+            && matches!(outcome.status, Status::Ok | Status::Exit)
+        {
+            return Ok(Some((rerun.job().limits, outcome)));
+        }
     }
-    let sha256 = verified
-        .input_sha256(task)
-        .ok_or_else(|| PageError::new(ErrorCode::NotFound, "the task's input is not known"))?;
-    let bytes = match input.source() {
-        Some(source) => api.source_blob(source, sha256, MAX_CHUNK_LIMIT).await?,
-        None => api.blob(verified.id(), sha256, MAX_CHUNK_LIMIT).await?,
-    };
-    Ok(bytes.to_vec())
-}
-
-/// Downloads the program, and the common file or all files.
-async fn runner_of(
-    api: &Rc<Api>,
-    verified: &VerifiedJob,
-    stop: &Stop,
-) -> Result<Runner, PageError> {
-    let (id, job) = (verified.id(), verified.job());
-    let module = api.module_of(job.module_sha256).await?;
-    let mut runner = Runner::of_job(job, &module, None).await?;
-    if job.files {
-        let posted = PostedFiles::open(Rc::clone(api), id, job.common_sha256).await?;
-        runner.files = Some(posted.all(stop).await?);
-    } else if !job.common_sha256.is_none() {
-        let common = api.blob(id, job.common_sha256, MAX_CHUNK_LIMIT).await?;
-        runner.common = Some(common.to_vec());
-    }
-    Ok(runner)
+    Ok(None)
 }
 
 /// The outcome that a majority has signed for the task, if its certificate is on the ledger.

@@ -1,0 +1,230 @@
+//! Results that dishonest volunteers have signed, and the sample that the browser recomputes.
+
+use super::notifications::{RECORD, until_shown};
+use super::volunteers::NO_REFEREE;
+use serde_json::json;
+use shared::api::jobs::JobState;
+use shared::ids::Digest;
+use tests::between::{Deed, recording, tamper_with};
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+
+const LINES: &str = "whale one\nwhale two\nwhale three\n";
+const LIARS: [&str; 2] = ["eve", "mallory"];
+const VERIFIED: &str = "#result-ready .is-done";
+
+/// Starts two volunteers that tell the same lie on every task.
+fn add_liars(cluster: &mut Cluster, lie: &str) {
+    for name in LIARS {
+        cluster.volunteer(name, &["--misbehave", lie]);
+    }
+}
+
+/// Posts a job with a task for each of [`LINES`], and this text as the size of its sample.
+fn post(cluster: &Cluster, browser: &Browser, url: &str, sample: &str) -> String {
+    let input = cluster.user.file("input.txt", LINES);
+    browser.drafts_word_count(url, &input, "lines:count=1");
+    browser.fill("#recompute", sample);
+    browser.agrees_and_submits()
+}
+
+#[test]
+fn a_task_that_differs_when_run_here_withdraws_the_claim_until_the_referee_has_had_it_repaired() {
+    let mut cluster = Cluster::start(&[]);
+    add_liars(&mut cluster, "wrong-fuel");
+    let browser = Browser::start();
+    let job = post(&cluster, &browser, &cluster.url(), "0");
+    browser.until_has(VERIFIED);
+    browser.until_text("#recomputed", "no random sample");
+    for name in LIARS {
+        cluster.kill_volunteer(name);
+    }
+    browser.click("#run-task");
+    browser.until_text("#task-run", "Task 0 gives a different result");
+    browser.until_gone(VERIFIED);
+    cluster.until("the referee has overturned the result", |cluster| {
+        cluster.entries().find(|entry| entry.kind == "Void")
+    });
+    cluster.add_volunteers(&["ann", "bob"]);
+    browser.until_has(VERIFIED);
+    assert_eq!(
+        browser.result_of(&job),
+        cluster.local("wordcount", "input.txt")
+    );
+    // Nobody has appealed against this one, but the same liars had signed it.
+    browser.fill("#own-task", "2");
+    browser.click("#run-task");
+    browser.until_text("#task-run", "Task 2 gives the same result");
+}
+
+#[test]
+fn the_sample_finds_a_lie_and_without_a_referee_the_page_says_so_and_offers_a_rerun() {
+    let mut cluster = Cluster::start(&NO_REFEREE);
+    let browser = Browser::start();
+    browser.watches_for(VERIFIED);
+    browser.before_every_page(RECORD);
+    let _ = post(&cluster, &browser, &cluster.url(), "all");
+    let _ = browser.script("testPermission = 'granted'", &json!([]));
+    browser.click("#notify");
+    add_liars(&mut cluster, "wrong-fuel");
+    browser.until_text("#doubt", "than the volunteers: 0, 1, 2.");
+    browser.until_text("#repair", "not set up to run disputed tasks");
+    until_shown(&browser, "in doubt");
+    browser.until_has("#show-anyway");
+    assert!(!browser.has("#download, #preview, #verified") && !browser.title().contains('✓'));
+    browser.assert_is_in_order_in_both_languages("job-differs");
+    browser.click("#show-anyway");
+    browser.until_text("#result-ready", "3 results in doubt");
+    assert!(browser.has("#download") && !browser.has_had(VERIFIED));
+
+    for name in LIARS {
+        cluster.kill_volunteer(name);
+    }
+    cluster.add_volunteers(&["ann", "bob"]);
+    browser.click("#rerun-in-doubt");
+    browser.until_has(VERIFIED);
+    browser.until_text("#recomputed", "all 3 tasks and found no difference");
+    browser.click("#run-task");
+    browser.until_text("#task-run", "Task 0 gives the same result");
+}
+
+#[test]
+fn a_ban_for_cheating_puts_a_finished_job_in_doubt_and_its_page_follows_the_repair() {
+    let mut cluster = Cluster::start(&[]);
+    add_liars(&mut cluster, "wrong-output");
+    cluster.user.file("input.txt", LINES);
+    let options = "--program grep --arg pattern=whale --input input.txt --split lines:count=1 --title Whales --show result";
+    let job = cluster.submit(&options.split(' ').collect::<Vec<_>>());
+    cluster.until("the job is complete", |cluster| {
+        (cluster.job(&job).state == JobState::Complete).then_some(())
+    });
+    let browser = Browser::start();
+    browser.open(&format!("{}/admin", cluster.url()));
+    browser.upload(
+        "#token-file",
+        &cluster.coordinator.directory().join("admin.token"),
+    );
+    browser.click("#admin-volunteers");
+    for banned in 1..=2 {
+        browser.click("#volunteers .ban");
+        browser.fill("#admin-field-0", "cheats");
+        browser.click("#admin-field-2");
+        browser.click("#admin-yes");
+        browser.until_count("#volunteers .unban", banned);
+    }
+    browser.open(&format!("{}/jobs", cluster.url()));
+    browser.until_text("table.jobs", "3 results in doubt");
+    browser.assert_state_is_in_order("jobs-in-doubt");
+    browser.watches_for("#verified");
+    browser.open(&format!("{}/jobs/{job}", cluster.url()));
+    browser.until_text("#doubt", "3 results were signed only by volunteers who");
+    browser.until_text("#repair", "Waiting for other volunteers");
+    browser.click("#show-anyway");
+    assert_ne!(browser.result_as(&job, "txt"), LINES.as_bytes());
+    assert!(!browser.has_had("#verified"));
+    browser.assert_state_is_in_order("job-in-doubt");
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    browser.until_has(VERIFIED);
+    assert_eq!(browser.result_as(&job, "txt"), LINES.as_bytes());
+    assert!(!browser.has("#doubt"));
+}
+
+#[test]
+fn a_result_in_doubt_becomes_the_input_of_a_new_job_only_after_a_check_has_agreed() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let browser = Browser::start();
+    let job = post(&cluster, &browser, &cluster.url(), "0");
+    browser.until_has(VERIFIED);
+    let bob = cluster.node("bob").unwrap().node_key.to_string();
+    let _ = cluster
+        .run_as_admin(&["node", "ban", &bob, "--doubt", "--reason", "cheats"])
+        .ended(0);
+    browser.open(&format!("{}/jobs/new?from={job}", cluster.url()));
+    browser.until_text("#input-from-state", "3 results in doubt");
+    browser.fill("#recompute", "some");
+    browser.until_text("#recompute-wrong", "whole number");
+    browser.fill("#recompute", "2");
+    browser.until_text("#submit-line", "--recompute 2");
+    cluster.volunteer("cy", &[]);
+    browser.until_text("#files-note", "result-");
+}
+
+#[test]
+fn the_sample_downloads_no_input_until_all_results_are_in() {
+    let mut cluster = Cluster::start(&[]);
+    let (url, requests) = recording(&cluster);
+    let inputs: Vec<_> = LINES
+        .split_inclusive('\n')
+        .map(|line| format!("GET /api/v1/blobs/{}", Digest::of(line.as_bytes())))
+        .collect();
+    let downloads = || {
+        requests
+            .try_iter()
+            .filter(|asked| {
+                inputs
+                    .iter()
+                    .any(|input| asked.head.starts_with(input.as_bytes()))
+            })
+            .count()
+    };
+    let browser = Browser::start();
+    let _ = post(&cluster, &browser, &url, "2");
+    // The page no longer has the files.
+    browser.reload();
+    browser.until_text("#waiting", "Waiting for volunteers");
+    cluster.volunteer("ann", &[]);
+    browser.until_text("#waiting", "1 can take this job");
+    assert_eq!(downloads(), 0);
+    cluster.volunteer("bob", &[]);
+    browser.until_text("#recomputed", "2 of 3 tasks, chosen at random");
+    assert_eq!(downloads(), 2);
+}
+
+#[test]
+fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
+    let mut cluster = Cluster::start(&[]);
+    let (deed, url) = tamper_with(&cluster, "GET /api/v1/blobs/");
+    *deed.lock().unwrap() = Deed::Missing;
+    let browser = Browser::start();
+    browser.expect_on_console("Failed to load resource");
+    let _ = post(&cluster, &browser, &url, "");
+    browser.until_text("#waiting", "Waiting for volunteers");
+    cluster.add_volunteers(&["ann", "bob"]);
+    // The browser that has posted the job reads its own files.
+    browser.until_text("#recomputed", "1 of 3 tasks, chosen at random");
+    browser.until_has(VERIFIED);
+    browser.assert_state_is_in_order("job-recomputed");
+    browser.reload();
+    browser.until_text("#recomputed", "no random sample");
+    browser.until_text("#recomputed", "could not run here");
+
+    *deed.lock().unwrap() = Deed::Stalled;
+    browser.reload();
+    browser.until_text("label[for=recomputing]", "0 of 1");
+    assert!(!browser.has("#download"));
+    browser.click("#skip-sample");
+    browser.until_has("#download");
+    browser.until_text("#recomputed", "no random sample");
+}
+
+#[test]
+fn the_admin_is_told_when_jobs_wait_for_the_referee() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    browser.before_every_page(
+        "const fetch = window.fetch;
+        window.fetch = async (...request) => {
+            const answer = await fetch(...request);
+            if (!answer.url.endsWith('/health')) return answer;
+            return Response.json({...await answer.json(), jobs_behind_referee: 2});
+        }",
+    );
+    browser.open(&format!("{}/admin", cluster.url()));
+    browser.upload(
+        "#token-file",
+        &cluster.coordinator.directory().join("admin.token"),
+    );
+    browser.until_text("#health .problem", "2 jobs are waiting");
+}
