@@ -77,6 +77,16 @@ impl EngineArgs {
         })
     }
 
+    /// Recomputes tasks on one core, with the memory limit that volunteers have.
+    pub(super) fn for_sample(&self) -> ProcessSettings {
+        ProcessSettings {
+            slots: 1,
+            compiler_threads: 1,
+            is_memory_limited: true,
+            ..self.settings()
+        }
+    }
+
     /// Runs the reduce stage of a job, away from the submitter's key and files.
     pub(super) fn for_reducing(&self) -> Result<Engine, GuestError> {
         Engine::in_processes(self.settings())

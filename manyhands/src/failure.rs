@@ -58,7 +58,7 @@ pub(super) fn tell(error: &anyhow::Error, form: Form) -> ExitCode {
     // Parts of the message may come from coordinators and guests.
     let words = plain_lines(&in_words(error));
     match form {
-        Form::Json => tell_json(exit, &words, problem_of(error)),
+        Form::Json => tell_json(exit, &words, problem_of(error), error.downcast_ref()),
         Form::Text if exit == Exit::VerificationFailed => eprintln!("VERIFICATION FAILED: {words}"),
         Form::Text => eprintln!("error: {words}"),
     }
@@ -66,13 +66,17 @@ pub(super) fn tell(error: &anyhow::Error, form: Form) -> ExitCode {
 }
 
 /// Prints an error as one line of JSON.
-pub(super) fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>) {
-    let error = json!({
+fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&BadResults>) {
+    let mut error = json!({
         "kind": exit.kind(),
         "exit_code": exit as u8,
         "message": words,
         "problem": problem,
     });
+    if let (Some(bad), Some(fields)) = (bad, error.as_object_mut()) {
+        fields.insert("cause".to_owned(), json!(bad.cause));
+        fields.insert("tasks".to_owned(), json!(bad.tasks));
+    }
     eprintln!("{}", json!({ "error": error }));
 }
 
@@ -82,6 +86,17 @@ pub(super) fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>) {
 pub(super) struct CliError {
     exit: Exit,
     message: String,
+}
+
+/// Results that have valid certificates, but must not be used.
+#[derive(Debug, thiserror::Error)]
+#[error("{message}")]
+pub(super) struct BadResults {
+    /// `difference`, `caught_liars` or `revoked`.
+    pub(super) cause: &'static str,
+    /// All affected tasks, in ascending order.
+    pub(super) tasks: Vec<u32>,
+    pub(super) message: String,
 }
 
 /// An error in how the command was used: wrong options or unusable input.
@@ -144,7 +159,7 @@ fn of_cause(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
     if let Some(error) = cause.downcast_ref::<LedgerError>() {
         return Some(of_ledger(error));
     }
-    if cause.is::<VerifyError>() {
+    if cause.is::<VerifyError>() || cause.is::<BadResults>() {
         return Some(Exit::VerificationFailed);
     }
     match (client_error(cause), cause.downcast_ref()) {
@@ -276,6 +291,7 @@ pub(super) fn tell_usage_error(mut error: clap::Error, form: Form) -> ExitCode {
         tell_json(
             Exit::Usage,
             words.trim_start_matches("error: ").trim(),
+            None,
             None,
         );
     } else {

@@ -3,6 +3,7 @@
 pub(super) mod call;
 mod cancel;
 mod delete;
+pub(super) mod doubt;
 mod expired;
 mod export;
 mod failures;

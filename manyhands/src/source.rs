@@ -4,7 +4,7 @@ mod allow;
 mod ask;
 pub(super) mod behind;
 mod check;
-mod chunk_numbers;
+pub(super) mod chunk_numbers;
 mod decline;
 mod delete;
 mod follow;

@@ -1,5 +1,6 @@
 //! The submitter's side: builds jobs, and verifies and merges their results.
 
+pub mod backing;
 pub mod equal_runs;
 pub mod event_stream;
 pub mod folding;
@@ -10,6 +11,7 @@ pub mod lost_files;
 pub mod output_tree;
 pub mod placeholders;
 pub mod rows;
+pub mod sample;
 pub mod sizing;
 pub mod stall;
 pub mod subset;

@@ -85,7 +85,7 @@ impl<T: Transport> Client<T> {
         }))
     }
 
-    const fn sender(&self) -> RequestSender<'_, T> {
+    pub(crate) const fn sender(&self) -> RequestSender<'_, T> {
         RequestSender {
             transport: &self.transport,
             chain: self.chain,

@@ -12,18 +12,21 @@ use crate::transport::Transport;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use part::Part;
 use shared::api::jobs::{JobView, TaskResult};
+use shared::crypto::codec::Canonical as _;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
 use shared::page::submit::Checked;
+use shared::submitter::backing::Backing;
 use shared::submitter::equal_runs::Answer;
 use shared::submitter::folding::Piece;
 use shared::submitter::job_results::{Decisions, TaskFate, Votes};
 use shared::submitter::output_tree::{StoredOutput, is_plain_text};
-use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf};
+use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf, rank};
 use shared::submitter::verified_job::{
     Verdict, VerifiedJob, VerifyError, check_received, must_fetch_output,
 };
+use shared::vote::cert::Cert;
 use std::fmt::Debug;
 use std::sync::Arc;
 
@@ -63,6 +66,16 @@ pub struct Received {
     pub result: TaskResult,
     /// The unchecked output. `None` if it was not fetched.
     pub output: Option<Vec<u8>>,
+}
+
+/// The certificate that counts for a task.
+#[derive(Debug, Clone, Copy)]
+pub struct CountedResult<'a> {
+    /// The job itself, or the subset job that ran the task again.
+    pub job: &'a Arc<VerifiedJob>,
+    /// The task's number in that job.
+    pub task: u32,
+    pub backing: &'a Backing,
 }
 
 /// Gets a copy of each verified task.
@@ -184,6 +197,32 @@ impl<H: Host> Collection<H> {
             [own] => own.results.tasks(),
             _ => &self.merged,
         }
+    }
+
+    /// The certificate behind an entry of [`tasks`](Self::tasks). `None` if the task is open, or
+    /// no outcome was accepted.
+    pub fn result_of(&self, task: u32) -> Option<CountedResult<'_>> {
+        let candidates = self.parts.iter().filter_map(|part| {
+            let at = if part.job.id() == self.job().id() {
+                task as usize
+            } else {
+                part.job.parent_tasks().binary_search(&task).ok()?
+            };
+            let Decisions { fates, indexes } = part.results.decisions();
+            Some(((rank(fates.get(at)?), *indexes.get(at)?), part, at))
+        });
+        let (_, part, at) = candidates.max_by_key(|(order, ..)| *order)?;
+        let task = u32::try_from(at).ok()?;
+        Some(CountedResult {
+            job: &part.job,
+            task,
+            backing: part.backings.get(&task)?,
+        })
+    }
+
+    /// [`result_of`](Self::result_of) for all tasks that have one.
+    pub fn results(&self) -> impl Iterator<Item = (u32, CountedResult<'_>)> {
+        (0..self.job().job().task_count).filter_map(|task| Some((task, self.result_of(task)?)))
     }
 
     /// The good answers among [`tasks`](Self::tasks), with their labels and files.
@@ -434,6 +473,11 @@ impl<H: Host> Collection<H> {
         if let Some(index) = result.index {
             let entry = (result.entry.as_slice(), index);
             self.used.note(&part.job, verdict, piece.is_some(), entry);
+        }
+        // The verdict of a reused result lacks the task number that its votes name.
+        if let Ok((_, cert)) = Cert::decode(&result.entry) {
+            part.backings
+                .insert(verdict.task(), Box::new(Backing::of(&cert)));
         }
         part.keep(verdict, piece, result.index);
         Ok(())

@@ -58,6 +58,11 @@ impl FollowedJobs {
         self.all().all(|view| view.state.has_ended())
     }
 
+    /// Whether the coordinator reports doubts about the job or one of its subset jobs.
+    pub fn has_doubts(&self) -> bool {
+        self.all().any(|view| view.doubts.is_some())
+    }
+
     /// Takes a newer description of the job, or of a subset job.
     pub fn update(&mut self, view: JobView) {
         let mut all = std::iter::once(&mut self.view).chain(&mut self.subsets);

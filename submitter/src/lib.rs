@@ -13,6 +13,7 @@ pub mod call;
 pub mod client;
 pub mod collection;
 pub mod crash;
+pub mod doubts;
 pub mod error;
 pub mod events;
 pub mod following;
@@ -42,6 +43,7 @@ pub mod upload;
 
 #[cfg(not(target_family = "wasm"))]
 pub use native::{
-    connection, exported, guest_reducer, input_chunks, input_files, job_files, key_store, ledger,
-    local_trial, output_file, program_of, source_data, spool, submission,
+    connection, exported, guest_reducer, input_chunks, input_files, job_files, kept_sample,
+    key_store, ledger, local_trial, output_file, program_of, recomputer, source_data, spool,
+    submission,
 };

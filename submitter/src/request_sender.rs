@@ -45,7 +45,20 @@ impl<'a, T: Transport> RequestSender<'a, T> {
 
     pub(crate) async fn json<A: DeserializeOwned>(&self, call: &Call) -> Result<A, ClientError> {
         let body = self.bytes(call, MAX_JSON_BYTES).await?;
-        serde_json::from_slice(&body)
+        self.parse(call, &body)
+    }
+
+    /// Like [`json`](Self::json), but does not wait for a server that is busy or away.
+    pub(crate) async fn json_once<A: DeserializeOwned>(
+        &self,
+        call: &Call,
+    ) -> Result<A, ClientError> {
+        let answer = self.send(call, &[]).await?;
+        self.parse(call, &self.read(answer, MAX_JSON_BYTES).await?)
+    }
+
+    fn parse<A: DeserializeOwned>(&self, call: &Call, body: &[u8]) -> Result<A, ClientError> {
+        serde_json::from_slice(body)
             .map_err(|error| self.not_understood(format!("{}: {error}", call.target)))
     }
 

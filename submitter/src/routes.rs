@@ -28,6 +28,8 @@ use shared::api::storage::{AddStorageNode, StorageView};
 use shared::api::tokens::{CreateToken, TokenCreated, TokenView};
 use shared::ids::{Digest, InvitationId, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::Leaf;
+use shared::job::split::MAX_CHUNK_LIMIT;
+use shared::submitter::verified_job::VerifiedJob;
 use std::fmt::Write as _;
 use std::ops::Range;
 use std::time::Duration;
@@ -139,6 +141,19 @@ impl<T: Transport> Client<T> {
     pub async fn blob(&self, job: JobId, sha256: Digest, max: u64) -> Result<Bytes, ClientError> {
         let call = Call::get(Caller::Submitter, &format!("blobs/{sha256}?job={job}"));
         self.hashed(&call, sha256, max).await
+    }
+
+    /// The input of a task, with the hash that the submitter signed. A range needs no request.
+    pub async fn task_input(&self, job: &VerifiedJob, task: u32) -> Result<Bytes, ClientError> {
+        if let Some(line) = job.range_input(task) {
+            return Ok(line.into());
+        }
+        let unknown = || self.not_understood(format!("the input of task {task} is not known"));
+        let sha256 = job.input_sha256(task).ok_or_else(unknown)?;
+        match job.job().input.source() {
+            Some(source) => self.source_blob(source, sha256, MAX_CHUNK_LIMIT).await,
+            None => self.blob(job.id(), sha256, MAX_CHUNK_LIMIT).await,
+        }
     }
 
     /// Downloads at most `max` bytes that have this hash.

@@ -75,6 +75,7 @@ impl CallArgs {
             title: String::new(),
             listing: ListingArgs::default(),
             wait: true,
+            keep_sample: None,
             output: self.output,
             coordinator: self.coordinator,
             is_one_task: true,

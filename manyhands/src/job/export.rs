@@ -1,5 +1,6 @@
 //! `job export`: saves a job in a directory, to verify and reduce it offline.
 
+use super::doubt;
 use super::expired::explain_expired;
 use super::progress::byte_bar;
 use super::result::verified_job;
@@ -9,7 +10,7 @@ use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{Exit, with_exit};
 use crate::selection_policy::shown;
 use crate::short_id::IdArg;
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use serde_json::json;
 use shared::ids::JobId;
@@ -18,6 +19,7 @@ use shared::text::plural::counted;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::collection::Collection;
+use submitter::doubts::Review;
 use submitter::exported::ExportWriter;
 use submitter::job_files::FilesSource;
 use submitter::program_of::JobProgram;
@@ -34,6 +36,9 @@ pub(crate) struct ExportArgs {
     /// Directory to create for the job
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
+    /// Also export results that only volunteers who were caught lying have signed
+    #[arg(long)]
+    accept_doubt: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -100,6 +105,18 @@ impl ExportArgs {
         }
         collection.copy_to(Box::new(writer));
         collection.fetch(client).await?;
+        let review = Box::pin(Review::fetch(client, &collection)).await?;
+        let unusable = || format!("remove {directory}");
+        doubt::refuse_void(&review).with_context(unusable)?;
+        if !self.accept_doubt {
+            let anyway = "To export them anyway, add --accept-doubt.";
+            doubt::refuse_lies(job.id(), &review, anyway).with_context(unusable)?;
+        }
+        doubt::warn(job.id(), &review, console);
+        let verdict = match review.in_doubt.len() {
+            0 => "all verified".to_owned(),
+            count => format!("{count} in doubt"),
+        };
         let (decided, tasks) = (collection.decided(job.id()), job.job().task_count);
         shown::tell(&policies, console);
         let summary = json!({
@@ -107,12 +124,13 @@ impl ExportArgs {
             "directory": self.output,
             "task_count": tasks,
             "decided": decided,
+            "in_doubt": review.is_known.then_some(review.in_doubt.len()),
             "complete": decided == tasks,
             "selection_policies": policies,
         });
         session.print.show(&summary, || {
             format!(
-                "{decided} of {} of job {} written to {directory}, all verified",
+                "{decided} of {} of job {} written to {directory}, {verdict}",
                 counted(tasks, "task"),
                 job.id()
             )

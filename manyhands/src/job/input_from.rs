@@ -4,7 +4,6 @@ mod table;
 
 pub(super) use table::NextTable;
 
-use super::result::OutputArgs;
 use super::results::ResultsArgs;
 use super::submit::SubmitArgs;
 use crate::coordinator_args::Session;
@@ -97,7 +96,7 @@ impl InputFromArgs {
             console.say(&format!("Waiting for the result of job {job}"));
             let path = private.join(format!("result-{number:0digits$}"));
             console.remove_on_interrupt(&path);
-            let mut output = OutputArgs::for_file(path.clone(), args.output.engine.clone());
+            let mut output = args.output.for_file(path.clone());
             output.next_table = next_table;
             let reading = ResultsArgs::for_next_stage(job, output, args.coordinator.clone());
             let written = Box::pin(reading.read(console)).await;

@@ -1,6 +1,7 @@
 //! `job list`: the jobs of the submitter, all jobs for a user with a token and no key, or the
 //! public ones.
 
+use super::doubt::marked;
 use super::program_notice::program_notice;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
@@ -107,11 +108,10 @@ impl ListArgs {
 
 fn public_row(job: &PublicJob, ids: IdColumn) -> Vec<String> {
     let count = job.task_count;
+    let headline = Headline::of(job.state, job.tasks.failed, count).with_reason(job.waiting);
     vec![
         ids.text(&job.job_id),
-        Headline::of(job.state, job.tasks.failed, count)
-            .with_reason(job.waiting)
-            .words(),
+        marked(headline.words(), job.doubts),
         format!("{}/{count}", job.tasks.stored),
         job.helpers.to_string(),
         plain(&job.program),
@@ -134,7 +134,7 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
     };
     vec![
         ids.text(&job.job_id),
-        state,
+        marked(state, job.doubts),
         format!("{done}/{}", job.task_count),
         failed.to_string(),
         plain(&job.program),

@@ -1,5 +1,6 @@
 //! The outputs of a finished job, to publish them as a source.
 
+use super::doubt;
 use super::expired::explain_expired;
 use super::proof::compare;
 use super::result::verified_job;
@@ -11,6 +12,7 @@ use shared::submitter::job_results::incomplete;
 use shared::text::plural::counted_as;
 use std::sync::Arc;
 use submitter::collection::Collection;
+use submitter::doubts::Review;
 use submitter::source_data::JobOutputs;
 use submitter::spool::Spool;
 
@@ -48,6 +50,12 @@ async fn fetch(session: &Session, id: JobId) -> Result<JobOutputs> {
         );
         return Err(with_exit(Exit::Failed, words));
     }
+    let review = Box::pin(Review::fetch(client, &collection)).await?;
+    doubt::refuse_void(&review)?;
+    let anyway =
+        "To publish the result anyway, write it to a file with `job results --accept-doubt`.";
+    doubt::refuse_lies(id, &review, anyway)?;
+    doubt::warn(id, &review, &session.console);
     compare(session, &mut collection, None, "").await?;
     Ok(JobOutputs::of(&mut collection)?)
 }

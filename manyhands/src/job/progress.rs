@@ -1,5 +1,6 @@
 //! Progress of uploads and tasks on stderr: bars on a terminal, otherwise a line for each change.
 
+use super::doubt::RepairProgress;
 use super::reuse::reuse_words;
 use crate::console::Console;
 use indicatif::{ProgressBar, ProgressStyle};
@@ -33,6 +34,11 @@ pub(crate) fn byte_bar(console: &Console, message: &'static str, bytes: u64) -> 
 /// Progress of work on so many files.
 pub(crate) fn file_bar(console: &Console, message: &'static str, files: usize) -> ProgressBar {
     bar(console, FILES, message, files as u64)
+}
+
+/// Progress of work on so many tasks.
+pub(super) fn task_bar(console: &Console, message: &'static str, tasks: u32) -> ProgressBar {
+    bar(console, TASKS, message, tasks.into())
 }
 
 /// Progress of hashing and uploading the input.
@@ -102,16 +108,18 @@ pub(super) struct TaskBar {
     reuse: Option<String>,
     /// Whether the warning about a task's time limit was printed.
     has_warned: bool,
+    doubt: RepairProgress,
 }
 
 impl TaskBar {
     pub(super) fn new(console: &Console, task_count: u32) -> Self {
         Self {
             console: console.clone(),
-            bar: bar(console, TASKS, "computing", task_count.into()),
+            bar: task_bar(console, "computing", task_count),
             waiting: String::new(),
             reuse: None,
             has_warned: false,
+            doubt: RepairProgress::default(),
         }
     }
 
@@ -125,6 +133,11 @@ impl TaskBar {
                 self.console.say(words);
             }
         }
+        self.doubt.show(
+            job.job_id,
+            job.doubts.filter(|_| !job.state.has_ended()),
+            &self.console,
+        );
         if let Some(reason) = job.waiting.filter(WaitingReason::is_timeout) {
             // Once is enough: it comes back for each such task.
             if !std::mem::replace(&mut self.has_warned, true) {

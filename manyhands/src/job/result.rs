@@ -3,15 +3,19 @@
 
 mod advice;
 mod output_args;
+mod reading;
+mod sample;
 mod stream;
 mod writing;
 
 pub(crate) use output_args::OutputArgs;
+pub(super) use reading::Reading;
+pub(super) use sample::{ClientSampleArgs, SamplePlan, kept_or_say};
 pub(super) use stream::TaskStream;
 
+use super::doubt;
 use super::failures::{OwnFiles, tell_failures};
-use super::progress::TaskBar;
-use super::proof::{self, CheckedLedger};
+use super::proof::CheckedLedger;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
@@ -19,8 +23,9 @@ use crate::print::{excerpt, plain, size};
 use crate::reduce_warnings::tell_warnings;
 use crate::selection_policy::shown::{self, ShownPolicy};
 use anyhow::Result;
+use sample::Recomputed;
 use serde_json::{Value, json};
-use shared::api::jobs::{JobView, Warning};
+use shared::api::jobs::{JobState, JobView, Warning};
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{ChainId, JobId};
@@ -30,18 +35,21 @@ use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
 use shared::submitter::equal_runs::EqualRuns;
 use shared::submitter::folding::joining::Joining;
-use shared::submitter::job_results::{Incomplete, incomplete};
+use shared::submitter::job_results::{Incomplete, TaskFate, incomplete};
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
 use shared::text::plural::{counted, counted_as};
+use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Instant;
 use submitter::collection::{Collection, Publication};
 use submitter::connection::ApiClient;
+use submitter::doubts::Review;
 use submitter::exported::Exported;
-use submitter::following::{FollowedJobs, Waiting};
+use submitter::following::FollowedJobs;
 use submitter::guest_reducer::{SpooledCollection, SpooledReduction};
 use submitter::output_file::{Output, Written};
 use submitter::program_of::{JobNotes, JobProgram};
+use submitter::recomputer::{Origin, RecomputeSetup};
 use submitter::spool::Spool;
 
 /// Collects and verifies the outputs of a job.
@@ -55,8 +63,12 @@ pub(super) struct ResultCollector {
     notes: Option<JobNotes>,
     /// What the program's notes say, such as the names of columns.
     about: Notes,
-    /// Whether the job runs the user's own function.
-    is_function: bool,
+    program: JobProgram,
+    review: Review,
+    /// Set once the results were found on the ledger.
+    on_ledger: Option<CheckedLedger>,
+    /// Whether reducing has failed while results were still arriving.
+    has_fold_failed: bool,
     /// Set for an exported job.
     exported: Option<Exported>,
     pub(super) own_files: OwnFiles,
@@ -135,11 +147,6 @@ pub(super) fn has_files(client: &ApiClient, view: &JobView) -> bool {
     SignedJob::decode(client.chain(), &view.job).is_ok_and(|signed| signed.job().files)
 }
 
-/// New results that are worth a fetch while a job of `tasks` tasks runs.
-fn enough_results(tasks: u32) -> u32 {
-    (tasks / 16).max(8)
-}
-
 impl ResultCollector {
     /// Starts to collect the job `id` from a coordinator.
     pub(super) async fn begin(session: &Session, id: JobId, args: &OutputArgs) -> Result<Self> {
@@ -171,7 +178,10 @@ impl ResultCollector {
             exported: None,
             notes,
             about,
-            is_function: is_for_functions(&program),
+            program,
+            review: Review::default(),
+            on_ledger: None,
+            has_fold_failed: false,
             own_files: OwnFiles::default(),
         })
     }
@@ -199,7 +209,10 @@ impl ResultCollector {
             exported: Some(exported.clone()),
             notes,
             about,
-            is_function: is_for_functions(&program),
+            program,
+            review: Review::default(),
+            on_ledger: None,
+            has_fold_failed: false,
             own_files: OwnFiles::default(),
         })
     }
@@ -209,78 +222,101 @@ impl ResultCollector {
         self.jobs.as_ref().map(|jobs| &jobs.view)
     }
 
-    /// Collects results until the job and its reruns have ended. A `stream` gets them meanwhile,
-    /// except for the last ones, which [`finish`](Self::finish) prints.
-    pub(super) async fn wait(
-        &mut self,
-        session: &Session,
-        mut stream: Option<&mut TaskStream>,
-    ) -> Result<()> {
-        let mut waited = Vec::new();
-        loop {
-            let mut jobs = self.collection.jobs();
-            let next = jobs.find(|job| !waited.contains(&job.id())).cloned();
-            drop(jobs);
-            let Some(next) = next else { return Ok(()) };
-            self.wait_for(session, &next, stream.as_deref_mut()).await?;
-            waited.push(next.id());
+    /// Starts to recompute the sample. `scratch` is a directory for temporary files.
+    pub(super) fn start_reading<'a>(
+        &self,
+        args: &'a OutputArgs,
+        mut plan: SamplePlan,
+        origin: Origin,
+        scratch: PathBuf,
+    ) -> Reading<'a> {
+        let job = self.collection.job();
+        let setup = RecomputeSetup {
+            job: Arc::clone(job),
+            program: self.program.clone(),
+            origin,
+            kept: plan.kept.take(),
+            engine: args.engine.for_sample(),
+            scratch,
+            lock: plan.client.recompute_lock.take(),
+        };
+        Reading {
+            args,
+            sample: plan.start(args.recompute.unwrap_or_default(), setup),
+            stream: None,
+            again: format!("manyhands job results {} --output FILE", job.id()),
         }
     }
 
-    async fn wait_for(
-        &mut self,
-        session: &Session,
-        job: &VerifiedJob,
-        mut stream: Option<&mut TaskStream>,
-    ) -> Result<()> {
-        let client = &session.client;
-        let mut bar = TaskBar::new(&session.console, job.job().task_count);
-        let mut waiting = Waiting::new(client, job.id());
-        // An exported job has ended.
-        while let Some(jobs) = &mut self.jobs {
-            let view = waiting.next().await?;
-            bar.show(&view);
-            let has_ended = view.state.has_ended();
-            jobs.update(view);
-            if has_ended {
-                jobs.update_subsets(client, &mut self.collection).await?;
-                // Results must not wait for a rerun of other tasks.
-                let stream = stream.filter(|_| !jobs.has_ended());
-                bar.say("verifying");
-                self.fetch_into(session, stream).await?;
-                bar.finish();
-                break;
-            }
-            let is_due = stream.as_deref().is_some_and(TaskStream::is_due);
-            let enough = |tasks| if is_due { 1 } else { enough_results(tasks) };
-            let worth_fetching = jobs.worth_fetching(&self.collection, enough);
-            if !worth_fetching.is_empty() {
-                self.fetch_into(session, stream.as_deref_mut()).await?;
-            }
-        }
-        Ok(())
+    /// Whether the command fails because a task has no output.
+    fn fails(&self, args: &OutputArgs) -> bool {
+        !args.partial && incomplete(self.collection.tasks()).is_some()
     }
 
-    /// Like [`fetch`](Self::fetch). With a `stream`, also finds the new results on the ledger and
-    /// prints them.
-    async fn fetch_into(
-        &mut self,
-        session: &Session,
-        stream: Option<&mut TaskStream>,
-    ) -> Result<()> {
-        let began = Instant::now();
-        self.fetch(session).await?;
-        let Some(stream) = stream else { return Ok(()) };
-        if self.collection.used().open() > 0 {
-            Box::pin(proof::compare(session, &mut self.collection, None, "")).await?;
+    /// Whether it fails because tasks are undecided, which no lie can explain.
+    fn is_unfinished(&self, args: &OutputArgs) -> bool {
+        !args.partial && self.collection.tasks().contains(&TaskFate::Open)
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.view()
+            .is_some_and(|view| view.state == JobState::Cancelled)
+    }
+
+    /// Tasks whose results must not reach the user.
+    fn withheld(&self, args: &OutputArgs) -> BTreeSet<u32> {
+        if args.accept_doubt {
+            BTreeSet::new()
+        } else {
+            self.review.only_liars.clone()
         }
-        stream.pause_after(began.elapsed());
-        let printing = stream.print(
-            &mut self.collection,
-            (Some(session), &session.console),
-            false,
-        );
-        Box::pin(printing).await
+    }
+
+    /// Prints the new tasks of a stream, unless something has turned out to be wrong.
+    async fn print(
+        &mut self,
+        reading: &mut Reading<'_>,
+        to: (Option<&Session>, &Console),
+        is_last: bool,
+    ) -> Result<()> {
+        let Some(stream) = &mut reading.stream else {
+            return Ok(());
+        };
+        let withheld = self.withheld(reading.args);
+        stream.check_printed(&self.collection, &self.review)?;
+        reading
+            .sample
+            .check(&self.collection, &withheld, to.0)
+            .await?;
+        Box::pin(stream.print(&mut self.collection, to, &withheld, is_last)).await
+    }
+
+    /// Finishes the sample and the stream. Fails if a result is wrong or only signed by liars.
+    async fn check_results(
+        &mut self,
+        reading: &mut Reading<'_>,
+        to: (Option<&Session>, &Console),
+    ) -> Result<Recomputed> {
+        let args = reading.args;
+        if !reading.sample.has_named_tasks() {
+            self.print(reading, to, false).await?;
+        }
+        if self.is_cancelled() {
+            reading.sample.cancel();
+        }
+        let recomputed = if self.is_unfinished(args) {
+            Recomputed::default()
+        } else {
+            let withheld = self.withheld(args);
+            Box::pin(reading.sample.finish(&self.collection, &withheld, to)).await?
+        };
+        reading.sample.confirm(&self.collection, &mut self.review);
+        self.print(reading, to, true).await?;
+        if !args.accept_doubt {
+            let anyway = "To check the results on this machine, add --recompute all. To use them unchecked, add --accept-doubt --recompute 0.";
+            doubt::refuse_lies(self.collection.job().id(), &self.review, anyway)?;
+        }
+        Ok(recomputed)
     }
 
     /// Fetches, verifies and folds the results that are ready.
@@ -290,7 +326,10 @@ impl ResultCollector {
             // The files for the reduce stage are fetched at the end, and only if it must run.
             return Ok(());
         }
-        Ok(self.reduction.advance(&mut self.collection).await?)
+        // A lie can break the reduce stage. If the outputs pass all checks, it runs and fails again.
+        self.has_fold_failed =
+            self.has_fold_failed || self.reduction.advance(&mut self.collection).await.is_err();
+        Ok(())
     }
 
     /// The policy programs of the job and its reruns.
@@ -314,40 +353,25 @@ impl ResultCollector {
             session.client.status().limits
         });
         let tasks = self.collection.tasks();
-        let (view, is_function) = (self.view(), self.is_function);
+        let (view, is_function) = (self.view(), is_for_functions(&self.program));
         let advice = advice::advice(id, view, is_function, &server, limits, tasks, without.first);
         format!("job {id}: {without}; {advice}")
     }
 
-    /// Checks the certificates against the ledger, writes the reduced result and returns a JSON
-    /// summary. Without a `session` there is no ledger to check against. `again` is the command to
-    /// repeat this, for error messages. A `stream` gets the remaining tasks instead of a result.
+    /// Compares the sample, writes the reduced result and returns a JSON summary. A stream gets the
+    /// remaining tasks instead of a result. With a `session`, call [`read`](Self::read) first.
     pub(super) async fn finish(
         mut self,
-        args: &OutputArgs,
+        mut reading: Reading<'_>,
         session: Option<&Session>,
-        stream: Option<&mut TaskStream>,
         (json, console): (bool, &Console),
-        again: &str,
     ) -> Result<Value> {
+        let recomputed = Box::pin(self.check_results(&mut reading, (session, console))).await?;
+        drop(reading.sample);
+        let (args, again) = (reading.args, reading.again.as_str());
         let without = incomplete(self.collection.tasks());
-        let fails = without.is_some() && !args.partial;
-        let has_lines = stream.is_some() && !self.collection.used().is_empty();
-        let on_ledger = match session.filter(|_| !fails || has_lines) {
-            Some(session) => {
-                // A result that was streamed may have been declared void since.
-                self.collection.used_mut().reopen();
-                let save = args.proof.as_deref().filter(|_| !fails);
-                let ledger = proof::compare(session, &mut self.collection, save, again).await?;
-                self.own_files.read.record_result(save);
-                Some(ledger)
-            }
-            None => None,
-        };
-        if let Some(stream) = stream {
-            Box::pin(stream.print(&mut self.collection, (session, console), true)).await?;
-        }
-        if let Some(without) = without.as_ref().filter(|_| fails) {
+        if let Some(without) = without.as_ref().filter(|_| !args.partial) {
+            doubt::warn(self.collection.job().id(), &self.review, console);
             if let Some(session) = session
                 && !tell_failures(session, self.collection.job().id(), &self.own_files).await
             {
@@ -371,7 +395,8 @@ impl ResultCollector {
             None
         };
         let missing = without.map_or(0, |without| without.missing);
-        self.tell(console, &output, written, missing, on_ledger.as_ref());
+        self.tell(console, &output, written, missing);
+        console.say(&recomputed.message);
         shown::tell(&policies, console);
         let file_count = self.write_files(args, console, again)?;
         if let Some(session) = session.filter(|_| missing > 0) {
@@ -398,8 +423,10 @@ impl ResultCollector {
             "dissent": votes.outvoted,
             "selection_policies": policies,
             "partial": missing > 0,
-            "verified": on_ledger.is_some(),
-            "ledger_size": on_ledger.map(|ledger| ledger.size),
+            "verified": self.on_ledger.is_some() && self.review.in_doubt.is_empty(),
+            "in_doubt": self.review.is_known.then_some(self.review.in_doubt.len()),
+            "recomputed": recomputed,
+            "ledger_size": self.on_ledger.as_ref().map(|ledger| ledger.size),
             "proof": args.proof,
             "output": args.output,
             "output_bytes": written.map(|written| written.bytes),
@@ -410,20 +437,19 @@ impl ResultCollector {
     }
 
     /// Prints what was verified and written.
-    fn tell(
-        &self,
-        console: &Console,
-        output: &Output,
-        written: Option<Written>,
-        missing: u32,
-        on_ledger: Option<&CheckedLedger>,
-    ) {
+    fn tell(&self, console: &Console, output: &Output, written: Option<Written>, missing: u32) {
         let votes = self.collection.votes();
         let tasks = self.collection.job().job().task_count;
-        let (verified, where_from) = match on_ledger {
+        let (verified, where_from) = match &self.on_ledger {
             Some(ledger) => {
                 let (entries, origin) = (counted(ledger.size, "entry"), plain(&ledger.origin));
-                ("Verified", format!(" on the {entries} of {origin}"))
+                match self.review.in_doubt.len() {
+                    0 => ("Verified", format!(" on the {entries} of {origin}")),
+                    count => (
+                        "Checked",
+                        format!(" on the {entries} of {origin}; {count} in doubt"),
+                    ),
+                }
             }
             None => ("Checked", ", not compared with the ledger".to_owned()),
         };
@@ -437,6 +463,12 @@ impl ResultCollector {
             counted(tasks.saturating_sub(missing), "task"),
             votes.outvoted,
         ));
+        doubt::warn(self.collection.job().id(), &self.review, console);
+        if self.exported.is_some() {
+            console.say(doubt::UNKNOWN_OFFLINE);
+        } else if !self.review.is_known {
+            console.say("This server does not say whether a signer has been caught lying.");
+        }
         if missing > 0 {
             console.say(&format!(
                 "The result is partial: {missing} of {} no output in it.",

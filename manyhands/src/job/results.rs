@@ -4,7 +4,9 @@
 use super::expired::explain_expired;
 use super::page::SharedPage;
 use super::program_notice::program_notice;
-use super::result::{OutputArgs, ResultCollector, TaskStream};
+use super::result::{
+    ClientSampleArgs, OutputArgs, Reading, ResultCollector, SamplePlan, TaskStream,
+};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME, Session};
 use crate::failure::usage;
@@ -15,14 +17,13 @@ use clap::Args;
 use serde_json::{Value, json};
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
-use shared::ledger::bundle::VOID_CERT_RULE;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use submitter::collection::Collection;
 use submitter::error::ClientError;
 use submitter::exported::Exported;
-use submitter::ledger::error::LedgerError;
+use submitter::recomputer::Origin;
 use submitter::spool::Spool;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
@@ -30,6 +31,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --output counts.tsv --proof counts.bundle\n  \
     manyhands job results JOB --output-dir results\n  \
     manyhands job results JOB --wait --stream > tasks.jsonl\n  \
+    manyhands job results JOB --recompute 50 --output counts.tsv\n  \
     manyhands job results JOB --partial > so-far.tsv\n  \
     manyhands job results JOB --success-exit-codes 10,20 --output answers.txt\n  \
     manyhands job results --from exported --output counts.tsv\n  \
@@ -41,9 +43,6 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 /// restart it.
 pub(super) const RETRY_TIME: Duration = Duration::from_mins(10);
 
-/// Times to read the results, if certificates among them are declared void in the meantime.
-const TRIES: u32 = 3;
-
 #[derive(Debug, Args)]
 pub(crate) struct ResultsArgs {
     /// ID of the job
@@ -53,7 +52,7 @@ pub(crate) struct ResultsArgs {
     #[arg(long, help_heading = "Result", conflicts_with = "from")]
     wait: bool,
     /// Print a line of JSON for each task as soon as it is verified, instead of one result
-    #[arg(long, help_heading = "Result", conflicts_with_all = ["output", "output_dir", "format", "header", "engine"])]
+    #[arg(long, help_heading = "Result", conflicts_with_all = ["output", "output_dir", "format", "header"])]
     stream: bool,
     /// With --stream, also print the input of every task
     #[arg(long, help_heading = "Result", conflicts_with_all = ["from", "link"])]
@@ -67,6 +66,8 @@ pub(crate) struct ResultsArgs {
     link: Option<SharedPage>,
     #[command(flatten)]
     output: OutputArgs,
+    #[command(flatten)]
+    sample: ClientSampleArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
     /// What to tell the user after an interruption, if this is a step of another command.
@@ -88,6 +89,7 @@ impl ResultsArgs {
             with_input: false,
             from: None,
             link: None,
+            sample: ClientSampleArgs::default(),
             output,
             coordinator,
             on_interrupt: Some(format!(
@@ -142,17 +144,18 @@ impl ResultsArgs {
                 if let Some(job) = job {
                     job.find([verified.id()])?;
                 }
-                let spool = Spool::new(&self.coordinator.scratch()?)?;
-                let collection = Collection::on(spool, verified);
-                let reading = ResultCollector::offline(&exported, collection, &output, console);
-                let directory = directory.display();
-                let again = format!("manyhands job results --from {directory} --output FILE");
-                let how = (print.is_json(), console);
-                let mut stream = self.task_stream();
-                let mut collecting = reading.await?;
+                let scratch = self.coordinator.scratch()?;
+                let collection = Collection::on(Spool::new(&scratch)?, verified);
+                let mut collecting =
+                    ResultCollector::offline(&exported, collection, &output, console).await?;
                 collecting.own_files.read = read;
-                let finishing = collecting.finish(&output, None, stream.as_mut(), how, &again);
-                finishing.await?
+                let plan = SamplePlan::of_reader(&self.sample, console);
+                let origin = Origin::Export(Box::new(exported));
+                let mut reading = collecting.start_reading(&output, plan, origin, scratch);
+                let directory = directory.display();
+                reading.again = format!("manyhands job results --from {directory} --output FILE");
+                reading.stream = self.task_stream();
+                Box::pin(collecting.finish(reading, None, (print.is_json(), console))).await?
             }
             (None, Some(job)) => {
                 let job = job.resolve(&self.coordinator, console).await?;
@@ -173,49 +176,17 @@ impl ResultsArgs {
         self.stream.then(|| TaskStream::new(self.with_input))
     }
 
-    /// Writes the result from a coordinator. Starts again if a certificate was declared void in the
-    /// meantime.
     async fn read_from_coordinator(
         &self,
         job: JobId,
         output: &OutputArgs,
         console: &Console,
     ) -> Result<Value> {
-        let mut stream = self.task_stream();
-        let mut tries = TRIES;
-        loop {
-            tries -= 1;
-            match Box::pin(self.read_once(job, output, stream.as_mut(), console)).await {
-                Err(error) if is_void(&error) && tries > 0 => {
-                    console.say(
-                        "A certificate was declared void in the meantime: reading the results again.",
-                    );
-                }
-                finished => return finished,
-            }
-        }
-    }
-
-    async fn read_once(
-        &self,
-        job: JobId,
-        output: &OutputArgs,
-        mut stream: Option<&mut TaskStream>,
-        console: &Console,
-    ) -> Result<Value> {
-        let fetched = self
-            .fetch(job, output, stream.as_deref_mut(), console)
-            .await;
-        let (collecting, session) =
+        let fetched = Box::pin(self.fetch(job, output, console)).await;
+        let (collecting, reading, session) =
             fetched.inspect_err(|error| self.suggest_storage_node(job, error, console))?;
-        let again = match &self.link {
-            // Messages may be kept in a log, and the link is a secret.
-            Some(_) => "manyhands job results --link URL --output FILE".to_owned(),
-            None => again(job),
-        };
         let how = (self.coordinator.print().is_json(), console);
-        let finishing = collecting.finish(output, Some(&session), stream, how, &again);
-        finishing.await
+        Box::pin(collecting.finish(reading, Some(&session), how)).await
     }
 
     /// If the coordinator is unreachable, suggests to ask a storage node.
@@ -236,13 +207,12 @@ impl ResultsArgs {
         ));
     }
 
-    async fn fetch(
+    async fn fetch<'a>(
         &self,
         job: JobId,
-        output: &OutputArgs,
-        stream: Option<&mut TaskStream>,
+        output: &'a OutputArgs,
         console: &Console,
-    ) -> Result<(ResultCollector, Session)> {
+    ) -> Result<(ResultCollector, Reading<'a>, Session)> {
         let retry_time = if self.wait {
             RETRY_TIME
         } else {
@@ -265,8 +235,8 @@ impl ResultsArgs {
                 "Job {job} continues without this program; run the same command again to get its result."
             )
         }));
-        match self.collect(&session, job, output, stream).await {
-            Ok(collecting) => Ok((collecting, session)),
+        match self.collect(&session, job, output).await {
+            Ok((collecting, reading)) => Ok((collecting, reading, session)),
             Err(error) => {
                 let error = explain_expired(&session.client, job, error).await;
                 if self.link.is_some() && is_unknown(&error) {
@@ -278,42 +248,35 @@ impl ResultsArgs {
         }
     }
 
-    async fn collect(
+    async fn collect<'a>(
         &self,
         session: &Session,
         job: JobId,
-        output: &OutputArgs,
-        mut stream: Option<&mut TaskStream>,
-    ) -> Result<ResultCollector> {
+        output: &'a OutputArgs,
+    ) -> Result<(ResultCollector, Reading<'a>)> {
         let mut collecting = ResultCollector::begin(session, job, output).await?;
         collecting.own_files.read = self.coordinator.read_files();
-        if let Some(stream) = &mut stream {
-            stream.begin(&session.client, collecting.collection.job())?;
+        let plan = SamplePlan::of_reader(&self.sample, &session.console);
+        let origin = Origin::Server(Arc::clone(&session.client));
+        let mut reading = collecting.start_reading(output, plan, origin, session.scratch.clone());
+        reading.stream = self.task_stream();
+        if let Some(stream) = &reading.stream {
+            stream.check_key(&session.client, collecting.collection.job())?;
+        }
+        if self.link.is_some() {
+            // Messages may be kept in a log, and the link is a secret.
+            reading.again = String::from("manyhands job results --link URL --output FILE");
         }
         if let Some(notice) = collecting.view().and_then(program_notice) {
             session.console.say(&notice);
         }
-        if self.wait {
-            collecting.wait(session, stream).await?;
-        } else {
-            collecting.fetch(session).await?;
-        }
-        Ok(collecting)
+        collecting.read(session, &mut reading, self.wait).await?;
+        Ok((collecting, reading))
     }
-}
-
-/// The command that writes the result of a job again, for error messages.
-pub(super) fn again(job: JobId) -> String {
-    format!("manyhands job results {job} --output FILE")
 }
 
 /// Whether the coordinator knows no such job, or does not show it.
 fn is_unknown(error: &anyhow::Error) -> bool {
     let refused = error.downcast_ref().and_then(ClientError::code);
     refused == Some(ProblemCode::NotFound)
-}
-
-/// Whether the result uses a certificate that was declared void.
-fn is_void(error: &anyhow::Error) -> bool {
-    matches!(error.downcast_ref(), Some(LedgerError::Broken { rule, .. }) if rule == VOID_CERT_RULE)
 }

@@ -1,5 +1,6 @@
 //! `job show`: what a job is for, how far it is and who helps, for everybody who may see it.
 
+use super::doubt;
 use super::page::SharedPage;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
@@ -187,6 +188,9 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Shari
             counted(count, "task")
         ),
     );
+    if let Some(words) = doubt::summary(job.doubts) {
+        add("doubt", &words);
+    }
     if let Some(reason) = &progress.reason {
         add("reason", &plain(reason));
     }

@@ -10,8 +10,8 @@ use super::over_source::{SourceArgs, input_of};
 use super::priority::Level;
 use super::progress::UploadBars;
 use super::rerun::{RerunArgs, summary};
-use super::result::{OutputArgs, ResultCollector};
-use super::results::{RETRY_TIME, again};
+use super::result::{OutputArgs, ResultCollector, SamplePlan, kept_or_say};
+use super::results::RETRY_TIME;
 use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
 use super::task_time::{advice, times};
@@ -31,6 +31,7 @@ use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
 use clap::Args;
+use platform::private_file;
 use serde_json::json;
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::api::programs::ProgramView;
@@ -47,7 +48,9 @@ use shared::submitter::job_request::{self, JobRequest, LimitArg};
 use shared::text::plural::counted;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use submitter::kept_sample::KeptSample;
 use submitter::publication::{annotate, publish, publish_for_files};
+use submitter::recomputer::Origin;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
 
@@ -120,8 +123,9 @@ pub(crate) struct SubmitArgs {
     #[arg(long, help_heading = "Job", value_name = "K", value_parser = job_request::trust)]
     pub(super) trust: Option<u8>,
     /// How volunteers are chosen: balanced, random, fast, proven, diverse, pool:NAME, a published
-    /// policy as NAME[@VERSION], or your own .js or .wasm file, which becomes public [default:
-    /// balanced, or the original job's for a rerun]
+    /// policy as NAME[@VERSION], or your own .js or .wasm file, which becomes public. With
+    /// fast, the quickest volunteers run a task at once instead of being drawn by lot, so quick liars
+    /// can form a majority [default: balanced, or the original job's for a rerun]
     #[arg(long, help_heading = "Job")]
     pub(super) policy: Option<PolicyArg>,
     /// Among your own jobs, those of a higher priority get volunteers first [default: normal, or
@@ -161,6 +165,9 @@ pub(crate) struct SubmitArgs {
     /// Wait until the job ends, then verify, reduce and write the result
     #[arg(long, help_heading = "Result")]
     pub(super) wait: bool,
+    /// Save what `job results --sample` needs to this new file
+    #[arg(long, hide = true, value_name = "FILE", conflicts_with_all = ["wait", "rerun", "standing"])]
+    pub(super) keep_sample: Option<PathBuf>,
     #[command(flatten)]
     pub(super) output: OutputArgs,
     #[command(flatten)]
@@ -195,7 +202,7 @@ impl SubmitArgs {
             let summary = summary(&posted, job);
             return session.print.show(&summary, || posted.id().to_string());
         }
-        self.take_result(&session, collecting, console).await
+        self.take_result(&session, collecting, None).await
     }
 
     async fn run_new(
@@ -289,6 +296,7 @@ impl SubmitArgs {
             .listing
             .post(&session, &prepared, &program, &self.title);
         posting.await;
+        let kept = self.keep_sample(&session, &prepared);
         if !self.wait {
             let summary = json!({ "job_id": id, "task_count": prepared.task_count(), "program": name(&program) });
             session.print.show(&summary, || id.to_string())?;
@@ -297,7 +305,7 @@ impl SubmitArgs {
         }
         let mut collecting = ResultCollector::begin(&session, id, &self.output).await?;
         collecting.own_files = OwnFiles::new(function, &prepared, read);
-        self.take_result(&session, collecting, console).await
+        self.take_result(&session, collecting, kept).await
     }
 
     /// The files that the command reads. Fails if the result or the proof would replace one.
@@ -332,17 +340,39 @@ impl SubmitArgs {
         Ok(None)
     }
 
+    /// Copies the inputs of the sample, if this command or the next one will recompute it.
+    fn keep_sample(&self, session: &Session, job: &PreparedJob) -> Option<KeptSample> {
+        let choice = self.output.recompute.unwrap_or_default();
+        let (tasks, scratch) = (
+            choice.budget(job.task_count(), true).tasks,
+            &session.scratch,
+        );
+        let file = match &self.keep_sample {
+            Some(path) => private_file::open_new(path),
+            None if self.wait && tasks > 0 => {
+                std::fs::create_dir_all(scratch).and_then(|()| private_file::nameless(scratch))
+            }
+            None => return None,
+        };
+        let words = "Reading the inputs that this machine will recompute";
+        let kept = session
+            .console
+            .say_if_slow(words, || KeptSample::write(file?, job, tasks));
+        kept_or_say(kept, &session.console)
+    }
+
     async fn take_result(
         &self,
         session: &Session,
         mut collecting: ResultCollector,
-        console: &Console,
+        kept: Option<KeptSample>,
     ) -> Result<()> {
-        collecting.wait(session, None).await?;
-        let again = again(collecting.collection.job().id());
-        let how = (session.print.is_json(), console);
-        let finishing = collecting.finish(&self.output, Some(session), None, how, &again);
-        let summary = finishing.await?;
+        let (plan, scratch) = (SamplePlan::of_poster(kept), session.scratch.clone());
+        let origin = Origin::Server(Arc::clone(&session.client));
+        let mut reading = collecting.start_reading(&self.output, plan, origin, scratch);
+        collecting.read(session, &mut reading, true).await?;
+        let how = (session.print.is_json(), &session.console);
+        let summary = Box::pin(collecting.finish(reading, Some(session), how)).await?;
         if session.print.is_json() {
             return session.print.show(&summary, String::new);
         }
@@ -370,6 +400,12 @@ impl SubmitArgs {
         if !self.wait && self.output.is_given() {
             return Err(usage(
                 "--output-dir, --output, --partial, --header and --proof need --wait; or read the result later with: manyhands job results",
+            ));
+        }
+        let reads = self.wait || self.earlier.is_given() || self.keep_sample.is_some();
+        if !reads && (self.output.recompute.is_some() || self.output.accept_doubt) {
+            return Err(usage(
+                "--recompute and --accept-doubt need --wait or --input-from; or give them when you read the result: manyhands job results",
             ));
         }
         let codes = &self.output.success_exit_codes;

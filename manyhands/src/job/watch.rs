@@ -4,6 +4,7 @@ mod command;
 mod notice;
 mod polling;
 
+use super::doubt;
 use super::failures::{OwnFiles, tell_failures};
 use super::program_notice::{notice_of_event, program_notice};
 use super::reuse::reuse_words;
@@ -156,6 +157,9 @@ impl WatchArgs {
         let ended = session.client.job(job).await?;
         if let Some(words) = reuse_words(&ended).filter(|_| reuse.is_none()) {
             console.say(&words);
+        }
+        if let Some(words) = doubt::summary(ended.doubts) {
+            console.say(&format!("Warning: {words}."));
         }
         if ended.tasks.failed > ended.answers {
             tell_failures(&session, job, &OwnFiles::default()).await;

@@ -3,6 +3,7 @@
 
 use super::place::{LedgerSourceArgs, expect_file};
 use crate::failure::usage;
+use crate::job::doubt::UNKNOWN_OFFLINE;
 use crate::print::plain;
 use crate::selection_policy::shown::{ShownPolicy, programs_of};
 use anyhow::Result;
@@ -63,9 +64,11 @@ pub(super) fn verify(
     let decoded = Entry::decode(ChainId::of_origin(pinned.origin()), &entry)
         .map_err(|error| LedgerError::broken("canonical", error))?;
     let (index, size) = (proof.index, certified.checkpoint.size);
+    let caveat = matches!(decoded, Entry::Cert(_)).then_some(UNKNOWN_OFFLINE);
     let json = json!({
         "verified": true,
         "origin": pinned.origin(),
+        "caveat": caveat,
         "index": index,
         "kind": decoded.kind(),
         "size": size,
@@ -75,8 +78,9 @@ pub(super) fn verify(
     place.print().show(&json, || {
         let (kind, origin) = (decoded.kind(), plain(pinned.origin()));
         format!(
-            "Entry {index} of {origin} is this {kind}. The ledger is certified with {}.",
-            counted(size, "entry")
+            "Entry {index} of {origin} is this {kind}. The ledger is certified with {}.{}",
+            counted(size, "entry"),
+            caveat.map_or_else(String::new, |words| format!("\n{words}"))
         )
     })
 }
@@ -133,6 +137,7 @@ fn bundle_json(verified: &VerifiedBundle) -> Value {
         "origin": verified.checkpoint.checkpoint.origin,
         "size": verified.checkpoint.checkpoint.size,
         "job_id": verified.job_id,
+        "caveat": UNKNOWN_OFFLINE,
         "partial": verified.partial,
         "selection_policies": selection_policies(verified),
         "tasks": tasks.collect::<Vec<_>>(),
@@ -166,5 +171,6 @@ fn bundle_text(verified: &VerifiedBundle) -> String {
             "  The certificate {cert} is void since entry {index}."
         );
     }
+    let _ = writeln!(text, "  {UNKNOWN_OFFLINE}");
     text
 }

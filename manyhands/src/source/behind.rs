@@ -1,11 +1,12 @@
-//! Tells the readers of a version what it is behind, and why.
+//! Tells the readers of a version what it is behind, and whether its outputs are in doubt.
 
 use crate::console::Console;
+use crate::job::doubt;
 use crate::print::plain;
 use shared::api::behind::{Behind, BehindCause};
 use shared::api::sources::SourceView;
 
-/// Prints a warning for each step that is not up to date.
+/// Prints a warning for each step that is not up to date, and one for outputs in doubt.
 pub(crate) fn warn_if_behind(console: &Console, view: &SourceView) {
     for sentence in sentences(view) {
         console.say(&format!("Warning: {sentence}"));
@@ -23,7 +24,14 @@ pub(super) fn sentences(view: &SourceView) -> Vec<String> {
         };
         plain(&format!("{name}@{version} is {}.{why}", mark(name, behind)))
     };
-    view.behind.iter().flatten().map(sentence).collect()
+    let doubt =
+        doubt::summary(view.doubts).map(|words| plain(&format!("In {name}@{version}, {words}.")));
+    view.behind
+        .iter()
+        .flatten()
+        .map(sentence)
+        .chain(doubt)
+        .collect()
 }
 
 /// What the source `name` is behind.

@@ -1,4 +1,4 @@
-//! Numbers of chunks in messages.
+//! Numbers of chunks and tasks in messages.
 
 use shared::api::sources::CopyDifference;
 
@@ -9,18 +9,23 @@ const MORE: &str = "…";
 
 /// Ascending numbers with their ranges, such as `0, 4, 7-9`.
 pub(super) fn ranges(numbers: &[u32]) -> String {
+    let mut groups = groups(numbers);
+    if groups.len() > MAX_NAMED {
+        groups.truncate(MAX_NAMED);
+        groups.push(MORE.to_owned());
+    }
+    groups.join(", ")
+}
+
+/// Each run of consecutive numbers, such as `4` or `7-9`.
+pub(crate) fn groups(numbers: &[u32]) -> Vec<String> {
     let groups = numbers.chunk_by(|one, next| one.checked_add(1) == Some(*next));
     let groups = groups.map(|group| match group {
         [first, .., last] => format!("{first}-{last}"),
         [only] => only.to_string(),
         [] => String::new(),
     });
-    let mut groups: Vec<String> = groups.collect();
-    if groups.len() > MAX_NAMED {
-        groups.truncate(MAX_NAMED);
-        groups.push(MORE.to_owned());
-    }
-    groups.join(", ")
+    groups.collect()
 }
 
 /// How many chunks of its original a copy lacks, and which, such as `3 (0, 4-5)`.

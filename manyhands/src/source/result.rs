@@ -41,6 +41,9 @@ pub(crate) struct ResultArgs {
     output: Option<PathBuf>,
     #[command(flatten)]
     format: FormatArgs,
+    /// Also use outputs that only volunteers who were caught lying have signed
+    #[arg(long)]
+    accept_doubt: bool,
     #[command(flatten)]
     engine: EngineArgs,
     #[command(flatten)]
@@ -65,6 +68,15 @@ impl ResultArgs {
                 "{label} has no outputs of a job; to get its data: manyhands source follow {name} --into DIR"
             )));
         };
+        let doubts = view.doubts.unwrap_or_default();
+        if doubts.only_liars > 0 && !self.accept_doubt {
+            warn_if_behind(console, &view);
+            let outputs = counted(doubts.only_liars, "output");
+            let words = format!(
+                "only volunteers who were caught lying have signed {outputs} of {label}; to read it anyway, add --accept-doubt"
+            );
+            return Err(with_exit(Exit::VerificationFailed, words));
+        }
         let chunks = chunks_of(&session, &view.version).await?;
         let policies = Box::pin(shown::look_up(client, shown::programs_of([&job]), None)).await?;
         let cache = self.engine.cache();
@@ -119,6 +131,7 @@ impl ResultArgs {
             "output": self.output,
             "output_bytes": written.bytes,
             "output_sha256": written.sha256,
+            "in_doubt": doubts.results,
             "behind": view.behind,
             "selection_policies": policies,
         });

@@ -175,7 +175,7 @@ pub fn merge_by_leaf<'a, P: Clone + 'a>(
 }
 
 /// A good answer counts before a bad one, and that before none.
-const fn rank<P>(fate: &TaskFate<P>) -> u8 {
+pub const fn rank<P>(fate: &TaskFate<P>) -> u8 {
     match fate {
         TaskFate::Open => 0,
         TaskFate::NotOk(_) | TaskFate::Failed(_) => 1,

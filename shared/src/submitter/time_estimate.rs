@@ -86,14 +86,18 @@ pub fn job_seconds(
         clippy::cast_sign_loss,
         reason = "an estimate; a cast of any float saturates"
     )]
-    let seconds = |task_ms: u64, factor: f64| {
-        let rounds = (f64::from(tasks) * runs / crew.slots as f64).max(1.0);
+    let seconds = |task_ms: u64, least_rounds: f64, factor: f64| {
+        let rounds = (f64::from(tasks) * runs / crew.slots as f64).max(least_rounds);
         (task_ms as f64 * rounds * factor / 1000.0) as u64
     };
     let [from, to] = task_ms;
     let shares = f64::from(crew.other_jobs) + 1.0;
     let to = to.saturating_add(HANDING_OUT_MS);
-    Some([seconds(from, 0.75), seconds(to, 1.5 * shares) + END_SECONDS])
+    // The other runs of a task usually start after the first has voted.
+    Some([
+        seconds(from, 1.0, 0.75),
+        seconds(to, 2.0, 1.5 * shares) + END_SECONDS,
+    ])
 }
 
 /// Time that a volunteer needs for this much fuel, ms, also if none has run the program yet.
@@ -255,8 +259,8 @@ mod tests {
         assert_eq!(job(crew(0, 0)), None);
         assert_eq!(job(crew(10, 0)), Some([15, 63]));
         assert_eq!(job(crew(10, 1)), Some([15, 123]), "another job may end");
-        // However many volunteers there are, one task takes its time.
-        assert_eq!(job(crew(100_000, 0)), Some([0, 6]));
+        // However many volunteers there are, a task can take the time of two runs.
+        assert_eq!(job(crew(100_000, 0)), Some([0, 9]));
     }
 
     #[test]

@@ -186,6 +186,16 @@ impl VerifiedJob {
         }
     }
 
+    /// The input of a task, if the job is over a range.
+    pub fn range_input(&self, task: u32) -> Option<Vec<u8>> {
+        if let Leaves::Range(range) = &self.leaves
+            && let Some(Leaf::Range { start, end }) = range.leaf(task)
+        {
+            return Some(range_line(start, end).into_bytes());
+        }
+        None
+    }
+
     /// Checks a decided task: encoding, ledger, task, and every rule of its certificate or failure.
     /// A result that was taken from an earlier job comes back as a Cert with the task's number.
     pub fn check(&self, result: &TaskResult) -> Result<Verdict, VerifyError> {

@@ -3,6 +3,7 @@
 use shared::guest::files::TaskLabel;
 use shared::ids::NodeKey;
 use shared::page::submit::{Checked, DissentLine, MAX_DISSENTS};
+use shared::submitter::backing::Backing;
 use shared::submitter::equal_runs::Answer;
 use shared::submitter::job_results::{JobResults, TaskFate};
 use shared::submitter::output_tree::StoredOutput;
@@ -19,6 +20,8 @@ pub(super) struct Part<P> {
     pub(super) results: JobResults<P>,
     /// The outputs of a job with files, by task.
     pub(super) unpacked: BTreeMap<u32, StoredOutput<P>>,
+    /// By task, for those with a certificate.
+    pub(super) backings: BTreeMap<u32, Box<Backing>>,
     pub(super) checked: Checked,
     /// Keys of the volunteers whose votes agreed.
     keys: BTreeSet<NodeKey>,
@@ -30,6 +33,7 @@ impl<P> Part<P> {
             results: JobResults::new(job.job().task_count),
             job,
             unpacked: BTreeMap::new(),
+            backings: BTreeMap::new(),
             checked: Checked::default(),
             keys: BTreeSet::new(),
         }

@@ -10,6 +10,7 @@ use super::{EVERY, LEAST_PAUSE};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
+use shared::api::doubts::Doubts;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
@@ -48,6 +49,7 @@ pub struct Polling {
 struct Version {
     state: JobState,
     reruns: u32,
+    doubts: Option<Doubts>,
     listing: Option<Vec<u8>>,
 }
 
@@ -56,6 +58,7 @@ impl Version {
         Self {
             state: progress.job.state,
             reruns: progress.reruns,
+            doubts: progress.job.doubts,
             listing: progress.listing.clone(),
         }
     }

@@ -222,6 +222,12 @@ impl InputFiles {
         self.read_all(self.tasks()?, read, on_chunk)
     }
 
+    /// The input of each task, up to the first error. Leaves places and notes as they are. Blocks.
+    pub(crate) fn read_again(&self) -> impl Iterator<Item = Vec<u8>> {
+        let tasks = self.tasks().into_iter().flatten();
+        tasks.map_while(Result::ok).map(|task| task.bytes)
+    }
+
     fn tasks(&self) -> Result<TaskReader<FoundFile>, InputError> {
         let reader = if self.labels.is_some() && !self.has_data {
             TaskReader::without_files()

@@ -90,6 +90,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         subsets: Vec::new(),
         reuse: None,
         standing: None,
+        doubts: None,
     }
 }
 

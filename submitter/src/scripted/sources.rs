@@ -44,5 +44,6 @@ pub(crate) fn source_view(source: &Source, chain: ChainId, entry: Vec<u8>) -> So
         signed_by: Vec::new(),
         behind: None,
         written_by: None,
+        doubts: None,
     }
 }

@@ -10,10 +10,12 @@ use anyhow::Result;
 use clap::Args;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::program::notes::{Notes, column_names, header_line};
+use shared::submitter::sample::Recompute;
 use std::path::PathBuf;
 use submitter::output_file::Output;
 
 #[derive(Debug, Clone, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 #[command(next_help_heading = "Result")]
 pub(crate) struct OutputArgs {
     /// Write the result to this file. If omitted or -, the result goes to stdout (with --json, only
@@ -41,6 +43,14 @@ pub(crate) struct OutputArgs {
     /// in the program's notes]
     #[arg(long, value_name = "CODES")]
     pub(in crate::job) success_exit_codes: Option<SuccessCodes>,
+    /// Recompute this many randomly chosen tasks on this machine, and wait for them: a number, all,
+    /// or 0 for none [default: 5% of the tasks, from 1 to 300, as far as time allows]
+    #[arg(long, value_name = "N")]
+    pub(in crate::job) recompute: Option<Recompute>,
+    /// Use results in doubt without waiting for their repair, even if only volunteers who were caught
+    /// lying have signed them
+    #[arg(long)]
+    pub(in crate::job) accept_doubt: bool,
     #[command(flatten)]
     pub(in crate::job) engine: EngineArgs,
     /// Whether each task is printed by itself, as for `job results --stream`.
@@ -52,8 +62,8 @@ pub(crate) struct OutputArgs {
 }
 
 impl OutputArgs {
-    /// The exact and complete result, in one file.
-    pub(in crate::job) fn for_file(path: PathBuf, engine: EngineArgs) -> Self {
+    /// The exact and complete result, in one file, checked in the same way.
+    pub(in crate::job) fn for_file(&self, path: PathBuf) -> Self {
         Self {
             output: Some(path),
             output_dir: None,
@@ -62,7 +72,9 @@ impl OutputArgs {
             header: false,
             proof: None,
             success_exit_codes: None,
-            engine,
+            recompute: self.recompute,
+            accept_doubt: self.accept_doubt,
+            engine: self.engine.clone(),
             is_streamed: false,
             next_table: None,
         }

@@ -2,16 +2,16 @@
 
 use crate::console::Console;
 use crate::coordinator_args::Session;
-use crate::failure::{Exit, usage, with_exit};
+use crate::failure::{BadResults, usage};
+use crate::job::doubt;
 use crate::job::failures::agreed_log;
 use crate::print::{line, plain_lines};
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use serde::Serialize;
 use shared::api::bytes64;
 use shared::guest::files::TaskLabel;
-use shared::ids::Digest;
 use shared::job::Input;
-use shared::job::leaf::{Leaf, range_line};
+use shared::submitter::backing::Backing;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_results::{NoOutput, TaskFate};
 use shared::submitter::output_tree::StoredOutput;
@@ -20,21 +20,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use submitter::connection::ApiClient;
+use submitter::doubts::Review;
 use submitter::guest_reducer::SpooledCollection;
 use submitter::spool::{Piece, Spool};
 
 /// Each fetch reads again from the first open task on. So the next one for only a few results
 /// waits this many times as long as the last one took.
-const PAUSE_FACTOR: u32 = 3;
+pub(super) const PAUSE_FACTOR: u32 = 3;
 
 /// Prints tasks, and remembers them. It outlives a collection that is read again after a Void.
 #[derive(Debug)]
 pub(in crate::job) struct TaskStream {
     with_input: bool,
-    /// Hash of the line of each task whose output was printed.
-    outputs: BTreeMap<u32, Digest>,
-    /// Where the current collection has these outputs. A rerun may replace one.
-    pieces: BTreeMap<u32, Piece>,
+    /// The certificate of each task whose output was printed.
+    outputs: BTreeMap<u32, Backing>,
     failures: BTreeSet<u32>,
     due_at: Instant,
 }
@@ -74,21 +73,18 @@ impl TaskStream {
         Self {
             with_input,
             outputs: BTreeMap::new(),
-            pieces: BTreeMap::new(),
             failures: BTreeSet::new(),
             due_at: Instant::now(),
         }
     }
 
-    /// Starts with a new, empty collection of `job`.
-    pub(in crate::job) fn begin(&mut self, client: &ApiClient, job: &VerifiedJob) -> Result<()> {
+    pub(in crate::job) fn check_key(&self, client: &ApiClient, job: &VerifiedJob) -> Result<()> {
         // Callers rely on the inputs being their own.
         if self.with_input && client.submitter_key() != Some(job.job().submitter_key) {
             return Err(usage(
                 "--with-input needs the key that submitted the job: give it with --key FILE",
             ));
         }
-        self.pieces.clear();
         Ok(())
     }
 
@@ -102,34 +98,32 @@ impl TaskStream {
         self.due_at = Instant::now() + took.saturating_mul(PAUSE_FACTOR);
     }
 
-    /// Prints the decided tasks that are new. The caller must have found them on the ledger, unless
-    /// there is no `session`. The last call also prints the undecided tasks.
+    /// Prints the decided tasks that are new and not `withheld`. The caller must have found them on
+    /// the ledger, unless there is no `session`. The last call also prints the undecided tasks.
     pub(super) async fn print(
         &mut self,
         collection: &mut SpooledCollection,
         (session, console): (Option<&Session>, &Console),
+        withheld: &BTreeSet<u32>,
         is_last: bool,
     ) -> Result<()> {
         let job = Arc::clone(collection.job());
         let show = |text: &str| console.bars().suspend(|| line(text));
-        let missing = without_output(collection.tasks());
-        let mut tasks = missing.iter().map(|(task, _)| *task);
-        if let Some(task) = tasks.find(|task| self.outputs.contains_key(task)) {
-            return Err(revoked(task));
-        }
+        let mut missing = without_output(collection.tasks());
+        missing.retain(|(task, _)| !withheld.contains(task));
         for output in collection.outputs() {
             let task = output.task;
-            if self.pieces.insert(task, output.stdout) == Some(output.stdout) {
+            if self.outputs.contains_key(&task) || withheld.contains(&task) {
                 continue;
             }
             let mut described = TaskLine::of_output(&job, output, collection.host())?;
             if let Some(session) = session.filter(|_| self.with_input) {
                 described.add_input(&session.client, &job).await?;
             }
-            let text = serde_json::to_string(&described)?;
-            if self.note_output(task, &text)? {
-                show(&text)?;
-            }
+            show(&serde_json::to_string(&described)?)?;
+            let result = collection.result_of(task);
+            self.outputs
+                .extend(result.map(|result| (task, result.backing.clone())));
         }
         for (task, why) in missing {
             let has_failed = why != NoOutput::Undecided;
@@ -146,13 +140,51 @@ impl TaskStream {
         Ok(())
     }
 
-    /// Returns whether the line is new. Fails if another output was printed for the task.
-    fn note_output(&mut self, task: u32, text: &str) -> Result<bool> {
-        let sha256 = Digest::of(text.as_bytes());
-        match self.outputs.insert(task, sha256) {
-            Some(printed) if printed != sha256 => Err(revoked(task)),
-            printed => Ok(printed.is_none()),
+    /// Fails if an output that was printed no longer counts.
+    pub(super) fn check_printed(
+        &self,
+        collection: &SpooledCollection,
+        review: &Review,
+    ) -> Result<()> {
+        let revoked = self.outputs.iter().filter_map(|(task, printed)| {
+            let now = collection
+                .result_of(*task)
+                .map(|result| result.backing.outcome);
+            let stands = now.is_some_and(|now| {
+                collection.success().accept(&now)
+                    && now.output_sha256 == printed.outcome.output_sha256
+            });
+            (!stands || review.replaced.contains(task)).then_some(*task)
+        });
+        let revoked: Vec<u32> = revoked.collect();
+        if revoked.is_empty() {
+            return Ok(());
         }
+        let printed: Vec<_> = self
+            .outputs
+            .iter()
+            .map(|(task, backing)| (*task, backing))
+            .collect();
+        let mut tasks = doubt::affected(&printed, &revoked);
+        tasks.extend(
+            review
+                .in_doubt
+                .iter()
+                .filter(|task| self.outputs.contains_key(*task)),
+        );
+        tasks.sort_unstable();
+        tasks.dedup();
+        let message = format!(
+            "the result of task {} was revoked after it had been printed.\nAffected tasks, which depend on the same volunteers or are in doubt: {}\nDiscard them, and read the results again with --wait",
+            doubt::listed(&revoked),
+            doubt::listed(&tasks),
+        );
+        Err(BadResults {
+            cause: "revoked",
+            tasks,
+            message,
+        }
+        .into())
     }
 
     async fn describe_missing(
@@ -223,25 +255,13 @@ impl TaskLine {
         // Volunteers wrote the output's label. With an input, the name must be the one that the
         // submitter signed.
         self.set_label(TaskLabel::default());
-        let (task, max) = (self.task, client.status().limits.chunk_bytes);
-        let unknown = || format!("the input of task {task} is not known");
-        let sha256 = job.input_sha256(task).with_context(unknown)?;
-        let input = match job.job().input {
-            Input::Range(range) => match range.leaf(task) {
-                Some(Leaf::Range { start, end }) => range_line(start, end).into_bytes(),
-                _ => anyhow::bail!(unknown()),
-            },
-            Input::Source { source } => client.source_blob(source, sha256, max).await?.to_vec(),
-            Input::Chunks | Input::Subset { .. } => {
-                let blob = client.blob(job.id(), sha256, max).await?;
-                match TaskLabel::split(&blob) {
-                    Ok((label, data)) if job.job().files => {
-                        self.set_label(label);
-                        data.to_vec()
-                    }
-                    _ => blob.to_vec(),
-                }
+        let blob = client.task_input(job, self.task).await?;
+        let input = match TaskLabel::split(&blob) {
+            Ok((label, data)) if job.job().files && job.job().input == Input::Chunks => {
+                self.set_label(label);
+                data.to_vec()
             }
+            _ => blob.to_vec(),
         };
         self.input = Some(Content::of(input));
         Ok(())
@@ -270,27 +290,9 @@ fn without_output(tasks: &[TaskFate<Piece>]) -> Vec<(u32, NoOutput)> {
     missing.collect()
 }
 
-fn revoked(task: u32) -> anyhow::Error {
-    let words = format!(
-        "the result of task {task} was revoked after it had been printed: discard it, and read the results again"
-    );
-    with_exit(Exit::VerificationFailed, words)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::failure::exit_of;
-
-    #[test]
-    fn an_output_is_printed_once_and_must_not_change_afterwards() {
-        let mut stream = TaskStream::new(false);
-        assert!(stream.note_output(3, "one").unwrap());
-        assert!(stream.note_output(4, "two").unwrap());
-        assert!(!stream.note_output(3, "one").unwrap());
-        let error = stream.note_output(3, "two").unwrap_err();
-        assert_eq!(exit_of(&error), Exit::VerificationFailed);
-    }
 
     #[test]
     fn bytes_that_are_not_utf8_are_printed_as_base64() {

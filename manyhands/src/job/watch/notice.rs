@@ -3,6 +3,7 @@
 #[cfg(test)]
 mod tests;
 
+use crate::job::doubt;
 use crate::print::plain;
 use serde::Serialize;
 use shared::api::jobs::{Headline, JobView};
@@ -11,7 +12,7 @@ use shared::api::standing_jobs::{
 };
 use shared::ids::{JobId, StandingJobId, UnixMs};
 use shared::submitter::stall::is_stalled;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// What has happened, as the coordinator reports it. The fields are the keys of `--json`, and name
 /// the environment variables of `--run`. docs/notices.md lists them.
@@ -29,6 +30,7 @@ pub(super) struct Notice {
     pub(super) program: String,
     pub(super) task_count: Option<u32>,
     pub(super) failed_tasks: Option<u32>,
+    pub(super) in_doubt: Option<u32>,
     pub(super) reason: String,
 }
 
@@ -39,8 +41,9 @@ pub(super) struct NoticeTracker {
     began_at: UnixMs,
     long_stall_ms: u64,
     open: BTreeMap<JobId, OpenJob>,
-    /// Jobs that have ended at least once. A job runs again if one of its results is declared void.
-    ended: BTreeSet<JobId>,
+    /// Jobs that have ended at least once, and whether results were in doubt when they were last
+    /// seen. A job runs again if one of its results is declared void.
+    ended: BTreeMap<JobId, bool>,
     standing_jobs: BTreeMap<StandingJobId, StandingJobStatus>,
 }
 
@@ -59,7 +62,7 @@ impl NoticeTracker {
             began_at,
             long_stall_ms,
             open: BTreeMap::new(),
-            ended: BTreeSet::new(),
+            ended: BTreeMap::new(),
             standing_jobs: BTreeMap::new(),
         }
     }
@@ -71,7 +74,7 @@ impl NoticeTracker {
 
     /// Whether a job was posted since the start, and not seen yet.
     pub(super) fn is_new(&self, job: &JobView) -> bool {
-        let is_seen = self.open.contains_key(&job.job_id) || self.ended.contains(&job.job_id);
+        let is_seen = self.open.contains_key(&job.job_id) || self.ended.contains_key(&job.job_id);
         !is_seen && job.created_at_ms >= self.began_at
     }
 
@@ -80,10 +83,13 @@ impl NoticeTracker {
         let headline = headline(job);
         if let Some(event) = end_event(headline) {
             let was_open = self.open.remove(&job.job_id).is_some();
-            let is_first_end = self.ended.insert(job.job_id);
+            let has_doubt = in_doubt(job) > 0;
+            let before = self.ended.insert(job.job_id, has_doubt);
             let is_recent = job.ended_at_ms.is_none_or(|at| at >= self.began_at);
-            let is_due = was_open || (is_first_end && is_recent);
-            return is_due.then(|| Notice::of_job(event, job));
+            if was_open || (before.is_none() && is_recent) {
+                return Some(Notice::of_job(event, job));
+            }
+            return (has_doubt && before == Some(false)).then(|| Notice::of_job("doubt", job));
         }
         let finished_tasks = job.tasks.stored.saturating_add(job.tasks.failed);
         let open = self.open.entry(job.job_id).or_default();
@@ -149,10 +155,12 @@ impl Notice {
             (true, "") => headline(job).words(),
             (true, _) => format!("{}, because {reason}", headline(job).words()),
         };
+        let doubt =
+            doubt::summary(job.doubts).map_or_else(String::new, |words| format!("; {words}"));
         Self {
             event,
             message: plain(&format!(
-                "Job {:.8} ({name}): {state}",
+                "Job {:.8} ({name}): {state}{doubt}",
                 job.job_id.to_string()
             )),
             job_id: Some(job.job_id),
@@ -162,6 +170,7 @@ impl Notice {
             program: plain(&job.program),
             task_count: Some(job.task_count),
             failed_tasks: Some(failed_tasks(job)),
+            in_doubt: Some(in_doubt(job)),
             reason: plain(&reason),
         }
     }
@@ -188,6 +197,10 @@ impl Notice {
 /// Some programs answer with their exit code, as grep does. Those tasks have not failed.
 const fn failed_tasks(job: &JobView) -> u32 {
     job.tasks.failed.saturating_sub(job.answers)
+}
+
+fn in_doubt(job: &JobView) -> u32 {
+    job.doubts.map_or(0, |doubts| doubts.results)
 }
 
 const fn headline(job: &JobView) -> Headline {

@@ -24,6 +24,8 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(15);
 /// A pause is this many times as long as the poll before it, because long lists of jobs are
 /// expensive for the coordinator.
 const PAUSE_FACTOR: u32 = 10;
+/// Time between two looks at the newest finished jobs, whose results may have come into doubt.
+const REVIEW_EVERY: Duration = Duration::from_mins(1);
 
 /// What the user wants notices about.
 #[derive(Debug, Clone, Copy)]
@@ -46,6 +48,7 @@ pub(super) struct Poller<'a> {
     session: &'a Session,
     watched: Watched,
     tracker: NoticeTracker,
+    review_at: Instant,
 }
 
 impl<'a> Poller<'a> {
@@ -59,6 +62,7 @@ impl<'a> Poller<'a> {
             session,
             watched,
             tracker: NoticeTracker::new(began_at, long_stall_ms),
+            review_at: Instant::now(),
         }
     }
 
@@ -162,11 +166,15 @@ impl<'a> Poller<'a> {
 
     /// The jobs that may have changed since the last poll, oldest first: those that have not ended,
     /// those that had not ended then, and new ones, which may have come and gone in between.
-    async fn changing_jobs(&self) -> Result<Vec<JobView>> {
+    async fn changing_jobs(&mut self) -> Result<Vec<JobView>> {
         let client = &self.session.client;
         // In this order, no job is seen before all older ones. The next poll stops at a seen one.
         let open = [JobState::Uploading, JobState::Running];
         let mut listed = client.jobs(&open).await?;
+        if Instant::now() >= self.review_at {
+            listed.extend(client.newest_jobs().await?.0);
+            self.review_at = Instant::now() + REVIEW_EVERY;
+        }
         listed.extend(client.jobs_while(|job| self.tracker.is_new(job)).await?);
         let by_id = listed.into_iter().map(|job| (job.job_id, job));
         let mut jobs: BTreeMap<JobId, JobView> = by_id.collect();

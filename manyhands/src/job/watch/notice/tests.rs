@@ -143,3 +143,14 @@ fn a_standing_job_that_ended_before_the_start_gets_a_notice_only_if_it_is_named(
     let notice = tracker().update_standing(&ended, true).unwrap();
     assert_eq!(notice.reason, "its time is over");
 }
+
+#[test]
+fn a_finished_job_gets_one_notice_when_its_results_come_into_doubt() {
+    let (mut tracker, mut view) = (tracker(), job(JobState::Complete));
+    assert_eq!(tracker.update_job(&view, 0).unwrap().in_doubt, Some(0));
+    view.doubts = serde_json::from_value(json!({ "results": 2 })).unwrap();
+    let notice = tracker.update_job(&view, 1).unwrap();
+    assert_eq!((notice.event, notice.in_doubt), ("doubt", Some(2)));
+    assert!(notice.message.contains("done; 2 results are in doubt"));
+    assert!(tracker.update_job(&view, 2).is_none());
+}

@@ -1,0 +1,129 @@
+//! Recomputes a secret sample of a job's tasks in the sandbox, one task at a time.
+//!
+//! Until the outputs are fixed, it runs only tasks whose inputs are on this machine. It may download
+//! the program and all files of the job, which says nothing about the sample.
+
+mod runner;
+
+pub use runner::{Origin, RecomputeError, RecomputeSetup};
+
+use crate::guest_reducer::SpooledCollection;
+use platform::entropy::random_bytes;
+use runner::TaskRunner;
+use shared::submitter::sample::{Budget, order};
+use std::sync::Arc;
+use std::time::Instant;
+use tokio::task::JoinHandle;
+use tokio::time::timeout;
+
+/// Dropping it stops its run.
+#[derive(Debug)]
+pub struct Recomputer {
+    secret: [u8; 32],
+    runner: Arc<TaskRunner>,
+    /// Works through the sample while the job runs.
+    background: JoinHandle<()>,
+}
+
+/// Tasks that have both a result and a run on this machine, in ascending order.
+#[derive(Debug, Default)]
+pub struct Comparison {
+    pub equal: Vec<u32>,
+    pub different: Vec<u32>,
+}
+
+impl Recomputer {
+    /// Starts on the first `tasks` of the sample.
+    pub fn start(setup: RecomputeSetup, tasks: u32) -> Self {
+        let secret = setup
+            .kept
+            .as_ref()
+            .map_or_else(random_bytes, |kept| kept.secret);
+        let job = Arc::clone(&setup.job);
+        let runner = Arc::new(TaskRunner::new(setup));
+        let shared = Arc::clone(&runner);
+        let background = tokio::spawn(async move {
+            for task in order(secret, job.job().task_count).take(tasks as usize) {
+                // `finish` tries again, and reports the error.
+                if shared.run(&job, task, false).await.is_err() {
+                    break;
+                }
+            }
+        });
+        Self {
+            secret,
+            runner,
+            background,
+        }
+    }
+
+    /// Continues within the budget. Returns how many tasks from the start of the sample are done,
+    /// and why the next one is not, unless time has run out. `on_done` is called after each.
+    ///
+    /// This reveals the sample, so the collection must not change afterwards.
+    pub async fn finish(
+        &self,
+        collection: &SpooledCollection,
+        budget: Budget,
+        on_done: impl Fn(),
+    ) -> (u32, Option<RecomputeError>) {
+        let (began, job) = (Instant::now(), collection.job());
+        let (mut done, mut problem) = (0, None);
+        for task in order(self.secret, job.job().task_count) {
+            if done == budget.tasks {
+                break;
+            }
+            let result = collection.result_of(task);
+            if result.is_none_or(|result| result.job.id() != job.id()) {
+                // Its run of this task is of no use, and may never end.
+                self.background.abort();
+            }
+            let Some(result) = result else { continue };
+            let left = budget.time(done).saturating_sub(began.elapsed());
+            match timeout(left, self.runner.run(result.job, task, true)).await {
+                Ok(Ok(())) => done += 1,
+                ended => {
+                    problem = ended.ok().and_then(Result::err);
+                    break;
+                }
+            }
+            on_done();
+        }
+        self.background.abort();
+        (done, problem)
+    }
+
+    /// Recomputes a task that the user has chosen. It does not count towards the sample.
+    pub async fn run_task(
+        &self,
+        collection: &SpooledCollection,
+        task: u32,
+    ) -> Result<(), RecomputeError> {
+        let result = collection
+            .result_of(task)
+            .ok_or(RecomputeError::NoResult(task))?;
+        self.runner.run(result.job, task, true).await
+    }
+
+    /// Compares the runs so far with the results that count.
+    pub fn compare(&self, collection: &SpooledCollection) -> Comparison {
+        let mut comparison = Comparison::default();
+        for ((task, job), outcome) in self.runner.outcomes() {
+            match collection
+                .result_of(task)
+                .filter(|result| result.job.id() == job)
+            {
+                Some(result) if result.backing.outcome == outcome => comparison.equal.push(task),
+                Some(_) => comparison.different.push(task),
+                None => {}
+            }
+        }
+        comparison
+    }
+}
+
+impl Drop for Recomputer {
+    fn drop(&mut self) {
+        self.background.abort();
+    }
+}

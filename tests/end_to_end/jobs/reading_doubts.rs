@@ -1,0 +1,138 @@
+//! What commands do with results whose signers have been caught.
+
+use super::recompute::{JOB, LIARS, LINES, assert_refused, read, run, start};
+use tests::cluster::Cluster;
+use tests::command_line::words;
+use tests::running::Running;
+
+/// Starts a command whose output goes to the file `out`, and its messages to `log`.
+fn spawn(cluster: &Cluster, line: &str) -> Running {
+    let line = format!("{line} --json --url {}", cluster.url());
+    cluster.user.start_with_output(&words(&line), "log", "out")
+}
+
+fn catch(cluster: &Cluster, name: &str) {
+    let key = cluster.node(name).expect("it has joined").node_key;
+    let _ = cluster
+        .run_as_admin(&words(&format!("node ban {key} --doubt")))
+        .ended(0);
+}
+
+/// Posts the job, and waits for its end.
+fn finished(cluster: &Cluster) -> String {
+    let job = cluster.submit(&words(JOB));
+    cluster.until("the job ends", |cluster| cluster.job(&job).ended_at_ms);
+    job
+}
+
+#[test]
+fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_confirm_it() {
+    let mut cluster = start("", "");
+    cluster.until_results_are_shared();
+    let first = finished(&cluster);
+    let _ = run(
+        &cluster,
+        &format!("source publish lines --outputs-of {first}"),
+    )
+    .ended(0);
+    // This job reuses the results, under other task numbers.
+    cluster.user.file("lines.txt", "four\nthree\ntwo\none\n");
+    let job = finished(&cluster);
+    let results = format!("job results {job} --recompute 0");
+    catch(&cluster, "eve");
+    let warned = run(&cluster, &format!("{results} --proof bundle")).ended(0);
+    assert_eq!(warned.json()["verified"], false);
+    assert!(
+        warned.stderr.contains("Warning: 4 results are in doubt"),
+        "{warned:?}"
+    );
+    assert!(!warned.stderr.contains("Verified"), "{warned:?}");
+    let proof = cluster
+        .user
+        .run(&words("ledger verify --proof bundle"))
+        .ended(0);
+    assert!(
+        proof.text().contains("unknown whether a signer"),
+        "{proof:?}"
+    );
+
+    catch(&cluster, "mallory");
+    for command in [
+        results.clone(),
+        format!("{results} --stream --partial"),
+        format!("job export {job} --output saved"),
+        format!("source publish more --outputs-of {first}"),
+    ] {
+        let ran = run(&cluster, &command);
+        assert_eq!(ran.text(), "", "{command}");
+        assert_refused(ran, "caught_liars", &[0, 1, 2, 3]);
+    }
+    let _ = run(&cluster, "source result lines").ended(7);
+    for (command, in_doubt) in [
+        ("source result lines --accept-doubt".to_owned(), 4),
+        (format!("{results} --wait --accept-doubt"), 4),
+        (format!("job watch {job} --notices"), 4),
+        (format!("job results {job} --recompute all"), 0),
+    ] {
+        assert_eq!(
+            run(&cluster, &command).ended(0).json()["in_doubt"],
+            in_doubt,
+            "{command}"
+        );
+    }
+    for command in [
+        format!("job show {job}"),
+        format!("job watch {job}"),
+        "job list".to_owned(),
+    ] {
+        cluster.until(&format!("{command} reports the doubt"), |cluster| {
+            let ran = cluster
+                .user
+                .run(&words(&format!("{command} --url {}", cluster.url())));
+            [ran.text(), &ran.stderr].concat().find(" in doubt")
+        });
+    }
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    let confirmed = run(&cluster, &format!("{results} --wait")).ended(0).json();
+    assert_eq!(confirmed["verified"], true);
+    assert_eq!(confirmed["reuse"]["taken"], 4);
+}
+
+#[test]
+fn the_next_stage_waits_for_the_repair_of_its_input_and_reads_it_again() {
+    let mut cluster = start("", "--misbehave wrong-output");
+    let job = finished(&cluster);
+    for name in LIARS {
+        catch(&cluster, name);
+    }
+    let next = spawn(
+        &cluster,
+        &format!("job submit --program echo.wasm --input-from {job} --wait --output result"),
+    );
+    cluster.until("it says why it waits", |cluster| {
+        read(cluster, "log").find("no other volunteer")
+    });
+    cluster.add_volunteers(&["ann", "bob"]);
+    next.until_ended(0);
+    let said = read(&cluster, "log");
+    assert!(said.contains("reading the results again"), "{said}");
+    assert_eq!(read(&cluster, "result"), LINES);
+}
+
+#[test]
+fn a_stream_names_every_printed_task_of_the_liars_when_one_is_revoked() {
+    let mut cluster = start("", "--misbehave wrong-output");
+    let job = finished(&cluster);
+    catch(&cluster, "eve");
+    let stream = spawn(&cluster, &format!("job results {job} --wait --stream"));
+    cluster.until("all tasks are printed", |cluster| {
+        (read(cluster, "out").lines().count() == 4).then_some(())
+    });
+    cluster.add_volunteers(&["ann"]);
+    stream.until_ended(7);
+    let said = read(&cluster, "log");
+    for field in [r#""cause":"revoked""#, r#""tasks":[0,1,2,3]"#] {
+        assert!(said.contains(field), "{said}");
+    }
+}
