@@ -26,6 +26,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The ledger stores no blocks, so no job starts or finishes. Run manyhands doctor."
+      - alert: ManyhandsRefereeBehind
+        expr: manyhands_jobs_behind_referee > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs wait because the referee cannot keep up with their disputes. Run manyhands doctor."
       - alert: ManyhandsStorageNodeDown
         expr: manyhands_storage_nodes{state="down"} > 0
         for: 10m

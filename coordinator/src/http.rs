@@ -176,6 +176,7 @@ pub struct Api {
     metrics: metrics::HttpMetrics,
     nonces: Nonces,
     rate: RateLimit,
+    appeals: jobs::doubts::AppealLimits,
     /// Done once a request has come through a proxy that does not say so.
     silent_proxy: Once,
     streams: Arc<Slots<String>>,
@@ -229,6 +230,7 @@ impl Api {
             metrics: metrics::HttpMetrics::default(),
             nonces: Nonces::of_submitters(),
             rate: RateLimit::default(),
+            appeals: jobs::doubts::AppealLimits::default(),
             silent_proxy: Once::new(),
             streams: Slots::new(MAX_STREAMS, MAX_STREAMS_PER_CALLER),
             bodies: BodyMemory::new(PROVEN_BODIES_MIB, UNPROVEN_BODIES_MIB),
@@ -377,6 +379,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(jobs::show::one))
         .routes(routes!(jobs::progress::progress))
         .routes(routes!(jobs::results::results))
+        .routes(routes!(jobs::doubts::doubts))
         .routes(routes!(jobs::picture::picture))
         .routes(routes!(jobs::proof::proof))
         // Submitters
@@ -387,6 +390,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(deletions::ask))
         .routes(routes!(deletions::one))
         .routes(routes!(jobs::control::pause))
+        .routes(routes!(jobs::doubts::appeal))
         .routes(routes!(jobs::control::set_priority))
         .routes(routes!(jobs::tasks::tasks))
         .routes(routes!(jobs::tasks::task))

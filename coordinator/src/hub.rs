@@ -10,6 +10,7 @@ mod commit;
 mod connection;
 mod contradiction;
 mod control_budget;
+mod doubts;
 mod engine;
 mod event_file;
 #[cfg(test)]
@@ -27,6 +28,7 @@ mod outputs;
 mod policy_runs;
 mod program_speed;
 mod referee_run;
+mod repair_work;
 mod reputation_record;
 mod reuse;
 mod route;
@@ -148,6 +150,9 @@ impl HubContext {
 /// Handle of the running hub. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Hub {
+    store: Store,
+    lease: Lease,
+    has_referee: bool,
     engine: mpsc::Sender<ToEngine>,
     tokens: Arc<BlobTokens>,
     policies: Arc<PolicyRuns>,
@@ -193,6 +198,8 @@ pub struct Totals {
     pub early_runs: u64,
     /// Votes since the start that came after the verdict, agreed with it and were credited.
     pub late_votes: u64,
+    /// Jobs that begin no tasks because the referee cannot keep up.
+    pub jobs_behind_referee: u32,
 }
 
 /// Current state of a connected node.
@@ -219,6 +226,8 @@ pub enum AdminDecision {
     Ban {
         /// End of the ban. The highest time means that it never ends.
         until: UnixMs,
+        /// Whether its earlier votes stop counting.
+        doubt: bool,
         /// Reason, recorded on the ledger.
         reason: String,
     },
@@ -300,11 +309,15 @@ impl Hub {
             lease: lease.clone(),
         };
         let writing = tokio::spawn(writer.run(batches, done));
+        store.repairs_retry(&lease).await?;
         let unsealed = store.ledger_unsealed().await?;
         let engine_task = Engine::new(context.clone(), scheduler, commits, unsealed, event_file);
         let (engine_task, ended) = tasks::watched(engine_task.run(inbox, committed, stop));
 
         let hub = Self {
+            store: store.clone(),
+            lease: lease.clone(),
+            has_referee: context.config.scheduler.defences.referee,
             engine,
             tokens,
             policies: context.policies.clone(),

@@ -41,8 +41,8 @@ pub struct RefereeTask {
     pub random_task: u32,
     /// Limits of the run. The wall-clock limit is ignored: the coordinator sets a timeout.
     pub limits: Limits,
-    /// Whether it is a selection policy. Somebody waits for that short run, so it keeps the normal
-    /// priority, and is interpreted: compiling would take longer than the run.
+    /// Whether it is a selection policy. That short run is interpreted, because compiling would
+    /// take longer.
     pub is_policy: bool,
 }
 

@@ -86,6 +86,10 @@ pub(super) struct BanArgs {
     /// Length of the ban in days [default: permanent]
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=3650))]
     days: Option<u32>,
+    /// Stop counting the volunteer's earlier votes, so that others check those results again.
+    /// Lifting the ban does not undo this
+    #[arg(long)]
+    doubt: bool,
     #[command(flatten)]
     why: UnbanArgs,
 }
@@ -153,8 +157,8 @@ impl NodeCommand {
             Self::Pairs(args) => pairs(args, console).await,
             Self::Trust(args) => trust(args, true, console).await,
             Self::Untrust(args) => trust(args, false, console).await,
-            Self::Ban(args) => ban(&args.why, true, args.days, console).await,
-            Self::Unban(args) => ban(args, false, None, console).await,
+            Self::Ban(args) => ban(&args.why, Some(args), console).await,
+            Self::Unban(args) => ban(args, None, console).await,
             Self::HideName(args) => hide_name(args, console).await,
             Self::Pool(PoolCommand::Add(args)) => pool(args, true, console).await,
             Self::Pool(PoolCommand::List(args)) => pool_list(args, console).await,
@@ -316,7 +320,8 @@ async fn trust(args: &NodeArgs, proven: bool, console: &Console) -> Result<()> {
     })
 }
 
-async fn ban(args: &UnbanArgs, banned: bool, days: Option<u32>, console: &Console) -> Result<()> {
+/// Bans a node, or without `terms` lifts its ban.
+async fn ban(args: &UnbanArgs, terms: Option<&BanArgs>, console: &Console) -> Result<()> {
     let key = args
         .node
         .node
@@ -324,8 +329,9 @@ async fn ban(args: &UnbanArgs, banned: bool, days: Option<u32>, console: &Consol
         .await?;
     let session = args.node.coordinator.connect(console).await?;
     let request = BanNode {
-        banned,
-        days,
+        banned: terms.is_some(),
+        days: terms.and_then(|terms| terms.days),
+        doubt: terms.is_some_and(|terms| terms.doubt),
         reason: args.reason.clone(),
     };
     let node = session.client.ban_node(key, &request).await?;
@@ -334,7 +340,12 @@ async fn ban(args: &UnbanArgs, banned: bool, days: Option<u32>, console: &Consol
             || "is not banned".to_owned(),
             |until| format!("is banned until {}", until_words(until)),
         );
-        format!("node {} {words}", node.node_key)
+        let doubt = if request.doubt {
+            "; its earlier votes no longer count"
+        } else {
+            ""
+        };
+        format!("node {} {words}{doubt}", node.node_key)
     })
 }
 

@@ -9,6 +9,7 @@ pub mod bytes64;
 pub mod chain;
 pub mod deletions;
 pub mod disputes;
+pub mod doubts;
 pub mod downloads;
 pub mod events;
 pub mod gzip;

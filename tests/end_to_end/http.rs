@@ -26,6 +26,7 @@ mod access;
 mod admin;
 mod auth;
 mod blobs;
+mod doubts;
 mod downloads;
 mod edits;
 mod errors;

@@ -5,6 +5,7 @@ mod blobs;
 mod cleaning;
 mod clock;
 mod commits;
+mod doubts;
 mod fixture;
 mod helpers;
 mod hours;

@@ -4,6 +4,7 @@
 pub(super) mod audience;
 pub(super) mod check;
 pub(super) mod control;
+pub(super) mod doubts;
 pub(super) mod events;
 pub(super) mod failures;
 pub(super) mod files;

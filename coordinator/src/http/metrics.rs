@@ -231,6 +231,12 @@ fn write_totals(totals: &Totals, tasks: &TaskCounts, text: &mut Text) {
     ] {
         text.sample("manyhands_tasks", &format!("state=\"{state}\""), count);
     }
+    let help = "Jobs that begin no tasks because the referee cannot keep up with their disputes.";
+    text.gauge(
+        "manyhands_jobs_behind_referee",
+        help,
+        totals.jobs_behind_referee,
+    );
     for (name, help, count) in [
         (
             "manyhands_early_assignments_total",

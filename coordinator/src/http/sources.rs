@@ -29,6 +29,7 @@ fn view(record: SourceRecord) -> SourceView {
         signed_by: Vec::new(),
         behind: None,
         written_by: None,
+        doubts: None,
     }
 }
 

@@ -43,6 +43,9 @@ pub(super) struct Assigned {
     token: BlobToken,
     open: HashMap<SeatNonce, KnownAssignment>,
     over: VecDeque<SeatNonce>,
+    /// Those that ended without a vote. Settled votes must not displace them: a late vote may be
+    /// the only honest one.
+    cancelled: VecDeque<SeatNonce>,
     /// Number of live assignments that read each file list. The token reads its chunks meanwhile.
     file_readers: HashMap<Digest, u32>,
 }
@@ -54,6 +57,7 @@ impl Assigned {
             token,
             open: HashMap::new(),
             over: VecDeque::new(),
+            cancelled: VecDeque::new(),
             file_readers: HashMap::new(),
         }
     }
@@ -81,11 +85,10 @@ impl Assigned {
         open.is_some_and(|open| !open.is_over && !open.has_vote)
     }
 
-    /// Forgets the assignments that have ended. Votes on them are superseded from now on.
+    /// Forgets the assignments that ended with a vote. Further votes are superseded from now on.
     pub(super) fn forget_ended(&mut self) {
-        for nonce in self.over.drain(..) {
-            self.open.remove(&nonce);
-        }
+        self.over.clear();
+        self.open.retain(|_, open| !(open.is_over && open.has_vote));
     }
 
     /// The assignment with this nonce, open or recently ended, and whether this is its first vote.
@@ -117,9 +120,14 @@ impl Assigned {
                 }
             }
         }
-        self.over.push_back(nonce);
-        if self.over.len() > REMEMBERED
-            && let Some(oldest) = self.over.pop_front()
+        let ended = if open.has_vote {
+            &mut self.over
+        } else {
+            &mut self.cancelled
+        };
+        ended.push_back(nonce);
+        if ended.len() > REMEMBERED
+            && let Some(oldest) = ended.pop_front()
         {
             self.open.remove(&oldest);
         }
@@ -235,4 +243,32 @@ fn size(assignment: &Assignment) -> usize {
     };
     let args: usize = assignment.args.iter().map(Vec::len).sum();
     400 + assignment.title.len() * 4 + input + args
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::hub::blob_tokens::BlobTokens;
+    use crate::hub::fixture::{context, sharing};
+    use shared::job::ReuseMode;
+
+    #[test]
+    fn a_late_vote_is_still_checked_after_many_settlements_and_a_resume() {
+        let job = Arc::new(context(&sharing(1, 0, 1000, ReuseMode::Never)));
+        let mut assigned = Assigned::new(NodeId(1), Arc::new(BlobTokens::default()).issue().0);
+        let nonce = |task: u32| SeatNonce(u128::from(task).to_be_bytes());
+        for task in 0..1000 {
+            let seat = Seat {
+                task,
+                attempt: 1,
+                number: 0,
+                nonce: nonce(task),
+            };
+            assigned.insert(job.clone(), seat, task > 0);
+            assigned.end(seat.nonce);
+        }
+        assigned.forget_ended();
+        assert!(assigned.vote_on(nonce(0)).is_some());
+        assert!(assigned.vote_on(nonce(999)).is_none());
+    }
 }

@@ -7,8 +7,8 @@
 use super::reputation_record;
 use crate::scheduler::Reputation;
 use crate::store::{
-    Commit, Committed, JobEnd, Lease, NewDecision, NewEvent, NodeDelta, OutputPlace, Store,
-    StoreError, TaskLogRecord,
+    CaughtKey, Commit, Committed, JobEnd, Lease, NewDecision, NewEvent, NodeDelta, OutputPlace,
+    ReviewChange, Store, StoreError, TaskLogRecord,
 };
 use platform::clock::Clock;
 use shared::api::events::JobEvent;
@@ -84,6 +84,21 @@ impl Batch {
             && self.reputations.is_empty()
             && self.wrong_votes.is_empty()
             && self.ended.is_empty()
+            && self.waiting.is_empty()
+            && !self.has_reviews()
+    }
+
+    /// Whether it changes which results are in doubt.
+    pub(super) fn has_reviews(&self) -> bool {
+        !self.commit.reviews.is_empty() || !self.commit.caught.is_empty()
+    }
+
+    pub(super) fn review(&mut self, job: JobId, task: u32, change: ReviewChange) {
+        self.commit.reviews.push((job, task, change));
+    }
+
+    pub(super) fn caught(&mut self, caught: CaughtKey) {
+        self.commit.caught.insert(caught);
     }
 
     /// Number of decisions in the batch.

@@ -24,9 +24,10 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
-/// Messages that may wait for one node to read them. One commit can settle a thousand votes of a
-/// busy node at once. The queue uses memory only as it fills.
-pub(super) const QUEUE: usize = 2048;
+/// Messages that may wait for one node to read them. One ruling can settle all votes of a node at
+/// once, and each is reported again when its block is stored. The queue uses memory only as it
+/// fills.
+pub(super) const QUEUE: usize = 2 * shared::volunteer::MAX_UNSETTLED + 2048;
 /// Timeout for writing one frame.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(20);
 /// How often a connection without a socket checks whether the engine has dropped its node.

@@ -3,11 +3,12 @@
 //! section 6).
 
 use super::job_context::JobContext;
+use super::repair_work::banned_among;
 use super::void_certificate::{self, RETRY};
 use super::{HubContext, load, referee_run};
-use crate::scheduler::Contradicted;
-use crate::store::{ContradictionRecord, Store, StoreError, Voided};
-use anyhow::{Context as _, Result};
+use crate::scheduler::{Contradicted, Refereed};
+use crate::store::{ContradictionRecord, StoreError, Voided};
+use anyhow::{Context as _, Result, ensure};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, NodeKey};
 use shared::job::read_job;
@@ -16,67 +17,83 @@ use shared::vote::cert::Cert;
 use shared::vote::outcome::Outcome;
 use std::sync::Arc;
 
-/// A certificate that contradicts an earlier one.
-#[derive(Debug)]
-pub(super) struct Contradiction {
-    pub(super) record: ContradictionRecord,
-    /// Whether the selection policy of both jobs is a program.
-    pub(super) has_policy_program: bool,
-    /// The job of the new certificate. `None` if it does not run here.
-    pub(super) job: Option<Arc<JobContext>>,
-}
-
 /// A certificate that the referee contradicts.
 #[derive(Debug)]
 pub(super) struct Refuted {
-    pub(super) job: JobId,
-    pub(super) task: u32,
+    /// Without the votes of keys that are banned already.
+    pub(super) cert: Cert,
+    pub(super) truth: Refereed,
     /// What followed for the certificate.
     pub(super) voided: Voided,
-    /// Nodes that agreed with it.
-    pub(super) voters: Vec<NodeKey>,
+    /// The voters of the other certificate, if that has the referee's outcome.
+    pub(super) backers: Vec<NodeKey>,
 }
 
-/// Has the referee run the task, and declares void what it contradicts. If the referee cannot run
-/// the task, both certificates stand.
-pub(super) async fn settle(hub: &HubContext, contradiction: &Contradiction) -> Vec<Refuted> {
-    let ContradictionRecord { job, task, earlier } = contradiction.record;
-    let truth = loop {
-        match truth(hub, contradiction).await {
-            Ok(truth) => break truth,
-            Err(error) if is_of_database(&error) => {
+/// Has the referee run the task of a job's first contradiction, and declares void what it
+/// contradicts. If it cannot run the task, both certificates stay in doubt. `context` is that of
+/// the job, if it is loaded.
+pub(super) async fn settle(
+    hub: &HubContext,
+    job: JobId,
+    context: Option<Arc<JobContext>>,
+) -> Vec<Refuted> {
+    let mut refuted = Vec::new();
+    loop {
+        match try_settle(hub, job, context.clone(), &mut refuted).await {
+            // The next leader examines it again.
+            Ok(()) | Err(StoreError::Fenced) => return refuted,
+            Err(error) => {
                 tracing::error!(%error, "two certificates cannot be compared yet; trying again");
                 tokio::time::sleep(RETRY).await;
             }
-            Err(error) => {
-                let error = format!("{error:#}");
-                tracing::warn!(job.id = %job, task.id = task, error, "the referee could not run a task: two certificates that contradict each other stand");
-                break None;
-            }
-        }
-    };
-    let mut refuted = Vec::new();
-    if let Some(truth) = truth {
-        for certificate in [earlier, (job, task)] {
-            refuted.extend(refute(hub, certificate, truth).await);
         }
     }
-    forget(hub, job, task).await;
-    refuted
 }
 
-fn is_of_database(error: &anyhow::Error) -> bool {
-    matches!(
-        error.downcast_ref::<StoreError>(),
-        Some(StoreError::Database(_))
-    )
+async fn try_settle(
+    hub: &HubContext,
+    job: JobId,
+    context: Option<Arc<JobContext>>,
+    refuted: &mut Vec<Refuted>,
+) -> Result<(), StoreError> {
+    let Some(record) = hub.store.contradiction_first(job).await? else {
+        return Ok(());
+    };
+    let compared = server::outage::retry("compare two certificates", || {
+        compare(hub, record, context.clone())
+    })
+    .await;
+    match &compared {
+        Ok(Some((truth, [old, new]))) => {
+            refuted.extend(refute(hub, old, new, *truth).await);
+            refuted.extend(refute(hub, new, old, *truth).await);
+        }
+        Ok(None) => {}
+        Err(error) => {
+            let error = format!("{error:#}");
+            tracing::warn!(job.id = %job, task.id = record.task, error, "the referee could not run a task: two certificates that contradict each other stay in doubt");
+        }
+    }
+    hub.store
+        .contradiction_end(&hub.lease, (job, record.task), compared.is_ok())
+        .await
 }
 
-/// How the task really ends. `None` if there is nothing to compare.
-async fn truth(hub: &HubContext, contradiction: &Contradiction) -> Result<Option<Outcome>> {
-    let ContradictionRecord { job, task, earlier } = contradiction.record;
-    let context = match &contradiction.job {
-        Some(context) => Arc::clone(context),
+/// How the task really ends, and both certificates. `None` if there is nothing to compare.
+async fn compare(
+    hub: &HubContext,
+    record: ContradictionRecord,
+    context: Option<Arc<JobContext>>,
+) -> Result<Option<(Outcome, [Cert; 2])>> {
+    let ContradictionRecord { job, task, earlier } = record;
+    let both = certificate(hub, earlier)
+        .await?
+        .zip(certificate(hub, (job, task)).await?);
+    let Some((old, new)) = both.filter(|(old, new)| old.outcome != new.outcome) else {
+        return Ok(None); // one of them is void by now
+    };
+    let context = match context {
+        Some(context) => context,
         None => Arc::new(load::context_of(hub, job).await?),
     };
     // The store compares jobs by a short hash, for which a submitter can find two different ones.
@@ -86,67 +103,44 @@ async fn truth(hub: &HubContext, contradiction: &Contradiction) -> Result<Option
     if !context.job.computes_as(&read_job(&other.job.signed)?) {
         return Ok(None);
     }
-    let new = outcome(&hub.store, (job, task)).await?;
-    let old = outcome(&hub.store, earlier).await?;
-    if new.is_none() || old.is_none() || new == old {
-        return Ok(None); // one of them is void by now
-    }
+    ensure!(hub.config.scheduler.defences.referee, "the referee is off");
     // The store compares only outcomes that keep within the limits of both jobs. So this run counts
     // for both.
     let (_, result) = referee_run::run(hub, &context, task).await?;
-    Ok(Some(result.outcome))
+    Ok(Some((result.outcome, [old, new])))
 }
 
-/// The outcome in a task's own certificate, if it has one.
-async fn outcome(store: &Store, (job, task): (JobId, u32)) -> Result<Option<Outcome>> {
-    let decision = store.decision_get(job, task).await?;
-    let own = decision.filter(|decision| decision.of_job.is_none());
-    Ok(own.and_then(|decision| decision.outcome))
-}
-
-/// Declares the certificate of a task void if its outcome is not `truth`.
-async fn refute(hub: &HubContext, (job, task): (JobId, u32), truth: Outcome) -> Option<Refuted> {
-    let decision = loop {
-        match hub.store.decision_get(job, task).await {
-            Ok(decision) => break decision?,
-            Err(error) => {
-                tracing::error!(%error, "a certificate cannot be read yet; trying again");
-                tokio::time::sleep(RETRY).await;
-            }
-        }
+/// A task's own certificate, if it has one, without the votes of banned keys.
+async fn certificate(hub: &HubContext, (job, task): (JobId, u32)) -> Result<Option<Cert>> {
+    let decision = hub.store.decision_get(job, task).await?;
+    let Some(own) = decision.filter(|one| one.of_job.is_none() && one.outcome.is_some()) else {
+        return Ok(None);
     };
-    let (_, cert) = Cert::decode(&decision.entry).ok()?;
+    let (_, mut cert) = Cert::decode(&own.entry)?;
+    let voters = cert.agree.iter().map(|vote| vote.node_key).collect();
+    let banned = banned_among(hub, voters).await?;
+    cert.agree.retain(|vote| !banned.contains(&vote.node_key));
+    Ok(Some(cert))
+}
+
+/// Declares `cert` void if its outcome is not `truth`.
+async fn refute(hub: &HubContext, cert: &Cert, other: &Cert, truth: Outcome) -> Option<Refuted> {
     if cert.outcome == truth {
         return None;
     }
     let contradicted = Contradicted {
-        job,
-        task,
+        job: cert.job_id,
+        task: cert.task,
         reason: VoidReason::Audit,
         votes: Vec::new(),
-        truth: referee_run::sign_for(hub, &cert, truth)?,
+        truth: referee_run::sign_for(hub, cert, truth)?,
     };
     let voided = void_certificate::declare(hub, &contradicted).await?;
-    let voters = cert.agree.iter().map(|vote| vote.node_key);
+    let backers = other.agree.iter().filter(|_| other.outcome == truth);
     (voided != Voided::NotCounting).then(|| Refuted {
-        job,
-        task,
+        cert: cert.clone(),
+        truth: contradicted.truth,
         voided,
-        voters: voters.collect(),
+        backers: backers.map(|vote| vote.node_key).collect(),
     })
-}
-
-/// Forgets a contradiction that is settled.
-async fn forget(hub: &HubContext, job: JobId, task: u32) {
-    loop {
-        let forgetting = hub.store.contradiction_settled(&hub.lease, job, task);
-        match forgetting.await {
-            // The next leader examines it again.
-            Ok(()) | Err(StoreError::Fenced) => return,
-            Err(error) => {
-                tracing::error!(%error, "a contradiction cannot be forgotten yet; trying again");
-                tokio::time::sleep(RETRY).await;
-            }
-        }
-    }
 }

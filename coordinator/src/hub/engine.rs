@@ -9,6 +9,7 @@
 //! crash loses the uncommitted batch, and the seats and votes of all but long tasks: those tasks run
 //! again.
 
+mod contradictions;
 mod effects;
 mod holds;
 mod jobs;
@@ -16,7 +17,9 @@ mod long_tasks;
 mod nodes;
 mod pace;
 mod referee_questions;
+mod repairs;
 mod requests;
+mod reviews;
 mod stored;
 #[cfg(test)]
 mod tests;
@@ -37,11 +40,12 @@ use crate::scheduler::{
     CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug,
 };
 use crate::store::Voided;
+use contradictions::Contradictions;
 use holds::Holds;
 use jobs::RunningJob;
 use long_tasks::Restoring;
 use nodes::NewBan;
-use referee_questions::Contradictions;
+use repairs::Repairs;
 use server::blob_store::BlobStore;
 use shared::api::jobs::Priority;
 use shared::ids::{Digest, JobId, NodeKey};
@@ -143,6 +147,7 @@ struct Node {
     saved: Option<Box<SavedConnection>>,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Engine {
     hub: Arc<HubContext>,
     scheduler: Scheduler,
@@ -165,6 +170,8 @@ pub(super) struct Engine {
     commits: mpsc::Sender<Batch>,
     /// When the running commit began.
     committing: Option<Instant>,
+    /// Whether it changes reviews or caught keys.
+    is_committing_reviews: bool,
     draining: bool,
     unsealed: Unsealed,
     /// Blocks are waiting for a storage quorum.
@@ -180,6 +187,7 @@ pub(super) struct Engine {
     /// Cached totals, and when they were counted.
     totals: Option<(Instant, Totals)>,
     contradictions: Contradictions,
+    repairs: Repairs,
     restoring: Restoring,
     event_file: Option<EventFile>,
 }
@@ -209,6 +217,7 @@ impl Engine {
             next_commit: tokio::time::Instant::now(),
             commits,
             committing: None,
+            is_committing_reviews: false,
             draining: false,
             unsealed: Unsealed::new(unsealed),
             quorum_missing: false,
@@ -219,6 +228,7 @@ impl Engine {
             blob_errors: 0,
             totals: None,
             contradictions: Contradictions::default(),
+            repairs: Repairs::default(),
             restoring: Restoring::default(),
             event_file,
         }
@@ -355,7 +365,10 @@ impl Engine {
         if let Some(file) = &mut self.event_file {
             file.flush();
         }
+        self.apply_effects();
         self.expire_jobs();
+        self.poll_due_reviews();
+        self.tend_repairs();
         self.note_pace();
         // A vote that decides nothing causes no commit by itself.
         self.save_long_tasks();
@@ -374,6 +387,7 @@ impl Engine {
         }
         self.save_long_tasks();
         let batch = std::mem::take(&mut self.batch);
+        self.is_committing_reviews = batch.has_reviews();
         self.next_commit = tokio::time::Instant::now() + COMMIT_EVERY;
         match self.commits.try_send(batch) {
             Ok(()) => self.committing = Some(Instant::now()),

@@ -3,14 +3,16 @@
 
 use super::HubContext;
 use super::job_context::{JobContext, Source, Tasks};
+use super::repair_work::{self, StoredDispute};
 use super::reuse::Lookup;
-use crate::store::{JobRecord, JobStage, NewJob, Store};
+use crate::store::{JobRecord, JobStage, NewJob, ReviewState, Store};
 use anyhow::{Context as _, Result, bail, ensure};
 use server::outage::Outage;
 use shared::api::jobs::Priority;
 use shared::ids::{ChainId, JobId, UnixMs};
 use shared::job::leaf::{Leaf, decode_subset_list};
 use shared::job::{Input, Job, ReuseMode, SignedJob};
+use std::collections::HashSet;
 use std::sync::Arc;
 
 /// A job as the store has it, and which of its tasks are decided.
@@ -23,30 +25,45 @@ pub(super) struct LoadedJob {
     pub(super) created_at_ms: UnixMs,
     pub(super) deadline_ms: UnixMs,
     pub(super) priority: Priority,
+    /// Whether it is loaded only for disputes and checks. All its tasks then count as decided.
+    pub(super) has_ended: bool,
+    pub(super) disputes: Vec<StoredDispute>,
 }
 
-/// Whether the tasks of a job may take results of earlier ones when it is loaded.
+/// Why a job is loaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Lookups {
-    Allowed,
-    /// The storage nodes have just refused such results, and the job would find them again. It
-    /// computes what it lacks.
-    Refused,
+pub(super) enum Purpose {
+    Run,
+    /// The storage nodes have just refused results of earlier jobs, and the job would find them
+    /// again. It computes what it lacks.
+    RunWithoutLookups,
+    /// It has ended, and has disputes or checks.
+    Repair,
 }
 
-/// Loads a job whose Job entry is stored. `None` if the job is unknown, not stored yet, ending or
-/// ended.
+/// Loads a job whose Job entry is stored. `None` if the job is unknown, not stored yet or ending,
+/// or if it has ended and is not to be repaired.
 pub(super) async fn load(
     hub: &HubContext,
     id: JobId,
-    lookups: Lookups,
+    purpose: Purpose,
 ) -> Result<Option<LoadedJob>> {
     let store = &hub.store;
-    let Some(mut record) = running(store, id).await? else {
+    let Some(mut record) = store.job_get(id).await? else {
         return Ok(None);
     };
+    let has_ended = record.stage.state().has_ended();
+    let may_load = if purpose == Purpose::Repair {
+        let repair = store.repair_get(id, hub.time.now()).await?;
+        has_ended && repair.is_some_and(|repair| repair.obstacle.is_none())
+    } else {
+        record.stage == JobStage::Running
+    };
+    if !may_load {
+        return Ok(None);
+    }
     let context = context(store, hub.config.chain, &record.job).await?;
-    if context.job.reuse == ReuseMode::Full && lookups == Lookups::Allowed {
+    if context.job.reuse == ReuseMode::Full && purpose == Purpose::Run {
         let is_first = record.reuse.is_none();
         if let Err(error) = Lookup::new(hub, &context).take(is_first).await {
             if Outage::of(&error).is_some() {
@@ -60,9 +77,17 @@ pub(super) async fn load(
         };
         record = newer;
     }
+    let decided = if has_ended {
+        (0..record.job.task_count).collect()
+    } else {
+        store.decided_tasks(id).await?
+    };
+    let work = repair_work::read(hub, id, ReviewState::Disputed, &HashSet::new()).await?;
     Ok(Some(LoadedJob {
         context: Arc::new(context),
-        decided: store.decided_tasks(id).await?,
+        decided,
+        has_ended,
+        disputes: work.disputes,
         accepted: record.accepted,
         failed: record.failed,
         created_at_ms: record.job.created_at_ms,

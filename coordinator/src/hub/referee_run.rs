@@ -87,8 +87,8 @@ pub(super) async fn run(
     Ok((input_sha256, result))
 }
 
-/// The referee may take as long as the slowest volunteer: it has the lowest priority, and
-/// interprets programs where executable memory is forbidden.
+/// The referee may take as long as the slowest volunteer: it interprets programs
+/// where executable memory is forbidden.
 pub(super) fn time_limit(wall: Duration, is_heavy: bool) -> Duration {
     let slowest = wall.saturating_mul(MAX_WALL_FACTOR);
     if is_heavy {

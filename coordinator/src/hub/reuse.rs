@@ -58,6 +58,9 @@ impl<'a> Lookup<'a> {
         let Some(computation) = self.job.job.computation() else {
             return Ok(());
         };
+        // No result of a job is taken until that is searched for the votes of caught keys.
+        let of = Some((self.job.id, self.store.last_catch().await?));
+        self.store.search_votes(self.lease, of, u32::MAX).await?;
         if !is_first {
             let lost = self.store.lost_tasks(self.job.id).await?;
             let found = self.find(computation, &lost).await?;

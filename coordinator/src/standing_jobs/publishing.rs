@@ -31,7 +31,7 @@ const AT_ONCE: u32 = 1_000;
 pub(super) enum Published {
     /// They are published, or need not be.
     Settled,
-    /// They are on their way to the ledger.
+    /// They are on their way to the ledger, or are being checked again.
     Later,
     /// They are not published, but the standing job may still publish something. It must not end.
     Pending(StandingJobProblem),
@@ -149,6 +149,15 @@ async fn publish_run(
         && now < *again_at
     {
         return Ok(Published::Failed(problem.clone()));
+    }
+    if let Some(doubts) = cx.hub.doubts(run, true).await? {
+        let Some(obstacle) = doubts.obstacle else {
+            return Ok(Published::Later);
+        };
+        let detail = format!("results of the run are in doubt, and {}", obstacle.words());
+        return Ok(Published::Failed(StandingJobProblem::NotPublished {
+            detail,
+        }));
     }
     let outputs = cx.admission.outputs(run.job.id).await?;
     match attempt(cx, standing, signed, run, &outputs, attempts.refused).await {

@@ -6,12 +6,16 @@ mod results;
 mod rows;
 
 use super::ledger::{self, EntryKind};
-use super::{Lease, LongTaskChanges, NodeDelta, Result, Store, dispute, event, long_task, node};
+use super::{
+    CaughtKey, Lease, LongTaskChanges, NodeDelta, Result, ReviewChange, Store, dispute, doubt,
+    event, long_task, node,
+};
 use shared::api::events::JobEvent;
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::vote::cert::Cert;
 use shared::vote::fail::Fail;
 use shared::vote::outcome::Outcome;
+use std::collections::BTreeSet;
 
 #[derive(Debug, Clone, Default)]
 pub struct Commit {
@@ -25,6 +29,10 @@ pub struct Commit {
     /// Encoded Ban entries. They are queued after the decisions and the evidence.
     pub bans: Vec<Vec<u8>>,
     pub long_tasks: LongTaskChanges,
+    /// By job and task. They are applied in this order, after the decisions.
+    pub reviews: Vec<(JobId, u32, ReviewChange)>,
+    /// Their votes in this commit do not count either.
+    pub caught: BTreeSet<CaughtKey>,
 }
 
 #[derive(Debug, Clone)]
@@ -185,6 +193,8 @@ impl Store {
                 job.count(row.new);
             }
         }
+        // Before new contradictions, which the end of an earlier dispute must not settle.
+        doubt::apply(&mut tx, &commit.reviews).await?;
         // The ledger has the entries in the order of the commit.
         rows.sort_unstable_by_key(|row| row.index);
         for (index, earlier) in results::record(&mut tx, &rows, &jobs).await? {
@@ -222,6 +232,7 @@ impl Store {
         event::insert(&mut tx, &events, now).await?;
         node::apply(&mut tx, &commit.nodes, now).await?;
         long_task::apply(&mut tx, &commit.long_tasks).await?;
+        doubt::caught::add(&mut tx, &commit.caught).await?;
         self.commit_queued(tx).await?;
         Ok(answers)
     }

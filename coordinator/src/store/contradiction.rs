@@ -1,8 +1,8 @@
 //! Contradictions: a new certificate has another outcome than an earlier one for the same
 //! computation and input. Each is kept until the referee has compared the two, so that a crash does
-//! not let a wrong result stand (docs/spec/TRUST.md section 6).
+//! not let a wrong result stand (docs/spec/TRUST.md section 6). Both are in doubt meanwhile.
 
-use super::{Lease, Result, Store, Tx};
+use super::{Lease, Result, ReviewState, Store, Tx, doubt};
 use server::query::{Columns as _, sql};
 use shared::ids::JobId;
 use sqlx::any::AnyRow;
@@ -16,34 +16,74 @@ pub struct ContradictionRecord {
     pub earlier: (JobId, u32),
 }
 
-const ADD: &str = "INSERT INTO contradictions (job, task, earlier_job, earlier_task) VALUES ($1, $2, $3, $4) \
-     ON CONFLICT (job, task) DO UPDATE SET earlier_job = excluded.earlier_job, earlier_task = excluded.earlier_task";
-const OPEN: &str = "SELECT j.id AS job, c.task, e.id AS earlier_job, c.earlier_task FROM contradictions c \
-     JOIN jobs j ON j.num = c.job JOIN jobs e ON e.num = c.earlier_job \
-     ORDER BY j.policy_module IS NOT NULL, c.job, c.task LIMIT $1";
-const SETTLED: &str =
-    "DELETE FROM contradictions WHERE job = (SELECT num FROM jobs WHERE id = $1) AND task = $2";
+const ADD: &str =
+    "INSERT INTO contradictions (job, task, earlier_job, earlier_task) VALUES ($1, $2, $3, $4)";
+const COUNTS: &str = "SELECT j.id, COUNT(*) AS tasks FROM contradictions c JOIN jobs j ON j.num = c.job \
+     GROUP BY j.num, j.id ORDER BY j.num";
+const FIRST: &str = "SELECT j.id AS job, c.task, e.id AS earlier_job, c.earlier_task FROM contradictions c \
+     JOIN jobs j ON j.num = c.job JOIN jobs e ON e.num = c.earlier_job WHERE j.id = $1 ORDER BY c.task LIMIT 1";
+const NUM: &str = "SELECT num FROM jobs WHERE id = $1";
+const DELETE: &str =
+    "DELETE FROM contradictions WHERE job = $1 AND task = $2 RETURNING earlier_job, earlier_task";
+const COMPARED: &str = "UPDATE reviews SET state = CASE WHEN missing > 0 THEN 5 ELSE 0 END \
+     WHERE job = $1 AND task = $2 AND state = 1";
 
 impl Store {
-    /// Contradictions that are not settled, those of the oldest jobs first. Those under a policy
-    /// program come last, because accomplices can make any number of them.
-    pub async fn contradictions(&self, limit: u32) -> Result<Vec<ContradictionRecord>> {
-        let rows = sql!(OPEN, limit).fetch_all(&self.reader).await?;
-        rows.iter().map(record).collect()
+    /// Jobs whose new certificates contradict earlier ones, oldest first, with the number of these.
+    pub async fn contradictions(&self) -> Result<Vec<(JobId, u32)>> {
+        let rows = sqlx::query(COUNTS).fetch_all(&self.reader).await?;
+        rows.iter()
+            .map(|row| Ok((row.id("id")?, row.number("tasks")?)))
+            .collect()
     }
 
-    /// Forgets the contradiction of this new certificate, once the referee has compared the two.
-    pub async fn contradiction_settled(&self, lease: &Lease, job: JobId, task: u32) -> Result<()> {
-        let mut tx = self.tx("contradiction_settled").await?;
+    pub async fn contradiction_first(&self, job: JobId) -> Result<Option<ContradictionRecord>> {
+        let row = sql!(FIRST, job).fetch_optional(&self.reader).await?;
+        row.as_ref().map(record).transpose()
+    }
+
+    /// Forgets the contradiction of this new certificate. Unless the referee has compared the two,
+    /// each becomes a dispute in its own job.
+    pub async fn contradiction_end(
+        &self,
+        lease: &Lease,
+        (job, task): (JobId, u32),
+        is_compared: bool,
+    ) -> Result<()> {
+        let mut tx = self.tx("contradiction_end").await?;
         lease.check(&mut tx).await?;
-        sql!(SETTLED, job, task).execute(tx.conn()).await?;
+        let job = sql!(NUM, job).fetch_one(tx.conn()).await?.signed("num")?;
+        end(&mut tx, (job, task), is_compared).await?;
         tx.commit().await
     }
+}
+
+async fn end(tx: &mut Tx, new: (i64, u32), is_compared: bool) -> Result<()> {
+    let Some(row) = sql!(DELETE, new.0, new.1).fetch_optional(tx.conn()).await? else {
+        return Ok(());
+    };
+    for (job, task) in [
+        new,
+        (row.signed("earlier_job")?, row.number("earlier_task")?),
+    ] {
+        if is_compared {
+            sql!(COMPARED, job, task).execute(tx.conn()).await?;
+            doubt::repair::note_change(tx, job).await?;
+        } else {
+            doubt::contradict(tx, (job, task), ReviewState::Disputed).await?;
+        }
+    }
+    Ok(())
 }
 
 /// Records that the certificate of a task contradicts an earlier one. Both are named by the job's
 /// `num` and the task.
 pub(super) async fn add(tx: &mut Tx, new: (i64, u32), earlier: (i64, u32)) -> Result<()> {
+    // An earlier certificate of the task is void by now, and contradicts nothing.
+    end(tx, new, true).await?;
+    for certificate in [new, earlier] {
+        doubt::contradict(tx, certificate, ReviewState::Comparing).await?;
+    }
     let add = sql!(ADD, new.0, new.1, earlier.0, earlier.1);
     add.execute(tx.conn()).await?;
     Ok(())
@@ -55,39 +95,4 @@ fn record(row: &AnyRow) -> Result<ContradictionRecord> {
         task: row.number("task")?,
         earlier: (row.id("earlier_job")?, row.number("earlier_task")?),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::store::NewJob;
-    use crate::store::fixture::{TestStore, job};
-    use shared::job::{Job, Policy};
-    use shared::ledger::fixture;
-
-    #[tokio::test]
-    async fn contradictions_under_a_policy_program_take_no_room_from_those_of_newer_jobs() {
-        let db = TestStore::new().await;
-        let with_policy = Job {
-            policy: Policy::Program(db.publish_policy().await),
-            ..fixture::job()
-        };
-        let older = NewJob {
-            signed: fixture::job_entry(&with_policy),
-            ..job(1)
-        };
-        let newer = job(2);
-        for new in [&older, &newer] {
-            db.store.job_add(new, &[]).await.unwrap();
-        }
-        let mut tx = db.store.tx("test").await.unwrap();
-        for num in [1, 2] {
-            add(&mut tx, (num, 0), (num, 1)).await.unwrap();
-        }
-        tx.commit().await.unwrap();
-
-        let open = db.store.contradictions(2).await.unwrap();
-        let jobs: Vec<JobId> = open.iter().map(|one| one.job).collect();
-        assert_eq!(jobs, [newer.id, older.id]);
-    }
 }

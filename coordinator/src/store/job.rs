@@ -56,6 +56,7 @@ macro_rules! returning_job_state {
         )
     };
 }
+pub(super) use is_policy_offered;
 pub(super) use returning_job_state;
 
 /// Storage nodes refuse a Job whose deadline has passed, whose submitter may not read its source,

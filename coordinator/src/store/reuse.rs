@@ -4,6 +4,7 @@
 //! A taken result is a row of `decisions` like any other, with the certificate of the earlier job.
 
 use super::column::{concat, with_digests};
+use super::doubt::is_doubtful;
 use super::job::blobs::{self, BlobRole};
 use super::{Lease, Result, Store, StoreError, Tx, blob, event, ledger};
 use server::query::{Batch, Columns as _, bind, sql};
@@ -21,7 +22,7 @@ use std::sync::LazyLock;
 /// certificate stays in the row of the earlier task.
 /// `CROSS JOIN` makes SQLite begin with the few ranges.
 macro_rules! take_results {
-    ($($condition:literal)*) => {
+    ($($condition:expr),*) => {
         concat!(
             ") INSERT INTO decisions (job, task, seq, kind, attempt, status, code, fuel, relaxed, reason, output_len, \
              output_sha256, decided_at_ms, votes, dissent, entry, output, of_job, of_task) \
@@ -54,9 +55,6 @@ const FORGET: &str = "DELETE FROM results WHERE holder = $1 AND (input_sha256, c
      (SELECT input_sha256, computation FROM results WHERE holder = $1 LIMIT $2)";
 const FORGET_LOST: &str = "DELETE FROM lost WHERE EXISTS \
      (SELECT 1 FROM jobs j WHERE j.num = lost.job AND j.blobs_deleted = 1)";
-/// The referee needs the inputs of the new certificate's job.
-const FORGET_CONTRADICTIONS: &str = "DELETE FROM contradictions WHERE EXISTS \
-     (SELECT 1 FROM jobs j WHERE j.num = contradictions.job AND j.blobs_deleted = 1)";
 /// Puts the other certificate for the same computation and input into the place of one that no
 /// longer counts, if that one still does.
 const REPLACE: &str = "UPDATE results SET job = other_job, task = other_task, trust = other_trust, \
@@ -100,7 +98,7 @@ pub struct KeptResult {
     /// The job and its task that have the certificate.
     pub job: JobId,
     pub task: u32,
-    /// Why it cannot be taken: `Failed`, `Void` or `OutputDeleted`.
+    /// Why it cannot be taken: `Failed`, `Void`, `OutputDeleted`, or `Audited` if it is in doubt.
     pub problem: Option<NotReused>,
 }
 
@@ -110,7 +108,9 @@ const RESULTS: &str = with_digests!(
      CASE WHEN h.blobs_deleted = 0 AND (h.ended_at_ms IS NULL OR h.ended_at_ms >= $4) \
      AND EXISTS (SELECT 1 FROM decisions d WHERE d.job = r.job AND d.task = r.task AND d.idx IS NOT NULL \
      AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = d.output_sha256 AND x.lost = 1)) \
-     THEN 1 ELSE 0 END AS is_kept \
+     THEN 1 ELSE 0 END AS is_kept, CASE WHEN ",
+    is_doubtful!("r"),
+    " THEN 1 ELSE 0 END AS is_doubtful \
      FROM results r JOIN jobs j ON j.num = r.job JOIN jobs h ON h.num = r.holder \
      WHERE r.computation = $3 AND r.input_sha256 IN (SELECT d.sha256 FROM digests d)"
 );
@@ -208,9 +208,7 @@ impl Store {
             let forget = || sql!(FORGET, holder, AT_ONCE);
             self.repeat(forget, AT_ONCE).await?;
         }
-        for sql in [FORGET_LOST, FORGET_CONTRADICTIONS] {
-            sqlx::query(sql).execute(&self.writer).await?;
-        }
+        sqlx::query(FORGET_LOST).execute(&self.writer).await?;
         Ok(())
     }
 
@@ -284,6 +282,7 @@ fn kept_result(row: &AnyRow) -> Result<KeptResult> {
         job: row.id("job")?,
         task: row.number("task")?,
         problem: match row.signed_or_null("problem")? {
+            None if is_kept && row.flag("is_doubtful")? => Some(NotReused::Audited),
             None if is_kept => None,
             Some(1) => Some(NotReused::Failed),
             Some(2) => Some(NotReused::Void),
@@ -320,7 +319,8 @@ async fn change(tx: &mut Tx, sql: &'static str, job: i64, task: u32) -> Result<u
 static TAKE: LazyLock<Batch> = LazyLock::new(|| {
     ranges(take_results!(
         " AND d.idx IS NOT NULL AND (d.output_len = 0 OR COALESCE(h.output, d.output) IS NOT NULL \
-         OR EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = d.output_sha256 AND b.lost = 0))"
+         OR EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = d.output_sha256 AND b.lost = 0)) AND NOT ",
+        is_doubtful!("d")
     ))
 });
 static TAKE_AGAIN: LazyLock<Batch> = LazyLock::new(|| ranges(take_results!()));

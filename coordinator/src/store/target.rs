@@ -47,6 +47,7 @@ macro_rules! migrations_in {
                 "0020_priorities_and_expiry.sql",
                 "0021_long_tasks.sql",
                 "0022_policies.sql",
+                "0023_doubts.sql",
             ]
         })
     };

@@ -8,6 +8,7 @@ use serde::Serialize;
 use shared::api::health::{DiskHealth, Health};
 use shared::api::storage::{StorageNodeView, StorageView};
 use shared::ids::{DAY_MS, UnixMs};
+use shared::text::plural::counted;
 use std::time::Duration;
 
 /// Difference between two clocks from which on it is reported, well before signatures are refused.
@@ -92,6 +93,7 @@ pub(super) fn all(observed: &Observed) -> Vec<Finding> {
         ("data", vec![lost_data(health)]),
         ("certificate", vec![certificate(observed)]),
         ("backup", vec![backup(health)]),
+        ("referee", vec![referee(health)]),
     ];
     let findings = checks.into_iter().flat_map(|(check, all)| {
         all.into_iter()
@@ -212,6 +214,20 @@ fn ledger(health: &Health) -> Judged {
         Verdict::Failed,
         format!("entries wait, and no block was stored for {seconds} s"),
         "No job can start or finish. Fix the other faults here first; the coordinator's log says why a storage node does not take its block.",
+    )
+}
+
+fn referee(health: &Health) -> Judged {
+    if health.jobs_behind_referee == 0 {
+        return ok("no job is held back by disputes");
+    }
+    (
+        Verdict::Warning,
+        format!(
+            "it cannot keep up with the disputes of {}",
+            counted(health.jobs_behind_referee, "job")
+        ),
+        "Many volunteers give wrong answers. If they return with new keys, restrict joining: raise --join-work, or lower --max-per-network.",
     )
 }
 
@@ -380,6 +396,7 @@ mod tests {
             damaged_blobs: 0,
             lost: Vec::new(),
             ledger_stalled_seconds: None,
+            jobs_behind_referee: 0,
             clock_ms: NOW,
             trusted_time_ms: NOW,
             clocks: Vec::new(),
@@ -444,6 +461,10 @@ mod tests {
             "store Failed"
         );
         assert_eq!(faults(|it| it.health.damaged_blobs = 1), "store Warning");
+        assert_eq!(
+            faults(|it| it.health.jobs_behind_referee = 1),
+            "referee Warning"
+        );
         assert_eq!(
             faults(|it| it.health.ledger_stalled_seconds = Some(30)),
             "ledger Failed"

@@ -41,10 +41,6 @@ pub(super) fn run() -> Result<()> {
     io::stdin().read_exact(&mut len)?;
     let (task, most): (RefereeTask, Duration) =
         postcard::from_bytes(&read(u64::from_le_bytes(len))?)?;
-    if !task.is_policy {
-        // The coordinator comes first. Not every system has priorities.
-        let _ = rustix::process::nice(19);
-    }
     // Ends the guest if the coordinator, which watches the time, hangs or was gone at the start.
     confinement::limit_processor_time(most.as_secs().saturating_add(1))?;
     send(&RefereeReport::Done(run_task(task)?))

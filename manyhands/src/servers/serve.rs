@@ -145,12 +145,11 @@ pub(crate) struct ServeArgs {
     /// Whether this machine runs a task itself when volunteers disagree
     #[arg(long, value_name = "ON|OFF", default_value = "on")]
     referee: Switch,
-    /// Percentage of tasks that an extra volunteer runs as a check before the result is published
-    #[arg(long, value_name = "PERCENT", default_value = "5", value_parser = clap::value_parser!(u16).range(0..=50))]
+    /// Percentage of tasks that one more volunteer, chosen at random, runs as a check
+    #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = clap::value_parser!(u16).range(0..=50))]
     shadows: u16,
-    /// Percentage of decided tasks that a proven volunteer on another network runs again before the
-    /// result is published
-    #[arg(long, value_name = "PERCENT", default_value = "1", value_parser = clap::value_parser!(u16).range(0..=50))]
+    /// The same as --shadows; the two percentages are added
+    #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = clap::value_parser!(u16).range(0..=50))]
     audits: u16,
     /// Record task assignments in this new file, for `doctor replay`. Anyone who can read it can
     /// predict the random choices

@@ -47,6 +47,9 @@ pub struct Health {
     /// The last backup that `manyhands backup` has made of its data directory.
     #[serde(default)]
     pub last_backup: Option<LastBackup>,
+    /// Jobs that begin no tasks because the referee cannot keep up with their disputes.
+    #[serde(default)]
+    pub jobs_behind_referee: u32,
 }
 
 /// The last backup of a data directory. The file may have been moved or deleted since.

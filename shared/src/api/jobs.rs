@@ -17,6 +17,7 @@ pub use reuse::{Computed, ReuseView};
 pub use state::JobState;
 
 use super::disputes::Dispute;
+use super::doubts::Doubts;
 use super::{bytes64, json_text};
 use crate::ids::{Digest, JobId, NodeKey, StandingJobId, SubmitterKey, UnixMs};
 use crate::job::Limits;
@@ -437,6 +438,9 @@ pub struct JobView {
     /// The standing job of which this one is a run.
     #[serde(rename = "order", default)]
     pub standing: Option<StandingJobId>,
+    /// Results in doubt. Absent if there is nothing to report.
+    #[serde(default)]
+    pub doubts: Option<Doubts>,
 }
 
 /// State of one task.

@@ -126,6 +126,10 @@ pub struct BanNode {
     pub days: Option<u32>,
     /// Public reason, at most 255 bytes.
     pub reason: String,
+    /// Treat the node as a caught liar: its earlier votes stop counting, and other volunteers check
+    /// those results. Only with `banned`. Lifting the ban does not undo this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub doubt: bool,
 }
 
 /// Request to add a node to a private group, or to remove it.

@@ -1,6 +1,7 @@
 //! What everybody may see: the public list of jobs, their progress, links to share them, and names
 //! of volunteers. Also why the tasks of a job failed, which only its submitter sees.
 
+use super::doubts::Doubts;
 use super::jobs::{JobState, TaskCounts, WaitingReason};
 use super::{bytes64, json_text, whole_number};
 use crate::ids::{JobId, UnixMs};
@@ -52,6 +53,9 @@ pub struct PublicJob {
     pub ended_at_ms: Option<UnixMs>,
     /// The picture that its outputs are tiles of, if they are and everybody may read them.
     pub picture: Option<PictureShape>,
+    /// Results in doubt. Absent if there is nothing to report.
+    #[serde(default)]
+    pub doubts: Option<Doubts>,
 }
 
 /// Progress of one job. It is the same for all who may see it.

@@ -5,6 +5,7 @@
 use super::Page;
 use super::audit::AuditView;
 use super::deletions::{Deletion, Target};
+use super::doubts::{Appeal, Doubts};
 use super::health::{Health, History};
 use super::invitations::{AcceptInvitation, CreateInvitation, InvitationCreated, InvitationView};
 use super::jobs::{CancelJob, JobView, PauseJob, SetPriority};
@@ -89,6 +90,7 @@ routes! {
     pause_job(id: JobId) = POST "jobs/{id}/pause" with PauseJob => JobView;
     set_priority(id: JobId) = POST "jobs/{id}/priority" with SetPriority => JobView;
     cancel_job(id: JobId) = POST "jobs/{id}/cancel" with CancelJob => JobView;
+    appeal(id: JobId) = POST "jobs/{id}/appeals" with Appeal => Doubts;
     hide_job(id: JobId) = PUT "admin/jobs/{id}/hidden" with Hide => JobProgress;
 
     programs() = GET "programs" => Page<ProgramView>;

@@ -2,6 +2,7 @@
 
 use super::behind::Behind;
 use super::bytes64;
+use super::doubts::Doubts;
 use super::jobs::JobState;
 use crate::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use crate::source::Reach;
@@ -122,6 +123,9 @@ pub struct SourceView {
     /// The standing job that publishes the next versions. Absent in lists.
     #[serde(default)]
     pub written_by: Option<StandingJobId>,
+    /// Results in doubt of the job that made `version`. Absent in lists.
+    #[serde(default)]
+    pub doubts: Option<Doubts>,
 }
 
 /// A copy of a source, by its newest version.

@@ -131,6 +131,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
         parent: stored.parent,
         subsets: stored.subsets,
         reuse: None,
+        doubts: None,
         standing: stored.signed.run().map(|run| run.standing.id()),
         job: stored.signed.encode(),
     }

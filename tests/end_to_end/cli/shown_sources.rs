@@ -47,6 +47,7 @@ pub(crate) fn source_view(
         signed_by: Vec::new(),
         behind: None,
         written_by: None,
+        doubts: None,
     }
 }
 

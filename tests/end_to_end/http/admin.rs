@@ -190,6 +190,7 @@ async fn a_ban_stands_in_the_record_until_an_admin_lifts_it() {
         let request = BanNode {
             banned,
             days: None,
+            doubt: false,
             reason: reason.to_owned(),
         };
         let path = format!("admin/nodes/{node}/ban");

@@ -68,6 +68,7 @@ pub(in super::super) async fn health(
             .next()
             .cloned(),
         certificate_end_ms: certificate_end(&extensions),
+        jobs_behind_referee: api.hub.totals().await?.jobs_behind_referee,
         records_backups: true,
         last_backup: last::load(&api.config.data),
     }))

@@ -55,14 +55,28 @@ pub(in super::super) async fn ban(
         banned,
         days,
         reason,
+        doubt,
     } = request;
+    if doubt && !banned {
+        let detail = "doubt can only be cast together with a ban";
+        return Err(ApiError::field(
+            ProblemCode::InvalidRequest,
+            "/doubt",
+            detail,
+        ));
+    }
     check_text("reason", &reason, 0)?;
     let term = days.map(|days| format!(" days={days}")).unwrap_or_default();
-    let detail = format!("{key} banned={banned}{term}: {reason}");
+    let doubted = if doubt { " doubt=true" } else { "" };
+    let detail = format!("{key} banned={banned}{term}{doubted}: {reason}");
     let word = if banned {
         let for_days = |days| api.clock.now().plus(u64::from(days) * DAY_MS);
         let until = days.map_or(UnixMs(u64::MAX), for_days);
-        AdminDecision::Ban { until, reason }
+        AdminDecision::Ban {
+            until,
+            doubt,
+            reason,
+        }
     } else {
         AdminDecision::Unban { reason }
     };

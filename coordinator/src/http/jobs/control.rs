@@ -174,7 +174,11 @@ pub(in super::super) async fn set_priority(
 }
 
 /// The job, if the caller is its submitter or has the token that the route requires.
-async fn controlled_job(api: &Api, caller: &Caller, id: JobId) -> Result<JobRecord, ApiError> {
+pub(super) async fn controlled_job(
+    api: &Api,
+    caller: &Caller,
+    id: JobId,
+) -> Result<JobRecord, ApiError> {
     let record = api.store.job_get(id).await?;
     let record = record.filter(|record| caller.may_see(record.job.submitter_key));
     record.ok_or_else(|| ApiError::not_found("job"))

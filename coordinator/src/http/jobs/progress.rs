@@ -16,6 +16,7 @@ use crate::store::{JobRecord, JobStage, ListingRecord};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::Response;
+use shared::api::doubts::Doubts;
 use shared::api::problem::Problem;
 use shared::api::public::{JobProgress, MAX_SQUARES, PublicJob};
 use shared::ids::JobId;
@@ -155,10 +156,18 @@ async fn read(
     let mut progress = task_progress(api, record).await?;
     progress.tasks = task_ends.correct(progress.tasks);
     let waiting = progress.waiting;
+    let doubts = api.hub.doubts(record, true).await?;
     let (squares, tasks_per_square) = task_ends.squares(&begun_tasks(api, record).await?);
 
     Ok(JobProgress {
-        job: public_job(record, listing.as_ref(), &notes, &progress, helpers.total)?,
+        job: public_job(
+            record,
+            listing.as_ref(),
+            &notes,
+            &progress,
+            helpers.total,
+            doubts,
+        )?,
         reason: reason(record),
         waiting,
         reruns: u32::try_from(reruns.len()).unwrap_or(u32::MAX),
@@ -186,6 +195,7 @@ pub(super) fn public_job(
     notes: &Notes,
     progress: &TaskProgress,
     helpers: u32,
+    doubts: Option<Doubts>,
 ) -> Result<PublicJob, ApiError> {
     let (title, by, purpose, shown) = match listing.map(|record| &record.listing) {
         Some(Listing {
@@ -218,6 +228,7 @@ pub(super) fn public_job(
         seconds_left: progress.seconds_left,
         created_at_ms: record.job.created_at_ms,
         ended_at_ms: record.ended_at_ms,
+        doubts,
         picture: match shown {
             Shown::Nothing | Shown::Progress => None,
             Shown::Picture | Shown::Result => picture(record, notes)?,

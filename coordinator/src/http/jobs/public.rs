@@ -110,7 +110,8 @@ async fn read(
         } else {
             let progress = task_progress(api, record).await?;
             let helpers = api.store.helper_count(record.job.id).await?;
-            public_job(record, Some(listing), &notes, &progress, helpers)?
+            let doubts = api.hub.doubts(record, false).await?;
+            public_job(record, Some(listing), &notes, &progress, helpers, doubts)?
         });
     }
     if filter.failed {

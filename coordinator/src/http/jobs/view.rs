@@ -65,7 +65,7 @@ pub(super) async fn view(api: &Api, record: JobRecord) -> Result<JobView, ApiErr
     let id = record.job.id;
     let subsets = api.store.job_subsets(&[id]).await?.remove(&id);
     let status = program_status(api, &record.job.program).await?;
-    view_with(api, record, subsets.unwrap_or_default(), status).await
+    view_with(api, record, subsets.unwrap_or_default(), status, true).await
 }
 
 /// The complete views of several jobs, in the same order. Programs and subset jobs are looked up
@@ -85,7 +85,7 @@ pub(super) async fn views(api: &Api, records: Vec<JobRecord>) -> Result<Vec<JobV
             status
         };
         let subsets = subsets.remove(&record.job.id).unwrap_or_default();
-        views.push(view_with(api, record, subsets, status).await?);
+        views.push(view_with(api, record, subsets, status, false).await?);
     }
     Ok(views)
 }
@@ -95,11 +95,13 @@ async fn view_with(
     record: JobRecord,
     subsets: Vec<SubsetRecord>,
     program: ProgramStatus,
+    is_awaited: bool,
 ) -> Result<JobView, ApiError> {
     let job = decode(&record)?;
     let progress = task_progress(api, &record).await?;
     let answers = answers(api, &record, program.own.as_deref()).await?;
     let policy_program = policy_program(api, &job).await?;
+    let doubts = api.hub.doubts(&record, is_awaited).await?;
     let reason = reason(&record);
     let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
     let kept_until_ms = last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms));
@@ -133,6 +135,7 @@ async fn view_with(
         inputs_shared: false,
         seconds_left: progress.seconds_left,
         standing: record.standing,
+        doubts,
         reuse: record.reuse,
         job: record.job.signed,
         leaves_sha256: record.job.leaves_sha256,

@@ -148,7 +148,12 @@ pub(in super::super) async fn one(
         .await?;
     let writer = writer.filter(|writer| writer.end.is_none());
     let behind = Steps::default().behind(&api, &record).await?;
+    let doubts = match &made_with {
+        Some(job) => api.hub.doubts(job, true).await?,
+        None => None,
+    };
     Ok(Json(SourceView {
+        doubts,
         behind: Some(behind),
         written_by: writer.map(|writer| writer.posted.id),
         copies: copies.into_iter().map(copy_view).collect(),

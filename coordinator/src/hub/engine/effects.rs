@@ -5,6 +5,7 @@ use crate::hub::commit::TaskDetails;
 use crate::hub::connection::WantedOutput;
 use crate::hub::job_context::Seat;
 use crate::scheduler::{Accepted, Decision, Effect, Failed, bug};
+use crate::store::ReviewChange;
 use shared::api::disputes::{Dispute, KeptOutput};
 use shared::api::events::JobEvent;
 use shared::crypto::codec::Canonical as _;
@@ -82,6 +83,14 @@ impl Engine {
                 case,
             } => self.ask_referee(job, task, attempt, case),
             Effect::Lied { key, until, lie } => self.on_lie(key, until, &lie),
+            Effect::Caught { key, job } => self.on_caught(key, Some(job)),
+            Effect::Disputed { job, task, votes } => self.on_disputed(job, task, votes),
+            Effect::LateDissent { job, task, vote } => self.open_dispute(job, task, vec![*vote]),
+            Effect::Resolved { job, task } => self.end_dispute(job, task, ReviewChange::Resolved),
+            Effect::Unresolved { job, task } => {
+                self.end_dispute(job, task, ReviewChange::Unresolved);
+            }
+            Effect::Checked(checked) => self.on_checked(*checked),
             Effect::Void(contradicted) => self.void_contradicted(*contradicted),
             Effect::Decided(Decision::Accepted(accepted)) => self.on_accepted(accepted),
             Effect::Decided(Decision::Failed(failed)) => self.on_failed(failed),
@@ -109,6 +118,17 @@ impl Engine {
     /// Builds the certificate of a task and queues it for the committer.
     fn on_accepted(&mut self, accepted: Accepted) {
         let (id, task) = (accepted.job, accepted.task);
+        // The certificate does not list the votes of liars who were banned before it.
+        let votes = self
+            .scheduler
+            .disputed_votes(id, task)
+            .unwrap_or_default()
+            .0;
+        let against = votes.iter().filter(|seat| {
+            seat.outcome
+                .is_some_and(|outcome| outcome != accepted.outcome)
+        });
+        let mut nodes: Vec<_> = against.map(|seat| seat.node_key).collect();
         let dispute = self.dispute(id, task, Some(accepted.outcome));
         let Some(running) = self.jobs.get_mut(&id) else {
             return; // the job has ended since
@@ -138,7 +158,8 @@ impl Engine {
         let logs = running.take_logs(task);
         let kept = TaskDetails { logs, dispute };
         self.batch.accepted(&cert, bytes, output, kept);
-        let nodes: Vec<_> = cert.dissent.iter().map(|one| one.vote.node_key).collect();
+        nodes.sort_unstable();
+        nodes.dedup();
         if !nodes.is_empty() {
             self.job_event(id, JobEvent::TaskDissent { task, nodes });
         }
@@ -173,7 +194,7 @@ impl Engine {
 
     /// Records an event of a running job. Its event streams wake up once it is committed.
     pub(super) fn job_event(&mut self, job: JobId, event: JobEvent) {
-        if self.jobs.contains_key(&job) {
+        if self.jobs.get(&job).is_some_and(|job| !job.has_ended) {
             self.batch.event(job, event);
         }
     }

@@ -2,22 +2,23 @@
 
 use super::Engine;
 use super::pace::Pace;
+use super::reviews::Reviews;
 use crate::hub::commit::{CommitDone, CommittedTask};
 use crate::hub::engine::ToEngine;
 use crate::hub::job_context::JobContext;
-use crate::hub::load::{self, LoadedJob, Lookups};
+use crate::hub::load::{self, LoadedJob, Purpose};
 use crate::hub::policy_runs::feed_scheduler;
 use crate::hub::program_speed::Work;
-use crate::hub::referee_run::time_limit;
 use crate::scheduler::{Event, JobPlan};
 use crate::store::{Committed, ContradictionRecord, JobEnd, TaskLogRecord};
 use server::outage;
+use shared::api::doubts::Obstacle;
 use shared::api::jobs::{JobReason, Priority};
 use shared::ids::{JobId, SeatNonce, UnixMs};
+use shared::job::DEFAULT_DEADLINE_MS;
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::task::JoinSet;
 
 /// The engine's record of a running job.
@@ -33,19 +34,17 @@ pub(super) struct RunningJob {
     pub(super) accused: HashSet<SeatNonce>,
     created_at_ms: UnixMs,
     deadline_ms: UnixMs,
-    /// When this process started the job.
-    started_at_ms: UnixMs,
+    /// Its priority when it was loaded. A repair has another one.
+    priority: Priority,
     pace: Pace,
     /// The referee's current run of one of its tasks. It is aborted when the job ends.
     pub(super) judging: JoinSet<()>,
     /// The run of its selection policy, if that is a program. It is aborted when the job ends.
     _policy_run: JoinSet<()>,
-    /// Since when all tasks are decided and only the referee's answers are missing.
-    waits_since: Option<UnixMs>,
+    /// Whether it has ended in the store, and is here only for disputes and checks.
+    pub(super) has_ended: bool,
+    pub(super) reviews: Reviews,
 }
-
-/// Minimum time that a job without open tasks waits for the referee, ms.
-const REFEREE_MS: u64 = 10 * 60 * 1000;
 
 impl RunningJob {
     /// Keeps a guest's stderr until its task is decided.
@@ -78,11 +77,11 @@ impl RunningJob {
 impl Engine {
     /// Loads a job from the store in a separate task, which sends it as [`ToEngine::Loaded`].
     pub(super) fn load_job(&mut self, id: JobId) {
-        self.load_job_with(id, Lookups::Allowed);
+        self.load_job_for(id, Purpose::Run);
     }
 
-    /// Does the same, and says whether its tasks may take results of earlier jobs.
-    pub(super) fn load_job_with(&mut self, id: JobId, lookups: Lookups) {
+    /// Does the same for any purpose.
+    pub(super) fn load_job_for(&mut self, id: JobId, purpose: Purpose) {
         if self.jobs.contains_key(&id) {
             return;
         }
@@ -91,7 +90,11 @@ impl Engine {
         self.loading.insert(id, number);
         let hub = self.hub.clone();
         tokio::spawn(async move {
-            let job = outage::retry("load a job", || load::load(&hub, id, lookups)).await;
+            let job = outage::retry("load a job", || load::load(&hub, id, purpose)).await;
+            if job.is_err() {
+                let block = move |engine: &mut Self| engine.repairs.block(id, Obstacle::Other);
+                let _ = hub.engine.send(ToEngine::Request(Box::new(block))).await;
+            }
             let job = job.unwrap_or_else(|error| {
                 tracing::error!(job.id = %id, error = format!("{error:#}"), "a job cannot be taken up");
                 None
@@ -121,6 +124,8 @@ impl Engine {
             created_at_ms,
             deadline_ms,
             priority,
+            has_ended,
+            disputes,
         } = loaded;
         let now = self.hub.clock.now();
         let plan = JobPlan::new(id, &context.job, decided).with_failed(failed);
@@ -143,14 +148,16 @@ impl Engine {
                 accused: HashSet::new(),
                 created_at_ms,
                 deadline_ms,
-                started_at_ms: now,
+                priority,
                 pace: Pace::new(accepted + failed, now),
                 judging: JoinSet::new(),
                 _policy_run: policy_run,
-                waits_since: None,
+                has_ended,
+                reviews: Reviews::default(),
             },
         );
         self.event(Event::JobAddedWithNeeds(plan, needs));
+        self.send_disputes(id, disputes);
         self.on_priority(id, newer_priority.unwrap_or(priority));
         // It may have taken results of earlier jobs.
         self.wake(id);
@@ -170,6 +177,7 @@ impl Engine {
     /// Handles a committed batch. Its decisions may be reported from now on.
     pub(super) fn on_committed(&mut self, done: CommitDone) {
         self.committing = None;
+        self.is_committing_reviews = false;
         for CommittedTask {
             job,
             task,
@@ -190,6 +198,10 @@ impl Engine {
                 Committed::AlreadyDecided => {
                     self.event(Event::Committed { job, task });
                     self.complete_if_done(job);
+                }
+                // A void task of a cancelled or expired job runs again only to convict its liars.
+                Committed::JobNotRunning if self.has_ended(job) => {
+                    self.event(Event::Committed { job, task });
                 }
                 // The store has a newer state of the job: load it again.
                 Committed::JobNotRunning | Committed::OutputMissing => {
@@ -243,26 +255,50 @@ impl Engine {
         counts.accepted.saturating_add(counts.failed)
     }
 
-    /// Ends a job as complete once all tasks are decided and the referee has answered every
-    /// question about them.
-    pub(super) fn complete_if_done(&mut self, id: JobId) {
-        let decided = self.decided(id);
-        let Some(running) = self.jobs.get_mut(&id) else {
-            return;
-        };
-        if decided < running.context.job.task_count || self.scheduler.void_certificates(id) > 0 {
-            running.waits_since = None;
-            return;
+    /// Whether a job is loaded although it has ended.
+    pub(super) fn has_ended(&self, id: JobId) -> bool {
+        self.jobs.get(&id).is_some_and(|job| job.has_ended)
+    }
+
+    /// Lets an ended job run again, with its open checks, after a Void has reopened it in the store.
+    pub(super) fn reopen(&mut self, id: JobId) {
+        if let Some(job) = self.jobs.get_mut(&id).filter(|job| job.has_ended) {
+            job.has_ended = false;
+            job.deadline_ms = job
+                .deadline_ms
+                .max(self.hub.clock.now().plus(DEFAULT_DEADLINE_MS));
+            let priority = job.priority;
+            self.on_priority(id, priority);
         }
-        let now = self.hub.time.now();
-        let since = *running.waits_since.get_or_insert(now);
-        let cases = self.scheduler.open_cases(id) + self.contradictions.of_job(id);
-        let (ran_ms, needs) = (since.since(running.started_at_ms), running.context.needs());
-        let timeout_ms = referee_wait_ms(ran_ms, needs.wall_ms, needs.is_heavy());
-        if cases == 0 || now.since(since) > timeout_ms {
-            if cases > 0 {
-                tracing::warn!(job.id = %id, cases, "a job ends before the referee has answered all that it was asked about it");
-            }
+    }
+
+    fn is_decided(&self, id: JobId) -> bool {
+        let job = self.jobs.get(&id);
+        job.is_some_and(|job| self.decided(id) >= job.context.job.task_count)
+            && self.scheduler.void_certificates(id) == 0
+    }
+
+    /// Whether all tasks are decided, and no dispute or check is open.
+    pub(super) fn is_idle(&self, id: JobId) -> bool {
+        self.is_decided(id)
+            && self.scheduler.open_cases(id) == 0
+            && self.scheduler.open_checks(id) == 0
+            && self.contradictions.of_job(id) == 0
+    }
+
+    /// Finishes an idle job, unless the store has a due round or a repairable result in doubt.
+    pub(super) fn complete_if_done(&mut self, id: JobId) {
+        if self.is_idle(id) {
+            self.poll_reviews(id);
+        }
+    }
+
+    /// Completes a job for which nothing is left to do, or unloads it if it had ended before.
+    pub(super) fn finish_job(&mut self, id: JobId) {
+        if self.has_ended(id) {
+            self.drop_job(id);
+            self.admit_repairs();
+        } else {
             self.end_job(id, JobEnd::Complete, None);
         }
     }
@@ -277,6 +313,7 @@ impl Engine {
     /// Removes a job. Its open assignments are superseded.
     pub(super) fn drop_job(&mut self, id: JobId) {
         if self.jobs.remove(&id).is_some() {
+            self.repairs.outdate();
             self.outputs.forget_job(id);
             self.event(Event::JobEnded { job: id });
         }
@@ -285,47 +322,17 @@ impl Engine {
     pub(super) fn expire_jobs(&mut self) {
         // Expiry is final, so one wrong reading of the clock must not cause it.
         let time = &self.hub.time;
-        let late = self
-            .jobs
-            .iter()
-            .filter(|(_, job)| time.has_passed(job.deadline_ms, job.created_at_ms));
-        let late: Vec<_> = late.map(|(id, job)| (*id, job.waits_since)).collect();
-        for (id, waits_since) in late {
-            if waits_since.is_some() && self.scheduler.void_certificates(id) == 0 {
-                // All tasks were decided: the job waited only for the referee.
+        let late = self.jobs.iter().filter(|(_, job)| {
+            !job.has_ended && time.has_passed(job.deadline_ms, job.created_at_ms)
+        });
+        for id in late.map(|(id, _)| *id).collect::<Vec<_>>() {
+            if self.is_decided(id) {
+                // Its disputes and checks continue after its end.
                 self.end_job(id, JobEnd::Complete, None);
             } else {
                 let reason = JobReason::Expired.words().to_owned();
                 self.end_job(id, JobEnd::Expired, Some(reason));
             }
         }
-        let waiting = self
-            .jobs
-            .iter()
-            .filter(|(_, job)| job.waits_since.is_some());
-        for id in waiting.map(|(id, _)| *id).collect::<Vec<_>>() {
-            self.complete_if_done(id);
-        }
-    }
-}
-
-/// How long a job without open tasks waits for the referee: as long as it ran, and at least as long
-/// as one run of the referee may take. Without a limit, a node that disputes many certificates
-/// could keep the job from ending.
-fn referee_wait_ms(ran_ms: u64, wall_ms: u32, is_heavy: bool) -> u64 {
-    let one_run = time_limit(Duration::from_millis(wall_ms.into()), is_heavy);
-    let one_run_ms = u64::try_from(one_run.as_millis()).unwrap_or(u64::MAX);
-    REFEREE_MS.max(ran_ms).max(one_run_ms)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{REFEREE_MS, referee_wait_ms};
-
-    #[test]
-    fn a_job_waits_as_long_as_the_referee_may_run() {
-        assert_eq!(referee_wait_ms(1000, 3_600_000, true), 20 * 3_600_000);
-        assert_eq!(referee_wait_ms(1000, 120_000, false), REFEREE_MS);
-        assert_eq!(referee_wait_ms(900_000, 120_000, false), 900_000);
     }
 }

@@ -7,7 +7,7 @@ use crate::hub::saved_tasks::SavedConnection;
 use crate::hub::verify::Verified;
 use crate::hub::{AdminDecision, node_kinds};
 use crate::scheduler::{DoubleVote, Event, NodeFact, NodeId, NodeInfo, Reputation, bug};
-use crate::store::{NodeDelta, TaskLogRecord};
+use crate::store::{BAN_TWO_VOTES, NodeDelta, TaskLogRecord};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{NodeKey, Signature, UnixMs};
 use shared::ledger::entry::ban::Ban;
@@ -22,10 +22,6 @@ const MAX_INVALID_VOTES: u8 = 3;
 /// Maximum number of double votes of one job that are put on the ledger, so that liars cannot fill
 /// it.
 const MAX_ACCUSED: usize = 1000;
-
-/// Reasons of bans, as recorded on the ledger.
-const TWO_VOTES: &str = "it signed two different votes on one assignment";
-pub(super) const REFUTED: &str = "its vote is refuted by the referee and by other volunteers";
 
 impl Engine {
     pub(super) fn on_joined(&mut self, new: NewNode) {
@@ -131,13 +127,14 @@ impl Engine {
             return;
         }
         // Keep an output or log only while the scheduler waits for it, so that repeated votes fill
-        // no memory. A vote on a job that has ended is still passed on, because it may earn credit.
+        // no memory. A vote on a job that has ended is still passed on, because it may earn credit
+        // or contradict a certificate.
         let running = self.jobs.get_mut(&id);
         let is_awaited = running.is_some() && self.scheduler.awaits_output(nonce);
         if let Some(running) = running
             && !vote.stderr_tail.is_empty()
-            && (self.scheduler.awaits_vote(nonce)
-                || (is_awaited && self.restoring.without_log.remove(&nonce)))
+            && is_awaited
+            && (self.scheduler.awaits_vote(nonce) || self.restoring.without_log.remove(&nonce))
         {
             let (attempt, number) = (seat.attempt, seat.number);
             let stderr = vote.stderr_tail;
@@ -224,8 +221,8 @@ impl Engine {
     pub(super) fn on_reputation(&mut self, key: NodeKey, reputation: Reputation) {
         if reputation.is_banned(self.hub.clock.now()) && self.by_key.contains_key(&key) {
             let until = reputation.banned_until();
-            let reason = TWO_VOTES;
-            self.bans.insert(key, NewBan { until, reason });
+            let reason = BAN_TWO_VOTES;
+            self.bans.entry(key).or_insert(NewBan { until, reason });
         }
         self.batch.reputation(key, reputation);
     }
@@ -275,7 +272,14 @@ impl Engine {
         let mut reputation = known.unwrap_or(stored);
         match word {
             AdminDecision::Trust(trusted) => reputation.set_trusted(trusted),
-            AdminDecision::Ban { until, reason } => {
+            AdminDecision::Ban {
+                until,
+                doubt,
+                reason,
+            } => {
+                if doubt {
+                    self.on_caught(key, None);
+                }
                 reputation.ban_until(until);
                 self.ban_on_ledger(key, Some(until), reason);
             }

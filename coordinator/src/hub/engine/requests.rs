@@ -1,11 +1,11 @@
 //! Requests of the [`Hub`] handle. The engine answers them from memory.
 
-use super::referee_questions::MAX_WAITING as MAX_CONTRADICTIONS;
 use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
 use crate::scheduler::{Event, NodeId, Scheduler};
 use crate::scheduler::{NeededFiles, Needs};
 use crate::store::{Dropped, NodeRow, Store, Stored};
+use shared::api::doubts::Obstacle;
 use shared::api::jobs::{Hold, Priority, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
 use shared::api::nodes::{Supply, SupplyQuery};
@@ -15,7 +15,6 @@ use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
 use shared::selection::Weights;
 use shared::volunteer::protocol::Pause;
-use shared::volunteer::protocol::SHORT_WALL_MS;
 use std::collections::HashSet;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::Ordering;
@@ -38,16 +37,14 @@ impl Hub {
     /// stopped. Call this before the jobs are taken up, as they wait for it.
     pub(in crate::hub) async fn resume_contradictions(&self, store: &Store) -> anyhow::Result<()> {
         let mut open = Vec::new();
-        for record in store.contradictions(MAX_CONTRADICTIONS).await? {
-            let stored = store.job_get(record.job).await?;
+        for (id, tasks) in store.contradictions().await? {
+            let stored = store.job_get(id).await?;
             let job = stored.and_then(|stored| read_job(&stored.job.signed).ok());
-            let policy = job.as_ref().and_then(|job| job.policy.program());
-            let is_long = job.is_some_and(|job| job.limits.wall_ms > SHORT_WALL_MS);
-            open.push((record, is_long, policy.is_some()));
+            open.push((id, job, tasks));
         }
         let comparing = self.tell(move |engine| {
-            for (record, is_long, has_policy_program) in open {
-                engine.compare_certificates(record, is_long, has_policy_program);
+            for (id, job, tasks) in open {
+                engine.compare_certificates(id, job.as_ref(), tasks);
             }
         });
         Ok(comparing.await?)
@@ -219,6 +216,34 @@ impl Hub {
         answered.await.map_err(|_| HubStopped)
     }
 
+    /// Has the referee run the tasks of these certificates. Returns once they are in doubt.
+    pub async fn appeal(&self, certificates: Vec<(JobId, u32)>) -> Result<(), HubStopped> {
+        let (answer, answered) = oneshot::channel();
+        self.tell(move |engine| {
+            for (job, task) in certificates {
+                engine.open_dispute(job, task, Vec::new());
+            }
+            engine.batch.notify_when_committed(answer);
+        })
+        .await?;
+        answered.await.map_err(|_| HubStopped)
+    }
+
+    /// The obstacle of each repair: the given one, or else one that the engine knows.
+    pub(in crate::hub) async fn repair_obstacles(
+        &self,
+        repairs: Vec<(JobId, Option<Obstacle>)>,
+        is_awaited: bool,
+    ) -> Result<Vec<Option<Obstacle>>, HubStopped> {
+        self.ask(move |engine| {
+            let found = repairs
+                .into_iter()
+                .map(|(job, known)| known.or_else(|| engine.repair_obstacle(job, is_awaited)));
+            found.collect()
+        })
+        .await
+    }
+
     /// Tells the scheduler which private groups a node now belongs to.
     pub async fn pools_changed(&self, key: NodeKey, pools: Vec<String>) -> Result<(), HubStopped> {
         self.tell(move |engine| engine.event(Event::Pools { key, pools }))
@@ -269,7 +294,7 @@ impl Engine {
     }
 
     fn job_live(&self, id: JobId) -> Option<JobLive> {
-        let running = self.jobs.get(&id)?;
+        let running = self.jobs.get(&id).filter(|job| !job.has_ended)?;
         let waiting = self.waiting(id);
         let stands_still = waiting.is_some_and(|reason| reason.is_standstill());
         let seconds_left = running.seconds_left(self.decided(id));
@@ -292,7 +317,10 @@ impl Engine {
         if self.quorum_missing {
             return Some(WaitingReason::storage_quorum(true));
         }
-        reason.or_else(|| self.waits_for_settling(id))
+        reason.or_else(|| self.waits_for_settling(id)).or_else(|| {
+            let mut origins = self.jobs.get(&id)?.reviews.origins.iter();
+            origins.find_map(|origin| self.scheduler.waiting_reason(*origin))
+        })
     }
 
     fn counts(&self, id: JobId) -> TaskCounts {
@@ -312,7 +340,8 @@ impl Engine {
             draining: self.draining,
             early_runs: self.scheduler.counters().early_runs,
             late_votes: self.scheduler.counters().late_votes,
-            jobs_open: u32::try_from(self.jobs.len()).unwrap_or(u32::MAX),
+            jobs_behind_referee: u32::try_from(self.scheduler.jobs_behind_referee())
+                .unwrap_or(u32::MAX),
             ..Totals::default()
         };
         for (node, entry) in &self.nodes {
@@ -330,7 +359,8 @@ impl Engine {
             *computing += u32::from(self.scheduler.in_flight(*node) > 0);
             *slots += u64::from(entry.slots);
         }
-        for id in self.jobs.keys() {
+        for id in self.jobs.keys().filter(|id| !self.has_ended(**id)) {
+            totals.jobs_open += 1;
             let counts = self.counts(*id);
             let sum = &mut totals.tasks;
             sum.waiting = sum.waiting.saturating_add(counts.waiting);

@@ -2,7 +2,7 @@
 //! certificate once it is stored, and new tasks are held back while too many decisions wait.
 
 use super::{Engine, Outgoing};
-use crate::hub::load::Lookups;
+use crate::hub::load::Purpose;
 use crate::scheduler::{Effect, Event, NodeId};
 use crate::store::{Dropped, Stored};
 use shared::api::events::JobEvent;
@@ -100,7 +100,11 @@ impl Engine {
         }
         for job in &stored.ended {
             self.holds.forget(*job);
-            self.drop_job(*job);
+            if self.jobs.contains_key(job) {
+                // A Void may have reopened it since.
+                self.run_again(&[*job]);
+            }
+            self.repairs.outdate();
             touched.insert(*job);
         }
         touched.extend(&stored.reused);
@@ -113,13 +117,13 @@ impl Engine {
     /// Loads jobs from the store again, because some of their decisions no longer count.
     pub(super) fn run_again(&mut self, jobs: &[JobId]) {
         for job in jobs {
-            self.run_again_with(*job, Lookups::Allowed);
+            self.run_again_with(*job, Purpose::Run);
         }
     }
 
-    fn run_again_with(&mut self, job: JobId, lookups: Lookups) {
+    fn run_again_with(&mut self, job: JobId, purpose: Purpose) {
         self.drop_job(job);
-        self.load_job_with(job, lookups);
+        self.load_job_for(job, purpose);
         self.wake(job);
     }
 
@@ -132,7 +136,7 @@ impl Engine {
                 self.run_again(&[job]);
             }
             // Tasks with a taken result were never counted as unsealed.
-            Dropped::Taken { job } => self.run_again_with(job, Lookups::Refused),
+            Dropped::Taken { job } => self.run_again_with(job, Purpose::RunWithoutLookups),
             Dropped::Jobs(stopped) | Dropped::Program { stopped, .. } => {
                 for job in stopped {
                     self.drop_job(job);

@@ -1,20 +1,18 @@
 //! Jobs that share results, with volunteers, a referee and a fake sealer.
 
 mod policies;
+mod repairs;
 mod restarts;
 mod world;
 
 use crate::hub::fixture::{context, decide_as, sharing, store_queue, submit};
 use crate::hub::load::LoadedJob;
-use crate::hub::reputation_record;
 use crate::store::ContradictionRecord;
 use crate::store::fixture::TestStore;
 use shared::api::jobs::{Computed, Priority, ReuseView};
-use shared::crypto::codec::Canonical as _;
-use shared::ids::{DAY_MS, NodeKey};
+use shared::ids::DAY_MS;
 use shared::job::{NotReused, ReuseMode};
 use shared::ledger::fixture::{BEGAN, id_of};
-use shared::vote::cert::Cert;
 use std::sync::Arc;
 use world::{LIES, World, truth};
 
@@ -61,12 +59,11 @@ async fn after_an_edit_volunteers_run_new_tasks_and_one_audit() {
 #[tokio::test]
 async fn an_audit_finds_an_accepted_lie_and_every_job_that_took_it_runs_the_task_again() {
     let mut world = World::new().await;
-    world.join(1..=3).await;
+    world.join(1..=2).await;
     let lying = world
         .submit(&sharing(1, 0, 20, ReuseMode::Full), LIES)
         .await;
     world.ended(lying).await;
-    let lies = world.decisions(lying).await;
     let mut takers = Vec::new();
     for number in 2..=4 {
         let job = sharing(number, 0, 20, ReuseMode::Full);
@@ -79,20 +76,14 @@ async fn an_audit_finds_an_accepted_lie_and_every_job_that_took_it_runs_the_task
     world.join(4..=9).await;
     let edited = world.submit(&sharing(5, 0, 25, ReuseMode::Full), "").await;
     world.ended(edited).await;
-    let runs = world.runs(edited);
-    assert_eq!(runs.len(), 6);
-    let audited = *runs.first().unwrap();
-    assert!(audited < 20);
-
     for job in takers.into_iter().chain([lying, edited]) {
-        world.ended(job).await;
-        assert_eq!(world.output(job, audited).await, truth(audited));
+        world.repaired(job).await;
+        for task in 0..20 {
+            assert_eq!(world.output(job, task).await, truth(task));
+        }
     }
-    let lie = lies.iter().find(|lie| lie.task == audited).unwrap();
-    let (_, lie) = Cert::decode(&lie.entry).unwrap();
-    for vote in &lie.agree {
-        assert_eq!(wrong_votes(&world, vote.node_key).await, 1);
-    }
+    assert_eq!(world.punished(1..=2).await, [1, 2]);
+    assert!(world.punished(4..=9).await.is_empty());
 }
 
 #[tokio::test]
@@ -111,7 +102,10 @@ async fn certificates_that_were_not_compared_before_a_crash_are_compared_at_the_
         task: 0,
         earlier: (lying, 0),
     };
-    assert_eq!(store.store.contradictions(10).await.unwrap(), [open]);
+    assert_eq!(
+        store.store.contradiction_first(other).await.unwrap(),
+        Some(open)
+    );
 
     let mut world = World::on(store).await;
     world.join(1..=3).await;
@@ -120,7 +114,7 @@ async fn certificates_that_were_not_compared_before_a_crash_are_compared_at_the_
     world.ended(lying).await;
     assert_eq!(world.output(lying, 0).await, truth(0));
     assert!(world.runs(other).is_empty());
-    let open = world.store.store.contradictions(10).await;
+    let open = world.store.store.contradictions().await;
     assert!(open.unwrap().is_empty());
 }
 
@@ -138,6 +132,8 @@ async fn an_outdated_state_of_a_job_is_not_taken_up() {
         created_at_ms: BEGAN,
         deadline_ms: BEGAN.plus(DAY_MS),
         priority: Priority::Normal,
+        has_ended: false,
+        disputes: Vec::new(),
     };
     let is_taken_up = world.ask(move |engine| {
         engine.drop_job(id);
@@ -177,9 +173,4 @@ async fn a_priority_holds_after_a_restart_and_can_change_while_the_job_is_loaded
     });
     reloading.await;
     assert_eq!(scheduled().await, Some(Priority::High));
-}
-
-async fn wrong_votes(world: &World, key: NodeKey) -> u32 {
-    let node = world.store.store.node_get(key).await.unwrap().unwrap();
-    reputation_record::read(&node).unwrap().votes().1
 }

@@ -9,10 +9,10 @@ use super::{RebuildError, Rebuilding};
 use crate::sealer::block::new_block;
 use crate::sealer::waiting::in_queue;
 use crate::store::{
-    Commit, Committed, Contradicted, EntryKind, GrantAdded, INLINE_BYTES, JobAdded, JobEnd,
-    NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta, OutputPlace, ProgramAdded,
-    ProgramRecord, PublishedRun, QueuedFact, SourceAdded, StandingJobStage, StoreError, Voided,
-    WhichSource,
+    BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, Commit, Committed, Contradicted, EntryKind, GrantAdded,
+    INLINE_BYTES, JobAdded, JobEnd, NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta,
+    OutputPlace, ProgramAdded, ProgramRecord, PublishedRun, QueuedFact, SourceAdded,
+    StandingJobStage, StoreError, Voided, WhichSource,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::{JobReason, Priority};
@@ -148,7 +148,18 @@ impl Rebuilding {
             reputation: Some((self.with_ban)(node.as_ref(), ban)?),
             ban_reason: Some(ban.reason.clone()),
         };
-        Ok(self.store.nodes_apply(&[banned], at.time).await?)
+        self.store.nodes_apply(&[banned], at.time).await?;
+        if ban.banned && [BAN_REFUTED, BAN_TWO_VOTES].contains(&ban.reason.as_str()) {
+            let mut commit = Commit::default();
+            commit.caught.insert(CaughtKey {
+                key: ban.node_key,
+                job: None,
+            });
+            self.store
+                .commit_decisions(&self.lease, &commit, at.time)
+                .await?;
+        }
+        Ok(())
     }
 
     async fn write_job(

@@ -5,13 +5,14 @@ use super::rebuilding::rebuilding;
 use super::world::{AT_ONCE, Sealing, World};
 use crate::sealer::Rebuilt;
 use crate::store::{
-    Commit, Committed, Contradicted, EntryKind, JobClosed, JobEnd, JobRecord, JobStage,
-    NewDecision, NewJob, OutputPlace, Store, StoreTarget, Voided,
+    BAN_REFUTED, Commit, Committed, Contradicted, EntryKind, JobClosed, JobEnd, JobRecord,
+    JobStage, NewDecision, NewJob, OutputPlace, Store, StoreTarget, Voided,
 };
 use shared::api::jobs::Priority;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, UnixMs};
 use shared::job::{DEFAULT_DEADLINE_MS, Job};
+use shared::ledger::entry::ban::Ban;
 use shared::ledger::fixture::{self, BEGAN};
 use shared::vote::cert::Cert;
 
@@ -180,4 +181,41 @@ async fn a_void_that_the_storage_nodes_refuse_changes_nothing() {
     assert_eq!(dropped, crate::store::Dropped::Entry(EntryKind::Void));
     let decided = world.store.decision_get(cert.job_id, 0).await.unwrap();
     assert_eq!(decided.unwrap().entry, bytes);
+}
+
+#[tokio::test]
+async fn only_a_ban_for_lying_casts_doubt_in_a_rebuilt_store() {
+    let world = World::new().await;
+    let mut sealing = world.seal(AT_ONCE).await;
+    let cert = fixture::cert(&record(&world, &mut sealing).await, 0, &[0, 0]);
+    decide(&world, std::slice::from_ref(&cert)).await;
+    sealing.stored().await;
+    for (vote, reason) in cert.agree.iter().zip([BAN_REFUTED, "rude"]) {
+        let ban = Ban {
+            node_key: vote.node_key,
+            banned: true,
+            until_ms: None,
+            evidence_index: None,
+            reason: reason.to_owned(),
+        };
+        let ban = ban.encode(fixture::chain());
+        world
+            .store
+            .ledger_add(&world.lease, EntryKind::Ban, &ban)
+            .await
+            .unwrap();
+        sealing.stored().await;
+    }
+    drop(sealing);
+    let target = StoreTarget::Sqlite(world.folder.path().join("rebuilt.sqlite"));
+    let store = Store::open(&target).await.unwrap();
+    rebuild(&world, &store).await;
+    let lease = store
+        .lease_take("leader", "test", BEGAN, 60_000)
+        .await
+        .unwrap()
+        .unwrap();
+    assert!(store.search_votes(&lease, None, 1).await.unwrap());
+    let page = store.reviews_page(cert.job_id, 0, 10).await.unwrap();
+    assert_eq!(page.items[0].caught, [cert.agree[0].node_key]);
 }

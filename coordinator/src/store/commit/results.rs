@@ -39,6 +39,8 @@ struct Known {
     limits: Limits,
     /// `None` if no job can take the result.
     good: Option<Outcome>,
+    /// False during a comparison with another certificate, which decides who keeps the place.
+    is_in_doubt: bool,
 }
 
 /// A new decision of a job that shares its results.
@@ -54,6 +56,7 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
         2,
         ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, j.signed, \
          CASE WHEN r.problem IS NULL AND d.task IS NOT NULL THEN 1 ELSE 0 END AS is_good, \
+         (SELECT COUNT(*) FROM reviews v WHERE v.job = r.job AND v.task = r.task AND v.state BETWEEN 2 AND 5) AS is_in_doubt, \
          d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
          FROM wanted w CROSS JOIN results r JOIN jobs j ON j.num = r.job \
          LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
@@ -102,12 +105,13 @@ impl SharingJob {
 impl Known {
     /// A good result stays, so that jobs can take long rows of results from few other jobs. It
     /// gives way to one whose job could not take it, as the next such job could not either: one
-    /// with a higher trust level, or the same outcome within a lower limit.
+    /// with a higher trust level, or the same outcome within a lower limit. A result in doubt gives
+    /// way to any.
     fn gives_way_to(&self, next: &Self) -> bool {
         let has_lower_limit = next.limits.fuel < self.limits.fuel
             || next.limits.output_bytes < self.limits.output_bytes;
         let serves_more = next.trust > self.trust || (has_lower_limit && next.good == self.good);
-        next.good.is_some() && (self.good.is_none() || serves_more)
+        next.good.is_some() && (self.good.is_none() || self.is_in_doubt || serves_more)
     }
 }
 
@@ -127,6 +131,7 @@ impl Found<'_> {
             trust: self.job.trust,
             limits: self.job.limits,
             good: self.outcome().filter(|one| one.status == Status::Ok),
+            is_in_doubt: false,
         }
     }
 
@@ -217,6 +222,7 @@ async fn load(tx: &mut Tx, keys: BTreeSet<Key>) -> Result<BTreeMap<Key, Known>> 
                 trust: row.number("trust")?,
                 limits: job.limits,
                 good: good.transpose()?,
+                is_in_doubt: row.flag("is_in_doubt")?,
             };
             known.insert(
                 (row.digest("input_sha256")?, row.signed("computation")?),

@@ -51,7 +51,8 @@ const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id FROM job_faces f JOIN
 /// A rerun has the listing of the job whose tasks it runs again.
 const RUNNING: &str = "SELECT j.id FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
      JOIN job_faces f ON f.job = COALESCE(p.num, j.num) \
-     WHERE j.state = 'running' AND f.shown > 0 AND f.hidden = 0";
+     WHERE j.num IN (SELECT num FROM jobs WHERE state = 'running' UNION ALL SELECT job FROM repairs WHERE changes > 0) \
+     AND f.shown > 0 AND f.hidden = 0";
 
 impl Store {
     /// Sets the listing of a job. Returns `false` if the job has a later one.
@@ -92,7 +93,7 @@ impl Store {
         row.as_ref().map(record).transpose()
     }
 
-    /// Running jobs that show something to everybody.
+    /// Jobs that run or are being repaired, and show something to everybody.
     pub async fn running_public_jobs(&self) -> Result<HashSet<JobId>> {
         let rows = sqlx::query(RUNNING).fetch_all(&self.reader).await?;
         rows.iter().map(|row| row.id("id")).collect()

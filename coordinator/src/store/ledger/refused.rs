@@ -5,7 +5,7 @@ use super::{EntryKind, reuse, void};
 use crate::store::column::text;
 use crate::store::job::{record_job_state, returning_job_state};
 use crate::store::reuse::forget;
-use crate::store::{Lease, Result, Store, StoreError, Tx, event, source, standing_job, sum};
+use crate::store::{Lease, Result, Store, StoreError, Tx, doubt, event, source, standing_job, sum};
 use server::query::{Columns as _, bind, sql};
 use shared::api::events::JobEvent;
 use shared::api::jobs::{AttemptReason, JobReason};
@@ -232,6 +232,7 @@ pub(super) async fn drop_decision(
     let delete = sql!(DELETE_DECISION, job, task);
     let decision = delete.fetch_one(tx.conn()).await?;
     forget(tx, job, task).await?;
+    doubt::reset(tx, job, task).await?;
     sql!(DELETE_LOGS, job, task).execute(tx.conn()).await?;
     // Users can still see what the referee contradicted.
     if reason != AttemptReason::Void {

@@ -7,7 +7,7 @@
 use super::refused::drop_newer;
 use super::void::reopen;
 use crate::store::reuse::mark_void;
-use crate::store::{Result, Tx, event};
+use crate::store::{Result, Tx, doubt, event};
 use server::query::{Columns as _, sql};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
@@ -58,6 +58,9 @@ pub(super) async fn revoke(tx: &mut Tx, job: i64, task: u32, now: UnixMs) -> Res
     let mut again = Vec::new();
     for (taker, mut tasks) in takers {
         tasks.sort_unstable();
+        for (task, _) in &tasks {
+            doubt::reset(tx, taker, *task).await?;
+        }
         let stored = tasks.iter().filter(|(_, is_stored)| *is_stored).count();
         let uncount = sql!(UNCOUNT, taker, tasks.len(), stored);
         let row = uncount.fetch_one(tx.conn()).await?;

@@ -10,11 +10,16 @@ macro_rules! with_void {
     };
 }
 /// The order matters: several statements use rows that a later one deletes.
-const STATEMENTS: [&str; 28] = [
+const STATEMENTS: [&str; 30] = [
     "DELETE FROM disputes WHERE EXISTS (SELECT 1 FROM decisions d \
      WHERE d.job = disputes.job AND d.task = disputes.task AND d.idx IS NULL)",
     "DELETE FROM task_logs WHERE EXISTS (SELECT 1 FROM decisions d \
      WHERE d.job = task_logs.job AND d.task = task_logs.task AND d.idx IS NULL)",
+    "UPDATE reviews SET state = CASE WHEN state = 4 THEN 4 ELSE 0 END, missing = 0, only_liars = 0, caught = NULL, checks = NULL \
+     WHERE EXISTS (SELECT 1 FROM decisions d WHERE d.job = reviews.job AND d.task = reviews.task AND d.idx IS NULL)",
+    // The referee examines certificates again whose Void or rival is discarded here.
+    "UPDATE reviews SET state = 4 WHERE state = 1 \
+     OR (job, task) IN (SELECT job, task FROM void_certificates WHERE void_idx IS NULL)",
     "DELETE FROM decisions WHERE idx IS NULL",
     // A void certificate counts again unless its Void is stored, also where its result was taken.
     "INSERT INTO decisions (job, task, seq, kind, attempt, status, code, fuel, relaxed, reason, output_len, output_sha256, \

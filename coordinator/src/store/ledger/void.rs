@@ -6,7 +6,9 @@
 use super::refused::{drop_decision, drop_newer, take_decision};
 use super::{Dropped, EntryKind, queue, taken};
 use crate::store::job::{helpers, record_job_state, returning_job_state};
-use crate::store::{Lease, LongTaskChanges, Result, Store, Tx, event, long_task, standing_job};
+use crate::store::{
+    Lease, LongTaskChanges, Result, ReviewState, Store, Tx, doubt, event, long_task, standing_job,
+};
 use server::query::{Columns as _, sql};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
@@ -118,6 +120,7 @@ impl Store {
         if row.bytes("entry")? != cert {
             return Ok(Voided::NotCounting);
         }
+        doubt::repair::note_void(&mut tx, row.signed("job")?).await?;
         let Some(index) = row.number_or_null("idx")? else {
             if !take_decision(&mut tx, &row).await? {
                 return Ok(Voided::OnItsWay);
@@ -171,6 +174,7 @@ pub(super) async fn reopen(tx: &mut Tx, job: i64, now: UnixMs) -> Result<bool> {
 async fn set_aside(tx: &mut Tx, job: i64, task: u32, now: UnixMs) -> Result<()> {
     sql!(KEEP, job, task).execute(tx.conn()).await?;
     let cert = sql!(DELETE, job, task).fetch_one(tx.conn()).await?;
+    doubt::reset(tx, job, task).await?;
     let seq = count(tx, job, &cert, -1).await?;
     helpers::uncount(tx, job, cert.number("seq")?, &cert.bytes("entry")?).await?;
     let again = JobEvent::TaskAttempt {
@@ -196,8 +200,8 @@ async fn count(tx: &mut Tx, job: i64, cert: &AnyRow, by: i64) -> Result<u64> {
     count.fetch_one(tx.conn()).await?.number("last_seq")
 }
 
-/// Handles a refused Void: its certificate counts again, and a newer decision on the task is
-/// deleted.
+/// Handles a refused Void: its certificate counts again but is in doubt, and a newer decision on
+/// the task is deleted.
 pub(super) async fn refused(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> Result<Dropped> {
     let (job, task) = (row.signed("job")?, row.number::<u32>("task")?);
     let dropped = drop_newer(tx, row, now).await?;
@@ -206,6 +210,7 @@ pub(super) async fn refused(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> Result<Dr
     let index = cert.signed("idx")?;
     sql!(RESTORE, job, index, seq).execute(tx.conn()).await?;
     sql!(FORGET, job, index).execute(tx.conn()).await?;
+    doubt::contradict(tx, (job, task), ReviewState::BeyondReferee).await?;
     taken::restore(tx, job, task, now).await?;
     Ok(dropped.unwrap_or(Dropped::Entry(EntryKind::Void)))
 }

@@ -161,6 +161,7 @@ impl Table<'_> {
             };
             self.row("GET jobs/{id}", result).of(id);
             self.row("GET jobs/{id}/results", result).of(id);
+            self.row("GET jobs/{id}/doubts", result).of(id);
             self.row("GET jobs/{id}/progress", progress).of(id);
             self.row("GET jobs/{id}/picture", result).of(id);
             self.row("GET jobs/{id}/proof", result).of(id);
@@ -359,6 +360,9 @@ impl Table<'_> {
         self.row("POST jobs/{id}/priority", &[Owner, Admin])
             .of(id)
             .body(json!({"priority": "high"}));
+        self.row("POST jobs/{id}/appeals", &[Owner, Admin])
+            .of(id)
+            .body(json!({"tasks": [0]}));
         self.row("POST jobs/{id}/pause", &[Owner, Admin])
             .of(id)
             .body(json!({"paused": true}));

@@ -13,6 +13,7 @@ use crate::store::fixture::TestStore;
 use crate::store::{DecisionRecord, JobRecord, JobStage, Lease, Store};
 use futures_util::future::BoxFuture;
 use platform::clock::Clock;
+use shared::api::doubts::Doubts;
 use shared::api::status::ServerLimits;
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
@@ -39,7 +40,7 @@ const SLOTS: u16 = 100;
 
 pub(super) struct World {
     pub(super) store: TestStore,
-    hub: Hub,
+    pub(super) hub: Hub,
     runs: Runs,
     /// The volunteers and the sealer.
     running: JoinSet<()>,
@@ -220,6 +221,50 @@ impl World {
         };
         let waited = tokio::time::timeout(TIMEOUT, waits).await;
         waited.expect("the job ends in time")
+    }
+
+    /// Waits until the job is complete and its summary of doubts fits.
+    pub(super) async fn until_doubts(&self, job: JobId, fits: impl Fn(Option<Doubts>) -> bool) {
+        let mut polls = tokio::time::interval(Duration::from_millis(20));
+        let mut last = None;
+        let waits = async {
+            loop {
+                polls.tick().await;
+                let record = self.ended(job).await;
+                last = self.hub.doubts(&record, false).await.unwrap();
+                if fits(last) && self.ended(job).await == record {
+                    return;
+                }
+            }
+        };
+        let waited = tokio::time::timeout(TIMEOUT, waits).await;
+        assert!(waited.is_ok(), "{last:?}");
+    }
+
+    pub(super) async fn repaired(&self, job: JobId) {
+        self.until_doubts(job, |doubts| doubts.is_none()).await;
+    }
+
+    /// Those of these volunteers that are banned or paused.
+    pub(super) async fn punished(&self, numbers: RangeInclusive<u8>) -> Vec<u8> {
+        let mut punished = Vec::new();
+        for number in numbers {
+            let row = self
+                .store
+                .store
+                .node_get(node(number).node_key())
+                .await
+                .unwrap();
+            let (_, reputation) = crate::hub::node_reputation(&row.unwrap(), BEGAN);
+            if reputation
+                .banned_until_ms
+                .or(reputation.rests_until_ms)
+                .is_some()
+            {
+                punished.push(number);
+            }
+        }
+        punished
     }
 
     /// Tasks of a job that volunteers have run, ascending.

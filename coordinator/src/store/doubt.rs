@@ -1,0 +1,345 @@
+//! Results in doubt (TRUST.md). A task has a review once it is disputed, checked, declared void or
+//! signed by a caught key. A reused result has the review of the task with its certificate.
+//!
+//! Every change holds the lease's lock, so reading a review and writing it back is safe.
+
+/// Whether the row `$table` is about the job `$1`, or about one whose results it may have reused.
+macro_rules! concerns_job {
+    ($table:literal) => {
+        concat!(
+            "(",
+            $table,
+            ".job = (SELECT num FROM jobs WHERE id = $1) OR ",
+            $table,
+            ".computation = (SELECT computation FROM jobs WHERE id = $1))"
+        )
+    };
+}
+
+/// Whether the certificate with the job and task of `$table` is in doubt, or may turn out to be.
+macro_rules! is_doubtful {
+    ($table:literal) => {
+        concat!(
+            "(EXISTS (SELECT 1 FROM reviews v WHERE v.job = ", $table, ".job AND v.task = ", $table,
+            ".task AND v.state BETWEEN 1 AND 5) OR EXISTS (SELECT 1 FROM vote_searches s WHERE s.job = ",
+            $table, ".job))"
+        )
+    };
+}
+pub(super) use is_doubtful;
+
+pub(super) mod caught;
+pub(super) mod reading;
+pub(super) mod repair;
+
+use super::{Result, StoreError, Tx};
+use serde::Serialize;
+use server::query::{Batch, Columns as _, bind, sql};
+use shared::crypto::codec::Canonical as _;
+use shared::ids::{JobId, NodeKey};
+use shared::vote::cert::{Cert, Dissent, SeatVote};
+use shared::vote::outcome::Outcome;
+use shared::vote::tally::majority;
+use sqlx::any::AnyRow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+
+/// The numbers are those of `reviews.state`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReviewState {
+    Settled = 0,
+    /// The certificate of another job contradicts it, and the referee is to compare the two.
+    Comparing = 1,
+    BeyondReferee = 2,
+    BeyondVolunteers = 3,
+    Disputed = 4,
+    LacksVotes = 5,
+    InRound = 6,
+}
+
+/// Something that has become known about a task.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ReviewChange {
+    /// Opens a dispute, or adds votes to it. An appeal has none.
+    Disputed(Vec<Dissent>),
+    Resolved,
+    /// The referee cannot settle the dispute.
+    Unresolved,
+    /// A check has ended. Ignored unless the task's certificate has this outcome.
+    Checked {
+        outcome: Outcome,
+        agree: Vec<SeatVote>,
+        is_beyond_nodes: bool,
+    },
+}
+
+/// A task with its review.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Review {
+    job: i64,
+    pub task: u32,
+    pub state: ReviewState,
+    pub is_decided: bool,
+    /// `None` if the task is undecided, has failed or has a reused result.
+    pub cert: Option<Cert>,
+    /// Caught keys among those that agree in the certificate.
+    caught: Vec<NodeKey>,
+    checks: Vec<SeatVote>,
+    pub dissent: Vec<Dissent>,
+}
+
+static LOAD: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "WITH wanted (id, task) AS (",
+        2,
+        ") SELECT j.id, j.num, w.task, d.kind, CASE WHEN d.kind = 0 AND d.of_job IS NULL THEN d.entry END AS entry, \
+         r.state, r.caught, r.checks, r.dissent FROM wanted w CROSS JOIN jobs j \
+         LEFT JOIN decisions d ON d.job = j.num AND d.task = w.task \
+         LEFT JOIN reviews r ON r.job = j.num AND r.task = w.task WHERE j.id = w.id",
+    )
+});
+static SAVE: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "INSERT INTO reviews (job, task, state, missing, only_liars, caught, checks, dissent)",
+        8,
+        "ON CONFLICT (job, task) DO UPDATE SET state = excluded.state, missing = excluded.missing, \
+         only_liars = excluded.only_liars, caught = excluded.caught, checks = excluded.checks, dissent = excluded.dissent",
+    )
+});
+/// `job_helpers` tells which jobs must be searched when a key is caught.
+static ADD_CHECKERS: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "INSERT INTO job_helpers (job, node_key, results)",
+        3,
+        "ON CONFLICT (job, node_key) DO NOTHING",
+    )
+});
+/// A dispute stays open, because its votes may still convict somebody.
+const RESET: &str = "INSERT INTO reviews (job, task, state) VALUES ($1, $2, 0) ON CONFLICT (job, task) DO UPDATE \
+     SET state = CASE WHEN reviews.state = 4 THEN 4 ELSE 0 END, dissent = CASE WHEN reviews.state = 4 THEN reviews.dissent END, \
+     missing = 0, only_liars = 0, caught = NULL, checks = NULL";
+const CONTRADICT: &str = "INSERT INTO reviews (job, task, state) VALUES ($1, $2, $3) ON CONFLICT (job, task) DO UPDATE \
+     SET state = excluded.state WHERE excluded.state <> 1 OR reviews.state NOT IN (2, 4)";
+
+impl ReviewState {
+    /// A task without a review is settled.
+    fn read(row: &AnyRow) -> Result<Self> {
+        Ok(match row.signed_or_null("state")? {
+            None | Some(0) => Self::Settled,
+            Some(1) => Self::Comparing,
+            Some(2) => Self::BeyondReferee,
+            Some(3) => Self::BeyondVolunteers,
+            Some(4) => Self::Disputed,
+            Some(5) => Self::LacksVotes,
+            Some(6) => Self::InRound,
+            Some(_) => return Err(StoreError::Corrupt("reviews.state")),
+        })
+    }
+
+    pub const fn is_contradicted(self) -> bool {
+        matches!(self, Self::Comparing | Self::BeyondReferee | Self::Disputed)
+    }
+}
+
+impl Review {
+    /// All known votes for the certificate's outcome, including those of caught keys in it.
+    pub fn signers(&self) -> impl Iterator<Item = &SeatVote> {
+        self.cert
+            .iter()
+            .flat_map(|cert| &cert.agree)
+            .chain(&self.checks)
+    }
+
+    /// The votes that count for the certificate's outcome, one for each key.
+    fn agree(&self) -> impl Iterator<Item = &SeatVote> {
+        let sealed = self.cert.iter().flat_map(|cert| &cert.agree);
+        sealed
+            .filter(|vote| !self.caught.contains(&vote.node_key))
+            .chain(&self.checks)
+    }
+
+    /// Votes that the result lacks for a majority. The referee's signature makes up for all.
+    pub fn missing(&self) -> u8 {
+        let cert = self.cert.as_ref().filter(|cert| cert.referee.is_none());
+        let votes = u8::try_from(self.agree().count()).unwrap_or(u8::MAX);
+        cert.map_or(0, |cert| majority(cert.chosen).saturating_sub(votes))
+    }
+
+    fn change(&mut self, change: &ReviewChange) {
+        match change {
+            ReviewChange::Disputed(votes) => {
+                self.state = ReviewState::Disputed;
+                for new in votes {
+                    if self
+                        .dissent
+                        .iter()
+                        .all(|old| old.vote.nonce != new.vote.nonce)
+                    {
+                        self.dissent.push(*new);
+                    }
+                }
+            }
+            ReviewChange::Resolved if self.state == ReviewState::Disputed => {
+                self.dissent.clear();
+                self.state = self.settled_or(ReviewState::LacksVotes);
+            }
+            ReviewChange::Resolved => {}
+            ReviewChange::Unresolved => self.state = ReviewState::BeyondReferee,
+            ReviewChange::Checked {
+                outcome,
+                agree,
+                is_beyond_nodes,
+            } => {
+                if self
+                    .cert
+                    .as_ref()
+                    .is_none_or(|cert| cert.outcome != *outcome)
+                {
+                    return;
+                }
+                for new in agree {
+                    if self.agree().all(|old| old.node_key != new.node_key) {
+                        self.checks.push(*new);
+                    }
+                }
+                if !self.state.is_contradicted() {
+                    self.state = self.settled_or(if *is_beyond_nodes {
+                        ReviewState::BeyondVolunteers
+                    } else {
+                        ReviewState::LacksVotes
+                    });
+                }
+            }
+        }
+    }
+
+    fn settled_or(&self, lacking: ReviewState) -> ReviewState {
+        if self.missing() == 0 {
+            ReviewState::Settled
+        } else {
+            lacking
+        }
+    }
+
+    /// Stops counting the votes of these keys.
+    fn strike(&mut self, keys: &BTreeSet<NodeKey>) {
+        self.checks.retain(|vote| !keys.contains(&vote.node_key));
+        let signers = self.agree().map(|vote| vote.node_key);
+        let caught: Vec<_> = signers.filter(|key| keys.contains(key)).collect();
+        self.caught.extend(caught);
+        if self.missing() > 0 && !self.state.is_contradicted() {
+            self.state = ReviewState::LacksVotes;
+        }
+    }
+
+    fn read(row: &AnyRow) -> Result<Self> {
+        // An error would block all further commits. Readers refuse such a certificate anyway.
+        let cert = row.bytes_or_null("entry")?.and_then(|entry| {
+            Cert::decode(&entry)
+                .inspect_err(|error| tracing::error!(%error, "a stored certificate is damaged"))
+                .ok()
+        });
+        Ok(Self {
+            job: row.signed("num")?,
+            task: row.number("task")?,
+            state: ReviewState::read(row)?,
+            is_decided: row.signed_or_null("kind")?.is_some(),
+            cert: cert.map(|(_, cert)| cert),
+            caught: row.json_or_null("caught")?.unwrap_or_default(),
+            checks: row.json_or_null("checks")?.unwrap_or_default(),
+            dissent: row.json_or_null("dissent")?.unwrap_or_default(),
+        })
+    }
+}
+
+/// Applies changes in their order. Without any it sends no statement.
+pub(super) async fn apply(tx: &mut Tx, changes: &[(JobId, u32, ReviewChange)]) -> Result<()> {
+    let tasks: Vec<_> = changes.iter().map(|(job, task, _)| (*job, *task)).collect();
+    let mut reviews = load(tx, &tasks).await?;
+    let mut checkers = BTreeSet::new();
+    for (job, task, change) in changes {
+        if let Some(review) = reviews.get_mut(&(*job, *task)) {
+            review.change(change);
+            checkers.extend(review.checks.iter().map(|vote| (review.job, vote.node_key)));
+        }
+    }
+    let checkers: Vec<_> = checkers.into_iter().collect();
+    for (sql, chunk) in ADD_CHECKERS.cut(tx.dialect, &checkers) {
+        let mut query = sqlx::query(sql);
+        for (job, key) in chunk {
+            query = bind!(query, job, key, 0_i64);
+        }
+        query.execute(tx.conn()).await?;
+    }
+    save(tx, reviews).await
+}
+
+/// Forgets what was known about a decision that is deleted. The row tells readers of the old
+/// result that it no longer counts.
+pub(super) async fn reset(tx: &mut Tx, job: i64, task: u32) -> Result<()> {
+    sql!(RESET, job, task).execute(tx.conn()).await?;
+    repair::note_change(tx, job).await
+}
+
+/// Puts a certificate in doubt without a vote against it. A comparison does not replace a dispute.
+pub(super) async fn contradict(
+    tx: &mut Tx,
+    (job, task): (i64, u32),
+    state: ReviewState,
+) -> Result<()> {
+    sql!(CONTRADICT, job, task, state as u8)
+        .execute(tx.conn())
+        .await?;
+    repair::note_change(tx, job).await
+}
+
+async fn load(tx: &mut Tx, tasks: &[(JobId, u32)]) -> Result<BTreeMap<(JobId, u32), Review>> {
+    let mut reviews = BTreeMap::new();
+    for (sql, chunk) in LOAD.cut(tx.dialect, tasks) {
+        let mut query = sqlx::query(sql);
+        for (job, task) in chunk {
+            query = bind!(query, job, task);
+        }
+        for row in query.fetch_all(tx.conn()).await? {
+            let review = Review::read(&row)?;
+            reviews.insert((row.id("id")?, review.task), review);
+        }
+    }
+    Ok(reviews)
+}
+
+async fn save(tx: &mut Tx, reviews: BTreeMap<(JobId, u32), Review>) -> Result<()> {
+    let reviews: Vec<Review> = reviews.into_values().collect();
+    let mut jobs = BTreeSet::new();
+    for (sql, chunk) in SAVE.cut(tx.dialect, &reviews) {
+        let mut query = sqlx::query(sql);
+        for one in chunk {
+            let missing = one.missing();
+            let only_liars = missing > 0 && one.agree().next().is_none();
+            query = bind!(
+                query,
+                one.job,
+                one.task,
+                one.state as u8,
+                missing,
+                only_liars
+            );
+            query = bind!(
+                query,
+                json(&one.caught),
+                json(&one.checks),
+                json(&one.dissent)
+            );
+            jobs.insert(one.job);
+        }
+        query.execute(tx.conn()).await?;
+    }
+    for job in jobs {
+        repair::note_change(tx, job).await?;
+    }
+    Ok(())
+}
+
+fn json(list: &[impl Serialize]) -> String {
+    serde_json::to_string(list).expect("keys and votes always serialise")
+}

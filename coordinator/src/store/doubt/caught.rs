@@ -1,0 +1,153 @@
+//! Caught keys, and the search for their votes. The transaction of a ban only marks the jobs that
+//! may have any. Until a job is searched, its results are neither reused nor reported as sound.
+
+use super::{Review, load, repair, save};
+use crate::store::{Lease, Result, Store, Tx};
+use server::query::{Columns as _, sql};
+use shared::ids::{JobId, NodeKey};
+use std::collections::BTreeSet;
+
+/// Reasons of bans for lying. They identify such bans on the ledger, so they must never change.
+pub const BAN_TWO_VOTES: &str = "it signed two different votes on one assignment";
+pub const BAN_REFUTED: &str = "its vote is refuted by the referee and by other volunteers";
+
+/// Tasks that one step searches. Few, so that commits of certificates do not wait for long.
+const AT_ONCE: u32 = 1024;
+
+/// A key whose votes up to now no longer count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CaughtKey {
+    pub key: NodeKey,
+    /// The job in which it has lied, if that is known.
+    pub job: Option<JobId>,
+}
+
+const LAST: &str = "SELECT COALESCE(MAX(num), 0) AS num FROM caught_keys";
+const ADD: &str = "INSERT INTO caught_keys (num, node_key, job) VALUES ($1, $2, (SELECT num FROM jobs WHERE id = $3)) RETURNING job";
+/// A job whose helpers are all counted is searched only if one of them was caught.
+const MARK: &str = "INSERT INTO vote_searches (job, computation, first_num, pass_num, last_num) \
+     SELECT j.num, j.computation, $1, $1, $1 FROM jobs j WHERE j.votes > 0 \
+     AND (EXISTS (SELECT 1 FROM decisions d WHERE d.job = j.num AND d.seq > j.helpers_seq) \
+     OR EXISTS (SELECT 1 FROM caught_keys c CROSS JOIN job_helpers h WHERE c.num = $1 AND h.job = j.num AND h.node_key = c.node_key)) \
+     ON CONFLICT (job) DO UPDATE SET last_num = excluded.last_num";
+const NEWEST: &str = "SELECT job FROM vote_searches ORDER BY job DESC LIMIT 1";
+const OF_JOB: &str = concat!(
+    "SELECT s.job FROM vote_searches s WHERE ",
+    concerns_job!("s"),
+    " AND s.first_num <= $2 LIMIT 1"
+);
+const SEARCH: &str = "SELECT j.id, s.first_num, s.pass_num, s.next_task FROM vote_searches s \
+     JOIN jobs j ON j.num = s.job WHERE s.job = $1";
+const KEYS: &str = "SELECT node_key FROM caught_keys WHERE num BETWEEN $1 AND $2";
+const CERTS: &str = "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent FROM decisions d \
+     LEFT JOIN reviews r ON r.job = d.job AND r.task = d.task \
+     WHERE d.job = $1 AND d.task >= $2 AND d.kind = 0 AND d.of_job IS NULL ORDER BY d.task LIMIT $3";
+/// Another request may have done the same step.
+const ADVANCE: &str =
+    "UPDATE vote_searches SET next_task = $4 WHERE job = $1 AND pass_num = $2 AND next_task = $3";
+const END_PASS: [&str; 2] = [
+    "DELETE FROM vote_searches WHERE job = $1 AND pass_num = last_num",
+    "UPDATE vote_searches SET first_num = pass_num + 1, pass_num = last_num, next_task = 0 WHERE job = $1",
+];
+
+impl Store {
+    /// A number that grows whenever keys are caught.
+    pub async fn last_catch(&self) -> Result<u64> {
+        sqlx::query(LAST)
+            .fetch_one(&self.reader)
+            .await?
+            .number("num")
+    }
+
+    /// Does at most `steps` steps of the searches that concern a job, or with `None` any job.
+    /// Returns whether these are finished. The number beside the job is a [`Store::last_catch`]:
+    /// keys that were caught later need not be searched for.
+    pub async fn search_votes(
+        &self,
+        lease: &Lease,
+        of: Option<(JobId, u64)>,
+        mut steps: u32,
+    ) -> Result<bool> {
+        loop {
+            let next = match of {
+                Some((job, catch)) => sql!(OF_JOB, job, catch),
+                None => sqlx::query(NEWEST),
+            };
+            let Some(next) = next.fetch_optional(&self.reader).await? else {
+                return Ok(true);
+            };
+            if steps == 0 {
+                return Ok(false);
+            }
+            steps -= 1;
+            Box::pin(self.search_step(lease, next.signed("job")?)).await?;
+        }
+    }
+
+    async fn search_step(&self, lease: &Lease, job: i64) -> Result<()> {
+        let Some(search) = sql!(SEARCH, job).fetch_optional(&self.reader).await? else {
+            return Ok(());
+        };
+        let id: JobId = search.id("id")?;
+        let (pass, from) = (search.signed("pass_num")?, search.signed("next_task")?);
+        let keys = sql!(KEYS, search.signed("first_num")?, pass);
+        let keys = keys.fetch_all(&self.reader).await?;
+        let keys: BTreeSet<NodeKey> = keys
+            .iter()
+            .map(|row| row.id("node_key"))
+            .collect::<Result<_>>()?;
+        let certs = sql!(CERTS, job, from, AT_ONCE)
+            .fetch_all(&self.reader)
+            .await?;
+        let (mut signed, mut next) = (Vec::new(), 0);
+        for row in &certs {
+            let review = Review::read(row)?;
+            next = review.task + 1;
+            if review.agree().any(|vote| keys.contains(&vote.node_key)) {
+                signed.push((id, review.task));
+            }
+        }
+        let mut tx = self.tx("search_votes").await?;
+        lease.check(&mut tx).await?;
+        let advance = sql!(ADVANCE, job, pass, from, next);
+        if advance.execute(tx.conn()).await?.rows_affected() == 0 {
+            return Ok(());
+        }
+        let mut reviews = load(&mut tx, &signed).await?;
+        for review in reviews.values_mut() {
+            review.strike(&keys);
+        }
+        save(&mut tx, reviews).await?;
+        if certs.len() < AT_ONCE as usize {
+            for sql in END_PASS {
+                sql!(sql, job).execute(tx.conn()).await?;
+            }
+        }
+        tx.commit().await?;
+        // This spares the job the searches for keys that never worked on it.
+        match self.job_get(id).await? {
+            Some(record) => self.count_helpers(lease, &[&record]).await,
+            None => Ok(()),
+        }
+    }
+}
+
+/// Records caught keys. Without any it sends no statement.
+pub(in crate::store) async fn add(tx: &mut Tx, caught: &BTreeSet<CaughtKey>) -> Result<()> {
+    if caught.is_empty() {
+        return Ok(());
+    }
+    let num = sqlx::query(LAST)
+        .fetch_one(tx.conn())
+        .await?
+        .signed("num")?
+        + 1;
+    for CaughtKey { key, job } in caught {
+        let added = sql!(ADD, num, key, job).fetch_one(tx.conn()).await?;
+        if let Some(job) = added.signed_or_null("job")? {
+            repair::note_change(tx, job).await?;
+        }
+    }
+    sql!(MARK, num).execute(tx.conn()).await?;
+    Ok(())
+}

@@ -1,0 +1,199 @@
+//! Repairs: the jobs with disputes and checks to be done, and their rounds of checks.
+
+use super::{Review, ReviewState, load};
+use crate::store::job::is_policy_offered;
+use crate::store::source::readers::{join_grant, may_read};
+use crate::store::{Lease, Result, Store, Tx};
+use server::query::{Columns as _, sql};
+use shared::api::doubts::Obstacle;
+use shared::ids::{JobId, UnixMs};
+use std::collections::HashSet;
+
+/// Tasks that are read at once, or marked for a round.
+const AT_ONCE: u32 = 4096;
+
+/// How far the repair of a job's own certificates is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RepairRecord {
+    job: i64,
+    changes: u64,
+    /// Number of different keys that were caught lying in the job.
+    pub caught: u32,
+    /// Number of rounds that have begun.
+    pub rounds: u32,
+    /// Whether a certificate was declared void since the last round began.
+    pub has_voided: bool,
+    pub is_in_round: bool,
+    /// The first task that the current round has not marked yet.
+    round_task: Option<u32>,
+    /// Why the tasks of a job that has ended may not run again.
+    pub obstacle: Option<Obstacle>,
+}
+
+/// The number of an ended job's obstacle at the time `$1`, or 0. A deletion names its target in
+/// JSON, so all jobs of its owner wait until it is carried out.
+macro_rules! obstacle {
+    () => {
+        concat!(
+            "CASE WHEN jobs.ended_at_ms IS NULL THEN 0 WHEN jobs.blobs_deleted = 1 OR EXISTS \
+             (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source WHERE v.id = jobs.source \
+             AND v.version <= s.deleted_version) THEN 1 \
+             WHEN jobs.source IS NOT NULL AND NOT EXISTS (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source",
+            join_grant!("jobs.submitter_key"),
+            "WHERE v.id = jobs.source AND s.first_kept <= s.version AND ",
+            may_read!("jobs.submitter_key", "$1"),
+            ") THEN 2 WHEN jobs.program IN (SELECT w.name || '@' || w.version FROM programs w WHERE w.withdrawn IS NOT NULL) OR NOT ",
+            is_policy_offered!(),
+            " THEN 3 WHEN jobs.state = 'stopped' THEN 4 \
+             WHEN jobs.submitter_key IN (SELECT owner_key FROM deletions WHERE log_size IS NULL) THEN 5 ELSE 0 END"
+        )
+    };
+}
+
+const NOTE: &str = "INSERT INTO repairs (job, computation, changes) SELECT num, computation, 1 FROM jobs WHERE num = $1 \
+     ON CONFLICT (job) DO UPDATE SET changes = repairs.changes + 1";
+const VOIDED: &str = "UPDATE repairs SET has_voided = 1 WHERE job = $1";
+const GET: &str = concat!(
+    "SELECT r.job, r.changes, r.rounds, r.has_voided, r.round_task, \
+     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c WHERE c.job = r.job) AS caught, \
+     CASE WHEN r.round_task IS NOT NULL OR EXISTS (SELECT 1 FROM reviews t WHERE t.job = r.job AND t.state = 6) \
+     THEN 1 ELSE 0 END AS is_in_round, ",
+    obstacle!(),
+    " AS obstacle FROM jobs JOIN repairs r ON r.job = jobs.num WHERE jobs.id = $2"
+);
+const DUE: &str = concat!(
+    "SELECT jobs.id FROM repairs r CROSS JOIN jobs WHERE r.changes > 0 AND jobs.num = r.job \
+     AND jobs.ended_at_ms IS NOT NULL AND ",
+    obstacle!(),
+    " = 0 ORDER BY r.job DESC"
+);
+const OPEN: &str = "SELECT task FROM reviews WHERE job = (SELECT num FROM jobs WHERE id = $1) \
+     AND state BETWEEN 4 AND $2 ORDER BY state, task LIMIT $3";
+const DONE: &str = "UPDATE repairs SET changes = 0 WHERE job = $1 AND changes = $2";
+const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, has_voided = 0, round_task = 0, changes = changes + 1 \
+     WHERE job = $1 AND rounds = $2";
+const ADVANCE_ROUND: &str = "UPDATE repairs SET round_task = CASE WHEN $3 < (SELECT task_count FROM jobs WHERE num = $1) THEN $3 END \
+     WHERE job = $1 AND round_task = $2";
+const MARK_ROUND: &str = "INSERT INTO reviews (job, task, state) SELECT job, task, 6 FROM decisions \
+     WHERE job = $1 AND task >= $2 AND task < $3 AND kind = 0 AND of_job IS NULL \
+     ON CONFLICT (job, task) DO UPDATE SET state = 6 WHERE reviews.state = 0";
+const RETRY: [&str; 2] = [
+    "UPDATE repairs SET changes = changes + 1 WHERE EXISTS \
+     (SELECT 1 FROM reviews r WHERE r.job = repairs.job AND r.state BETWEEN 2 AND 4)",
+    "UPDATE reviews SET state = CASE WHEN state = 2 THEN 4 ELSE 5 END \
+     WHERE job IN (SELECT job FROM repairs) AND state IN (2, 3)",
+];
+
+impl Store {
+    /// `None` if the job never had anything to repair.
+    pub async fn repair_get(&self, job: JobId, now: UnixMs) -> Result<Option<RepairRecord>> {
+        let Some(row) = sql!(GET, now, job).fetch_optional(&self.reader).await? else {
+            return Ok(None);
+        };
+        Ok(Some(RepairRecord {
+            job: row.signed("job")?,
+            changes: row.number("changes")?,
+            caught: row.number("caught")?,
+            rounds: row.number("rounds")?,
+            has_voided: row.flag("has_voided")?,
+            is_in_round: row.flag("is_in_round")?,
+            round_task: row.number_or_null("round_task")?,
+            obstacle: match row.signed("obstacle")? {
+                0 => None,
+                1 => Some(Obstacle::InputsDeleted),
+                2 => Some(Obstacle::GrantRevoked),
+                3 => Some(Obstacle::ProgramWithdrawn),
+                4 => Some(Obstacle::JobStopped),
+                _ => Some(Obstacle::Held),
+            },
+        }))
+    }
+
+    /// Ended jobs that may have work for the scheduler and have no obstacle, newest first.
+    pub async fn repairs_due(&self, now: UnixMs) -> Result<Vec<JobId>> {
+        let rows = sql!(DUE, now).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.id("id")).collect()
+    }
+
+    /// A job's first 4,096 tasks in the states from `Disputed` to `last`, except the `known` ones.
+    pub async fn open_reviews(
+        &self,
+        job: JobId,
+        last: ReviewState,
+        known: &HashSet<u32>,
+    ) -> Result<Vec<Review>> {
+        let mut tasks = Vec::new();
+        for row in sql!(OPEN, job, last as u8, AT_ONCE)
+            .fetch_all(&self.reader)
+            .await?
+        {
+            tasks.push((job, row.number("task")?));
+        }
+        tasks.retain(|(_, task)| !known.contains(task));
+        if tasks.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut tx = self.tx("open_reviews").await?;
+        Ok(load(&mut tx, &tasks).await?.into_values().collect())
+    }
+
+    /// Takes a job off the list of due repairs, unless it has changed since `seen` was read.
+    pub async fn repair_done(&self, lease: &Lease, seen: &RepairRecord) -> Result<()> {
+        if seen.changes == 0 {
+            return Ok(());
+        }
+        let mut tx = self.tx("repair_done").await?;
+        lease.check(&mut tx).await?;
+        sql!(DONE, seen.job, seen.changes)
+            .execute(tx.conn())
+            .await?;
+        tx.commit().await
+    }
+
+    /// Marks the next certificates for the current round. Begins a round if `seen` is in none.
+    pub async fn round_advance(&self, lease: &Lease, seen: &RepairRecord) -> Result<()> {
+        let Some(from) = seen.round_task.or((!seen.is_in_round).then_some(0)) else {
+            return Ok(());
+        };
+        let until = from.saturating_add(AT_ONCE);
+        let mut tx = self.tx("round_advance").await?;
+        lease.check(&mut tx).await?;
+        if !seen.is_in_round {
+            sql!(BEGIN_ROUND, seen.job, seen.rounds)
+                .execute(tx.conn())
+                .await?;
+        }
+        let advance = sql!(ADVANCE_ROUND, seen.job, from, until);
+        if advance.execute(tx.conn()).await?.rows_affected() == 1 {
+            sql!(MARK_ROUND, seen.job, from, until)
+                .execute(tx.conn())
+                .await?;
+        }
+        tx.commit().await
+    }
+
+    /// Reopens what the referee or the volunteers could not run. A coordinator calls this when it
+    /// starts, because its settings may have changed.
+    pub async fn repairs_retry(&self, lease: &Lease) -> Result<()> {
+        let mut tx = self.tx("repairs_retry").await?;
+        lease.check(&mut tx).await?;
+        for sql in RETRY {
+            sqlx::query(sql).execute(tx.conn()).await?;
+        }
+        tx.commit().await
+    }
+}
+
+/// Puts a job on the list of due repairs.
+pub(in crate::store) async fn note_change(tx: &mut Tx, job: i64) -> Result<()> {
+    sql!(NOTE, job).execute(tx.conn()).await?;
+    Ok(())
+}
+
+/// Records that the referee has overturned one of the job's certificates.
+pub(in crate::store) async fn note_void(tx: &mut Tx, job: i64) -> Result<()> {
+    for sql in [NOTE, VOIDED] {
+        sql!(sql, job).execute(tx.conn()).await?;
+    }
+    Ok(())
+}

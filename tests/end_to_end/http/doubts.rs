@@ -1,0 +1,143 @@
+//! Results in doubt as readers see them, appeals, and bans that cast doubt. The server has no
+//! referee and no volunteers, so nothing is repaired.
+
+use super::standing_jobs::{post, published_as, standing_job, until};
+use super::standing_runs::{decide, end, users};
+use platform::clock::Clock;
+use reqwest::Method;
+use serde_json::json;
+use shared::api::Page;
+use shared::api::doubts::{Appeal, Doubts, DoubtsPage, Obstacle};
+use shared::api::jobs::JobView;
+use shared::api::problem::ProblemCode;
+use shared::api::public::JobProgress;
+use shared::api::standing_jobs::{StandingJobProblem, StandingJobView};
+use shared::api::tokens::Scope;
+use shared::ids::NodeKey;
+use shared::ledger::fixture::BEGAN;
+use shared::source::Grant;
+use tests::decided::Voters;
+use tests::server::TestServer;
+use tests::user::JobBuilder;
+
+/// Returns whether the request is accepted.
+async fn ban(server: &TestServer, node: NodeKey, banned: bool, doubt: bool) -> bool {
+    server
+        .store
+        .node_joined(node, "", "", server.clock.now())
+        .await
+        .unwrap();
+    let admin = server.token(&[Scope::NodesWrite]).await;
+    let body = json!({"banned": banned, "doubt": doubt, "reason": ""});
+    let request = admin.ask(Method::PUT, &format!("admin/nodes/{node}/ban"));
+    request.json(&body).send().await.status == 200
+}
+
+#[tokio::test]
+async fn a_ban_casts_doubt_only_on_request_and_readers_learn_why_there_is_no_repair() {
+    let server = TestServer::start().await;
+    let (ann, (bob, program)) = (server.submitter(), server.publisher().await);
+    let data = ann.publish_source("air", &[b"one", b"two"]).await;
+    let grant = async |number, until| {
+        let grant = ann.grant("air", number, &[bob.key()], until);
+        assert_eq!(ann.post("sources/air/grants", &grant).await.status, 200);
+    };
+    grant(1, None).await;
+    let job = JobBuilder::source(&program, &data.version);
+    let id = bob.submit(&job).await.job_id;
+    let voters = Voters::of(&server, job.sign(&bob)).await;
+    voters.accept(0, b"one", b"1", None).await;
+    voters.accept(1, b"two", b"2", None).await;
+    end(&server, id).await;
+    grant(2, Grant::TAKEN_BACK).await;
+    let page = async |token: &str| -> DoubtsPage {
+        bob.get(&format!("jobs/{id}/doubts?page_size=1&page_token={token}"))
+            .await
+            .ok()
+    };
+
+    let [liar, rude, _] = voters.keys();
+    assert!(ban(&server, rude, true, false).await);
+    assert!(!ban(&server, rude, false, true).await);
+    assert_eq!(page("").await, DoubtsPage::default());
+    assert!(ban(&server, liar, true, true).await);
+    let first = page("").await;
+    assert_eq!(first.items[0].caught, [liar]);
+    let last = page(&first.next_page_token).await;
+    assert_eq!((last.items[0].task, last.next_page_token.as_str()), (1, ""));
+
+    assert!(ban(&server, liar, false, false).await);
+    let view: JobView = bob.get(&format!("jobs/{id}")).await.ok();
+    let list: Page<JobView> = bob.get("jobs").await.ok();
+    let progress: JobProgress = bob.get(&format!("jobs/{id}/progress")).await.ok();
+    let doubts = Doubts {
+        results: 2,
+        obstacle: Some(Obstacle::GrantRevoked),
+        ..Doubts::default()
+    };
+    assert_eq!(
+        [
+            last.doubts,
+            view.doubts,
+            list.items[0].doubts,
+            progress.job.doubts
+        ],
+        [Some(doubts); 4]
+    );
+}
+
+#[tokio::test]
+async fn appeals_put_results_in_doubt_and_are_limited() {
+    let server = TestServer::builder()
+        .clock(Clock::manual(BEGAN))
+        .start()
+        .await;
+    let (user, program) = server.publisher().await;
+    let job = JobBuilder::range(&program, 0, 66, 1);
+    let id = user.submit(&job).await.job_id;
+    let voters = Voters::of(&server, job.sign(&user)).await;
+    for task in 0..65 {
+        voters
+            .accept(task, format!("{task} {}\n", task + 1).as_bytes(), b"", None)
+            .await;
+    }
+    end(&server, id).await;
+    let appeal = async |tasks: std::ops::Range<u32>| {
+        let tasks = tasks.collect();
+        user.post(&format!("jobs/{id}/appeals"), &Appeal { tasks })
+            .await
+    };
+    for invalid in [0..0, 0..17, 66..67] {
+        assert_eq!(appeal(invalid).await.code(), ProblemCode::InvalidRequest);
+    }
+    assert_eq!(appeal(65..66).await.ok::<Doubts>(), Doubts::default());
+    for until in [16, 32, 48, 64] {
+        let doubts: Doubts = appeal(until - 16..until).await.ok();
+        assert_eq!(
+            (doubts.contradicted, doubts.obstacle),
+            (until, Some(Obstacle::RefereeOff))
+        );
+    }
+    assert_eq!(appeal(64..65).await.code(), ProblemCode::RateLimited);
+}
+
+#[tokio::test]
+async fn a_standing_job_publishes_no_outputs_that_are_in_doubt() {
+    let server = TestServer::start().await;
+    let (ann, first, bob, program) = users(&server).await;
+    let mut standing = standing_job(&server, &bob, &program, first.id(&ann));
+    standing.publishes = Some(published_as("letters"));
+    let id = post(&bob, &standing).await.standing_id;
+    let view = until(&bob, id, "the first run", |view| view.runs == 1).await;
+    let run = view.newest_runs[0].job_id;
+    decide(&server, &bob, run, &[b"one", b"two"]).await;
+    let appeal = Appeal { tasks: vec![0] };
+    let _: Doubts = bob.post(&format!("jobs/{run}/appeals"), &appeal).await.ok();
+    end(&server, run).await;
+    let is_blocked = |view: &StandingJobView| matches!(&view.problem, Some(StandingJobProblem::NotPublished { detail }) if detail.contains("in doubt"));
+    until(&bob, id, "the reason", is_blocked).await;
+    assert_eq!(
+        bob.get("sources/letters").await.code(),
+        ProblemCode::NotFound
+    );
+}

@@ -1,0 +1,266 @@
+//! Results in doubt: caught keys, checks, disputes and rounds.
+
+use crate::store::fixture::{DAY, Database, NOW, on_both_databases};
+use crate::store::sharing::{decision, input, sharing, signed, unsigned};
+use coordinator::store::{
+    BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, Commit, Contradicted, JobEnd, NodeDelta, OutputPlace,
+    ReviewChange, ReviewState,
+};
+use shared::api::deletions::Target;
+use shared::api::doubts::Obstacle;
+use shared::api::nodes::NodeRecord;
+use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
+use shared::job::{NotReused, ReuseMode};
+use shared::ledger::fixture::node;
+use shared::vote::cert::{Dissent, SeatVote};
+use shared::vote::outcome::Outcome;
+use std::collections::HashSet;
+
+fn key(number: u8) -> NodeKey {
+    node(number).node_key()
+}
+
+fn vote(number: u8) -> SeatVote {
+    SeatVote {
+        node_key: key(number),
+        attempt: 1,
+        seat: 0,
+        nonce: SeatNonce([number; 16]),
+        signature: Signature([0; 64]),
+    }
+}
+
+fn checked(number: u8, output: &[u8]) -> ReviewChange {
+    ReviewChange::Checked {
+        outcome: Outcome::ok(output, 5),
+        agree: vec![vote(number)],
+        is_beyond_nodes: false,
+    }
+}
+
+/// A complete job in which the nodes 1 and 2 have signed `output` for every task.
+async fn finished(db: &Database, number: u8, tasks: u32, output: &[u8]) -> JobId {
+    let job = sharing(number, tasks, ReuseMode::Fresh);
+    let id = db.submit(&job).await;
+    db.store_all().await;
+    let agree = signed(&job, 0, output).agree;
+    let decisions = (0..tasks).map(|task| {
+        let mut cert = unsigned(&job, task, Outcome::ok(output, 5));
+        cert.agree.clone_from(&agree);
+        decision(&cert, OutputPlace::Here(output.to_vec()))
+    });
+    db.decide(decisions.collect()).await;
+    db.end(id, JobEnd::Complete).await;
+    id
+}
+
+async fn catch(db: &Database, number: u8, job: Option<JobId>) {
+    let mut commit = Commit::default();
+    commit.caught.insert(CaughtKey {
+        key: key(number),
+        job,
+    });
+    db.store
+        .commit_decisions(&db.lease().await, &commit, NOW)
+        .await
+        .unwrap();
+}
+
+async fn change(db: &Database, job: JobId, task: u32, change: ReviewChange) {
+    let mut commit = Commit::default();
+    commit.reviews.push((job, task, change));
+    db.store
+        .commit_decisions(&db.lease().await, &commit, NOW)
+        .await
+        .unwrap();
+}
+
+/// Results in doubt once all searches are finished, and those that only liars have signed.
+async fn doubts(db: &Database, job: JobId) -> (u32, u32) {
+    assert!(
+        db.store
+            .search_votes(&db.lease().await, None, 10)
+            .await
+            .unwrap()
+    );
+    let counts = db.store.doubt_counts(job).await.unwrap();
+    counts.iter().fold((0, 0), |sum, one| {
+        (sum.0 + one.results, sum.1 + one.only_liars)
+    })
+}
+
+async fn open(db: &Database, job: JobId) -> Vec<(u32, ReviewState)> {
+    let open = db
+        .store
+        .open_reviews(job, ReviewState::InRound, &HashSet::new())
+        .await
+        .unwrap();
+    open.iter().map(|one| (one.task, one.state)).collect()
+}
+
+async fn void(db: &Database, job: JobId, task: u32) {
+    let cert = db
+        .store
+        .decision_get(job, task)
+        .await
+        .unwrap()
+        .unwrap()
+        .entry;
+    let contradicted = Contradicted {
+        job,
+        task,
+        cert: &cert,
+    };
+    db.store
+        .certificate_void(&db.lease().await, contradicted, |_| b"void".to_vec(), NOW)
+        .await
+        .unwrap();
+}
+
+on_both_databases! {
+    async fn a_result_is_not_reused_from_the_ban_of_its_voter_until_a_check_agrees(db) {
+        let first = finished(&db, 1, 3, b"x").await;
+        let later = sharing(2, 3, ReuseMode::Full);
+        let taker = db.submit(&later).await;
+        db.store_all().await;
+        assert_eq!(db.take(taker, first, 0..2).await, 2);
+        assert!(!db.store.may_have_doubts(taker).await.unwrap());
+
+        catch(&db, 1, None).await;
+        assert!(db.store.may_have_doubts(taker).await.unwrap());
+        for when in ["before the search", "after it"] {
+            let inputs = [input(&later, 2)];
+            let known = db.store.results_of(later.computation().unwrap(), &inputs, NOW).await;
+            assert_eq!(known.unwrap()[0].problem, Some(NotReused::Audited), "{when}");
+            assert_eq!(db.take(taker, first, [2]).await, 0, "{when}");
+            assert_eq!([doubts(&db, first).await, doubts(&db, taker).await], [(3, 0), (2, 0)]);
+        }
+        for useless in [checked(3, b"another"), checked(2, b"x")] {
+            change(&db, first, 2, useless).await;
+            assert_eq!(db.take(taker, first, [2]).await, 0);
+        }
+        change(&db, first, 2, checked(3, b"x")).await;
+        assert_eq!(db.take(taker, first, [2]).await, 1);
+        assert_eq!(db.store.undisputed_certificate(taker, 2).await.unwrap(), Some((first, 2)));
+
+        void(&db, first, 0).await;
+        let page = db.store.reviews_page(taker, 0, 2).await.unwrap();
+        assert_eq!((page.items[0].outcome, page.next), (None, Some(2)));
+        assert_eq!(page.items[1].caught, [key(1)]);
+        let page = db.store.reviews_page(taker, 2, 2).await.unwrap();
+        assert_eq!(page.items[0].checks, [vote(3).into()]);
+    }
+
+    async fn a_check_stops_counting_when_its_voter_is_caught_and_strangers_cost_no_search(db) {
+        let job = finished(&db, 1, 1, b"x").await;
+        catch(&db, 1, None).await;
+        assert_eq!(doubts(&db, job).await, (1, 0));
+        change(&db, job, 0, checked(3, b"x")).await;
+        assert_eq!(doubts(&db, job).await, (0, 0));
+        catch(&db, 9, None).await;
+        assert!(db.store.search_votes(&db.lease().await, None, 0).await.unwrap());
+        catch(&db, 3, None).await;
+        assert_eq!(doubts(&db, job).await, (1, 0));
+        change(&db, job, 0, checked(1, b"x")).await;
+        assert_eq!(doubts(&db, job).await, (0, 0), "a vote after the end of a ban counts");
+    }
+
+    async fn a_key_that_is_caught_during_a_search_is_searched_for_from_the_start(db) {
+        let job = finished(&db, 1, 1100, b"x").await;
+        catch(&db, 1, None).await;
+        let (lease, of) = (db.lease().await, Some((job, db.store.last_catch().await.unwrap())));
+        assert!(!db.store.search_votes(&lease, of, 1).await.unwrap());
+        catch(&db, 2, None).await;
+        assert!(db.store.search_votes(&lease, of, 1).await.unwrap(), "for an earlier reader");
+        assert_eq!(doubts(&db, job).await, (1100, 1100));
+    }
+
+    async fn a_dispute_that_the_referee_cannot_settle_stays_and_is_tried_after_a_restart(db) {
+        let job = finished(&db, 1, 1, b"x").await;
+        let dissent = Dissent { vote: vote(3), outcome: Outcome::ok(b"y", 5) };
+        change(&db, job, 0, ReviewChange::Disputed(vec![dissent, dissent])).await;
+        change(&db, job, 0, ReviewChange::Unresolved).await;
+        change(&db, job, 0, checked(4, b"x")).await;
+        assert_eq!((doubts(&db, job).await, open(&db, job).await), ((1, 0), Vec::new()));
+        db.store.repairs_retry(&db.lease().await).await.unwrap();
+        let again = db.store.open_reviews(job, ReviewState::Disputed, &HashSet::new()).await;
+        assert_eq!(again.unwrap()[0].dissent, [dissent]);
+        change(&db, job, 0, ReviewChange::Resolved).await;
+        assert_eq!(doubts(&db, job).await, (0, 0));
+    }
+
+    async fn certificates_that_contradict_each_other_are_in_doubt_until_they_are_compared(db) {
+        let jobs = [finished(&db, 1, 2, b"x").await, finished(&db, 2, 2, b"y").await];
+        assert_eq!(db.store.contradictions().await.unwrap(), [(jobs[1], 2)]);
+        assert_eq!(doubts(&db, jobs[0]).await, (2, 0));
+        for (task, is_compared) in [(0, true), (1, false)] {
+            let first = db.store.contradiction_first(jobs[1]).await.unwrap();
+            assert_eq!(first.unwrap().earlier, (jobs[0], task));
+            let lease = db.lease().await;
+            db.store.contradiction_end(&lease, (jobs[1], task), is_compared).await.unwrap();
+        }
+        for job in jobs {
+            assert_eq!(doubts(&db, job).await, (1, 0));
+            assert_eq!(open(&db, job).await, [(1, ReviewState::Disputed)]);
+        }
+    }
+
+    async fn a_round_lasts_until_every_certificate_is_checked_and_remembers_a_void(db) {
+        let (job, lease) = (finished(&db, 1, 2, b"x").await, db.lease().await);
+        let repair = async || db.store.repair_get(job, NOW).await.unwrap().unwrap();
+        for number in [8, 8, 9] {
+            catch(&db, number, Some(job)).await;
+        }
+        let before = repair().await;
+        assert_eq!((before.caught, before.rounds), (2, 0));
+        db.store.round_advance(&lease, &before).await.unwrap();
+        db.store.repair_done(&lease, &before).await.unwrap();
+        assert_eq!(db.store.repairs_due(NOW).await.unwrap(), [job]);
+        change(&db, job, 0, checked(3, b"x")).await;
+        assert_eq!(open(&db, job).await, [(1, ReviewState::InRound)]);
+        assert_eq!((repair().await.is_in_round, doubts(&db, job).await), (true, (0, 0)));
+        void(&db, job, 1).await;
+        let after = repair().await;
+        assert_eq!((after.rounds, after.is_in_round, after.has_voided), (1, false, true));
+    }
+
+    async fn a_deleted_job_keeps_its_doubts_and_is_not_repaired(db) {
+        let job = finished(&db, 1, 1, b"x").await;
+        change(&db, job, 0, ReviewChange::Disputed(Vec::new())).await;
+        let obstacle = async || db.store.repair_get(job, NOW).await.unwrap().unwrap().obstacle;
+        assert_eq!(obstacle().await, None);
+        let owner = db.record(job).await.job.submitter_key;
+        let deletion = db.store.deletion_add(&Target::Job(job), owner, NOW).await.unwrap();
+        assert_eq!(obstacle().await, Some(Obstacle::Held));
+        db.store.purge_job(deletion, job, NOW).await.unwrap();
+        db.store.gc(NOW.plus(99 * DAY), 30).await.unwrap();
+        assert_eq!(obstacle().await, Some(Obstacle::InputsDeleted));
+        assert!(db.store.repairs_due(NOW).await.unwrap().is_empty());
+        assert_eq!(doubts(&db, job).await, (1, 0));
+    }
+
+    async fn keys_that_a_release_has_banned_for_lying_are_caught_after_the_upgrade(db) {
+        let job = finished(&db, 1, 1, b"x").await;
+        for (number, reason) in [(1, BAN_REFUTED), (2, "rude"), (3, BAN_TWO_VOTES)] {
+            let ban = NodeDelta {
+                node_key: key(number),
+                add: NodeRecord::default(),
+                reputation: None,
+                ban_reason: Some(reason.to_owned()),
+            };
+            db.store.nodes_apply(&[ban], NOW).await.unwrap();
+        }
+        for sql in [
+            "DROP TABLE caught_keys",
+            "DROP TABLE vote_searches",
+            "DROP TABLE reviews",
+            "DROP TABLE repairs",
+            "DELETE FROM _sqlx_migrations WHERE version = 23",
+        ] {
+            db.execute(sql).await;
+        }
+        db.open_again().await.unwrap().close().await;
+        assert_eq!(doubts(&db, job).await, (1, 0));
+        assert_eq!(db.count("SELECT COUNT(*) FROM caught_keys").await, 2);
+    }
+}
