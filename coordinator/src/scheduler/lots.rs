@@ -29,7 +29,7 @@ const LEAST_PATIENCE_MS: u64 = 100;
 /// A full node is stuck if it has returned no seat for this long. The job's runs alone cannot tell:
 /// at first, only liars may have answered.
 const STUCK_MS: u64 = 15_000;
-/// If one of this many nodes is late, they are slow rather than stuck, or the others do not compute.
+/// If one node in this many is late, the late ones may be the only ones that compute.
 const MANY_LATE: usize = 4;
 /// Time that a node has to report a slot as free after its vote.
 const REPORT_MS: u64 = 2_000;

@@ -118,8 +118,8 @@ impl World {
             assert!(lists.contains(&files.list));
             self.seen.insert("files held");
         }
-        if seat.is_shadow && self.capacities.is_long(seat.job) {
-            self.seen.insert("long shadow seat");
+        if self.reference.assignments[&seat.nonce].is_check && self.capacities.is_long(seat.job) {
+            self.seen.insert("long check");
         }
     }
 }

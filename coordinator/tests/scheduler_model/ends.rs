@@ -26,9 +26,34 @@ impl World {
                     .any(|effect| matches!(effect, Effect::Assign { .. }))
             );
         }
+        self.doubts.restart();
+        self.review();
         for info in nodes.into_values() {
             let id = NodeId(self.number());
             self.join(NodeInfo { id, ..info });
+        }
+    }
+
+    /// One job among so many nodes that early seats open and tasks reach their last attempt.
+    pub(crate) fn crowded_day(&mut self) {
+        for _ in 0..18 {
+            let number = self.number();
+            self.join(honest(number));
+            self.say_capacity(NodeId(number), Capacity::UNLIMITED, Vec::new());
+        }
+        self.submit();
+        for _ in 0..30 {
+            for _ in 0..8 {
+                self.vote();
+            }
+            self.vote_after_cancel();
+            self.deliver();
+            self.commit();
+            self.check_random();
+            self.answer(true);
+            self.review();
+            self.now = self.now.plus(500);
+            self.tell(Event::Tick);
         }
     }
 
@@ -42,6 +67,12 @@ impl World {
             let number = self.number();
             self.join(honest(number));
             self.say_capacity(NodeId(number), Capacity::UNLIMITED, Vec::new());
+        }
+        if self.has_honest_nodes {
+            // With one stranger among them, seats are drawn.
+            let mut stranger = honest(self.number());
+            stranger.reputation.set_trusted(false);
+            self.join(stranger);
         }
         assert!(
             self.works(2000, |_| ()),
@@ -65,12 +96,15 @@ impl World {
             }
             self.commit();
             self.answer(true);
+            self.review();
             let is_done = self
                 .reference
                 .jobs
                 .values()
                 .all(|plan| plan.undecided.is_empty());
-            if is_done && !self.has_questions() {
+            if is_done && !self.has_questions() && !self.has_doubts() {
+                let mut jobs = self.reference.jobs.keys();
+                assert!(jobs.all(|job| self.scheduler.open_cases(*job) == 0));
                 return true;
             }
             self.now = self.now.plus(500);

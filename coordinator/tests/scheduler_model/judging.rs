@@ -72,6 +72,7 @@ impl World {
                 outcome,
                 signature: Signature([3; 64]),
             });
+            self.doubts.rulings.insert((job, task), can_run);
             if can_run {
                 self.reference.refereed(job, task, outcome);
             }

@@ -4,7 +4,7 @@
 use crate::judging::honest;
 use crate::world::{World, bytes, truth};
 use coordinator::scheduler::{
-    Diversity, Event, JobPlan, Network, NodeId, NodeInfo, Reputation, TaskSet,
+    Diversity, Event, JobPlan, Network, NodeId, NodeInfo, Release, Reputation, TaskSet,
 };
 use shared::api::jobs::WaitingReason;
 use shared::ids::{Digest, JobId, SubmitterKey};
@@ -17,8 +17,8 @@ const SILENCE_MS: u64 = 70_000;
 
 impl World {
     /// One job, and at most two volunteers more than a majority needs. All of them are honest.
-    pub(crate) fn of_few(seed: u64, only_late_shadows: bool) -> Self {
-        let mut world = Self::new(seed, only_late_shadows);
+    pub(crate) fn of_few(seed: u64, release: Option<Release>) -> Self {
+        let mut world = Self::new(seed, release);
         let trust = world.chance.pick(&[3, 3, 5, 7]).unwrap();
         let count = u64::from(majority(trust)) + world.chance.below(3);
         for _ in 0..count {

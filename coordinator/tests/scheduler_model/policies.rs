@@ -87,11 +87,12 @@ impl World {
         let proven = info.reputation.is_proven(self.now);
         let kind = kind(proven, info.reputation.streak(self.now), info.engines);
         assert_ne!(admitted & kind, 0, "a node with the weight 0 got a seat");
-        self.seen.insert(if seat.is_shadow {
-            "weighted shadow seat"
-        } else {
-            "weighted seat"
-        });
+        self.seen
+            .insert(if self.reference.assignments[&seat.nonce].is_check {
+                "weighted check"
+            } else {
+                "weighted seat"
+            });
     }
 
     /// Whether an event is about a task with a policy program that the referee has not run.
@@ -112,7 +113,7 @@ impl World {
         for effect in effects {
             let is_judged = matches!(effect, Effect::Reputation { .. } | Effect::Lied { .. });
             assert!(!is_judged, "chosen voters have changed a reputation");
-            if matches!(effect, Effect::Referee { .. }) {
+            if crate::seen::name(effect).contains(&"outvoted") {
                 self.seen.insert("weighted dissent");
             }
         }

@@ -14,6 +14,7 @@ use shared::vote::tally::{Verdict, majority, tally};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// One assignment. It is never removed.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Assignment {
     pub(crate) to: NodeInfo,
     pub(crate) seat: SeatRef,
@@ -24,6 +25,9 @@ pub(crate) struct Assignment {
     /// Whether it was taken back or its vote is void. Then it counts for nothing.
     pub(crate) is_void: bool,
     pub(crate) was_proven: bool,
+    /// Whether its task was committed already.
+    pub(crate) is_check: bool,
+    pub(crate) given_at: UnixMs,
 }
 
 #[derive(Default)]
@@ -36,6 +40,10 @@ pub(crate) struct Reference {
     pub(crate) decided: BTreeSet<(JobId, u32)>,
     pub(crate) committed: BTreeSet<(JobId, u32)>,
     pub(crate) outputs: BTreeSet<(JobId, u32, Outcome)>,
+    /// Checks without an answer.
+    pub(crate) checks: BTreeSet<(JobId, u32)>,
+    /// All votes that were sent, late and double ones too.
+    pub(crate) signed: BTreeSet<(SeatNonce, NodeKey, Outcome)>,
     unable: BTreeMap<(JobId, u32), BTreeSet<NodeKey>>,
     timed_out: BTreeMap<(JobId, u32), BTreeSet<NodeKey>>,
     /// Nodes that can never run the task.
@@ -65,7 +73,7 @@ impl Reference {
         self.running.get(&node).map_or(0, BTreeSet::len)
     }
 
-    fn of_task(&self, job: JobId, task: u32) -> impl Iterator<Item = &Assignment> {
+    pub(crate) fn of_task(&self, job: JobId, task: u32) -> impl Iterator<Item = &Assignment> {
         let nonces = self.by_task.get(&(job, task)).into_iter().flatten();
         nonces.map(|nonce| &self.assignments[nonce])
     }
@@ -88,6 +96,7 @@ impl Reference {
         }
         self.running.clear();
         self.decided.clear();
+        self.checks.clear();
         self.outputs.clear();
         self.unable.clear();
         self.timed_out.clear();
@@ -110,7 +119,6 @@ impl Reference {
     /// Records a result of the referee.
     pub(crate) fn refereed(&mut self, job: JobId, task: u32, outcome: Outcome) {
         self.refereed.insert((job, task), outcome);
-        self.outputs.insert((job, task, outcome));
     }
 
     pub(crate) fn was_refereed(&self, job: JobId, task: u32) -> bool {
@@ -121,6 +129,8 @@ impl Reference {
     pub(crate) fn voided(&mut self, job: JobId, task: u32) {
         assert!(self.committed.remove(&(job, task)));
         self.decided.remove(&(job, task));
+        self.outputs
+            .retain(|output| (output.0, output.1) != (job, task));
         let outcome = self.certified[&(job, task)];
         assert_ne!(outcome, self.refereed[&(job, task)]);
         let plan = self.jobs.get_mut(&job).unwrap();
@@ -130,7 +140,20 @@ impl Reference {
         } else {
             &mut plan.failed
         }) -= 1;
-        for nonce in self.by_task.remove(&(job, task)).unwrap() {
+        self.forget_seats(job, task);
+    }
+
+    /// Returns false if the task is being checked already.
+    pub(crate) fn begin_check(&mut self, (job, task): (JobId, u32)) -> bool {
+        let is_new = self.checks.insert((job, task));
+        if is_new {
+            self.forget_seats(job, task);
+        }
+        is_new
+    }
+
+    fn forget_seats(&mut self, job: JobId, task: u32) {
+        for nonce in self.by_task.remove(&(job, task)).unwrap_or_default() {
             self.stop(nonce, true);
         }
         self.barred
@@ -142,16 +165,17 @@ impl Reference {
         let task = (lie.seat.job, lie.seat.task);
         let truth = self.refereed[&task];
         let assignment = &self.assignments[&lie.seat.nonce];
-        assert_eq!(
-            (assignment.to.key, assignment.vote),
-            (key, Some(lie.outcome))
-        );
+        assert_eq!((assignment.to.key, assignment.seat), (key, lie.seat));
+        assert!(self.signed.contains(&(lie.seat.nonce, key, lie.outcome)));
         assert_ne!(lie.outcome, truth);
         let mut votes = self
             .assignments
             .values()
             .filter(|assignment| (assignment.seat.job, assignment.seat.task) == task);
-        assert!(votes.any(|assignment| assignment.vote == Some(truth)));
+        assert!(votes.any(|other| {
+            self.signed
+                .contains(&(other.seat.nonce, other.to.key, truth))
+        }));
     }
 
     pub(crate) fn check(
@@ -162,7 +186,15 @@ impl Reference {
     ) {
         match effect {
             Effect::Assign { node, seat } => self.assigned(&nodes[node], *seat, now),
-            Effect::Lied { key, lie, .. } => self.lied(*key, lie),
+            Effect::Lied { key, lie, .. } => {
+                self.lied(*key, lie);
+                self.banned.insert(*key);
+            }
+            Effect::Checked(checked) => {
+                let was_open = self.checks.remove(&(checked.job, checked.task));
+                assert!(was_open, "a check was answered twice");
+                self.forget_seats(checked.job, checked.task);
+            }
             Effect::Reputation { key, reputation } if reputation.is_banned(now) => {
                 self.banned.insert(*key);
             }
@@ -171,8 +203,11 @@ impl Reference {
                     self.assignments[nonce].seat.job,
                     self.assignments[nonce].seat.task,
                 );
-                // Before the verdict, a cancel means that the lease expired.
-                self.stop(*nonce, !self.decided.contains(&task));
+                // Before the verdict, a cancel frees the seat.
+                self.stop(
+                    *nonce,
+                    !self.decided.contains(&task) || self.checks.contains(&task),
+                );
             }
             Effect::Decided(Decision::Accepted(accepted)) => self.accepted(accepted),
             Effect::Decided(Decision::Failed(failed)) => self.failed(failed),
@@ -210,7 +245,11 @@ impl Reference {
             Policy::Pool(name) => assert!(node.pools.contains(name)),
             _ => {}
         }
-        assert!(!self.decided.contains(&task) && !self.committed.contains(&task));
+        let is_check = self.checks.contains(&task);
+        assert_eq!(
+            self.decided.contains(&task) || self.committed.contains(&task),
+            is_check
+        );
         assert!(
             !self.barred.contains(&(seat.job, seat.task, node.key)),
             "a node got a task again that it could not run"
@@ -237,6 +276,8 @@ impl Reference {
             is_running: true,
             is_void: false,
             was_proven,
+            is_check,
+            given_at: now,
         };
         assert!(
             self.assignments.insert(seat.nonce, assignment).is_none(),
@@ -333,10 +374,13 @@ impl Reference {
             networks.len() < counted.len()
         );
         let newcomers_decide = unproven >= usize::from(majority(*chosen));
-        assert_eq!(relaxed.contains(Relaxed::UNPROVEN), newcomers_decide);
+        // Newcomers that were drawn may be a majority beside a proven node.
+        if !newcomers_decide || unproven == agree.len() {
+            assert_eq!(relaxed.contains(Relaxed::UNPROVEN), newcomers_decide);
+        }
         let has_output = self.outputs.contains(&(*job, *task, *outcome));
         assert!(
-            outcome.output_len == 0 || has_output,
+            outcome.output_len == 0 || has_output || referee.is_some(),
             "decided without the bytes"
         );
     }
@@ -385,6 +429,10 @@ impl Reference {
             return;
         };
         let task = (assignment.seat.job, assignment.seat.task);
+        // A check has no commit, and the votes of a void certificate were settled after theirs.
+        if assignment.is_check || self.counted.contains(&nonce) && assignment.is_void {
+            return self.stop(nonce, true);
+        }
         let is_open =
             assignment.vote.is_some() && !assignment.is_void && !self.decided.contains(&task);
         let has_output = |outcome| self.outputs.contains(&(task.0, task.1, outcome));

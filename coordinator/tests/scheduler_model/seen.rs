@@ -6,7 +6,7 @@ use shared::vote::cert::Relaxed;
 use shared::vote::fail::FailReason;
 
 /// What the runs must reach at least once, all together.
-pub(crate) const EVERYTHING: [&str; 24] = [
+pub(crate) const EVERYTHING: [&str; 32] = [
     "accepted",
     "accepted after disputes",
     "dissent",
@@ -26,7 +26,15 @@ pub(crate) const EVERYTHING: [&str; 24] = [
     "job waits",
     "node idles",
     "invalid",
-    "shadow seat",
+    "seat by lot",
+    "late dissent",
+    "sealed dispute",
+    "restored dispute",
+    "unresolved",
+    "check agrees",
+    "check ends without a vote",
+    "round",
+    "caught",
     "referee asked",
     "settled by the referee",
     "lie",
@@ -80,10 +88,18 @@ pub(crate) fn name(effect: &Effect) -> Vec<&'static str> {
             NodeFact::Invalid => "invalid",
             _ => return Vec::new(),
         }],
-        Effect::Assign { seat, .. } if seat.is_shadow => vec!["shadow seat"],
+        Effect::LateDissent { .. } => vec!["late dissent"],
+        Effect::Unresolved { .. } => vec!["unresolved"],
+        Effect::Caught { .. } => vec!["caught"],
+        Effect::Checked(checked) if checked.agree.is_empty() => vec!["check ends without a vote"],
+        Effect::Checked(_) => vec!["check agrees"],
         Effect::Referee { .. } => vec!["referee asked"],
         Effect::Lied { .. } => vec!["lie"],
         Effect::Void(_) => vec!["void"],
-        Effect::Assign { .. } | Effect::Attempt { .. } | Effect::Reputation { .. } => Vec::new(),
+        Effect::Assign { .. }
+        | Effect::Attempt { .. }
+        | Effect::Reputation { .. }
+        | Effect::Disputed { .. }
+        | Effect::Resolved { .. } => Vec::new(),
     }
 }

@@ -2,13 +2,14 @@
 
 use crate::capacities::Capacities;
 use crate::chance::Chance;
+use crate::doubts::Doubts;
 use crate::judging::Judging;
 use crate::policies::Policies;
 use crate::reference::Reference;
 use crate::seen::name;
 use coordinator::scheduler::{
     Decision, Defences, Diversity, Effect, Event, EventLog, JobPlan, Network, NodeId, NodeInfo,
-    Reputation, Scheduler, SchedulerConfig, TaskSet,
+    Release, Reputation, Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::Policy;
@@ -23,12 +24,17 @@ pub(crate) struct World {
     pub(crate) now: UnixMs,
     pub(crate) reference: Reference,
     pub(crate) judging: Judging,
+    pub(crate) doubts: Doubts,
+    /// Whether two nodes in three never lie. Otherwise all do now and then, and few stay unbanned.
+    pub(crate) has_honest_nodes: bool,
     pub(crate) capacities: Capacities,
     pub(crate) policies: Policies,
     pub(crate) nodes: BTreeMap<NodeId, NodeInfo>,
     /// Free slots that each node reported, less its assignments since.
     pub(crate) told: BTreeMap<NodeId, u16>,
     last_number: u64,
+    /// Cancelled seats, on which a vote may be on its way.
+    cancelled: Vec<(NodeId, SeatNonce)>,
     pub(crate) wanted_outputs: Vec<(NodeId, JobId, u32, Digest)>,
     pub(crate) by_digest: HashMap<Digest, Outcome>,
     /// Tasks that are decided but not committed, and whether they count as failed.
@@ -65,7 +71,7 @@ fn is_large(task: u32) -> bool {
 }
 
 impl World {
-    pub(crate) fn new(seed: u64, only_late_shadows: bool) -> Self {
+    pub(crate) fn new(seed: u64, release: Option<Release>) -> Self {
         let mut chance = Chance::new(seed);
         let diversity = [
             Diversity::Strict,
@@ -83,9 +89,7 @@ impl World {
                 referee: chance.percent(60),
             },
             max_open_tasks: chance.pick(&[4, 20, 1000]).unwrap(),
-            only_late_shadows,
-            // The releases with late shadow seats had no rule for timeouts either.
-            ignores_timeouts: only_late_shadows,
+            release,
             ..SchedulerConfig::default()
         };
         let (log, _) = EventLog::begin(&config, bytes(seed));
@@ -96,11 +100,14 @@ impl World {
             now: UnixMs(1),
             reference: Reference::default(),
             judging: Judging::default(),
+            doubts: Doubts::default(),
+            has_honest_nodes: release.is_none() && seed.is_multiple_of(2),
             capacities: Capacities::default(),
             policies: Policies::default(),
             nodes: BTreeMap::new(),
             told: BTreeMap::new(),
             last_number: 0,
+            cancelled: Vec::new(),
             wanted_outputs: Vec::new(),
             by_digest: HashMap::new(),
             uncommitted: Vec::new(),
@@ -129,11 +136,15 @@ impl World {
         for effect in &effects {
             self.reference.check(&self.nodes, effect, self.now);
             self.judged(effect);
+            if self.config.release.is_none() {
+                self.store(effect);
+            }
             self.seen.extend(name(effect));
             match effect {
                 Effect::Assign { node, seat } => {
                     self.check_capacity(*node, *seat);
                     self.check_weight(*node, *seat);
+                    self.check_order(*node, *seat);
                     let told = self.told.get_mut(node).unwrap();
                     *told = told
                         .checked_sub(1)
@@ -141,6 +152,7 @@ impl World {
                     let window = self.nodes[node].slots + self.config.window_prefetch;
                     assert!(self.reference.outstanding(*node) <= usize::from(window));
                 }
+                Effect::Cancel { node, nonce } => self.cancelled.push((*node, *nonce)),
                 Effect::NeedOutput {
                     node,
                     job,
@@ -169,12 +181,39 @@ impl World {
             );
         }
         for (job, plan) in &self.reference.jobs {
+            let checks = self.reference.checks.range((*job, 0)..=(*job, u32::MAX));
+            assert_eq!(self.scheduler.open_checks(*job), checks.count());
             let counts = self.scheduler.job_counts(*job).unwrap();
             let sum = counts.waiting + counts.running + counts.voted + counts.accepted;
             assert_eq!(
                 sum + counts.failed,
                 plan.undecided.len() + plan.accepted + plan.failed
             );
+        }
+    }
+
+    /// Checks that a stranger gets a further seat only after a vote, or beside late seats.
+    fn check_order(&mut self, node: NodeId, seat: SeatRef) {
+        if self.config.release.is_some()
+            || self.nodes[&node].reputation.is_trusted()
+            || self.reference.assignments[&seat.nonce].is_check
+            || matches!(
+                self.reference.jobs[&seat.job].policy,
+                Policy::Fast | Policy::Pool(_)
+            )
+        {
+            return;
+        }
+        let seats = self.reference.of_task(seat.job, seat.task);
+        let others: Vec<_> = seats.filter(|other| other.seat != seat).collect();
+        // Seats that were drawn stay with their nodes if the vote is struck.
+        if others.iter().any(|other| other.vote.is_some()) {
+            self.seen.insert("seat by lot");
+        } else {
+            let are_late = others
+                .iter()
+                .all(|other| other.is_void || (self.config.tail && other.given_at < self.now));
+            assert!(are_late, "seats began together among strangers");
         }
     }
 
@@ -186,6 +225,23 @@ impl World {
     pub(crate) fn step(&mut self) {
         if self.policies.are_used && self.chance.percent(20) {
             self.run_policies(20);
+        }
+        if self.config.release.is_none() {
+            match self.chance.below(100) {
+                0..6 => {
+                    let can_run = self.chance.percent(80);
+                    self.answer(can_run);
+                }
+                6..12 => self.review(),
+                12 => self.appeal(),
+                16..20 => self.check_random(),
+                20..30 => self.vote_after_cancel(),
+                13..16 => {
+                    self.now = self.now.plus(1_500);
+                    self.tell(Event::Tick);
+                }
+                _ => {}
+            }
         }
         match self.chance.below(100) {
             0..5 => self.join_random(),
@@ -221,7 +277,7 @@ impl World {
         self.say_free(id, 10);
     }
 
-    fn join_random(&mut self) {
+    pub(crate) fn join_random(&mut self) {
         let number = self.number();
         let owner = SubmitterKey(bytes(self.chance.below(3)));
         let info = NodeInfo {
@@ -291,7 +347,7 @@ impl World {
         }
     }
 
-    fn submit(&mut self) {
+    pub(crate) fn submit(&mut self) {
         if self.reference.jobs.len() >= 5 {
             return;
         }
@@ -330,6 +386,8 @@ impl World {
         self.reference.jobs.remove(&job);
         self.uncommitted.retain(|(other, ..)| *other != job);
         self.forget_questions(Some(job));
+        self.doubts.end_job(job);
+        self.reference.checks.retain(|task| task.0 != job);
         self.tell(Event::JobEnded { job });
     }
 
@@ -338,6 +396,8 @@ impl World {
         let seat = self.reference.assignments[&nonce].seat;
         let truth = truth(seat.job, seat.task);
         let outcome = match self.chance.below(100) {
+            _ if self.has_honest_nodes && !self.nodes[&node].key.0[7].is_multiple_of(3) => truth,
+            0..50 if self.has_honest_nodes => Outcome { fuel: 666, ..truth },
             // A program that gives another answer each time.
             0..95 if seat.task % 8 == 5 => Outcome {
                 fuel: self.chance.below(1 << 40),
@@ -370,6 +430,11 @@ impl World {
             self.reference.outputs.insert((job, task, outcome));
         }
         self.by_digest.insert(outcome.output_sha256, outcome);
+        let key = self.nodes[&node].key;
+        self.reference.signed.insert((nonce, key, outcome));
+        if outcome != truth(job, task) {
+            self.doubts.guilty.insert(key);
+        }
         let signature = Signature([1; 64]);
         self.tell(Event::Voted {
             node,
@@ -384,12 +449,15 @@ impl World {
         self.reference.stop(nonce, false);
         self.reference.assignments.get_mut(&nonce).unwrap().vote = Some(outcome);
         self.send(node, nonce, outcome);
+        if self.config.release.is_none() {
+            self.check_dissent_is_stored(nonce);
+        }
         if self.nodes.contains_key(&node) {
             self.say_free(node, 10);
         }
     }
 
-    fn vote(&mut self) {
+    pub(crate) fn vote(&mut self) {
         let Some((node, nonce)) = self.running() else {
             return;
         };
@@ -398,6 +466,15 @@ impl World {
         }
         let outcome = self.outcome(node, nonce);
         self.vote_with(node, nonce, outcome);
+    }
+
+    pub(crate) fn vote_after_cancel(&mut self) {
+        if let Some((node, nonce)) = self.cancelled.pop()
+            && self.nodes.contains_key(&node)
+        {
+            let outcome = self.outcome(node, nonce);
+            self.send(node, nonce, outcome);
+        }
     }
 
     /// Votes on a recent nonce that is not the node's to vote on, or no longer.
@@ -448,6 +525,7 @@ impl World {
             return;
         };
         self.reference.stop(nonce, true);
+        self.doubts.guilty.insert(self.nodes[&node].key);
         self.tell(Event::InvalidVote { node, nonce });
     }
 

@@ -1,12 +1,11 @@
 //! Hostile policies: what happens in a job with a policy program changes nothing outside it,
 //! unless the referee confirms an error.
 
-use super::world::{JOB, World, job, key, lie, newcomer, node, program_job, truth};
+use super::world::{JOB, World, job, key, lie, node, program_job, truth};
 use crate::scheduler::{
-    Defences, Effect, Event, JobPlan, NeededFiles, Needs, NodeFact, NodeId, NodeInfo,
-    SchedulerConfig,
+    Defences, Effect, Event, JobPlan, NeededFiles, Needs, NodeFact, SchedulerConfig,
 };
-use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
+use shared::ids::{Digest, UnixMs};
 use shared::selection::Weights;
 use shared::volunteer::protocol::UnableReason;
 
@@ -26,15 +25,6 @@ fn everyone() -> Weights {
     Weights::from_fn(|_| 1)
 }
 
-/// The same job under another id, for a submitter.
-fn numbered(plan: JobPlan, number: u8, submitter: u8) -> JobPlan {
-    JobPlan {
-        id: JobId([number; 32]),
-        submitter_key: SubmitterKey([submitter; 32]),
-        ..plan
-    }
-}
-
 /// Whether a reputation has changed since the effects were last taken.
 fn has_judged(world: &mut World) -> bool {
     let is_judged = |effect: &Effect| matches!(effect, Effect::Reputation { .. });
@@ -46,16 +36,15 @@ fn wrong_votes(world: &World, node: u64) -> u32 {
 }
 
 /// The seat that a node holds gets a lie, and the other seats the truth.
-fn dissent(world: &mut World, liar: u64, job: JobId) {
+fn dissent(world: &mut World, liar: u64) {
     let mut running = world.running.iter().copied();
     let at = running.find(|(node, _)| node.0 == liar).unwrap();
     world.vote(at, lie(0));
     world.work(|_, _| truth());
-    world.tell(Event::Committed { job, task: 0 });
 }
 
 #[test]
-fn votes_and_shadow_seats_earn_credit_but_no_record() {
+fn votes_and_extra_seats_earn_credit_but_no_record() {
     for (plan, earns_record) in [(job(12), true), (program_job(12), false)] {
         let mut world = defended(1000);
         world.join((1..=4).map(node), 1);
@@ -64,7 +53,7 @@ fn votes_and_shadow_seats_earn_credit_but_no_record() {
         for task in 0..12 {
             world.commit(task);
         }
-        assert!(world.scheduler.counters().shadow_runs > 0);
+        assert!(world.scheduler.counters().check_runs > 0);
         let credit = NodeFact::Accepted { credit: 7 };
         assert!(world.facts(1).contains(&&credit));
         assert_eq!(world.scheduler.job_speed(JOB).is_some(), earns_record);
@@ -93,9 +82,10 @@ fn a_lost_vote_costs_a_pause_and_a_ban_only_when_the_referee_confirms_the_error(
         world.join((1..=3).map(node), 1);
         world.submit_weighted(program_job(1), everyone());
         let liar = world.running[0].0.0;
-        dissent(&mut world, liar, JOB);
+        dissent(&mut world, liar);
         assert_eq!(wrong_votes(&world, liar), 0);
         world.referee(truth);
+        world.commit(0);
         let is_confirmed = truth.is_some();
         assert_eq!(wrong_votes(&world, liar), u32::from(is_confirmed));
         assert_eq!(world.liars().contains(&key(liar)), is_confirmed);
@@ -117,7 +107,6 @@ fn nodes_that_accomplices_outvote_lose_nothing_and_get_no_other_penalty_back() {
     world.submit_weighted(plan, everyone());
     world.join([node(4), node(5)], 1);
     world.work(|node, _| if node.0 <= 2 { truth() } else { lie(0) });
-    world.commit(0);
     let state = |world: &World| {
         let pairs = world.scheduler.pairs().count();
         (wrong_votes(world, 1), wrong_votes(world, 2), pairs)
@@ -169,87 +158,4 @@ fn a_vote_under_a_policy_program_backs_no_claim_to_hold_files() {
         let voters = &world.scheduler.roster.file_voters;
         assert_eq!(voters.contains(list, 0), is_backed);
     }
-}
-
-#[test]
-fn seats_under_a_policy_program_count_as_recent_only_up_to_the_usual_number() {
-    for (plan, is_exceeded) in [(job(100), true), (program_job(100), false)] {
-        let mut world = World::new();
-        world.join((1..=8).map(newcomer), 3);
-        world.submit(numbered(job(100), 2, 2));
-        let chosen = (9..=10).map(|number| NodeInfo {
-            owners: vec![SubmitterKey([2; 32])],
-            ..newcomer(number)
-        });
-        world.join(chosen, 1);
-        world.submit_weighted(plan, everyone());
-        while let Some(at) = world.running.iter().copied().find(|at| at.1.job == JOB) {
-            world.vote(at, truth());
-            world.slots(at.0, 1);
-        }
-        let roster = &world.scheduler.roster;
-        let exceeds = |number: u64| {
-            let node = roster.by_id(NodeId(number)).unwrap();
-            roster.share().is_exceeded_by(&node.lately)
-        };
-        assert_eq!(exceeds(9) || exceeds(10), is_exceeded);
-    }
-}
-
-#[test]
-fn the_referee_serves_other_jobs_first_and_submitters_with_policy_programs_in_turn() {
-    let mut world = defended(0);
-    let plans = [
-        numbered(program_job(1), 1, 1),
-        numbered(program_job(1), 2, 1),
-        numbered(program_job(1), 3, 1),
-        numbered(program_job(1), 4, 2),
-        numbered(job(1), 5, 3),
-    ];
-    for (plan, first) in plans.into_iter().zip([10, 20, 30, 40, 50]) {
-        // The first and last dissent are those of one key. The first must not hide the last.
-        let dissenter = NodeInfo {
-            key: key(first % 40),
-            ..node(first)
-        };
-        let id = plan.id;
-        world.join([dissenter, node(first + 1)], 1);
-        world.submit_weighted(plan, everyone());
-        world.join([node(first + 2)], 1);
-        dissent(&mut world, first, id);
-        for number in first..first + 3 {
-            world.leave(number);
-        }
-    }
-    for _ in 0..4 {
-        world.referee(None);
-    }
-    let asked = |effect| match effect {
-        Effect::Referee { job, .. } => Some(job.0[0]),
-        _ => None,
-    };
-    let asked: Vec<u8> = world.take().into_iter().filter_map(asked).collect();
-    assert_eq!(asked, [1, 5, 4, 2, 3]);
-}
-
-#[test]
-fn certificates_under_a_policy_program_do_not_hide_what_a_liar_won_elsewhere() {
-    let mut world = defended(0);
-    world.join((1..=2).map(node), 1);
-    let (victim, caught) = (JobId([2; 32]), JobId([3; 32]));
-    world.submit(numbered(job(1), 2, 2));
-    world.work(|_, _| lie(0));
-    let (job, task) = (victim, 0);
-    world.tell(Event::Committed { job, task });
-    world.submit_weighted(program_job(40), everyone());
-    world.work(|_, _| truth());
-    for task in 0..40 {
-        world.commit(task);
-    }
-    world.submit_weighted(numbered(program_job(1), 3, 1), everyone());
-    world.join([node(3)], 1);
-    dissent(&mut world, 1, caught);
-    world.referee(Some(truth()));
-    assert_eq!(world.scheduler.open_cases(victim), 1);
-    assert_eq!(world.scheduler.open_cases(JOB), 32);
 }

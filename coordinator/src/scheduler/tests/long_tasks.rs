@@ -1,6 +1,6 @@
-//! Long tasks: leases, prefetch, spare seats, shadow seats, quotas and the referee.
+//! Long tasks: leases, prefetch, spare seats, extra seats, quotas and the referee.
 
-use super::world::{JOB, World, job, lie, node, truth};
+use super::world::{JOB, World, job, last_task, lie, node, truth};
 use crate::scheduler::{
     Defences, Effect, JobPlan, Needs, NodeId, NodeInfo, Reputation, SchedulerConfig,
 };
@@ -58,7 +58,7 @@ fn no_task_is_queued_behind_long_ones() {
 }
 
 #[test]
-fn newcomers_beside_others_with_long_tasks_do_not_count_as_too_quick() {
+fn no_seat_of_a_short_task_waits_for_a_node_that_is_booked_with_long_ones() {
     let mut world = World::new();
     world.join_capable((1..=10).map(newcomer), 1);
     world.submit_with(job(20), SIX_HOURS);
@@ -89,34 +89,28 @@ fn a_spare_seat_opens_only_for_a_node_that_is_late() {
 }
 
 #[test]
-fn voters_that_answer_at_once_do_not_escape_the_shadow_seat() {
-    let mut world = with(Defences {
-        shadows: 1000,
-        referee: true,
-        ..Defences::default()
-    });
-    world.join_capable(
-        (1..=2).map(|number| NodeInfo {
-            slots: 6,
-            ..node(number)
-        }),
-        6,
-    );
-    world.submit_with(job(6), SIX_HOURS);
-    world.join_capable([node(3)], 1);
-    for seat in world.running.clone() {
-        if seat.1.task == 0 {
-            world.vote(seat, lie(0));
-        }
-    }
+fn voters_that_answer_at_once_do_not_escape_the_last_seat() {
+    let mut world = World::defended();
+    world.join_capable((1..=3).map(newcomer), 1);
+    world.submit_with(job(1), SIX_HOURS);
+    world.vote(world.running[0], lie(0));
+    world.vote(world.running[0], lie(0));
     world.compute_for(60);
-    let shadow = world
-        .running
-        .iter()
-        .find(|(_, seat)| seat.is_shadow)
-        .copied();
-    world.vote(shadow.unwrap(), truth());
+    world.vote(world.running[0], truth());
     assert!(world.decisions().is_empty() && world.asked().is_some());
+}
+
+#[test]
+fn a_first_vote_that_comes_at_once_does_not_make_the_drawn_seat_late() {
+    let mut world = World::with(SchedulerConfig {
+        tail: true,
+        ..SchedulerConfig::default()
+    });
+    world.join_capable((1..=3).map(newcomer), 1);
+    world.submit_with(last_task(), SIX_HOURS);
+    world.vote(world.running[0], lie(0));
+    world.compute_for(60);
+    assert_eq!(world.running.len(), 1);
 }
 
 #[test]
@@ -128,8 +122,10 @@ fn one_long_run_doubles_the_quota_of_a_newcomer() {
         });
         world.join_capable([newcomer(1), node(2)], 1);
         world.submit_with(job(1), SIX_HOURS);
-        world.compute_for(minutes);
-        world.work(|_, _| truth());
+        for _ in 0..2 {
+            world.compute_for(minutes);
+            world.vote(world.running[0], truth());
+        }
         world.commit(0);
         assert_eq!(world.scheduler.quota(NodeId(1)), Some(quota));
     }

@@ -64,9 +64,9 @@ fn a_job_says_that_its_policy_is_starting_has_failed_or_excludes_volunteers() {
 }
 
 #[test]
-fn the_weight_0_excludes_from_shadow_seats_audits_tie_breaks_and_early_seats_too() {
-    let (mut shadow_runs, mut early_runs) = (0, 0);
-    // Only proven nodes run audits, and only among newcomers does a random node break a tie.
+fn the_weight_0_excludes_from_lots_extra_seats_and_early_seats_too() {
+    let (mut check_runs, mut early_runs) = (0, 0);
+    // Seats begin together among trusted nodes, and are drawn among newcomers.
     let kinds: [fn(u64) -> NodeInfo; 2] = [node, newcomer];
     for kind in kinds {
         let mut world = World::with(SchedulerConfig {
@@ -90,10 +90,10 @@ fn the_weight_0_excludes_from_shadow_seats_audits_tie_breaks_and_early_seats_too
             world.later(100);
         }
         assert!(world.decisions().len() > 20);
-        shadow_runs += world.scheduler.counters().shadow_runs;
+        check_runs += world.scheduler.counters().check_runs;
         early_runs += world.scheduler.counters().early_runs;
     }
-    assert!(shadow_runs > 0 && early_runs > 0);
+    assert!(check_runs > 0 && early_runs > 0);
 }
 
 #[test]

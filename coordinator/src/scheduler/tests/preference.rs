@@ -50,12 +50,12 @@ fn balanced_prefers_a_long_streak_as_its_weight_says_and_random_does_not() {
         let drawn = drawn(&nodes, &policy);
         drawn.iter().flatten().filter(|node| **node <= 4).count()
     };
-    // Of 512 seats, 9 in 10 are drawn with weights of 12 to 4, then 9 to 4 or 12 to 3. 1 in 10 is
-    // uniform. This gives 366 with a standard deviation of 10.
+    // Of 256 first seats, 9 in 10 are drawn with weights of 12 to 4, and 1 in 10 uniformly. This
+    // gives 186 with a standard deviation of 7.
     let balanced = share(Policy::Balanced);
-    assert!((325..=405).contains(&balanced), "{balanced}");
+    assert!((162..=210).contains(&balanced), "{balanced}");
     let random = share(Policy::Random);
-    assert!((215..=297).contains(&random), "{random}");
+    assert!((100..=156).contains(&random), "{random}");
 }
 
 #[test]

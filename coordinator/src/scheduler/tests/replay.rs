@@ -1,18 +1,36 @@
 //! Replay: a log gives the same schedule again.
 
-use super::world::{JOB, job, key, lie, node, truth};
+use super::world::{JOB, job, key, lie, proven, truth};
 use crate::scheduler::{
-    Defences, Effect, Event, EventLog, JobPlan, Replay, ReplayError, Scheduler, SchedulerConfig,
+    Defences, Effect, Event, EventLog, JobPlan, Release, Replay, ReplayError, Scheduler,
+    SchedulerConfig,
 };
 use shared::ids::{Signature, UnixMs};
 
 /// The first 105 events that a released coordinator logged, each frame after its length.
 const RELEASED: &[u8] = include_bytes!("released.log");
 
-/// The frames of a run with lies and shadow seats, and the number of its events.
+/// 120 tasks under the rules of 0.4.0, among 20 newcomers of which five lie quickly. The log has
+/// shadow seats, tie-breaks, newcomers above their share, five bans and three void certificates.
+const WITH_LIARS: &[u8] = include_bytes!("released-0.4.0.log");
+
+fn replayed(mut log: &[u8]) -> Replay {
+    let mut replay = Replay::default();
+    while let Some((len, rest)) = log.split_first_chunk() {
+        let (frame, rest) = rest.split_at(u32::from_be_bytes(*len) as usize);
+        replay.frame(frame).unwrap();
+        log = rest;
+    }
+    replay
+}
+
+/// The frames of a run with lots and lies, and the number of its events.
 fn recorded() -> (Vec<Vec<u8>>, u64) {
     let config = SchedulerConfig {
-        defences: Defences::FULL,
+        defences: Defences {
+            referee: false,
+            ..Defences::FULL
+        },
         tail: true,
         ..SchedulerConfig::default()
     };
@@ -36,7 +54,7 @@ fn recorded() -> (Vec<Vec<u8>>, u64) {
     let mut now = UnixMs(1_000_000);
     let mut running = Vec::new();
     for number in 1..=9 {
-        let info = node(number);
+        let info = proven(number);
         let id = info.id;
         hear(now, Event::NodeJoined(info), &mut running);
         hear(now, Event::Slots { node: id, free: 3 }, &mut running);
@@ -45,7 +63,7 @@ fn recorded() -> (Vec<Vec<u8>>, u64) {
         now,
         Event::JobAdded(JobPlan {
             trust: 5,
-            ..job(400)
+            ..job(200)
         }),
         &mut running,
     );
@@ -92,15 +110,22 @@ fn a_log_gives_the_same_schedule_again() {
 
 #[test]
 fn the_log_of_a_released_coordinator_can_be_read() {
-    let (mut replay, mut left) = (Replay::default(), RELEASED);
-    while let Some((len, rest)) = left.split_first_chunk() {
-        let (frame, rest) = rest.split_at(u32::from_be_bytes(*len) as usize);
-        replay.frame(frame).unwrap();
-        left = rest;
-    }
+    let replay = replayed(RELEASED);
     assert_eq!(replay.counts().0, 105);
-    assert_eq!(replay.scheduler().unwrap().nodes(), 6);
-    assert!(replay.scheduler().unwrap().config.only_late_shadows);
+    let scheduler = replay.scheduler().unwrap();
+    assert_eq!(
+        (scheduler.nodes(), scheduler.config.release),
+        (6, Some(Release::V0_2))
+    );
+}
+
+#[test]
+fn a_log_with_the_defences_of_version_0_4_gives_the_same_schedule_again() {
+    let replay = replayed(WITH_LIARS);
+    assert_eq!(replay.counts().0, 994);
+    let scheduler = replay.scheduler().unwrap();
+    assert_eq!(scheduler.config.release, Some(Release::V0_4));
+    assert_eq!(scheduler.job_counts(JOB).unwrap().accepted, 120);
 }
 
 #[test]

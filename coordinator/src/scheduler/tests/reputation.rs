@@ -1,6 +1,6 @@
 //! Reputation: what a vote does to its node, and when.
 
-use super::world::{JOB, World, job, key, lie, node, truth};
+use super::world::{JOB, World, job, key, lie, node, proven, truth};
 use crate::scheduler::{
     Decision, Defences, Effect, Event, JobPlan, NodeFact, NodeId, NodeInfo, Reputation,
     SchedulerConfig,
@@ -110,31 +110,31 @@ fn newcomers_begin_slowly_only_where_there_are_proven_nodes() {
 }
 
 #[test]
-fn an_outvoted_node_rests_and_then_begins_again_with_one_task() {
+fn a_node_rests_after_an_invalid_vote_and_then_begins_again_with_one_task() {
     let mut world = guarded();
-    world.join((1..=4).map(node), 3);
+    world.join((1..=4).map(proven), 1);
     world.submit(job(1000));
-    for _ in 0..3 {
-        round(
-            &mut world,
-            |node| if node.0 == 1 { lie(0) } else { truth() },
-        );
-        for at in 1..=4 {
-            world.slots(NodeId(at), 3);
-        }
-    }
-    let reputation = written(&mut world, 1).unwrap();
-    assert_eq!(reputation.streak(world.now), 0);
-    assert_eq!(held(&world, 1), 0);
-    assert!(held(&world, 2) > 0);
+    let (node, seat) = world.running.remove(0);
+    world.tell(Event::InvalidVote {
+        node,
+        nonce: seat.nonce,
+    });
+    world.slots(node, 3);
+    let reputation = written(&mut world, node.0).unwrap();
+    assert_eq!((reputation.streak(world.now), held(&world, node.0)), (0, 0));
     world.now = reputation.rests_until();
     world.tell(Event::Tick);
-    assert!(held(&world, 1) > 0);
+    world.submit(JobPlan {
+        id: shared::ids::JobId([2; 32]),
+        policy: shared::job::Policy::Fast,
+        ..job(9)
+    });
+    assert_eq!(held(&world, node.0), 1);
 }
 
 #[test]
 fn a_liar_that_leaves_before_the_verdict_and_comes_back_is_no_better_off() {
-    let mut world = guarded();
+    let mut world = World::defended();
     world.join((1..=4).map(newcomer), 1);
     world.submit(job(1));
     let liar = world.running[0];
@@ -142,10 +142,9 @@ fn a_liar_that_leaves_before_the_verdict_and_comes_back_is_no_better_off() {
     world.leave(liar.0.0);
     world.later(30 * MINUTE);
     world.work(|_, _| truth());
-    world.take();
-    world.commit(0);
+    world.referee(Some(truth()));
     let reputation = written(&mut world, liar.0.0).unwrap();
-    assert!(reputation.rests_until() > world.now);
+    assert!(reputation.is_banned(world.now));
     // The store may not have that reputation yet when the node returns.
     let id = NodeId(50);
     world.join(

@@ -1,7 +1,9 @@
 //! Restarts: a new scheduler continues the long tasks that the last one has saved.
 
 use super::revocation::{lab_job, member};
-use super::world::{JOB, World, accepted, job, lie, node, program_job, signature, truth};
+use super::world::{
+    JOB, World, accepted, job, key, last_task, lie, newcomer, node, program_job, signature, truth,
+};
 use crate::scheduler::draw::Draw;
 use crate::scheduler::timeouts::LAST_WAIT_MS;
 use crate::scheduler::{
@@ -210,37 +212,77 @@ fn an_output_that_was_only_in_memory_is_requested_again() {
     assert_eq!(accepted(&one.world.decisions()).outcome, outcome);
 }
 
-#[test]
-fn a_shadow_seat_survives_and_still_holds_its_task_back() {
-    let defences = Defences {
-        shadows: 1000,
-        referee: true,
-        ..Defences::default()
-    };
-    let wide = |number| NodeInfo {
-        slots: 6,
-        ..node(number)
-    };
-    let mut one = Deployment::with(defences, (1..=2).map(wide).collect(), job(6));
-    for number in 1..=2 {
-        one.world.slots(NodeId(number), 6);
-    }
-    one.nodes.push(node(3));
-    one.world.join_capable([node(3)], 1);
-    for seat in one.world.running.clone() {
-        if seat.1.task == 0 {
-            one.world.vote(seat, lie(0));
-        }
-    }
-    let mut running = one.world.running.iter().copied();
-    let shadow = running.find(|(_, seat)| seat.is_shadow).unwrap();
-    one.restart(HOUR_MS);
-    one.world.compute_for(10);
-    assert!(one.world.running.contains(&shadow));
-    one.world.vote(shadow, truth());
-    assert!(one.world.decisions().is_empty() && one.world.asked().is_some());
+/// Restores a task that version 0.4.0 has saved: two running seats, then a running shadow seat.
+fn upgraded() -> Deployment {
+    let row = include_str!("saved-0.4.0.json");
+    let mut one = Deployment::with(Defences::FULL, Vec::new(), last_task());
+    one.nodes = (1..=5).map(newcomer).collect();
+    one.rows.insert(0, row.to_owned());
+    let seats = serde_json::from_str::<SavedTask>(row).unwrap().seats;
+    one.world.running = seats.iter().map(|held| (held.node, held.seat)).collect();
     one.restart(0);
-    assert!(one.world.decisions().is_empty() && one.world.asked().is_some());
+    one.report_slots();
+    one.world.compute_for(10);
+    let shadows = one.world.running.iter().map(|(_, seat)| seat.is_shadow);
+    assert_eq!(shadows.collect::<Vec<_>>(), [false, false, true]);
+    one
+}
+
+#[test]
+fn a_task_of_version_0_4_keeps_its_two_seats_and_waits_for_its_shadow_seat() {
+    for does_vote in [true, false] {
+        let mut one = upgraded();
+        let (mut nonces, shadow) = (one.nonces(), one.world.running[2]);
+        one.vote_next(truth());
+        one.vote_next(truth());
+        assert_eq!(one.world.running, [shadow]);
+        if does_vote {
+            one.vote_next(truth());
+        } else {
+            one.world.leave(shadow.0.0);
+        }
+        nonces.remove(&shadow.1.nonce);
+        assert_eq!(one.certified(), nonces);
+        one.world.commit(0);
+        let credit = NodeFact::Accepted { credit: 7 };
+        assert_eq!(one.world.facts(shadow.0.0).contains(&&credit), does_vote);
+    }
+}
+
+#[test]
+fn the_shadow_seat_of_version_0_4_stops_a_lie_whenever_it_votes() {
+    for turn in 0..3 {
+        let mut one = upgraded();
+        let mut seats = one.world.running.clone();
+        let liars = BTreeSet::from([key(seats[0].0.0), key(seats[1].0.0)]);
+        seats.rotate_left(turn);
+        for at in seats {
+            one.world
+                .vote(at, if at.1.is_shadow { truth() } else { lie(0) });
+            assert!(one.world.decisions().is_empty());
+            one.restart(0);
+        }
+        one.world.referee(Some(truth()));
+        assert_eq!(one.world.liars(), Vec::from_iter(liars));
+        one.report_slots();
+        one.world.work(|_, _| truth());
+        assert_eq!(accepted(&one.world.decisions()).outcome, truth());
+    }
+}
+
+#[test]
+fn a_first_seat_stays_alone_after_a_restart_and_the_next_is_drawn_after_its_vote() {
+    let mut one = Deployment::with(Defences::FULL, (1..=3).map(newcomer).collect(), last_task());
+    let first = one.nonces();
+    one.restart(0);
+    one.report_slots();
+    assert_eq!((first.len(), &one.nonces()), (1, &first));
+    one.restart(0);
+    one.vote_next(truth());
+    one.restart(0);
+    one.report_slots();
+    one.vote_next(truth());
+    assert!(one.certified().is_superset(&first));
 }
 
 #[test]
@@ -252,6 +294,7 @@ fn a_certificate_says_which_rules_were_relaxed_when_its_seats_were_assigned() {
     };
     let nodes = (1..=2).map(neighbour).collect();
     let mut one = Deployment::with(Defences::default(), nodes, job(1));
+    one.vote_next(truth());
     one.nodes = (1..=2).map(node).collect();
     one.restart(0);
     one.world.work(|_, _| truth());

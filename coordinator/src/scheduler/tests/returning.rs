@@ -1,6 +1,6 @@
 //! Backoff: when a node that lost a seat gets one again.
 
-use super::world::{JOB, World, job, lie, node, truth};
+use super::world::{JOB, World, job, node, truth};
 use crate::scheduler::{
     Decision, Diversity, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Reputation,
     SchedulerConfig, SeatRef,
@@ -187,13 +187,15 @@ fn a_node_in_a_pause_gets_tasks_of_other_jobs_and_is_told_how_long_the_pause_is(
 }
 
 #[test]
-fn a_node_that_rests_after_a_wrong_vote_is_told_until_when() {
+fn a_node_that_rests_after_an_invalid_vote_is_told_until_when() {
     let mut world = World::with(SchedulerConfig::for_deployment(Diversity::Auto));
     world.join((1..=3).map(node), 1);
     world.submit(job(1));
-    let liar = world.running[0].0;
-    world.work(|at, _| if at == liar { lie(0) } else { truth() });
-    world.commit(0);
+    let (liar, seat) = world.running[0];
+    world.tell(Event::InvalidVote {
+        node: liar,
+        nonce: seat.nonce,
+    });
     world.take();
     world.slots(liar, 1);
     let told = world.take().into_iter().find_map(|effect| match effect {

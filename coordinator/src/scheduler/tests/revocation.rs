@@ -1,9 +1,7 @@
 //! Revocation: a node that an admin excludes from a job has no part in its undecided tasks.
 
 use super::world::{JOB, World, accepted, job, key, lie, node, truth};
-use crate::scheduler::{
-    Defences, Event, JobPlan, NodeId, NodeInfo, Reputation, SchedulerConfig, SeatRef,
-};
+use crate::scheduler::{Defences, Event, JobPlan, NodeInfo, Reputation, SchedulerConfig};
 use shared::job::Policy;
 use shared::vote::outcome::Outcome;
 
@@ -41,17 +39,9 @@ fn running(defences: Defences, plan: JobPlan) -> World {
     world
 }
 
-/// A node's seat of task 0.
-fn seat(world: &World, number: u64) -> (NodeId, SeatRef) {
-    let mut running = world.running.iter();
-    *running
-        .find(|(at, seat)| at.0 == number && seat.task == 0)
-        .unwrap()
-}
-
 fn vote(world: &mut World, numbers: &[u64], outcome: Outcome) {
     for number in numbers {
-        world.vote(seat(world, *number), outcome);
+        world.vote_as(*number, 0, outcome);
     }
 }
 
@@ -76,7 +66,7 @@ fn an_excluded_node_loses_its_seat_and_its_vote_even_if_it_has_left() {
     for (plan, exclusion) in [(lab_job(1), removal(1)), (proven, untrust)] {
         for (has_voted, has_left) in [(false, false), (true, false), (true, true)] {
             let mut world = running(Defences::default(), plan.clone());
-            let held = seat(&world, 1);
+            let held = world.seat(1, 0);
             if has_voted {
                 world.vote(held, truth());
             }
@@ -120,7 +110,7 @@ fn a_majority_that_waits_for_its_output_loses_the_vote_of_a_removed_member() {
     assert_decided_by(&world, [2, 3]);
 }
 
-/// Task 0 has a majority, and node 3 runs its shadow seat.
+/// Task 0 has a majority, and node 3 runs its extra seat.
 fn held_back() -> World {
     let defences = Defences {
         shadows: 1000,
@@ -129,17 +119,16 @@ fn held_back() -> World {
     };
     let mut world = running(defences, lab_job(6));
     vote(&mut world, &[1, 2], truth());
-    assert!(seat(&world, 3).1.is_shadow);
+    assert!(world.decisions().is_empty());
     world
 }
 
 #[test]
-fn the_node_of_the_shadow_seat_can_replace_a_removed_voter() {
+fn the_node_of_the_extra_seat_can_replace_a_removed_voter() {
     let mut world = held_back();
     world.tell(removal(1));
     vote(&mut world, &[3], truth());
-    world.slots(NodeId(3), 1);
-    vote(&mut world, &[3], truth());
+
     assert_decided_by(&world, [2, 3]);
 }
 

@@ -364,16 +364,15 @@ fn a_task_that_only_a_proven_node_may_take_goes_on_when_a_connected_one_is_prove
         reason,
     });
     world.running.retain(|at| at.0 != node);
-    let voter = world.running[0];
-    world.vote(voter, truth());
+
     world.later(1000);
     assert!(
         world.running.is_empty(),
-        "another newcomer would be a majority"
+        "no newcomer may have the first seat"
     );
-    let other = 3 - voter.0.0;
+
     world.tell(Event::SetReputation {
-        key: key(other),
+        key: key(1),
         reputation: Reputation::trusted(),
     });
     world.later(1000);

@@ -1,13 +1,15 @@
 //! Test world: a scheduler, its effects so far, and short commands to drive it.
 
 use crate::scheduler::{
-    CaseId, Decision, Effect, Event, JobPlan, Needs, Network, NodeFact, NodeId, NodeInfo, Refereed,
-    Reputation, Scheduler, SchedulerConfig, SeatRef, TaskSet,
+    CaseId, Contradicted, Decision, Defences, Effect, Event, JobPlan, Needs, Network, NodeFact,
+    NodeId, NodeInfo, Refereed, Reputation, Scheduler, SchedulerConfig, Sealed, SeatRef, Source,
+    TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::{Policy, PolicyProgram};
 use shared::selection::Weights;
 use shared::volunteer::protocol::{Capacity, Settlement};
+use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 
 pub(super) struct World {
@@ -16,10 +18,11 @@ pub(super) struct World {
     /// Assignments without a vote that were not taken back.
     pub(super) running: Vec<(NodeId, SeatRef)>,
     /// All effects since the last [`World::take`].
-    effects: Vec<Effect>,
+    pub(super) effects: Vec<Effect>,
 }
 
-/// A proven node with one slot and a network of its own. Override what matters to the test.
+/// A trusted node with one slot and a network of its own. Override what matters to the test. Among
+/// such nodes, the seats of a majority begin together.
 pub(super) fn node(number: u64) -> NodeInfo {
     NodeInfo {
         id: NodeId(number),
@@ -41,6 +44,16 @@ pub(super) fn newcomer(number: u64) -> NodeInfo {
         reputation: Reputation::default(),
         ..node(number)
     }
+}
+
+/// The same node, proven by its votes instead of an admin's word.
+pub(super) fn proven(number: u64) -> NodeInfo {
+    let mut info = newcomer(number);
+    for submitter in 0..10 {
+        let source = Source::Submitter(&SubmitterKey([submitter; 32]));
+        info.reputation.accepted(UnixMs(1), source, 3);
+    }
+    info
 }
 
 pub(super) fn key(number: u64) -> NodeKey {
@@ -78,6 +91,23 @@ pub(super) fn program_job(task_count: u32) -> JobPlan {
     }
 }
 
+/// A large job in which only task 0 is undecided.
+pub(super) fn last_task() -> JobPlan {
+    JobPlan {
+        accepted: 99,
+        ..job(1)
+    }
+}
+
+/// A job whose tasks are all committed.
+pub(super) fn finished(task_count: u32) -> JobPlan {
+    let mut plan = job(task_count);
+    while plan.undecided.pop_first().is_some() {
+        plan.accepted += 1;
+    }
+    plan
+}
+
 pub(super) const JOB: JobId = JobId([1; 32]);
 
 pub(super) fn truth() -> Outcome {
@@ -93,9 +123,39 @@ pub(super) fn signature() -> Signature {
     Signature([9; 64])
 }
 
+/// A stored vote of a node.
+pub(super) fn signed(number: u64, outcome: Outcome) -> Dissent {
+    let byte = u8::try_from(number).unwrap();
+    let vote = SeatVote {
+        node_key: key(number),
+        attempt: 1,
+        seat: byte % 3,
+        nonce: SeatNonce([byte; SeatNonce::LEN]),
+        signature: signature(),
+    };
+    Dissent { vote, outcome }
+}
+
+pub(super) fn sealed(outcome: Outcome, signers: &[u64]) -> Sealed {
+    let agree = signers.iter().map(|number| signed(*number, outcome).vote);
+    Sealed {
+        attempt: 1,
+        outcome,
+        agree: agree.collect(),
+    }
+}
+
 impl World {
     pub(super) fn new() -> Self {
         Self::with(SchedulerConfig::default())
+    }
+
+    /// With reputations and a referee.
+    pub(super) fn defended() -> Self {
+        Self::with(SchedulerConfig {
+            defences: Defences::FULL,
+            ..SchedulerConfig::default()
+        })
     }
 
     pub(super) fn with(config: SchedulerConfig) -> Self {
@@ -192,6 +252,20 @@ impl World {
         self.send_vote(at, outcome);
     }
 
+    /// The seat of a task of [`JOB`] that a node is running.
+    #[track_caller]
+    pub(super) fn seat(&self, number: u64, task: u32) -> (NodeId, SeatRef) {
+        let mut running = self.running.iter();
+        *running
+            .find(|(node, seat)| (node.0, seat.job, seat.task) == (number, JOB, task))
+            .unwrap()
+    }
+
+    #[track_caller]
+    pub(super) fn vote_as(&mut self, number: u64, task: u32, outcome: Outcome) {
+        self.vote(self.seat(number, task), outcome);
+    }
+
     pub(super) fn send_vote(&mut self, (node, seat): (NodeId, SeatRef), outcome: Outcome) {
         self.tell(Event::Voted {
             node,
@@ -274,6 +348,47 @@ impl World {
         let mut liars: Vec<NodeKey> = self.effects.iter().filter_map(lied).collect();
         liars.sort_unstable();
         liars
+    }
+
+    /// Nodes whose votes no longer count.
+    pub(super) fn caught(&self) -> Vec<NodeKey> {
+        let caught = |effect: &Effect| match effect {
+            Effect::Caught { key, .. } => Some(*key),
+            _ => None,
+        };
+        let mut keys: Vec<NodeKey> = self.effects.iter().filter_map(caught).collect();
+        keys.sort_unstable();
+        keys
+    }
+
+    /// The job of each question to the referee.
+    pub(super) fn questions(&self) -> Vec<JobId> {
+        let job = |effect: &Effect| match effect {
+            Effect::Referee { job, .. } => Some(*job),
+            _ => None,
+        };
+        self.effects.iter().filter_map(job).collect()
+    }
+
+    /// The votes that were to be stored with disputes.
+    pub(super) fn disputed(&self) -> Vec<Dissent> {
+        let votes = |effect: &Effect| match effect {
+            Effect::Disputed { votes, .. } => votes.clone(),
+            _ => Vec::new(),
+        };
+        self.effects.iter().flat_map(votes).collect()
+    }
+
+    pub(super) fn is_resolved(&self, task: u32) -> bool {
+        self.effects.contains(&Effect::Resolved { job: JOB, task })
+    }
+
+    /// The first certificate that is to be declared void.
+    pub(super) fn void(&self) -> Option<&Contradicted> {
+        self.effects.iter().find_map(|effect| match effect {
+            Effect::Void(void) => Some(&**void),
+            _ => None,
+        })
     }
 
     pub(super) fn facts(&self, node: u64) -> Vec<&NodeFact> {
