@@ -31,6 +31,10 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 use volunteers::Volunteer;
 
+/// Flag of `job submit` with which the seats of a task start together, and no task waits for more
+/// votes than a majority.
+pub const SEATS_TOGETHER: &str = "--policy=fast";
+
 /// Timeout for a condition. An idle machine needs far less.
 const TIMEOUT: Duration = Duration::from_mins(4);
 /// Shortest and longest pause between two checks of a condition. It grows with the wait.
@@ -354,9 +358,18 @@ impl Cluster {
 
     /// Waits until a job has ended and returns its verified result.
     pub fn result(&self, job: &str) -> Vec<u8> {
-        let _ = self
-            .run(&["job", "results", job, "--wait", "--output", "result"])
-            .ended(0);
+        self.result_with(job, &[])
+    }
+
+    /// Like [`result`](Self::result), but recomputes no task. So the reader notices no lie, and
+    /// reports none to the server.
+    pub fn voted_result(&self, job: &str) -> Vec<u8> {
+        self.result_with(job, &["--recompute", "0"])
+    }
+
+    fn result_with(&self, job: &str, more: &[&str]) -> Vec<u8> {
+        let results = ["job", "results", job, "--wait", "--output", "result"];
+        let _ = self.run(&[&results[..], more].concat()).ended(0);
         std::fs::read(self.user.home().join("result")).expect("the result was written")
     }
 
@@ -480,8 +493,8 @@ impl Cluster {
         count.expect("early seats are counted")
     }
 
-    /// Checks a job at trust 3 without liars: two volunteers voted on each task, and more only
-    /// where a seat was opened early.
+    /// Checks a job of at least 20 tasks at trust 3 without liars: two volunteers voted on each
+    /// task, and more only where a seat was opened early.
     pub fn two_votes_were_enough(&self, job: &str) {
         let view = self.job(job);
         assert_eq!(view.dissent, 0);

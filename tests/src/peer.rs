@@ -9,8 +9,11 @@ use shared::crypto::auth::{Auth, solve_work};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, ChallengeNonce};
 use shared::volunteer::protocol::{
-    Capabilities, NODE_PATH, NodeLimits, ToCoordinator, ToNode, decode, encode,
+    Assignment, Capabilities, NODE_PATH, NodeLimits, SignedVote, ToCoordinator, ToNode, decode,
+    encode,
 };
+use shared::vote::Vote;
+use shared::vote::outcome::Outcome;
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio_tungstenite::WebSocketStream;
@@ -129,6 +132,29 @@ impl Peer {
     /// Sends a message.
     pub async fn send(&mut self, message: &ToCoordinator) -> Result<()> {
         self.send_raw(Message::Binary(encode(message).into())).await
+    }
+
+    /// Signs and sends a vote. `output` is empty if it is too large to be sent with the vote.
+    pub async fn vote(&mut self, task: &Assignment, outcome: Outcome, output: &[u8]) -> Result<()> {
+        let vote = Vote {
+            job_id: task.job_id,
+            task: task.task,
+            attempt: task.attempt,
+            seat: task.seat,
+            nonce: task.nonce,
+            input_sha256: task.input.sha256(),
+            module_sha256: task.module_sha256,
+            outcome,
+            node_key: self.key.node_key(),
+        };
+        let signed = SignedVote {
+            assignment: task.nonce,
+            outcome,
+            signature: self.key.sign(&vote.encode(self.chain)),
+            output: output.to_vec(),
+            stderr_tail: Vec::new(),
+        };
+        self.send(&ToCoordinator::Vote(vec![signed])).await
     }
 
     /// Sends any WebSocket message.

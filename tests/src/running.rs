@@ -34,8 +34,13 @@ impl Running {
     }
 
     /// Presses Ctrl-C and waits for its end. Fails the test unless the exit code is `code`.
-    pub fn interrupt(mut self, code: i32) {
+    pub fn interrupt(self, code: i32) {
         signal::interrupt(&self.process);
+        self.until_ended(code);
+    }
+
+    /// Waits for its end. Fails the test unless the exit code is `code`.
+    pub fn until_ended(mut self, code: i32) {
         let began = Instant::now();
         while began.elapsed() < LONGEST {
             if let Some(ended) = self.process.try_wait().expect("our own process") {

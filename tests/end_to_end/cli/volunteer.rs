@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use shared::volunteer::protocol::Pause;
 use std::process::{Child, Command};
 use std::time::{Duration, Instant};
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SEATS_TOGETHER};
 use tests::command_line::words;
 
 #[test]
@@ -17,7 +17,7 @@ fn a_volunteer_prints_a_json_object_for_each_event_and_ends_with_its_numbers() {
     cluster.text_file(100);
     // The verdict on the first job reaches bob before the second job does.
     for _ in 0..2 {
-        let _ = cluster.result(&cluster.count_words("lines:2KiB", &["--fresh"]));
+        let _ = cluster.result(&cluster.count_words("lines:2KiB", &["--fresh", SEATS_TOGETHER]));
     }
     bob.terminate();
     bob.until_done();
@@ -137,7 +137,7 @@ fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
     // A task needs two volunteers.
     cluster.volunteer("bob", &words("--engine wasmi"));
     let job = "--program spin.wasm --input input --no-trial --limit fuel=1e12";
-    let _ = cluster.submit(&words(job));
+    let _ = cluster.submit(&[&words(job)[..], &[SEATS_TOGETHER]].concat());
     cluster.until("ann has the task", |cluster| {
         cluster.node("ann").filter(|node| node.record.assigned > 0)
     });

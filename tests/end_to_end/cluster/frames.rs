@@ -11,7 +11,7 @@ use shared::vote::Vote;
 use shared::vote::outcome::Outcome;
 use std::net::Ipv4Addr;
 use std::time::Duration;
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SEATS_TOGETHER};
 use tests::peer::Peer;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
@@ -106,7 +106,7 @@ async fn is_thrown_out(mut peer: Peer, name: &str, frame: Message) {
 #[tokio::test]
 async fn frames_that_break_the_protocol_end_their_own_connection_and_disturb_nobody() {
     let mut cluster = Cluster::start_with_volunteers(&["ann"], 30_000);
-    let job = cluster.count_words("lines:4KiB", &[]);
+    let job = cluster.count_words("lines:4KiB", &[SEATS_TOGETHER]);
     hold_first_task(&mut cluster, "bob", &job);
     for (name, frame) in broken() {
         let unknown = Peer::connect(cluster.address(), ELSEWHERE).await;
@@ -192,7 +192,7 @@ async fn who_sends_one_vote_thousands_of_times_must_go_and_the_job_goes_on() {
     let slots = ToCoordinator::Slots { free: 1 };
     peer.send(&slots).await.expect("the connection stands");
     cluster.text_file(60_000);
-    let job = cluster.count_words("lines:16KiB", &[]);
+    let job = cluster.count_words("lines:16KiB", &[SEATS_TOGETHER]);
     let assigned = async {
         loop {
             if let ToNode::Assign(assigned) = peer.receive().await.expect("the connection stands") {
@@ -233,7 +233,7 @@ async fn three_invalid_votes_close_the_socket_and_the_job_goes_on() {
     let slots = ToCoordinator::Slots { free };
     peer.send(&slots).await.expect("the connection stands");
     cluster.text_file(10_000);
-    let job = cluster.count_words("lines:2KiB", &[]);
+    let job = cluster.count_words("lines:2KiB", &[SEATS_TOGETHER]);
     let assigned = async {
         let mut assigned = Vec::new();
         while assigned.len() < 3 {

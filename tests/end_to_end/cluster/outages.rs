@@ -1,7 +1,7 @@
 //! Connections that break in the middle of tasks: the job continues by itself.
 
 use tests::bad_ends::{ENDLESS_FUEL, endless};
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SEATS_TOGETHER};
 use tests::programs;
 use tests::relay::Relay;
 
@@ -56,7 +56,11 @@ fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
     let limits = ["--limit=wall=3600", ENDLESS_FUEL, "--title=Endless"];
     cluster.submit(
         &[
-            &["--program=endless.wasm", "--input=short.txt"],
+            &[
+                "--program=endless.wasm",
+                "--input=short.txt",
+                SEATS_TOGETHER,
+            ],
             &limits[..],
         ]
         .concat(),
@@ -73,7 +77,7 @@ fn a_long_task_goes_on_while_the_router_of_its_volunteers_restarts() {
     relay.turn_off();
     relay.turn_on();
     // Its result shows that both are back.
-    let short = cluster.submit(&["--program=work.wasm", "--input=short.txt"]);
+    let short = cluster.submit(&["--program=work.wasm", "--input=short.txt", SEATS_TOGETHER]);
     assert_eq!(cluster.result(&short), b"a");
     for name in names {
         let node = cluster.node(name).unwrap();

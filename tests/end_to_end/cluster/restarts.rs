@@ -1,11 +1,8 @@
 //! Long tasks go on while the coordinator is stopped, killed or replaced.
 
+use futures_util::future::select_all;
 use shared::crypto::SecretKey;
-use shared::crypto::codec::Canonical as _;
-use shared::volunteer::protocol::{
-    Assignment, Capacity, Settlement, SignedVote, ToCoordinator, ToNode,
-};
-use shared::vote::Vote;
+use shared::volunteer::protocol::{Assignment, Capacity, Settlement, ToCoordinator, ToNode};
 use shared::vote::outcome::Outcome;
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
@@ -78,7 +75,7 @@ async fn join(cluster: &Cluster, key: &SecretKey, blob_token: Option<&str>) -> P
 }
 
 /// Reads messages until `find` returns something.
-async fn next<T>(peer: &mut Peer, find: impl Fn(ToNode) -> Option<T>) -> T {
+pub(super) async fn next<T>(peer: &mut Peer, find: impl Fn(ToNode) -> Option<T>) -> T {
     let reading = async {
         loop {
             if let Some(found) = find(peer.receive().await.unwrap()) {
@@ -89,8 +86,17 @@ async fn next<T>(peer: &mut Peer, find: impl Fn(ToNode) -> Option<T>) -> T {
     timeout(TIMEOUT, reading).await.unwrap()
 }
 
-/// Two volunteers with the seats 0 and 1 of a long task whose input must be fetched.
-async fn seated(cluster: &Cluster) -> [Played; 2] {
+pub(super) async fn next_assignment(peer: &mut Peer) -> Assignment {
+    let assigned = next(peer, |message| match message {
+        ToNode::Assign(mut tasks) => tasks.pop(),
+        _ => None,
+    });
+    assigned.await
+}
+
+/// Two volunteers with the seats 0 and 1 of a long task whose input must be fetched. The first has
+/// voted for `outcome`.
+async fn seated(cluster: &Cluster, outcome: Outcome) -> [Played; 2] {
     let mut peers = Vec::new();
     for number in 1..=2 {
         let mut peer = join(cluster, &SecretKey::from_seed(&[number; 32]), None).await;
@@ -104,41 +110,22 @@ async fn seated(cluster: &Cluster) -> [Played; 2] {
     }
     cluster.text_file_of_few_words(70_000);
     cluster.count_words("lines:1MiB", &["--limit=wall=3600"]);
-    let mut played = Vec::new();
-    for mut peer in peers {
-        let assigned = next(&mut peer, |message| match message {
-            ToNode::Assign(mut tasks) => tasks.pop(),
-            _ => None,
-        });
-        let task = assigned.await;
-        played.push(Played { peer, task });
-    }
-    played.sort_by_key(|one| one.task.seat);
-    [played.remove(0), played.remove(0)]
+    let waiting = peers.iter_mut().map(|peer| Box::pin(next_assignment(peer)));
+    let (task, at, _) = select_all(waiting).await;
+    let mut first = Played {
+        peer: peers.remove(at),
+        task,
+    };
+    first.vote(outcome).await;
+    let mut peer = peers.remove(0);
+    let task = next_assignment(&mut peer).await;
+    [first, Played { peer, task }]
 }
 
 impl Played {
     /// Votes for an output that is too large to be sent with the vote.
     async fn vote(&mut self, outcome: Outcome) {
-        let vote = Vote {
-            job_id: self.task.job_id,
-            task: self.task.task,
-            attempt: self.task.attempt,
-            seat: self.task.seat,
-            nonce: self.task.nonce,
-            input_sha256: self.task.input.sha256(),
-            module_sha256: self.task.module_sha256,
-            outcome,
-            node_key: self.peer.key.node_key(),
-        };
-        let votes = ToCoordinator::Vote(vec![SignedVote {
-            assignment: vote.nonce,
-            outcome,
-            signature: self.peer.key.sign(&vote.encode(self.peer.chain)),
-            output: Vec::new(),
-            stderr_tail: Vec::new(),
-        }]);
-        self.peer.send(&votes).await.unwrap();
+        self.peer.vote(&self.task, outcome, &[]).await.unwrap();
     }
 
     /// Resumes its connection, and sends its vote.
@@ -166,14 +153,9 @@ fn may_fetch(cluster: &Cluster, peer: &Peer, task: &Assignment) -> bool {
 #[tokio::test]
 async fn seats_keep_their_nonces_tokens_and_large_outputs_through_two_restarts() {
     let mut cluster = Cluster::start(&[]);
-    let [mut first, mut second] = seated(&cluster).await;
     let output = vec![b'x'; 70_000];
     let outcome = Outcome::ok(&output, 5);
-    first.vote(outcome).await;
-    cluster.until("the vote is counted", |cluster| {
-        let node = cluster.node_of_key(first.peer.key.node_key())?;
-        (node.running == 0).then_some(())
-    });
+    let [mut first, mut second] = seated(&cluster, outcome).await;
 
     restart(&mut cluster);
     for played in [&mut first, &mut second] {

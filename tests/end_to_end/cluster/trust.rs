@@ -1,6 +1,9 @@
 //! Volunteers that lie are found, contradicted and banned. Jobs choose which volunteers they trust.
 
-use crate::jobs::staged::{after_first_task, until_voted};
+mod disputes;
+mod lying_majority;
+mod scene;
+
 use shared::api::jobs::WaitingReason;
 use shared::api::ledger::{EntryView, Found};
 use shared::crypto::codec::Canonical as _;
@@ -8,7 +11,6 @@ use shared::ledger::entry::ban::Ban;
 use shared::vote::cert::Cert;
 use std::collections::BTreeMap;
 use tests::cluster::Cluster;
-use volunteer::Kind;
 
 const SPLIT: &str = "lines:4KiB";
 
@@ -40,13 +42,11 @@ fn a_liar_is_banned_with_the_evidence_on_the_ledger_and_may_not_come_back() {
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     cluster.text_file(10_000);
     let job = cluster.count_words(SPLIT, &[]);
-    // The others come later, or they could decide every task before the liar votes.
-    until_voted(&cluster, "eve", cluster.job(&job).task_count);
+    // One honest volunteer is enough for the ban, but the job needs a majority.
+    cluster.until_banned(&["eve"]);
     cluster.add_volunteers(&["bob", "joe"]);
     cluster.assert_wordcount(&job);
-    cluster.until("eve is banned", |cluster| {
-        is_banned(cluster, "eve").then_some(())
-    });
+    assert_eq!(cluster.job(&job).dissent, 0, "no certificate lists eve");
     let eve = key(&cluster, "eve");
     let (evidence, ban) = cluster.until("evidence and ban are on the ledger", |cluster| {
         let entries = entries_about(cluster, &eve)?;
@@ -64,9 +64,7 @@ fn a_liar_is_banned_with_the_evidence_on_the_ledger_and_may_not_come_back() {
     let shown = cluster.run(&["node", "show", &eve]).ended(0).json();
     assert_eq!(shown["standing"]["ban_reason"], ban.reason);
     assert!(shown["standing"]["banned_until_ms"].is_u64(), "{shown}");
-    for name in ["ann", "bob", "joe"] {
-        assert!(!is_banned(&cluster, name), "{name} is honest");
-    }
+    cluster.assert_unpunished(&["ann", "bob", "joe"]);
 
     let unban = ["node", "unban", &eve, "--reason", "a broken machine"];
     let _ = cluster.run_as_admin(&unban).ended(0);
@@ -84,7 +82,7 @@ const FEW: [&str; 6] = [
     "1000",
 ];
 
-/// 22 short tasks. No seat is opened early while 20 are open.
+/// 22 short tasks. A job under 20 tasks fills all seats anyway.
 const MANY: [&str; 6] = [
     "--program",
     "primes",
@@ -95,81 +93,41 @@ const MANY: [&str; 6] = [
 ];
 
 #[test]
-fn a_liar_that_only_ever_had_a_shadow_seat_is_banned_and_no_certificate_names_it() {
-    let defences = ["--shadows", "50", "--audits", "0", "--lease", "600"];
-    let mut cluster = Cluster::start(&defences);
-    cluster.volunteer("ann", &["--slots", "24"]);
-    cluster.volunteer("joe", &[]);
-    // After a vote of ann the coordinator knows its free slots, and fills them while it is paused.
-    let first = cluster.submit(&["--program", "primes", "--range", "0..10"]);
-    let _ = cluster.result(&first);
-    cluster.kill_volunteer("joe");
-    let mut job = String::new();
-    cluster.while_paused(&["ann"], |cluster| {
-        job = cluster.submit(&MANY);
-        // Only the first task can be decided. Its shadow seat is all that is left for eve.
-        let silent = after_first_task(cluster, &job, Kind::Silent);
-        cluster.volunteer("bob", &["--slots", "24", "--misbehave", &silent]);
-        cluster.until("ann and bob have every task", |cluster| {
-            let (ann, bob) = (cluster.node("ann")?, cluster.node("bob")?);
-            (ann.running == 22 && bob.record.assigned == 22).then_some(())
-        });
-        cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
-    });
-    cluster.until("eve is banned", |cluster| {
-        is_banned(cluster, "eve").then_some(())
-    });
-    cluster.kill_volunteer("bob");
-    cluster.volunteer_at("joe", "127.0.9.1", &[]);
-    let local = [&["program", "run", "primes"], &MANY[2..]].concat();
-    assert_eq!(
-        cluster.result(&job),
-        cluster.user.run(&local).ended(0).stdout
-    );
-    let eve = cluster.node("eve").expect("it has joined").node_key;
-    let mut certs = cluster.certs();
-    certs.retain(|cert| cert.job_id.to_string() == job);
-    assert_eq!(certs.len(), 22);
-    for cert in certs {
-        let dissent = cert.dissent.iter().map(|one| one.vote.node_key);
-        let mut voters = cert.agree.iter().map(|vote| vote.node_key).chain(dissent);
-        assert!(voters.all(|voter| voter != eve), "task {}", cert.task);
-    }
-    let about_eve = entries_about(&cluster, &eve.to_string()).expect("the ledger answers");
-    assert!(about_eve.iter().any(|entry| entry.kind == "Evid"));
+fn shadows_and_audits_together_are_the_share_of_tasks_with_one_more_vote() {
+    let mut cluster = Cluster::start(&["--shadows", "50", "--audits", "50"]);
+    cluster.add_volunteers(&["ann", "bob", "joe"]);
+    let job = cluster.submit(&MANY);
+    let _ = cluster.result(&job);
+    assert_eq!(cluster.job(&job).votes, 22 * 3);
 }
 
 #[test]
 fn an_accepted_lie_is_void_once_somebody_contradicts_the_liars_and_is_decided_again() {
-    let mut cluster = Cluster::start(&["--shadows", "0", "--audits", "0", "--block-timeout", "1"]);
-    cluster.volunteer("eve", &["--misbehave", "wrong-fuel"]);
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers_with(&["eve", "mallory"], &["--misbehave", "wrong-fuel"]);
     let job = cluster.submit(&FEW);
-    // They disagree on the first task, so it stays open until others join.
-    let lies = after_first_task(&cluster, &job, Kind::WrongFuel);
-    cluster.volunteer("mallory", &["--misbehave", &lies]);
-    cluster.until("the lies are stored", |cluster| {
-        (cluster.job(&job).tasks.stored == 3).then_some(())
-    });
-    until_voted(&cluster, "eve", 4);
-    cluster.add_volunteers(&["ann", "bob"]);
+    let _ = cluster.voted_result(&job);
+    // Only eve lies again. The check of its earlier votes exposes mallory, who has left.
+    cluster.kill_volunteer("mallory");
+    cluster.volunteer("ann", &[]);
+    cluster.submit(&["--program", "primes", "--range", "0..10"]);
+    cluster.until_banned(&["eve", "mallory"]);
+    cluster.volunteer_at("bob", "127.0.9.1", &[]);
     cluster.until("the lies are void", |cluster| {
-        let voids = cluster.entries().filter(|entry| entry.kind == "Void");
-        (voids.count() >= 3).then_some(())
+        (scene::voids(cluster) == 4).then_some(())
     });
     let result = cluster.result(&job);
     let local = [&["program", "run", "primes"], &FEW[2..]].concat();
     assert_eq!(result, cluster.user.run(&local).ended(0).stdout);
     let certs = cluster.certs().into_iter();
+    let certs = certs.filter(|cert| cert.job_id.to_string() == job);
     let newest: BTreeMap<u32, Cert> = certs.map(|cert| (cert.task, cert)).collect();
     let eve = cluster.node("eve").unwrap().node_key;
     for (task, cert) in newest {
         let mut voters = cert.agree.iter().map(|vote| vote.node_key);
         assert!(voters.all(|voter| voter != eve), "eve won task {task}");
     }
-    cluster.until("both liars are banned", |cluster| {
-        (is_banned(cluster, "eve") && is_banned(cluster, "mallory")).then_some(())
-    });
-    assert!(!is_banned(&cluster, "ann") && !is_banned(&cluster, "bob"));
+    cluster.assert_unpunished(&["ann", "bob"]);
 }
 
 #[test]
@@ -182,12 +140,9 @@ fn the_referee_settles_what_15_volunteers_cannot_agree_on_where_the_job_lets_it(
     cluster.text_file(3000);
     let job = cluster.count_words(SPLIT, &["--trust", "15", "--referee"]);
     cluster.assert_wordcount(&job);
+    // Nobody is punished on the referee's word alone.
     for number in 1..=9 {
-        let name = format!("liar{number}");
-        assert!(
-            !is_banned(&cluster, &name),
-            "nobody is banned on the referee's word alone"
-        );
+        cluster.assert_unpunished(&[&format!("liar{number}")]);
     }
 }
 

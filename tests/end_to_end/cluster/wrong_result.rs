@@ -29,8 +29,7 @@ async fn results(cluster: &Cluster, job: &str) -> Vec<u8> {
 
 #[tokio::test]
 async fn three_jobs_that_took_a_lie_are_right_once_another_job_contradicts_it() {
-    let defences = ["--shadows", "0", "--audits", "0"];
-    let mut cluster = Cluster::start(&[&defences[..], &["--block-timeout", "20"]].concat());
+    let mut cluster = Cluster::start(&["--block-timeout", "20"]);
     cluster.user.file("echo.wasm", programs::echo());
     cluster.user.file("lines.txt", LINES.concat());
     let local = [&["program", "run"], &JOB[1..]].concat();
@@ -40,7 +39,7 @@ async fn three_jobs_that_took_a_lie_are_right_once_another_job_contradicts_it() 
         cluster.volunteer(name, &["--misbehave", "wrong-output"]);
     }
     let first = cluster.submit(&JOB);
-    let wrong = cluster.result(&first);
+    let wrong = cluster.voted_result(&first);
     assert_ne!(wrong, right);
     for name in ["eve", "mallory"] {
         cluster.kill_volunteer(name);
@@ -48,7 +47,7 @@ async fn three_jobs_that_took_a_lie_are_right_once_another_job_contradicts_it() 
     // There are no volunteers now.
     let takers = [(); 3].map(|()| cluster.submit(&JOB));
     for job in &takers {
-        assert_eq!(cluster.result(job), wrong);
+        assert_eq!(cluster.voted_result(job), wrong);
     }
     let old = results(&cluster, &takers[0]).await;
 
@@ -63,6 +62,8 @@ async fn three_jobs_that_took_a_lie_are_right_once_another_job_contradicts_it() 
         assert_eq!(cluster.result(job), right);
     }
     assert_eq!(voids().count(), LINES.len());
+    cluster.until_banned(&["eve", "mallory"]);
+    cluster.assert_unpunished(&["ann", "bob"]);
 
     // A coordinator that still gives out the old results is found out.
     let old: &'static [u8] = Box::leak(old.into_boxed_slice());
@@ -73,7 +74,15 @@ async fn three_jobs_that_took_a_lie_are_right_once_another_job_contradicts_it() 
             Deed::Honest
         }
     });
-    let read = ["job", "results", &takers[0], "--output", "old", "--url"];
+    let read = [
+        "job",
+        "results",
+        &takers[0],
+        "--recompute=0",
+        "--output",
+        "old",
+        "--url",
+    ];
     let refused = cluster.user.run(&[&read[..], &[&url]].concat()).ended(7);
     let words = refused.stderr;
     assert!(words.contains("rule bundle_void: "), "{words}");

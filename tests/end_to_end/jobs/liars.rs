@@ -3,13 +3,14 @@
 use super::staged::until_voted;
 use shared::api::ledger::{EntryView, Found};
 use shared::api::nodes::{NodePair, NodePairs, NodeRecord};
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SEATS_TOGETHER};
 
 const SPLIT: &str = "lines:4KiB";
 
 #[test]
 fn one_liar_among_four_is_outvoted_and_shown() {
-    let mut cluster = Cluster::start(&[]);
+    // A ruling would ban the liar, and keep its votes out of the certificates.
+    let mut cluster = Cluster::start(&["--referee", "off"]);
     cluster.volunteer("ann", &[]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
     cluster.text_file(18_000);
@@ -22,8 +23,9 @@ fn one_liar_among_four_is_outvoted_and_shown() {
     assert!(view.dissent > 0, "eve was given seats");
     let eve = cluster.node("eve").unwrap().record;
     assert_eq!(eve.accepted, 0);
-    // Its votes on shadow seats are in no certificate.
-    assert!(eve.outvoted >= view.dissent, "{eve:?}");
+    assert_eq!(eve.outvoted, view.dissent, "{eve:?}");
+    // Being outvoted costs nothing without a ruling.
+    cluster.assert_unpunished(&["eve", "ann", "bob", "joe"]);
     for name in ["ann", "bob", "joe"] {
         assert_eq!(
             cluster.node(name).unwrap().record.outvoted,
@@ -86,6 +88,7 @@ fn every_misbehaviour_leaves_the_result_right_and_is_seen() {
         );
         assert_eq!(blamed, (0, 0, 0, 0), "{name} is honest");
     }
+    cluster.assert_unpunished(&honest);
     let listed = cluster.run(&["node", "list"]).ended(0);
     assert_eq!(
         listed.json().as_array().map(Vec::len),
@@ -113,7 +116,8 @@ fn who_does_not_answer_in_time_loses_the_task_and_the_next_volunteer_gets_it() {
 
 #[test]
 fn two_liars_that_give_the_same_wrong_answers_are_shown_to_admins_as_a_pair() {
-    let mut cluster = Cluster::start(&["--reputation", "off", "--shadows", "0", "--audits", "0"]);
+    // A ruling could ban the first liar before the second one has voted.
+    let mut cluster = Cluster::start(&["--referee", "off"]);
     cluster.volunteer("ann", &[]);
     for name in ["eve", "mallory"] {
         cluster.volunteer(name, &["--misbehave", "wrong-output:7"]);
@@ -154,10 +158,6 @@ fn two_liars_that_agree_win_tasks_at_trust_3_and_lose_at_trust_5_of_7() {
         "off",
         "--referee",
         "off",
-        "--shadows",
-        "0",
-        "--audits",
-        "0",
     ]);
     cluster.volunteer("eve", &["--misbehave", "wrong-output:7"]);
     cluster.volunteer("mallory", &["--misbehave", "wrong-output:7"]);
@@ -167,9 +167,17 @@ fn two_liars_that_agree_win_tasks_at_trust_3_and_lose_at_trust_5_of_7() {
     let mut tasks = 0;
     // The liars are quicker than the honest one, so their votes decide.
     cluster.while_paused(&["ann"], |cluster| {
-        let job = cluster.count_words(SPLIT, &["--trust", "3"]);
+        let job = cluster.count_words(SPLIT, &["--trust", "3", SEATS_TOGETHER]);
         tasks = cluster.job(&job).task_count;
-        let ended = cluster.run(&["job", "results", &job, "--wait", "--output", "lies"]);
+        let ended = cluster.run(&[
+            "job",
+            "results",
+            &job,
+            "--wait",
+            "--recompute=0",
+            "--output",
+            "lies",
+        ]);
         let lied =
             ended.code != 0 || std::fs::read(cluster.user.home().join("lies")).unwrap() != expected;
         assert!(

@@ -2,7 +2,7 @@
 //! those limits.
 
 use shared::text::fuel_words::instructions;
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SEATS_TOGETHER};
 use tests::command_line::Ran;
 use tests::programs::{self, HARD_WORK};
 
@@ -163,7 +163,8 @@ fn tasks_that_ran_out_of_fuel_say_what_their_limit_was_and_run_again_with_more()
     let lines: String = (0..9).map(line).collect();
     cluster.user.file("lines.txt", &lines);
     let fuel = format!("fuel={HARD_WORK}");
-    let program = ["--program", "hard.wasm", "--limit", &fuel];
+    // Otherwise a slow volunteer may run a task twice, and earn credit for both runs.
+    let program = ["--program", "hard.wasm", "--limit", &fuel, SEATS_TOGETHER];
     let input = ["--input", "lines.txt", "--split", "lines:4"];
     let job = cluster.submit(&[&program[..], &input].concat());
     let events = std::fs::File::create(cluster.user.home().join("events")).expect("a file");

@@ -12,7 +12,13 @@ fn a_job_gives_what_a_local_run_gives_however_its_input_is_split() {
     for split in ["lines:16KiB", "lines:200KiB", "files"] {
         let job = cluster.count_words(split, &[]);
         assert_eq!(cluster.result(&job), expected, "{split}");
-        cluster.two_votes_were_enough(&job);
+        let view = cluster.job(&job);
+        if view.task_count < 20 {
+            let all_seats = 3 * u64::from(view.task_count);
+            assert_eq!((view.votes, view.dissent), (all_seats, 0), "{split}");
+        } else {
+            cluster.two_votes_were_enough(&job);
+        }
     }
 }
 

@@ -3,35 +3,24 @@
 use tests::cluster::Cluster;
 use volunteer::{Kind, Misbehaviour};
 
-/// The value of `--misbehave` for a volunteer that misbehaves on exactly the chosen tasks.
-fn misbehaviour(
-    cluster: &Cluster,
-    job: &str,
-    kind: Kind,
-    percent: u8,
-    is_chosen: impl Fn(u32) -> bool,
-) -> String {
+/// The value of `--misbehave` for a volunteer that is silent on the first task of a job only.
+fn silent_on_first_task(cluster: &Cluster, job: &str) -> String {
     let view = cluster.job(job);
     let mut all = (0..1_000_000).map(|seed| Misbehaviour {
-        kind,
+        kind: Kind::Silent,
         seed,
-        percent,
+        percent: 1,
     });
     let fits = |how: &Misbehaviour| {
-        (0..view.task_count).all(|task| how.applies(view.job_id, task) == is_chosen(task))
+        (0..view.task_count).all(|task| how.applies(view.job_id, task) == (task == 0))
     };
     all.find(fits).expect("some seed fits").to_string()
-}
-
-/// The value of `--misbehave` for a volunteer that is honest on the first task of a job only.
-pub(crate) fn after_first_task(cluster: &Cluster, job: &str, kind: Kind) -> String {
-    misbehaviour(cluster, job, kind, 99, |task| task > 0)
 }
 
 /// Starts a volunteer that computes all tasks of a job but the first, which it holds. With only
 /// one other volunteer, the job cannot end.
 pub(crate) fn hold_first_task(cluster: &mut Cluster, name: &str, job: &str) {
-    let silent = misbehaviour(cluster, job, Kind::Silent, 1, |task| task == 0);
+    let silent = silent_on_first_task(cluster, job);
     // The first task blocks one slot.
     cluster.volunteer(name, &["--slots", "2", "--misbehave", &silent]);
 }

@@ -1,14 +1,13 @@
 //! A long task that runs until the test lets it finish, at no cost in processor time.
 
-use super::Cluster;
+use super::{Cluster, SEATS_TOGETHER};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 /// Keeps a volunteer away from the task, of which it would get a spare seat.
 pub const ONLY_SHORT_TASKS: [&str; 2] = ["--max-wall", "120"];
 
-/// The volunteer that runs the task, and the one that has voted.
-const NAMES: [&str; 2] = ["runner", "voter"];
+const NAMES: [&str; 2] = ["lena", "luis"];
 const JOB: [&str; 3] = ["--program=wordcount", "--input=long.txt", "--fresh"];
 /// What a volunteer logs each time it begins the task.
 const BEGINS: &str = "computing \"Long\"";
@@ -17,6 +16,8 @@ const BEGINS: &str = "computing \"Long\"";
 #[derive(Debug)]
 pub struct LongTask {
     job: String,
+    /// The volunteer that still runs the task.
+    runner: &'static str,
     paused: Vec<i32>,
 }
 
@@ -32,15 +33,24 @@ impl LongTask {
     pub fn begin(cluster: &Cluster) -> Self {
         cluster.user.file("long.txt", "a long task\n");
         // A guest process must have loaded the program before it is paused.
-        cluster.result(&cluster.submit(&JOB));
-        let [runner, voter] = NAMES;
+        cluster.result(&cluster.submit(&[&JOB[..], &[SEATS_TOGETHER]].concat()));
         let mut task = Self {
             job: String::new(),
-            paused: cluster.guest_processes(runner),
+            runner: "",
+            paused: NAMES.map(|name| cluster.guest_processes(name)).concat(),
         };
-        task.signal(Signal::SIGSTOP);
+        signal(&task.paused, Signal::SIGSTOP);
         let long = ["--limit=wall=3600", "--title=Long"];
         task.job = cluster.submit(&[&JOB[..], &long].concat());
+        // The second seat opens only after the first vote.
+        let (voter, runner) = cluster.until("the first seat is taken", |cluster| {
+            let [one, other] = NAMES;
+            [(one, other), (other, one)]
+                .into_iter()
+                .find(|(first, _)| runs(cluster, first) == 1)
+        });
+        signal(&cluster.guest_processes(voter), Signal::SIGCONT);
+        task.runner = runner;
         for (name, running) in [(runner, 1), (voter, 0)] {
             cluster.until(&format!("{name} has begun the long task"), |cluster| {
                 let node = cluster.node(name)?;
@@ -53,29 +63,28 @@ impl LongTask {
 
     /// Lets the task finish. It needs the votes of both volunteers, and each must have run it once.
     pub fn finish(self, cluster: &Cluster) {
-        let [runner, _] = NAMES;
-        let node = cluster.until("the runner is listed", |cluster| cluster.node(runner));
+        let node = cluster.until("the runner is listed", |cluster| cluster.node(self.runner));
         let seats = (node.record.assigned, node.running);
         assert_eq!(seats, (2, 1), "it has kept its seat: {node:?}");
-        self.signal(Signal::SIGCONT);
+        signal(&self.paused, Signal::SIGCONT);
         let expected = cluster.local("wordcount", "long.txt");
         assert_eq!(cluster.result(&self.job), expected);
         for name in NAMES {
             assert_eq!(runs(cluster, name), 1, "{name}");
         }
     }
-
-    fn signal(&self, signal: Signal) {
-        for id in &self.paused {
-            // It may have ended with its volunteer.
-            let _ = kill(Pid::from_raw(*id), signal);
-        }
-    }
 }
 
 impl Drop for LongTask {
     fn drop(&mut self) {
-        self.signal(Signal::SIGCONT);
+        signal(&self.paused, Signal::SIGCONT);
+    }
+}
+
+fn signal(processes: &[i32], signal: Signal) {
+    for id in processes {
+        // It may have ended with its volunteer.
+        let _ = kill(Pid::from_raw(*id), signal);
     }
 }
 

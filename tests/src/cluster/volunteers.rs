@@ -92,6 +92,26 @@ impl Cluster {
         });
     }
 
+    /// Waits until all these volunteers are banned.
+    #[track_caller]
+    pub fn until_banned(&self, names: &[&str]) {
+        for name in names {
+            self.until(&format!("{name} is banned"), |cluster| {
+                cluster.node(name)?.reputation.banned_until_ms
+            });
+        }
+    }
+
+    /// Fails the test if one of these volunteers is paused or banned.
+    #[track_caller]
+    pub fn assert_unpunished(&self, names: &[&str]) {
+        for name in names {
+            let reputation = self.node(name).expect("it has joined").reputation;
+            let until = (reputation.rests_until_ms, reputation.banned_until_ms);
+            assert_eq!(until, (None, None), "{name} is paused or banned");
+        }
+    }
+
     /// Kills a volunteer with signal 9.
     pub fn kill_volunteer(&mut self, name: &str) {
         let process = self.process_of(name);

@@ -24,7 +24,7 @@ pub(super) fn print(server: &Server, counted: &FinishedJob) -> Result<()> {
     println!("job:           {}", json::text(job, "/job_id")?);
     println!("tasks:         {}", json::number(job, "/task_count")?);
     println!("votes:         {}", json::number(job, "/votes")?);
-    println!("lies outvoted: {}", json::number(job, "/dissent")?);
+    println!("recomputed:    {}", json::number(job, "/recomputed/tasks")?);
     println!("time:          {:.1} s", counted.time.as_secs_f64());
     println!("volunteers:");
     for node in json::list(&server.json("/api/v1/nodes")?, "/items")? {
@@ -47,6 +47,6 @@ fn node_line(node: &Value) -> Result<String> {
         Err(_) => String::new(),
     };
     Ok(format!(
-        "{key}…  {accepted} votes accepted, {outvoted} outvoted{banned}"
+        "{key}…  {accepted} votes accepted, {outvoted} refuted{banned}"
     ))
 }
