@@ -6,6 +6,8 @@ mod guests;
 mod input_from;
 pub(crate) mod job_files;
 mod liars;
+mod reading_doubts;
+mod recompute;
 mod rerun;
 mod results;
 pub(crate) mod staged;

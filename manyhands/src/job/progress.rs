@@ -108,6 +108,7 @@ pub(super) struct TaskBar {
     reuse: Option<String>,
     /// Whether the warning about a task's time limit was printed.
     has_warned: bool,
+    has_named_referee: bool,
     doubt: RepairProgress,
 }
 
@@ -119,6 +120,7 @@ impl TaskBar {
             waiting: String::new(),
             reuse: None,
             has_warned: false,
+            has_named_referee: false,
             doubt: RepairProgress::default(),
         }
     }
@@ -150,7 +152,10 @@ impl TaskBar {
             _ => String::new(),
         };
         if waiting != self.waiting {
-            if !waiting.is_empty() {
+            // The number changes with each ruling, and there can be thousands.
+            let is_referee = matches!(job.waiting, Some(WaitingReason::Referee { .. }));
+            let is_repeated = is_referee && std::mem::replace(&mut self.has_named_referee, true);
+            if !waiting.is_empty() && !is_repeated {
                 self.console.say(&format!("Job {}: {waiting}", job.job_id));
             }
             self.waiting = waiting;

@@ -65,6 +65,8 @@ pub(super) struct ResultCollector {
     about: Notes,
     program: JobProgram,
     review: Review,
+    /// Set once the command waits for nothing more.
+    is_read: bool,
     /// Set once the results were found on the ledger.
     on_ledger: Option<CheckedLedger>,
     /// Whether reducing has failed while results were still arriving.
@@ -180,6 +182,7 @@ impl ResultCollector {
             about,
             program,
             review: Review::default(),
+            is_read: false,
             on_ledger: None,
             has_fold_failed: false,
             own_files: OwnFiles::default(),
@@ -211,6 +214,7 @@ impl ResultCollector {
             about,
             program,
             review: Review::default(),
+            is_read: false,
             on_ledger: None,
             has_fold_failed: false,
             own_files: OwnFiles::default(),
@@ -263,10 +267,12 @@ impl ResultCollector {
             .is_some_and(|view| view.state == JobState::Cancelled)
     }
 
-    /// Tasks whose results must not reach the user.
+    /// Tasks whose results must not reach the user, or not yet.
     fn withheld(&self, args: &OutputArgs) -> BTreeSet<u32> {
         if args.accept_doubt {
             BTreeSet::new()
+        } else if self.review.may_change && !self.is_read {
+            self.review.in_doubt.clone()
         } else {
             self.review.only_liars.clone()
         }
@@ -366,6 +372,7 @@ impl ResultCollector {
         session: Option<&Session>,
         (json, console): (bool, &Console),
     ) -> Result<Value> {
+        self.is_read = true;
         let recomputed = Box::pin(self.check_results(&mut reading, (session, console))).await?;
         drop(reading.sample);
         let (args, again) = (reading.args, reading.again.as_str());

@@ -124,15 +124,37 @@ fn the_next_stage_waits_for_the_repair_of_its_input_and_reads_it_again() {
 fn a_stream_names_every_printed_task_of_the_liars_when_one_is_revoked() {
     let mut cluster = start("", "--misbehave wrong-output");
     let job = finished(&cluster);
-    catch(&cluster, "eve");
+    for name in LIARS {
+        cluster.kill_volunteer(name);
+    }
+    // The rerun keeps the stream open.
+    let _ = cluster.submit(&["--rerun", &job, "--tasks", "2"]);
     let stream = spawn(&cluster, &format!("job results {job} --wait --stream"));
     cluster.until("all tasks are printed", |cluster| {
         (read(cluster, "out").lines().count() == 4).then_some(())
     });
-    cluster.add_volunteers(&["ann"]);
+    cluster.add_volunteers(&["ann", "bob"]);
     stream.until_ended(7);
     let said = read(&cluster, "log");
     for field in [r#""cause":"revoked""#, r#""tasks":[0,1,2,3]"#] {
         assert!(said.contains(field), "{said}");
+    }
+}
+
+#[test]
+fn a_stream_prints_results_in_doubt_only_after_their_repair() {
+    let mut cluster = start("", "--misbehave wrong-output");
+    let job = finished(&cluster);
+    catch(&cluster, "eve");
+    let stream = spawn(&cluster, &format!("job results {job} --wait --stream"));
+    cluster.until("it waits", |cluster| {
+        read(cluster, "log").find("4 results are in doubt")
+    });
+    cluster.add_volunteers(&["ann", "bob"]);
+    stream.until_ended(0);
+    let printed = read(&cluster, "out");
+    assert_eq!(printed.lines().count(), 5, "{printed}");
+    for line in LINES.lines() {
+        assert!(printed.contains(&format!(r#""text":"{line}"#)), "{printed}");
     }
 }

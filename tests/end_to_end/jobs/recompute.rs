@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use tests::between::{Deed, between, recording};
 use tests::cluster::Cluster;
 use tests::command_line::{Ran, words};
-use tests::programs::echo;
+use tests::programs::{echo, hard_working};
 
 /// Each task prints its line, so the right result is the input.
 pub(super) const JOB: &str =
@@ -17,7 +17,7 @@ pub(super) const LIARS: [&str; 2] = ["eve", "mallory"];
 
 pub(super) fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
     let mut cluster = Cluster::start(&serve_args.split_whitespace().collect::<Vec<_>>());
-    cluster.user.file("echo.wasm", echo());
+    cluster.user.file("echo.wasm", hard_working());
     cluster.user.file("lines.txt", LINES);
     cluster.add_volunteers_with(
         &LIARS,
@@ -177,6 +177,8 @@ fn the_server_can_neither_learn_the_sample_early_nor_skip_a_task_of_it() {
 #[test]
 fn honest_results_match_with_files_ranges_and_exports() {
     let cluster = start("", "");
+    // This program also draws random numbers.
+    cluster.user.file("echo.wasm", echo());
     cluster.user.file("extra.txt", "extra");
     for (folder, flags, offline) in [
         ("files", format!("{JOB} --files extra.txt"), 0),

@@ -12,6 +12,7 @@ use crate::job::proof;
 use anyhow::Result;
 use shared::api::doubts::{Doubts, Obstacle};
 use shared::ledger::bundle::VOID_CERT_RULE;
+use shared::submitter::job_results::TaskFate;
 use shared::submitter::verified_job::VerifiedJob;
 use std::time::{Duration, Instant};
 use submitter::collection::CollectError;
@@ -129,13 +130,7 @@ impl ResultCollector {
     ) -> Result<()> {
         let args = reading.args;
         if waits {
-            let mut waited = 0;
-            loop {
-                let next = self.collection.jobs().nth(waited).cloned();
-                let Some(next) = next else { break };
-                Box::pin(self.wait_for(session, &next, reading)).await?;
-                waited += 1;
-            }
+            Box::pin(self.wait(session, reading)).await?;
         } else {
             self.fetch(session).await?;
         }
@@ -157,6 +152,32 @@ impl ResultCollector {
             self.own_files.read.record_result(save);
         }
         Ok(())
+    }
+
+    /// Collects results until the job and its reruns have ended.
+    async fn wait(&mut self, session: &Session, reading: &mut Reading<'_>) -> Result<()> {
+        let mut waited = 0;
+        loop {
+            let next = self.collection.jobs().nth(waited).cloned();
+            if let Some(next) = next {
+                Box::pin(self.wait_for(session, &next, reading)).await?;
+                waited += 1;
+            } else if self.was_reopened(session).await? {
+                waited = 0;
+            } else {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Whether a result is missing because it was declared void just after the job had ended.
+    async fn was_reopened(&self, session: &Session) -> Result<bool> {
+        let is_missing = self.collection.tasks().contains(&TaskFate::Open);
+        let Some(view) = self.view().filter(|_| is_missing) else {
+            return Ok(false);
+        };
+        let now = session.client.job(view.job_id).await?;
+        Ok(!now.state.has_ended() || now.ended_at_ms != view.ended_at_ms)
     }
 
     /// Collects results until this job or rerun has ended. A stream gets them meanwhile, except for
