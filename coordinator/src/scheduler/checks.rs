@@ -10,6 +10,7 @@ use super::effect::{Checked, Effect, NodeFact};
 use super::event::{Check, Network, Sealed};
 use super::jobs::{Job, Phase, Seating, Task};
 use super::reputation::Source;
+use super::timeouts::has_volunteer_left;
 use super::{Scheduler, bug};
 use shared::ids::JobId;
 use shared::volunteer::protocol::Settlement;
@@ -81,14 +82,15 @@ impl Scheduler {
             networks,
         }));
         job.insert_check(number, task);
-        self.counters.check_runs += u64::from(missing);
+        self.counters.check_runs += u64::from(missing.max(1));
         self.tally_votes(job_at, number);
         true
     }
 
     /// Unless the check `awaits_ruling`, all its votes agree with the result.
     pub(super) fn tally_check(&mut self, job_at: usize, number: u32, awaits_ruling: bool) {
-        let Some(task) = self.jobs.task(job_at, number) else {
+        let (Some(job), Some(task)) = (self.jobs.get(job_at), self.jobs.task(job_at, number))
+        else {
             return bug("a check is tallied that is not open");
         };
         if awaits_ruling {
@@ -97,7 +99,10 @@ impl Scheduler {
         let missing = task.check.as_ref().map_or(0, |check| check.missing);
         let votes = u8::try_from(task.counted_votes().count()).unwrap_or(u8::MAX);
         if votes < missing.max(1) {
-            self.ask_for_votes(job_at, number, missing - votes);
+            // A round waits for busy nodes, or free liars could have its checks skipped.
+            let waits = missing == 0
+                && has_volunteer_left(&self.roster, (job, task), self.config.diversity, self.now);
+            self.ask_for_votes(job_at, number, missing - votes + u8::from(waits));
             if self
                 .jobs
                 .task(job_at, number)

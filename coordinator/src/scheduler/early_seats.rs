@@ -76,7 +76,8 @@ impl Scheduler {
             return false;
         };
         let is_at_once = task.seating == Seating::Together && !job.needs.is_heavy();
-        if !is_at_once && (job.lots.are_many_late || !self.needs_spare_seat(job, task)) {
+        let is_risky = job.lots.waiting > 0 && !job.lots.are_few_late;
+        if !is_at_once && (is_risky || !self.needs_spare_seat(job, task)) {
             return false;
         }
         if task.seating == Seating::ByLot {

@@ -175,8 +175,7 @@ impl Scheduler {
         if self.config.is_released() {
             return;
         }
-        job.lots
-            .set_slots(self.roster.slots_of(job.census.eligible));
+        job.lots.slots = self.roster.slots_of(job.census.eligible);
         job.needs_trust = !matches!(job.policy, Policy::Fast | Policy::Pool(_));
         let is_together = !job.needs_trust || !job.census.has_strangers;
         if is_together != std::mem::replace(&mut job.is_together, is_together) {
@@ -198,9 +197,6 @@ impl Scheduler {
 
     /// Lets the jobs go on whose lots and referee have caught up.
     pub(super) fn resume_throttled(&mut self) {
-        if self.throttled.is_empty() {
-            return;
-        }
         let may_go_on = |at: &usize| !self.jobs.get(*at).is_some_and(Job::is_throttled);
         for at in self.throttled.extract_if(.., may_go_on).collect::<Vec<_>>() {
             self.jobs.enlist(at);
@@ -298,6 +294,11 @@ impl Scheduler {
             for number in sample {
                 if !has_candidate(job, number, (&self.roster, &mut self.draw, rules)) {
                     job.set_stuck(number);
+                    // A round does not wait for volunteers that have left.
+                    let check = job.task(number).and_then(|task| task.check.as_ref());
+                    if check.is_some_and(|check| check.missing == 0) {
+                        self.to_tally.insert((at, number));
+                    }
                 }
             }
             let (first, last) = (job.stuck().first(), job.stuck().last());

@@ -48,19 +48,15 @@ pub(crate) struct Lot {
 pub(crate) struct JobLots {
     pub(crate) waiting: usize,
     /// Slots of the job's nodes.
-    slots: usize,
-    /// Whether seats waited at the last tick while many nodes were late. Lots then wait up to the
-    /// wall-clock limit and no early seat opens, or quick liars would finish the job alone.
-    pub(crate) are_many_late: bool,
+    pub(crate) slots: usize,
+    /// Whether the last tick found few nodes late. Otherwise lots wait up to the wall-clock limit,
+    /// and no early seat opens meanwhile, or quick liars would finish the job alone.
+    pub(crate) are_few_late: bool,
     sum_ms: u128,
     sum_of_squares: u128,
 }
 
 impl JobLots {
-    pub(crate) const fn set_slots(&mut self, slots: usize) {
-        self.slots = slots;
-    }
-
     pub(crate) const fn is_full(&self) -> bool {
         self.waiting >= self.slots * WAITING_PER_SLOT && self.waiting >= LEAST_WAITING
     }
@@ -219,7 +215,10 @@ impl Scheduler {
     }
 
     pub(super) fn expire_lots(&mut self) {
-        let has_lots = self.jobs.iter().any(|job| job.lots.waiting > 0);
+        let has_lots = self
+            .jobs
+            .iter()
+            .any(|job| !job.is_together || job.lots.waiting > 0);
         let places = if has_lots { self.roster.places() } else { 0 };
         let mut quiet_ms: Vec<u64> = (0..places)
             .filter_map(|at| self.roster.get(at))
@@ -229,8 +228,7 @@ impl Scheduler {
         quiet_ms.sort_unstable();
         for (_, job) in self.jobs.iter_mut() {
             let in_time = quiet_ms.partition_point(|ms| *ms <= job.lots.patience_ms());
-            job.lots.are_many_late = job.lots.waiting > 0
-                && (quiet_ms.len() - in_time) * MANY_LATE >= job.census.eligible;
+            job.lots.are_few_late = (quiet_ms.len() - in_time) * MANY_LATE < job.census.eligible;
         }
         for at in 0..places {
             self.serve_lots(at);
@@ -264,7 +262,7 @@ fn is_worth_waiting_for(now: UnixMs, node: &Node, job: &Job) -> bool {
     if node.in_flight.is_empty() {
         return quiet_ms < REPORT_MS;
     }
-    let stuck_ms = if is_long || job.lots.are_many_late {
+    let stuck_ms = if is_long || !job.lots.are_few_late {
         u64::from(job.wall_ms).max(STUCK_MS)
     } else {
         STUCK_MS

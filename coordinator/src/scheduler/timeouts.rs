@@ -63,7 +63,7 @@ impl Scheduler {
 }
 
 /// Whether a node that works, or is ready to, may take a seat of the task soon.
-fn has_volunteer_left(
+pub(super) fn has_volunteer_left(
     roster: &Roster,
     (job, task): (&Job, &Task),
     diversity: Diversity,

@@ -124,7 +124,8 @@ impl Scheduler {
     fn ban_double_voter(&mut self, (key, network): (NodeKey, Network), seat: SeatRef) {
         if self.config.is_released() {
             self.ban_and_watch(&key, network);
-        } else if self.ban(&key).is_some() {
+        } else if !self.reputations.is_caught(&key, self.now) {
+            self.ban(&key);
             self.catch(key, seat.job);
         }
     }

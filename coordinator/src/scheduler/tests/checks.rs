@@ -227,3 +227,14 @@ fn rounds_begin_with_the_second_caught_key_and_end_when_one_finds_nothing() {
         assert_eq!(rounds.is_due(), is_due, "{rounds:?}");
     }
 }
+
+#[test]
+fn a_check_of_a_round_waits_for_a_stuck_node_until_that_leaves() {
+    let mut world = checking(3, truth(), &[1, 2]);
+    world.later(20_000);
+    check(&mut world, 1, truth(), &[1, 2]);
+    assert_eq!(world.scheduler.open_checks(JOB), 2);
+    world.leave(3);
+    world.later(500);
+    assert_eq!(world.scheduler.open_checks(JOB), 0);
+}

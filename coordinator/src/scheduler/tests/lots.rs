@@ -439,3 +439,20 @@ fn an_early_seat_opens_only_beside_a_late_one_and_two_first_seats_do_not_confirm
     world.later(1);
     assert_eq!(world.running.len(), 2);
 }
+
+#[test]
+fn quick_liars_do_not_decide_a_small_job_while_the_others_are_deep_in_another() {
+    let mut world = deployment(0);
+    join_busy(&mut world, 3..=5);
+    world.later(20_000);
+    world.submit(JobPlan {
+        wall_ms: 120_000,
+        ..job(3)
+    });
+    world.join((1..=2).map(proven), 1);
+    for _ in 0..3 {
+        lie_at_once(&mut world, 2);
+        world.later(500);
+    }
+    assert_eq!(world.scheduler.job_counts(JOB).unwrap().running, 3);
+}
