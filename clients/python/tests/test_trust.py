@@ -4,6 +4,7 @@ Each test with the mark `server` has its own cluster in tests/end_to_end/python/
 """
 
 import json
+import os
 import threading
 import warnings
 from pathlib import Path
@@ -80,7 +81,7 @@ def test_sample_and_doubt(capsys):
 
     def ban(key, count):
         args = ["node", "ban", "--json", "--doubt", "--reason=a test", key]
-        Command(args).answer()
+        Command([*args, "--data", os.environ["COORDINATOR_DATA"]]).answer()
         until(lambda: (job.status()["doubts"] or {}).get(count) == 2)
 
     with manyhands.Pool(progress=True, check=False) as pool:

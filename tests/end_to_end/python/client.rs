@@ -52,6 +52,7 @@ fn pytest(file: &str, cluster: &Cluster) {
     let mut pytest = pytest_with_marks(with_client(), "server");
     pytest.env("MANYHANDS_URL", cluster.url());
     pytest.env("MANYHANDS_DATA", cluster.user.data());
+    pytest.env("COORDINATOR_DATA", cluster.user.home().join("coordinator"));
     succeeds(pytest.arg(client_folder().join("tests").join(file)));
 }
 
