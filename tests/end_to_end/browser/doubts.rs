@@ -5,7 +5,8 @@ use super::volunteers::NO_REFEREE;
 use serde_json::json;
 use shared::api::jobs::JobState;
 use shared::ids::Digest;
-use tests::between::{Deed, recording, tamper_with};
+use std::sync::{Arc, Mutex};
+use tests::between::{Deed, between, recording};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -26,6 +27,16 @@ fn post(cluster: &Cluster, browser: &Browser, url: &str, sample: &str) -> String
     browser.drafts_word_count(url, &input, "lines:count=1");
     browser.fill("#recompute", sample);
     browser.agrees_and_submits()
+}
+
+/// Whether a request asks for the input of a task of that job.
+fn downloads_input(request: &str) -> bool {
+    LINES.split_inclusive('\n').any(|line| {
+        request.starts_with(&format!(
+            "GET /api/v1/blobs/{}",
+            Digest::of(line.as_bytes())
+        ))
+    })
 }
 
 #[test]
@@ -155,18 +166,10 @@ fn a_result_in_doubt_becomes_the_input_of_a_new_job_only_after_a_check_has_agree
 fn the_sample_downloads_no_input_until_all_results_are_in() {
     let mut cluster = Cluster::start(&[]);
     let (url, requests) = recording(&cluster);
-    let inputs: Vec<_> = LINES
-        .split_inclusive('\n')
-        .map(|line| format!("GET /api/v1/blobs/{}", Digest::of(line.as_bytes())))
-        .collect();
     let downloads = || {
         requests
             .try_iter()
-            .filter(|asked| {
-                inputs
-                    .iter()
-                    .any(|input| asked.head.starts_with(input.as_bytes()))
-            })
+            .filter(|asked| downloads_input(&String::from_utf8_lossy(&asked.head)))
             .count()
     };
     let browser = Browser::start();
@@ -185,8 +188,15 @@ fn the_sample_downloads_no_input_until_all_results_are_in() {
 #[test]
 fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
     let mut cluster = Cluster::start(&[]);
-    let (deed, url) = tamper_with(&cluster, "GET /api/v1/blobs/");
-    *deed.lock().unwrap() = Deed::Missing;
+    let deed = Arc::new(Mutex::new(Deed::Missing));
+    let current = Arc::clone(&deed);
+    let url = between(&cluster, move |asked| {
+        if downloads_input(asked) {
+            *current.lock().unwrap()
+        } else {
+            Deed::Honest
+        }
+    });
     let browser = Browser::start();
     browser.expect_on_console("Failed to load resource");
     let _ = post(&cluster, &browser, &url, "");

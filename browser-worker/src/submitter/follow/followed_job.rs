@@ -29,7 +29,7 @@ use shared::submitter::folding::Piece as _;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_results::TaskFate;
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use submitter::collection::{Collection, Publication};
 use submitter::following::{FollowedJobs, Polling};
@@ -57,8 +57,8 @@ pub(super) struct FollowedJob {
     pub(super) chart: Option<ChartNotes>,
     /// The picture that the outputs are tiles of.
     pub(super) picture: Option<PictureShape>,
-    /// Tasks whose rows the page has.
-    pub(super) parts_sent: BTreeSet<u32>,
+    /// Tasks whose rows the page has, with the hash of the output. A rerun may replace it.
+    pub(super) parts_sent: BTreeMap<u32, Digest>,
     /// The coordinator's limits.
     pub(super) offered: ServerLimits,
     pub(super) collection: Collection<Outputs>,
@@ -149,7 +149,7 @@ impl FollowedJob {
             has_header,
             chart,
             picture,
-            parts_sent: BTreeSet::new(),
+            parts_sent: BTreeMap::new(),
             offered: api.status().limits,
             collection,
             proving: Proving::default(),

@@ -72,7 +72,11 @@ pub(super) fn send_parts(
     for (fate, task) in fates.skip(tasks.start as usize).take(tasks.len()) {
         if let TaskFate::Ok(piece) = fate
             && !open.is_closed()
-            && known.parts_sent.insert(task)
+            && let Some(sha256) = known
+                .collection
+                .result_of(task)
+                .map(|result| result.backing.outcome.output_sha256)
+            && known.parts_sent.insert(task, sha256) != Some(sha256)
         {
             let blob = piece.to_blob()?;
             open.post_with(&FromSubmitter::Part { task }, &blob);
