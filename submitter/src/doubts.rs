@@ -38,6 +38,8 @@ pub struct Review {
     pub obstacle: Option<Obstacle>,
     /// Whether it is worth waiting for a repair or for further checks.
     pub may_change: bool,
+    /// Jobs whose results are all being checked again, because several liars were caught in them.
+    pub rounds: BTreeSet<JobId>,
     /// Tasks in doubt that the server will repair.
     repairable: BTreeSet<u32>,
     /// Whether the server is looking for wrong results among the others.
@@ -99,6 +101,7 @@ impl Review {
             }
             token = page.next_page_token;
         };
+        self.rounds.extend(summary.round.then(|| job.id()));
         self.is_searching |= summary.counting || (summary.round && summary.is_repairing());
         if !in_doubt.is_empty() {
             self.obstacle = self.obstacle.or(summary.obstacle);

@@ -17,6 +17,8 @@ use submitter::ledger::error::LedgerError;
 /// For readers of proofs and exports.
 pub(crate) const UNKNOWN_OFFLINE: &str = "Without the coordinator, it is unknown whether a signer has been caught lying, or a result has since been disputed or declared void.";
 
+const ROUND: &str = "all results are being checked again, because several liars were caught";
+
 /// Says why a command waits for a repair, but not again for each repaired result.
 #[derive(Debug, Default)]
 pub(super) struct RepairProgress {
@@ -29,9 +31,7 @@ impl RepairProgress {
         if doubts.is_some() && doubts.map(stage) != self.told.map(stage) {
             self.told = doubts;
             let words = summary(doubts);
-            let words = words
-                .as_deref()
-                .unwrap_or("results are checked again, because liars were caught");
+            let words = words.as_deref().unwrap_or(ROUND);
             console.say(&format!("Job {job}: {words}"));
         }
     }
@@ -40,6 +40,11 @@ impl RepairProgress {
 /// The server's summary of a job. `None` if nothing is in doubt.
 pub(crate) fn summary(doubts: Option<Doubts>) -> Option<String> {
     match doubts? {
+        Doubts {
+            results: 0,
+            round: true,
+            ..
+        } => Some(ROUND.to_owned()),
         Doubts {
             results: 0,
             counting: false,
@@ -80,7 +85,7 @@ fn remedy(job: JobId, tasks: &[u32], obstacle: Option<Obstacle>) -> String {
     match obstacle.filter(|why| !why.is_temporary()) {
         None => format!("To wait for the repair: manyhands job results {job} --wait"),
         Some(Obstacle::InputsDeleted | Obstacle::GrantRevoked | Obstacle::ProgramWithdrawn) => {
-            "Post the job again.".to_owned()
+            "Post the job again, with --fresh.".to_owned()
         }
         Some(_) => format!(
             "To run the tasks again: manyhands job submit --rerun {job} --tasks {}",
@@ -122,6 +127,17 @@ pub(super) fn warn(job: JobId, review: &Review, console: &Console) {
             "Warning: {words}. {}",
             remedy(job, &tasks, review.obstacle)
         ));
+    } else if !review.rounds.is_empty() {
+        console.say(&format!("Warning: {ROUND}."));
+    }
+}
+
+/// What to say about results instead of calling them verified.
+pub(super) fn reservation(review: &Review) -> Option<String> {
+    match review.in_doubt.len() {
+        0 if review.rounds.is_empty() => None,
+        0 => Some("further checks are open".to_owned()),
+        count => Some(format!("{count} in doubt")),
     }
 }
 

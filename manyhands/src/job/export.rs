@@ -113,10 +113,7 @@ impl ExportArgs {
             doubt::refuse_lies(job.id(), &review, anyway).with_context(unusable)?;
         }
         doubt::warn(job.id(), &review, console);
-        let verdict = match review.in_doubt.len() {
-            0 => "all verified".to_owned(),
-            count => format!("{count} in doubt"),
-        };
+        let verdict = doubt::reservation(&review).unwrap_or_else(|| "all verified".to_owned());
         let (decided, tasks) = (collection.decided(job.id()), job.job().task_count);
         shown::tell(&policies, console);
         let summary = json!({

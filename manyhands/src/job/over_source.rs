@@ -2,9 +2,10 @@
 
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, usage, with_exit};
-use crate::source::behind::warn_if_behind;
+use crate::source::behind::{refuse_lies, warn_if_behind};
 use anyhow::Result;
 use clap::Args;
+use shared::api::sources::SourceView;
 use shared::program::is_program_name;
 use shared::program::manifest::Manifest;
 use shared::text::plural::counted_as;
@@ -44,19 +45,35 @@ impl SourceArgs {
     }
 
     /// The version to compute over. `None` if the job has another input.
-    pub(super) async fn find(&self, session: &Session) -> Result<Option<VerifiedSource>> {
+    pub(super) async fn find(
+        &self,
+        session: &Session,
+        accepts_doubt: bool,
+    ) -> Result<Option<VerifiedSource>> {
         let Some(wanted) = &self.source else {
             return Ok(None);
         };
+        let (mut view, version) = self.choose(session, wanted).await?;
+        if !accepts_doubt {
+            refuse_lies(session, &mut view).await?;
+        }
+        if (self.is_name() && view.version.version == view.newest) || view.doubts.is_some() {
+            warn_if_behind(&session.console, &view);
+        }
+        Ok(Some(version))
+    }
+
+    async fn choose(
+        &self,
+        session: &Session,
+        wanted: &str,
+    ) -> Result<(SourceView, VerifiedSource)> {
         let client = &session.client;
         let (view, version) = client.find_version(wanted).await?;
         let name = &version.source.name;
         let needed = self.agreed.map_or(0, usize::from);
         if view.version.kept && client.owners_of(&view)? >= needed {
-            if self.is_name() {
-                warn_if_behind(&session.console, &view);
-            }
-            return Ok(Some(version));
+            return Ok((view, version));
         }
         let see = format!("see: manyhands source show {name}");
         let keys = counted_as(needed, "key has", "keys have");
@@ -80,7 +97,7 @@ impl SourceArgs {
             let wanted = format!("{name}@{}", older.version);
             let (view, version) = client.find_version(&wanted).await?;
             if client.owners_of(&view)? >= needed {
-                return Ok(Some(version));
+                return Ok((view, version));
             }
         }
         let why = format!("{keys} signed the data of no version of {name}");

@@ -65,7 +65,8 @@ pub(super) struct ResultCollector {
     about: Notes,
     program: JobProgram,
     review: Review,
-    /// Set once the command waits for nothing more.
+    recomputed: Recomputed,
+    /// Set once the wait for the job and its repair is over.
     is_read: bool,
     /// Set once the results were found on the ledger.
     on_ledger: Option<CheckedLedger>,
@@ -182,6 +183,7 @@ impl ResultCollector {
             about,
             program,
             review: Review::default(),
+            recomputed: Recomputed::default(),
             is_read: false,
             on_ledger: None,
             has_fold_failed: false,
@@ -214,6 +216,7 @@ impl ResultCollector {
             about,
             program,
             review: Review::default(),
+            recomputed: Recomputed::default(),
             is_read: false,
             on_ledger: None,
             has_fold_failed: false,
@@ -297,12 +300,13 @@ impl ResultCollector {
         Box::pin(stream.print(&mut self.collection, to, &withheld, is_last)).await
     }
 
-    /// Finishes the sample and the stream. Fails if a result is wrong or only signed by liars.
-    async fn check_results(
+    /// Finishes the sample. Fails if a result is wrong.
+    async fn recompute(
         &mut self,
         reading: &mut Reading<'_>,
         to: (Option<&Session>, &Console),
-    ) -> Result<Recomputed> {
+    ) -> Result<()> {
+        self.is_read = true;
         let args = reading.args;
         if !reading.sample.has_named_tasks() {
             self.print(reading, to, false).await?;
@@ -310,19 +314,14 @@ impl ResultCollector {
         if self.is_cancelled() {
             reading.sample.cancel();
         }
-        let recomputed = if self.is_unfinished(args) {
+        self.recomputed = if self.is_unfinished(args) {
             Recomputed::default()
         } else {
             let withheld = self.withheld(args);
             Box::pin(reading.sample.finish(&self.collection, &withheld, to)).await?
         };
         reading.sample.confirm(&self.collection, &mut self.review);
-        self.print(reading, to, true).await?;
-        if !args.accept_doubt {
-            let anyway = "To check the results on this machine, add --recompute all. To use them unchecked, add --accept-doubt --recompute 0.";
-            doubt::refuse_lies(self.collection.job().id(), &self.review, anyway)?;
-        }
-        Ok(recomputed)
+        Ok(())
     }
 
     /// Fetches, verifies and folds the results that are ready.
@@ -364,7 +363,7 @@ impl ResultCollector {
         format!("job {id}: {without}; {advice}")
     }
 
-    /// Compares the sample, writes the reduced result and returns a JSON summary. A stream gets the
+    /// Refuses lies, writes the reduced result and returns a JSON summary. A stream gets the
     /// remaining tasks instead of a result. With a `session`, call [`read`](Self::read) first.
     pub(super) async fn finish(
         mut self,
@@ -372,8 +371,15 @@ impl ResultCollector {
         session: Option<&Session>,
         (json, console): (bool, &Console),
     ) -> Result<Value> {
-        self.is_read = true;
-        let recomputed = Box::pin(self.check_results(&mut reading, (session, console))).await?;
+        let to = (session, console);
+        if session.is_none() {
+            Box::pin(self.recompute(&mut reading, to)).await?;
+        }
+        self.print(&mut reading, to, true).await?;
+        if !reading.args.accept_doubt {
+            let anyway = "To check the results on this machine, add --recompute all. To use them unchecked, add --accept-doubt --recompute 0.";
+            doubt::refuse_lies(self.collection.job().id(), &self.review, anyway)?;
+        }
         drop(reading.sample);
         let (args, again) = (reading.args, reading.again.as_str());
         let without = incomplete(self.collection.tasks());
@@ -403,7 +409,7 @@ impl ResultCollector {
         };
         let missing = without.map_or(0, |without| without.missing);
         self.tell(console, &output, written, missing);
-        console.say(&recomputed.message);
+        console.say(&self.recomputed.message);
         shown::tell(&policies, console);
         let file_count = self.write_files(args, console, again)?;
         if let Some(session) = session.filter(|_| missing > 0) {
@@ -430,9 +436,9 @@ impl ResultCollector {
             "dissent": votes.outvoted,
             "selection_policies": policies,
             "partial": missing > 0,
-            "verified": self.on_ledger.is_some() && self.review.in_doubt.is_empty(),
+            "verified": self.on_ledger.is_some() && doubt::reservation(&self.review).is_none(),
             "in_doubt": self.review.is_known.then_some(self.review.in_doubt.len()),
-            "recomputed": recomputed,
+            "recomputed": self.recomputed,
             "ledger_size": self.on_ledger.as_ref().map(|ledger| ledger.size),
             "proof": args.proof,
             "output": args.output,
@@ -450,12 +456,9 @@ impl ResultCollector {
         let (verified, where_from) = match &self.on_ledger {
             Some(ledger) => {
                 let (entries, origin) = (counted(ledger.size, "entry"), plain(&ledger.origin));
-                match self.review.in_doubt.len() {
-                    0 => ("Verified", format!(" on the {entries} of {origin}")),
-                    count => (
-                        "Checked",
-                        format!(" on the {entries} of {origin}; {count} in doubt"),
-                    ),
+                match doubt::reservation(&self.review) {
+                    None => ("Verified", format!(" on the {entries} of {origin}")),
+                    Some(words) => ("Checked", format!(" on the {entries} of {origin}; {words}")),
                 }
             }
             None => ("Checked", ", not compared with the ledger".to_owned()),

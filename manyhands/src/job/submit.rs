@@ -231,7 +231,9 @@ impl SubmitArgs {
         if self.standing.is_given() {
             session.client.check_standing_jobs()?;
         }
-        let source = self.source.find(&session).await?;
+        // A standing job runs again when its input is corrected.
+        let accepts_doubt = self.output.accept_doubt || self.standing.is_given();
+        let source = Box::pin(self.source.find(&session, accepts_doubt)).await?;
         let given = (self.policy.as_ref(), policy_file.as_ref());
         let policy = Box::pin(ChosenPolicy::find(&session, given, &Policy::Balanced)).await?;
         let found = match function {
@@ -403,7 +405,8 @@ impl SubmitArgs {
             ));
         }
         let reads = self.wait || self.earlier.is_given() || self.keep_sample.is_some();
-        if !reads && (self.output.recompute.is_some() || self.output.accept_doubt) {
+        let accepts_results = self.output.accept_doubt && !self.source.is_given();
+        if !reads && (self.output.recompute.is_some() || accepts_results) {
             return Err(usage(
                 "--recompute and --accept-doubt need --wait or --input-from; or give them when you read the result: manyhands job results",
             ));

@@ -1,7 +1,7 @@
 //! `source result`: reduces the outputs that a job has published to its result, as `job results`
 //! does for the submitter.
 
-use super::behind::warn_if_behind;
+use super::behind::{refuse_lies, warn_if_behind};
 use super::on_ledger::{check_on_ledger, chunks_of};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
@@ -41,7 +41,7 @@ pub(crate) struct ResultArgs {
     output: Option<PathBuf>,
     #[command(flatten)]
     format: FormatArgs,
-    /// Also use outputs that only volunteers who were caught lying have signed
+    /// Also use outputs that are wrong, or that only caught liars have signed
     #[arg(long)]
     accept_doubt: bool,
     #[command(flatten)]
@@ -60,7 +60,7 @@ impl ResultArgs {
             .check(&Output::of(self.output.as_deref(), false), true)?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         let client = &session.client;
-        let (view, version) = client.find_version(&self.source).await?;
+        let (mut view, version) = client.find_version(&self.source).await?;
         let label = version.source.label();
         let Some(job) = client.made_with(&view)? else {
             let name = &version.source.name;
@@ -68,14 +68,8 @@ impl ResultArgs {
                 "{label} has no outputs of a job; to get its data: manyhands source follow {name} --into DIR"
             )));
         };
-        let doubts = view.doubts.unwrap_or_default();
-        if doubts.only_liars > 0 && !self.accept_doubt {
-            warn_if_behind(console, &view);
-            let outputs = counted(doubts.only_liars, "output");
-            let words = format!(
-                "only volunteers who were caught lying have signed {outputs} of {label}; to read it anyway, add --accept-doubt"
-            );
-            return Err(with_exit(Exit::VerificationFailed, words));
+        if !self.accept_doubt {
+            refuse_lies(&session, &mut view).await?;
         }
         let chunks = chunks_of(&session, &view.version).await?;
         let policies = Box::pin(shown::look_up(client, shown::programs_of([&job]), None)).await?;
@@ -131,7 +125,7 @@ impl ResultArgs {
             "output": self.output,
             "output_bytes": written.bytes,
             "output_sha256": written.sha256,
-            "in_doubt": doubts.results,
+            "in_doubt": view.doubts.map_or(0, |doubts| doubts.results),
             "behind": view.behind,
             "selection_policies": policies,
         });

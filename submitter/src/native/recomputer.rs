@@ -60,16 +60,17 @@ impl Recomputer {
     /// Continues within the budget. Returns how many tasks from the start of the sample are done,
     /// and why the next one is not, unless time has run out. `on_done` is called after each.
     ///
-    /// This reveals the sample, so the collection must not change afterwards.
+    /// This reveals the sample, so the outputs must be fixed. Another call draws a new one.
     pub async fn finish(
-        &self,
+        &mut self,
         collection: &SpooledCollection,
         budget: Budget,
         on_done: impl Fn(),
     ) -> (u32, Option<RecomputeError>) {
         let (began, job) = (Instant::now(), collection.job());
         let (mut done, mut problem) = (0, None);
-        for task in order(self.secret, job.job().task_count) {
+        let secret = std::mem::replace(&mut self.secret, random_bytes());
+        for task in order(secret, job.job().task_count) {
             if done == budget.tasks {
                 break;
             }

@@ -1,9 +1,13 @@
 //! What commands do with results whose signers have been caught.
 
 use super::recompute::{JOB, LIARS, LINES, assert_refused, read, run, start};
+use super::staged::store_all_but_first_task;
+use std::sync::atomic::{AtomicBool, Ordering};
+use tests::between::{Deed, between};
 use tests::cluster::Cluster;
 use tests::command_line::words;
 use tests::running::Running;
+use volunteer::{Kind, Misbehaviour};
 
 /// Starts a command whose output goes to the file `out`, and its messages to `log`.
 fn spawn(cluster: &Cluster, line: &str) -> Running {
@@ -68,11 +72,12 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
         assert_refused(ran, "caught_liars", &[0, 1, 2, 3]);
     }
     let _ = run(&cluster, "source result lines").ended(7);
+    let _ = run(&cluster, "job submit --program echo.wasm --source lines").ended(7);
     for (command, in_doubt) in [
         ("source result lines --accept-doubt".to_owned(), 4),
         (format!("{results} --wait --accept-doubt"), 4),
         (format!("job watch {job} --notices"), 4),
-        (format!("job results {job} --recompute all"), 0),
+        (format!("job results {job} --wait --recompute all"), 0),
     ] {
         assert_eq!(
             run(&cluster, &command).ended(0).json()["in_doubt"],
@@ -103,6 +108,7 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
 fn the_next_stage_waits_for_the_repair_of_its_input_and_reads_it_again() {
     let mut cluster = start("", "--misbehave wrong-output");
     let job = finished(&cluster);
+    let _ = run(&cluster, &format!("source publish lies --outputs-of {job}")).ended(0);
     for name in LIARS {
         catch(&cluster, name);
     }
@@ -118,6 +124,8 @@ fn the_next_stage_waits_for_the_repair_of_its_input_and_reads_it_again() {
     let said = read(&cluster, "log");
     assert!(said.contains("reading the results again"), "{said}");
     assert_eq!(read(&cluster, "result"), LINES);
+    // The job is right now, but what was published of it is not.
+    let _ = run(&cluster, "source result lies").ended(7);
 }
 
 #[test]
@@ -157,4 +165,54 @@ fn a_stream_prints_results_in_doubt_only_after_their_repair() {
     for line in LINES.lines() {
         assert!(printed.contains(&format!(r#""text":"{line}"#)), "{printed}");
     }
+}
+
+#[test]
+fn a_round_of_checks_that_begins_during_the_sample_keeps_the_result_from_being_verified() {
+    let cluster = start("", "");
+    let job = finished(&cluster);
+    let is_reviewed = AtomicBool::new(false);
+    let url = between(&cluster, move |asked| {
+        if asked.contains("/doubts") && is_reviewed.swap(true, Ordering::Relaxed) {
+            Deed::Instead(br#"{"items":[],"doubts":{"round":true}}"#)
+        } else if asked.contains("/blobs/") && is_reviewed.load(Ordering::Relaxed) {
+            Deed::Stalled
+        } else {
+            Deed::Honest
+        }
+    });
+    let line = format!("job results {job} --recompute-budget 1,600,0 --json --url {url}");
+    let ran = cluster.user.run(&words(&line)).ended(0);
+    assert_eq!(ran.json()["verified"], false);
+    for words in ["being checked again", "0 of 4 tasks (time ran out"] {
+        assert!(ran.stderr.contains(words), "{ran:?}");
+    }
+}
+
+#[test]
+fn accepting_doubt_ends_the_wait_for_a_job_that_runs_only_for_its_checks() {
+    let mut cluster = start("", "");
+    cluster.kill_volunteer("eve");
+    let job = cluster.submit(&words(&format!("{JOB} --policy fast")));
+    store_all_but_first_task(&mut cluster, "trudy", &job);
+    catch(&cluster, "trudy");
+    // With mallory, this volunteer decides the first task, but it answers no check of the others.
+    let id = cluster.job(&job).job_id;
+    let mut all = (0..1_000_000).map(|seed| Misbehaviour {
+        kind: Kind::Silent,
+        seed,
+        percent: 75,
+    });
+    let silent = all
+        .find(|how| (0..4).all(|task| how.applies(id, task) == (task > 0)))
+        .unwrap();
+    cluster.volunteer("ann", &["--slots", "4", "--misbehave", &silent.to_string()]);
+    let summary = run(
+        &cluster,
+        &format!("job results {job} --wait --accept-doubt --recompute 0"),
+    )
+    .ended(0)
+    .json();
+    assert_eq!(summary["state"], "running");
+    assert_eq!(summary["in_doubt"], 3);
 }

@@ -13,6 +13,7 @@ use anyhow::Result;
 use shared::api::doubts::{Doubts, Obstacle};
 use shared::ledger::bundle::VOID_CERT_RULE;
 use shared::submitter::job_results::TaskFate;
+use shared::submitter::sample::Recompute;
 use shared::submitter::verified_job::VerifiedJob;
 use std::time::{Duration, Instant};
 use submitter::collection::CollectError;
@@ -42,13 +43,18 @@ fn enough_results(tasks: u32) -> u32 {
     (tasks / 16).max(8)
 }
 
+/// Whether the user needs no repair. With `--recompute all`, only one that is stuck is skipped.
+fn skips_repair(args: &OutputArgs, obstacle: Option<Obstacle>) -> bool {
+    args.accept_doubt || (args.recompute == Some(Recompute::All) && obstacle.is_some())
+}
+
 /// Whether the result uses a certificate that was declared void.
 fn is_void(error: &anyhow::Error) -> bool {
     matches!(error.downcast_ref(), Some(LedgerError::Broken { rule, .. }) if rule == VOID_CERT_RULE)
 }
 
 impl ResultCollector {
-    /// Collects the results, finds out which are in doubt, and compares them with the ledger.
+    /// Collects the results, reviews their doubts, and compares them with the ledger and a sample.
     pub(in crate::job) async fn read(
         &mut self,
         session: &Session,
@@ -134,14 +140,7 @@ impl ResultCollector {
         } else {
             self.fetch(session).await?;
         }
-        self.update_review(session, reading).await?;
-        // Clients cancel a job to end its stream.
-        let is_given_up =
-            self.is_unfinished(args) || (reading.stream.is_some() && self.is_cancelled());
-        if waits && !args.accept_doubt && !is_given_up {
-            Box::pin(self.wait_for_repair(session, reading)).await?;
-        }
-        doubt::refuse_void(&self.review)?;
+        self.settle_doubts(session, reading, waits).await?;
         let fails = self.fails(args);
         if !fails || (reading.stream.is_some() && !self.collection.used().is_empty()) {
             // A result that was streamed may have been declared void since.
@@ -151,7 +150,30 @@ impl ResultCollector {
             self.on_ledger = Some(Box::pin(comparing).await?);
             self.own_files.read.record_result(save);
         }
+        let began = Instant::now();
+        Box::pin(self.recompute(reading, (Some(session), &session.console))).await?;
+        if began.elapsed() > REPAIR_PAUSE {
+            // A signer may have been caught in the meantime.
+            self.settle_doubts(session, reading, waits).await?;
+        }
         Ok(())
+    }
+
+    async fn settle_doubts(
+        &mut self,
+        session: &Session,
+        reading: &mut Reading<'_>,
+        waits: bool,
+    ) -> Result<()> {
+        let args = reading.args;
+        self.update_review(session, reading).await?;
+        // Clients cancel a job to end its stream.
+        let is_given_up =
+            self.is_unfinished(args) || (reading.stream.is_some() && self.is_cancelled());
+        if waits && !is_given_up {
+            Box::pin(self.wait_for_repair(session, reading)).await?;
+        }
+        doubt::refuse_void(&self.review)
     }
 
     /// Collects results until the job and its reruns have ended.
@@ -195,7 +217,10 @@ impl ResultCollector {
         while let Some(jobs) = &mut self.jobs {
             let view = waiting.next().await?;
             bar.show(&view);
-            let has_ended = view.state.has_ended();
+            // A job with all of its results keeps running while some are in doubt.
+            let is_decided = view.tasks.stored.saturating_add(view.tasks.failed) == view.task_count;
+            let skips = |doubts: Doubts| is_decided && skips_repair(reading.args, doubts.obstacle);
+            let has_ended = view.state.has_ended() || view.doubts.is_some_and(skips);
             jobs.update(view);
             if has_ended {
                 jobs.update_subsets(client, &mut self.collection).await?;
@@ -236,7 +261,7 @@ impl ResultCollector {
             // Other results must not wait for the repair.
             self.fetch_into(session, reading).await?;
         }
-        while self.review.may_change {
+        while self.review.may_change && !skips_repair(reading.args, self.review.obstacle) {
             let doubts = Doubts {
                 results: self.review.in_doubt.len().try_into()?,
                 obstacle: self.review.obstacle,

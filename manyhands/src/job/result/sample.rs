@@ -135,7 +135,11 @@ impl Sample {
 
     /// Ends the doubt about the results that this machine has reproduced.
     pub(super) fn confirm(&self, collection: &SpooledCollection, review: &mut Review) {
-        for task in self.recomputer.compare(collection).equal {
+        let equal = self.recomputer.compare(collection).equal;
+        if equal.len() == collection.tasks().len() {
+            review.rounds.clear();
+        }
+        for task in equal {
             review.confirm(task);
         }
     }
@@ -180,7 +184,7 @@ impl Sample {
 
     /// Runs the rest of the sample, and [checks](Self::check) it. The collection must be final.
     pub(super) async fn finish(
-        &self,
+        &mut self,
         collection: &SpooledCollection,
         withheld: &BTreeSet<u32>,
         (session, console): (Option<&Session>, &Console),
