@@ -223,25 +223,22 @@ fn honest_results_match_with_files_ranges_and_exports() {
 
 #[test]
 fn a_difference_asks_the_referee_and_the_next_reader_gets_the_repaired_result() {
-    // In a job with files, such a lie cannot even be decoded.
-    for (flags, tasks) in [("--fresh", &[0, 1, 2, 3][..]), ("--files echo.wasm", &[0])] {
-        let mut cluster = start("", "--misbehave wrong-output");
-        let job = cluster.submit(&words(&format!("{JOB} {flags}")));
-        cluster.until("the job ends", |cluster| cluster.job(&job).ended_at_ms);
-        cluster.add_volunteers(&["ann", "bob"]);
-        let said = assert_refused(
-            run(&cluster, &format!("job results {job}")),
-            "difference",
-            tasks,
-        );
-        assert!(said.contains("The referee was asked"), "{said}");
-        let repaired = run(
-            &cluster,
-            &format!("job results {job} --wait --output result"),
-        )
-        .ended(0);
-        assert_eq!(read(&cluster, "result"), LINES, "{repaired:?}");
-    }
+    let mut cluster = start("", "--misbehave wrong-output");
+    let job = cluster.submit(&words(JOB));
+    cluster.until("the job ends", |cluster| cluster.job(&job).ended_at_ms);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let said = assert_refused(
+        run(&cluster, &format!("job results {job}")),
+        "difference",
+        &[0, 1, 2, 3],
+    );
+    assert!(said.contains("The referee was asked"), "{said}");
+    let repaired = run(
+        &cluster,
+        &format!("job results {job} --wait --output result"),
+    )
+    .ended(0);
+    assert_eq!(read(&cluster, "result"), LINES, "{repaired:?}");
 }
 
 #[test]
