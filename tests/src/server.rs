@@ -12,7 +12,7 @@ use axum::Router;
 use coordinator::http::{
     self, Api, ApiConfig, DownloadFolder, Hosts, Ledger, OwnToken, TrustedProxy,
 };
-use coordinator::hub::{Hub, HubConfig};
+use coordinator::hub::{Hub, HubConfig, RunTask};
 use coordinator::referee::{self, ReadChunk, RefereeResult, RefereeTask};
 use coordinator::scheduler::SchedulerConfig;
 use coordinator::sealer::StorageMembership;
@@ -87,6 +87,7 @@ pub struct TestServerBuilder {
     disk: Option<PathBuf>,
     addresses: Vec<String>,
     is_on_postgres: bool,
+    has_stuck_referee: bool,
     routes: Router,
     downloads: DownloadFolder,
 }
@@ -109,6 +110,7 @@ impl TestServer {
             disk: None,
             addresses: Vec::new(),
             is_on_postgres: false,
+            has_stuck_referee: false,
             routes: Router::new(),
             downloads: DownloadFolder::default(),
         }
@@ -277,6 +279,13 @@ impl TestServerBuilder {
         self
     }
 
+    /// Gives it a referee whose runs never end. By default it has none.
+    #[must_use]
+    pub const fn with_stuck_referee(mut self) -> Self {
+        self.has_stuck_referee = true;
+        self
+    }
+
     /// Uses PostgreSQL instead of SQLite.
     #[must_use]
     pub const fn on_postgres(mut self) -> Self {
@@ -298,11 +307,16 @@ impl TestServerBuilder {
         let config = self.api(&own_token, dir.path());
         let stop = CancellationToken::new();
         let hub_config = self.hub(chain, &origin);
+        let never: RunTask = |_, _, _| Box::pin(std::future::pending());
         let lease = store.lease_take("leader", "test", self.clock.now(), 3_600_000);
         let lease = lease.await.expect("the store works");
         let lease = lease.expect("nobody else leads a new ledger");
         let started = Hub::start_with(
-            run_in_binary,
+            if self.has_stuck_referee {
+                never
+            } else {
+                run_in_binary
+            },
             hub_config,
             store.clone(),
             self.clock.clone(),
@@ -418,6 +432,8 @@ impl TestServerBuilder {
     }
 
     fn hub(&self, chain: ChainId, origin: &str) -> HubConfig {
+        let mut scheduler = SchedulerConfig::default();
+        scheduler.defences.referee = self.has_stuck_referee;
         HubConfig {
             chain,
             origin: origin.to_owned(),
@@ -427,9 +443,11 @@ impl TestServerBuilder {
             max_nodes: 100,
             max_per_network: 100,
             signatures: Arc::default(),
-            scheduler: SchedulerConfig::default(),
+            scheduler,
             scheduler_seed: random_bytes(),
-            referee: None,
+            referee: self
+                .has_stuck_referee
+                .then(|| SecretKey::from_seed(&random_bytes())),
             event_log: None,
         }
     }

@@ -7,6 +7,7 @@ mod tests;
 
 use super::HubContext;
 use super::job_context::JobContext;
+use super::repair_work::is_round_due;
 use crate::store::{KeptResult, Lease, Result, Store, StoreError};
 use shared::api::jobs::ReuseView;
 use shared::ids::{DAY_MS, Digest, JobId, UnixMs};
@@ -122,7 +123,14 @@ impl<'a> Lookup<'a> {
         for (id, record) in self.store.jobs_by_id(&new).await? {
             let earlier = read_job(&record.job.signed);
             let earlier = earlier.map_err(|_| StoreError::Corrupt("jobs.signed"))?;
-            let difference = self.job.job.difference(&earlier);
+            let mut difference = self.job.job.difference(&earlier);
+            if difference.is_none()
+                && let Some(repair) = self.store.repair_get(id, self.now).await?
+                && (repair.is_in_round || is_round_due(&repair))
+            {
+                // Its liars may have accomplices who are not caught yet.
+                difference = Some(NotReused::Audited);
+            }
             self.differences.insert(id, difference);
         }
         Ok(())

@@ -1,21 +1,27 @@
 //! Results in doubt as readers see them, appeals, and bans that cast doubt. The server has no
-//! referee and no volunteers, so nothing is repaired.
+//! working referee and no volunteers, so nothing is repaired.
 
 use super::standing_jobs::{post, published_as, standing_job, until};
-use super::standing_runs::{decide, end, users};
+use super::standing_outputs::{correct, nth_run};
+use super::standing_runs::{complete, decide, end, has_settled, run_once, users};
+use coordinator::store::{Commit, ReviewChange};
 use platform::clock::Clock;
 use reqwest::Method;
 use serde_json::json;
 use shared::api::Page;
+use shared::api::behind::BehindCause;
 use shared::api::doubts::{Appeal, Doubts, DoubtsPage, Obstacle};
+use shared::api::health::Health;
 use shared::api::jobs::JobView;
 use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
+use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{StandingJobProblem, StandingJobView};
 use shared::api::tokens::Scope;
 use shared::ids::NodeKey;
 use shared::ledger::fixture::BEGAN;
 use shared::source::Grant;
+use std::time::Duration;
 use tests::decided::Voters;
 use tests::server::TestServer;
 use tests::user::JobBuilder;
@@ -68,7 +74,7 @@ async fn a_ban_casts_doubt_only_on_request_and_readers_learn_why_there_is_no_rep
 
     assert!(ban(&server, liar, false, false).await);
     let view: JobView = bob.get(&format!("jobs/{id}")).await.ok();
-    let list: Page<JobView> = bob.get("jobs").await.ok();
+    let jobs: Page<JobView> = bob.get("jobs").await.ok();
     let progress: JobProgress = bob.get(&format!("jobs/{id}/progress")).await.ok();
     let doubts = Doubts {
         results: 2,
@@ -79,7 +85,7 @@ async fn a_ban_casts_doubt_only_on_request_and_readers_learn_why_there_is_no_rep
         [
             last.doubts,
             view.doubts,
-            list.items[0].doubts,
+            jobs.items[0].doubts,
             progress.job.doubts
         ],
         [Some(doubts); 4]
@@ -131,13 +137,118 @@ async fn a_standing_job_publishes_no_outputs_that_are_in_doubt() {
     let view = until(&bob, id, "the first run", |view| view.runs == 1).await;
     let run = view.newest_runs[0].job_id;
     decide(&server, &bob, run, &[b"one", b"two"]).await;
-    let appeal = Appeal { tasks: vec![0] };
-    let _: Doubts = bob.post(&format!("jobs/{run}/appeals"), &appeal).await.ok();
+    let mut commit = Commit::default();
+    commit.reviews.push((run, 0, ReviewChange::Unresolved));
+    server
+        .store
+        .commit_decisions(&server.lease, &commit, server.clock.now())
+        .await
+        .unwrap();
     end(&server, run).await;
     let is_blocked = |view: &StandingJobView| matches!(&view.problem, Some(StandingJobProblem::NotPublished { detail }) if detail.contains("in doubt"));
     until(&bob, id, "the reason", is_blocked).await;
     assert_eq!(
         bob.get("sources/letters").await.code(),
         ProblemCode::NotFound
+    );
+}
+
+#[tokio::test]
+async fn published_results_inherit_the_doubts_of_their_inputs() {
+    let server = TestServer::start().await;
+    let (ann, first, bob, program) = users(&server).await;
+    let source =
+        async |name: &str| -> SourceView { bob.get(&format!("sources/{name}")).await.ok() };
+    let mut standing = standing_job(&server, &bob, &program, first.id(&ann));
+    standing.publishes = Some(published_as("letters"));
+    let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
+    let mut next = standing_job(
+        &server,
+        &bob,
+        &program,
+        source("letters").await.version.source_id,
+    );
+    next.publishes = Some(published_as("initials"));
+    run_once(&server, &bob, &next, &[b"o", b"t"]).await;
+
+    let run = nth_run(&bob, id, 1).await;
+    let appeal = Appeal { tasks: vec![1] };
+    let doubts: Doubts = bob.post(&format!("jobs/{run}/appeals"), &appeal).await.ok();
+    assert_eq!(source("initials").await.doubts, Some(doubts));
+
+    ann.publish_version(&first.next(&ann, &[b"oven", b"tea"]))
+        .await;
+    complete(
+        &server,
+        &bob,
+        nth_run(&bob, id, 2).await,
+        &[b"oven", b"tea"],
+    )
+    .await;
+    until(&bob, id, "equal outputs", |view| has_settled(view, 2)).await;
+    assert_eq!(
+        source("initials").await.doubts,
+        None,
+        "a later run confirms the outputs"
+    );
+}
+
+#[tokio::test]
+async fn an_older_version_is_reported_as_wrong_after_its_correction_is_published() {
+    let server = TestServer::start().await;
+    let (ann, first, bob, program) = users(&server).await;
+    let mut standing = standing_job(&server, &bob, &program, first.id(&ann));
+    standing.publishes = Some(published_as("letters"));
+    let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
+    correct(&server, &bob, nth_run(&bob, id, 1).await, b"one", b"v").await;
+    until(&bob, id, "the correction", |view| {
+        view.newest_runs[0].published == Some(2)
+    })
+    .await;
+    let old: SourceView = bob.get("sources/letters@1").await.ok();
+    let causes: Vec<_> = old.behind.unwrap().iter().map(|step| step.cause).collect();
+    assert_eq!(causes, [BehindCause::Version, BehindCause::Correction]);
+}
+
+#[tokio::test]
+async fn health_and_metrics_report_a_referee_that_cannot_keep_up() {
+    let server = TestServer::builder().with_stuck_referee().start().await;
+    let (user, program) = server.publisher().await;
+    let job = JobBuilder::range(&program, 0, 32, 1);
+    let id = user.submit(&job).await.job_id;
+    let voters = Voters::of(&server, job.sign(&user)).await;
+    for task in 0..32 {
+        voters
+            .accept(task, format!("{task} {}\n", task + 1).as_bytes(), b"", None)
+            .await;
+    }
+    end(&server, id).await;
+    for tasks in [0..16, 16..32] {
+        let appeal = Appeal {
+            tasks: tasks.collect(),
+        };
+        let _: Doubts = user.post(&format!("jobs/{id}/appeals"), &appeal).await.ok();
+    }
+    let admin = server.token(&[Scope::Admin]).await;
+    let mut polls = tokio::time::interval(Duration::from_millis(100));
+    let alert = async {
+        while admin
+            .get("admin/health")
+            .await
+            .ok::<Health>()
+            .jobs_behind_referee
+            == 0
+        {
+            polls.tick().await;
+        }
+    };
+    tokio::time::timeout(Duration::from_mins(1), alert)
+        .await
+        .unwrap();
+    let metrics = admin.ask_target(Method::GET, "/metrics").send().await.body;
+    assert!(
+        String::from_utf8(metrics)
+            .unwrap()
+            .contains("\nmanyhands_jobs_behind_referee 1\n")
     );
 }

@@ -3,6 +3,7 @@
 use super::standing_jobs::{published_as, standing_job};
 use super::standing_runs::{run_once, users};
 use super::sums::{admission, open_sum};
+use coordinator::store::{Commit, ReviewChange};
 use platform::clock::Clock;
 use reqwest::Method;
 use rustix::time::{ClockId, clock_gettime};
@@ -34,7 +35,7 @@ type Copies = (
     &'static [(&'static str, &'static str)],
 );
 
-const COPIES: [Copies; 18] = [
+const COPIES: [Copies; 19] = [
     (
         "studies",
         "TRUE",
@@ -65,6 +66,7 @@ const COPIES: [Copies; 18] = [
     ),
     ("decisions", "TRUE", &[("task", "n - 998"), ("seq", "n")]),
     ("jobs", "TRUE", &[("num", "n"), ("id", "ID"), ("idx", "n")]),
+    ("reviews", "TRUE", &[("task", "n - 998")]),
     ("job_faces", "TRUE", &[("job", "n")]),
     (
         "orders",
@@ -91,7 +93,7 @@ const COPIES: [Copies; 18] = [
 ];
 
 /// Lists, with `{id}` for the first run of a standing job.
-const LISTS: [(&str, &str); 24] = [
+const LISTS: [(&str, &str); 25] = [
     ("admin/audit", ""),
     ("admin/invitations", ""),
     ("admin/keys", ""),
@@ -101,6 +103,7 @@ const LISTS: [(&str, &str); 24] = [
     ("jobs", ""),
     ("jobs", "&state=complete,running"),
     ("jobs/public", ""),
+    ("jobs/{id}/doubts", ""),
     ("jobs/{id}/results", ""),
     ("jobs/{id}/tasks", ""),
     ("nodes", ""),
@@ -142,6 +145,13 @@ impl Filled {
         let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
         let view: StandingJobView = bob.get(&format!("orders/{id}")).await.ok();
         let run = view.newest_runs[0].job_id;
+        let mut commit = Commit::default();
+        commit.reviews.push((run, 0, ReviewChange::Resolved));
+        server
+            .store
+            .commit_decisions(&server.lease, &commit, server.clock.now())
+            .await
+            .unwrap();
         bob.show(run, Shown::Progress).await;
         admin
             .post(&format!("orders/{id}/cancel"), &json!({}))

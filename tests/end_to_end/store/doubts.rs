@@ -1,6 +1,6 @@
 //! Results in doubt: caught keys, checks, disputes and rounds.
 
-use crate::store::fixture::{DAY, Database, NOW, on_both_databases};
+use crate::store::fixture::{ANN, DAY, Database, NOW, on_both_databases, program, withdrawal};
 use crate::store::sharing::{decision, input, sharing, signed, unsigned};
 use coordinator::store::{
     BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, Commit, Contradicted, JobEnd, NodeDelta, OutputPlace,
@@ -9,15 +9,16 @@ use coordinator::store::{
 use shared::api::deletions::Target;
 use shared::api::doubts::Obstacle;
 use shared::api::nodes::NodeRecord;
+use shared::crypto::SecretKey;
 use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
 use shared::job::{NotReused, ReuseMode};
-use shared::ledger::fixture::node;
+use shared::ledger::fixture::chain;
 use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 use std::collections::HashSet;
 
 fn key(number: u8) -> NodeKey {
-    node(number).node_key()
+    SecretKey::from_seed(&[number; 32]).node_key()
 }
 
 fn vote(number: u8) -> SeatVote {
@@ -237,6 +238,23 @@ on_both_databases! {
         assert_eq!(obstacle().await, Some(Obstacle::InputsDeleted));
         assert!(db.store.repairs_due(NOW).await.unwrap().is_empty());
         assert_eq!(doubts(&db, job).await, (1, 0));
+    }
+
+    async fn a_job_is_not_repaired_once_it_is_stopped_or_its_program_is_withdrawn(db) {
+        let (lease, program) = (db.lease().await, program(ANN, "wordcount", "1.0.0", b"module"));
+        db.store.blob_put(b"module", NOW).await.unwrap();
+        db.store.program_add(&lease, &program).await.unwrap();
+        let jobs = [finished(&db, 1, 1, b"x").await, db.running_job("stopped", 1).await];
+        db.end(jobs[1], JobEnd::Stopped).await;
+        for job in jobs {
+            change(&db, job, 0, ReviewChange::Disputed(Vec::new())).await;
+        }
+        let obstacle = async |job| db.store.repair_get(job, NOW).await.unwrap().unwrap().obstacle;
+        assert_eq!(obstacle(jobs[1]).await, Some(Obstacle::JobStopped));
+        assert_eq!(db.store.repairs_due(NOW).await.unwrap(), [jobs[0]]);
+        assert!(db.store.program_withdraw(&lease, &withdrawal(&program), chain()).await.unwrap());
+        assert_eq!(obstacle(jobs[0]).await, Some(Obstacle::ProgramWithdrawn));
+        assert!(db.store.repairs_due(NOW).await.unwrap().is_empty());
     }
 
     async fn keys_that_a_release_has_banned_for_lying_are_caught_after_the_upgrade(db) {

@@ -1,7 +1,7 @@
 //! Finds the steps of a chain that are not up to date (docs/spec/SOURCES.md section 7).
 //!
 //! Everybody gets the answer. So it has only what is public anyway: names and numbers of versions,
-//! and the state of standing jobs.
+//! the state of standing jobs, and how many outputs are in doubt.
 
 use super::super::jobs::decode;
 use super::super::standing_jobs::view::status;
@@ -10,6 +10,7 @@ use super::publish::origin::outputs;
 use crate::store::{JobRecord, SourceRecord, StandingJobRecord, WhichSource};
 use shared::api::behind::{Behind, BehindCause, VersionName};
 use shared::api::chain::MAX_CHAIN_SOURCES;
+use shared::api::doubts::Doubts;
 use shared::job::leaf::input_root;
 use shared::source::Source;
 use shared::standing_job::SignedStandingJob;
@@ -66,6 +67,53 @@ impl Steps {
             self.0.insert(label, step);
         }
         Ok(found)
+    }
+}
+
+/// The doubts about a version and about all versions that it was computed or copied from, even if
+/// newer ones exist. Those with a wrong output are added to `behind`.
+pub(super) async fn doubts(
+    api: &Api,
+    version: &Source,
+    behind: &mut Vec<Behind>,
+) -> Result<Option<Doubts>, ApiError> {
+    let (mut version, mut sum) = (version.clone(), None::<Doubts>);
+    let mut seen = BTreeSet::new();
+    while seen.len() < MAX_STEPS && seen.insert(version.label()) {
+        let mut input = version.copy_of;
+        if version.made_by.is_some() {
+            let origin = Origin::of(api, &version).await?;
+            let wrong = because(&version, BehindCause::Correction);
+            let is_listed = behind
+                .iter()
+                .any(|one| one.step == wrong.step && one.cause == wrong.cause);
+            if !is_listed && origin.has_wrong_output(api, &version).await? {
+                behind.push(wrong);
+            }
+            let Some(job) = origin.latest else { break };
+            input = job.job.source;
+            if let Some(doubts) = api.hub.doubts(&job, true).await? {
+                sum = Some(sum.map_or(doubts, |sum| combined(sum, doubts)));
+            }
+        }
+        let Some(input) = input else { break };
+        let Some(read) = api.store.source_find(WhichSource::Id(input)).await? else {
+            break;
+        };
+        version = read.source;
+    }
+    Ok(sum)
+}
+
+/// There is an obstacle only if neither job is being repaired.
+fn combined(one: Doubts, other: Doubts) -> Doubts {
+    Doubts {
+        results: one.results.saturating_add(other.results),
+        only_liars: one.only_liars.saturating_add(other.only_liars),
+        contradicted: one.contradicted.saturating_add(other.contradicted),
+        counting: one.counting || other.counting,
+        round: one.round || other.round,
+        obstacle: one.obstacle.and(other.obstacle),
     }
 }
 

@@ -6,7 +6,7 @@
 use super::super::extract::{Path, Query};
 use super::super::shares::Network;
 use super::super::{Api, ApiError, cursor};
-use super::behind::Steps;
+use super::behind::{Steps, doubts};
 use super::reading::{by_name, unknown, which};
 use super::{version_view, view};
 use crate::store::CopyRecord;
@@ -147,11 +147,8 @@ pub(in super::super) async fn one(
         .standing_writing(name, record.owner_key, None)
         .await?;
     let writer = writer.filter(|writer| writer.end.is_none());
-    let behind = Steps::default().behind(&api, &record).await?;
-    let doubts = match &made_with {
-        Some(job) => api.hub.doubts(job, true).await?,
-        None => None,
-    };
+    let mut behind = Steps::default().behind(&api, &record).await?;
+    let doubts = Box::pin(doubts(&api, &record.source, &mut behind)).await?;
     Ok(Json(SourceView {
         doubts,
         behind: Some(behind),

@@ -40,7 +40,7 @@ impl Repairs {
         self.surveyed = None;
     }
 
-    /// Puts an admitted job behind all others.
+    /// Makes an admitted job wait for another turn.
     pub(super) fn block(&mut self, job: JobId, obstacle: Obstacle) {
         if self.admitted.remove(&job) {
             self.blocked.insert(job, (Instant::now(), obstacle));
@@ -48,7 +48,7 @@ impl Repairs {
         }
     }
 
-    /// The job whose turn it is. Awaited ones come first, and blocked ones last.
+    /// The job whose turn it is. Awaited ones come first. A blocked one sits out a turn.
     fn next(&self) -> Option<JobId> {
         let blocked_at = |job: &JobId| self.blocked.get(job).map(|(at, _)| *at);
         let ready = self
@@ -56,7 +56,7 @@ impl Repairs {
             .iter()
             .copied()
             .filter(|job| blocked_at(job).is_none_or(|at| at.elapsed() >= TURN));
-        ready.min_by_key(|job| (blocked_at(job), !self.awaited.contains_key(job)))
+        ready.min_by_key(|job| (!self.awaited.contains_key(job), blocked_at(job)))
     }
 }
 

@@ -158,6 +158,8 @@ impl Rebuilding {
             self.store
                 .commit_decisions(&self.lease, &commit, at.time)
                 .await?;
+            // At once, because votes from after the end of the ban count.
+            self.store.search_votes(&self.lease, None, u32::MAX).await?;
         }
         Ok(())
     }

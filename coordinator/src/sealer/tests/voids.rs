@@ -210,12 +210,6 @@ async fn only_a_ban_for_lying_casts_doubt_in_a_rebuilt_store() {
     let target = StoreTarget::Sqlite(world.folder.path().join("rebuilt.sqlite"));
     let store = Store::open(&target).await.unwrap();
     rebuild(&world, &store).await;
-    let lease = store
-        .lease_take("leader", "test", BEGAN, 60_000)
-        .await
-        .unwrap()
-        .unwrap();
-    assert!(store.search_votes(&lease, None, 1).await.unwrap());
     let page = store.reviews_page(cert.job_id, 0, 10).await.unwrap();
     assert_eq!(page.items[0].caught, [cert.agree[0].node_key]);
 }

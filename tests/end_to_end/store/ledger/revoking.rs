@@ -9,7 +9,7 @@ use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
-use shared::job::{Job, ReuseMode};
+use shared::job::{Job, NotReused, ReuseMode};
 use shared::ledger::fixture::{chain, id_of, void};
 
 /// Accepts these outputs of tasks.
@@ -165,8 +165,9 @@ on_both_databases! {
             let known = db.store.results_of(computation, &[input(&lender, 0)], NOW).await;
             known.unwrap().into_iter().map(|one| (one.job, one.problem)).collect::<Vec<_>>()
         };
-        assert_eq!(known().await, [(id_of(&lender), None)]);
+        assert_eq!(known().await, [(id_of(&lender), Some(NotReused::Audited))]);
         assert_eq!(contradict(&db, &lender).await, [taker]);
+        db.store.contradiction_end(&db.lease().await, (id_of(&auditor), 0), true).await.unwrap();
         assert_eq!(known().await, [(id_of(&auditor), None)]);
         assert_eq!(db.take(taker, id_of(&auditor), 0..1).await, 1);
         assert_eq!(book.store_all(&db).await.reused, [taker]);
@@ -185,6 +186,6 @@ on_both_databases! {
         assert!(db.store.decided_tasks(new).await.unwrap().is_empty());
         let counts = [db.record(old).await, db.record(new).await].map(|job| (job.accepted, job.stored));
         assert_eq!(counts, [(2, 2), (0, 0)]);
-        assert_eq!(db.take(new, id_of(&lender), 0..2).await, 2, "both results are good again");
+        assert_eq!(db.take(new, id_of(&lender), 0..2).await, 1, "the contradicted one stays in doubt");
     }
 }

@@ -2,10 +2,12 @@
 
 use super::world::{LIES, World, truth};
 use crate::hub::AdminDecision;
-use crate::hub::fixture::{sharing, store_queue, submit};
+use crate::hub::fixture::{decide, sharing, store_queue, submit};
 use crate::scheduler::Event;
 use crate::store::fixture::TestStore;
-use crate::store::{Commit, JobEnd, JobStage, NewDecision, OutputPlace, ReviewChange, Store};
+use crate::store::{
+    CaughtKey, Commit, JobEnd, JobStage, NewDecision, OutputPlace, ReviewChange, Store,
+};
 use shared::api::doubts::Obstacle;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, SeatNonce, Signature, UnixMs};
@@ -81,12 +83,14 @@ async fn disputed_lie() -> (TestStore, JobId) {
         referee: None,
     };
     fixture::add_votes(&mut cert, fixture::chain(), &[1, 2]);
-    for vote in &cert.agree {
+    for vote in &mut cert.agree {
+        vote.node_key = node(vote.seat + 1).node_key();
         db.store
             .node_joined(vote.node_key, "", "", BEGAN)
             .await
             .unwrap();
     }
+    cert.agree.sort_by_key(|vote| vote.node_key);
     let output = OutputPlace::Here(b"a lie".to_vec());
     let commit = Commit {
         decisions: vec![NewDecision::of_cert(
@@ -244,4 +248,35 @@ async fn cancelling_a_job_during_a_dispute_does_not_save_the_liar() {
     let world = World::on(db).await;
     until_nothing_due(&world.store.store).await;
     assert_eq!(world.punished(1..=2).await, [1]);
+}
+
+#[tokio::test]
+async fn nothing_is_reused_from_a_job_whose_round_is_due() {
+    let world = World::new().await;
+    let db = &world.store;
+    // Its last task stays undecided, so the round cannot begin.
+    let first = sharing(1, 0, 2, ReuseMode::Full);
+    let id = world.submit(&first, "").await;
+    world.begun(id).await;
+    decide(db, &first, 0..1).await;
+    for (number, taken) in [(2, 1), (3, 0)] {
+        let mut commit = Commit::default();
+        commit.caught.insert(CaughtKey {
+            key: node(number).node_key(),
+            job: Some(id),
+        });
+        db.store
+            .commit_decisions(&db.lease, &commit, BEGAN)
+            .await
+            .unwrap();
+        let later = world
+            .submit(&sharing(number, 0, 1, ReuseMode::Full), "")
+            .await;
+        if taken == 0 {
+            world.begun(later).await;
+        } else {
+            world.ended(later).await;
+        }
+        assert_eq!(world.decisions(later).await.len(), taken);
+    }
 }
