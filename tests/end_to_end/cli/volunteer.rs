@@ -157,7 +157,9 @@ fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
         .collect();
     let node = cluster.until("ann has handed the task back", |cluster| {
         let node = cluster.node("ann")?;
-        (node.pause.is_some() && node.running == 0).then_some(node)
+        // The record is stored a moment after the seat is free.
+        let is_recorded = node.record.unable + node.record.expired > 0;
+        (node.pause.is_some() && node.running == 0 && is_recorded).then_some(node)
     });
     // The rule takes 10 s. The rest is for other tests, which slow the volunteer down.
     assert!(began.elapsed() < Duration::from_mins(1));
