@@ -64,10 +64,9 @@ fn a_lost_storage_quorum_is_seen_and_the_leader_stays_reachable() {
     cluster.until("there is a quorum again", |_| {
         shows(leader, "manyhands_storage_quorum 1")
     });
-    assert_eq!(
-        text(leader, "/readyz?strict").unwrap(),
-        (200, "ok\n".to_owned())
-    );
+    cluster.until("the entries that have waited are stored", |_| {
+        (text(leader, "/readyz?strict")? == (200, "ok\n".to_owned())).then_some(())
+    });
 }
 
 #[test]
