@@ -213,7 +213,8 @@ fn a_volunteer_reads_its_own_record_and_what_is_missing_to_be_proven() {
     let cluster = Cluster::start_with_volunteers(&["ann"], 100_000);
     let browser = Browser::start();
     browser.volunteers(&cluster.url());
-    let _ = cluster.count_words("lines:8KiB", &[]);
+    // With lots, a random number of the votes would count as canaries.
+    let _ = cluster.count_words("lines:8KiB", &[tests::cluster::SEATS_TOGETHER]);
     // The server's record is some seconds old. It never says less than the session above it.
     browser.until("all 13 results are verified", |browser| {
         let [verified, accepted] = own_results(browser)?;

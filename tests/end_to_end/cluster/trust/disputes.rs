@@ -51,7 +51,7 @@ struct Contradicted {
 
 impl Contradicted {
     /// No volunteer is connected afterwards.
-    async fn on(cluster: &mut Cluster) -> Self {
+    async fn on(cluster: &mut Cluster, is_sealed: bool) -> Self {
         // The right vote needs the right fuel, which is the same for lines of equal length.
         cluster.add_volunteers(&HONEST);
         let _ = cluster.voted_result(&post(cluster, "shark", 1, &[]).0);
@@ -70,6 +70,11 @@ impl Contradicted {
             matches!(message, ToNode::Cancel { .. }).then_some(())
         })
         .await;
+        if is_sealed {
+            cluster.until("the lie is stored", |cluster| {
+                (cluster.job(&job).tasks.stored == 1).then_some(())
+            });
+        }
         slow.vote(&seat, Outcome::ok(&right, fuel), &right)
             .await
             .unwrap();
@@ -102,7 +107,7 @@ impl Contradicted {
 #[tokio::test]
 async fn a_late_dissent_voids_the_sealed_lie() {
     let mut cluster = Cluster::start(&[]);
-    let contradicted = Contradicted::on(&mut cluster).await;
+    let contradicted = Contradicted::on(&mut cluster, true).await;
     cluster.until_banned(&LIARS);
     cluster.until("the lie is void", |cluster| {
         (voids(cluster) == 1).then_some(())
@@ -111,10 +116,20 @@ async fn a_late_dissent_voids_the_sealed_lie() {
     contradicted.assert_repaired(&cluster);
 }
 
+/// A certificate that is in no block yet is dropped without a Void.
+#[tokio::test]
+async fn a_dissent_right_after_the_verdict_overturns_the_lie() {
+    let mut cluster = Cluster::start(&[]);
+    let contradicted = Contradicted::on(&mut cluster, false).await;
+    cluster.until_banned(&LIARS);
+    cluster.add_volunteers(&HONEST);
+    contradicted.assert_repaired(&cluster);
+}
+
 #[tokio::test]
 async fn without_a_referee_a_contradicted_result_stays_in_doubt_until_a_rerun_replaces_it() {
     let mut cluster = Cluster::start(&["--referee", "off"]);
-    let contradicted = Contradicted::on(&mut cluster).await;
+    let contradicted = Contradicted::on(&mut cluster, true).await;
     let job = &contradicted.job;
     cluster.until("the result is in doubt", |cluster| {
         let doubts = cluster.job(job).doubts?;
