@@ -4,10 +4,10 @@
 //! sources, a release build such as `cargo install` makes them here. Other builds take what there
 //! is, so that `cargo check` and `cargo test` are quick in a fresh clone.
 
-#[path = "../xtask/src/programs.rs"]
+#[path = "../../xtask/src/programs.rs"]
 #[expect(dead_code, reason = "xtask uses the rest")]
 mod programs;
-#[path = "../xtask/src/wasm_targets.rs"]
+#[path = "../../xtask/src/wasm_targets.rs"]
 mod wasm_targets;
 
 use guest_abi::rewrite::rewrite;
@@ -28,11 +28,11 @@ const SOURCES: [&str; 10] = [
     "Cargo.lock",
     "Cargo.toml",
     "browser-worker",
-    "guest-abi",
+    "crates/guest-abi",
     "programs",
     "shared",
-    "submitter",
-    "private-sums",
+    "crates/submitter",
+    "crates/private-sums",
     "web-ui",
     "xtask",
 ];
@@ -144,9 +144,9 @@ fn folder(output: &Path) -> Result<PathBuf, String> {
         return Ok(embedded);
     }
     for source in SOURCES {
-        println!("cargo::rerun-if-changed=../{source}");
+        println!("cargo::rerun-if-changed=../../{source}");
     }
-    if is_current(&package, &embedded) {
+    if is_current(&embedded) {
         return Ok(embedded);
     }
     build(output)
@@ -154,8 +154,8 @@ fn folder(output: &Path) -> Result<PathBuf, String> {
 
 /// Whether there are pages and programs that are newer than all sources. After an update of the
 /// checkout, those of an earlier build are not.
-fn is_current(package: &Path, embedded: &Path) -> bool {
-    let sources = SOURCES.iter().map(|source| package.join("..").join(source));
+fn is_current(embedded: &Path) -> bool {
+    let sources = SOURCES.iter().map(|source| cargo::workspace().join(source));
     let changed = sources.filter_map(|source| last_change(&source)).max();
     let is_newer = |part| last_change(&embedded.join(part)) > changed;
     is_newer("programs") && (!HAS_PAGES || is_newer("web"))
@@ -214,7 +214,10 @@ mod cargo {
 
     pub(crate) fn workspace() -> &'static Path {
         let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-        package.parent().expect("this crate lies in a workspace")
+        package
+            .ancestors()
+            .nth(2)
+            .expect("this crate is in crates/")
     }
 
     pub(crate) fn command(args: &[&str]) -> Command {

@@ -100,11 +100,11 @@ fn every_file_that_architecture_names_exists() {
         "",
         "coordinator/src",
         "manyhands/src",
-        "server/src",
+        "crates/server/src",
         "shared/src",
-        "storage-node/src",
-        "submitter/src",
-        "volunteer/src",
+        "crates/storage-node/src",
+        "crates/submitter/src",
+        "crates/volunteer/src",
     ];
     let sources = folders.map(|folder| root().join(folder));
     let is_path = |code: &&str| {

@@ -221,14 +221,14 @@ fn no_server_crate_embeds_pages_or_guides() {
 /// Otherwise `cargo install` keeps old pages after an update.
 #[test]
 fn a_release_is_built_again_when_a_crate_of_the_pages_has_changed() {
-    let script = read(&root().join("bundle/build.rs"));
+    let script = read(&root().join("crates/bundle/build.rs"));
     let members = crates();
     let mut open = vec!["browser-worker".to_owned(), "web-ui".to_owned()];
     while let Some(name) = open.pop() {
         let line = format!("\n    \"{name}\",\n");
         assert!(
             script.contains(&line),
-            "SOURCES in bundle/build.rs lacks {name}"
+            "SOURCES in crates/bundle/build.rs lacks {name}"
         );
         // Those of native programs alone stand in another table.
         let dependencies = manifest(&name)["dependencies"].as_table().cloned();

@@ -30,7 +30,7 @@ pub(crate) fn set_root_attribute(name: &str, value: Option<&str>) {
     }
 }
 
-/// Whether a storage node serves these pages, without a coordinator. `bundle/src/web.rs` sets the
+/// Whether a storage node serves these pages, without a coordinator. `crates/bundle/src/web.rs` sets the
 /// mark.
 pub(crate) fn is_at_storage_node() -> bool {
     let root = document().document_element();

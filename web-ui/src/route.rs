@@ -1,4 +1,4 @@
-//! Routes of the pages. The servers answer each of them with the same HTML (`bundle/src/web.rs`).
+//! Routes of the pages. The servers answer each of them with the same HTML (`crates/bundle/src/web.rs`).
 
 use shared::ids::{JobId, NodeKey, TeamId};
 use std::collections::HashMap;

@@ -13,7 +13,7 @@ use clap::{Args, Subcommand};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Rows of `workloads` that need the whole scientific stack (`bench/src/workloads/python.rs`).
+/// Rows of `workloads` that need the whole scientific stack (`crates/bench/src/workloads/python.rs`).
 const ANALYSES: [&str; 3] = ["scipy", "pandas", "scikit-learn"];
 const STACK: &str =
     "--python 3.12 --with scipy --with pandas --with scikit-learn --with matplotlib";

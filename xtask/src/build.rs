@@ -43,7 +43,7 @@ pub(crate) fn trial() -> Result<()> {
 
 /// The folder that the crate `bundle` embeds.
 pub(crate) fn embedded() -> PathBuf {
-    cargo::workspace().join("bundle/embedded")
+    cargo::workspace().join("crates/bundle/embedded")
 }
 
 /// Builds everything that a release carries.

@@ -90,7 +90,7 @@ impl System {
         }
     }
 
-    /// Builds the binary with the programs that are in `bundle/embedded`, and returns its file.
+    /// Builds the binary with the programs that are in `crates/bundle/embedded`, and returns its file.
     pub(crate) fn build(self, target: &Path, profile: Profile) -> Result<PathBuf> {
         let (flag, folder) = match profile {
             Profile::Release => ("--release", "release"),

@@ -13,7 +13,7 @@ const FOR_CLIENT_TESTS: &str =
 const IMPORTS: &str = "import IPython, pandas, pytest, sklearn.linear_model, tqdm.auto";
 /// Folders that ruff checks.
 const LINTED: [&str; 4] = [
-    "bench/python",
+    "crates/bench/python",
     "clients/python",
     "manyhands/src/python",
     "programs/python",
@@ -23,7 +23,7 @@ const TYPED: [&str; 4] = [
     "manyhands/src/python --no-site-packages --ignore-missing-imports",
     "programs/python clients/python/hatch_build.py",
     "clients/python/src",
-    "bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",
+    "crates/bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",
 ];
 
 /// Links the program unless it is up to date, and returns the file of `python`. `flags` are those

@@ -194,7 +194,7 @@ fn pages(assets: &mut Assets, wasm: &Path, mut names: Names) -> Result<()> {
     add_art(assets, &mut names, &folder.join("art"))?;
     let read = |name: &str| read(&folder.join(name));
     let icon = assets.add("icon", "svg", read("icon.svg")?);
-    // `bundle/src/web/preview.rs` finds it by its name.
+    // `crates/bundle/src/web/preview.rs` finds it by its name.
     assets.add("preview", "jpg", read("preview.jpg")?);
     let style = String::from_utf8(joined(&folder.join("style"))?).context("the style is UTF-8")?;
     let style = assets.add("style", "css", without_comments(&style).into_bytes());

@@ -1,6 +1,6 @@
 //! Finds the cause and the place of a trap in the trial, from what the browser says about it.
 //!
-//! The command line repeats the run with a traced module instead (`guest-runner/src/crash.rs`).
+//! The command line repeats the run with a traced module instead (`crates/guest-runner/src/crash.rs`).
 
 mod module;
 #[cfg(test)]

@@ -10,7 +10,7 @@ import pytest
 
 import manyhands
 
-sys.path.append(str(Path(__file__).parents[3] / "bench/python"))
+sys.path.append(str(Path(__file__).parents[3] / "crates/bench/python"))
 import workloads  # noqa: E402
 
 CALLS = [

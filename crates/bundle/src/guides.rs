@@ -10,7 +10,7 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd, html};
 /// The address and the text of each of these files in the folder `docs`.
 macro_rules! pages {
     ($($file:literal,)*) => {
-        &[$((concat!("/docs/", $file), include_str!(concat!("../../docs/", $file)))),*]
+        &[$((concat!("/docs/", $file), include_str!(concat!("../../../docs/", $file)))),*]
     };
 }
 

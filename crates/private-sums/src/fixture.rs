@@ -25,7 +25,7 @@ pub fn vectors() -> Value {
 /// Cargo unpacks each package in `registry/src/REGISTRY/NAME-VERSION` of its home (The Cargo Book,
 /// "Cargo Home").
 fn package() -> PathBuf {
-    let lock = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../Cargo.lock"));
+    let lock = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../Cargo.lock"));
     let lock = lock.expect("the workspace has a lock file");
     let version = lock.split_once("name = \"prio\"\nversion = \"");
     let version = version.and_then(|(_, rest)| rest.split('"').next());

@@ -6,8 +6,8 @@ use linker::{Parts, Problem, SideModule};
 use std::sync::LazyLock;
 
 static MODULES: LazyLock<[Vec<u8>; 2]> = LazyLock::new(|| {
-    let main = include_str!("../../../linker/src/tests/main.wat");
-    let runtime = include_str!("../../../linker/src/tests/runtime.wat");
+    let main = include_str!("../../../crates/linker/src/tests/main.wat");
+    let runtime = include_str!("../../../crates/linker/src/tests/runtime.wat");
     [main, runtime].map(|text| wat::parse_str(text).expect("the linker's tests parse it"))
 });
 

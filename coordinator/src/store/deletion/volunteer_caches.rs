@@ -11,7 +11,7 @@ use tokio::fs;
 /// Folder in the data directory that has a numbered folder for each of these volunteers.
 pub const VOLUNTEERS_FOLDER: &str = "volunteers";
 /// The cache in a volunteer's folder. Names begin with the hash of the content and a hyphen
-/// (`volunteer/src/disk_cache.rs`).
+/// (`crates/volunteer/src/disk_cache.rs`).
 const CACHE: &str = "job-files";
 
 impl Store {

@@ -1,6 +1,6 @@
 //! Download sizes of the pages and workers, compressed with brotli.
 
-#[path = "../../../xtask/src/web/first_load.rs"]
+#[path = "../../../../xtask/src/web/first_load.rs"]
 mod first_load;
 
 use crate::table::{Row, row};
@@ -28,7 +28,7 @@ pub(crate) struct Sizes {
 impl Sizes {
     /// Reads the sizes of the modules in the binary.
     pub(super) fn read() -> Result<Self> {
-        let folder = ::tests::workspace().join("bundle/embedded/web");
+        let folder = ::tests::workspace().join("crates/bundle/embedded/web");
         let of = |stem| -> Result<f64> {
             let module = asset(&folder, stem, ".wasm")?;
             Ok(first_load::sent_bytes(&folder, &module)? / 1_000.0)

@@ -10,7 +10,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
     frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 
 /// The site's labels. Guides exist only in English.
-const LABELS: &str = include_str!("../../../web-ui/locales/en/shell.ftl");
+const LABELS: &str = include_str!("../../../../web-ui/locales/en/shell.ftl");
 
 /// Answers with a page. `body` is HTML that is not escaped, so it must be our own.
 pub(super) fn answer(title: &str, body: &str) -> Response {

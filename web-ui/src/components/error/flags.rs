@@ -43,11 +43,11 @@ mod tests {
             "coordinator/src/http/follower/proxy.rs",
             "coordinator/src/http/origin.rs",
             "coordinator/src/http/quotas.rs",
-            "server/src/outage.rs",
+            "crates/server/src/outage.rs",
             "shared/src/program/function.rs",
-            "storage-node/src/http.rs",
-            "submitter/src/error.rs",
-            "submitter/src/sources.rs",
+            "crates/storage-node/src/http.rs",
+            "crates/submitter/src/error.rs",
+            "crates/submitter/src/sources.rs",
         ];
         let sources = files.map(|file| std::fs::read_to_string(root.join(file)).unwrap());
         let sources = sources.concat();
