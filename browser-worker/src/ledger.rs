@@ -11,9 +11,9 @@ pub mod whole;
 pub(crate) use fetch::Routes;
 
 use crate::clock;
+use page_protocol::ledger::{Alarm, Answer, CheckError, Found, NotFetched, PinnedLedger, Question};
+use page_protocol::submit::Fault;
 use shared::ledger::verify::Contradiction;
-use shared::page::ledger::{Alarm, Answer, CheckError, Found, PinnedLedger, Question};
-use shared::page::submit::Fault;
 use submitter::log::error::{HeadError, LedgerError};
 
 /// Answers a page's question. `kept` is what the page's browser stored earlier.
@@ -79,12 +79,16 @@ fn broken<T>(rule: &str, words: impl std::fmt::Display) -> Result<T, CheckError>
     Err(CheckError::Broken(Fault::new(rule, words)))
 }
 
-/// What a page shows of a head that is not accepted. A contradiction raises the alarm.
-fn check_error(error: HeadError) -> CheckError {
-    match error {
+/// What a page shows of an error. A contradiction raises the alarm.
+fn check_error(error: impl Into<HeadError>) -> CheckError {
+    match error.into() {
         HeadError::OtherLedger { kept, found } => CheckError::OtherLedger { kept, found },
         HeadError::Contradiction(found) => alarm(&found),
-        error => LedgerError::from(error).into(),
+        HeadError::Ledger(LedgerError::Client(_)) => NotFetched::Unreachable.into(),
+        HeadError::Ledger(LedgerError::Missing { .. } | LedgerError::NotFound(_)) => {
+            NotFetched::NotFound.into()
+        }
+        error => Fault::read(&error.to_string()).into(),
     }
 }
 

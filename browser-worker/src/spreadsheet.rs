@@ -2,10 +2,10 @@
 
 use crate::helper_worker::{self, HelperError};
 use js_sys::{Array, Uint8Array};
+use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
+use page_protocol::wire;
 use serde::{Deserialize, Serialize};
 use shared::job::input::SheetReport;
-use shared::page::submit::{ErrorCode, PageError, SheetAnswer};
-use shared::page::wire;
 use shared::submitter::rows::Layout;
 use submitter::input::workbook::read_sheet;
 use submitter::spreadsheet::workbook;

@@ -43,9 +43,9 @@ mod trial;
 mod version;
 mod zip;
 
+use page_protocol::submit::FromSubmitter;
 use port::Port;
 use session::Session;
-use shared::page::submit::FromSubmitter;
 use std::rc::Rc;
 
 /// Handles messages from the page.

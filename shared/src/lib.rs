@@ -11,7 +11,7 @@ pub mod guest;
 pub mod ids;
 pub mod job;
 pub mod ledger;
-pub mod page;
+pub mod pixels;
 pub mod program;
 pub mod selection;
 pub mod source;

@@ -1,6 +1,7 @@
 //! The submitter's side: builds jobs, and verifies and merges their results.
 
 pub mod backing;
+pub mod cause;
 pub mod equal_runs;
 pub mod event_stream;
 pub mod folding;
@@ -9,7 +10,9 @@ pub mod job_request;
 pub mod job_results;
 pub mod lost_files;
 pub mod output_tree;
+pub mod page_error;
 pub mod placeholders;
+pub mod reports;
 pub mod rows;
 pub mod sample;
 pub mod sizing;

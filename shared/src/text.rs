@@ -6,4 +6,5 @@ pub mod json;
 pub mod plain;
 pub mod plural;
 pub mod qr;
+pub mod shell;
 pub mod size_words;

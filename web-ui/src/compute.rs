@@ -17,7 +17,7 @@ use crate::browser;
 use crate::components::icon::LOGO;
 use crate::wake_lock::{self, use_wake_lock};
 use node::Node;
-use shared::page::volunteer::{History, Phase, Reason, Snapshot};
+use page_protocol::volunteer::{History, Phase, Reason, Snapshot};
 use shared::volunteer::team::TeamChoice;
 use std::rc::Rc;
 use yew::html::ChildrenProps;

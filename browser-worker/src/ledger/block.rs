@@ -1,14 +1,14 @@
 //! Reads blocks. Each header must be in the log under the head, and the entries must match their
 //! block's header.
 
-use super::broken;
 use super::fetch::Routes;
+use super::{broken, check_error};
+use page_protocol::ledger::{Block, BlockPage, CheckError, Head, ListedBlock, RawEntry};
+use page_protocol::submit::Fault;
 use shared::api::ledger::BlockView;
 use shared::crypto::merkle::{leaf_hash, tree_hash};
 use shared::ledger::entry::header::Header;
 use shared::ledger::rules::{LedgerRule, MAX_BLOCK_ENTRIES};
-use shared::page::ledger::{Block, BlockPage, CheckError, Head, ListedBlock, RawEntry};
-use shared::page::submit::Fault;
 use submitter::log::blocks;
 use submitter::log::reader::LogReader;
 
@@ -18,7 +18,8 @@ pub(super) async fn read_block_page(
     before: Option<u64>,
     limit: u32,
 ) -> Result<BlockPage, CheckError> {
-    let page = blocks::list(&Routes, before, limit).await?;
+    let page = blocks::list(&Routes, before, limit).await;
+    let page = page.map_err(check_error)?;
     let mut log = LogReader::new(&Routes, head.size);
     let mut blocks = Vec::new();
     for served in page.blocks {
@@ -38,7 +39,7 @@ pub(super) async fn read_block_page(
 
 /// Reads one block and checks its entries against its header.
 pub(super) async fn read_block(head: &Head, height: u64) -> Result<Block, CheckError> {
-    let served = blocks::at(&Routes, height).await?;
+    let served = blocks::at(&Routes, height).await.map_err(check_error)?;
     let (header, view) = header_of(head, &served)?;
     let mut log = LogReader::new(&Routes, head.size);
     let entries = if included(head, &mut log, &header, &view).await? {
@@ -87,8 +88,8 @@ async fn included(
         return Ok(false);
     }
     let leaf = leaf_hash(&view.header);
-    log.check_inclusion(leaf, header.index(), head.root).await?;
-    Ok(true)
+    let checked = log.check_inclusion(leaf, header.index(), head.root).await;
+    checked.map(|()| true).map_err(check_error)
 }
 
 async fn entries_of(
@@ -99,7 +100,8 @@ async fn entries_of(
         let words = format!("a block of {} entries", header.count);
         return broken("count", words);
     }
-    let entries = log.entries(header.first_index, header.index()).await?;
+    let entries = log.entries(header.first_index, header.index()).await;
+    let entries = entries.map_err(check_error)?;
     if tree_hash(&entries) != header.body_root {
         return broken("body_root", "the entries are not those of the header");
     }

@@ -1,6 +1,8 @@
 //! Checks one ledger entry step by step, up to the first step that fails.
 
-use super::{fetch, head};
+use super::{check_error, fetch, head};
+use page_protocol::ledger::{CheckError, EarlierHead, EntryStep, NotFetched, PinnedLedger};
+use page_protocol::submit::Fault;
 use shared::api::ledger::EntryView;
 use shared::crypto::merkle::{leaf_hash, root_by_path};
 use shared::ids::ChainId;
@@ -9,8 +11,6 @@ use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::proof::TlogProof;
 use shared::ledger::rules::LedgerRule;
-use shared::page::ledger::{CheckError, EarlierHead, EntryStep, NotFetched, PinnedLedger};
-use shared::page::submit::Fault;
 use submitter::log::policies::certifier;
 
 #[derive(Debug)]
@@ -75,9 +75,7 @@ impl EntryCheck {
         let index = self.view.index;
         let text = match fetch::text(&format!("proof/{index}")).await {
             Ok(text) => text,
-            Err(NotFetched::NotFound) => {
-                return Err(Fault::new("inclusion", "there is no proof of it").into());
-            }
+            Err(NotFetched::NotFound) => return Err(no_proof()),
             Err(error) => return Err(error.into()),
         };
         let proof = TlogProof::parse(text.as_bytes());
@@ -107,7 +105,7 @@ impl EntryCheck {
         let proof = self.proof.as_ref().ok_or_else(no_proof)?;
         let checkpoint = proof.checkpoint.text().parse::<Checkpoint>();
         let checkpoint = checkpoint.map_err(|error| Fault::new("certificate", error))?;
-        let policy = certifier(&self.kept, checkpoint.size)?;
+        let policy = certifier(&self.kept, checkpoint.size).map_err(check_error)?;
         Ok((proof, policy))
     }
 

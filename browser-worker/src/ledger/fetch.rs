@@ -3,7 +3,7 @@
 use crate::transport::FetchTransport;
 use bytes::Bytes;
 use gloo_timers::future::sleep;
-use shared::page::ledger::NotFetched;
+use page_protocol::ledger::NotFetched;
 use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::log::{CatchUp, LogPaths, read_route};

@@ -4,9 +4,9 @@
 use super::fetch::Routes;
 use super::{broken, check_error};
 use crate::clock;
+use page_protocol::ledger::{CheckError, EarlierHead, Head, Loss, PinnedLedger};
+use page_protocol::submit::Fault;
 use shared::ledger::log::note::Note;
-use shared::page::ledger::{CheckError, EarlierHead, Head, Loss, PinnedLedger};
-use shared::page::submit::Fault;
 use submitter::log::head::{self, AcceptedHead};
 use submitter::log::{reader, restored};
 
@@ -65,8 +65,9 @@ pub(super) fn for_page(
 
 /// Looks for a notice that explains why the current log does not extend the stored head.
 pub(super) async fn explain_loss(kept: &PinnedLedger) -> Result<Option<Loss>, CheckError> {
-    let (found, _) = reader::newest(&Routes).await?;
-    let explained = restored::explain(&Routes, kept, &found).await?;
+    let (found, _) = reader::newest(&Routes).await.map_err(check_error)?;
+    let explained = restored::explain(&Routes, kept, &found).await;
+    let explained = explained.map_err(check_error)?;
     Ok(explained.map(|(restoration, lost)| Loss {
         name: restoration.name,
         at_ms: restoration.notice.time_ms,
@@ -81,8 +82,9 @@ pub(super) async fn accept_loss(
     kept: PinnedLedger,
     name: &str,
 ) -> Result<(Head, PinnedLedger), CheckError> {
-    let (found, _) = reader::newest(&Routes).await?;
-    let explained = restored::explain(&Routes, &kept, &found).await?;
+    let (found, _) = reader::newest(&Routes).await.map_err(check_error)?;
+    let explained = restored::explain(&Routes, &kept, &found).await;
+    let explained = explained.map_err(check_error)?;
     let Some((restoration, _)) = explained.filter(|(found, _)| found.name == name) else {
         return broken("restored", "the operator no longer declares this");
     };

@@ -1,13 +1,14 @@
 //! Stored progress of verifying the whole ledger, so that the next visit continues from there.
 
+use super::check_error;
 use super::fetch::Routes;
 use crate::clock;
 use crate::database::{Database, DatabaseError};
 use js_sys::{Array, Uint8Array};
+use page_protocol::ledger::{CheckError, Head, VerifiedRange};
 use serde::{Deserialize, Serialize};
 use shared::ids::Digest;
 use shared::ledger::verify::LedgerVerifier;
-use shared::page::ledger::{CheckError, Head, VerifiedRange};
 use submitter::log::reader::LogReader;
 use wasm_bindgen::{JsCast as _, JsValue};
 
@@ -33,7 +34,7 @@ pub(super) async fn extent(head: &Head) -> Result<Option<VerifiedRange>, CheckEr
     };
     let mut log = LogReader::new(&Routes, head.size);
     let is_part = log.begins_with((label.extent.size, label.root), head.root);
-    Ok(is_part.await?.then_some(label.extent))
+    Ok(is_part.await.map_err(check_error)?.then_some(label.extent))
 }
 
 /// Loads the label and the verifier's state.
@@ -55,7 +56,7 @@ pub(super) async fn restore(
         return Ok((new, None));
     };
     let old = (label.extent.size, label.root);
-    if !log.begins_with(old, root).await? {
+    if !log.begins_with(old, root).await.map_err(check_error)? {
         return Ok((new, None));
     }
     match LedgerVerifier::restore(&state.to_vec()) {

@@ -7,11 +7,16 @@
 //! stays.
 
 use super::fetch::Routes;
-use super::verified;
+use super::{check_error, verified};
 use crate::clock;
 use crate::verifier_worker::{Verifiers, VerifiersError};
 use futures_util::future::{Either, select};
 use futures_util::{StreamExt as _, stream};
+use page_protocol::ledger::{
+    CheckError, ContributionCounter, Contributor, NotFetched, PinnedLedger, VerificationProgress,
+    VerificationState,
+};
+use page_protocol::submit::Fault;
 use shared::crypto::{Signatures, Strict, signature_name};
 use shared::ids::{ChainId, Digest, Signature, UnixMs};
 use shared::ledger::entry::statement::Statement;
@@ -20,11 +25,6 @@ use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::verify::{LedgerFault, LedgerVerifier};
-use shared::page::ledger::{
-    CheckError, ContributionCounter, Contributor, NotFetched, PinnedLedger, VerificationProgress,
-    VerificationState,
-};
-use shared::page::submit::Fault;
 use std::cell::RefCell;
 use std::collections::HashSet;
 use submitter::log::error::LedgerError;
@@ -99,7 +99,7 @@ impl From<WholeError> for Halt {
 
 impl From<LedgerError> for Halt {
     fn from(error: LedgerError) -> Self {
-        Self::Check(error.into())
+        Self::Check(check_error(error))
     }
 }
 

@@ -1,7 +1,7 @@
 //! The submitter worker's client for its coordinator.
 
 use crate::transport::FetchTransport;
-use shared::page::submit::PageError;
+use page_protocol::submit::PageError;
 use submitter::client::Client;
 
 /// A client for the coordinator that serves this page.

@@ -2,12 +2,12 @@
 
 use crate::fetch::words;
 use js_sys::{Array, Uint8Array};
+use page_protocol::submit::{Cause, Draft, ErrorCode, PageError, TEXT_FILE};
 use shared::job::MAX_TASKS;
 use shared::job::input::{
     InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, Remark, is_system_file,
 };
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitError, SplitSpec};
-use shared::page::submit::{Cause, Draft, ErrorCode, PageError, TEXT_FILE};
 use std::io::{self, BufReader, Read};
 use std::num::NonZeroU32;
 use submitter::input::{InputFile, ReadError, TaskReader};

@@ -10,11 +10,11 @@ use super::draft;
 use super::listing;
 use super::policy;
 use super::version::name_of;
-use shared::ids::JobId;
-use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
-use shared::page::submit::{
+use page_protocol::submit::{
     Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
 };
+use shared::ids::JobId;
+use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
 use shared::program::function::{CODE_ARG, JOB_ARGS};
 use shared::program::manifest::Manifest;
 

@@ -8,7 +8,7 @@ use super::pieces::joined;
 use super::zip::OutputFiles;
 use imagesize::ImageType;
 use js_sys::Array;
-use shared::page::submit::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile, PageError};
+use page_protocol::submit::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile, PageError};
 use shared::text::plain::{plain, plain_lines};
 
 /// How much of a file is read, bytes. The size of a JPEG comes after its metadata.

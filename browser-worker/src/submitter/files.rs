@@ -4,9 +4,9 @@
 use super::chunks::{self, InputBlob, of_reading};
 use super::labels::DraftLabels;
 use futures_util::{Stream, stream};
+use page_protocol::submit::PageError;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
-use shared::page::submit::PageError;
 use std::cell::Cell;
 use std::num::NonZeroU32;
 use std::rc::Rc;

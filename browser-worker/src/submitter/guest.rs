@@ -9,13 +9,13 @@ use crate::run_request::{FullReport, FullRequest, Report, RequestFiles, RunReque
 use crate::sandbox_worker::{FromSandbox, SandboxCode, SandboxCodeError, SandboxWorker};
 use gloo_timers::callback::Timeout;
 use js_sys::{Function, Promise, Uint8Array};
+use page_protocol::submit::{Cause, ErrorCode, PageError};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::LostFiles;
 use shared::guest::wasi::REDUCE_RANDOM_TASK;
 use shared::ids::{Digest, JobSeed};
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job, Limits, MAX_FUEL};
-use shared::page::submit::{Cause, ErrorCode, PageError};
 use shared::submitter::verified_job::VerifiedJob;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;

@@ -1,10 +1,10 @@
 //! The submitter's key in the browser's storage: made, loaded, or taken from a file.
 
 use crate::keys::{self, KeyError, ProfileKey, SUBMITTER};
+use page_protocol::submit::{Cause, ErrorCode, PageError};
+use page_protocol::volunteer::{CHANNEL, ChannelMessage};
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
-use shared::page::submit::{Cause, ErrorCode, PageError};
-use shared::page::volunteer::{CHANNEL, ChannelMessage};
 use web_sys::BroadcastChannel;
 
 pub(super) async fn load() -> Result<Option<ProfileKey>, PageError> {

@@ -2,9 +2,9 @@
 
 use super::chunks::{self, BlobReader};
 use super::task_files::{not_kept, refused};
+use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::guest::files::check_path;
 use shared::job::sweep::{Axis, Sweep, SweepError};
-use shared::page::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use std::num::NonZeroU32;

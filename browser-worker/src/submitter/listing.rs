@@ -1,11 +1,11 @@
 //! Listings of jobs: signs and checks what a submitter shows of a job to everybody.
 
 use super::api::Api;
+use page_protocol::submit::{ErrorCode, Fault, ListingDraft, PageError};
 use shared::api::public::SetListing;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, JobId, SubmitterKey, UnixMs};
 use shared::job::{Listing, Shown};
-use shared::page::submit::{ErrorCode, Fault, ListingDraft, PageError};
 use submitter::upload::SubmitError;
 
 /// Makes the listing of a job from its title and what is drafted, without the spaces around the

@@ -5,9 +5,9 @@ use super::guest::Runner;
 use super::pieces::Piece;
 use super::prepare::Prepared;
 use super::stop::Stop;
+use page_protocol::submit::{ErrorCode, PageError};
 use shared::guest::argv::Stage;
 use shared::job::leaf::range_line;
-use shared::page::submit::{ErrorCode, PageError};
 use web_sys::Blob;
 
 /// Longer side of the preview, pixels.

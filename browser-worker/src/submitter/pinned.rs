@@ -4,7 +4,7 @@
 use super::port::Port;
 use super::result_error::ResultError;
 use super::stop::Notifier;
-use shared::page::submit::{ErrorCode, FromSubmitter, HeadCheck, PageError};
+use page_protocol::submit::{ErrorCode, FromSubmitter, HeadCheck, PageError};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -2,12 +2,12 @@
 //! the user's own.
 
 use super::api::Api;
+use page_protocol::submit::{
+    CheckedPolicy, ErrorCode, PageError, PolicyFacts, PolicyLine, PolicySource,
+};
 use shared::api::jobs::JobView;
 use shared::api::programs::ProgramView;
 use shared::job::{Policy, PolicyProgram};
-use shared::page::submit::{
-    CheckedPolicy, ErrorCode, PageError, PolicyFacts, PolicyLine, PolicySource,
-};
 use shared::program::is_ad_hoc_name;
 use shared::selection::PolicyManifest;
 use std::cmp::Reverse;

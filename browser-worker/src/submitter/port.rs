@@ -1,8 +1,8 @@
 //! Messages between the submitter worker and its page, with attached files.
 
 use js_sys::{Array, Uint8Array};
-use shared::page::submit::{FromSubmitter, ToSubmitter};
-use shared::page::wire;
+use page_protocol::submit::{FromSubmitter, ToSubmitter};
+use page_protocol::wire;
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, DedicatedWorkerGlobalScope, MessageEvent};
 

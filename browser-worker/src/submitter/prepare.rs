@@ -13,15 +13,15 @@ use super::program::ChosenProgram;
 use super::table::GUESSED_HEADER;
 use super::task_files::{ChosenFiles, TaskFiles, refused};
 use input::DraftInput;
+use page_protocol::submit::{
+    Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, SplitFacts,
+    TaskEstimate,
+};
 use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
-use shared::page::submit::{
-    Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, SplitFacts,
-    TaskEstimate,
-};
 use shared::program::function::{FunctionError, FunctionInput, FunctionNeeds, TABLE_SPLIT};
 use shared::program::manifest::{AcceptedSplits, ArgError};
 use shared::submitter::job_request::{self, JobRequest, LimitArg, Tasks};

@@ -6,16 +6,16 @@ use super::crash::with_stack_exports;
 use super::guest::made_ready;
 use crate::program::Program;
 use crate::sandbox_worker::SandboxCode;
+use page_protocol::submit::{
+    ArgFacts, ArgKindFacts, Cause, ErrorCode, FileFacts, InputDraft, PageError, ProgramFacts,
+    UploadFacts,
+};
 use shared::api::programs::{ProgramSpeed, ProgramView};
 use shared::api::status::Status;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::rewrite::WITH_FILE_SYSTEM;
 use shared::ids::Digest;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job};
-use shared::page::submit::{
-    ArgFacts, ArgKindFacts, Cause, ErrorCode, FileFacts, InputDraft, PageError, ProgramFacts,
-    UploadFacts,
-};
 use shared::program::caveat::Caveat;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{ArgKind, ArgSpec, DefaultSplit, ExampleInput, Manifest, Reduce};

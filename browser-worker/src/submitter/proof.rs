@@ -1,9 +1,9 @@
 //! Verifies proof bundles that the user drops on the page.
 
 use js_sys::Uint8Array;
+use page_protocol::submit::{BundleCheck, BundleFacts, Fault};
 use shared::ledger::bundle::{BundleFault, BundlePlace, ProofBundle};
 use shared::ledger::log::policy_text::QuorumPolicy;
-use shared::page::submit::{BundleCheck, BundleFacts, Fault};
 use std::collections::BTreeMap;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;

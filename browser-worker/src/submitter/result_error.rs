@@ -1,7 +1,7 @@
 //! Why a result is not accepted.
 
+use page_protocol::submit::{ErrorCode, Fault, PageError};
 use shared::ledger::bundle::BundleFault;
-use shared::page::submit::{ErrorCode, Fault, PageError};
 use shared::submitter::verified_job::VerifyError;
 use submitter::collection::CollectError;
 use submitter::error::ClientError;

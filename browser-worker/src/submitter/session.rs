@@ -20,8 +20,8 @@ use account::Account;
 use data_page::DataPage;
 use job_form::JobForm;
 use job_page::JobPage;
-use shared::page::ledger::{Contributor, PinnedLedger};
-use shared::page::submit::{
+use page_protocol::ledger::{Contributor, PinnedLedger};
+use page_protocol::submit::{
     ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, StandingJobRequest,
     ToSubmitter,
 };

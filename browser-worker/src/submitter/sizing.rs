@@ -6,7 +6,7 @@ use super::stop::Stop;
 use super::trial::{messages, trial_of};
 use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
-use shared::page::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing, TrialFailure};
+use page_protocol::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing, TrialFailure};
 use shared::submitter::job_request::JobRequest;
 use std::cell::RefCell;
 use std::rc::Rc;

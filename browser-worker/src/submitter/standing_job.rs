@@ -3,12 +3,12 @@
 use super::api::Api;
 use super::prepare::of_arg;
 use bytes::Bytes;
+use page_protocol::submit::{
+    Cause, ErrorCode, OutputsDraft, PageError, StandingJobBounds, StandingJobDraft,
+};
 use shared::api::jobs::JobView;
 use shared::ids::StandingJobId;
 use shared::job::{Job, ReuseMode, SignedJob};
-use shared::page::submit::{
-    Cause, ErrorCode, OutputsDraft, PageError, StandingJobBounds, StandingJobDraft,
-};
 use shared::source::next_version::Changes;
 use shared::source::{Reach, Source};
 use shared::standing_job::PublishedAs;

@@ -2,7 +2,7 @@
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Function, Promise};
-use shared::page::submit::{ErrorCode, PageError};
+use page_protocol::submit::{ErrorCode, PageError};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;

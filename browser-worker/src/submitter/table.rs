@@ -3,10 +3,10 @@
 use super::chunks::{blob_of, len, whole, with_type};
 use super::pieces::{Outputs, Piece};
 use crate::spreadsheet;
-use shared::job::sweep::{TableFormat, TextParameters};
-use shared::page::submit::{
+use page_protocol::submit::{
     MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery, TableExport,
 };
+use shared::job::sweep::{TableFormat, TextParameters};
 use shared::program::notes::ChartNotes;
 use shared::submitter::output_tree::StoredOutput;
 use shared::submitter::rows::{Layout, Rows};

@@ -2,11 +2,11 @@
 //! only one chunk at a time is in memory.
 
 use super::chunks::{self, blob_of};
+use page_protocol::submit::{Cause, Draft, ErrorCode, PageError, top_name};
 use shared::api::status::ServerLimits;
 use shared::guest::files::{COMMON_PATH, FileChunk, FileEntry, FileList, chunk_lengths};
 use shared::ids::Digest;
 use shared::job::input::{InputNotes, Remark, has_secret_name, is_key};
-use shared::page::submit::{Cause, Draft, ErrorCode, PageError, top_name};
 use shared::program::wheel::native_package;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

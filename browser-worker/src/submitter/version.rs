@@ -3,11 +3,11 @@
 use super::api::Api;
 use super::prepare::{empty_facts, preview};
 use super::trial::DATA;
+use page_protocol::submit::{Cause, ErrorCode, PageError, SplitFacts};
 use shared::api::problem::ProblemCode;
 use shared::ids::SourceId;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
-use shared::page::submit::{Cause, ErrorCode, PageError, SplitFacts};
 use shared::program::manifest::{AcceptedSplits, DefaultSplit};
 use shared::source::Source;
 use std::cell::RefCell;

@@ -4,8 +4,8 @@
 use super::port::{Channel, Port};
 use super::{Message, Supervisor};
 use gloo_timers::callback::Timeout;
+use page_protocol::volunteer::{FromSupervisor, Phase, Reason, Snapshot};
 use shared::ids::UnixMs;
-use shared::page::volunteer::{FromSupervisor, Phase, Reason, Snapshot};
 
 /// Shortest time between two snapshots of the same phase, ms.
 const SNAPSHOT_MS: u32 = 200;

@@ -3,7 +3,7 @@
 
 use crate::supervisor::{Message, Supervisor};
 use js_sys::{Array, Function, Object, Promise, Reflect};
-use shared::page::volunteer::{DISTRIBUTING_LOCK, NODE_LOCK};
+use page_protocol::volunteer::{DISTRIBUTING_LOCK, NODE_LOCK};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 

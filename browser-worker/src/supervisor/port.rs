@@ -1,8 +1,8 @@
 //! Messages between the supervisor, its page and all tabs of the profile.
 
 use crate::supervisor::{Message, Supervisor};
+use page_protocol::volunteer::{CHANNEL, ChannelMessage, FromSupervisor, Snapshot, ToSupervisor};
 use serde::Serialize;
-use shared::page::volunteer::{CHANNEL, ChannelMessage, FromSupervisor, Snapshot, ToSupervisor};
 use wasm_bindgen::prelude::*;
 use web_sys::{BroadcastChannel, DedicatedWorkerGlobalScope, MessageEvent};
 

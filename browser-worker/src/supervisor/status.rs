@@ -1,8 +1,8 @@
 //! What the node does, and why no guest runs: one phase and one reason, computed from the fields of
 //! [`Status`].
 
+use page_protocol::volunteer::{PauseCause, Phase, Reason};
 use shared::ids::UnixMs;
-use shared::page::volunteer::{PauseCause, Phase, Reason};
 use shared::volunteer::WorkMode;
 use shared::volunteer::protocol::{IdleReason, RefuseReason};
 use std::collections::BTreeSet;

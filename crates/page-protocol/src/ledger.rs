@@ -3,15 +3,15 @@
 
 mod contribution;
 
-pub use crate::ledger::log::pinned::{EarlierHead, PinnedLedger, PinnedPolicy};
 pub use contribution::{Contribution, ContributionCounter, Contributor};
+pub use shared::ledger::log::pinned::{EarlierHead, PinnedLedger, PinnedPolicy};
 
 use super::submit::Fault;
-use crate::api::bytes64;
-use crate::api::ledger::{BlockView, EntryView};
-use crate::ids::{ChainId, Digest, UnixMs};
-use crate::ledger::verify::ContradictionKind;
 use serde::{Deserialize, Serialize};
+use shared::api::bytes64;
+use shared::api::ledger::{BlockView, EntryView};
+use shared::ids::{ChainId, Digest, UnixMs};
+use shared::ledger::verify::ContradictionKind;
 
 /// Question of a page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,8 +1,10 @@
-//! Messages between pages and their workers, and pictures that pages draw.
+//! Messages between pages and their workers. Neither the servers nor the command line depend on
+//! this crate, so a change here does not recompile them.
+
+#![forbid(unsafe_code)]
 
 pub mod curve;
 pub mod ledger;
-pub mod pixels;
 pub mod submit;
 pub mod sum;
 pub mod volunteer;

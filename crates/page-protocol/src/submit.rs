@@ -4,12 +4,10 @@
 //! A message is a JavaScript array: the bytes that [`wire`](super::wire) makes of the message, then
 //! the files or bytes that belong to it. Messages that cannot be read are dropped.
 
-mod cause;
 mod chart;
 mod command;
 mod doubt;
 mod draft;
-mod error;
 mod job_updates;
 mod ledger;
 mod output_files;
@@ -24,25 +22,24 @@ mod tests;
 mod tool_command;
 mod trial;
 
-pub use cause::Cause;
 pub use chart::{Chart, ChartChoice, ChartKind};
-pub use command::{command_line, quoted};
+pub use command::command_line;
 pub use doubt::{Doubt, Recomputed};
 pub use draft::{
-    ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, FileFacts, InputDraft, LimitsDraft,
-    ListingDraft, POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts,
-    ProgramLine, RANGE, SCRIPT_POLICY, SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing,
-    UploadFacts, top_name,
+    ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, InputDraft, LimitsDraft, ListingDraft,
+    POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts, ProgramLine, RANGE,
+    SCRIPT_POLICY, SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing, UploadFacts, top_name,
 };
-pub use error::{ErrorCode, PageError};
-pub use job_updates::{
-    Checked, DissentLine, JobDeletion, JobReader, JobUpdate, MAX_DISSENTS, ResultState,
-    SubsetUpdate,
-};
+pub use job_updates::{JobDeletion, JobReader, JobUpdate, ResultState, SubsetUpdate};
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
 pub use output_files::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile};
 pub use policy::{CheckedPolicy, PolicyFacts, PolicyLine, PolicyRequest, PolicySource};
-pub use reuse::{InputList, ReuseAnswer, ReuseRequest, TaskRun};
+pub use reuse::{ReuseAnswer, ReuseRequest, TaskRun};
+pub use shared::submitter::cause::Cause;
+pub use shared::submitter::page_error::{ErrorCode, PageError};
+pub use shared::submitter::reports::{
+    Checked, DissentLine, FileFacts, FunctionReport, InputList, LikelyFault,
+};
 pub use sheet::SheetAnswer;
 pub use source::{Beginning, Permission, SourceRequest, SourceRights, SourceUpdate, VersionDraft};
 pub use standing_job::{
@@ -50,15 +47,15 @@ pub use standing_job::{
 };
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};
-pub use trial::{FunctionReport, LikelyFault, TrialFailure, TryReport};
+pub use trial::{TrialFailure, TryReport};
 
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
-use crate::api::jobs::{JobView, Priority, TaskLog, TaskView};
-use crate::api::keys::PostingRight;
-use crate::api::public::{JobLink, JobProgress};
-use crate::ids::{JobId, SubmitterKey};
 use serde::{Deserialize, Serialize};
+use shared::api::jobs::{JobView, Priority, TaskLog, TaskView};
+use shared::api::keys::PostingRight;
+use shared::api::public::{JobLink, JobProgress};
+use shared::ids::{JobId, SubmitterKey};
 
 /// Largest result whose rows can be asked for, bytes. The worker reads it into its memory.
 pub const MAX_TABLE_BYTES: u64 = 32 << 20;

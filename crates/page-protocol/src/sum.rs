@@ -1,11 +1,11 @@
 //! Messages between the pages of private sums and the submitter worker. Each request has one
 //! answer.
 
-use crate::api::sums::{Contributor, QuestionView, ReportState, StudyView};
-use crate::ids::{Digest, QuestionId, SubmitterKey, UnixMs};
-use crate::sum::form::{Asked, Bins, Column, Form};
-use crate::sum::{Figure, FileNote, FileProblem, Helper, Rules, Study};
 use serde::{Deserialize, Serialize};
+use shared::api::sums::{Contributor, QuestionView, ReportState, StudyView};
+use shared::ids::{Digest, QuestionId, SubmitterKey, UnixMs};
+use shared::sum::form::{Asked, Bins, Column, Form};
+use shared::sum::{Figure, FileNote, FileProblem, Helper, Rules, Study};
 
 /// Most studies in the list, and most questions on the page of a study.
 pub const MAX_LISTED: usize = 100;

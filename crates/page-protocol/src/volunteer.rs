@@ -3,10 +3,10 @@
 //! A message is one JSON text. Tabs may have different versions, so messages that cannot be read
 //! are dropped.
 
-use crate::ids::{Digest, JobId, NodeKey, UnixMs};
-use crate::volunteer::protocol::{RefuseReason, Settlement, UnableReason};
-use crate::volunteer::team::TeamChoice;
 use serde::{Deserialize, Serialize};
+use shared::ids::{Digest, JobId, NodeKey, UnixMs};
+use shared::volunteer::protocol::{RefuseReason, Settlement, UnableReason};
+use shared::volunteer::team::TeamChoice;
 
 mod history;
 mod reason;

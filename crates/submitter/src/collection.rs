@@ -16,12 +16,12 @@ use shared::crypto::codec::Canonical as _;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
-use shared::page::submit::Checked;
 use shared::submitter::backing::Backing;
 use shared::submitter::equal_runs::Answer;
 use shared::submitter::folding::Piece;
 use shared::submitter::job_results::{Decisions, TaskFate, Votes};
 use shared::submitter::output_tree::{StoredOutput, is_plain_text};
+use shared::submitter::reports::Checked;
 use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf, rank};
 use shared::submitter::verified_job::{
     Verdict, VerifiedJob, VerifyError, check_received, must_fetch_output,

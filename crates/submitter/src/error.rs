@@ -4,7 +4,7 @@ use http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::guest::files::FilesError;
 use shared::ids::{ChainId, Digest};
-use shared::page::submit::{ErrorCode, PageError};
+use shared::submitter::page_error::{ErrorCode, PageError};
 use std::path::PathBuf;
 
 #[derive(Debug, thiserror::Error)]

@@ -8,10 +8,10 @@ use shared::api::programs::{ProgramView, PublishProgram, SignedNotes};
 use shared::api::status::OverLimit;
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::ids::Digest;
-use shared::page::submit::{ErrorCode, PageError};
 use shared::program::Prog;
 use shared::program::local::{LocalProgram, LocalProgramError};
 use shared::program::notes::{Notes, NotesError, NotesStatement};
+use shared::submitter::page_error::{ErrorCode, PageError};
 use std::borrow::Cow;
 
 /// Section 0 with a length of 6 bytes, which are its name.

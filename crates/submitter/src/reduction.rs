@@ -6,12 +6,12 @@ use crate::error::ClientError;
 use shared::guest::files::TaskOutput;
 use shared::ids::Digest;
 use shared::job::sweep::{SweepTable, TableFormat, TextParameters};
-use shared::page::submit::{ErrorCode, PageError};
 use shared::program::manifest::Reduce;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::folding::{Folding, Piece};
 use shared::submitter::job_results::{Incomplete, incomplete};
 use shared::submitter::output_tree::StoredOutput;
+use shared::submitter::page_error::{ErrorCode, PageError};
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReduceError {

@@ -17,7 +17,7 @@ pub use sizing::{Sizing, can_measure};
 
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
-use shared::page::submit::FunctionReport;
+use shared::submitter::reports::FunctionReport;
 use shared::vote::outcome::{Outcome, Status};
 
 /// Runs the program of one job, with its arguments, seed and files.

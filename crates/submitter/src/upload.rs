@@ -14,7 +14,7 @@ use shared::guest::files::{FileList, FilesError};
 use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
 use shared::job::{Job, SignedError, SignedJob};
-use shared::page::submit::{ErrorCode, PageError};
+use shared::submitter::page_error::{ErrorCode, PageError};
 use shared::submitter::upload_list::Missing;
 use shared::submitter::verified_job::VerifyError;
 use std::collections::BTreeSet;

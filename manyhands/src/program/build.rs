@@ -15,7 +15,7 @@ use crate::module_file::read_module;
 use crate::print;
 use anyhow::{Context as _, Result};
 use clap::Args;
-use shared::page::submit::quoted;
+use shared::text::shell::quoted;
 use std::path::{Path, PathBuf};
 use zig::Zig;
 

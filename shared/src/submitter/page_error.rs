@@ -1,7 +1,7 @@
 //! Errors on the submitter's page: a code, for which the page has a text in the reader's language,
 //! and details.
 
-use super::Cause;
+use super::cause::Cause;
 use crate::api::problem::{Problem, ProblemCode};
 use crate::ids::UnixMs;
 use serde::{Deserialize, Serialize};

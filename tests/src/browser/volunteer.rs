@@ -20,7 +20,7 @@ impl Browser {
         });
     }
 
-    /// State of the page's node, by its name in `shared::page`.
+    /// State of the page's node, by its name in `page_protocol`.
     pub fn phase(&self) -> String {
         let script = "return document.querySelector('#node-status')?.dataset.phase ?? ''";
         let phase = self.script(script, &serde_json::json!([]));
@@ -48,7 +48,7 @@ impl Browser {
         });
     }
 
-    /// Waits until nothing runs for this reason, which is a hidden code of `shared::page`.
+    /// Waits until nothing runs for this reason, which is a hidden code of `page_protocol`.
     pub fn until_reason(&self, code: &str) {
         self.until(&format!("the reason is {code}"), |browser| {
             let css = format!("#node-status[data-reason='{code}']");

@@ -1,6 +1,6 @@
 //! Pixels on a canvas.
 
-use shared::page::pixels::Pixels;
+use shared::pixels::Pixels;
 use std::rc::Rc;
 use wasm_bindgen::{Clamped, JsCast as _, JsValue};
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, ImageData};

@@ -7,8 +7,8 @@ use super::outcome::outcome_words;
 use super::submit::program_messages::for_page;
 use crate::texts::{Language, Texts, lang_of_words, use_texts};
 pub(crate) use flags::without_flags;
+use page_protocol::submit::{Cause, ErrorCode, PageError};
 use shared::job::MAX_TASKS;
-use shared::page::submit::{Cause, ErrorCode, PageError};
 use yew::prelude::*;
 
 pub(crate) fn error_sentence(texts: &Texts, code: ErrorCode) -> String {

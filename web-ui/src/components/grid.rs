@@ -2,7 +2,7 @@
 
 use super::canvas::Canvas;
 use crate::texts::use_texts;
-use shared::page::pixels;
+use shared::pixels;
 use yew::prelude::*;
 
 /// With fewer squares, the grid does not take the whole width.

@@ -5,9 +5,9 @@ use crate::polling::spawn_effect;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use gloo_timers::future::TimeoutFuture;
+use page_protocol::submit::{PageError, PolicyFacts, PolicyRequest};
 use serde::de::DeserializeOwned;
 use shared::job::PolicyProgram;
-use shared::page::submit::{PageError, PolicyFacts, PolicyRequest};
 use std::rc::Rc;
 use yew::prelude::*;
 

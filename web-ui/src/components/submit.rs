@@ -33,7 +33,7 @@ mod volunteers;
 pub(crate) mod workbooks;
 
 use crate::submitter::form::{Change, Form};
-use shared::page::submit::{Draft, FileFacts};
+use page_protocol::submit::{Draft, FileFacts};
 use web_sys::{File, FileList, HtmlInputElement};
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 
 use crate::compute::use_compute;
 use crate::texts::use_texts;
+use page_protocol::volunteer::Snapshot;
 use shared::ids::JobId;
-use shared::page::volunteer::Snapshot;
 use shared::program::picture::{Area, PictureShape};
 use shared::volunteer::protocol::Settlement;
 use std::collections::BTreeSet;

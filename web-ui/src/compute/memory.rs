@@ -1,7 +1,7 @@
 //! What this browser keeps of its volunteer in localStorage, besides the limits.
 
 use crate::browser;
-use shared::page::volunteer::{History, Snapshot};
+use page_protocol::volunteer::{History, Snapshot};
 use shared::volunteer::team::TeamChoice;
 
 const HISTORY: &str = "manyhands.history";

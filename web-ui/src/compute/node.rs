@@ -16,8 +16,8 @@ use super::{NodeCommand, NodeLocation, Settings, View, memory};
 use crate::browser;
 use gloo_timers::callback::{Interval, Timeout};
 use js_sys::Date;
-use shared::page::volunteer::NameState;
-use shared::page::volunteer::{
+use page_protocol::volunteer::NameState;
+use page_protocol::volunteer::{
     CHANNEL, ChannelMessage, FromSupervisor, PauseCause, Phase, Reason, Snapshot, Start,
     TabCommand, ToSupervisor,
 };

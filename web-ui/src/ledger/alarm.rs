@@ -1,7 +1,7 @@
 //! The alarm, which covers every page until the user ends it.
 
 use super::pinned;
-use shared::page::ledger::Alarm;
+use page_protocol::ledger::Alarm;
 use yew::html::ChildrenProps;
 use yew::prelude::*;
 

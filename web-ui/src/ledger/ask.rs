@@ -3,12 +3,12 @@
 use super::pinned;
 use crate::submitter::Submitter;
 use js_sys::{Function, Promise};
-use shared::api::ledger::EntryView;
-use shared::page::ledger::{
+use page_protocol::ledger::{
     Answer, Block, BlockPage, CheckError, EarlierHead, EntryStep, Found, Head, Loss, NotFetched,
     PinnedLedger, Question, VerifiedRange,
 };
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, RequestKind, ToSubmitter};
+use shared::api::ledger::EntryView;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;

@@ -1,10 +1,10 @@
 //! Looks up entries of the ledger. The pages that show them have the worker verify them.
 
 use crate::api;
+use page_protocol::ledger::NotFetched;
 use serde::de::DeserializeOwned;
 use shared::api::ROOT;
 use shared::api::ledger::{EntryView, Found};
-use shared::page::ledger::NotFetched;
 
 /// Status and body at a path below the ledger's. Always asks the server, as the browser's cache may
 /// hold an answer about another ledger.

@@ -5,8 +5,8 @@ use super::alarm::AlarmState;
 use super::ask::{compare, read_head};
 use super::pinned::policies;
 use crate::submitter::Submitter;
-use shared::page::ledger::{CheckError, NotFetched};
-use shared::page::submit::{ErrorCode, Fault, HeadCheck, PageError, ToSubmitter};
+use page_protocol::ledger::{CheckError, NotFetched};
+use page_protocol::submit::{ErrorCode, Fault, HeadCheck, PageError, ToSubmitter};
 use wasm_bindgen_futures::spawn_local;
 
 /// Answers one question. `number` is that of the question.

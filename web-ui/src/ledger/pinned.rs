@@ -2,7 +2,7 @@
 //! latest verified head, and two contradicting heads after an alarm.
 
 use crate::browser;
-use shared::page::ledger::{Alarm, PinnedLedger};
+use page_protocol::ledger::{Alarm, PinnedLedger};
 
 /// Key of the pinned head in localStorage.
 const HEAD: &str = "manyhands.ledger";

@@ -4,10 +4,10 @@
 use super::ask::read_verified_range;
 use super::pinned;
 use crate::submitter::use_submitter;
-use shared::page::ledger::{
+use page_protocol::ledger::{
     Contribution, Contributor, Head, VerificationProgress, VerificationState, VerifiedRange,
 };
-use shared::page::submit::{FromSubmitter, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, ToSubmitter};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;

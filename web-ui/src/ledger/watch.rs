@@ -10,7 +10,7 @@ use super::use_alarm;
 use crate::browser;
 use crate::submitter::use_submitter;
 use gloo_timers::future::TimeoutFuture;
-use shared::page::ledger::{CheckError, EarlierHead, Head};
+use page_protocol::ledger::{CheckError, EarlierHead, Head};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;

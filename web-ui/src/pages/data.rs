@@ -18,9 +18,9 @@ use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::use_texts;
 use followed::use_followed_sources;
+use page_protocol::submit::VersionDraft;
 use shared::api::Page;
 use shared::api::sources::SourceView;
-use shared::page::submit::VersionDraft;
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 

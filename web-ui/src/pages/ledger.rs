@@ -13,7 +13,7 @@ use crate::route::use_query_value;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::ledger::{BlockPage, CheckError, Head};
+use page_protocol::ledger::{BlockPage, CheckError, Head};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;

@@ -11,7 +11,7 @@ use crate::shell::page_title::PageTitle;
 use crate::submitter::form::newest_program;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
-use shared::page::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
 use yew::prelude::*;
 
 #[component]

@@ -34,8 +34,8 @@ use crate::shell::page_title::PageTitle;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use answers::{Answers, use_answers};
+use page_protocol::submit::{SourceRequest, VersionDraft};
 use records::{ListPages, Records, use_records};
-use shared::page::submit::{SourceRequest, VersionDraft};
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 

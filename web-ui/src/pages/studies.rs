@@ -10,7 +10,7 @@ use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::page::sum::{Overview, SumAnswer, SumRequest};
+use page_protocol::sum::{Overview, SumAnswer, SumRequest};
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 

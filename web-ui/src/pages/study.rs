@@ -12,7 +12,7 @@ use crate::polling::use_polled;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::sum::{StudyRequest, SumAnswer, SumRequest};
+use page_protocol::sum::{StudyRequest, SumAnswer, SumRequest};
 use shared::sum::Invitation;
 use std::rc::Rc;
 use yew::prelude::*;

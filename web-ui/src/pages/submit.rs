@@ -15,7 +15,7 @@ use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use gloo_timers::callback::Timeout;
 use js_sys::Uint8Array;
-use shared::page::submit::{FromSubmitter, InputDraft, ProgramChoice, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, InputDraft, ProgramChoice, ToSubmitter};
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::spawn_local;

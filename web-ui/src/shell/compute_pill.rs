@@ -7,7 +7,7 @@ use crate::components::icon::{Icon, IconName};
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::route::Route;
 use crate::texts::{Texts, use_texts};
-use shared::page::volunteer::{PauseCause, Phase, Reason};
+use page_protocol::volunteer::{PauseCause, Phase, Reason};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

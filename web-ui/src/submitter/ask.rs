@@ -3,12 +3,12 @@
 
 use super::Submitter;
 use js_sys::{Function, Promise};
-use serde::de::DeserializeOwned;
-use shared::page::submit::{
+use page_protocol::submit::{
     ErrorCode, FromSubmitter, PageError, PolicyRequest, RequestKind, ToSubmitter,
 };
-use shared::page::sum::{SumAnswer, SumRequest};
-use shared::page::wire;
+use page_protocol::sum::{SumAnswer, SumRequest};
+use page_protocol::wire;
+use serde::de::DeserializeOwned;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;

@@ -3,7 +3,7 @@
 
 use crate::browser;
 use js_sys::{Function, Object, Promise, Reflect};
-use shared::page::volunteer::{CHANNEL, ChannelMessage, DISTRIBUTING_LOCK};
+use page_protocol::volunteer::{CHANNEL, ChannelMessage, DISTRIBUTING_LOCK};
 use wasm_bindgen::prelude::*;
 use web_sys::BroadcastChannel;
 use yew::prelude::*;

@@ -4,14 +4,14 @@
 mod tests;
 
 use super::function::{Example, FunctionLanguage, TypedFunctions};
-use shared::api::status::Status;
-use shared::ids::{JobId, UnixMs};
-use shared::job::Shown;
-use shared::page::submit::{
+use page_protocol::submit::{
     CheckedPolicy, Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError,
     PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts, ToolCommand,
     TrialFailure, TryReport,
 };
+use shared::api::status::Status;
+use shared::ids::{JobId, UnixMs};
+use shared::job::Shown;
 use shared::vote::outcome;
 use std::mem::discriminant;
 use std::rc::Rc;

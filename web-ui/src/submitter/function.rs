@@ -10,7 +10,7 @@ pub(crate) use highlight::{TokenKind, highlight};
 pub(crate) use indent::{Edit, IndentKey};
 pub(crate) use packages::{ADD_PYTHON, MissingPackages, PACKAGE_HINT, Packages};
 
-use shared::page::submit::{Draft, ProgramChoice};
+use page_protocol::submit::{Draft, ProgramChoice};
 use shared::program::{JAVASCRIPT, PYTHON};
 
 /// Language of a function.

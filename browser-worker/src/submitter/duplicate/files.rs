@@ -12,6 +12,9 @@ use crate::submitter::task_files::refused;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
 use js_sys::Array;
+use page_protocol::submit::{
+    Cause, Draft, ErrorCode, FileFacts, InputDraft, PageError, TEXT_FILE, top_name,
+};
 use shared::api::jobs::JobView;
 use shared::guest::files::COMMON_PATH;
 use shared::ids::{Digest, JobId};
@@ -19,9 +22,6 @@ use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitSpec};
 use shared::job::sweep::TextParameters;
 use shared::job::{Input, Job, read_job};
-use shared::page::submit::{
-    Cause, Draft, ErrorCode, FileFacts, InputDraft, PageError, TEXT_FILE, top_name,
-};
 use shared::program::function::{FunctionNeeds, mistakes_header, runs_functions};
 use shared::program::manifest::{DefaultSplit, Manifest};
 use shared::submitter::folding::joining;

@@ -3,10 +3,10 @@
 
 use super::OpenJob;
 use crate::submitter::api::Api;
+use page_protocol::submit::{FromSubmitter, PageError};
 use shared::api::jobs::TaskView;
 use shared::guest::files::TaskLabel;
 use shared::job::Input;
-use shared::page::submit::{FromSubmitter, PageError};
 use shared::submitter::output_tree::label_text;
 use shared::text::plain::plain;
 use std::collections::BTreeMap;

@@ -4,12 +4,12 @@ use super::OpenJob;
 use super::followed_job::FollowedJob;
 use crate::clock;
 use crate::submitter::result_error::ResultError;
-use shared::api::jobs::JobView;
-use shared::ids::UnixMs;
-use shared::page::submit::{
+use page_protocol::submit::{
     Checked, ErrorCode, FromSubmitter, JobUpdate, OnLedger, PageError, RequestKind, ResultState,
     SubsetUpdate,
 };
+use shared::api::jobs::JobView;
+use shared::ids::UnixMs;
 use shared::submitter::job_results::TaskFate;
 use std::ops::Range;
 use std::sync::Arc;

@@ -7,12 +7,12 @@ use crate::submitter::labels::DraftLabels;
 use crate::submitter::program::ChosenProgram;
 use crate::submitter::split_cache::{FilesOrText, SplitCache};
 use crate::submitter::version::{Version, VersionCache};
+use page_protocol::submit::{
+    Cause, Draft, ErrorCode, InputDraft, PageError, PreviewTask, SplitFacts, TaskEstimate,
+};
 use shared::job::Limits;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::job::split::SplitSpec;
-use shared::page::submit::{
-    Cause, Draft, ErrorCode, InputDraft, PageError, PreviewTask, SplitFacts, TaskEstimate,
-};
 use shared::program::manifest::AcceptedSplits;
 use shared::program::notes::check_range;
 use std::num::NonZero;

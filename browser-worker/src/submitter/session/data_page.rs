@@ -10,7 +10,7 @@ use crate::submitter::source_content::SourceContent;
 use crate::submitter::split_cache::SplitCache;
 use crate::submitter::standing_job::{begin, renew};
 use crate::submitter::stop::Stop;
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, PageError, SourceRequest, SourceRights, SourceUpdate, StandingJobEvent,
     StandingJobRequest, VersionDraft,
 };

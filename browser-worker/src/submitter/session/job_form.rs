@@ -16,12 +16,12 @@ use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
 use futures_util::future::{Either, join, select};
 use gloo_timers::future::TimeoutFuture;
+use page_protocol::submit::{
+    Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
+};
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::job::input::is_system_file;
-use shared::page::submit::{
-    Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
-};
 use shared::program::is_ad_hoc_name;
 use shared::program::manifest::{MAX_MANIFEST_BYTES, Manifest};
 use shared::program::notes::{Notes, PythonSet};

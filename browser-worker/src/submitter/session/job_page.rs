@@ -14,16 +14,16 @@ use crate::submitter::port::Port;
 use crate::submitter::prepare::limit_args;
 use crate::transport::FetchTransport;
 use gloo_timers::future::TimeoutFuture;
+use page_protocol::submit::{
+    ErrorCode, FromSubmitter, JobDeletion, LimitsDraft, ListingDraft, PageError, RequestKind,
+    RowsQuery, TableExport,
+};
 use shared::api::deletions::Target;
 use shared::api::jobs::{CancelJob, Priority};
 use shared::api::public::ShareJob;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::{Cancel, Input};
-use shared::page::submit::{
-    ErrorCode, FromSubmitter, JobDeletion, LimitsDraft, ListingDraft, PageError, RequestKind,
-    RowsQuery, TableExport,
-};
 use shared::submitter::job_request;
 use shared::submitter::verified_job::VerifiedJob;
 use std::cell::{Cell, RefCell};

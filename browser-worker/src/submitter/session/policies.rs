@@ -5,11 +5,11 @@ use crate::submitter::api::connect;
 use crate::submitter::policy;
 use crate::submitter::port::Port;
 use crate::transport::FetchTransport;
-use shared::job::PolicyProgram;
-use shared::page::submit::{
+use page_protocol::submit::{
     CheckedPolicy, FromSubmitter, PageError, PolicyFacts, PolicyLine, PolicyRequest, PolicySource,
 };
-use shared::page::wire;
+use page_protocol::wire;
+use shared::job::PolicyProgram;
 
 pub(super) async fn answer(port: &Port, account: &Account, number: u32, request: &[u8]) {
     let answer = match wire::from_bytes::<PolicyRequest>(request) {

@@ -9,16 +9,16 @@ use crate::submitter::port::Port;
 use crate::submitter::published_result::check_on_ledger;
 use crate::submitter::stop::Stop;
 use js_sys::Uint8Array;
+use page_protocol::submit::{ErrorCode, FromSubmitter, PageError};
+use page_protocol::sum::{
+    Estimate, MAX_LISTED, OpenedTotal, Overview, Preview, ShownQuestion, StudyPage, StudyRequest,
+    SumAnswer, SumRequest,
+};
+use page_protocol::wire;
 use private_sums::encryption::HpkeSecret;
 use private_sums::{FunctionRun, MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, QuestionId};
-use shared::page::submit::{ErrorCode, FromSubmitter, PageError};
-use shared::page::sum::{
-    Estimate, MAX_LISTED, OpenedTotal, Overview, Preview, ShownQuestion, StudyPage, StudyRequest,
-    SumAnswer, SumRequest,
-};
-use shared::page::wire;
 use shared::program::manifest::Manifest;
 use shared::program::{JAVASCRIPT, is_program_name};
 use shared::sum::form::Bins;

@@ -3,9 +3,9 @@
 use crate::spreadsheet;
 use crate::submitter::chunks;
 use crate::submitter::port::Port;
+use page_protocol::submit::{ErrorCode, FromSubmitter, PageError, SheetAnswer};
+use page_protocol::wire;
 use shared::job::input::{SheetProblem, SheetReport};
-use shared::page::submit::{ErrorCode, FromSubmitter, PageError, SheetAnswer};
-use shared::page::wire;
 use submitter::input::workbook::{HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook};
 use wasm_bindgen::JsValue;
 use web_sys::Blob;

@@ -10,10 +10,10 @@ use crate::supervisor::offer::Offer;
 use crate::supervisor::profile::Choice;
 use crate::supervisor::status::{Connection, Stage};
 use crate::supervisor::{Supervisor, identity};
-use shared::ids::NodeKey;
-use shared::page::volunteer::{
+use page_protocol::volunteer::{
     FromSupervisor, PauseCause, Reason, Start, TabCommand, ToSupervisor,
 };
+use shared::ids::NodeKey;
 use shared::volunteer::protocol::Capabilities;
 use shared::volunteer::{Event, Settings, Volunteer, WorkMode};
 use std::rc::Rc;

@@ -21,7 +21,7 @@ use shared::api::problem::Problem;
 use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
 use shared::job::{Listing, Shown};
-use shared::page::pixels::GrowingPicture;
+use shared::pixels::GrowingPicture;
 use shared::program::picture::PictureShape;
 use std::collections::BTreeMap;
 use std::iter::once;

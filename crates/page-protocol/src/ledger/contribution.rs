@@ -1,8 +1,8 @@
 //! What the ledger says that one volunteer has contributed. A certificate shows this.
 
-use crate::ids::{JobId, NodeKey, UnixMs};
-use crate::ledger::entry::statement::Statement;
 use serde::{Deserialize, Serialize};
+use shared::ids::{JobId, NodeKey, UnixMs};
+use shared::ledger::entry::statement::Statement;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -122,11 +122,11 @@ impl ContributionCounter {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{Digest, SeatNonce, Signature};
-    use crate::ledger::entry::void::{Void, VoidReason};
-    use crate::vote::cert::{Cert, Relaxed};
-    use crate::vote::counted::SeatVote;
-    use crate::vote::outcome::Outcome;
+    use shared::ids::{Digest, SeatNonce, Signature};
+    use shared::ledger::entry::void::{Void, VoidReason};
+    use shared::vote::cert::{Cert, Relaxed};
+    use shared::vote::counted::SeatVote;
+    use shared::vote::outcome::Outcome;
 
     fn cert(job: u8, fuel: u64, voters: [u8; 2]) -> Statement {
         let vote = |key| SeatVote {

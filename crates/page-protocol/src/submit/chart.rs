@@ -1,9 +1,9 @@
 //! Charts of a result's rows: bars, lines, or a heat map. They have few enough marks for a page.
 
 use super::table::{ColumnKind, shown};
-use crate::program::notes::ChartNotes;
-use crate::submitter::rows::{Cell, Rows};
 use serde::{Deserialize, Serialize};
+use shared::program::notes::ChartNotes;
+use shared::submitter::rows::{Cell, Rows};
 use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_BARS: usize = 14;
@@ -263,7 +263,7 @@ impl<'a> Axis<'a> {
 mod tests {
     use super::super::table::{ResultTable, RowsQuery};
     use super::*;
-    use crate::submitter::rows::Layout;
+    use shared::submitter::rows::Layout;
 
     fn chart(text: &str) -> Option<Chart> {
         ResultTable::new(text.into(), &Layout::Sweep, None)

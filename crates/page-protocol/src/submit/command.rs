@@ -2,7 +2,8 @@
 
 use super::ListingDraft;
 use super::draft::{Draft, InputDraft, PUBLISHED_POLICY, ProgramChoice, TEXT_FILE};
-use crate::job::Shown;
+use shared::job::Shown;
+use shared::text::shell::quoted;
 
 /// Builds the command. `files` are the names of the input files, and `common` is the name of the
 /// common file.
@@ -119,15 +120,5 @@ fn path(name: &str) -> String {
         format!("./{name}")
     } else {
         name.to_owned()
-    }
-}
-
-/// Quotes a word for a POSIX shell where necessary.
-pub fn quoted(word: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:=@%+,".contains(&byte);
-    if !word.is_empty() && word.bytes().all(is_plain) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
     }
 }

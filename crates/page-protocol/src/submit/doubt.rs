@@ -1,8 +1,8 @@
 //! What speaks against the results of the open job, and how many this browser has recomputed.
 
 use super::PageError;
-use crate::api::doubts::Obstacle;
 use serde::{Deserialize, Serialize};
+use shared::api::doubts::Obstacle;
 
 /// Results of the open job that do not count as verified, although their certificates are valid.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,20 +1,21 @@
 //! Draft of a job, and what the page knows about programs, files and tasks.
 
-use super::{PolicySource, ToolCommand, quoted};
-use crate::api::jobs::Priority;
-use crate::api::programs::ProgramSpeed;
-use crate::guest::rewrite::Changes;
-use crate::ids::Digest;
-use crate::job::input::InputNote;
-use crate::job::{Limits, Policy, PolicyProgram, Shown};
-use crate::program::caveat::Caveat;
-use crate::program::notes::{PythonSet, Translation, whole_range_end};
-use crate::program::{JAVASCRIPT, is_python};
-use crate::submitter::job_request::{self, LimitArg};
-use crate::submitter::sample::Recompute;
-use crate::submitter::sizing::{TaskFuel, TaskSize};
-use crate::submitter::time_estimate::SplitAdvice;
+use super::{FileFacts, PolicySource, ToolCommand};
 use serde::{Deserialize, Serialize};
+use shared::api::jobs::Priority;
+use shared::api::programs::ProgramSpeed;
+use shared::guest::rewrite::Changes;
+use shared::ids::Digest;
+use shared::job::input::InputNote;
+use shared::job::{Limits, Policy, PolicyProgram, Shown};
+use shared::program::caveat::Caveat;
+use shared::program::notes::{PythonSet, Translation, whole_range_end};
+use shared::program::{JAVASCRIPT, is_python};
+use shared::submitter::job_request::{self, LimitArg};
+use shared::submitter::sample::Recompute;
+use shared::submitter::sizing::{TaskFuel, TaskSize};
+use shared::submitter::time_estimate::SplitAdvice;
+use shared::text::shell::quoted;
 use std::collections::BTreeMap;
 
 /// A draft of a job. All fields are as the user typed them.
@@ -326,14 +327,6 @@ fn size(bytes: u64) -> String {
     }
 }
 
-/// A file that the user chose.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FileFacts {
-    pub name: String,
-    /// Length in bytes.
-    pub bytes: u64,
-}
-
 /// A published program in a list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProgramLine {
@@ -554,7 +547,7 @@ pub struct PreviewTask {
     pub beginning: String,
 }
 
-/// Draft of a [`Listing`](crate::job::Listing). All texts are as typed. The title is the job's.
+/// Draft of a [`Listing`](shared::job::Listing). All texts are as typed. The title is the job's.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListingDraft {
     /// What the job is for.

@@ -1,23 +1,19 @@
 //! State of the open job: what the coordinator reports, and what this browser has verified.
 
-use super::{Doubt, Fault, OnLedger, PageError, Recomputed};
-use crate::api::jobs::{JobState, JobView, JobWarnings, TaskCounts};
-use crate::api::public::FailureGroup;
-use crate::api::status::ServerLimits;
-use crate::guest::exit_codes::SuccessCodes;
-use crate::ids::{Digest, JobId, NodeKey, UnixMs};
-use crate::job::{Limits, Listing, PolicyProgram};
-use crate::program::notes::{ChartNotes, ColumnNames, column_names};
-use crate::program::picture::PictureShape;
-use crate::submitter::equal_runs::EqualRuns;
-use crate::submitter::job_results::NoOutput;
-use crate::submitter::subset::FailureCounts;
-use crate::vote::outcome::Outcome;
+use super::{Checked, Doubt, Fault, OnLedger, PageError, Recomputed};
 use serde::{Deserialize, Serialize};
+use shared::api::jobs::{JobState, JobView, JobWarnings, TaskCounts};
+use shared::api::public::FailureGroup;
+use shared::api::status::ServerLimits;
+use shared::guest::exit_codes::SuccessCodes;
+use shared::ids::{Digest, JobId, UnixMs};
+use shared::job::{Limits, Listing, PolicyProgram};
+use shared::program::notes::{ChartNotes, ColumnNames, column_names};
+use shared::program::picture::PictureShape;
+use shared::submitter::equal_runs::EqualRuns;
+use shared::submitter::job_results::NoOutput;
+use shared::submitter::subset::FailureCounts;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Maximum number of dissents in the list. All of them are counted.
-pub const MAX_DISSENTS: usize = 100;
 
 /// With which rights this browser reads the open job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -153,47 +149,6 @@ pub struct JobDeletion {
     pub is_done: bool,
     /// Whether some of the data stays, because something else needs it.
     pub is_partly_kept: bool,
-}
-
-/// Results verified here. Every number counts only entries whose rules and signatures were checked
-/// in this browser.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Checked {
-    /// Tasks with an accepted good answer.
-    pub good: u32,
-    /// Tasks among these whose exit code is not 0 but counts as success.
-    pub answers: u32,
-    /// Tasks whose accepted answer is that the guest failed.
-    pub not_good: u32,
-    /// Tasks without an accepted answer.
-    pub failed: u32,
-    /// Number of votes.
-    pub votes: u64,
-    /// Votes among these that were outvoted.
-    pub outvoted: u64,
-    /// Different node keys among the agreeing votes.
-    pub keys: u32,
-    /// Fewest agreeing votes of an accepted task.
-    pub least_agree: u8,
-    /// Tasks in which one network held two seats, as the coordinator states.
-    pub one_network: u32,
-    /// Tasks decided by a majority of unproven volunteers, as the coordinator states.
-    pub unproven: u32,
-    /// The first dissents, at most [`MAX_DISSENTS`].
-    pub dissents: Vec<DissentLine>,
-    /// Tasks whose outputs are already reduced.
-    pub folded: u32,
-}
-
-/// An outvoted vote, or a vote on a task without a majority.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DissentLine {
-    pub task: u32,
-    pub node_key: NodeKey,
-    /// The outcome that the node signed.
-    pub said: Outcome,
-    /// The outcome that the majority signed; `None` when there was no majority.
-    pub accepted: Option<Outcome>,
 }
 
 /// State of the result.

@@ -2,13 +2,13 @@
 //! pinned. The worker checks bundles, which would block the page for too long.
 
 use super::PageError;
-use crate::ids::{JobId, UnixMs};
-use crate::job::PolicyProgram;
-use crate::ledger::bundle::VerifiedBundle;
-use crate::ledger::entry::done::DoneReason;
-use crate::ledger::rules::LedgerRule;
-use crate::submitter::verified_job::Verdict;
 use serde::{Deserialize, Serialize};
+use shared::ids::{JobId, UnixMs};
+use shared::job::PolicyProgram;
+use shared::ledger::bundle::VerifiedBundle;
+use shared::ledger::entry::done::DoneReason;
+use shared::ledger::rules::LedgerRule;
+use shared::submitter::verified_job::Verdict;
 use std::collections::BTreeSet;
 
 /// A broken rule, with details.

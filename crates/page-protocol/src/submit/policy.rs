@@ -1,8 +1,8 @@
 //! Selection policies that are programs: what pages ask their worker about them, and its answers.
 
-use crate::api::programs::PolicyReach;
-use crate::job::PolicyProgram;
 use serde::{Deserialize, Serialize};
+use shared::api::programs::PolicyReach;
+use shared::job::PolicyProgram;
 
 /// The policy program that a draft chooses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

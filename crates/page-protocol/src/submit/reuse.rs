@@ -1,11 +1,11 @@
 //! Messages about the inputs of the open job, and who may read them.
 
-use super::{FileFacts, JobReader, PageError};
-use crate::api::public::{InputReaders, SharedInputs};
-use crate::ids::Digest;
-use crate::job::{Input, Job, Shown};
-use crate::vote::outcome::Outcome;
+use super::{InputList, JobReader, PageError};
 use serde::{Deserialize, Serialize};
+use shared::api::public::{InputReaders, SharedInputs};
+use shared::ids::Digest;
+use shared::job::{Input, Job, Shown};
+use shared::vote::outcome::Outcome;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -28,21 +28,6 @@ pub enum ReuseRequest {
 pub enum ReuseAnswer {
     TaskRun(Result<TaskRun, PageError>),
     Sharing(Result<(InputList, SharedInputs), PageError>),
-}
-
-/// What the readers of a job's inputs get, besides its result.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct InputList {
-    /// Size of the inputs of all tasks. `None` for a range and for shared data.
-    pub data_bytes: Option<u64>,
-    /// Whether the tasks read shared data, which keeps its own readers.
-    pub is_over_source: bool,
-    /// Whether there is a function or another common file.
-    pub has_common: bool,
-    /// The first of the other files that every task reads.
-    pub files: Vec<FileFacts>,
-    /// Number of those that are not listed.
-    pub more_files: usize,
 }
 
 /// A task that has run in this browser.
@@ -78,7 +63,7 @@ impl JobReader {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ledger::fixture;
+    use shared::ledger::fixture;
 
     /// The answers for a link, for everybody who sees the picture, and for those who see the result.
     fn visitors(job: &Job, has_list: bool) -> [bool; 3] {

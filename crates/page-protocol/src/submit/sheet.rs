@@ -1,8 +1,8 @@
 //! The worker's answer to a page that asks for a sheet of a workbook.
 
 use super::PageError;
-use crate::job::input::{SheetProblem, SheetReport};
 use serde::{Deserialize, Serialize};
+use shared::job::input::{SheetProblem, SheetReport};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SheetAnswer {

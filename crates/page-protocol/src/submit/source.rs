@@ -3,11 +3,11 @@
 //! the worker, because pages need its whole types.
 
 use super::PageError;
-use crate::api::chain::ChainView;
-use crate::api::sources::{AccessRequestView, SourceAccess};
-use crate::ids::{DAY_MS, SourceId, SubmitterKey, UnixMs};
-use crate::source::Grant;
 use serde::{Deserialize, Serialize};
+use shared::api::chain::ChainView;
+use shared::api::sources::{AccessRequestView, SourceAccess};
+use shared::ids::{DAY_MS, SourceId, SubmitterKey, UnixMs};
+use shared::source::Grant;
 use tables::{Record, Table};
 
 /// A request about a source. The submitter's key signs it.
@@ -91,7 +91,7 @@ pub struct VersionDraft {
     /// Whether everybody may read the source, and not only the keys that its owner lets in.
     pub everybody: bool,
     /// How the files are cut. If it is empty,
-    /// [`next_split`](crate::source::split::next_split) says how.
+    /// [`next_split`](shared::source::split::next_split) says how.
     pub split: String,
     /// How many versions stay readable, this one included. `None` leaves that as it was.
     pub keep: Option<u16>,

@@ -1,8 +1,8 @@
 //! Standing jobs: what pages ask their worker to do with the submitter's key, and its answers.
 
-use crate::api::standing_jobs::StandingJobView;
-use crate::ids::{DAY_MS, JobId, StandingJobId, UnixMs};
 use serde::{Deserialize, Serialize};
+use shared::api::standing_jobs::StandingJobView;
+use shared::ids::{DAY_MS, JobId, StandingJobId, UnixMs};
 
 /// A request about the standing jobs of the submitter's key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,7 +87,7 @@ pub enum StandingJobEvent {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::standing_job::MAX_LASTS_MS;
+    use shared::standing_job::MAX_LASTS_MS;
 
     const BOUNDS: StandingJobBounds = StandingJobBounds {
         days: StandingJobBounds::MAX_DAYS,

@@ -1,8 +1,8 @@
 //! A result as a table: sorted, searched and read one page at a time.
 
 use super::chart::{Chart, ChartChoice};
-use crate::submitter::rows::{Cell, Layout, Rows};
 use serde::{Deserialize, Serialize};
+use shared::submitter::rows::{Cell, Layout, Rows};
 use std::cmp::Ordering;
 use std::ops::RangeInclusive;
 
@@ -241,7 +241,7 @@ fn count(rows: usize) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::program::notes::ChartNotes;
+    use shared::program::notes::ChartNotes;
 
     const WORDS: &str = "the\t12\nApe\t3\nzoo\t\nape\t100\n";
 

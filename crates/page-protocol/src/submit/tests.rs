@@ -1,8 +1,8 @@
 //! Tests of drafts and their command lines.
 
 use super::*;
-use crate::job::{Limits, Shown};
-use crate::submitter::job_request::{self, LimitArg};
+use shared::job::{Limits, Shown};
+use shared::submitter::job_request::{self, LimitArg};
 
 #[test]
 fn a_function_is_part_of_the_job_only_with_the_program_that_runs_it() {

@@ -162,7 +162,7 @@ fn is_brace_list(after: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::page::submit::Draft;
+    use crate::submit::Draft;
 
     fn args(line: &str) -> Result<Vec<String>, ShellError> {
         let (tool, line) = ("draw".to_owned(), line.to_owned());

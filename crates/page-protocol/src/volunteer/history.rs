@@ -2,8 +2,8 @@
 //! jobs a volunteer has helped.
 
 use super::{HelpedJob, MAX_RECEIPTS, Receipt, Snapshot};
-use crate::ids::NodeKey;
 use serde::{Deserialize, Serialize};
+use shared::ids::NodeKey;
 
 /// Maximum number of jobs that are remembered.
 const MAX_JOBS: usize = 60;
@@ -74,9 +74,9 @@ impl History {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{JobId, UnixMs};
-    use crate::page::volunteer::Reason;
-    use crate::volunteer::protocol::Settlement;
+    use crate::volunteer::Reason;
+    use shared::ids::{JobId, UnixMs};
+    use shared::volunteer::protocol::Settlement;
 
     fn snapshot(key: u8, started: u64, jobs: &[(u8, u64)]) -> Snapshot {
         let job = |&(id, results): &(u8, u64)| HelpedJob {

@@ -1,8 +1,8 @@
 //! Reasons why nothing is computed, each with its code and data.
 
-use crate::ids::UnixMs;
-use crate::volunteer::protocol::IdleReason;
 use serde::{Deserialize, Serialize};
+use shared::ids::UnixMs;
+use shared::volunteer::protocol::IdleReason;
 
 /// Why a supervisor pauses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -1,8 +1,8 @@
 //! The jobs that a node has helped with since Start, and when.
 
 use super::RunningTask;
-use crate::ids::{JobId, UnixMs};
 use serde::{Deserialize, Serialize};
+use shared::ids::{JobId, UnixMs};
 
 /// Maximum number of jobs in a [`Snapshot`](super::Snapshot).
 const MAX_JOBS: usize = 20;
@@ -77,7 +77,7 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::Digest;
+    use shared::ids::Digest;
 
     fn task(job: u8) -> RunningTask {
         RunningTask {

@@ -1,7 +1,7 @@
 //! Tests of the messages between a page and its supervisor worker.
 
 use super::*;
-use crate::volunteer::protocol::IdleReason;
+use shared::volunteer::protocol::IdleReason;
 
 #[test]
 fn every_message_reads_back_from_its_json() {

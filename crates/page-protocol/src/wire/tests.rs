@@ -1,38 +1,36 @@
 //! Tests of the encoding of messages between a page and its submitter worker.
 
 use super::*;
-use crate::api::chain::{ChainInput, ChainSource, ChainView};
-use crate::api::disputes::{Dispute, KeptOutput};
-use crate::api::doubts::{Doubts, Obstacle};
-use crate::api::jobs::{
-    Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts, TaskState,
-    TaskView, WaitingReason,
-};
-use crate::api::ledger::BlockView;
-use crate::api::public::{FailureGroup, Helper, JobProgress, PublicJob};
-use crate::api::standing_jobs::{RunView, StandingJobProblem, StandingJobState, StandingJobView};
-use crate::api::status::ServerLimits;
-use crate::guest::exit_codes::SuccessCodes;
-use crate::ids::{Digest, JobId, LeaderKey, NodeKey, StandingJobId, SubmitterKey, UnixMs};
-use crate::job::input::{InputNote, Remark, RemarkedFiles};
-use crate::job::{Listing, NotReused, Shown};
-use crate::page::ledger::{
-    Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question,
-};
-use crate::page::submit::{
+use crate::ledger::{Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question};
+use crate::submit::{
     Chart, Checked, ColumnKind, Doubt, Draft, Fault, FromSubmitter, InputDraft, JobReader,
     JobUpdate, LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice,
     ProgramLine, ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts,
     StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate,
     TaskSizing, ToSubmitter,
 };
-use crate::program::notes::ChartNotes;
-use crate::program::picture::PictureShape;
-use crate::submitter::equal_runs::EqualRuns;
-use crate::submitter::subset::FailureCounts;
-use crate::submitter::time_estimate::SplitAdvice;
-use crate::vote::outcome::Outcome;
 use serde_json::json;
+use shared::api::chain::{ChainInput, ChainSource, ChainView};
+use shared::api::disputes::{Dispute, KeptOutput};
+use shared::api::doubts::{Doubts, Obstacle};
+use shared::api::jobs::{
+    Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts, TaskState,
+    TaskView, WaitingReason,
+};
+use shared::api::ledger::BlockView;
+use shared::api::public::{FailureGroup, Helper, JobProgress, PublicJob};
+use shared::api::standing_jobs::{RunView, StandingJobProblem, StandingJobState, StandingJobView};
+use shared::api::status::ServerLimits;
+use shared::guest::exit_codes::SuccessCodes;
+use shared::ids::{Digest, JobId, LeaderKey, NodeKey, StandingJobId, SubmitterKey, UnixMs};
+use shared::job::input::{InputNote, Remark, RemarkedFiles};
+use shared::job::{Listing, NotReused, Shown};
+use shared::program::notes::ChartNotes;
+use shared::program::picture::PictureShape;
+use shared::submitter::equal_runs::EqualRuns;
+use shared::submitter::subset::FailureCounts;
+use shared::submitter::time_estimate::SplitAdvice;
+use shared::vote::outcome::Outcome;
 use std::fmt::Debug;
 
 fn assert_read_back<T: Serialize + DeserializeOwned + PartialEq + Debug>(message: &T) {
@@ -275,7 +273,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
     let split = SplitFacts {
         task_count: 1,
         total_bytes: u64::MAX,
-        limits: crate::job::Limits::default(),
+        limits: shared::job::Limits::default(),
         longest_bytes: 7,
         first: Vec::new(),
         split: "lines:64KiB".into(),
@@ -533,6 +531,6 @@ fn rows_and_programs_are_read_back() {
         name: "wordcount@1.0.0".into(),
         summary: "Counts words.".into(),
         titles: [("en".into(), titles)].into(),
-        python: Some(crate::program::python::released_numpy()),
+        python: Some(shared::program::python::released_numpy()),
     }]));
 }

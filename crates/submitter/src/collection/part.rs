@@ -2,11 +2,11 @@
 
 use shared::guest::files::TaskLabel;
 use shared::ids::NodeKey;
-use shared::page::submit::{Checked, DissentLine, MAX_DISSENTS};
 use shared::submitter::backing::Backing;
 use shared::submitter::equal_runs::Answer;
 use shared::submitter::job_results::{JobResults, TaskFate};
 use shared::submitter::output_tree::StoredOutput;
+use shared::submitter::reports::{Checked, DissentLine, MAX_DISSENTS};
 use shared::submitter::verified_job::{Verdict, VerifiedJob};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::fail::Fail;

@@ -16,7 +16,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
 use shared::job::Shown;
-use shared::page::submit::ErrorCode;
+use shared::submitter::page_error::ErrorCode;
 use std::time::Duration;
 
 /// Time between two questions while nobody looks.

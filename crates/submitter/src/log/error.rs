@@ -10,8 +10,6 @@ use shared::ledger::log::policy_text::CertifyError;
 use shared::ledger::log::restore_notice::Restoration;
 use shared::ledger::rules::LedgerRule;
 use shared::ledger::verify::{Contradiction, LedgerFault, TilesMismatch};
-use shared::page::ledger::{CheckError, NotFetched};
-use shared::page::submit::Fault;
 #[cfg(not(target_family = "wasm"))]
 use std::path::PathBuf;
 
@@ -118,17 +116,6 @@ impl From<HeadError> for LedgerError {
         Self::Broken {
             rule: rule.to_owned(),
             words,
-        }
-    }
-}
-
-/// What the page says about an error.
-impl From<LedgerError> for CheckError {
-    fn from(error: LedgerError) -> Self {
-        match error {
-            LedgerError::Client(_) => NotFetched::Unreachable.into(),
-            LedgerError::Missing { .. } | LedgerError::NotFound(_) => NotFetched::NotFound.into(),
-            error => Fault::read(&error.to_string()).into(),
         }
     }
 }

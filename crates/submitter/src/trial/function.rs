@@ -7,8 +7,8 @@ use super::rounding::differs_beyond_rounding;
 use super::{Findings, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::job::MAX_FUEL;
-use shared::page::submit::LikelyFault;
 use shared::submitter::folding::joining::is_open_text;
+use shared::submitter::reports::LikelyFault;
 use shared::submitter::sizing::QUICK_FUEL;
 
 /// Functions that get all lines of a task at once, in JavaScript and in Python.

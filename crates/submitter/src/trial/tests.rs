@@ -6,8 +6,8 @@ use futures_util::FutureExt as _;
 use shared::ids::Digest;
 use shared::job::MAX_FUEL;
 use shared::job::leaf::RangeInput;
-use shared::page::submit::LikelyFault;
 use shared::program::JAVASCRIPT;
+use shared::submitter::reports::LikelyFault;
 use shared::submitter::sizing::{QUICK_FUEL, TaskSize};
 use std::convert::Infallible;
 

@@ -8,7 +8,7 @@ use crate::job::shared_outputs::say_first_lines;
 use crate::own_function::OwnFunction;
 use anyhow::Result;
 use guest_runner::local_run::GuestFailed;
-use shared::page::submit::LikelyFault;
+use shared::submitter::reports::LikelyFault;
 use shared::submitter::sizing::TaskFuel;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::trial::Run;

@@ -4,7 +4,7 @@ use crate::components::focus::use_focus_after_press;
 use crate::components::icon::{Icon, IconName};
 use crate::compute::{NodeCommand, NodeLocation, View, use_compute};
 use crate::texts::{Texts, use_texts};
-use shared::page::volunteer::{PauseCause, Phase, Reason};
+use page_protocol::volunteer::{PauseCause, Phase, Reason};
 use yew::prelude::*;
 
 /// A tap this soon after another is the second half of a double tap, ms. It is well below a second,

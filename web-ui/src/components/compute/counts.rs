@@ -5,7 +5,7 @@ use crate::components::fuel::steps;
 use crate::components::timeline::Timeline;
 use crate::compute::use_compute;
 use crate::texts::{Texts, use_texts};
-use shared::page::volunteer::{Phase, Snapshot};
+use page_protocol::volunteer::{Phase, Snapshot};
 use shared::volunteer::protocol::UnableReason;
 use yew::prelude::*;
 

@@ -6,8 +6,8 @@ use crate::compute::use_compute;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use page_protocol::volunteer::HelpedJob;
 use shared::ids::JobId;
-use shared::page::volunteer::HelpedJob;
 use shared::program::is_ad_hoc_name;
 use yew::prelude::*;
 

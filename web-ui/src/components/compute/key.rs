@@ -8,8 +8,8 @@ use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::route::use_query_value;
 use crate::texts::{Texts, use_texts};
 use js_sys::decode_uri_component;
-use shared::page::submit::quoted;
-use shared::page::volunteer::KeyStorage;
+use page_protocol::volunteer::KeyStorage;
+use shared::text::shell::quoted;
 use yew::prelude::*;
 
 #[component]

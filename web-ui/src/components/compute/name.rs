@@ -3,7 +3,7 @@
 use crate::components::error::english_details;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::texts::{Texts, use_texts};
-use shared::page::volunteer::NameState;
+use page_protocol::volunteer::NameState;
 use shared::volunteer::name::{MAX_NAME_CHARS, check_name};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -6,7 +6,7 @@ use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::site::SERVE_LINE;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
-use shared::page::volunteer::{PauseCause, Phase, Reason, Snapshot};
+use page_protocol::volunteer::{PauseCause, Phase, Reason, Snapshot};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

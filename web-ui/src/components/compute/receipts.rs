@@ -6,7 +6,7 @@ use crate::compute::use_compute;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::volunteer::Receipt;
+use page_protocol::volunteer::Receipt;
 use shared::volunteer::protocol::Settlement;
 use yew::prelude::*;
 

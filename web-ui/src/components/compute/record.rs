@@ -4,8 +4,8 @@ use crate::api;
 use crate::compute::use_compute;
 use crate::texts::Texts;
 use gloo_timers::callback::Interval;
+use page_protocol::volunteer::Reason;
 use shared::api::nodes::NodeView;
-use shared::page::volunteer::Reason;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

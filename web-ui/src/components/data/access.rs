@@ -6,8 +6,8 @@ use crate::components::submit::key::Key;
 use crate::components::submit::store_input;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{PageError, SourceRequest};
 use shared::api::sources::{MAX_NOTE_CHARS, SourceAccess};
-use shared::page::submit::{PageError, SourceRequest};
 use std::cell::Cell;
 use yew::prelude::*;
 

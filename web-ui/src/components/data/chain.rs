@@ -12,9 +12,9 @@ use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
+use page_protocol::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView};
 use shared::api::standing_jobs::StandingJobView;
-use shared::page::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -3,10 +3,10 @@
 use super::facts::is_for_everybody;
 use crate::api;
 use crate::texts::use_texts;
+use page_protocol::curve::Curve;
 use shared::api::sources::VersionView;
 use shared::ids::{Digest, SourceId};
 use shared::job::leaf::{Leaf, decode_chunk_list};
-use shared::page::curve::Curve;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;

@@ -10,11 +10,11 @@ use crate::components::job::result::ending;
 use crate::components::selection_policy::JobPolicy;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::ids::Digest;
-use shared::job::read_job;
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
 };
+use shared::ids::Digest;
+use shared::job::read_job;
 use shared::program::notes::ChartNotes;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;

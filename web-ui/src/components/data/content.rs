@@ -6,7 +6,7 @@ use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{
+use page_protocol::submit::{
     Beginning, ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate,
     ToSubmitter,
 };

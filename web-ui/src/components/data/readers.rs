@@ -4,9 +4,9 @@ use super::take_down::DecisionProps;
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
+use page_protocol::submit::{Permission, SourceRequest};
 use shared::api::sources::{AccessRequestView, ReaderView};
 use shared::ids::SubmitterKey;
-use shared::page::submit::{Permission, SourceRequest};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -2,7 +2,7 @@
 
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
-use shared::page::submit::SourceRequest;
+use page_protocol::submit::SourceRequest;
 use shared::source::MAX_ABOUT_BYTES;
 use yew::prelude::*;
 

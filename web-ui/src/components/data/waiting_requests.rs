@@ -5,7 +5,7 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::{may_have_key, use_messages, use_submitter};
 use crate::texts::use_texts;
-use shared::page::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
 use yew::prelude::*;
 
 /// Shows nothing if nobody asks.

@@ -17,7 +17,7 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
-use shared::page::volunteer::{Phase, Snapshot};
+use page_protocol::volunteer::{Phase, Snapshot};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -6,8 +6,8 @@ use crate::compute::use_compute;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use page_protocol::volunteer::{Phase, RunningTask};
 use shared::api::public::PublicJob;
-use shared::page::volunteer::{Phase, RunningTask};
 use std::rc::Rc;
 use yew::prelude::*;
 

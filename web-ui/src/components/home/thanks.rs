@@ -4,9 +4,9 @@ use crate::components::compute::helped::title;
 use crate::compute::use_compute;
 use crate::public_jobs::PublicFeed;
 use crate::texts::use_texts;
+use page_protocol::volunteer::{Reason, Snapshot};
 use shared::api::jobs::JobState;
 use shared::ids::JobId;
-use shared::page::volunteer::{Reason, Snapshot};
 use yew::prelude::*;
 
 /// A job, and what is known of its end as a variant of the text.
@@ -68,7 +68,7 @@ fn choose(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::page::volunteer::HelpedJob;
+    use page_protocol::volunteer::HelpedJob;
 
     #[test]
     fn a_helped_job_gets_thanks_when_it_is_complete_or_the_work_runs_out() {

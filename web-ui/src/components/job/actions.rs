@@ -12,8 +12,8 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::output_preview::preview_output;
 use crate::texts::use_texts;
+use page_protocol::submit::{JobUpdate, PageError};
 use shared::job::Shown;
-use shared::page::submit::{JobUpdate, PageError};
 use std::rc::Rc;
 use yew::prelude::*;
 

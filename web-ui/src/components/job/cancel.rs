@@ -2,7 +2,7 @@
 
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::ToSubmitter;
+use page_protocol::submit::ToSubmitter;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

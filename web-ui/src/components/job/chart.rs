@@ -8,7 +8,7 @@ use crate::components::chart::{Axes, FEW_COLUMNS, bounds, heat_map, line_chart};
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::select::Select;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{Chart, ChartChoice, ChartKind, RowsPage};
+use page_protocol::submit::{Chart, ChartChoice, ChartKind, RowsPage};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -11,7 +11,7 @@ use crate::components::one_machine::OneMachine;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{JobUpdate, ResultState};
+use page_protocol::submit::{JobUpdate, ResultState};
 use shared::submitter::sample::detectable;
 use yew::prelude::*;
 

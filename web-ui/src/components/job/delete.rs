@@ -7,8 +7,8 @@ use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::use_texts;
+use page_protocol::submit::{FromSubmitter, JobDeletion, PageError, RequestKind, ToSubmitter};
 use shared::ids::JobId;
-use shared::page::submit::{FromSubmitter, JobDeletion, PageError, RequestKind, ToSubmitter};
 use yew::prelude::*;
 
 #[component]

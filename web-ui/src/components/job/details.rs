@@ -4,9 +4,10 @@ use super::known::JobUpdateProps;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::POOL_POLICY;
 use shared::api::jobs::JobView;
-use shared::page::submit::{POOL_POLICY, quoted};
 use shared::program::{JAVASCRIPT, is_python};
+use shared::text::shell::quoted;
 use yew::prelude::*;
 
 /// Maximum number of characters of the arguments that are shown. An argument may be a whole script.

@@ -8,7 +8,7 @@ use crate::components::short::short;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::DissentLine;
+use page_protocol::submit::DissentLine;
 use shared::vote::outcome::{Outcome, Status};
 use yew::prelude::*;
 

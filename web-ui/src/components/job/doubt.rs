@@ -5,8 +5,8 @@ use crate::components::error::ErrorBox;
 use crate::components::ledger::joined;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{Doubt, FromSubmitter, JobReader, PageError, RequestKind, ToSubmitter};
 use shared::api::doubts::Obstacle;
-use shared::page::submit::{Doubt, FromSubmitter, JobReader, PageError, RequestKind, ToSubmitter};
 use yew::prelude::*;
 
 /// Shows nothing if no result is in doubt or being checked again.

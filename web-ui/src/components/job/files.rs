@@ -8,7 +8,7 @@ use crate::components::object_url::use_image_url;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use js_sys::Array;
-use shared::page::submit::{
+use page_protocol::submit::{
     FILES_PER_PAGE, FilePreview, FilesPage, FromSubmitter, ListedFile, PageError, RequestKind,
     ResultState, ToSubmitter,
 };

@@ -7,8 +7,8 @@ use crate::components::headline::{doubt_mark, headline};
 use crate::components::icon::{IconName, state_mark};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{ResultState, ToSubmitter};
 use shared::api::jobs::{Headline, JobReason};
-use shared::page::submit::{ResultState, ToSubmitter};
 use yew::prelude::*;
 
 /// Screen readers hear of progress this many times per job.

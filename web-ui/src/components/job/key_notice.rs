@@ -3,7 +3,7 @@
 use crate::components::icon::{Icon, IconName};
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::{KeyFacts, ToSubmitter};
+use page_protocol::submit::{KeyFacts, ToSubmitter};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

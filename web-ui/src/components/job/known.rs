@@ -1,11 +1,11 @@
 //! What a page knows of a job: the server's reports on its progress, and what this browser has
 //! verified.
 
+use page_protocol::submit::{JobReader, JobUpdate, ResultState};
 use shared::api::jobs::{Headline, JobState, TaskCounts, WaitingReason};
 use shared::api::public::JobProgress;
 use shared::job::Shown;
-use shared::page::pixels::Pixels;
-use shared::page::submit::{JobReader, JobUpdate, ResultState};
+use shared::pixels::Pixels;
 use std::rc::Rc;
 use yew::prelude::*;
 

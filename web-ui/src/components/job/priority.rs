@@ -4,8 +4,8 @@ use crate::components::error::ErrorBox;
 use crate::components::submit::select::Select;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use shared::api::jobs::Priority;
-use shared::page::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -14,9 +14,9 @@ use crate::components::waiting::waiting_sentence;
 use crate::site::SiteAddress;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
 use shared::api::jobs::TaskCounts;
 use shared::ids::JobId;
-use shared::page::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
 use shared::program::picture::PictureShape;
 use yew::prelude::*;
 

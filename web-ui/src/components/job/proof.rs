@@ -9,7 +9,7 @@ use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
 use wasm_bindgen::JsCast as _;
 use web_sys::Blob;
 use yew::prelude::*;

@@ -11,12 +11,12 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{
+    FromSubmitter, JobReader, LimitsDraft, PageError, RequestKind, SubsetUpdate, ToSubmitter,
+};
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
-use shared::page::submit::{
-    FromSubmitter, JobReader, LimitsDraft, PageError, RequestKind, SubsetUpdate, ToSubmitter,
-};
 use shared::submitter::subset::FailureCounts;
 use yew::prelude::*;
 

@@ -14,10 +14,10 @@ use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use shared::api::jobs::Warning;
-use shared::page::submit::{
+use page_protocol::submit::{
     ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport, ToSubmitter,
 };
+use shared::api::jobs::Warning;
 use shared::submitter::equal_runs::EqualRuns;
 use shared::text::plain::plain;
 use std::rc::Rc;

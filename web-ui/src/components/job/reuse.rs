@@ -11,7 +11,7 @@ use crate::route::use_query_value;
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
-use shared::page::submit::{
+use page_protocol::submit::{
     ErrorCode, FromSubmitter, JobReader, PageError, RequestKind, ReuseAnswer, ReuseRequest,
     TaskRun, ToSubmitter,
 };

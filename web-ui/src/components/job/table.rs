@@ -7,10 +7,10 @@ use crate::components::submit::input_value;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
-use shared::ids::Digest;
-use shared::page::submit::{
+use page_protocol::submit::{
     ColumnKind, FromSubmitter, PageError, RequestKind, RowsPage, RowsQuery, ToSubmitter,
 };
+use shared::ids::Digest;
 use shared::program::notes::ChartNotes;
 use std::rc::Rc;
 use yew::prelude::*;

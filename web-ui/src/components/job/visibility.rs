@@ -8,11 +8,11 @@ use crate::components::submit::listing::ListingFields;
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::api::jobs::MAX_TITLE_CHARS;
-use shared::job::Shown;
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, JobUpdate, ListingDraft, PageError, RequestKind, ToSubmitter,
 };
+use shared::api::jobs::MAX_TITLE_CHARS;
+use shared::job::Shown;
 use yew::prelude::*;
 
 /// The title, and everything else of the form.

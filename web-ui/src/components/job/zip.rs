@@ -6,7 +6,7 @@ use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::{FromSubmitter, JobUpdate, PageError, RequestKind, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, JobUpdate, PageError, RequestKind, ToSubmitter};
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use yew::prelude::*;

@@ -5,10 +5,10 @@ use crate::browser;
 use crate::ledger::{evidence, use_alarm};
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
+use page_protocol::ledger::Alarm;
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::verify::ContradictionKind;
-use shared::page::ledger::Alarm;
 use yew::prelude::*;
 
 /// File name of the evidence.

@@ -7,7 +7,7 @@ use crate::components::icon::{IconName, state_mark};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::ledger::{BlockPage, Head, ListedBlock};
+use page_protocol::ledger::{BlockPage, Head, ListedBlock};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -14,7 +14,7 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{
+use page_protocol::submit::{
     BundleCheck, BundleFacts, FromSubmitter, PageError, RequestKind, ToSubmitter,
 };
 use std::cell::Cell;

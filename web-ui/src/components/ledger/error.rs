@@ -4,7 +4,7 @@ use super::steps::fault_line;
 use crate::components::icon::{IconName, state_mark};
 use crate::ledger::use_alarm;
 use crate::texts::use_texts;
-use shared::page::ledger::{CheckError, NotFetched};
+use page_protocol::ledger::{CheckError, NotFetched};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

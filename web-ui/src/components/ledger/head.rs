@@ -5,8 +5,8 @@ use crate::browser;
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
+use page_protocol::ledger::Head;
 use shared::ids::UnixMs;
-use shared::page::ledger::Head;
 use yew::prelude::*;
 
 /// Time between two updates of the age, ms.

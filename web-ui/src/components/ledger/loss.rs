@@ -10,7 +10,7 @@ use crate::components::icon::{IconName, state_mark};
 use crate::ledger::{accept_loss, read_loss, use_alarm};
 use crate::submitter::use_submitter;
 use crate::texts::{LaterTexts, use_texts};
-use shared::page::ledger::Loss;
+use page_protocol::ledger::Loss;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use yew::prelude::*;

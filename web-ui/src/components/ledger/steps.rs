@@ -2,7 +2,7 @@
 
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::Fault;
+use page_protocol::submit::Fault;
 use yew::prelude::*;
 
 #[derive(Debug, Clone, PartialEq)]

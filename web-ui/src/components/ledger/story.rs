@@ -6,10 +6,10 @@ use super::words::entry_line;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::Texts;
+use page_protocol::ledger::ListedBlock;
 use shared::ids::{JobId, NodeKey};
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::entry::statement::Statement;
-use shared::page::ledger::ListedBlock;
 use std::collections::BTreeSet;
 use yew::prelude::*;
 

@@ -5,7 +5,7 @@ use crate::ledger::use_ledger_verification;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::ledger::{CheckError, Head, VerificationState, VerifiedRange};
+use page_protocol::ledger::{CheckError, Head, VerificationState, VerifiedRange};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -1,7 +1,7 @@
 //! State of the user's action on a standing job, and its result.
 
 use crate::submitter::use_submitter;
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
 };
 use yew::prelude::*;

@@ -2,8 +2,8 @@
 
 use crate::components::submit::input_value;
 use crate::texts::use_texts;
+use page_protocol::submit::StandingJobBounds;
 use shared::job::MAX_TASKS;
-use shared::page::submit::StandingJobBounds;
 use shared::standing_job::MAX_RUNS;
 use yew::prelude::*;
 

@@ -11,11 +11,11 @@ use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
-use shared::api::standing_jobs::{StandingJobProblem, StandingJobState, StandingJobView};
-use shared::ids::{StandingJobId, SubmitterKey};
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
 };
+use shared::api::standing_jobs::{StandingJobProblem, StandingJobState, StandingJobView};
+use shared::ids::{StandingJobId, SubmitterKey};
 use std::cell::RefCell;
 use yew::prelude::*;
 

@@ -7,7 +7,7 @@ use crate::browser;
 use crate::components::address::use_address;
 use crate::submitter::Submitter;
 use crate::texts::use_texts;
-use shared::page::sum::{StudyRequest, SumAnswer};
+use page_protocol::sum::{StudyRequest, SumAnswer};
 use yew::prelude::*;
 
 /// Most keys that the list shows.

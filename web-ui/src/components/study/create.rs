@@ -8,7 +8,7 @@ use crate::components::submit::key::{Key, use_key};
 use crate::components::submit::select::Select;
 use crate::texts::{Texts, use_texts};
 use draft::{ColumnDraft, RangeDraft, RulesDraft};
-use shared::page::sum::SumRequest;
+use page_protocol::sum::SumRequest;
 use shared::sum::Helper;
 use yew::prelude::*;
 

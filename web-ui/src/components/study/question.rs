@@ -8,8 +8,8 @@ use super::total::Total;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use page_protocol::sum::{ShownQuestion, StudyRequest, SumAnswer};
 use shared::api::sums::{QuestionState, ReportState};
-use shared::page::sum::{ShownQuestion, StudyRequest, SumAnswer};
 use shared::sum::form::Asked;
 use yew::prelude::*;
 

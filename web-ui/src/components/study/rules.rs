@@ -5,7 +5,7 @@ use crate::browser;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::page::sum::StudyPage;
+use page_protocol::sum::StudyPage;
 use shared::sum::Study;
 use shared::sum::form::{Column, Range, Statistics, Values};
 use yew::prelude::*;

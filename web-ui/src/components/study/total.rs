@@ -5,9 +5,9 @@ use super::file_problem;
 use super::request::{ShownStudy, use_request};
 use crate::browser;
 use crate::texts::use_texts;
+use page_protocol::sum::{StudyRequest, SumAnswer};
 use shared::ids::{Digest, QuestionId};
 use shared::job::sweep::TableFormat;
-use shared::page::sum::{StudyRequest, SumAnswer};
 use shared::sum::Figure;
 use yew::prelude::*;
 

@@ -16,9 +16,9 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{DEFAULT_POLICY, SCRIPT_POLICY, ToSubmitter, command_line, top_name};
 use shared::api::jobs::Priority;
 use shared::job::ReuseMode;
-use shared::page::submit::{DEFAULT_POLICY, SCRIPT_POLICY, ToSubmitter, command_line, top_name};
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ use super::{PartProps, input_value};
 use crate::components::error::error_sentence;
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::{Texts, lang_of_words, use_texts};
-use shared::page::submit::{ArgFacts, ArgKindFacts, Draft, ErrorCode, ProgramFacts};
+use page_protocol::submit::{ArgFacts, ArgKindFacts, Draft, ErrorCode, ProgramFacts};
 use yew::prelude::*;
 
 /// Shows nothing for programs without arguments, and for the user's own function.

@@ -6,8 +6,8 @@ use super::select::Select;
 use crate::components::error::ErrorBox;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::use_texts;
+use page_protocol::submit::{FromSubmitter, InputDraft, PageError, RequestKind, ToSubmitter};
 use shared::job::input::{LegacyEncoding, Remark};
-use shared::page::submit::{FromSubmitter, InputDraft, PageError, RequestKind, ToSubmitter};
 use yew::prelude::*;
 
 #[component]

@@ -15,8 +15,8 @@ use crate::submitter::function::{Example, FunctionLanguage};
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
 use editor::Editor;
+use page_protocol::submit::ToSubmitter;
 use python::PythonPackages;
-use shared::page::submit::ToSubmitter;
 use yew::prelude::*;
 
 /// Id of the field with the function.

@@ -4,7 +4,7 @@
 use crate::submitter::form::Form;
 use crate::submitter::function::FunctionLanguage;
 use crate::texts::Texts;
-use shared::page::submit::{LikelyFault, TryReport};
+use page_protocol::submit::{LikelyFault, TryReport};
 use shared::vote::outcome::Status;
 use yew::prelude::*;
 

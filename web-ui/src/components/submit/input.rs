@@ -12,7 +12,7 @@ use super::{PartProps, input_value};
 use crate::components::tabs::Tabs;
 use crate::submitter::form::{Form, takes_sweep};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::InputDraft;
+use page_protocol::submit::InputDraft;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

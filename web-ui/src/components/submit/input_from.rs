@@ -15,12 +15,12 @@ use crate::submitter::form::Change;
 use crate::submitter::{Submitter, use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use js_sys::Array;
-use shared::api::jobs::{JobState, JobView, WaitingReason};
-use shared::ids::JobId;
-use shared::page::submit::{
+use page_protocol::submit::{
     ErrorCode, FromSubmitter, JobUpdate, PageError, RequestKind, ResultState, TableExport,
     ToSubmitter,
 };
+use shared::api::jobs::{JobState, JobView, WaitingReason};
+use shared::ids::JobId;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};

@@ -6,8 +6,8 @@ use crate::components::key_file::key_file_button;
 use crate::submitter::form::KeyCard;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{FromSubmitter, RequestKind, ToSubmitter};
-use shared::page::volunteer::KeyStorage;
+use page_protocol::submit::{FromSubmitter, RequestKind, ToSubmitter};
+use page_protocol::volunteer::KeyStorage;
 use std::cell::RefCell;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::{PartProps, input_value};
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::use_texts;
-use shared::page::submit::{Draft, ErrorCode};
+use page_protocol::submit::{Draft, ErrorCode};
 use yew::prelude::*;
 
 #[component]

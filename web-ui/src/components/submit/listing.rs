@@ -3,8 +3,8 @@
 
 use super::input_value;
 use crate::texts::use_texts;
+use page_protocol::submit::ListingDraft;
 use shared::job::{MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
-use shared::page::submit::ListingDraft;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

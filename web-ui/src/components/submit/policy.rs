@@ -10,8 +10,8 @@ use super::{PartProps, input_value};
 use crate::texts::use_texts;
 use check::use_recount;
 use own_rule::{EXAMPLE, OwnRule};
+use page_protocol::submit::{DEFAULT_POLICY, POOL_POLICY, PUBLISHED_POLICY, SCRIPT_POLICY};
 use published::PublishedPolicies;
-use shared::page::submit::{DEFAULT_POLICY, POOL_POLICY, PUBLISHED_POLICY, SCRIPT_POLICY};
 use yew::prelude::*;
 
 /// The policies, with a sentence for each. A private group also needs a name, and a policy program

@@ -15,9 +15,9 @@ use crate::components::shared_outputs::shared_outputs;
 use crate::submitter::form::{Change, Form, PolicyCheck};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::{ListingDraft, ToSubmitter};
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
-use shared::page::submit::{ListingDraft, ToSubmitter};
 use yew::prelude::*;
 
 #[component]

@@ -10,7 +10,7 @@ use crate::components::object_url::use_image_url;
 use crate::submitter::form::Form;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{
+use page_protocol::submit::{
     ErrorCode, FromSubmitter, InputDraft, PageError, RequestKind, SplitFacts, ToSubmitter,
 };
 use wasm_bindgen::JsCast as _;

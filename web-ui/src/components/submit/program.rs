@@ -14,7 +14,7 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use shared::page::submit::{ProgramChoice, ProgramFacts, ProgramLine, ToSubmitter};
+use page_protocol::submit::{ProgramChoice, ProgramFacts, ProgramLine, ToSubmitter};
 use yew::prelude::*;
 
 /// Built-in programs with a card, in this order.

@@ -8,9 +8,9 @@ use crate::components::data::sources::title;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::InputDraft;
 use shared::api::Page;
 use shared::api::sources::{SourceView, VersionView};
-use shared::page::submit::InputDraft;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::{PartProps, input_value};
 use crate::submitter::form::Form;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{InputDraft, RANGE};
+use page_protocol::submit::{InputDraft, RANGE};
 use yew::prelude::*;
 
 /// Shows nothing for published data, which its owner has split, and without data.

@@ -7,7 +7,7 @@ use super::{PartProps, input_value};
 use crate::components::file_button::FileButton;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use shared::page::submit::ToSubmitter;
+use page_protocol::submit::ToSubmitter;
 use web_sys::File;
 use yew::prelude::*;
 

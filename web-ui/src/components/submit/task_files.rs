@@ -7,7 +7,7 @@ use crate::components::bytes::bytes;
 use crate::components::file_button::FileButton;
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{Draft, FileFacts, InputDraft, ToSubmitter, top_name};
+use page_protocol::submit::{Draft, FileFacts, InputDraft, ToSubmitter, top_name};
 use wasm_bindgen::JsValue;
 use web_sys::File;
 use yew::prelude::*;

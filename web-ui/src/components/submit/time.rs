@@ -5,7 +5,7 @@ use crate::components::time_range::time_range;
 use crate::compute::cores;
 use crate::submitter::form::Form;
 use crate::texts::Texts;
-use shared::page::submit::SplitFacts;
+use page_protocol::submit::SplitFacts;
 use shared::submitter::sizing::TaskSize;
 use shared::submitter::time_estimate::{is_faster, local_seconds};
 use yew::prelude::*;

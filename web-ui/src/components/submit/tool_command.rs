@@ -3,7 +3,7 @@
 use super::{PartProps, input_value};
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{Draft, ShellError, tool_name};
+use page_protocol::submit::{Draft, ShellError, tool_name};
 use shared::program::is_ad_hoc_name;
 use shared::submitter::placeholders::foreign_placeholder;
 use yew::prelude::*;

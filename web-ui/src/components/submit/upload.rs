@@ -7,7 +7,7 @@ use crate::components::icon::{IconName, state_mark};
 use crate::submitter::form::Change;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::{ProgramChoice, ToSubmitter, UploadFacts};
+use page_protocol::submit::{ProgramChoice, ToSubmitter, UploadFacts};
 use shared::program::caveat::Caveat;
 use wasm_bindgen::JsValue;
 use web_sys::File;

@@ -2,7 +2,7 @@
 
 use crate::worker::WorkerConnection;
 use gloo_timers::callback::Timeout;
-use shared::page::volunteer::{FromSupervisor, Start, ToSupervisor};
+use page_protocol::volunteer::{FromSupervisor, Start, ToSupervisor};
 use wasm_bindgen::JsValue;
 
 /// A running supervisor. Dropping it ends the worker and its tasks.

@@ -1,7 +1,7 @@
 //! Draws the picture of a job while its parts arrive.
 
 use js_sys::Uint8Array;
-use shared::page::pixels::{GrowingPicture, Pixels};
+use shared::pixels::{GrowingPicture, Pixels};
 use shared::program::picture::PictureShape;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;

@@ -15,9 +15,9 @@ use crate::site::SiteAddress;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use crate::wake_lock::use_wake_lock;
+use page_protocol::submit::{ErrorCode, FromSubmitter, RequestKind, ToSubmitter};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, UnixMs};
-use shared::page::submit::{ErrorCode, FromSubmitter, RequestKind, ToSubmitter};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 

@@ -10,8 +10,8 @@ use crate::submitter::form::KeyCard;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
+use page_protocol::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
 use shared::api::jobs::JobView;
-use shared::page::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
 use std::cell::RefCell;
 use yew::prelude::*;
 

@@ -7,11 +7,11 @@ use crate::components::short::short_id;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use page_protocol::submit::ProgramLine;
 use shared::api::doubts::Doubts;
 use shared::api::jobs::{Headline, JobView, TaskCounts};
 use shared::api::public::PublicJob;
 use shared::ids::{JobId, UnixMs};
-use shared::page::submit::ProgramLine;
 use shared::text::plain::plain;
 use yew::prelude::*;
 

@@ -1,10 +1,10 @@
 //! The worker's answers about a source, which depend on this browser's key.
 
 use crate::submitter::use_submitter;
-use shared::ids::SubmitterKey;
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, PageError, RequestKind, SourceRequest, SourceRights, SourceUpdate, ToSubmitter,
 };
+use shared::ids::SubmitterKey;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -135,9 +135,9 @@ pub(super) fn use_answers(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use page_protocol::submit::ErrorCode;
     use shared::api::sources::SourceAccess;
     use shared::ids::UnixMs;
-    use shared::page::submit::ErrorCode;
 
     /// The answer to a look at the source, and to somebody who asks to read it.
     fn rights(asked_at_ms: Option<UnixMs>) -> FromSubmitter {

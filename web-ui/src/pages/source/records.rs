@@ -6,10 +6,10 @@ use crate::components::data::facts::is_for_everybody;
 use crate::polling::spawn_effect;
 use crate::submitter::use_submitter;
 use gloo_timers::future::TimeoutFuture;
+use page_protocol::submit::{SourceRequest, ToSubmitter};
 use shared::api::Page;
 use shared::api::sources::{Readers, SourceJob, SourceView, VersionView};
 use shared::ids::SubmitterKey;
-use shared::page::submit::{SourceRequest, ToSubmitter};
 use std::rc::Rc;
 use yew::prelude::*;
 

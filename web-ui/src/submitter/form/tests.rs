@@ -125,7 +125,7 @@ fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
                 split: "lines:1MiB".to_owned(),
                 source: None,
                 notes: Vec::new(),
-                pace: shared::page::submit::TaskEstimate::default(),
+                pace: page_protocol::submit::TaskEstimate::default(),
             }),
         };
         Change::Message(Box::new(message), String::new())
@@ -189,7 +189,7 @@ fn data_that_could_not_be_read_is_tried_again_with_another_key() {
     let key = || {
         FromSubmitter::Key(Some(KeyFacts {
             key: shared::ids::SubmitterKey([1; 32]),
-            storage: shared::page::volunteer::KeyStorage::Memory,
+            storage: page_protocol::volunteer::KeyStorage::Memory,
             can_save: true,
             is_saved: false,
             earlier: Vec::new(),

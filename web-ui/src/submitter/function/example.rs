@@ -1,7 +1,7 @@
 //! Functions that the form offers to begin with, and data for them.
 
 use super::FunctionLanguage;
-use shared::page::submit::{Draft, InputDraft};
+use page_protocol::submit::{Draft, InputDraft};
 use shared::program::function::FunctionInput;
 
 /// A function that the form offers to begin with. Its texts have no comments, because they are the

@@ -2,7 +2,7 @@
 //! server lacks.
 
 use crate::submitter::form::newest_program;
-use shared::page::submit::{Draft, ProgramChoice, ProgramLine};
+use page_protocol::submit::{Draft, ProgramChoice, ProgramLine};
 use shared::program::PYTHON;
 use shared::program::notes::PythonSet;
 use shared::program::python::imported_top_modules;
@@ -165,7 +165,7 @@ fn package_names<'a>(modules: impl Iterator<Item = &'a str>) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::page::submit::FileFacts;
+    use page_protocol::submit::FileFacts;
     use std::collections::BTreeMap;
 
     const PLAIN: &str = "python@2.0.0";

@@ -7,12 +7,12 @@ use crate::submitter::guest::Runner;
 use crate::submitter::result_error::ResultError;
 use crate::submitter::stop::Stop;
 use futures_util::future::{Either, select};
+use page_protocol::submit::{
+    ErrorCode, FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, TaskRun,
+};
 use shared::api::public::{InputReaders, ShareInputs, SharedInputs};
 use shared::guest::files::TaskOutput;
 use shared::job::Limits;
-use shared::page::submit::{
-    ErrorCode, FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, TaskRun,
-};
 use shared::submitter::verified_job::{Verdict, VerifiedJob};
 use shared::vote::outcome::{Outcome, Status};
 use std::cell::RefCell;

@@ -1,7 +1,7 @@
 //! Small JPEG files. As PNG, most pictures would be ten times as large.
 
 use jpeg_encoder::{ColorType, Encoder, EncodingError};
-use shared::page::pixels::Pixels;
+use shared::pixels::Pixels;
 
 /// Longest side of a file, pixels.
 const LONGEST: u32 = 800;

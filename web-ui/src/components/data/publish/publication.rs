@@ -5,8 +5,8 @@
 //! ignored. After a failure the user can publish again.
 
 use crate::submitter::use_submitter;
+use page_protocol::submit::{FromSubmitter, PageError, RequestKind, SourceUpdate};
 use shared::ids::SourceId;
-use shared::page::submit::{FromSubmitter, PageError, RequestKind, SourceUpdate};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -145,7 +145,7 @@ pub(super) fn use_publication() -> UseReducerHandle<Publication> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::page::submit::ErrorCode;
+    use page_protocol::submit::ErrorCode;
 
     fn heard(update: SourceUpdate) -> Change {
         Change::of(&FromSubmitter::Source(update)).unwrap()

@@ -2,7 +2,7 @@
 
 use crate::components::chart::scale::{as_float, clipped, colour, middle, rounded, share};
 use crate::components::chart::{Axes, STRIPS, STROKES, points};
-use shared::page::submit::{Chart, ChartKind};
+use page_protocol::submit::{Chart, ChartKind};
 
 /// Size of the area with the marks, pixels. Its top left corner is the origin.
 const WIDTH: f64 = 580.0;
@@ -160,7 +160,7 @@ fn text((x, y): (f64, f64), anchor: &str, words: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::page::submit::ChartChoice;
+    use page_protocol::submit::ChartChoice;
 
     #[test]
     fn a_saved_chart_has_its_marks_and_the_words_of_a_result_stay_text() {

@@ -7,11 +7,11 @@ use crate::components::error::ErrorBox;
 use crate::route::Route;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::api::public::{InputReaders, JobLink, SharedInputs};
-use shared::ids::JobId;
-use shared::page::submit::{
+use page_protocol::submit::{
     FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, ToSubmitter,
 };
+use shared::api::public::{InputReaders, JobLink, SharedInputs};
+use shared::ids::JobId;
 use web_sys::Element;
 use yew::prelude::*;
 use yew_router::prelude::Routable as _;

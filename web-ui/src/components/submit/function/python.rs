@@ -5,7 +5,7 @@ use crate::components::submit::PartProps;
 use crate::submitter::function::{ADD_PYTHON, MissingPackages, Packages};
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
-use shared::page::submit::ToSubmitter;
+use page_protocol::submit::ToSubmitter;
 use shared::program::PYTHON;
 use shared::program::notes::PythonSet;
 use yew::prelude::*;

@@ -5,7 +5,7 @@ use crate::components::error::ErrorBox;
 use crate::components::selection_policy::{PolicyScript, use_policy_answer};
 use crate::pages::jobs::search::SearchField;
 use crate::texts::{lang_of_words, use_texts};
-use shared::page::submit::{PUBLISHED_POLICY, PolicyLine, PolicyRequest};
+use page_protocol::submit::{PUBLISHED_POLICY, PolicyLine, PolicyRequest};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -3,11 +3,11 @@
 use super::Tables;
 use crate::submitter::Submitter;
 use js_sys::{Array, Function, Promise};
-use shared::job::input::{SheetReport, has_workbook_name};
-use shared::page::submit::{
+use page_protocol::submit::{
     ErrorCode, FromSubmitter, PageError, RequestKind, SheetAnswer, ToSubmitter,
 };
-use shared::page::wire;
+use page_protocol::wire;
+use shared::job::input::{SheetReport, has_workbook_name};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;

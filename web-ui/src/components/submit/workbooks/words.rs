@@ -3,11 +3,11 @@
 use super::reading::Reading;
 use crate::components::error::{ErrorBox, english_details};
 use crate::texts::Texts;
+use page_protocol::submit::SheetAnswer;
 use shared::job::input::{
     CellDoubt, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem,
     SheetReport,
 };
-use shared::page::submit::SheetAnswer;
 use yew::prelude::*;
 
 pub(super) fn notes(texts: &Texts, reading: &Reading) -> Html {
