@@ -1,6 +1,5 @@
 //! How long a new job takes, on volunteers and on this machine, and which size of tasks is better.
 
-use super::odds::runs;
 use super::trial::TrialReport;
 use crate::coordinator_args::Session;
 use crate::print::size;
@@ -13,6 +12,7 @@ use shared::submitter::time_estimate::{
     Cut, VolunteerCapacity, is_faster, job_seconds, local_seconds, volunteer_ms,
 };
 use shared::text::plural::counted;
+use shared::vote::trust_odds::usual_runs;
 use std::time::Duration;
 use submitter::submission::{PreparedJob, SubmissionInput};
 
@@ -73,9 +73,10 @@ pub(super) fn times(
 ) -> String {
     let job = prepared.job();
     let crew = VolunteerCapacity::of(session.client.status(), &job.policy, job.trust);
+    let runs = usual_runs(job.trust, &job.policy, job.task_count);
     let on_volunteers = task_ms(session, program, prepared, trial)
         .zip(crew)
-        .and_then(|(task_ms, crew)| job_seconds(task_ms, job.task_count, runs(job.trust), crew));
+        .and_then(|(task_ms, crew)| job_seconds(task_ms, job.task_count, runs.into(), crew));
     let span = |seconds: [u64; 2]| {
         let [from, to] = seconds.map(|one| HumanDuration(Duration::from_secs(one)).to_string());
         match trial.task {

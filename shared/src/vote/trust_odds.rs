@@ -1,6 +1,20 @@
 //! Odds and costs of a trust level when a share of the volunteers lies (TRUST.md sections 1 and 2).
 
+use crate::job::Policy;
 use crate::vote::tally::majority;
+
+/// A job with fewer tasks fills all its seats, unless they begin together.
+pub const SMALL_JOB: u32 = 20;
+
+/// Runs of each task of a job if all votes agree. A small job needs fewer if volunteers are
+/// missing, or if an admin trusts them all.
+pub const fn usual_runs(trust: u8, policy: &Policy, tasks: u32) -> u8 {
+    if tasks < SMALL_JOB && !matches!(policy, Policy::Fast | Policy::Pool(_)) {
+        trust
+    } else {
+        majority(trust)
+    }
+}
 
 /// Chance that the vote alone, without a referee, accepts a wrong answer: that more than half of
 /// the `trust` chosen volunteers lie. Assumes that all liars tell the same lie and that seats are
@@ -67,6 +81,13 @@ mod tests {
             let found = [0.0, 0.05, 0.1, 0.2].map(|liars| format!("{:.2}", runs(trust, liars)));
             assert_eq!(found, expected);
         }
+    }
+
+    #[test]
+    fn only_a_small_job_with_lots_runs_more_than_a_majority() {
+        assert_eq!(usual_runs(3, &Policy::Balanced, 20), 2);
+        assert_eq!(usual_runs(3, &Policy::Balanced, 19), 3);
+        assert_eq!(usual_runs(5, &Policy::Fast, 19), 3);
     }
 
     #[test]

@@ -25,7 +25,7 @@ fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keybo
     let browser = Browser::start();
     browser.open(&format!("{}/jobs/new", cluster.url()));
     let chosen = ".trust-level.chosen";
-    for part in ["Standard", "2.1 times", "Waits"] {
+    for part in ["Standard", "about 2 times", "Waits"] {
         browser.until_text(chosen, part);
     }
     let risk = "#trust-risk";
@@ -38,7 +38,7 @@ fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keybo
     browser.opens_until_text("#submit-line", "--trust 15");
     browser.press("Careful");
     browser.until_text(risk, "about 862 in 863 tasks");
-    browser.until_text(chosen, "3.2 times");
+    browser.until_text(chosen, "about 3 times");
     browser.click("#liars-more");
     browser.until_text("label[for=liars]", "6% of volunteers");
     browser.until_text(risk, "about 507 in 508 tasks");
@@ -56,6 +56,7 @@ fn the_way_volunteers_are_chosen_is_part_of_the_job_and_of_its_line() {
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
     browser.drafts_word_count(&cluster.url(), &input, SHORT);
+    browser.until_text("#trust-standard", "about 3 times");
     browser.until_text("label:has([value=fast])", "gives up the random draw");
     browser.click("input[name=policy][value='pool:']");
     browser.until("the group has no name yet", |browser| {
@@ -65,6 +66,7 @@ fn the_way_volunteers_are_chosen_is_part_of_the_job_and_of_its_line() {
     browser.fill("#pool", "my lab");
     browser.click("#referee");
     browser.until_text("#submit-line", "--policy 'pool:my lab'");
+    browser.until_text("#trust-standard", "about 2 times");
     browser.until_text("#submit-line", "--referee");
     browser.until_text("#task-count", "11 tasks");
     let job = browser.agrees_and_submits();

@@ -96,7 +96,7 @@ fn odds_and_price_are_said_before_the_job_is_posted() {
     let posted = cluster.run(&[&["job", "submit"], &job[..]].concat());
     let said = posted.ended(0).stderr;
     let odds = said.find(
-        "about 3.2 runs of each task. If 5 out of 100 volunteers cheated together, about 1 task in 863",
+        "about 3 runs of each task, or up to 5 in a job under 20 tasks. If 5 out of 100 volunteers cheated together, about 1 task in 863",
     );
     let posted = said.find("Job ");
     let time = said.find("Time: not enough data yet.");

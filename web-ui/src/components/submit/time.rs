@@ -1,6 +1,6 @@
 //! What the trial runs in the background say: the size of tasks, and the time on this machine.
 
-use super::trust::{DEFAULT_PERCENT, seconds};
+use super::trust::seconds;
 use crate::components::time_range::time_range;
 use crate::compute::cores;
 use crate::submitter::form::Form;
@@ -33,7 +33,7 @@ pub(super) fn local_time(texts: &Texts, form: &Form) -> Html {
     };
     let here = local_seconds(task.fuel, sizing.speed, split.task_count, cores().into());
     let time = time_range(texts, Some(here));
-    let there = seconds(form, form.draft.trust, DEFAULT_PERCENT);
+    let there = seconds(form, form.draft.trust);
     let said = if there.is_some_and(|there| is_faster(here, there)) {
         texts.say_with("submit-time-faster", [("time", time.into())])
     } else {

@@ -16,7 +16,7 @@ use yew::prelude::*;
 /// Lowest level without a name.
 const FIRST_CUSTOM: u8 = 9;
 /// Share of dishonest volunteers that is assumed at first, percent.
-pub(super) const DEFAULT_PERCENT: u8 = 5;
+const DEFAULT_PERCENT: u8 = 5;
 /// Largest share that can be assumed, percent.
 const MAX_PERCENT: u8 = 30;
 /// Better odds than one in so many tasks are shown as these. Longer numbers are hard to read.
@@ -26,7 +26,7 @@ const MAX_ODDS: f64 = 1_000_000.0;
 pub(super) fn Trust(props: &PartProps) -> Html {
     let texts = use_texts();
     let percent = use_state(|| DEFAULT_PERCENT);
-    let card = |id, name: String, k| level(props, &texts, id, &name, k, *percent);
+    let card = |id, name: String, k| level(props, &texts, id, &name, k);
     let custom = props.form.draft.trust.max(FIRST_CUSTOM);
     html! {
         <fieldset id="trust" class="tight" aria-describedby="trust-what">
@@ -53,22 +53,15 @@ pub(super) fn Trust(props: &PartProps) -> Html {
 }
 
 /// The card of the level with `k` volunteers.
-fn level(
-    props: &PartProps,
-    texts: &Texts,
-    id: &'static str,
-    name: &str,
-    k: u8,
-    percent: u8,
-) -> Html {
+fn level(props: &PartProps, texts: &Texts, id: &'static str, name: &str, k: u8) -> Html {
     let form = &props.form;
     let is_chosen = form.draft.trust == k;
     let choose = props.edit(move |draft, _: Event| draft.trust = k);
     let facts = format!("{id}-facts");
     let m = majority(k);
     let volunteers = texts.say_with("submit-trust-level", [("k", k.into()), ("m", m.into())]);
-    let time = time_words(texts, form, k, percent);
-    let runs = (trust_odds::runs(k, share(percent)) * 10.0).round() / 10.0;
+    let time = time_words(texts, form, k);
+    let runs = runs(form, k);
     let work = texts.say_with("submit-trust-price", [("runs", runs.into())]);
     html! {
         <div {id} class={classes!("trust-level", is_chosen.then_some("chosen"))}>
@@ -155,21 +148,29 @@ fn one_wrong_in(k: u8, percent: u8) -> f64 {
         .min(MAX_ODDS)
 }
 
+/// Runs of each task. A job counts as large until its tasks are known.
+fn runs(form: &Form, k: u8) -> u8 {
+    match (&form.split, form.draft.chosen_policy()) {
+        (Some(split), Ok(policy)) => trust_odds::usual_runs(k, &policy, split.task_count),
+        _ => majority(k),
+    }
+}
+
 /// How long the job would take at this level.
-fn time_words(texts: &Texts, form: &Form, k: u8, percent: u8) -> String {
+fn time_words(texts: &Texts, form: &Form, k: u8) -> String {
     if form
         .able_volunteers
         .is_some_and(|able| able < u32::from(majority(k)))
     {
         return texts.say("submit-trust-waits");
     }
-    let time = time_range(texts, seconds(form, k, percent));
+    let time = time_range(texts, seconds(form, k));
     texts.say_with("submit-trust-time", [("time", time.into())])
 }
 
 /// What the job costs its submitter: only time.
 pub(super) fn price_of(texts: &Texts, form: &Form) -> String {
-    match seconds(form, form.draft.trust, DEFAULT_PERCENT) {
+    match seconds(form, form.draft.trust) {
         None => texts.say("submit-price"),
         time => texts.say_with(
             "submit-price-time",
@@ -179,16 +180,15 @@ pub(super) fn price_of(texts: &Texts, form: &Form) -> String {
 }
 
 /// Estimated time of the job at level `k` with the current volunteers. `None` if it is unknown.
-pub(super) fn seconds(form: &Form, k: u8, percent: u8) -> Option<[u64; 2]> {
+pub(super) fn seconds(form: &Form, k: u8) -> Option<[u64; 2]> {
     let (split, status) = (form.split.as_ref()?, form.status.as_ref()?);
     let tried = form.tried.as_ref();
     let tried = tried.and_then(|(report, _)| report.pace.task_ms);
     let capacity = VolunteerCapacity::of(status, &form.draft.chosen_policy().ok()?, k)?;
-    let runs = trust_odds::runs(k, share(percent));
     job_seconds(
         tried.or(split.pace.task_ms)?,
         split.task_count,
-        runs,
+        runs(form, k).into(),
         capacity,
     )
 }
