@@ -167,8 +167,11 @@ impl JobWatcher {
         if let Some((_, pause)) = known.and_then(|known| known.sample.as_ref()?.pending.as_ref()) {
             return u32::try_from(pause.as_millis()).ok();
         }
-        let is_done =
-            |known: &FollowedJob| known.is_settled() && known.collection.used().open() == 0;
+        let is_done = |known: &FollowedJob| {
+            known.is_settled()
+                && !known.reviewing.doubt.has_round
+                && known.collection.used().open() == 0
+        };
         let is_done = known.is_none_or(is_done);
         let now = self.api.transport().elapsed();
         let pause = self.polling.pause(now, self.open.is_hidden(), is_done)?;

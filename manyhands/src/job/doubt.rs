@@ -60,6 +60,7 @@ pub(crate) fn summary(doubts: Option<Doubts>) -> Option<String> {
 /// Adds the number of results in doubt to a job's state in a list.
 pub(super) fn marked(state: String, doubts: Option<Doubts>) -> String {
     match doubts.map_or(0, |doubts| doubts.results) {
+        0 if doubts.is_some_and(|doubts| doubts.round) => format!("{state}, being checked again"),
         0 => state,
         results => format!("{state}, {results} in doubt"),
     }
@@ -182,4 +183,19 @@ pub(super) fn affected(results: &[(u32, &Backing)], wrong: &[u32]) -> Vec<u32> {
         .iter()
         .filter(|(task, backing)| is_wrong(task) || backing.depends_on(&suspects));
     found.map(|(task, _)| *task).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lists_and_notices_mention_a_round_of_checks() {
+        let doubts = Some(Doubts {
+            round: true,
+            ..Doubts::default()
+        });
+        assert_eq!(marked("done".into(), doubts), "done, being checked again");
+        assert_eq!(summary(doubts).unwrap(), ROUND);
+    }
 }

@@ -163,6 +163,28 @@ fn a_result_in_doubt_becomes_the_input_of_a_new_job_only_after_a_check_has_agree
 }
 
 #[test]
+fn a_result_is_not_verified_until_its_round_of_checks_has_ended() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let round = br#"{"items":[],"doubts":{"round":true,"obstacle":"no_volunteers"}}"#;
+    let deed = Arc::new(Mutex::new(Deed::Instead(round)));
+    let current = Arc::clone(&deed);
+    let url = between(&cluster, move |asked| {
+        if asked.contains("/doubts") {
+            *current.lock().unwrap()
+        } else {
+            Deed::Honest
+        }
+    });
+    let browser = Browser::start();
+    let _ = post(&cluster, &browser, &url, "0");
+    browser.until_text("#result-ready", "being checked again");
+    assert!(!browser.has("#verified"));
+    *deed.lock().unwrap() = Deed::Honest;
+    browser.until_has(VERIFIED);
+}
+
+#[test]
 fn the_sample_downloads_no_input_until_all_results_are_in() {
     let mut cluster = Cluster::start(&[]);
     let (url, requests) = recording(&cluster);

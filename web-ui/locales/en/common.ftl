@@ -14,6 +14,7 @@ common-job-some-failed =
         [one] Done, { $failed } task failed
        *[other] Done, { $failed } tasks failed
     }
+common-job-round = Results are being checked again
 common-job-in-doubt =
     { $count ->
         [one] { $count } result in doubt

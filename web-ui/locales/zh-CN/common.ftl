@@ -10,6 +10,7 @@ common-job-running = 计算中
 common-job-done = 已完成
 common-job-ended = 已结束
 common-job-some-failed = 已完成，{ $failed } 个任务失败
+common-job-round = 结果正在重新核对
 common-job-in-doubt = { $count } 个结果存疑
 common-job-failed = 失败
 common-job-cancelled = 已取消

@@ -25,13 +25,21 @@ pub(crate) fn headline(texts: &Texts, found: Headline) -> Html {
     state_mark(icon, &words)
 }
 
-/// Number of results in doubt, on a line below a headline. Shows nothing if there are none.
+/// The [`doubt_words`], if any, on a line below a headline.
 pub(crate) fn doubt_mark(texts: &Texts, doubts: Option<Doubts>) -> Html {
-    let count = doubts.map_or(0, |doubts| doubts.results);
+    let doubts = doubts.unwrap_or_default();
     html! {
-        if count > 0 {
-            <br />{ state_mark(IconName::Disputed, &texts.say_with("common-job-in-doubt", [("count", count.into())])) }
+        if let Some(words) = doubt_words(texts, (doubts.results, doubts.round)) {
+            <br />{ state_mark(IconName::Disputed, &words) }
         }
+    }
+}
+
+/// Why results do not count as verified: some are in doubt, or a round of checks is open.
+pub(crate) fn doubt_words(texts: &Texts, (count, has_round): (u32, bool)) -> Option<String> {
+    match count {
+        0 => has_round.then(|| texts.say("common-job-round")),
+        _ => Some(texts.say_with("common-job-in-doubt", [("count", count.into())])),
     }
 }
 

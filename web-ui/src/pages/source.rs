@@ -90,6 +90,8 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
             if let Some(records) = records {
                 if let Some(doubts) = records.source.doubts.filter(|doubts| doubts.results > 0) {
                     <p class="problem" role="status" id="doubt">{ texts.say_with("data-doubt", [("count", doubts.results.into())]) }</p>
+                } else if records.source.doubts.is_some_and(|doubts| doubts.round) {
+                    <p class="notice" role="status">{ texts.say("common-job-round") }</p>
                 }
                 <Shown {records} {pages} {answers} {on_act} {card} />
             }

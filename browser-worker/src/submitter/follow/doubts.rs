@@ -64,11 +64,14 @@ impl FollowedJob {
     /// Compares the runs of this browser with the results, and tells the page what has changed.
     pub(super) fn compare(&mut self, open: &OpenJob) {
         let Reviewing { review, doubt, .. } = &mut self.reviewing;
-        let mut tasks = BTreeSet::new();
+        let (mut tasks, mut confirmed) = (BTreeSet::new(), 0);
         for (task, (limits, here)) in &*open.runs.borrow() {
             let result = self.collection.result_of(*task);
             match result.filter(|result| result.job.job().limits == *limits) {
-                Some(result) if result.backing.outcome == *here => review.confirm(*task),
+                Some(result) if result.backing.outcome == *here => {
+                    review.confirm(*task);
+                    confirmed += 1;
+                }
                 Some(_) => {
                     tasks.insert(*task);
                 }
@@ -84,6 +87,7 @@ impl FollowedJob {
             replaced: count(&review.replaced),
             differing,
             appeal: doubt.appeal.clone(),
+            has_round: !review.rounds.is_empty() && confirmed < self.collection.tasks().len(),
             may_change: review.may_change || !review.replaced.is_empty(),
             obstacle: review.obstacle,
         };
@@ -96,7 +100,7 @@ impl FollowedJob {
 
     pub(super) const fn is_doubted(&self) -> bool {
         let doubt = &self.reviewing.doubt;
-        self.jobs.view.doubts.is_some() || doubt.results > 0 || doubt.may_change
+        self.jobs.view.doubts.is_some() || doubt.is_open() || doubt.may_change
     }
 
     /// Whether the server will replace no more results.

@@ -17,12 +17,19 @@ pub struct Doubt {
     pub differing: Vec<u32>,
     /// Whether the server took the request for its referee. `None` if it was not asked.
     pub appeal: Option<Result<(), PageError>>,
+    /// Whether all results are being checked again, because several liars were caught.
+    pub has_round: bool,
     /// Whether waiting can change the results or end the doubt.
     pub may_change: bool,
     pub obstacle: Option<Obstacle>,
 }
 
 impl Doubt {
+    /// Whether the result must not be called verified.
+    pub const fn is_open(&self) -> bool {
+        self.results > 0 || self.has_round
+    }
+
     /// Whether the result is probably wrong, so that it is shown only on request.
     pub const fn withholds_result(&self) -> bool {
         self.only_liars > 0 || self.replaced > 0 || !self.differing.is_empty()

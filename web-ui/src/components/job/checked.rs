@@ -42,7 +42,7 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     if !is_verified && update.view.deleted_at_ms.is_some() {
         return Html::default();
     }
-    let is_doubted = update.doubt.results > 0;
+    let is_doubted = update.doubt.is_open();
     let icon = if is_doubted {
         IconName::Disputed
     } else if is_verified {

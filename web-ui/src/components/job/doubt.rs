@@ -15,8 +15,7 @@ pub(crate) fn DoubtNotice(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let texts = use_texts();
     let doubt = &update.doubt;
     if doubt.results == 0 {
-        let has_round = update.view.doubts.is_some_and(|doubts| doubts.round);
-        return html! { if has_round { <p class="notice" role="status">{ texts.say("job-doubt-round") }</p> } };
+        return html! { if doubt.has_round { <p class="notice" role="status">{ texts.say("job-doubt-round") }</p> } };
     }
     let tasks: Vec<_> = doubt.differing.iter().map(u32::to_string).collect();
     let is_own = update.reader == JobReader::Owner;

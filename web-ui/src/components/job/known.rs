@@ -84,12 +84,15 @@ impl KnownJob {
         Some(Headline::of(self.state()?, tasks.failed, count).with_reason(self.waiting()))
     }
 
-    /// Number of results in doubt. The server's number counts until this browser has read them.
-    pub(crate) fn in_doubt(&self) -> u32 {
+    /// Number of results in doubt, and whether a round of checks is open. The server's report
+    /// counts until this browser has read the results.
+    pub(crate) fn doubt(&self) -> (u32, bool) {
         let reported = self.progress.as_ref().and_then(|known| known.job.doubts);
-        let reported = reported.map_or(0, |doubts| doubts.results);
+        let reported = reported.map_or((0, false), |doubts| (doubts.results, doubts.round));
         match &self.update {
-            Some(update) if update.ledger.size > 0 => update.doubt.results,
+            Some(update) if update.ledger.size > 0 => {
+                (update.doubt.results, update.doubt.has_round)
+            }
             _ => reported,
         }
     }
@@ -160,7 +163,7 @@ impl KnownJob {
                 let percent = percent(decided(&tasks), count);
                 format!("{percent}% · {title}")
             }
-            (Some(Headline::Done), _) if self.in_doubt() == 0 => format!("✓ {title}"),
+            (Some(Headline::Done), _) if self.doubt() == (0, false) => format!("✓ {title}"),
             _ => title.to_owned(),
         }
     }

@@ -2,6 +2,7 @@
 
 use super::known::{KnownJob, decided};
 use crate::browser::{self, property};
+use crate::components::headline::doubt_words;
 use crate::components::waiting::waiting_sentence;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
@@ -79,19 +80,12 @@ fn use_end_notification(props: &NotifyProps, is_on: bool) {
     let progress = job.progress.as_ref();
     let has_ended = progress.map_or_else(|| job.has_ended(), |known| known.job.state.has_ended());
     // A doubt that begins or ends later gets a notification of its own.
-    let count = job.in_doubt();
-    use_effect_with((is_on && has_ended, count > 0), move |(is_due, _)| {
+    let doubt = doubt_words(&texts, job.doubt());
+    use_effect_with((is_on && has_ended, doubt.is_some()), move |(is_due, _)| {
         let headline = job.headline().filter(|_| *is_due);
         if let Some(words) = headline.and_then(|headline| end_words(&texts, headline)) {
-            let doubt = texts.say_with("common-job-in-doubt", [("count", count.into())]);
-            show(
-                &title,
-                &if count > 0 {
-                    format!("{words} · {doubt}")
-                } else {
-                    words
-                },
-            );
+            let doubt = doubt.map_or_else(String::new, |doubt| format!(" · {doubt}"));
+            show(&title, &format!("{words}{doubt}"));
         }
     });
 }

@@ -9,6 +9,7 @@ use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
+use crate::components::headline::doubt_words;
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
@@ -234,8 +235,8 @@ fn verdict(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
     let is_so_far = missing > 0 && !update.view.state.has_ended();
     html! {
         <span role="status" id={if is_so_far { "result-ready-so-far" } else { "result-ready" }}>
-            if update.doubt.results > 0 {
-                { state_mark(IconName::Disputed, &texts.say_with("common-job-in-doubt", [("count", update.doubt.results.into())])) }
+            if let Some(words) = doubt_words(texts, (update.doubt.results, update.doubt.has_round)) {
+                { state_mark(IconName::Disputed, &words) }
             } else if unvoted > 0 {
                 { state_mark(IconName::Disputed, &texts.say("job-result-unvoted")) }
             } else if is_so_far {

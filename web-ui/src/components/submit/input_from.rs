@@ -108,6 +108,7 @@ fn state(texts: &Texts, report: Option<&Report>) -> Html {
             "submit-from-doubt",
             [("count", update.doubt.results.into())],
         )),
+        _ if update.doubt.has_round => problem(texts.say("common-job-round")),
         (ResultState::Recomputing { done, count }, _) => html! {
             <p class="note">{ texts.say_with("job-sample-progress", [("done", (*done).into()), ("count", (*count).into())]) }</p>
         },
@@ -249,7 +250,7 @@ fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
     else {
         return None;
     };
-    if update.doubt.results > 0 || update.doubt.may_change {
+    if update.doubt.is_open() || update.doubt.may_change {
         return None;
     }
     file_of(attached, &file_name(update))

@@ -3,6 +3,7 @@
 
 use crate::browser;
 use crate::components::error::error_sentence;
+use crate::components::headline::doubt_words;
 use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
 use crate::components::job::known::{KnownJob, KnownJobProps};
@@ -52,8 +53,8 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                     <span>{ texts.number(tasks.stored) }</span>
                     <small>{ texts.say_with("job-done-of", [("count", count.into())]) }</small>
                 </p>
-                if job.in_doubt() > 0 {
-                    <p role="status">{ texts.say_with("common-job-in-doubt", [("count", job.in_doubt().into())]) }</p>
+                if let Some(words) = doubt_words(&texts, job.doubt()) {
+                    <p role="status">{ words }</p>
                 }
                 // Nobody at the projector would notice that the picture stands still.
                 if let Some(code) = props.error {
