@@ -10,7 +10,7 @@ use super::guest::Runner;
 use super::labels::DraftLabels;
 use super::listing;
 use super::program::ChosenProgram;
-use super::table::GUESSED_HEADER;
+use super::table::{GUESSED_HEADER, NAMED_HEADER};
 use super::task_files::{ChosenFiles, TaskFiles, refused};
 use input::DraftInput;
 use page_protocol::submit::{
@@ -129,7 +129,7 @@ impl Prepared {
                 default: default_split(manifest, needs, &request.args, labels.is_some()),
                 ..manifest.splits.clone()
             },
-            files: table_or_files(table, material.files, &mut notes),
+            files: table_or_files(draft, table, material.files, &mut notes)?,
             labels,
         };
         let (input, facts, trial_input) = input.cut(api, caches, on_progress).await?;
@@ -270,16 +270,25 @@ impl Prepared {
     }
 }
 
-fn table_or_files(table: Option<&Blob>, files: Vec<Blob>, notes: &mut InputNotes) -> Vec<Blob> {
-    let Some(table) = table else { return files };
+fn table_or_files(
+    draft: &Draft,
+    table: Option<&Blob>,
+    files: Vec<Blob>,
+    notes: &mut InputNotes,
+) -> Result<Vec<Blob>, PageError> {
+    let Some(table) = table else { return Ok(files) };
+    if table.type_() == NAMED_HEADER && !draft.header_row.trim().is_empty() {
+        let error = PageError::new(ErrorCode::Split, "the columns have names already");
+        return Err(error.caused_by(Cause::HeaderRow));
+    }
     let is_converted = chunks::len(table) > 0;
     if !is_converted || table.type_() == GUESSED_HEADER {
         notes.add(Remark::ResultAsCsv, &chunks::name(table));
     }
     if is_converted {
-        vec![table.clone()]
+        Ok(vec![table.clone()])
     } else {
-        files
+        Ok(files)
     }
 }
 

@@ -18,6 +18,8 @@ use web_sys::Blob;
 /// Media type of a table for the next stage whose header may be a row of data. The type is kept
 /// with the form's draft, so that the warning survives a reload.
 pub(super) const GUESSED_HEADER: &str = "text/csv;header=guessed";
+/// The same for a table whose columns the earlier job has named.
+pub(super) const NAMED_HEADER: &str = "text/csv;header=present";
 
 /// A result in text. It is read when the page first asks for rows.
 #[derive(Debug)]
@@ -136,8 +138,10 @@ fn next_table(result: Vec<u8>, layout: &Layout) -> Result<Option<Blob>, PageErro
     };
     let media_type = if rows.has_guessed_header(layout) {
         GUESSED_HEADER
-    } else {
+    } else if rows.header().is_empty() {
         "text/csv"
+    } else {
+        NAMED_HEADER
     };
     let mut csv = Vec::new();
     let written = rows.with_column_names().write_exact(&mut csv);

@@ -50,6 +50,10 @@ fn a_table_is_downloaded_as_csv_and_reaches_the_next_function_whole_also_after_a
     browser.until_text("#tried", r#"{"flag":"-O2""#);
     browser.reload();
     browser.until_text("#task-count", "1 task");
+    browser.fill("#header-row", "2");
+    browser.until_text("#tasks", "a result with named columns");
+    browser.fill("#header-row", " ");
+    browser.until_text("#task-count", "1 task");
     let second = browser.agrees_and_submits();
     let rows = b"{\"flag\":\"-O2\",\"text\":\" a\\nb\"}\n{\"flag\":\"x\",\"text\":\" a\\nb\"}\n";
     assert_eq!(browser.result_as(&second, "txt"), rows);
