@@ -216,7 +216,10 @@ impl SubmitArgs {
             self.output.output.as_deref(),
             self.output.output_dir.as_deref(),
         );
-        let mut plan = self.input.plan_files(output, folder, function, console)?;
+        let proof = self.output.proof.as_deref();
+        let mut plan = self
+            .input
+            .plan_files(output, proof, folder, function, console)?;
         let local = self.local_program(program)?;
         let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
@@ -484,7 +487,7 @@ impl SubmitArgs {
         let server = &status.limits;
         let mut common = self.read_common(function, server.chunk_bytes, &session.console)?;
         let mut args = self.tool.args_for(&manifest)?;
-        crate::python::warn_if_outdated(&manifest, &session.console);
+        python_build::warn_if_outdated(&manifest, &session.console);
         let own = function.map(|function| &*function.source);
         let needs = FunctionNeeds::of(&manifest, &args, own.or(common.as_deref()));
         let needs = needs.with_input(given.for_function());

@@ -17,9 +17,6 @@ use crate::print::{Printer, size};
 use crate::program_input::{
     FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
 };
-use crate::python::choice::Choice;
-use crate::python::linking::Linking;
-use crate::python::{self, local};
 use crate::read_files::ReadFiles;
 use crate::result_format::FormatArgs;
 use crate::small_file;
@@ -30,6 +27,9 @@ use bytes::Bytes;
 use clap::Args;
 use compare::{CompareArgs, Comparison};
 use guest_runner::local_run::{GuestFailed, LocalJob, LocalRunError, TaskDone};
+use python_build::choice::Choice;
+use python_build::linking::Linking;
+use python_build::local;
 use serde_json::json;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::TaskLabel;
@@ -165,7 +165,7 @@ impl RunArgs {
         let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
         let mut plan = self
             .input
-            .plan_files(output, folder, function.as_ref(), console)?;
+            .plan_files(output, None, folder, function.as_ref(), console)?;
         let program = match function.as_ref().and_then(|one| one.python.as_ref()) {
             Some(needs) => self.load_python(needs, plan.as_mut(), console)?,
             None => self.load(name)?.into(),
@@ -280,7 +280,7 @@ impl RunArgs {
         console: &Console,
     ) -> Result<(LocalJob, ProgramInput)> {
         let manifest = &mut program.manifest.clone();
-        python::warn_if_outdated(manifest, console);
+        python_build::warn_if_outdated(manifest, console);
         let engine = self.engine.for_local_run()?;
         let compiled = engine.compile(&program.module)?;
         let args = self.tool.args_for(manifest)?;
@@ -373,12 +373,7 @@ impl RunArgs {
                 let (set, sources) = (&set, &needs.options.sources(engine, console)?);
                 let manifest = Manifest::parse(set.manifest()?.as_bytes())?;
                 Runnable {
-                    module: Linking {
-                        set,
-                        sources,
-                        engine,
-                    }
-                    .rewritten(&original)?,
+                    module: Linking { set, sources }.rewritten(&original)?,
                     stated_output: Some(manifest.output),
                     manifest,
                 }

@@ -3,7 +3,6 @@
 use super::InputArgs;
 use crate::console::Console;
 use crate::failure::{unreadable, usage};
-use crate::job::progress::byte_bar;
 use crate::output_dir::check_spares_input;
 use crate::own_function::OwnFunction;
 use crate::print::size;
@@ -26,6 +25,7 @@ use std::io::Cursor;
 use std::path::{Component, Path, PathBuf};
 use submitter::input::{Labels, default_split};
 use submitter::input_files::{InputEncoding, InputFiles, LocalFiles, WorkbookFile};
+use terminal::progress::byte_bar;
 
 /// Above this many bytes, the user hears that each point of a sweep has a copy of the input.
 const MANY_COPIED_BYTES: u64 = 256 << 20;
@@ -45,6 +45,7 @@ impl InputArgs {
     pub(crate) fn plan_files(
         &self,
         output: Option<&Path>,
+        proof: Option<&Path>,
         output_dir: Option<&Path>,
         function: Option<&OwnFunction>,
         console: &Console,
@@ -61,7 +62,7 @@ impl InputArgs {
             Some(Sweep::new(axes).map_err(|error| refused(&error))?)
         };
         // The shell may have redirected stdout to a file.
-        let results = [output, output_dir, Some(Path::new(STANDARD_OUTPUT))];
+        let results = [output, proof, output_dir, Some(Path::new(STANDARD_OUTPUT))];
         let results: Vec<_> = results.into_iter().flatten().collect();
         let mut local = LocalFiles::find(&self.files, &results)?;
         for (name, path) in imported.iter().flat_map(|files| &files.modules) {

@@ -176,6 +176,10 @@ fn a_job_that_writes_into_its_folder_can_be_repeated_after_tasks_have_failed() {
     cluster.user.file("data/z", "Z");
     let _ = run("--").ended(0);
     assert_eq!(text(&cluster, "data/r.csv"), "d,result\nx,X\nz,Z\n");
+    // The second task fails, because the earlier proof is not among its files.
+    let job = job.replace("d=x,z", "d=x,proof");
+    let line = format!("{job} {outputs} -- out/all data/{{d}}");
+    let _ = cluster.run(&words(&line)).ended(1);
 }
 
 #[test]
