@@ -41,9 +41,9 @@ pub(super) struct NoticeTracker {
     began_at: UnixMs,
     long_stall_ms: u64,
     open: BTreeMap<JobId, OpenJob>,
-    /// Jobs that have ended at least once, and whether results were in doubt when they were last
-    /// seen. A job runs again if one of its results is declared void.
-    ended: BTreeMap<JobId, bool>,
+    /// Jobs that have ended at least once: when, and whether results were in doubt when they were
+    /// last seen. A job runs again if one of its results is declared void.
+    ended: BTreeMap<JobId, (Option<UnixMs>, bool)>,
     standing_jobs: BTreeMap<StandingJobId, StandingJobStatus>,
 }
 
@@ -84,12 +84,15 @@ impl NoticeTracker {
         if let Some(event) = end_event(headline) {
             let was_open = self.open.remove(&job.job_id).is_some();
             let has_doubt = in_doubt(job) > 0;
-            let before = self.ended.insert(job.job_id, has_doubt);
+            let before = self.ended.insert(job.job_id, (job.ended_at_ms, has_doubt));
             let is_recent = job.ended_at_ms.is_none_or(|at| at >= self.began_at);
-            if was_open || (before.is_none() && is_recent) {
+            // A correction may begin and end between two polls.
+            let is_new_end = before.is_none_or(|(ended_at, _)| ended_at < job.ended_at_ms);
+            if was_open || (is_new_end && is_recent) {
                 return Some(Notice::of_job(event, job));
             }
-            return (has_doubt && before == Some(false)).then(|| Notice::of_job("doubt", job));
+            let is_new_doubt = has_doubt && matches!(before, Some((_, false)));
+            return is_new_doubt.then(|| Notice::of_job("doubt", job));
         }
         let finished_tasks = job.tasks.stored.saturating_add(job.tasks.failed);
         let open = self.open.entry(job.job_id).or_default();

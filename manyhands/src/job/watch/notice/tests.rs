@@ -154,3 +154,12 @@ fn a_finished_job_gets_one_notice_when_its_results_come_into_doubt() {
     assert!(notice.message.contains("done; 2 results are in doubt"));
     assert!(tracker.update_job(&view, 2).is_none());
 }
+
+#[test]
+fn a_job_that_was_corrected_between_two_polls_gets_another_notice() {
+    let (mut tracker, mut view) = (tracker(), job(JobState::Complete));
+    assert!(tracker.update_job(&view, 0).is_some());
+    view.ended_at_ms = Some(UnixMs(BEGAN_AT.0 + 1));
+    assert_eq!(tracker.update_job(&view, 1).unwrap().event, "done");
+    assert!(tracker.update_job(&view, 2).is_none());
+}
