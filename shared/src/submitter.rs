@@ -5,6 +5,7 @@ pub mod cause;
 pub mod equal_runs;
 pub mod event_stream;
 pub mod folding;
+pub mod hint;
 pub mod job_files;
 pub mod job_request;
 pub mod job_results;

@@ -188,19 +188,7 @@ impl Prepared {
         let split = self.split().cloned();
         let (args, seed) = (&mut self.request.args, self.request.seed);
         let completed = needs.complete_args(&self.program.manifest, args, seed, split.as_ref());
-        completed.map_err(|error| match &error {
-            FunctionError::NoTable(found) => {
-                let cause = Cause::OtherSplit {
-                    found: found.to_string(),
-                    needed: TABLE_SPLIT.to_string(),
-                };
-                PageError::new(ErrorCode::Split, error.to_string()).caused_by(cause)
-            }
-            FunctionError::TooOld { .. } => {
-                PageError::new(ErrorCode::Job, error.to_string()).caused_by(Cause::OldProgram)
-            }
-            FunctionError::OwnArg(_) => PageError::new(ErrorCode::Job, error.to_string()),
-        })
+        completed.map_err(|error| of_function(&error))
     }
 
     /// The job to be signed.
@@ -352,6 +340,18 @@ pub(super) fn of_arg(error: &ArgError) -> PageError {
         arg,
         ..PageError::new(code, error.to_string())
     }
+}
+
+pub(super) fn of_function(error: &FunctionError) -> PageError {
+    let (code, cause) = match error {
+        FunctionError::NoTable(found) => {
+            let (found, needed) = (found.to_string(), TABLE_SPLIT.to_string());
+            (ErrorCode::Split, Some(Cause::OtherSplit { found, needed }))
+        }
+        FunctionError::TooOld { .. } => (ErrorCode::Job, Some(Cause::OldProgram)),
+        FunctionError::OwnArg(_) => (ErrorCode::Job, None),
+    };
+    PageError::new(code, error.to_string()).caused_by(cause)
 }
 
 /// Parses the limits that the user typed.

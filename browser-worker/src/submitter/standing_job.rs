@@ -1,7 +1,7 @@
 //! Signs standing jobs: one that repeats a job, or an earlier one with new bounds.
 
 use super::api::Api;
-use super::prepare::of_arg;
+use super::prepare::{of_arg, of_function};
 use bytes::Bytes;
 use page_protocol::submit::{
     Cause, ErrorCode, OutputsDraft, PageError, StandingJobBounds, StandingJobDraft,
@@ -76,9 +76,8 @@ fn error_of(error: RenewError) -> PageError {
         }
         RenewError::Manifest { .. } => PageError::new(ErrorCode::Program, words),
         RenewError::Split(_) => PageError::new(ErrorCode::Split, words).caused_by(Cause::Split),
-        RenewError::ArgvMode { .. } | RenewError::Function(_) => {
-            PageError::new(ErrorCode::Args, words)
-        }
+        RenewError::ArgvMode { .. } => PageError::new(ErrorCode::Args, words),
+        RenewError::Function(error) => of_function(&error),
         RenewError::Args { error, .. } => of_arg(&error),
     }
 }

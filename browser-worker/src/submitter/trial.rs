@@ -8,7 +8,7 @@ use super::stop::Stop;
 use crate::clock;
 use crate::run_request::Trap;
 use js_sys::Uint8Array;
-use page_protocol::submit::{PageError, TryReport};
+use page_protocol::submit::{Findings, PageError, TryReport};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, UnixMs};
 use shared::job::input::PASTED_TEXT;
@@ -81,9 +81,10 @@ pub(super) async fn try_draft(
         (found.second_map.as_ref(), input.second.as_ref()),
         (found.reduce.as_ref(), None),
     ];
-    let messages = runs
+    let stderr: String = runs
         .iter()
-        .filter_map(|(run, task)| Some(messages((*run)?, *task)));
+        .filter_map(|(run, task)| Some(messages((*run)?, *task)))
+        .collect();
     let last = found.reduce.as_ref().or(found.second_map.as_ref());
     let last = last.unwrap_or(&found.map);
     let first_ms = sandbox.first_run_ms.into_inner().unwrap_or_default();
@@ -92,7 +93,8 @@ pub(super) async fn try_draft(
         outcome: last.outcome,
         took_ms: ms_since(began),
         memory_pages: sandbox.most_memory_pages.get(),
-        stderr: messages.collect(),
+        findings: Findings::of(&stderr, program),
+        stderr,
         files: found.files,
         lost_files: sandbox.lost_files.into_inner(),
         function: found.function,

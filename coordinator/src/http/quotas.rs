@@ -11,6 +11,7 @@ use shared::api::problem::{Problem, ProblemCode};
 use shared::api::quotas::{KeyUsage, Quota, SetQuota, Used};
 use shared::ids::{DAY_MS, Digest, SubmitterKey};
 use shared::job::leaf::Leaf;
+use shared::submitter::hint::Hint;
 use shared::text::fuel_words::instructions;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -97,7 +98,8 @@ pub(super) async fn admit_job(
         && waiting.saturating_add(tasks.into()) > limit
     {
         let detail = format!(
-            "this key has {waiting} waiting tasks of its quota of {limit}, and this job has {tasks}; wait for its jobs, cancel some, cut fewer tasks with --split, or ask an admin for more"
+            "this key has {waiting} waiting tasks of its quota of {limit}, and this job has {tasks}; wait for its jobs, cancel some, {}, or ask an admin for more",
+            Hint::FewerTasks.words()
         );
         return Err(ApiError::new(ProblemCode::QuotaExceeded, detail));
     }

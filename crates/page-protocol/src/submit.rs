@@ -47,7 +47,7 @@ pub use standing_job::{
 };
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};
-pub use trial::{TrialFailure, TryReport};
+pub use trial::{ErrorPlace, Findings, TrialFailure, TryReport, function_file};
 
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;

@@ -21,10 +21,11 @@ editor-missing = Missing packages: { $packages }
 editor-add-packages = The operator{ $who } can add a set with all the packages of your function by running this command, with the key that published Python on this server.
 editor-add-wheel = If a package is pure Python, you can also add its wheel (.whl) yourself under “More files”.
 
-## These replace the ends of the programs' own messages.
+## Hints, which stand inside a message of a program or of the server.
 
 editor-hint-package = add the package’s wheel under “More files”, or ask the operator{ $who } to add the package
 editor-hint-files = tasks can read the files that you add under “More files”, and write to out/ if you choose to get the results as files
 editor-hint-sweep = choose “Parameters” and enter n=START..END
 editor-hint-reduce = remove reduce, or move it to a second job that gets this table as its data
+editor-hint-fewer-tasks = split into fewer tasks
 editor-hint-bundle = only the command line can bundle packages

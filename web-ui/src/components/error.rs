@@ -1,12 +1,9 @@
 //! Error messages: a sentence, and below it the cause or details.
 
-mod flags;
-
 use super::bytes::bytes;
 use super::outcome::outcome_words;
-use super::submit::program_messages::for_page;
+use super::submit::hints::with_hints;
 use crate::texts::{Language, Texts, lang_of_words, use_texts};
-pub(crate) use flags::without_flags;
 use page_protocol::submit::{Cause, ErrorCode, PageError};
 use shared::job::MAX_TASKS;
 use yew::prelude::*;
@@ -76,10 +73,10 @@ pub(crate) fn ErrorBox(props: &ErrorBoxProps) -> Html {
                 <p>{ cause_sentence(&texts, cause) }</p>
                 if matches!(cause, Cause::Reduce(_)) && !error.detail.is_empty() {
                     // Words of the program.
-                    <samp class="job-text" tabindex="0" lang={lang_of_words(&error.detail)}>{ for_page(&texts, &error.detail) }</samp>
+                    <samp class="job-text" tabindex="0" lang={lang_of_words(&error.detail)}>{ with_hints(&texts, &error.detail) }</samp>
                 }
             } else {
-                { english_details(&texts, &for_page(&texts, &error.detail)) }
+                { english_details(&texts, &with_hints(&texts, &error.detail)) }
             }
         </div>
     }
@@ -90,7 +87,7 @@ pub(crate) fn english_details(texts: &Texts, words: &str) -> Html {
     if words.is_empty() {
         return Html::default();
     }
-    let details = html! { <samp lang="en">{ without_flags(words) }</samp> };
+    let details = html! { <samp lang="en">{ words }</samp> };
     if texts.language() == Language::English {
         return html! { <p>{ details }</p> };
     }

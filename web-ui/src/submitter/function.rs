@@ -8,7 +8,7 @@ mod packages;
 pub(crate) use example::Example;
 pub(crate) use highlight::{TokenKind, highlight};
 pub(crate) use indent::{Edit, IndentKey};
-pub(crate) use packages::{ADD_PYTHON, MissingPackages, PACKAGE_HINT, Packages};
+pub(crate) use packages::{ADD_PYTHON, MissingPackages, Packages};
 
 use page_protocol::submit::{Draft, ProgramChoice};
 use shared::program::{JAVASCRIPT, PYTHON};
@@ -57,14 +57,6 @@ impl FunctionLanguage {
         match self {
             Self::JavaScript => "JavaScript",
             Self::Python => "Python",
-        }
-    }
-
-    /// What messages of the program call the function.
-    pub(crate) const fn file(self) -> &'static str {
-        match self {
-            Self::JavaScript => "function.js",
-            Self::Python => "function.py",
         }
     }
 
@@ -169,44 +161,6 @@ fn is_own(function: &str) -> bool {
     !function.trim().is_empty() && Example::of(function).is_none()
 }
 
-/// Where a function failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ErrorPlace {
-    /// Number of the line, from 1.
-    pub(crate) line: usize,
-    /// Number of the character in its line, from 1. Python does not tell it: then 1.
-    column: usize,
-}
-
-impl ErrorPlace {
-    /// Finds the place in what the program wrote to stderr.
-    pub(crate) fn find(stderr: &str, language: FunctionLanguage) -> Option<Self> {
-        // After this there is a line of the input, which can contain anything.
-        let message = stderr.rsplit_once("\nThis line is: ");
-        let message = message.map_or(stderr, |(message, _)| message);
-        let (_, place) = message.rsplit_once(language.file())?;
-        let mut numbers = place
-            .strip_prefix(':')?
-            .split(|found: char| !found.is_ascii_digit())
-            .map(|digits| digits.parse::<usize>().ok().filter(|number| *number > 0));
-        Some(Self {
-            line: numbers.next()??,
-            column: numbers.next().flatten().unwrap_or(1),
-        })
-    }
-
-    /// The place in a text field that has this function: UTF-16 units before it.
-    pub(crate) fn offset(self, function: &str) -> u32 {
-        let units = |text: &str| text.encode_utf16().count();
-        let mut lines = function.lines();
-        let before = lines.by_ref().take(self.line.saturating_sub(1));
-        let before: usize = before.map(|line| units(line) + 1).sum();
-        let in_line = lines.next().map_or(0, units);
-        let offset = before + self.column.saturating_sub(1).min(in_line);
-        u32::try_from(offset).unwrap_or(u32::MAX)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -237,40 +191,5 @@ mod tests {
                 assert_eq!(Example::of(function), Some(example));
             }
         }
-    }
-
-    #[test]
-    fn the_place_of_an_error_is_read_from_the_messages_of_both_programs() {
-        let find = |language, stderr: &str| {
-            let place = ErrorPlace::find(stderr, language);
-            place.map(|place| (place.line, place.column))
-        };
-        let javascript = |stderr| find(FunctionLanguage::JavaScript, stderr);
-        let message = "line 2 of this task's input: cannot read property 'city' of undefined, \
-                       at map (function.js:2:15)\nThis line is: function.js:7:7\n";
-        assert_eq!(javascript(message), Some((2, 15)));
-        let message = "unexpected token in expression: ')', at function.js:3:5\n";
-        assert_eq!(javascript(message), Some((3, 5)));
-        let message = "function.js has no function map: write function map(line) { return … }\n";
-        assert_eq!(javascript(message), None);
-        let python = |stderr| find(FunctionLanguage::Python, stderr);
-        let message = "a note\nline 1 of this task's input: KeyError: 'home', at map \
-                       (function.py:12)\nThis line is: {}\n";
-        assert_eq!(python(message), Some((12, 1)));
-        let message = "SyntaxError: invalid syntax, at function.py:3\n";
-        assert_eq!(python(message), Some((3, 1)));
-        assert_eq!(python("MemoryError\n"), None);
-    }
-
-    #[test]
-    fn the_cursor_is_put_where_browsers_count_the_place() {
-        let function = "// 众😀\r\nreturn x;\n";
-        let offset = |line, column| ErrorPlace { line, column }.offset(function);
-        assert_eq!(offset(1, 1), 0);
-        // The second character needs two units.
-        assert_eq!(offset(2, 1), 7);
-        assert_eq!(offset(2, 8), 14);
-        assert_eq!(offset(2, 80), 16);
-        assert_eq!(offset(9, 1), 17);
     }
 }

@@ -3,7 +3,7 @@
 use super::known::JobUpdateProps;
 use crate::components::icon::{Icon, IconName};
 use crate::components::outcome::{failure_words, outcome_words};
-use crate::components::submit::program_messages::for_page;
+use crate::components::submit::hints::with_hints;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, lang_of_words, use_texts};
@@ -45,7 +45,7 @@ fn reason(texts: &Texts, id: JobId, group: &FailureGroup) -> Html {
             </div>
             if !group.words.is_empty() {
                 <p class="note">{ texts.say("job-failures-words") }</p>
-                <samp class="job-text" tabindex="0" lang={lang_of_words(&group.words)}>{ for_page(texts, &group.words) }</samp>
+                <samp class="job-text" tabindex="0" lang={lang_of_words(&group.words)}>{ with_hints(texts, &group.words) }</samp>
             }
         </div>
     }

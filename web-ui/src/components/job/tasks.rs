@@ -8,7 +8,7 @@ use crate::components::error::ErrorBox;
 use crate::components::ledger::words::relaxed;
 use crate::components::outcome::failure_words;
 use crate::components::short::short;
-use crate::components::submit::program_messages::for_page;
+use crate::components::submit::hints::with_hints;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
@@ -327,7 +327,7 @@ fn details(texts: &Texts, view: &TaskView, success: &SuccessCodes, log: Option<&
             { for entries.iter().map(|entry| html! {
                 <>
                     <h4>{ texts.say_with("job-log-of", [("node", short(&entry.node_key.to_string()).into())]) }</h4>
-                    <pre tabindex="0" class="job-text" lang={lang_of_words(&entry.stderr)}><code>{ for_page(texts, &entry.stderr) }</code></pre>
+                    <pre tabindex="0" class="job-text" lang={lang_of_words(&entry.stderr)}><code>{ with_hints(texts, &entry.stderr) }</code></pre>
                 </>
             }) }
         </div>

@@ -3,6 +3,7 @@
 use crate::components::error::english_details;
 use crate::components::headline::state_word;
 use crate::components::icon::{IconName, state_mark};
+use crate::components::submit::hints::with_hints;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::Texts;
@@ -65,7 +66,7 @@ pub(crate) fn standing_problem(texts: &Texts, problem: &StandingJobProblem) -> H
     html! {
         <div class="tight">
             <p>{ state_mark(IconName::Failed, &words) }</p>
-            { english_details(texts, details) }
+            { english_details(texts, &with_hints(texts, details)) }
         </div>
     }
 }

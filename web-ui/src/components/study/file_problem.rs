@@ -1,7 +1,7 @@
 //! What is wrong with a contributor's file, and what was assumed about it.
 
 use crate::components::error::english_details;
-use crate::components::submit::program_messages::for_page;
+use crate::components::submit::hints::with_hints;
 use crate::texts::Texts;
 use shared::sum::{FileNote, FileProblem};
 use yew::prelude::*;
@@ -11,7 +11,7 @@ pub(super) fn words(texts: &Texts, problem: &FileProblem) -> Html {
         FileProblem::Unreadable(details) | FileProblem::Function(details) => details.as_str(),
         _ => "",
     };
-    html! { <><p>{ sentence(texts, problem) }</p>{ english_details(texts, &for_page(texts, details)) }</> }
+    html! { <><p>{ sentence(texts, problem) }</p>{ english_details(texts, &with_hints(texts, details)) }</> }
 }
 
 fn sentence(texts: &Texts, problem: &FileProblem) -> String {

@@ -16,7 +16,9 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{DEFAULT_POLICY, SCRIPT_POLICY, ToSubmitter, command_line, top_name};
+use page_protocol::submit::{
+    DEFAULT_POLICY, SCRIPT_POLICY, ToSubmitter, command_line, function_file, top_name,
+};
 use shared::api::jobs::Priority;
 use shared::job::ReuseMode;
 use wasm_bindgen::JsValue;
@@ -102,7 +104,7 @@ fn line(form: &Form) -> String {
         }
     }
     let common = if form.draft.own_function().is_some() {
-        Some(FunctionLanguage::of(&form.draft).file())
+        Some(function_file(FunctionLanguage::of(&form.draft).program()))
     } else {
         form.common.as_ref().map(|file| file.name.as_str())
     };

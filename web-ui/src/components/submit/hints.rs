@@ -1,32 +1,24 @@
-//! Messages of the programs that run functions. Their hints name flags of the command line, so the
-//! pages replace them with hints that name the controls of the form.
+//! The pages' texts for the hints of programs and of the server. They name the form's controls.
 
-use crate::submitter::function::PACKAGE_HINT;
 use crate::texts::Texts;
+use shared::submitter::hint::Hint;
 
-/// What a program wrote to stderr, with hints for the user of a page.
-pub(crate) fn for_page(texts: &Texts, stderr: &str) -> String {
-    let hints = [
-        (PACKAGE_HINT, texts.say("editor-hint-package")),
-        (
-            "tasks read the files of --files, and write to out/ with --output-dir",
-            texts.say("editor-hint-files"),
-        ),
-        ("use --sweep n=START..END", texts.say("editor-hint-sweep")),
-        (
-            "move reduce to a function that gets this table as its --input",
-            texts.say("editor-hint-reduce"),
-        ),
-        (
-            "the command line bundles packages with --function",
-            texts.say("editor-hint-bundle"),
-        ),
-    ];
-    let mut message = stderr.to_owned();
-    for (hint, replacement) in hints {
-        message = message.replace(hint, &replacement);
+/// A message, with its hints in the reader's language.
+pub(crate) fn with_hints(texts: &Texts, mut message: &str) -> String {
+    let mut shown = String::new();
+    while let Some((before, hint, after)) = Hint::split(message) {
+        shown += before;
+        shown += &match hint {
+            Hint::AddPackage => texts.say("editor-hint-package"),
+            Hint::AddFiles => texts.say("editor-hint-files"),
+            Hint::UseSweep => texts.say("editor-hint-sweep"),
+            Hint::MoveReduce => texts.say("editor-hint-reduce"),
+            Hint::BundlePackages => texts.say("editor-hint-bundle"),
+            Hint::FewerTasks => texts.say("editor-hint-fewer-tasks"),
+        };
+        message = after;
     }
-    message
+    shown + message
 }
 
 #[cfg(test)]
@@ -41,11 +33,19 @@ mod tests {
     }
 
     #[test]
-    fn every_hint_of_the_programs_that_names_a_flag_is_replaced() {
+    fn hints_are_translated_in_order_and_other_text_stays() {
+        let (first, second) = (Hint::FewerTasks.words(), Hint::BundlePackages.words());
+        let message = format!("é --x; {first}\n{second}!");
+        let shown = with_hints(&Texts::whole(Language::Chinese), &message);
+        assert_eq!(shown, "é --x; 减少任务数量\n只有命令行才能打包软件包!");
+    }
+
+    #[test]
+    fn every_hint_of_the_programs_that_names_a_flag_has_a_code() {
         let texts = Texts::whole(Language::English);
         let programs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../programs");
         let folders = ["python", "javascript/src"].map(|folder| programs.join(folder));
-        let mut replaced = 0;
+        let mut found = 0;
         for entry in folders.iter().flat_map(|folder| folder.read_dir().unwrap()) {
             let path = entry.unwrap().path();
             let ending = path.extension().and_then(std::ffi::OsStr::to_str);
@@ -54,11 +54,11 @@ mod tests {
             }
             let source = std::fs::read_to_string(&path).unwrap();
             for line in source.lines().filter(|line| has_flag(line)) {
-                let shown = for_page(&texts, line);
+                let shown = with_hints(&texts, line);
                 assert!(!has_flag(&shown), "{}: {line}", path.display());
-                replaced += 1;
+                found += 1;
             }
         }
-        assert!(replaced > 0);
+        assert!(found > 0);
     }
 }

@@ -4,16 +4,15 @@ use super::PartProps;
 use super::crash::crash;
 use super::function::EDITOR;
 use super::function_trial::{has_reduce_failed, hints, mapped};
-use super::program_messages::for_page;
+use super::hints::with_hints;
 use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::components::outcome::outcome_words;
 use crate::submitter::form::Form;
-use crate::submitter::function::{ErrorPlace, FunctionLanguage};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{ToSubmitter, TrialFailure, TryReport};
+use page_protocol::submit::{ErrorPlace, ToSubmitter, TrialFailure, TryReport};
 use shared::guest::files::LostFiles;
 use shared::submitter::lost_files::LostByStage;
 use shared::text::plain::plain;
@@ -69,7 +68,7 @@ pub(super) fn TryResult(props: &PartProps) -> Html {
     let stderr = html! {
         if !report.stderr.is_empty() {
             <p class="note">{ texts.say("submit-try-stderr") }</p>
-            <pre tabindex="0" lang={lang_of_words(&report.stderr)}><code>{ for_page(&texts, &report.stderr) }</code></pre>
+            <pre tabindex="0" lang={lang_of_words(&report.stderr)}><code>{ with_hints(&texts, &report.stderr) }</code></pre>
         }
     };
     if report.outcome.status != Status::Ok {
@@ -97,13 +96,8 @@ pub(super) fn TryResult(props: &PartProps) -> Html {
         };
     }
     let function = &report.function;
-    // The programs for functions begin their warnings with this word.
-    let has_warned = report
-        .stderr
-        .lines()
-        .any(|line| line.starts_with("Warning: "));
     let has_faults = !function.map_faults.is_empty() || !function.reduce_faults.is_empty();
-    let ended = if !has_warned && !has_faults && report.lost_files.is_empty() {
+    let ended = if !report.findings.has_warning && !has_faults && report.lost_files.is_empty() {
         state_mark(IconName::Done, &texts.say("submit-try-works"))
     } else {
         state_mark(IconName::Disputed, &texts.say("submit-try-doubtful"))
@@ -149,7 +143,7 @@ pub(super) fn failure(texts: &Texts, form: &Form) -> Html {
                 }
             </p>
             if !stderr.is_empty() {
-                <pre tabindex="0" class="job-text" lang={lang_of_words(stderr)}><code>{ for_page(texts, stderr) }</code></pre>
+                <pre tabindex="0" class="job-text" lang={lang_of_words(stderr)}><code>{ with_hints(texts, stderr) }</code></pre>
             }
         </div>
     }
@@ -195,7 +189,7 @@ pub(super) fn error_place(form: &Form) -> Option<ErrorPlace> {
     if report.outcome.status == Status::Ok || form.draft.own_function().is_none() {
         return None;
     }
-    ErrorPlace::find(&report.stderr, FunctionLanguage::of(&form.draft))
+    report.findings.place
 }
 
 /// The line at which the user's own function failed, and a button that leads there.

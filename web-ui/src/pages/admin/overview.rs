@@ -5,7 +5,6 @@ mod charts;
 use super::keys::Requests;
 use super::list::{OFTEN_MS, section, show, use_read};
 use crate::components::bytes::bytes;
-use crate::components::error::without_flags;
 use crate::components::facts::Facts;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::one_machine::OneMachine;
@@ -29,7 +28,7 @@ pub(super) fn Overview() -> Html {
                         <li class="checked">{ state_mark(IconName::Done, &texts.say("admin-healthy")) }</li>
                     }
                     for (words, detail) in problems {
-                        <li class="problem">{ words }{ " " }<span lang={lang_of_words(&detail)}>{ without_flags(&detail) }</span></li>
+                        <li class="problem">{ words }{ " " }<span lang={lang_of_words(&detail)}>{ &detail }</span></li>
                     }
                     <li class="note">{ texts.say("admin-doctor") }{ " " }<code>{ "manyhands doctor" }</code></li>
                 </ul>

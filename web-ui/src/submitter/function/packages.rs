@@ -11,8 +11,6 @@ use std::collections::BTreeSet;
 
 /// The command that publishes Python.
 pub(crate) const ADD_PYTHON: &str = "manyhands program add-python";
-/// What `harness_hints.py` says about a missing module, unless that is of the standard library.
-pub(crate) const PACKAGE_HINT: &str = "give a package with --with NAME, or its wheel as a file";
 
 /// Well-known modules and their packages. Other modules may be of the standard library, so only a
 /// test run can tell that they are missing.
@@ -107,10 +105,9 @@ impl<'a> Packages<'a> {
         (line.name != self.chosen).then_some(line.name.as_str())
     }
 
-    /// What the draft's program lacks. `stderr` is that of the last test run, or empty.
-    pub(crate) fn missing(&self, stderr: &str) -> Option<MissingPackages> {
+    /// What the draft's program lacks. The last test run could not import the `reported` module.
+    pub(crate) fn missing(&self, reported: Option<&str>) -> Option<MissingPackages> {
         let needed = self.needed.iter().map(String::as_str);
-        let reported = missing_module(stderr);
         let all = needed.clone().chain(reported);
         let inside = self.chosen_set().map(|set| &set.modules);
         let lacking = needed.filter(|_| self.is_known()).chain(reported);
@@ -142,16 +139,6 @@ fn is_among_files(draft: &Draft, module: &str) -> bool {
     stems.any(|stem| stem == module)
 }
 
-/// The top-level module of a package that a run could not import.
-fn missing_module(stderr: &str) -> Option<&str> {
-    let line = stderr.lines().find(|line| line.contains(PACKAGE_HINT))?;
-    let (_, rest) = line.split_once("No module named '")?;
-    let module = rest.split(['.', '\'']).next()?;
-    // The name becomes part of a command.
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
-    (!module.is_empty() && module.bytes().all(is_plain)).then_some(module)
-}
-
 /// The packages of these modules, sorted. Most packages are named like their module.
 fn package_names<'a>(modules: impl Iterator<Item = &'a str>) -> Vec<String> {
     let names = modules.map(|module| {
@@ -165,7 +152,8 @@ fn package_names<'a>(modules: impl Iterator<Item = &'a str>) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use page_protocol::submit::FileFacts;
+    use page_protocol::submit::{FileFacts, Findings};
+    use shared::submitter::hint::Hint;
     use std::collections::BTreeMap;
 
     const PLAIN: &str = "python@2.0.0";
@@ -232,9 +220,12 @@ mod tests {
     fn the_command_for_missing_packages_names_all_that_the_function_needs() {
         let programs = programs();
         let missing = |chosen, function, module: &str| {
-            let stderr = format!("No module named '{module}', at function.py:1; {PACKAGE_HINT}");
+            let hint = Hint::AddPackage.words();
+            let stderr = format!("No module named '{module}', at function.py:1; {hint}");
+            let found = Findings::of(&stderr, chosen).missing_module;
             let draft = draft(chosen, function);
-            Packages::of(&draft, &programs).unwrap().missing(&stderr)
+            let packages = Packages::of(&draft, &programs).unwrap();
+            packages.missing(found.as_deref())
         };
         let found = missing(NUMPY, "import os, numpy, sklearn, simpy", "simpy").unwrap();
         assert_eq!(found.names, ["scikit-learn", "simpy"]);

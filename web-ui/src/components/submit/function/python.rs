@@ -43,11 +43,8 @@ pub(super) fn PythonPackages(props: &PartProps) -> Html {
             }
         };
     };
-    let stderr = form
-        .tried
-        .as_ref()
-        .map(|(report, _)| report.stderr.as_str());
-    let missing = packages.missing(stderr.unwrap_or_default());
+    let findings = form.tried.as_ref().map(|(report, _)| &report.findings);
+    let missing = packages.missing(findings.and_then(|found| found.missing_module.as_deref()));
     html! {
         <div id="python-packages" class="tight">
             <p class="note" role="status">{ contents(&texts, packages.chosen_set()) }</p>
