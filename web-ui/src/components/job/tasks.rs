@@ -5,6 +5,7 @@ use super::dissent::outcome_details;
 use crate::browser;
 use crate::components::chart::scale::clipped;
 use crate::components::error::ErrorBox;
+use crate::components::events::on_toggle;
 use crate::components::ledger::words::relaxed;
 use crate::components::outcome::failure_words;
 use crate::components::short::short;
@@ -61,15 +62,8 @@ pub(crate) fn Tasks(props: &TasksProps) -> Html {
             }
         });
     }
-    let toggle = {
-        let is_open = is_open.setter();
-        Callback::from(move |event: Event| {
-            let details: Element = event.target_unchecked_into();
-            is_open.set(details.has_attribute("open"));
-        })
-    };
     html! {
-        <details id="all-tasks" open={*is_open} ontoggle={toggle}>
+        <details id="all-tasks" open={*is_open} ontoggle={on_toggle(is_open.setter())}>
             <summary>{ texts.say_with("job-all-tasks", [("count", props.task_count.into())]) }{ " " }<small>{ texts.say("job-all-tasks-what") }</small></summary>
             if *is_open {
                 <TaskList counts={props.counts} output_files={props.output_files} has_failed={props.has_failed} selected={props.selected} success={props.success.clone()} />

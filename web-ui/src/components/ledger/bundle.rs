@@ -5,6 +5,7 @@ use super::joined;
 use super::steps::{Step, StepState, Steps};
 use super::words::done_reason;
 use crate::components::error::ErrorBox;
+use crate::components::events::on_drag;
 use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::selection_policy::JobPolicy;
@@ -58,22 +59,13 @@ pub(crate) fn Bundle() -> Html {
         note: Some("bundle-file-note"),
         ..FileButton::default()
     };
-    let over = |is: bool| {
-        let setter = is_over.setter();
-        Callback::from(move |event: DragEvent| {
-            event.prevent_default();
-            setter.set(is);
-        })
-    };
-    let drop = {
-        let setter = is_over.setter();
-        Callback::from(move |event: DragEvent| {
-            event.prevent_default();
-            setter.set(false);
-            let files = event.data_transfer().and_then(|data| data.files());
-            check.emit(files.as_ref().map(listed_files).unwrap_or_default());
-        })
-    };
+    let over = |is| on_drag(is_over.setter(), is);
+    let leave = over(false);
+    let drop = Callback::from(move |event: DragEvent| {
+        leave.emit(event.clone());
+        let files = event.data_transfer().and_then(|data| data.files());
+        check.emit(files.as_ref().map(listed_files).unwrap_or_default());
+    });
     html! {
         <section class="stack" aria-labelledby="bundle" id="ledger-bundle">
             <h2 id="bundle">{ texts.say("ledger-bundle-heading") }</h2>

@@ -4,6 +4,7 @@ use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use crate::api::{self, Remote};
 use crate::components::error::ErrorBox;
+use crate::components::events::on_toggle;
 use crate::components::submit::input_value;
 use crate::components::submit::select::Select;
 use crate::polling::{retry, spawn_effect};
@@ -15,7 +16,6 @@ use shared::api::Page;
 use shared::api::sources::SourceJob;
 use shared::ids::SubmitterKey;
 use shared::program::is_program_name;
-use web_sys::Element;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -30,15 +30,8 @@ pub(crate) struct BeginProps {
 pub(crate) fn BeginStanding(BeginProps { name, own_key }: &BeginProps) -> Html {
     let texts = use_texts();
     let is_open = use_state_eq(|| false);
-    let toggle = {
-        let is_open = is_open.setter();
-        Callback::from(move |event: Event| {
-            let details: Element = event.target_unchecked_into();
-            is_open.set(details.has_attribute("open"));
-        })
-    };
     html! {
-        <details id="begin-standing" ontoggle={toggle}>
+        <details id="begin-standing" ontoggle={on_toggle(is_open.setter())}>
             <summary>{ texts.say("standing-begin") }</summary>
             if *is_open {
                 <ChooseJob name={name.clone()} own_key={*own_key} />

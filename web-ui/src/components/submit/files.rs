@@ -6,6 +6,7 @@ use super::workbooks::{Tables, keeps_bytes, kept_note, use_workbooks};
 use super::{PartProps, chosen_files, file_facts, listed_files};
 use crate::browser::property;
 use crate::components::bytes::bytes;
+use crate::components::events::on_drag;
 use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::ledger::joined;
@@ -36,30 +37,21 @@ pub(super) fn Files(props: &PartProps) -> Html {
         let field: HtmlInputElement = event.target_unchecked_into();
         without_system_files(chosen_files(&field))
     });
-    let over = |is: bool| {
-        let setter = is_over.setter();
-        Callback::from(move |event: DragEvent| {
-            event.prevent_default();
-            setter.set(is);
-        })
-    };
-    let drop = {
-        let setter = is_over.setter();
-        Callback::from(move |event: DragEvent| {
-            event.prevent_default();
-            setter.set(false);
-            let Some(data) = event.data_transfer() else {
-                return;
-            };
-            let entries = dropped::entries(&data);
-            if !entries.is_empty() {
-                let take = take.clone();
-                spawn_local(async move { take.emit(dropped::files_below(entries).await) });
-            } else if let Some(files) = data.files().filter(|files| files.length() > 0) {
-                take.emit((listed_files(&files), None));
-            }
-        })
-    };
+    let over = |is| on_drag(is_over.setter(), is);
+    let leave = over(false);
+    let drop = Callback::from(move |event: DragEvent| {
+        leave.emit(event.clone());
+        let Some(data) = event.data_transfer() else {
+            return;
+        };
+        let entries = dropped::entries(&data);
+        if !entries.is_empty() {
+            let take = take.clone();
+            spawn_local(async move { take.emit(dropped::files_below(entries).await) });
+        } else if let Some(files) = data.files().filter(|files| files.length() > 0) {
+            take.emit((listed_files(&files), None));
+        }
+    });
     let files = FileButton {
         id: "files",
         text: texts.say("submit-files-choose"),

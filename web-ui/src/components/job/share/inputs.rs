@@ -4,6 +4,7 @@ use super::expiry::{expiry_in_words, use_days};
 use crate::components::bytes::bytes;
 use crate::components::copy::CopyField;
 use crate::components::error::ErrorBox;
+use crate::components::events::on_toggle;
 use crate::route::Route;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
@@ -12,7 +13,6 @@ use page_protocol::submit::{
 };
 use shared::api::public::{InputReaders, JobLink, SharedInputs};
 use shared::ids::JobId;
-use web_sys::Element;
 use yew::prelude::*;
 use yew_router::prelude::Routable as _;
 
@@ -30,15 +30,8 @@ pub(crate) struct InputSharingProps {
 pub(crate) fn InputSharing(props: &InputSharingProps) -> Html {
     let texts = use_texts();
     let is_open = use_state_eq(|| false);
-    let toggle = {
-        let is_open = is_open.setter();
-        Callback::from(move |event: Event| {
-            let details: Element = event.target_unchecked_into();
-            is_open.set(details.has_attribute("open"));
-        })
-    };
     html! {
-        <details id="share-inputs" ontoggle={toggle}>
+        <details id="share-inputs" ontoggle={on_toggle(is_open.setter())}>
             <summary>{ texts.say("inputs-heading") }{ " " }<small>{ texts.say("inputs-heading-what") }</small></summary>
             if *is_open {
                 <ReadersForm id={props.id} address={props.address.clone()} is_public={props.is_public} />

@@ -2,11 +2,11 @@
 
 use super::super::PartProps;
 use crate::components::error::ErrorBox;
+use crate::components::events::on_toggle;
 use crate::components::selection_policy::{PolicyScript, use_policy_answer};
 use crate::pages::jobs::search::SearchField;
 use crate::texts::{lang_of_words, use_texts};
 use page_protocol::submit::{PUBLISHED_POLICY, PolicyLine, PolicyRequest};
-use web_sys::Element;
 use yew::prelude::*;
 
 /// Maximum number of policies that are listed at once. A search finds the others.
@@ -45,13 +45,6 @@ pub(super) fn PublishedPolicies(props: &PartProps) -> Html {
     let unlisted = is_unlisted.then(|| choice(chosen, summary));
     let found = listed.iter().map(|line| choice(&line.name, &line.summary));
     let choices: Html = unlisted.into_iter().chain(found).collect();
-    let toggle = {
-        let is_open = is_open.setter();
-        Callback::from(move |event: Event| {
-            let details: Element = event.target_unchecked_into();
-            is_open.set(details.has_attribute("open"));
-        })
-    };
     html! {
         <div class="tight" id="published-policies">
             if lines.len() > LISTED {
@@ -69,7 +62,7 @@ pub(super) fn PublishedPolicies(props: &PartProps) -> Html {
                 }
             </p>
             if let Some(line) = current {
-                <details ontoggle={toggle}>
+                <details ontoggle={on_toggle(is_open.setter())}>
                     <summary>{ texts.say("policy-show-script") }</summary>
                     if *is_open {
                         <PolicyScript program={line.program} name={Some(line.name.clone())} />
