@@ -23,6 +23,6 @@ fn main() -> Result<(), Box<dyn Error>> {
     let folder = folder.ok_or("cargo metadata does not name the crate libz-sys")?;
     println!("cargo::rustc-env=ZLIB_SOURCES={}", folder.display());
     println!("cargo::rerun-if-changed={}", folder.display());
-    println!("cargo::rerun-if-changed=../Cargo.lock");
+    println!("cargo::rerun-if-changed=../../Cargo.lock");
     Ok(())
 }

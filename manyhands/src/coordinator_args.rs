@@ -2,7 +2,7 @@
 
 use super::console::Console;
 use super::data_args::DataArgs;
-use super::job::SharedPage;
+use super::job_page::SharedPage;
 use super::print::Printer;
 use super::read_files::ReadFiles;
 use anyhow::{Context as _, Result};
@@ -32,8 +32,7 @@ pub(super) struct CoordinatorArgs {
         long,
         value_name = "URL",
         default_value = "http://127.0.0.1:8080",
-        env = "MANYHANDS_URL",
-        hide_env_values = true
+        env = "MANYHANDS_URL"
     )]
     url: Address,
     /// PEM file with additional certificates to trust for https [default: tls.pem in the data
@@ -45,12 +44,7 @@ pub(super) struct CoordinatorArgs {
     key: Option<PathBuf>,
     /// File with an API token [default: admin.token in the data directory, on the coordinator's
     /// machine; used for admin commands, and to read jobs when you have no key]
-    #[arg(
-        long,
-        value_name = "FILE",
-        env = "MANYHANDS_TOKEN_FILE",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "FILE", env = "MANYHANDS_TOKEN_FILE")]
     token_file: Option<PathBuf>,
     /// Accept that this address now serves a different ledger
     #[arg(long)]

@@ -16,12 +16,7 @@ pub(super) struct EngineArgs {
     engine: EngineName,
     /// Cache directory for compiled programs, up to 2 GiB [default: $XDG_CACHE_HOME/manyhands or
     /// ~/.cache/manyhands]
-    #[arg(
-        long,
-        value_name = "DIR",
-        env = "MANYHANDS_CACHE",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "DIR", env = "MANYHANDS_CACHE")]
     cache: Option<PathBuf>,
     // Not a path, because clap refuses an empty one.
     #[arg(long, env = "XDG_CACHE_HOME", hide = true, hide_env = true)]
@@ -104,7 +99,7 @@ impl EngineArgs {
         })
     }
 
-    fn settings(&self) -> ProcessSettings {
+    pub(super) fn settings(&self) -> ProcessSettings {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         ProcessSettings {
             choice: match self.engine {

@@ -15,35 +15,8 @@ use submitter::program_of::ProgramError;
 use submitter::publication::PublishError;
 use submitter::reduction::ReduceError;
 use submitter::submission::SubmitError;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[repr(u8)]
-pub(super) enum Exit {
-    Failed = 1,
-    Usage = 2,
-    NotFound = 3,
-    Auth = 4,
-    Conflict = 5,
-    Unreachable = 6,
-    VerificationFailed = 7,
-    Lost = 8,
-}
-
-impl Exit {
-    /// Name of the exit code in JSON errors.
-    const fn kind(self) -> &'static str {
-        match self {
-            Self::Failed => "failed",
-            Self::Usage => "usage",
-            Self::NotFound => "not_found",
-            Self::Auth => "auth",
-            Self::Conflict => "conflict",
-            Self::Unreachable => "unreachable",
-            Self::VerificationFailed => "verification_failed",
-            Self::Lost => "lost",
-        }
-    }
-}
+use terminal::failure::CliError;
+pub(super) use terminal::failure::{Exit, in_words, unreadable, usage, with_exit};
 
 /// How errors are printed. `--json` asks for JSON.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,14 +53,6 @@ fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&Ba
     eprintln!("{}", json!({ "error": error }));
 }
 
-/// An error with its own exit code.
-#[derive(Debug, thiserror::Error)]
-#[error("{message}")]
-pub(super) struct CliError {
-    exit: Exit,
-    message: String,
-}
-
 /// Results that have valid certificates, but must not be used.
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
@@ -97,40 +62,6 @@ pub(super) struct BadResults {
     /// All affected tasks, in ascending order.
     pub(super) tasks: Vec<u32>,
     pub(super) message: String,
-}
-
-/// An error in how the command was used: wrong options or unusable input.
-pub(super) fn usage(message: impl Into<String>) -> anyhow::Error {
-    with_exit(Exit::Usage, message)
-}
-
-pub(super) fn with_exit(exit: Exit, message: impl Into<String>) -> anyhow::Error {
-    let message = message.into();
-    CliError { exit, message }.into()
-}
-
-/// Error for a local file that cannot be read. Names the file.
-pub(super) fn unreadable(path: &std::path::Path, error: &std::io::Error) -> anyhow::Error {
-    let exit = if platform::paths::is_missing(error) {
-        Exit::NotFound
-    } else {
-        Exit::Failed
-    };
-    with_exit(exit, format!("{}: {error}", path.display()))
-}
-
-/// Joins an error and its causes in one line. Skips a cause that the text already contains, because
-/// many errors quote their cause.
-pub(super) fn in_words(error: &anyhow::Error) -> String {
-    let mut words = String::new();
-    for cause in error.chain().map(ToString::to_string) {
-        if words.is_empty() {
-            words = cause;
-        } else if !words.contains(&cause) {
-            words = format!("{words}: {cause}");
-        }
-    }
-    words
 }
 
 /// Exit code of the first cause that has one.
@@ -274,11 +205,15 @@ fn of_client(error: &ClientError) -> Exit {
 }
 
 /// Prints the error, or the help or version that was asked for, and returns the exit code.
-pub(super) fn tell_usage_error(mut error: clap::Error, form: Form) -> ExitCode {
+pub(super) fn tell_usage_error(
+    mut error: clap::Error,
+    command: &clap::Command,
+    form: Form,
+) -> ExitCode {
     if error.kind() == ErrorKind::InvalidSubcommand
         && let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidSubcommand)
     {
-        let in_groups = commands_called(word);
+        let in_groups = commands_called(command, word);
         // The word is a command of another group, so a similar word is not what the user meant.
         if !in_groups.is_empty() {
             let tip = ContextValue::Strings(in_groups);
@@ -302,8 +237,7 @@ pub(super) fn tell_usage_error(mut error: clap::Error, form: Form) -> ExitCode {
 }
 
 /// Commands called `word` in any group, such as `job submit` for `submit`.
-fn commands_called(word: &str) -> Vec<String> {
-    let command = super::command();
+fn commands_called(command: &clap::Command, word: &str) -> Vec<String> {
     let groups = command.get_subcommands();
     let with_word = groups.filter(|group| group.find_subcommand(word).is_some());
     with_word

@@ -1,5 +1,6 @@
 //! `job` commands: submit a job, follow it and get its verified result.
 
+mod args;
 pub(super) mod call;
 mod cancel;
 mod delete;
@@ -13,10 +14,10 @@ mod input_from;
 mod list;
 mod listing;
 mod log;
+mod next_table;
 mod odds;
 pub(super) mod outputs;
 pub(super) mod over_source;
-mod page;
 mod pause;
 mod priority;
 mod program_notice;
@@ -36,14 +37,10 @@ mod task_time;
 mod trial;
 mod watch;
 
-pub(super) use page::SharedPage;
-
 use super::console::Console;
-use super::coordinator_args::CoordinatorArgs;
-use super::short_id::IdArg;
 use anyhow::Result;
-use clap::{Args, Subcommand};
-use shared::ids::JobId;
+use args::JobArgs;
+use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum JobCommand {
@@ -103,14 +100,6 @@ pub(super) enum JobCommand {
         before_help = "Examples:\n  manyhands job delete JOB\n  manyhands job delete JOB --token-file admin.token"
     )]
     Delete(JobArgs),
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct JobArgs {
-    /// ID of the job
-    job: IdArg<JobId>,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
 }
 
 impl JobCommand {

@@ -9,7 +9,8 @@ extern crate platform;
 mod audit;
 mod completions;
 mod config_file;
-mod console;
+#[cfg(target_os = "linux")]
+mod confine;
 mod coordinator_args;
 mod crash;
 mod data_args;
@@ -21,6 +22,7 @@ mod failure;
 mod guest;
 mod help;
 mod job;
+mod job_page;
 mod key;
 mod ledger;
 mod listen;
@@ -36,7 +38,7 @@ mod owners;
 mod print;
 mod program;
 mod program_input;
-mod python;
+mod python_args;
 mod read_files;
 mod reduce_warnings;
 mod result_format;
@@ -45,22 +47,23 @@ mod selection_policy;
 mod servers;
 mod short_id;
 mod signals;
-mod small_file;
 mod source;
 mod standing;
 mod sum;
 mod task_size;
 mod token;
+mod toolchain;
 mod volunteer;
 mod wildcards;
 
 use anyhow::Result;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
-use console::Console;
 #[cfg(not(feature = "server"))]
 use no_servers as servers;
 use std::ffi::OsString;
 use std::process::ExitCode;
+use terminal::console::{self, Console};
+use terminal::small_file;
 
 const EXAMPLES: &str = "Examples:\n  \
     manyhands serve --data ./data\n  \
@@ -107,9 +110,13 @@ enum Command {
     /// Run programs for the process that started this one
     #[command(hide = true, before_help = guest::EXAMPLES)]
     Guest(guest::GuestArgs),
+    /// Run a command without sockets, signals or writing outside one directory
+    #[cfg(target_os = "linux")]
+    #[command(hide = true, before_help = confine::EXAMPLES)]
+    Confine(confine::ConfineArgs),
     /// Compile, link or run a program for the build that started this process
-    #[command(hide = true, before_help = program::build::toolchain::EXAMPLES)]
-    Toolchain(program::build::toolchain::ToolchainArgs),
+    #[command(hide = true, before_help = toolchain::EXAMPLES)]
+    Toolchain(toolchain::ToolchainArgs),
     #[command(flatten)]
     Interruptible(Box<InterruptibleCommand>),
 }
@@ -186,7 +193,7 @@ enum InterruptibleCommand {
 
 /// All commands as clap defines them, for completions and tests.
 pub fn command() -> clap::Command {
-    help::styled(Cli::command())
+    help::styled(Cli::command(), false)
 }
 
 /// Parses and runs a command line. `args` starts with the program's name.
@@ -198,13 +205,14 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
         args = wildcards::expand(args);
     }
     // Arguments after `--` belong to the guest program.
-    let mut own = args.iter().take_while(|arg| *arg != "--");
-    let form = if own.any(|arg| arg == "--json") {
+    let own = || args.iter().take_while(|arg| *arg != "--");
+    let form = if own().any(|arg| arg == "--json") {
         failure::Form::Json
     } else {
         failure::Form::Text
     };
-    let command = command();
+    let help_flag = own().find(|arg| *arg == "-h" || *arg == "--help");
+    let command = help::styled(Cli::command(), help_flag.is_some_and(|flag| flag == "-h"));
     match config_file::flags(&command, &args) {
         Ok(flags) => args.extend(flags),
         Err(error) => return failure::tell(&error, form),
@@ -214,7 +222,7 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
         .and_then(|matches| Cli::from_arg_matches(&matches));
     let cli = match parsed {
         Ok(cli) => cli,
-        Err(error) => return failure::tell_usage_error(error, form),
+        Err(error) => return failure::tell_usage_error(error, &self::command(), form),
     };
     // Before the runtime starts its threads.
     if matches!(&cli.command, Command::Volunteer(args) if args.runs_at_lowest_priority()) {
@@ -223,6 +231,8 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
     // These confine their own process, which needs a single thread and no open files.
     let is_confined = match &cli.command {
         Command::Server(command) => command.is_referee(),
+        #[cfg(target_os = "linux")]
+        Command::Confine(_) => true,
         command => matches!(command, Command::Guest(_)),
     };
     let runtime = if is_confined {
@@ -251,6 +261,8 @@ async fn perform(command: Command) -> Result<()> {
         Command::Server(command) => return command.run().await,
         Command::Volunteer(args) => return args.run().await,
         Command::Guest(args) => return guest::run(&args),
+        #[cfg(target_os = "linux")]
+        Command::Confine(args) => return confine::run(&args),
         Command::Toolchain(args) => return args.run(),
         Command::Interruptible(command) => *command,
     };

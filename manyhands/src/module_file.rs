@@ -2,7 +2,8 @@
 
 use super::failure::{Exit, with_exit};
 use super::small_file::read_at_most;
-use anyhow::{Context as _, Result};
+pub(super) use super::small_file::read_module;
+use anyhow::Result;
 use bundle::builtin;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::program::local::LocalProgram;
@@ -14,14 +15,6 @@ pub(super) fn is_module_path(program: &str) -> bool {
         || Path::new(program)
             .extension()
             .is_some_and(|extension| extension == "wasm")
-}
-
-/// Reads and checks a module. Without a `manifest` file, the module may contain its manifest.
-pub(super) fn read_module(path: &Path, manifest: Option<&Path>) -> Result<LocalProgram> {
-    let read = |path| read_at_most(path, MAX_FILE_BYTES as u64, "no module has a larger file");
-    let module = read(path)?;
-    let manifest = manifest.map(read).transpose()?;
-    LocalProgram::new(module, manifest).with_context(|| path.display().to_string())
 }
 
 /// The module of a file or a built-in program as it was built. Unlike a [`LocalProgram`], a large

@@ -3,7 +3,6 @@
 
 use crate::console::Console;
 use crate::failure::{Exit, usage, with_exit};
-use crate::job::progress::byte_bar;
 use crate::print::size;
 use crate::read_files::ReadFiles;
 use anyhow::{Context as _, Result};
@@ -15,6 +14,7 @@ use shared::text::plural::counted;
 use std::path::Path;
 use submitter::input_files::is_same_file;
 use submitter::spool::{Piece, Spool};
+use terminal::progress::byte_bar;
 
 /// Checks that `folder` can be made or written to, before anything is computed.
 pub(super) fn check_output_dir(folder: &Path) -> Result<()> {

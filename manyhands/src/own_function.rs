@@ -6,7 +6,7 @@ pub(crate) mod python;
 
 use super::console::Console;
 use super::failure::{Exit, usage, with_exit};
-use crate::python::choice::PythonArgs;
+use crate::python_args::PythonArgs;
 use crate::read_files::ReadFiles;
 use crate::small_file;
 use anyhow::Result;
@@ -199,7 +199,7 @@ impl OwnFunction {
         }
         let program = self.program();
         let way_to_get = match self.python {
-            Some(_) => format!("publish it there with: {}", crate::python::command(program)),
+            Some(_) => format!("publish it there with: {}", python_build::command(program)),
             None => "it comes with a newer version of manyhands".to_owned(),
         };
         let path = self.path.display();

@@ -4,6 +4,7 @@ use anyhow::Result;
 use serde::Serialize;
 pub(super) use shared::text::plain::{plain, plain_lines};
 use std::io::{self, Write as _};
+pub(super) use terminal::progress::size;
 
 /// Length of an excerpt, in characters.
 const EXCERPT_CHARS: usize = 200;
@@ -57,7 +58,8 @@ pub(super) fn write_line(text: &str) -> io::Result<()> {
 }
 
 /// Formats a table. Each column is as wide as its widest cell.
-pub(super) fn table(head: &[&str], rows: &[Vec<String>]) -> String {
+pub(super) fn table(head: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
+    let rows = rows.into_iter();
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));
         let widest = cells.map(|cell| cell.chars().count()).max();
@@ -94,11 +96,6 @@ pub(super) fn excerpt(text: &str) -> String {
     }
 }
 
-/// A size in bytes as text, such as `1.5 MiB`.
-pub(super) fn size(bytes: u64) -> String {
-    indicatif::BinaryBytes(bytes).to_string()
-}
-
 /// A time in UTC as text, such as `2026-11-21 05:40`.
 pub(super) fn time(at: shared::ids::UnixMs) -> String {
     platform::clock::in_words(at)
@@ -129,7 +126,7 @@ mod tests {
             vec!["22".into(), "x".into()],
         ];
         assert_eq!(
-            table(&["N", "TEXT"], &rows),
+            table(&["N", "TEXT"], rows),
             "N   TEXT\n1   long cell\n22  x\n"
         );
     }

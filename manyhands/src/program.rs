@@ -2,7 +2,7 @@
 
 mod add;
 mod add_python;
-pub(super) mod build;
+mod build;
 mod inspect;
 mod list;
 mod run;

@@ -10,6 +10,7 @@ mod delete;
 mod follow;
 mod history;
 mod list;
+pub(super) mod name;
 pub(super) mod on_ledger;
 mod publication;
 pub(super) mod publish;
@@ -22,7 +23,6 @@ mod tree;
 use super::console::Console;
 use anyhow::Result;
 use clap::Subcommand;
-use shared::program::is_program_name;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum SourceCommand {
@@ -77,12 +77,4 @@ impl SourceCommand {
             Self::Delete(args) => args.run(console).await,
         }
     }
-}
-
-/// Reads the name of a source, without a version.
-pub(crate) fn name(text: &str) -> Result<String, String> {
-    if is_program_name(text) {
-        return Ok(text.to_owned());
-    }
-    Err("a name is 2 to 40 of a-z, 0-9 and -, and begins with a letter".to_owned())
 }

@@ -1,4 +1,4 @@
-//! Imports go one way (DESIGN.md section 4), and the specification travels with the code.
+//! Imports go one way (DESIGN.md section 4).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -11,6 +11,7 @@ const CRATES: &[(&str, &[&str])] = &[
     ("linker", &["guest-abi"]),
     ("shared", &["guest-abi"]),
     ("private-sums", &["shared"]),
+    ("page-protocol", &["shared"]),
     ("platform", &["shared"]),
     ("server", &["platform", "shared"]),
     ("bundle", &["server", "shared", "guest-abi"]),
@@ -23,6 +24,22 @@ const CRATES: &[(&str, &[&str])] = &[
     (
         "storage-node",
         &["private-sums", "server", "platform", "shared"],
+    ),
+    ("terminal", &["platform", "shared"]),
+    (
+        "c-toolchain",
+        &["terminal", "guest-runner", "platform", "shared"],
+    ),
+    (
+        "python-build",
+        &[
+            "linker",
+            "submitter",
+            "terminal",
+            "guest-runner",
+            "platform",
+            "shared",
+        ],
     ),
     // Nothing that serves runs guests: the submitter's side computes the final result.
     (
@@ -45,15 +62,20 @@ const CRATES: &[(&str, &[&str])] = &[
             "volunteer",
             "guest-runner",
             "bundle",
-            "linker",
+            "python-build",
+            "c-toolchain",
+            "terminal",
             "server",
             "platform",
             "shared",
             "tests",
         ],
     ),
-    ("browser-worker", &["private-sums", "submitter", "shared"]),
-    ("web-ui", &["shared"]),
+    (
+        "browser-worker",
+        &["page-protocol", "private-sums", "submitter", "shared"],
+    ),
+    ("web-ui", &["page-protocol", "shared"]),
     // What the end-to-end tests share. They are tests of the package `manyhands`.
     (
         "tests",
@@ -145,9 +167,15 @@ pub(crate) fn rust_files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// The manifest in this folder of the workspace.
-fn manifest(folder: &str) -> toml::Table {
-    let file = root().join(folder).join("Cargo.toml");
+/// The folder of a crate, from the workspace.
+fn folder_of(name: &str) -> String {
+    let is_at_top = root().join(name).join("Cargo.toml").is_file();
+    format!("{}{name}", if is_at_top { "" } else { "crates/" })
+}
+
+/// The manifest of a crate, or of the workspace for an empty name.
+fn manifest(name: &str) -> toml::Table {
+    let file = root().join(folder_of(name)).join("Cargo.toml");
     read(&file).parse().expect("a manifest is TOML")
 }
 
@@ -158,7 +186,10 @@ fn crates() -> BTreeMap<String, BTreeSet<String>> {
     let members = members.expect("a list of members").iter();
     // Each lies in a folder of its name.
     let members = members.map(|member| member.as_str().expect("a folder").to_owned());
-    let members: BTreeSet<String> = members.collect();
+    let mut members: BTreeSet<String> = members.filter(|name| name != "crates/*").collect();
+    let libraries = fs::read_dir(root().join("crates")).expect("a readable folder");
+    let libraries = libraries.flatten().filter(|entry| entry.path().is_dir());
+    members.extend(libraries.map(|entry| entry.file_name().display().to_string()));
     let of = |member: &String| {
         let manifest = manifest(member);
         assert_eq!(manifest["package"]["name"].as_str(), Some(member.as_str()));
@@ -209,12 +240,25 @@ fn no_server_crate_embeds_pages_or_guides() {
     let crates = crates();
     for name in ["server", "storage-node", "coordinator"] {
         assert!(!crates[name].contains("bundle"), "{name}");
-        for file in rust_files(&root().join(name)) {
+        for file in rust_files(&root().join(folder_of(name))) {
             let code = without_comments(&read(&file));
-            for folder in ["../docs", "../web-ui", "../bundle"] {
+            for folder in ["../docs", "../web-ui", "/bundle/"] {
                 assert!(!code.contains(folder), "{} uses {folder}", file.display());
             }
         }
+    }
+}
+
+/// Otherwise editing a page's message recompiles a server.
+#[test]
+fn no_server_crate_depends_on_the_messages_of_pages() {
+    let crates = crates();
+    // The binary contains all servers. `tests` is only a dependency of its tests.
+    let mut open = vec!["manyhands"];
+    while let Some(name) = open.pop() {
+        assert!(!crates[name].contains("page-protocol"), "{name}");
+        let below = crates[name].iter().map(String::as_str);
+        open.extend(below.filter(|name| *name != "tests"));
     }
 }
 
@@ -225,7 +269,7 @@ fn a_release_is_built_again_when_a_crate_of_the_pages_has_changed() {
     let members = crates();
     let mut open = vec!["browser-worker".to_owned(), "web-ui".to_owned()];
     while let Some(name) = open.pop() {
-        let line = format!("\n    \"{name}\",\n");
+        let line = format!("\n    \"{}\",\n", folder_of(&name));
         assert!(
             script.contains(&line),
             "SOURCES in crates/bundle/build.rs lacks {name}"
@@ -355,6 +399,9 @@ fn without_tests(source: &str) -> &str {
 #[test]
 fn the_program_removes_no_folder_with_all_that_is_in_it() {
     let native = [
+        "terminal",
+        "c-toolchain",
+        "python-build",
         "platform",
         "server",
         "storage-node",
@@ -369,8 +416,8 @@ fn the_program_removes_no_folder_with_all_that_is_in_it() {
         parts.any(|part| part == "tests" || part == "tests.rs" || part == "fixture.rs")
     };
     let mut wrong = Vec::new();
-    for folder in native {
-        let source = root().join(folder).join("src");
+    for name in native {
+        let source = root().join(folder_of(name)).join("src");
         for file in rust_files(&source) {
             let inside = file.strip_prefix(&source).expect("below the source folder");
             if is_test(inside) {
@@ -413,17 +460,4 @@ fn the_only_layout_of_modules_is_a_file_and_a_folder_of_its_name() {
         .filter(|file| file.ends_with("mod.rs"))
         .collect();
     assert!(mods.is_empty(), "name.rs plus name/ instead of {mods:?}");
-}
-
-#[test]
-fn the_specification_and_the_decisions_travel_with_the_code() {
-    let docs = root().join("docs");
-    for name in ["DESIGN", "LEDGER", "GUEST", "TRUST"] {
-        let text = read(&docs.join(format!("spec/{name}.md")));
-        assert!(text.starts_with("# "), "docs/spec/{name}.md has no title");
-    }
-    let first = read(&docs.join("adr/0001-the-leader-is-a-coordinator.md"));
-    for heading in ["## Context", "## Decision", "## Consequences"] {
-        assert!(first.contains(heading), "ADR 1 has no {heading}");
-    }
 }

@@ -17,9 +17,9 @@ fn no_two_types_have_the_same_name_in_the_api() {
     let mut names = BTreeSet::new();
     let folders = [
         "shared",
-        "guest-abi",
-        "server",
-        "storage-node",
+        "crates/guest-abi",
+        "crates/server",
+        "crates/storage-node",
         "coordinator",
     ];
     for file in folders.iter().flat_map(|it| rust_files(&root().join(it))) {

@@ -15,12 +15,12 @@ const IMPORTS: &str = "import IPython, pandas, pytest, sklearn.linear_model, tqd
 const LINTED: [&str; 4] = [
     "crates/bench/python",
     "clients/python",
-    "manyhands/src/python",
+    "crates/python-build/src",
     "programs/python",
 ];
 /// Arguments of mypy. The benchmark imports packages without types.
 const TYPED: [&str; 4] = [
-    "manyhands/src/python --no-site-packages --ignore-missing-imports",
+    "crates/python-build/src --no-site-packages --ignore-missing-imports",
     "programs/python clients/python/hatch_build.py",
     "clients/python/src",
     "crates/bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",

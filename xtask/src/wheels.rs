@@ -1,5 +1,5 @@
 //! Fills a folder with Pyodide and the wheels that tests link, for `--wheels`. The binary checks
-//! their hashes, which are in `manyhands/src/python/release.rs`.
+//! their hashes, which are in `crates/python-build/src/release.rs`.
 
 use crate::cargo::Metadata;
 use crate::{json, tools};

@@ -3,10 +3,9 @@
 //! libraries.
 
 use super::c_runtime::Runtime;
-use super::toolchain::launcher::{quoted, script, write_executable};
-use super::toolchain::{
-    BUILD_PROCESS, BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST, prefix,
-};
+use super::configure_script::BUILD_PROCESS;
+use super::driver::{BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST, prefix};
+use super::launcher::{quoted, script, write_executable};
 use super::zig::Zig;
 use anyhow::{Context as _, Result, bail};
 use platform::private_file;
@@ -49,7 +48,7 @@ const NATIVE_VARIABLES: [&str; 8] = [
 const MISSING_SHOWN: usize = 3;
 
 /// Runs a shell command in the current folder. `data` is absolute.
-pub(super) fn run(command: &str, zig: Zig, data: &Path) -> Result<()> {
+pub fn run(command: &str, zig: Zig, data: &Path) -> Result<()> {
     let runtime = Runtime::unpack(zig, data)?;
     let (folder, prefix) = (runtime.folder(), prefix(data));
     let written = write_toolchain(&runtime, data);

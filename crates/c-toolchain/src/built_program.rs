@@ -1,13 +1,13 @@
 //! `--from`: takes the module from a build, or tells the user which programs the build has made.
 
-use super::toolchain::launcher::{is_executable_module, module_in};
-use crate::failure::{exit_of, unreadable, usage, with_exit};
+use super::launcher::{is_executable_module, module_in};
 use anyhow::Result;
 use std::collections::VecDeque;
 use std::fs;
 use std::path::{Path, PathBuf};
+use terminal::failure::{given_exit, unreadable, usage, with_exit};
 
-pub(super) const HOW_TO_SKIP_THE_BUILD: &str = "The build's files are kept. To use them without \
+pub const HOW_TO_SKIP_THE_BUILD: &str = "The build's files are kept. To use them without \
     building again, replace the build's command with --run true";
 /// Folders with the programs of checks, and one that is large and has none.
 const SKIPPED_FOLDERS: [&str; 3] = ["CMakeFiles", "meson-private", ".git"];
@@ -16,14 +16,14 @@ const MAX_ENTRIES_SEARCHED: usize = 50_000;
 const MAX_PROGRAMS_SHOWN: usize = 20;
 
 /// The module of the program that a build has left at `path`.
-pub(super) fn module_from(path: &Path) -> Result<Vec<u8>> {
+pub fn module_from(path: &Path) -> Result<Vec<u8>> {
     read(path).map_err(|error| {
         let programs = describe(programs_below(Path::new(".")), path);
         let words = format!(
             "the build has succeeded, but --from does not name one of its programs.\n\
              {error}\n{programs}\n{HOW_TO_SKIP_THE_BUILD}"
         );
-        with_exit(exit_of(&error), words)
+        with_exit(given_exit(&error), words)
     })
 }
 

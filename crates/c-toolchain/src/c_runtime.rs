@@ -1,4 +1,4 @@
-//! Compiles C and C++ against `manyhands/c-runtime`, which adds what ordinary tools miss in WASI.
+//! Compiles C and C++ against `runtime/`, which adds what ordinary tools miss in WASI.
 //! The data directory keeps its files, and the libraries that are made of them.
 
 mod zlib;
@@ -13,7 +13,7 @@ use std::process::Command;
 
 macro_rules! embedded {
     ($($name:literal),* $(,)?) => {
-        &[$(($name, include_str!(concat!("../../../c-runtime/", $name)))),*]
+        &[$(($name, include_str!(concat!("../runtime/", $name)))),*]
     };
 }
 

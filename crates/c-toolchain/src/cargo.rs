@@ -16,7 +16,7 @@ struct Message {
 }
 
 /// Builds the project and returns the path of its module.
-pub(super) fn build(manifest: &Path, flags: &[String], rustflags: Option<&str>) -> Result<PathBuf> {
+pub fn build(manifest: &Path, flags: &[String], rustflags: Option<&str>) -> Result<PathBuf> {
     // rustup and cargo look for the project's settings from the working directory upwards.
     let mut folder = std::path::absolute(manifest)?;
     folder.pop();

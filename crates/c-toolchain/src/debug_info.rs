@@ -1,9 +1,10 @@
 //! The debug information of a linked module. DWARF is removed, but the names of functions stay,
 //! because crashes are reported with them. zig keeps both or neither, even with `--strip-debug`.
 
+use wasmparser::{BinaryReader, Parser, Payload};
+
 /// Magic number and version of a module.
 pub(super) const MODULE_START: &[u8] = b"\0asm\x01\0\0\0";
-const CUSTOM_SECTION: u8 = 0;
 
 /// The module without its DWARF sections. `None` if it is no module.
 pub(super) fn remove(module: &[u8]) -> Option<Vec<u8>> {
@@ -15,39 +16,38 @@ pub(super) fn take_sections<'a>(
     module: &'a [u8],
     prefix: &str,
 ) -> Option<(Vec<u8>, Vec<&'a [u8]>)> {
-    let mut rest = module.strip_prefix(MODULE_START)?;
     let (mut kept, mut taken) = (MODULE_START.to_vec(), Vec::new());
-    while let Some((id, sized)) = rest.split_first() {
-        let (content, after) = split_sized(sized)?;
-        if *id == CUSTOM_SECTION && split_sized(content)?.0.starts_with(prefix.as_bytes()) {
-            taken.push(split_sized(content)?.1);
-        } else {
-            kept.extend(rest.get(..rest.len() - after.len())?);
+    let mut start = kept.len();
+    for payload in Parser::new(0).parse_all(module) {
+        let payload = payload.ok()?;
+        if let Some((_, range)) = payload.as_section() {
+            let end = usize::try_from(range.end).ok()?;
+            match payload {
+                Payload::CustomSection(it) if it.name().starts_with(prefix) => {
+                    taken.push(it.data())
+                }
+                // Copied with its header, because a length has several encodings.
+                _ => kept.extend(module.get(start..end)?),
+            }
+            start = end;
         }
-        rest = after;
     }
     Some((kept, taken))
 }
 
 /// Functions that the module calls with the wrong types. wasm-ld replaces such a call with one of a
 /// function that traps and has a special name. Its warning is easily missed in a long build.
-pub(super) fn mismatched_functions(module: &[u8]) -> Vec<String> {
+pub fn mismatched_functions(module: &[u8]) -> Vec<String> {
     const MARK: &[u8] = b"signature_mismatch:";
     // A name follows its length, which is one byte for all but very long names.
     let name_at = |start: usize| {
         module.get(start + 1..)?.starts_with(MARK).then_some(())?;
-        let name = split_sized(module.get(start..)?)?.0.strip_prefix(MARK)?;
-        Some(String::from_utf8_lossy(name).into_owned())
+        let name = BinaryReader::new(module.get(start..)?, 0)
+            .read_string()
+            .ok()?;
+        Some(name.get(MARK.len()..)?.to_owned())
     };
     (0..module.len()).filter_map(name_at).collect()
-}
-
-/// Reads a length in LEB128. Returns that many bytes, and the bytes after them.
-fn split_sized(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
-    let last = bytes.iter().take(5).position(|byte| *byte < 0x80)?;
-    let (digits, rest) = bytes.split_at(last + 1);
-    let digits = digits.iter().rev().map(|digit| usize::from(digit & 0x7f));
-    rest.split_at_checked(digits.fold(0, |length, digit| length << 7 | digit))
 }
 
 #[cfg(test)]

@@ -1,12 +1,11 @@
 //! Stands in for gcc, both for a list of files and in a tool's own build: compiles and links with
 //! zig and our runtime, and never uses a library of this machine.
 
+use super::c_runtime::Runtime;
+use super::debug_info::{self, MODULE_START};
 use super::gcc_flags::{Call, Input, Product};
+use super::zig::{self, Zig};
 use super::{common_symbols, cpuid, launcher, negative_floats, widths};
-use crate::failure::unreadable;
-use crate::program::build::c_runtime::Runtime;
-use crate::program::build::debug_info::{self, MODULE_START};
-use crate::program::build::zig::{self, Zig};
 use anyhow::{Context as _, Result, bail};
 use std::fs;
 use std::io::Write as _;
@@ -14,6 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use tempfile::TempDir;
+use terminal::failure::unreadable;
 
 /// Variable with the name of a file, to which each missing library or header adds a line. Build
 /// systems hide the compiler's messages during their checks.
@@ -64,7 +64,7 @@ impl Driver {
     pub(super) fn new(zig: Zig, data: &Path, caller: Caller) -> Result<Self> {
         Ok(Self {
             runtime: Runtime::unpack(zig, data)?,
-            prefix: super::prefix(data),
+            prefix: prefix(data),
             caller,
             scratch: tempfile::tempdir()?,
         })
@@ -461,4 +461,9 @@ fn note_missing(name: &str) {
     if let Some(mut list) = list {
         let _ = list.write_all(format!("{name}\n").as_bytes());
     }
+}
+
+/// The folder into which builds install libraries, and where later builds find them.
+pub(super) fn prefix(data: &Path) -> PathBuf {
+    data.join("c-libraries")
 }

@@ -1,9 +1,9 @@
 //! Reads a command line that was written for gcc on Linux, and drops the flags that mean nothing
 //! for a module. The compiler gets all other flags, and refuses those that it cannot honour.
 
-use crate::failure::{unreadable, usage};
 use anyhow::Result;
 use std::path::{Path, PathBuf};
+use terminal::failure::{unreadable, usage};
 
 /// In these lists, a final `*` stands for any text.
 ///

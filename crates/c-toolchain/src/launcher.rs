@@ -2,13 +2,13 @@
 //! module. So the linker's output is a shell script of two lines, followed by the module. As one
 //! file it survives `cp`, `mv` and `install`.
 
-use crate::failure::unreadable;
-use crate::program::build::debug_info::MODULE_START;
+use super::debug_info::MODULE_START;
 use anyhow::{Context as _, Result};
 use shared::guest::rewrite::rewrite;
 use std::fs;
 use std::io::Read as _;
 use std::path::Path;
+use terminal::failure::unreadable;
 
 const SHEBANG: &str = "#!/bin/sh\n";
 /// More than the script can have, with a path of the greatest length.
@@ -40,14 +40,14 @@ pub(crate) fn is_executable_module(path: &Path) -> bool {
 }
 
 /// Runs an executable module and returns its exit code.
-pub(super) fn run(program: &Path, args: &[String]) -> Result<i32> {
+pub fn run(program: &Path, args: &[String]) -> Result<i32> {
     let name = program.display().to_string();
     let file = fs::read(program).map_err(|error| unreadable(program, &error))?;
     let module = module_in(&file).with_context(|| format!("{name} has no module"))?;
     let rewritten = rewrite(module).with_context(|| name.clone())?;
     let words = std::iter::once(&name).chain(args);
     let words = words.map(|arg| arg.as_bytes().to_vec()).collect();
-    // `c-runtime/working_directory.c` reads PWD.
+    // `runtime/working_directory.c` reads PWD.
     let directory = ("PWD".into(), std::env::current_dir()?.into_os_string());
     let others = std::env::vars_os().filter(|(name, _)| name != "PWD");
     let variables = others.chain([directory]);

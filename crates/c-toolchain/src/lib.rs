@@ -1,86 +1,53 @@
-//! The compiler for C and C++. `program build` calls it for a list of files. With `--run`, the
-//! build calls it and its own programs through the command `toolchain`, which is not for users.
+//! Makes modules of C and C++ with zig and our runtime, and of Rust with cargo.
+//!
+//! [`build_files`] compiles a list of files. [`build_system`] runs a tool's own build, which reaches
+//! [`compile`] and [`launcher`] through the command `manyhands toolchain`.
 
+#[macro_use(eprintln)]
+extern crate platform;
+
+pub mod build_system;
+pub mod built_program;
+mod c_runtime;
+pub mod cargo;
 mod common_symbols;
 mod configure_script;
 mod cpuid;
+pub mod debug_info;
 mod driver;
 mod gcc_flags;
-pub(super) mod launcher;
+pub mod launcher;
 mod negative_floats;
-pub(super) mod widths;
+pub mod widths;
+pub mod zig;
 
-use super::zig::Zig;
-use crate::console::Console;
-use crate::failure::usage;
 use anyhow::{Context as _, Result};
-use clap::Args;
-pub(super) use configure_script::BUILD_PROCESS;
-pub(super) use driver::{BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST};
 use driver::{Caller, Driver};
 use gcc_flags::Product;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use terminal::console::Console;
+use terminal::failure::usage;
+use zig::Zig;
 
-pub(crate) const EXAMPLES: &str = "Examples:\n  manyhands toolchain --run ./a.out    (program build --run does this automatically)";
-
-#[derive(Debug, Args)]
-pub(crate) struct ToolchainArgs {
-    /// Run this program of the build, with the user's files
-    #[arg(long, value_name = "FILE", conflicts_with = "zig")]
-    run: Option<PathBuf>,
-    /// Compile or link, as gcc does, with this zig
-    #[arg(
-        long,
-        value_name = "FILE",
-        required_unless_present = "run",
-        requires = "data"
-    )]
-    zig: Option<PathBuf>,
-    /// Data directory with the C runtime
-    #[arg(long, value_name = "DIR")]
-    data: Option<PathBuf>,
-    /// Compile or link as g++ does
-    #[arg(long, requires = "zig")]
-    cpp: bool,
-    /// Arguments of the program or the compiler
-    #[arg(last = true)]
-    args: Vec<String>,
-}
-
-impl ToolchainArgs {
-    /// Ends the process with the exit code of the program or the compiler.
-    pub(crate) fn run(&self) -> Result<()> {
-        let code = match &self.run {
-            Some(program) => launcher::run(program, &self.args)?,
-            None => self.compile()?,
-        };
-        std::process::exit(code)
+/// Compiles or links as gcc or g++ would with these arguments, and returns the exit code.
+pub fn compile(args: &[String], is_cpp: bool, zig: &Path, data: &Path) -> Result<i32> {
+    let zig = Zig::started_by(&mut Command::new(zig)).context("cannot start zig")?;
+    let mut call = gcc_flags::parse(&gcc_flags::expand(args)?, is_cpp)?;
+    // CMake would read zig's own libraries from the verbose output, and link them again.
+    if !call.inputs.is_empty() && call.product != Product::Text {
+        call.flags.retain(|flag| flag != &["-v"]);
     }
-
-    fn compile(&self) -> Result<i32> {
-        let (zig, data) = self
-            .zig
-            .as_ref()
-            .zip(self.data.as_ref())
-            .context("no compiler")?;
-        let zig = Zig::started_by(&mut Command::new(zig)).context("cannot start zig")?;
-        let mut call = gcc_flags::parse(&gcc_flags::expand(&self.args)?, self.cpp)?;
-        // CMake would read zig's own libraries from the verbose output, and link them again.
-        if !call.inputs.is_empty() && call.product != Product::Text {
-            call.flags.retain(|flag| flag != &["-v"]);
-        }
-        let caller = if call.is_check() || configure_script::is_running() {
-            Caller::Check
-        } else {
-            Caller::Build
-        };
-        Ok(i32::from(!Driver::new(zig, data, caller)?.run(&call)?))
-    }
+    let caller = if call.is_check() || configure_script::is_running() {
+        Caller::Check
+    } else {
+        Caller::Build
+    };
+    Ok(i32::from(!Driver::new(zig, data, caller)?.run(&call)?))
 }
 
 /// Compiles and links the user's files, and returns the module.
-pub(super) fn build_files(
+pub fn build_files(
     files: &[PathBuf],
     flags: &[String],
     zig: Zig,
@@ -108,9 +75,4 @@ pub(super) fn build_files(
     }
     let module = Driver::new(zig, data, Caller::User)?.module(&call)?;
     module.context("the compiler has failed: see above")
-}
-
-/// The folder into which builds install libraries, and where later builds find them.
-pub(super) fn prefix(data: &Path) -> PathBuf {
-    data.join("c-libraries")
 }

@@ -4,7 +4,7 @@
 //! but WebAssembly gives 0. HMMER relies on the former (`biased_byteify`), and without it finds
 //! nothing. clang has no flag for this, so we change its intermediate code, LLVM IR.
 
-use crate::program::build::debug_info::MODULE_START;
+use super::debug_info::MODULE_START;
 
 /// `trunc_sat` from `f32` and `f64` to unsigned `i32`, for single numbers and for vectors ("Binary
 /// Format, Instructions" in the specification of WebAssembly).

@@ -4,10 +4,10 @@
 //! conventions, Linking.md). So the report covers the objects that are linked, even if an earlier
 //! build has compiled them or the build hides the compiler's messages.
 
-use crate::print::plain;
-use crate::program::build::debug_info::{self, MODULE_START};
+use super::debug_info::{self, MODULE_START};
 use anyhow::{Context as _, Result};
 use shared::guest::custom_sections::with_custom_section;
+use shared::text::plain::plain;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
@@ -55,7 +55,7 @@ pub(super) fn record(messages: &str, object: &Path) -> Result<()> {
 }
 
 /// Removes the places from a linked module. Returns the module, and a warning if it had any.
-pub(crate) fn take_warning(module: &[u8]) -> Result<(Vec<u8>, Option<String>)> {
+pub fn take_warning(module: &[u8]) -> Result<(Vec<u8>, Option<String>)> {
     let taken = debug_info::take_sections(module, SECTION);
     let (module, sections) = taken.context("the build has made no module")?;
     let places = String::from_utf8_lossy(&sections.concat()).into_owned();

@@ -1,6 +1,5 @@
 //! zig, which is clang and lld with the sources of libc and libc++ for WASI in one package.
 
-use crate::python::interpreter;
 use anyhow::{Context as _, Result, ensure};
 use std::num::NonZero;
 use std::path::PathBuf;
@@ -12,7 +11,7 @@ const RELEASE: &str = "0.17.";
 const INSTALL: &str = "pip install 'ziglang==0.17.*'";
 
 #[derive(Debug)]
-pub(crate) struct Zig {
+pub struct Zig {
     pub(crate) binary: PathBuf,
     /// Folder with the sources of its libraries.
     pub(crate) lib: PathBuf,
@@ -20,12 +19,12 @@ pub(crate) struct Zig {
 }
 
 impl Zig {
-    pub(crate) fn find() -> Result<Self> {
+    pub fn find() -> Result<Self> {
         // How zig is started after an installation by the system, by pipx and by pip.
         let mut commands = [
             Command::new("zig"),
             Command::new("python-zig"),
-            interpreter::with_module("ziglang"),
+            platform::python::with_module("ziglang"),
         ];
         let mut installed = commands.iter_mut().filter_map(Self::started_by);
         let found = installed.find(|zig| zig.version.starts_with(RELEASE));

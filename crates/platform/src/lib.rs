@@ -40,6 +40,7 @@ pub mod paths;
 pub mod priority;
 pub mod private_file;
 pub mod processor_time;
+pub mod python;
 pub mod remote;
 pub mod signals;
 pub mod tools;

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 const WITHOUT_WORKING_DIRECTORY: &str = "import sys; sys.path[:] = filter(None, sys.path)";
 
 /// Like `python3 -c CODE`.
-pub(super) fn with_code(code: &str) -> Command {
-    let mut python = Command::new(platform::tools::PYTHON);
+pub fn with_code(code: &str) -> Command {
+    let mut python = Command::new(crate::tools::PYTHON);
     // Python 3.13 imports `linecache` before the code runs. Python 3.10 ignores this variable.
     python.env("PYTHONSAFEPATH", "1").stdin(Stdio::null());
     python.args(["-c", &format!("{WITHOUT_WORKING_DIRECTORY}\n{code}")]);
@@ -16,14 +16,14 @@ pub(super) fn with_code(code: &str) -> Command {
 }
 
 /// Like `python3 -m NAME`.
-pub(crate) fn with_module(name: &str) -> Command {
+pub fn with_module(name: &str) -> Command {
     with_code(&format!(
         "import runpy; runpy.run_module('{name}', run_name='__main__', alter_sys=True)"
     ))
 }
 
 /// The absolute path of `python3`, if there is one that is new enough for uv.
-pub(super) fn path_for_uv() -> Option<String> {
+pub fn path_for_uv() -> Option<String> {
     let said = with_code("if sys.version_info >= (3, 8): print(sys.executable)")
         .output()
         .ok()?;

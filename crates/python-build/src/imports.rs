@@ -2,27 +2,28 @@
 //! own modules that it imports.
 
 use super::bytecode::files_below;
+use super::requirement_list::is_in_name;
 use super::specifiers::allow;
-use crate::failure::{unreadable, usage};
 use anyhow::Result;
 use serde::Deserialize;
 use shared::program::python::imported_top_modules;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use terminal::failure::{unreadable, usage};
 
 /// The block `# /// script` (PEP 723).
 #[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) struct Metadata {
+pub struct Metadata {
     #[serde(default)]
-    pub(crate) dependencies: Vec<String>,
+    pub dependencies: Vec<String>,
     /// Any value, because an invalid one causes only a warning.
     requires_python: Option<toml::Value>,
 }
 
 impl Metadata {
     /// A warning if the script at `path` may not run in this version of Python.
-    pub(crate) fn version_warning(&self, path: &Path, python: &str) -> Option<String> {
+    pub fn version_warning(&self, path: &Path, python: &str) -> Option<String> {
         let required = self.requires_python.as_ref()?;
         let problem = match required.as_str().and_then(|text| allow(text, python)) {
             Some(true) => return None,
@@ -38,7 +39,7 @@ impl Metadata {
 }
 
 /// Reads the script's inline metadata. Without a block it is empty.
-pub(crate) fn metadata(path: &Path, script: &str) -> Result<Metadata> {
+pub fn metadata(path: &Path, script: &str) -> Result<Metadata> {
     let lines = script.lines().map(str::trim_end);
     let block = lines.skip_while(|line| *line != "# /// script").skip(1);
     let comments = block.map_while(|line| line.strip_prefix("# ").or((line == "#").then_some("")));
@@ -56,9 +57,8 @@ pub(crate) fn metadata(path: &Path, script: &str) -> Result<Metadata> {
     let is_named = |one: &&String| {
         let name = one.split(['[', '(', '<', '>', '=', '!', '~', ';']).next();
         let name = name.unwrap_or_default().trim();
-        let is_plain = |sign: char| sign.is_ascii_alphanumeric() || "-_.".contains(sign);
         name.starts_with(char::is_alphanumeric)
-            && name.chars().all(is_plain)
+            && name.chars().all(is_in_name)
             && !one.contains(['@', '/'])
             && !one.split(['[', ';']).any(is_archive)
     };
@@ -82,7 +82,7 @@ fn is_archive(name: &str) -> bool {
 
 /// The Python files beside the script that it imports, also through others, by their paths from
 /// there.
-pub(crate) fn own_modules(path: &Path, script: &str) -> Result<BTreeMap<String, PathBuf>> {
+pub fn own_modules(path: &Path, script: &str) -> Result<BTreeMap<String, PathBuf>> {
     let (mut found, mut seen) = (BTreeMap::new(), BTreeSet::new());
     let mut open: Vec<String> = imported_top_modules(script).collect();
     while let Some(name) = open.pop() {
@@ -90,7 +90,7 @@ pub(crate) fn own_modules(path: &Path, script: &str) -> Result<BTreeMap<String, 
             continue;
         }
         for (name, file) in own_module(path, &name)? {
-            let bytes = crate::small_file::read(&file)?;
+            let bytes = terminal::small_file::read(&file)?;
             open.extend(imported_top_modules(&String::from_utf8_lossy(&bytes)));
             found.insert(name, file);
         }

@@ -7,7 +7,6 @@ use super::release::{Pins, STANDARD_MODULES};
 use super::requirement_list::{RequirementList, is_in_name, normalise};
 use super::sources::Sources;
 use super::specifiers::allow;
-use crate::failure::{Exit, exit_of, in_words, with_exit};
 use anyhow::Result;
 use shared::ids::Digest;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,6 +14,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
+use terminal::failure::{Exit, given_exit, in_words, with_exit};
 
 const RESOLVED_FOR: Duration = Duration::from_hours(24);
 const KEPT_FOR: Duration = Duration::from_hours(30 * 24);
@@ -117,7 +117,7 @@ impl Failure {
             )
         };
         Self {
-            exit: exit_of(error),
+            exit: given_exit(error),
             text,
             is_conflict: !named.is_empty(),
         }

@@ -2,13 +2,11 @@
 //! settings, such as a private index, apply.
 
 use super::bytecode::files_below;
-use super::interpreter;
 use super::package_files::Files;
 use super::release::{Pins, Release};
 use super::requirement_list::{Named, RequirementList, is_in_name, normalise};
 use super::sources::Wheel;
 use super::specifiers::{allow, is_version};
-use crate::failure::usage;
 use anyhow::{Context as _, Result};
 use flate2::Compression;
 use flate2::write::DeflateEncoder;
@@ -23,6 +21,7 @@ use std::fs;
 use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use terminal::failure::usage;
 use url::Url;
 
 const RUN_PIP: &str = include_str!("run_pip.py");
@@ -129,7 +128,7 @@ impl<'a> Installer<'a> {
             Some(String::from_utf8_lossy(&ran.stdout).into_owned())
         };
         // It prints "pip 23.0.1 from …".
-        let said = output(interpreter::with_module("pip").arg("--version"));
+        let said = output(platform::python::with_module("pip").arg("--version"));
         let pip = said.as_deref().and_then(|said| said.split(' ').nth(1));
         let is_usable = |version| allow(&format!(">={OLDEST_PIP}"), version) != Some(false);
         let tool = if pip.is_some_and(is_usable) {
@@ -230,7 +229,7 @@ impl<'a> Installer<'a> {
         let platforms = Release::of_python(self.python).map_or("", Release::platforms);
         let mut command = match self.tool {
             Tool::Pip => {
-                let mut pip = interpreter::with_code(RUN_PIP);
+                let mut pip = platform::python::with_code(RUN_PIP);
                 pip.args([
                     self.python,
                     platforms,
@@ -248,7 +247,7 @@ impl<'a> Installer<'a> {
                 uv.args(["install", "--quiet", "--python-version", self.python]);
                 uv.args(platform.map(|name| format!("--python-platform={name}")));
                 // Otherwise uv runs the Python of a `.venv` in the working directory or above it.
-                let python = interpreter::path_for_uv().map(|path| format!("--python={path}"));
+                let python = platform::python::path_for_uv().map(|path| format!("--python={path}"));
                 uv.arg(python.as_deref().unwrap_or("--system"));
                 uv
             }

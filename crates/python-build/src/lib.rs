@@ -4,29 +4,28 @@
 mod archive;
 mod bytecode;
 mod cache;
-pub(super) mod choice;
-pub(super) mod imports;
+pub mod choice;
+pub mod imports;
 mod installations;
 mod installer;
-pub(super) mod interpreter;
-pub(super) mod linking;
-pub(super) mod local;
+pub mod linking;
+pub mod local;
 mod lock;
 mod package_files;
-pub(super) mod package_set;
-pub(super) mod packages;
-pub(super) mod release;
+pub mod package_set;
+pub mod packages;
+pub mod release;
 mod requirement_list;
 mod resolver;
 mod size;
-pub(super) mod snapshot;
-pub(super) mod sources;
+pub mod snapshot;
+pub mod sources;
 mod specifiers;
 mod stage;
 
-use super::console::Console;
 use shared::program::manifest::Manifest;
 use shared::program::{PYTHON, PYTHON_NUMPY, is_python};
+use terminal::console::Console;
 
 /// Earlier versions that still run here, each with what its warning says.
 const OUTDATED: [(&str, &str); 3] = [
@@ -45,7 +44,7 @@ const OUTDATED: [(&str, &str); 3] = [
 ];
 
 /// The command that publishes the program `name`.
-pub(super) fn command(name: &str) -> &'static str {
+pub fn command(name: &str) -> &'static str {
     match name {
         PYTHON => "manyhands program add-python",
         PYTHON_NUMPY => "manyhands program add-python --numpy",
@@ -60,7 +59,7 @@ fn faults_of(manifest: &Manifest) -> Option<&'static str> {
 }
 
 /// An upgrade of manyhands does not replace the program, so its users must hear of a newer one.
-pub(super) fn warn_if_outdated(manifest: &Manifest, console: &Console) {
+pub fn warn_if_outdated(manifest: &Manifest, console: &Console) {
     if let Some(faults) = faults_of(manifest).filter(|_| is_python(&manifest.name)) {
         let (name, version) = (&manifest.name, &manifest.version);
         console.say(&format!(

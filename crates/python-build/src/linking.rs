@@ -11,15 +11,15 @@ use super::package_set::PackageSet;
 use super::size::{self, Shares};
 use super::sources::{Interpreter, Sources, Wheel};
 use super::stage::Stage;
-use crate::engine_args::EngineArgs;
-use crate::print::plain;
 use anyhow::{Context as _, Result, bail};
 use bytes::Bytes;
+use guest_runner::Engine;
 use guest_runner::local_run::LocalRunError;
 use linker::{Linked, Parts, SideModule};
 use shared::guest::custom_sections::with_manifest;
 use shared::ids::Digest;
 use shared::program::local::LocalProgram;
+use shared::text::plain::plain;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -62,10 +62,9 @@ const WASM_MAGIC: &[u8] = b"\0asm";
 
 /// Makes programs, or takes them from the cache.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Linking<'a> {
-    pub(crate) set: &'a PackageSet,
-    pub(crate) sources: &'a Sources,
-    pub(crate) engine: &'a EngineArgs,
+pub struct Linking<'a> {
+    pub set: &'a PackageSet,
+    pub sources: &'a Sources,
 }
 
 /// Names all that the program of this set depends on.
@@ -77,7 +76,7 @@ pub(super) fn fingerprint(set: &PackageSet) -> Result<Digest> {
 
 impl Linking<'_> {
     /// The module with its manifest inside. Blocks.
-    pub(crate) fn program(self) -> Result<Vec<u8>> {
+    pub fn program(self) -> Result<Vec<u8>> {
         let key = format!("program {}", fingerprint(self.set)?);
         // The message of a failed check is kept too, because the check would fail again.
         let made = get_or_make(self.sources.cache(), &key, || {
@@ -92,7 +91,7 @@ impl Linking<'_> {
     }
 
     /// The module that runs. Rewriting a large one takes many seconds.
-    pub(crate) fn rewritten(self, original: &[u8]) -> Result<Vec<u8>> {
+    pub fn rewritten(self, original: &[u8]) -> Result<Vec<u8>> {
         let key = format!("rewritten {}", fingerprint(self.set)?);
         get_or_make(self.sources.cache(), &key, || {
             Ok(LocalProgram::new(original.to_vec(), None)?.module)
@@ -112,6 +111,10 @@ impl Linking<'_> {
             }
         }
         Ok(all)
+    }
+
+    fn engine(self) -> Result<Engine> {
+        Ok(Engine::in_processes(self.sources.engine.clone())?)
     }
 
     fn wheels(self) -> Result<Vec<Wheel>> {
@@ -149,7 +152,7 @@ impl Linking<'_> {
         let mut sources = Archive::default();
         sources.add(&library_folder, &library);
         let first = link(&module, &[], &sources)?.module;
-        let (first_hash, engine) = (Digest::of(&first), self.engine.for_reducing()?);
+        let (first_hash, engine) = (Digest::of(&first), self.engine()?);
         let rewritten = OnceCell::new();
         let mut archive = Archive::default();
         let packages = packages.iter().map(|files| (&packages_folder, files));
@@ -187,7 +190,7 @@ impl Linking<'_> {
     fn check(self, original: &[u8]) -> Result<Option<String>> {
         self.sources.console.say("Checking the linked program…");
         let modules = Vec::from_iter(self.set.contents().modules).join(" ");
-        let (engine, module) = (self.engine.for_reducing()?, self.rewritten(original)?);
+        let (engine, module) = (self.engine()?, self.rewritten(original)?);
         let stage = Stage::new(&engine, &module, &["check", &format!("modules={modules}")])?;
         match stage.with_files(&[])?.run() {
             Ok(_) => Ok(None),

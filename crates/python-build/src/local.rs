@@ -4,8 +4,6 @@
 use super::linking::{Linking, fingerprint};
 use super::package_set::{MANIFEST, PackageSet};
 use super::{command, faults_of};
-use crate::failure::{Exit, with_exit};
-use crate::module_file::read_module;
 use anyhow::{Context as _, Result};
 use platform::private_file;
 use shared::program::local::LocalProgram;
@@ -15,12 +13,14 @@ use shared::program::python::released_numpy;
 use shared::program::{PYTHON, PYTHON_NUMPY, is_python};
 use std::fs;
 use std::path::{Path, PathBuf};
+use terminal::failure::{Exit, with_exit};
+use terminal::small_file::read_module;
 
 /// Where packages have the program, seen from the folder of this binary.
 const PACKAGED: &str = "../share/manyhands";
 
 /// The file of this installation's own `python`, if it has one.
-pub(crate) fn packaged() -> Option<PathBuf> {
+pub fn packaged() -> Option<PathBuf> {
     let folder = std::env::current_exe().ok()?.parent()?.join(PACKAGED);
     Some(file_in(&folder, PYTHON)).filter(|file| file.is_file())
 }
@@ -33,7 +33,7 @@ fn made(set: &PackageSet, data: &Path) -> Result<Option<PathBuf>> {
 }
 
 /// Puts the program into the data directory, and returns its file.
-pub(crate) fn keep(linking: Linking<'_>, data: &Path) -> Result<PathBuf> {
+pub fn keep(linking: Linking<'_>, data: &Path) -> Result<PathBuf> {
     if let Some(file) = made(linking.set, data)? {
         return Ok(file);
     }
@@ -54,7 +54,7 @@ pub(crate) fn keep(linking: Linking<'_>, data: &Path) -> Result<PathBuf> {
 }
 
 /// The program `name` on this machine. Refuses that of an unknown release, whose results can differ.
-pub(crate) fn kept(name: &str, data: &Path) -> Result<LocalProgram> {
+pub fn kept(name: &str, data: &Path) -> Result<LocalProgram> {
     let version = Manifest::parse(MANIFEST.as_bytes())?.version;
     let own = Some(file_in(data, name)).filter(|file| file.exists());
     let (mut outdated, mut problem) = (None, "is not on this machine");
@@ -77,7 +77,7 @@ pub(crate) fn kept(name: &str, data: &Path) -> Result<LocalProgram> {
 }
 
 /// The programs with packages in the data directory, by name.
-pub(crate) fn sets(data: &Path) -> Vec<(String, PythonSet)> {
+pub fn sets(data: &Path) -> Vec<(String, PythonSet)> {
     let entries = fs::read_dir(data).into_iter().flatten().flatten();
     let sets = entries.filter_map(|entry| {
         let name = entry

@@ -16,10 +16,10 @@ const WELL_KNOWN: [&str; 4] = ["matplotlib", "pandas", "scikit-learn", "scipy"];
 const NAMED_CHARS: usize = 21;
 
 #[derive(Debug, Clone)]
-pub(crate) struct PackageSet {
-    pub(crate) release: Release,
+pub struct PackageSet {
+    pub release: Release,
     /// Sorted by name.
-    pub(crate) wheels: Vec<Wheel>,
+    pub wheels: Vec<Wheel>,
 }
 
 impl PackageSet {
@@ -31,7 +31,7 @@ impl PackageSet {
     }
 
     /// What a name and version mean never changes, so most names end with a hash of the set.
-    pub(crate) fn name(&self) -> String {
+    pub fn name(&self) -> String {
         match (self.release, self.wheels.as_slice()) {
             (Release::Python314, []) => return PYTHON.to_owned(),
             (Release::Python314, [only])
@@ -63,7 +63,7 @@ impl PackageSet {
         chosen.find(|names| !names.is_empty()).unwrap_or_default()
     }
 
-    pub(crate) fn manifest(&self) -> Result<String> {
+    pub fn manifest(&self) -> Result<String> {
         let name = self.name();
         if name == PYTHON {
             return Ok(MANIFEST.to_owned());
@@ -83,7 +83,7 @@ impl PackageSet {
             .replacen("_pages\": 4096", &format!("_pages\": {pages}"), 1))
     }
 
-    pub(crate) fn contents(&self) -> PythonSet {
+    pub fn contents(&self) -> PythonSet {
         let packages = self.wheels.iter().filter(|wheel| !wheel.is_library);
         let versions = packages.clone();
         let native = packages.clone().filter(|wheel| wheel.is_native());
@@ -97,7 +97,7 @@ impl PackageSet {
         }
     }
 
-    pub(crate) fn notes(&self) -> Result<Vec<u8>> {
+    pub fn notes(&self) -> Result<Vec<u8>> {
         let names = self.main_packages().into_iter().take(WELL_KNOWN.len());
         let title = match names.collect::<Vec<_>>().join(", ") {
             names if names.is_empty() => "Python".to_owned(),

@@ -7,55 +7,55 @@ use super::resolver::Resolver;
 use super::size;
 use super::sources::{Sources, Wheel};
 use super::stage::Stage;
-use crate::console::Console;
-use crate::engine_args::EngineArgs;
 use anyhow::Result;
 use bytes::Bytes;
+use guest_runner::{Engine, ProcessSettings};
 use shared::ids::Digest;
 use shared::program::notes::PythonSet;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use terminal::console::Console;
 
 /// Folder of the job's files in which `harness_packages.py` looks for packages.
-pub(crate) const FOLDER: &str = "site-packages";
+pub const FOLDER: &str = "site-packages";
 
 /// What the user asks for.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Requirements {
+pub struct Requirements {
     /// Such as `simpy>=4` (PEP 508), or paths.
-    pub(crate) packages: Vec<String>,
-    pub(crate) files: Vec<PathBuf>,
+    pub packages: Vec<String>,
+    pub files: Vec<PathBuf>,
     /// Whether to refuse packages that must be built, which runs their code outside the sandbox.
-    pub(crate) only_wheels: bool,
+    pub only_wheels: bool,
     /// The full names of the modules that the function and the user's own modules import.
-    pub(crate) imports: BTreeSet<String>,
+    pub imports: BTreeSet<String>,
 }
 
 /// The packages that meet some requirements.
 #[derive(Debug, Clone)]
-pub(crate) struct Resolution {
+pub struct Resolution {
     /// What goes into the program, sorted by name. Empty if all packages are pure.
-    pub(crate) linked: Vec<Wheel>,
+    pub linked: Vec<Wheel>,
     /// What goes among the job's files.
-    pub(crate) packages: Option<Packages>,
+    pub packages: Option<Packages>,
 }
 
 /// Installed packages, with their sources.
 #[derive(Debug, Clone)]
-pub(crate) struct Packages {
+pub struct Packages {
     sources: FileStream,
     cache: PathBuf,
 }
 
 impl Requirements {
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.packages.is_empty() && self.files.is_empty()
     }
 
     /// The index of the smallest set that has all the native packages needed, and the remaining
     /// pure packages. `None` if no set fits, or if no native package is needed. Of two sets of one
     /// size, it takes the first.
-    pub(crate) fn in_sets(
+    pub fn in_sets(
         &self,
         sets: &[PythonSet],
         sources: &Sources,
@@ -64,7 +64,7 @@ impl Requirements {
     }
 
     /// With `all_inside`, pure packages are linked too.
-    pub(crate) fn resolve(
+    pub fn resolve(
         &self,
         release: Release,
         all_inside: bool,
@@ -82,10 +82,10 @@ impl Packages {
     }
 
     /// The job's files for a program with this rewritten module. Blocks.
-    pub(crate) fn compile(
+    pub fn compile(
         &self,
         module: &[u8],
-        engine: &EngineArgs,
+        engine: &ProcessSettings,
         console: &Console,
     ) -> Result<Vec<(String, Bytes)>> {
         size::check_job_files(&self.sources)?;
@@ -96,7 +96,8 @@ impl Packages {
             compiled
         } else {
             console.say("Compiling the packages, once for these versions…");
-            let stage = Stage::new(&engine.for_reducing()?, module, &["compile"])?;
+            let engine = Engine::in_processes(engine.clone())?;
+            let stage = Stage::new(&engine, module, &["compile"])?;
             let compiled = FileStream::from(stage.compile(self.sources.parts(true), console)?);
             compiled.write(&path)?;
             compiled

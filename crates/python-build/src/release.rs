@@ -6,11 +6,9 @@ use std::collections::BTreeMap;
 pub(super) type Pins = BTreeMap<String, String>;
 
 /// A release of Pyodide, named by its Python.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub(crate) enum Release {
-    #[value(name = "3.14")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Release {
     Python314,
-    #[value(name = "3.12")]
     Python312,
 }
 
@@ -98,7 +96,7 @@ const COMMON_NATIVE: [(&str, &str, &str); 12] = [
 pub(super) const STANDARD_MODULES: [&str; 4] = ["hashlib", "lzma", "sqlite3", "ssl"];
 
 impl Release {
-    pub(crate) const fn python(self) -> &'static str {
+    pub const fn python(self) -> &'static str {
         self.either("3.14.2", "3.12.7")
     }
 

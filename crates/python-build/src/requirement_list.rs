@@ -42,7 +42,10 @@ impl RequirementList {
     pub(super) fn read(requirements: &Requirements) -> Result<Self> {
         let mut files = Vec::new();
         for file in &requirements.files {
-            files.push((file.clone(), logical_lines(&crate::small_file::read(file)?)));
+            files.push((
+                file.clone(),
+                logical_lines(&terminal::small_file::read(file)?),
+            ));
         }
         Ok(Self {
             packages: requirements.packages.clone(),

@@ -11,10 +11,10 @@ use super::release::{Pins, Release, TESTED, TZDATA, is_common_native, is_tested}
 use super::requirement_list::{Named, RequirementList};
 use super::sources::{Sources, Wheel};
 use super::specifiers::is_version;
-use crate::failure::usage;
 use anyhow::{Context as _, Result};
 use shared::program::notes::PythonSet;
 use std::collections::{BTreeSet, VecDeque};
+use terminal::failure::usage;
 
 /// Pyodide has wheels of these, but importing them registers a ctypes callback for their log
 /// (lightgbm's `basic.py`, xgboost's `core.py`).
@@ -361,14 +361,18 @@ fn fits(installed: &[Distribution], set: &PythonSet) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::console::Console;
+    use terminal::console::Console;
 
     /// Runs `check` with these requirements. None of them needs an installer or a download.
     fn resolving(packages: &str, check: impl FnOnce(&Resolver)) {
         let cache = tempfile::tempdir().unwrap();
         // An empty variable gives an empty place.
         let places = vec![String::new(), cache.path().display().to_string()];
-        let sources = Sources::new(Some(cache.path().into()), places, &Console::default()).unwrap();
+        let engine = guest_runner::ProcessSettings {
+            cache: Some(cache.path().into()),
+            ..Default::default()
+        };
+        let sources = Sources::new(engine, places, &Console::default()).unwrap();
         let requirements = Requirements {
             packages: packages.split_whitespace().map(str::to_owned).collect(),
             ..Requirements::default()

@@ -1,8 +1,6 @@
 //! Refuses packages that exceed the limits of a program or of a job's files, and names the largest.
 
 use super::bytecode::FileStream;
-use crate::failure::usage;
-use crate::print;
 use anyhow::{Result, bail};
 use flate2::Compression;
 use flate2::read::DeflateEncoder;
@@ -12,6 +10,8 @@ use shared::guest::module_check::{MAX_FUNCTIONS, MAX_MODULE_BYTES};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::io;
+use terminal::failure::usage;
+use terminal::progress;
 
 const PACKAGES_NAMED: usize = 5;
 
@@ -35,7 +35,7 @@ pub(super) fn check_program(
         }
     }
     let excess = if bytes > limit {
-        let (bytes, limit) = (print::size(bytes), print::size(limit));
+        let (bytes, limit) = (progress::size(bytes), progress::size(limit));
         format!("at least {bytes}, and the limit is {limit}")
     } else if linked.functions > MAX_FUNCTIONS {
         let functions = linked.functions;
@@ -46,7 +46,7 @@ pub(super) fn check_program(
     bail!(
         "the packages are too large for one program: it would have {excess}. The largest are {}. \
          Leave one out, or split the work into jobs that need fewer packages",
-        largest(unpacked, print::size)
+        largest(unpacked, progress::size)
     )
 }
 

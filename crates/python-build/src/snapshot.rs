@@ -3,22 +3,22 @@
 
 use super::cache::get_or_make;
 use super::stage::Stage;
-use crate::console::Console;
-use crate::engine_args::EngineArgs;
 use anyhow::Result;
 use bytes::Bytes;
+use guest_runner::{Engine, ProcessSettings};
 use shared::ids::Digest;
 use std::collections::BTreeSet;
 use std::path::Path;
+use terminal::console::Console;
 
 /// `programs/python/runtime/start.c` looks for it.
 const SNAPSHOT: &str = "site-packages/.snapshot";
 
 /// Takes it with this rewritten module and these files of packages. Blocks.
-pub(crate) fn take(
+pub fn take(
     module: &[u8],
     (imports, packages): (&BTreeSet<&str>, &[(String, Bytes)]),
-    (cache, engine): (&Path, &EngineArgs),
+    (cache, engine): (&Path, &ProcessSettings),
     console: &Console,
 ) -> Result<(String, Bytes)> {
     let imports: Vec<&str> = imports.iter().copied().collect();
@@ -30,7 +30,8 @@ pub(crate) fn take(
     let key = format!("snapshot {} {imports} {files:?}", Digest::of(module));
     let memory = get_or_make(cache, &key, || {
         console.say("Importing the packages once, so that tasks start quickly…");
-        let stage = Stage::new(&engine.for_reducing()?, module, &["snapshot", &imports])?;
+        let engine = Engine::in_processes(engine.clone())?;
+        let stage = Stage::new(&engine, module, &["snapshot", &imports])?;
         Ok(stage.with_files(packages)?.run()?)
     })?;
     Ok((SNAPSHOT.to_owned(), memory.into()))

@@ -7,10 +7,9 @@ use super::installer::{self, Distribution};
 use super::lock::Lock;
 use super::package_files::{self, Files, unzip};
 use super::release::{IndexWheel, Release, ReleaseFile, TZDATA};
-use crate::console::Console;
-use crate::failure::{in_words, unreadable, usage};
 use anyhow::{Context as _, Result, bail, ensure};
 use flate2::read::GzDecoder;
+use guest_runner::ProcessSettings;
 use platform::private_file;
 use shared::ids::Digest;
 use std::fs;
@@ -19,13 +18,15 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use tempfile::TempDir;
+use terminal::console::Console;
+use terminal::failure::{in_words, unreadable, usage};
 
 /// The server of Pyodide's makers, as `pyodide.mjs` names it.
 const MAKERS: &str = "https://cdn.jsdelivr.net/pyodide";
 
 /// A package that is linked into a program.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Wheel {
+pub struct Wheel {
     /// Normalised (PEP 503).
     pub(crate) name: String,
     pub(crate) version: String,
@@ -58,10 +59,11 @@ pub(crate) struct Interpreter {
 
 /// Where the parts of programs come from.
 #[derive(Debug, Clone)]
-pub(crate) struct Sources {
+pub struct Sources {
     cache: PathBuf,
     folders: Vec<PathBuf>,
     urls: Vec<String>,
+    pub(super) engine: ProcessSettings,
     pub(super) console: Console,
     pub(super) installations: Arc<Installations>,
 }
@@ -86,15 +88,16 @@ impl Wheel {
 }
 
 impl Sources {
-    /// `cache` is that of `--cache`. `places` are folders and URLs. They replace the makers'
-    /// server.
-    pub(crate) fn new(
-        cache: Option<PathBuf>,
+    /// `places` are folders and URLs. They replace the makers' server.
+    pub fn new(
+        engine: ProcessSettings,
         mut places: Vec<String>,
         console: &Console,
     ) -> Result<Self> {
-        let cache =
-            cache.ok_or_else(|| usage("this user has no home directory: give --cache DIR"))?;
+        let cache = engine
+            .cache
+            .clone()
+            .ok_or_else(|| usage("this user has no home directory: give --cache DIR"))?;
         // An empty `MANYHANDS_WHEELS` counts as unset.
         places.retain(|place| !place.is_empty());
         let is_url = |place: &String| place.starts_with("http://") || place.starts_with("https://");
@@ -107,6 +110,7 @@ impl Sources {
             cache,
             folders,
             urls,
+            engine,
             console: console.clone(),
             installations: Arc::default(),
         })

@@ -2,8 +2,6 @@
 
 use super::bytecode::FileStream;
 use super::package_set::MANIFEST;
-use crate::console::Console;
-use crate::job::progress::file_bar;
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
 use guest_runner::Engine;
@@ -11,6 +9,8 @@ use guest_runner::local_run::{LocalJob, LocalRunError, RunOver};
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Limits, MAX_FUEL};
 use shared::program::manifest::{Manifest, Reduce};
 use submitter::input_files::LocalFiles;
+use terminal::console::Console;
+use terminal::progress::file_bar;
 
 #[derive(Debug)]
 pub(super) struct Stage(LocalJob);

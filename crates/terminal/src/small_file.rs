@@ -1,20 +1,22 @@
 //! Reads a file that must fit into memory, and refuses a larger one.
 
 use crate::failure::{unreadable, usage};
-use crate::print::size;
-use anyhow::Result;
+use crate::progress::size;
+use anyhow::{Context as _, Result};
+use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::job::split::MAX_CHUNK_LIMIT;
+use shared::program::local::LocalProgram;
 use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
 /// Reads a script, settings or the like. No coordinator accepts a larger script.
-pub(crate) fn read(path: &Path) -> Result<Vec<u8>> {
+pub fn read(path: &Path) -> Result<Vec<u8>> {
     read_at_most(path, MAX_CHUNK_LIMIT, "is it the right file?")
 }
 
 /// Reads a file of up to `max` bytes. `advice` ends the error for a larger one.
-pub(crate) fn read_at_most(path: &Path, max: u64, advice: &str) -> Result<Vec<u8>> {
+pub fn read_at_most(path: &Path, max: u64, advice: &str) -> Result<Vec<u8>> {
     let failed = |error| unreadable(path, &error);
     let file = File::open(path).map_err(failed)?;
     if file.metadata().map_err(failed)?.len() <= max {
@@ -29,6 +31,14 @@ pub(crate) fn read_at_most(path: &Path, max: u64, advice: &str) -> Result<Vec<u8
     Err(usage(format!(
         "{path} is larger than the allowed {max}; {advice}"
     )))
+}
+
+/// Reads and checks a module. Without a `manifest` file, the module may contain its manifest.
+pub fn read_module(path: &Path, manifest: Option<&Path>) -> Result<LocalProgram> {
+    let read = |path| read_at_most(path, MAX_FILE_BYTES as u64, "no module has a larger file");
+    let module = read(path)?;
+    let manifest = manifest.map(read).transpose()?;
+    LocalProgram::new(module, manifest).with_context(|| path.display().to_string())
 }
 
 #[cfg(test)]

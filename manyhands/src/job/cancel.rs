@@ -1,6 +1,6 @@
 //! `job cancel`: cancels a job, signed by its submitter or with an admin token.
 
-use super::JobArgs;
+use super::args::JobArgs;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use anyhow::Result;

@@ -1,6 +1,6 @@
 //! `job delete`: deletes the data of a job, as its submitter or with an admin token.
 
-use super::JobArgs;
+use super::args::JobArgs;
 use super::cancel::cancel;
 use crate::console::Console;
 use crate::deletion::delete;

@@ -2,7 +2,6 @@
 
 use super::doubt;
 use super::expired::explain_expired;
-use super::progress::byte_bar;
 use super::result::verified_job;
 use super::results::RETRY_TIME;
 use crate::console::Console;
@@ -24,6 +23,7 @@ use submitter::exported::ExportWriter;
 use submitter::job_files::FilesSource;
 use submitter::program_of::JobProgram;
 use submitter::spool::Spool;
+use terminal::progress::byte_bar;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job export JOB --output exported\n  \

@@ -1,6 +1,6 @@
 //! Why tasks of a job failed, with the last words of the program. `job failures` prints all of it.
 
-use super::JobArgs;
+use super::args::JobArgs;
 use super::result::{has_files, verified_job};
 use crate::console::Console;
 use crate::coordinator_args::Session;

@@ -1,9 +1,6 @@
 //! `job submit --input-from`: waits for earlier jobs, and writes their verified results as input.
 
-mod table;
-
-pub(super) use table::NextTable;
-
+use super::next_table::NextTable;
 use super::results::ResultsArgs;
 use super::submit::SubmitArgs;
 use crate::coordinator_args::Session;

@@ -14,19 +14,14 @@ use std::path::Path;
 const SHOWN_CHARS: usize = 200;
 
 #[derive(Debug, Clone, Copy)]
-pub(in crate::job) struct NextTable {
+pub(super) struct NextTable {
     /// Whether the user has said which row is the header.
     pub(super) has_header_row: bool,
 }
 
 impl NextTable {
     /// Replaces the result in this file by CSV, if it is a table.
-    pub(in crate::job) fn convert(
-        self,
-        path: &Path,
-        layout: &Layout,
-        console: &Console,
-    ) -> Result<()> {
+    pub(super) fn convert(self, path: &Path, layout: &Layout, console: &Console) -> Result<()> {
         let mut file = File::open(path)?;
         let mut result = Vec::new();
         (&mut file)

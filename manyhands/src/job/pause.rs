@@ -1,6 +1,6 @@
 //! `job pause` and `job resume`, as the submitter or with an admin token.
 
-use super::JobArgs;
+use super::args::JobArgs;
 use crate::console::Console;
 use anyhow::Result;
 

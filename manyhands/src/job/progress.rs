@@ -3,43 +3,12 @@
 use super::doubt::RepairProgress;
 use super::reuse::reuse_words;
 use crate::console::Console;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use shared::api::jobs::{JobView, WaitingReason};
-use std::io::{IsTerminal as _, stderr};
 use std::sync::Mutex;
 use std::sync::PoisonError;
 use submitter::submission::Progress;
-
-const BYTES: &str = "{msg:10} {bar:32} {bytes}/{total_bytes} {binary_bytes_per_sec}";
-const FILES: &str = "{msg:10} {bar:32} {pos}/{len} files {elapsed}";
-const TASKS: &str = "{msg:10} {bar:32} {pos}/{len} tasks {elapsed}";
-
-fn bar(console: &Console, template: &str, message: &'static str, len: u64) -> ProgressBar {
-    if !stderr().is_terminal() {
-        return ProgressBar::hidden();
-    }
-    let style =
-        ProgressStyle::with_template(template).expect("the templates above are well formed");
-    let bar = console.bars().add(ProgressBar::new(len));
-    bar.set_style(style);
-    bar.set_message(message);
-    bar
-}
-
-/// Progress of other work on so many bytes.
-pub(crate) fn byte_bar(console: &Console, message: &'static str, bytes: u64) -> ProgressBar {
-    bar(console, BYTES, message, bytes)
-}
-
-/// Progress of work on so many files.
-pub(crate) fn file_bar(console: &Console, message: &'static str, files: usize) -> ProgressBar {
-    bar(console, FILES, message, files as u64)
-}
-
-/// Progress of work on so many tasks.
-pub(super) fn task_bar(console: &Console, message: &'static str, tasks: u32) -> ProgressBar {
-    bar(console, TASKS, message, tasks.into())
-}
+use terminal::progress::{byte_bar, task_bar};
 
 /// Progress of hashing and uploading the input.
 #[derive(Debug)]
@@ -53,7 +22,7 @@ impl UploadBars {
     pub(crate) fn new(console: &Console, total_bytes: u64) -> Self {
         Self {
             console: console.clone(),
-            hashing: bar(console, BYTES, "hashing", total_bytes),
+            hashing: byte_bar(console, "hashing", total_bytes),
             uploading: Mutex::new(None),
         }
     }
@@ -81,7 +50,7 @@ impl Progress for UploadBars {
             .uploading
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
-        let bar = uploading.get_or_insert_with(|| bar(&self.console, BYTES, "uploading", bytes));
+        let bar = uploading.get_or_insert_with(|| byte_bar(&self.console, "uploading", bytes));
         bar.set_length(bytes);
         bar.set_position(0);
     }

@@ -1,10 +1,10 @@
 //! `job publish`: says what everybody may see of a job.
 
 use super::listing::{ShownArg, draws_picture, post_listing};
-use super::page::page_of;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::failure::{Exit, with_exit};
+use crate::job_page::page_of;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;

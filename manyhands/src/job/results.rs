@@ -2,7 +2,6 @@
 //! exported directory.
 
 use super::expired::explain_expired;
-use super::page::SharedPage;
 use super::program_notice::program_notice;
 use super::result::{
     ClientSampleArgs, OutputArgs, Reading, ResultCollector, SamplePlan, TaskStream,
@@ -10,6 +9,7 @@ use super::result::{
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME, Session};
 use crate::failure::usage;
+use crate::job_page::SharedPage;
 use crate::print::line;
 use crate::short_id::IdArg;
 use anyhow::Result;
@@ -36,7 +36,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --success-exit-codes 10,20 --output answers.txt\n  \
     manyhands job results --from exported --output counts.tsv\n  \
     manyhands job results --link https://hands.example.org/jobs/ID#mhl_… --output counts.tsv\n\n\
-    While the coordinator is down, get the result from any storage node of its ledger, with the key that submitted the job:\n  \
+    While the coordinator is down, get the result from any storage node of its\n\
+    ledger, with the key that submitted the job:\n  \
     manyhands job results JOB --url http://STORAGE-NODE --key submitter.key --output counts.tsv";
 
 /// Retry an unreachable coordinator this long while the user waits for a job. Long enough to

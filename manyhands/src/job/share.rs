@@ -2,11 +2,11 @@
 
 mod inputs;
 
-use super::page::{is_link, page_of};
 use super::shared_outputs::say_what_readers_get;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::expiry::{days_parser, until};
+use crate::job_page::{is_link, page_of};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;

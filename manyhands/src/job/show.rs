@@ -1,11 +1,11 @@
 //! `job show`: what a job is for, how far it is and who helps, for everybody who may see it.
 
 use super::doubt;
-use super::page::SharedPage;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
 use crate::expiry::until;
 use crate::failure::{Exit, usage, with_exit};
+use crate::job_page::SharedPage;
 use crate::print::{plain, plain_lines, table, time};
 use crate::selection_policy::shown::{ShownPolicy, look_up};
 use crate::short_id::IdArg;
@@ -233,10 +233,8 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Shari
         return text;
     }
     let rows = progress.helpers.iter();
-    let rows: Vec<_> = rows
-        .map(|helper| vec![plain(&helper.name), helper.results.to_string()])
-        .collect();
-    text + "\n" + &table(&["HELPER", "RESULTS"], &rows)
+    let rows = rows.map(|helper| vec![plain(&helper.name), helper.results.to_string()]);
+    text + "\n" + &table(&["HELPER", "RESULTS"], rows)
 }
 
 #[cfg(test)]

@@ -1,6 +1,5 @@
 //! `job submit --standing`: signs a job that runs for each new version of a source.
 
-use super::progress::byte_bar;
 use crate::coordinator_args::Session;
 use crate::failure::usage;
 use crate::source::name;
@@ -12,6 +11,7 @@ use clap::Args;
 use shared::source::Reach;
 use shared::source::next_version::Changes;
 use submitter::submission::{Submission, SubmissionInput};
+use terminal::progress::byte_bar;
 
 #[derive(Debug, Default, Args)]
 #[command(next_help_heading = "Standing job")]
@@ -27,7 +27,7 @@ pub(super) struct StandingArgs {
     #[command(flatten)]
     bounds: BoundArgs,
     /// Publish the outputs of each run as the next version of your source with this name
-    #[arg(long, value_name = "NAME", requires = "standing", conflicts_with = "files", value_parser = name)]
+    #[arg(long, value_name = "NAME", requires = "standing", conflicts_with = "files", value_parser = name::parse)]
     publish: Option<String>,
     /// Let everybody read the published outputs [default: unchanged; only you for a new source]
     #[arg(long, requires = "publish")]

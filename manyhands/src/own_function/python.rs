@@ -5,13 +5,14 @@ use super::FunctionArgs;
 use crate::console::Console;
 use crate::engine_args::EngineArgs;
 use crate::failure::{in_words, usage};
-use crate::python::choice::{Choice, PythonArgs};
-use crate::python::imports::{Metadata, metadata, own_modules};
-use crate::python::packages::{FOLDER, Packages, Requirements};
-use crate::python::release::Release;
-use crate::python::snapshot;
+use crate::python_args::PythonArgs;
 use anyhow::Result;
 use bytes::Bytes;
+use python_build::choice::{Choice, choose};
+use python_build::imports::{Metadata, metadata, own_modules};
+use python_build::packages::{FOLDER, Packages, Requirements};
+use python_build::release::Release;
+use python_build::snapshot;
 use shared::guest::files::COMMON_PATH;
 use shared::program::manifest::Manifest;
 use shared::program::notes::PythonSet;
@@ -107,8 +108,7 @@ impl PythonNeeds {
             (Choice::Plain, None)
         } else {
             let sources = self.options.sources(engine, console)?;
-            self.options
-                .choose(&self.requirements, sets, (&sources, engine))?
+            choose(self.options.python, &self.requirements, sets, &sources)?
         };
         let inside = match &choice {
             Choice::Plain => None,
@@ -158,10 +158,10 @@ impl ChosenPackages {
         engine: &EngineArgs,
         console: &Console,
     ) -> Result<Vec<(String, Bytes)>> {
-        let beside = self.beside.as_ref();
+        let (beside, engine) = (self.beside.as_ref(), &engine.settings());
         let files = beside.map(|packages| packages.compile(module, engine, console));
         let mut files = files.transpose()?.unwrap_or_default();
-        let (Some(set), Some(cache)) = (&self.inside, engine.cache()) else {
+        let (Some(set), Some(cache)) = (&self.inside, engine.cache.clone()) else {
             return Ok(files);
         };
         let mark = cache.join("numpy-warning-shown");

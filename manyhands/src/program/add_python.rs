@@ -5,13 +5,14 @@ use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::engine_args::EngineArgs;
 use crate::module_file::read_module;
-use crate::python::choice::PythonArgs;
-use crate::python::linking::Linking;
-use crate::python::local;
-use crate::python::package_set::PackageSet;
-use crate::python::packages::Requirements;
+use crate::python_args::PythonArgs;
 use anyhow::{Context as _, Result};
 use clap::Args;
+use python_build::choice::with_fallback;
+use python_build::linking::Linking;
+use python_build::local;
+use python_build::package_set::PackageSet;
+use python_build::packages::Requirements;
 use serde_json::json;
 use shared::program::PYTHON;
 use std::path::PathBuf;
@@ -81,12 +82,11 @@ impl AddPythonArgs {
             .wheels
             .extend(given.map(|folder| folder.display().to_string()));
         let sources = options.sources(&self.engine, console)?;
-        options.with_fallback(&requirements, true, &sources, |set, _| {
+        with_fallback(options.python, &requirements, true, &sources, |set, _| {
             let packaged = local::packaged().filter(|_| set.name() == PYTHON && given.is_none());
             let linking = Linking {
                 set: &set,
                 sources: &sources,
-                engine: &self.engine,
             };
             let file = packaged.map_or_else(|| local::keep(linking, &data), Ok)?;
             Ok((set, file))

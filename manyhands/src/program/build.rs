@@ -1,23 +1,16 @@
 //! `program build`: makes a module of C, C++ or Rust, with a compiler that the user has.
 
-mod build_system;
-mod built_program;
-pub(crate) mod c_runtime;
-mod cargo;
-mod debug_info;
-pub(crate) mod toolchain;
-pub(crate) mod zig;
-
 use crate::console::Console;
 use crate::data_args::DataArgs;
 use crate::failure::{unreadable, usage};
 use crate::module_file::read_module;
 use crate::print;
 use anyhow::{Context as _, Result};
+use c_toolchain::zig::Zig;
+use c_toolchain::{build_system, built_program, cargo, debug_info, widths};
 use clap::Args;
 use shared::text::shell::quoted;
 use std::path::{Path, PathBuf};
-use zig::Zig;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program build tool.c --output tool.wasm\n  \
@@ -106,7 +99,7 @@ impl BuildArgs {
             }
             (None, _) => self.compile_files(console)?,
         };
-        let (module, width_warning) = toolchain::widths::take_warning(&module)?;
+        let (module, width_warning) = widths::take_warning(&module)?;
         let written = std::fs::write(path, &module);
         if written.is_err() && self.run.is_some() {
             console.say(built_program::HOW_TO_SKIP_THE_BUILD);
@@ -159,7 +152,7 @@ impl BuildArgs {
             _ => {
                 let (zig, data) = (Zig::find()?, self.data.directory()?);
                 console.say(COMPILING);
-                toolchain::build_files(&self.files, &self.flags, zig, &data, console)
+                c_toolchain::build_files(&self.files, &self.flags, zig, &data, console)
             }
         }
     }

@@ -19,7 +19,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 #[derive(Debug, Args)]
 pub(crate) struct AllowArgs {
     /// Name of your source
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     /// Key to grant access to. The first digits are enough if the key has requested or already has
     /// access

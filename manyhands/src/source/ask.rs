@@ -25,7 +25,7 @@ const LONGEST_PAUSE: Duration = Duration::from_hours(1);
 #[derive(Debug, Args)]
 pub(crate) struct AskArgs {
     /// Name of the source
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     /// Who you are and what you need the data for
     #[arg(

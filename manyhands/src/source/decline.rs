@@ -17,7 +17,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 #[derive(Debug, Args)]
 pub(crate) struct DeclineArgs {
     /// Name of your source
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     /// Key that requested access, or its first digits
     #[arg(required_unless_present = "all", value_name = "KEY", value_parser = key)]

@@ -13,7 +13,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  manyhands source delete logs";
 #[derive(Debug, Args)]
 pub(crate) struct DeleteArgs {
     /// Name of the source
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     #[command(flatten)]
     coordinator: CoordinatorArgs,

@@ -9,7 +9,6 @@ use super::on_ledger::chunks_of;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{Exit, usage, with_exit};
-use crate::job::progress::byte_bar;
 use crate::print::{line, size, time};
 use anyhow::Result;
 use clap::Args;
@@ -27,6 +26,7 @@ use submitter::error::ClientError;
 use submitter::ledger::known::VerifiedAt;
 use submitter::source_data::{FolderEvent, KeptVersion, SourceFolder, room_for};
 use submitter::sources::{SourceEvents, VerifiedSource};
+use terminal::progress::byte_bar;
 use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 
@@ -45,7 +45,7 @@ const GONE_PAUSE: Duration = Duration::from_mins(1);
 #[derive(Debug, Args)]
 pub(crate) struct FollowArgs {
     /// Name of the source
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     /// Directory for the versions. Each version gets a numbered subdirectory that contains the file
     /// `data`, or one numbered file per chunk if the chunks are not parts of a single file

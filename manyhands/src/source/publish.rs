@@ -43,7 +43,7 @@ const ALL: &str = "all";
 pub(crate) struct PublishArgs {
     /// Name of the source: 2 to 40 characters from a-z, 0-9 and -. It belongs to the first key that
     /// uses it
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     /// File, directory (read recursively) or - for standard input; can be repeated
     #[arg(

@@ -14,7 +14,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 #[derive(Debug, Args)]
 pub(crate) struct RemoveArgs {
     /// Name of the source
-    #[arg(value_parser = name)]
+    #[arg(value_parser = name::parse)]
     name: String,
     /// Reason for the ban; everyone can read it on the ledger
     #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new())]

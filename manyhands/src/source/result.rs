@@ -7,7 +7,6 @@ use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::engine_args::EngineArgs;
 use crate::failure::{Exit, usage, with_exit};
-use crate::job::progress::byte_bar;
 use crate::job::result::read_notes;
 use crate::output_check::{check_writable, write_error};
 use crate::print::size;
@@ -26,6 +25,7 @@ use submitter::output_file::Output;
 use submitter::program_of::JobProgram;
 use submitter::source_data::fetch_outputs;
 use submitter::spool::Spool;
+use terminal::progress::byte_bar;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands source result counts --output counts.tsv\n  \

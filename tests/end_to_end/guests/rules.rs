@@ -1,4 +1,4 @@
-//! Tests of `guest-abi`, `shared` and `private-sums`, built for wasm32-wasip1 and run as guests. So
+//! Tests of `shared` and the other crates without I/O, built for wasm32-wasip1 and run as guests. So
 //! the rules and vectors hold in wasm too, and large programs run in our sandbox.
 
 use guest_runner::{Engine, EngineChoice, RunEnd, RunSpec};

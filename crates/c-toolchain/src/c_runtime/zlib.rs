@@ -1,4 +1,4 @@
-//! The sources of the zlib that modules link. `manyhands/build.rs` finds them.
+//! The sources of the zlib that modules link. `build.rs` finds them.
 
 /// zlib computes its tables for CRC-32 on first use, so we need not carry 580 KiB of them.
 pub(super) const FLAGS: &str = "-w -DDYNAMIC_CRC_TABLE";
@@ -6,7 +6,7 @@ pub(super) const FLAGS: &str = "-w -DDYNAMIC_CRC_TABLE";
 macro_rules! sources {
     ($($name:literal),* $(,)?) => {
         &[
-            ("include/zconf.h", include_str!("../../../../c-runtime/include/zconf.h")),
+            ("include/zconf.h", include_str!("../../runtime/include/zconf.h")),
             ("include/zlib.h", include_str!(concat!(env!("ZLIB_SOURCES"), "/zlib.h"))),
             $((concat!("zlib/", $name), include_str!(concat!(env!("ZLIB_SOURCES"), "/", $name)))),*
         ]

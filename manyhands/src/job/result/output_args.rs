@@ -2,7 +2,7 @@
 
 use crate::engine_args::EngineArgs;
 use crate::failure::usage;
-use crate::job::input_from::NextTable;
+use crate::job::next_table::NextTable;
 use crate::output_check::check_writable;
 use crate::output_dir::check_output_dir;
 use crate::result_format::FormatArgs;

@@ -4,7 +4,6 @@ use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::{BadResults, Exit, with_exit};
 use crate::job::doubt;
-use crate::job::progress::task_bar;
 use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
@@ -18,6 +17,7 @@ use submitter::error::ClientError;
 use submitter::guest_reducer::SpooledCollection;
 use submitter::kept_sample::KeptSample;
 use submitter::recomputer::{RecomputeError, RecomputeSetup, Recomputer};
+use terminal::progress::task_bar;
 
 /// Hidden options of `job results`, for clients that post and read with separate commands.
 #[derive(Debug, Clone, Default, Args)]

@@ -3,7 +3,6 @@
 use super::{OutputArgs, ResultCollector};
 use crate::console::Console;
 use crate::coordinator_args::Session;
-use crate::job::progress::byte_bar;
 use crate::output_check::write_error;
 use crate::output_dir::{check_spares_possible_input, write_output_dir};
 use anyhow::Result;
@@ -11,6 +10,7 @@ use shared::job::sweep::TableFormat;
 use shared::submitter::rows::Layout;
 use submitter::job_files::FilesSource;
 use submitter::output_file::{Output, Written};
+use terminal::progress::byte_bar;
 
 impl ResultCollector {
     /// Gives the reduce stage the files of the job, if there are both.

@@ -1,9 +1,9 @@
 //! `job share --inputs`: lists what readers would get, and shares it once the user has confirmed.
 
-use super::super::page::{is_link, page_of};
 use crate::coordinator_args::Session;
 use crate::expiry::until;
 use crate::failure::usage;
+use crate::job_page::{is_link, page_of};
 use crate::print::{excerpt, size};
 use anyhow::Result;
 use clap::ValueEnum;
