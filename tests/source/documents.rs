@@ -69,6 +69,43 @@ fn links_between_pages_lead_to_something() {
     assert!(broken.is_empty(), "{}", broken.join("\n"));
 }
 
+/// The pages that `text`, a part of `page`, lists directly or through a table of contents.
+fn listed(page: &Path, text: &str) -> Vec<PathBuf> {
+    let contents = ["operations.md", "writing-programs.md", "spec/README.md"];
+    let mut found = Vec::new();
+    for link in links(text) {
+        let target = page.with_file_name(link.split('#').next().unwrap_or_default());
+        if target.is_dir() {
+            found.extend(pages(&target));
+        } else if contents.contains(&link) {
+            found.extend(listed(&target, &read(&target)));
+        }
+        found.push(target);
+    }
+    found
+}
+
+#[test]
+fn the_manual_starts_with_the_tutorial_and_lists_every_page_for_its_reader() {
+    let docs = root().join("docs");
+    let manual = docs.join("README.md");
+    let text = read(&manual);
+    assert_eq!(links(&text).next(), Some("tutorial.md"));
+    for page in pages(&docs).iter().filter(|page| **page != manual) {
+        let name = page.strip_prefix(&docs).unwrap().iter().next().unwrap();
+        let entrance = match name.to_str().unwrap().trim_end_matches(".md") {
+            "tutorial" | "comparison" | "glossary" => "# The Manyhands manual",
+            "volunteering" => "Volunteers",
+            "operations" | "threat-model" | "ledger-rules" => "Operators",
+            "spec" | "adr" => "Contributors",
+            _ => "Submitters",
+        };
+        let section = text.split("\n## ").find(|part| part.starts_with(entrance));
+        let is_listed = listed(&manual, section.unwrap()).contains(page);
+        assert!(is_listed, "{entrance} lacks {}", page.display());
+    }
+}
+
 /// What stands in backticks.
 fn code(text: &str) -> impl Iterator<Item = &str> {
     text.split('`').skip(1).step_by(2)
@@ -96,17 +133,6 @@ fn every_test_that_the_design_names_exists() {
 #[test]
 fn every_file_that_architecture_names_exists() {
     let text = read(&root().join("ARCHITECTURE.md"));
-    let folders = [
-        "",
-        "coordinator/src",
-        "manyhands/src",
-        "crates/server/src",
-        "shared/src",
-        "crates/storage-node/src",
-        "crates/submitter/src",
-        "crates/volunteer/src",
-    ];
-    let sources = folders.map(|folder| root().join(folder));
     let is_path = |code: &&str| {
         let is_plain = code
             .chars()
@@ -118,10 +144,7 @@ fn every_file_that_architecture_names_exists() {
                 || code.ends_with('/'))
     };
     for path in code(&text).filter(is_path) {
-        assert!(
-            sources.iter().any(|folder| folder.join(path).exists()),
-            "no file {path}"
-        );
+        assert!(root().join(path).exists(), "no file {path}");
     }
 }
 

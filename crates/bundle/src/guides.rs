@@ -6,6 +6,7 @@ mod problems;
 use axum::Router;
 use axum::routing::get;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd, html};
+use std::path::Path;
 
 /// The address and the text of each of these files in the folder `docs`.
 macro_rules! pages {
@@ -16,8 +17,10 @@ macro_rules! pages {
 
 /// Pages have the paths of their files below `/docs`, so that links between them work here too.
 const PAGES: &[(&str, &str)] = pages![
+    "README.md",
     "api.md",
     "benchmarks.md",
+    "comparison.md",
     "files.md",
     "glossary.md",
     "jobs.md",
@@ -62,14 +65,18 @@ const PAGES: &[(&str, &str)] = pages![
     "python-client.md",
     "python-differences.md",
     "sharing-data.md",
+    "spec/DESIGN.md",
     "spec/GUEST.md",
     "spec/LEDGER.md",
+    "spec/README.md",
     "spec/SOURCES.md",
     "spec/SUMS.md",
     "spec/TRUST.md",
     "stages.md",
     "sweeps.md",
     "threat-model.md",
+    "tutorial.md",
+    "volunteering.md",
     "writing-programs.md",
 ];
 
@@ -84,20 +91,20 @@ pub fn router() -> Router {
     PAGES.iter().fold(problems, |pages, (path, text)| {
         let heading = text.lines().next().unwrap_or_default();
         let title = heading.trim_start_matches("# ");
-        let is_contents = CONTENTS.contains(path);
-        let answer = move || async move { page::answer(title, &as_html(text, is_contents)) };
+        let answer = move || async move { page::answer(title, &as_html(path, text)) };
         pages.route(path, get(answer))
     })
 }
 
 /// Links to pages that are not served become text. In a table of contents, links get ids.
-fn as_html(markdown: &str, is_contents: bool) -> String {
+fn as_html(path: &str, markdown: &str) -> String {
+    let is_contents = CONTENTS.contains(&path);
     let markdown = with_heading_ids(markdown);
     let options = Options::ENABLE_TABLES | Options::ENABLE_HEADING_ATTRIBUTES;
     let mut is_link = false;
     let events = Parser::new_ext(&markdown, options).filter_map(|event| match &event {
         Event::Start(Tag::Link { dest_url, .. }) => {
-            is_link = leads_on(dest_url);
+            is_link = leads_on(path, dest_url);
             is_link.then_some(event)
         }
         Event::End(TagEnd::Link) => std::mem::take(&mut is_link).then_some(event),
@@ -115,12 +122,14 @@ fn as_html(markdown: &str, is_contents: bool) -> String {
         .replace("<table>", "<table class=\"stay\" tabindex=\"0\">")
 }
 
-/// Whether a link leads to another site, a heading, or a page that is served. The files have
-/// different names, so their folders need not be compared.
-fn leads_on(link: &str) -> bool {
+/// Whether a link on the page at `from` leads to another site, a heading, or a page that is served.
+fn leads_on(from: &str, link: &str) -> bool {
     let file = link.split('#').next().unwrap_or_default();
-    let name = file.rsplit('/').next().unwrap_or_default();
-    let is_served = |(path, _): &(&str, &str)| path.rsplit('/').next() == Some(name);
+    let folder = Path::new(from)
+        .ancestors()
+        .nth(1 + file.matches("../").count());
+    let target = folder.map(|folder| folder.join(file.trim_start_matches("../")));
+    let is_served = |(path, _): &(&str, &str)| target.as_deref() == Some(Path::new(path));
     file.is_empty() || link.contains("://") || PAGES.iter().any(is_served)
 }
 
@@ -155,8 +164,8 @@ mod tests {
     #[test]
     fn links_lead_to_headings_and_served_pages_and_others_are_text() {
         let page = "# In Rust, at `last`\n\n```sh\n# a comment\n```\n\n\
-            [A](#in-rust-at-last) [B](jobs.md#more) [C](trust.md) [D](https://rustup.rs)\n";
-        let html = as_html(page, false);
+            [A](#in-rust-at-last) [B](jobs.md#more) [C](../README.md) [D](https://rustup.rs)\n";
+        let html = as_html("/docs/files.md", page);
         for part in [
             "<h1 id=\"in-rust-at-last\">In Rust, at <code>last</code></h1>",
             "# a comment\n",

@@ -221,23 +221,14 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
     for (path, id) in headings.iter().filter(|(_, id)| !id.is_empty()) {
         assert!(read[path].contains(&format!("id=\"{id}\"")), "{path}#{id}");
     }
-    for path in [
-        "/docs/api.md",
-        "/docs/files.md",
-        "/docs/glossary.md",
-        "/docs/python-client.md",
-        "/docs/writing-programs.md",
-        "/docs/spec/LEDGER.md",
-        "/docs/spec/SOURCES.md",
-        "/docs/spec/GUEST.md",
-    ] {
-        assert!(read.contains_key(path), "{path} is linked nowhere");
-    }
-    for folder in ["docs/operations", "docs/programs"] {
+    for folder in ["docs", "docs/operations", "docs/programs", "docs/spec"] {
         for file in std::fs::read_dir(tests::workspace().join(folder)).unwrap() {
-            let path = format!("/{folder}/{}", file.unwrap().file_name().display());
+            let file = file.unwrap();
+            let path = format!("/{folder}/{}", file.file_name().display());
+            // The binary does not contain the charts that trust.md needs.
+            let is_left_out = file.path().is_dir() || path == "/docs/trust.md";
             assert!(
-                read.contains_key(&path),
+                is_left_out || read.contains_key(&path),
                 "{path} is not served or not linked"
             );
         }
@@ -247,7 +238,7 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
 #[tokio::test]
 async fn released_addresses_of_pages_and_their_sections_still_work() {
     let server = TestServer::builder().routes(guides::router()).start().await;
-    // Each line has a page of release 0.2.0, then the ids of its headings.
+    // Each line has a page, then every id that it has in releases 0.2.0 to 0.4.0.
     for line in include_str!("released_docs.txt").lines() {
         let (path, ids) = line.split_once(' ').unwrap();
         let (html, _) = page(&server, path).await;

@@ -24,6 +24,7 @@ shell-theme-dark = Dark
 shell-who-sees-what = Volunteers and this server can read a job’s data and the results of its tasks. The final result is put together on the computers of people who may see it, not on this server.
 shell-version = Manyhands { $version }
 shell-api-docs = For developers
+shell-footer-manual = Manual
 shell-footer-status = Server status
 shell-footer-downloads = Downloads
 shell-not-found = Page not found

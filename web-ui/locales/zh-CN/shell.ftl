@@ -24,6 +24,7 @@ shell-theme-dark = 深色
 shell-who-sees-what = 志愿者和本服务器可以看到作业的数据和各部分的结果。最终结果在有权查看者的电脑上合成，而不在本服务器上。
 shell-version = 众手 { $version }
 shell-api-docs = 开发者
+shell-footer-manual = 手册（英文）
 shell-footer-status = 服务器状态
 shell-footer-downloads = 下载
 shell-not-found = 找不到页面
