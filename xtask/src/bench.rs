@@ -200,12 +200,6 @@ fn link_stack(binary: &Path, target: &Path, wheels: &Path) -> Result<PathBuf> {
     command.args(STACK.split(' ')).arg("--data").arg(&data);
     command.arg("--cache").arg(data.join("cache"));
     command.env("MANYHANDS_WHEELS", wheels);
-    let ran = command
-        .stdin(Stdio::null())
-        .stderr(Stdio::inherit())
-        .output();
-    let ran = ran.context("cannot start manyhands")?;
-    ensure!(ran.status.success(), "manyhands ended with {}", ran.status);
-    let printed: serde_json::Value = serde_json::from_slice(&ran.stdout)?;
+    let printed: serde_json::Value = serde_json::from_str(&tools::output(&mut command)?)?;
     Ok(json::text(&printed, "/file")?.into())
 }

@@ -11,11 +11,12 @@ use crate::cargo::{Metadata, workspace};
 use crate::cross::System;
 use crate::python;
 use crate::step::step;
-use anyhow::{Context as _, Result, ensure};
+use crate::tools::output;
+use anyhow::{Context as _, Result};
 use clap::{Args, ValueEnum as _};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 /// Flags of `cargo xtask dist`.
 #[derive(Debug, Args)]
@@ -179,17 +180,4 @@ fn make_tarball(folder: &Path, name: &str, release: &Release, effort: Effort) ->
         .arg(name);
     output(&mut tar)?;
     Ok(tarball)
-}
-
-/// Runs a command that must succeed and returns what it prints. Its messages are shown.
-fn output(command: &mut Command) -> Result<String> {
-    let program = command.get_program().to_string_lossy().into_owned();
-    let output = command
-        .stdin(Stdio::null())
-        .stderr(Stdio::inherit())
-        .output();
-    let output = output.with_context(|| format!("cannot start {program}"))?;
-    let status = output.status;
-    ensure!(status.success(), "{program} ended with {status}");
-    String::from_utf8(output.stdout).with_context(|| format!("{program} prints no text"))
 }

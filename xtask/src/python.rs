@@ -1,10 +1,11 @@
 //! The program `python`, which the binary links, and what checks our files in Python.
 
 use crate::cargo::workspace;
-use crate::{tools, wheels};
-use anyhow::{Context as _, Result, ensure};
+use crate::tools::{self, succeed};
+use crate::wheels;
+use anyhow::Result;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 /// The pinned versions of all packages, for every supported Python.
 pub(crate) const REQUIREMENTS: &str = "clients/python/requirements-test.txt";
@@ -39,7 +40,7 @@ pub(crate) fn program(binary: &Path, target: &Path, flags: &[&str]) -> Result<Pa
         .arg(&data)
         .arg("--cache")
         .arg(data.join("cache"));
-    run(command.env("MANYHANDS_WHEELS", wheels::fill(target, false)?))?;
+    succeed(command.env("MANYHANDS_WHEELS", wheels::fill(target, false)?))?;
     Ok(data.join("python.wasm"))
 }
 
@@ -70,16 +71,18 @@ fn install(
     let wanted = std::fs::read_to_string(workspace().join(REQUIREMENTS))? + &packages.join("\n");
     let mark = folder.join("installed");
     if !std::fs::read_to_string(&mark).is_ok_and(|installed| installed.starts_with(&wanted)) {
-        run(Command::new(interpreter()?)
-            .args(["-m", "venv", "--clear"])
-            .arg(&folder))?;
+        succeed(
+            Command::new(interpreter()?)
+                .args(["-m", "venv", "--clear"])
+                .arg(&folder),
+        )?;
         let mut pip = Command::new(folder.join("bin/pip"));
         pip.args(["install", "--quiet", "--disable-pip-version-check"]);
         pip.args(["--no-compile", "--constraint", REQUIREMENTS]);
-        run(pip.args(packages).current_dir(workspace()))?;
+        succeed(pip.args(packages).current_dir(workspace()))?;
         // Tests write no bytecode. This compiles the modules that they import most, in a fraction
         // of the time that pip needs for all.
-        run(Command::new(folder.join("bin/python")).args(["-I", "-c", IMPORTS]))?;
+        succeed(Command::new(folder.join("bin/python")).args(["-I", "-c", IMPORTS]))?;
         std::fs::write(mark, wanted)?;
     }
     Ok(folder)
@@ -93,22 +96,16 @@ pub(crate) fn lint(target: &Path) -> Result<()> {
         command.current_dir(workspace());
         command
     };
-    run(tool("ruff").args(["check", "--no-cache"]).args(LINTED))?;
-    run(tool("ruff")
-        .args(["format", "--no-cache", "--check"])
-        .args(LINTED))?;
+    succeed(tool("ruff").args(["check", "--no-cache"]).args(LINTED))?;
+    succeed(
+        tool("ruff")
+            .args(["format", "--no-cache", "--check"])
+            .args(LINTED),
+    )?;
     TYPED.iter().try_for_each(|args| {
         let mut mypy = tool("mypy");
         mypy.args(["--strict", "--cache-dir"])
             .arg(target.join("mypy"));
-        run(mypy.args(args.split(' ')))
+        succeed(mypy.args(args.split(' ')))
     })
-}
-
-pub(crate) fn run(command: &mut Command) -> Result<()> {
-    let program = command.get_program().display().to_string();
-    let status = command.stdin(Stdio::null()).status();
-    let status = status.with_context(|| format!("cannot start {program}"))?;
-    ensure!(status.success(), "{program} ended with {status}");
-    Ok(())
 }

@@ -2,9 +2,9 @@
 //! repository, so that users need no compiler.
 
 use crate::cargo::{Metadata, workspace};
-use crate::python::run;
 use crate::step::step;
 use crate::tools;
+use crate::tools::succeed;
 use anyhow::{Result, ensure};
 use std::fs;
 use std::path::Path;
@@ -48,12 +48,12 @@ fn build(target: &Path) -> Result<Vec<u8>> {
         let name = entry?.file_name();
         if Path::new(&name).extension() == Some("c".as_ref()) {
             let object = folder.join(&name).with_extension("o");
-            run(zig(COMPILE).arg(&name).arg("-o").arg(&object))?;
+            succeed(zig(COMPILE).arg(&name).arg("-o").arg(&object))?;
             objects.push(object);
         }
     }
     objects.sort();
     let module = folder.join("runtime.wasm");
-    run(zig(LINK).args(objects).arg("-o").arg(&module))?;
+    succeed(zig(LINK).args(objects).arg("-o").arg(&module))?;
     Ok(fs::read(module)?)
 }

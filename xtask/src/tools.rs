@@ -366,6 +366,19 @@ pub(crate) fn succeed(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
+/// The same, and returns what it prints.
+pub(crate) fn output(command: &mut Command) -> Result<String> {
+    let program = command.get_program().to_string_lossy().into_owned();
+    let output = command
+        .stdin(Stdio::null())
+        .stderr(Stdio::inherit())
+        .output();
+    let output = output.with_context(|| format!("cannot start {program}"))?;
+    let status = output.status;
+    ensure!(status.success(), "{program} ended with {status}");
+    String::from_utf8(output.stdout).with_context(|| format!("{program} prints no text"))
+}
+
 /// Whether this command starts and succeeds.
 pub(crate) fn runs(program: &str, args: &[&str]) -> bool {
     let mut command = Command::new(program);

@@ -2,14 +2,15 @@
 //! their hashes, which are in `crates/python-build/src/release.rs`.
 
 use crate::cargo::Metadata;
-use crate::{json, tools};
-use anyhow::{Context as _, Result, ensure};
+use crate::json;
+use crate::tools::{self, output};
+use anyhow::{Context as _, Result};
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 const PYODIDE: &str = "314.0.8";
 const WHEELS: &str = "contourpy==1.4.0 numpy==2.6.0rc1 pydantic-core==2.50.5 \
@@ -81,7 +82,7 @@ fn add_older(folder: &Path, scratch: &Path) -> Result<()> {
     let mut tar = Command::new("tar");
     tar.arg("-xzOf")
         .arg(folder.join(format!("pyodide-{OLDER_PYODIDE}.tgz")));
-    let lock: Value = serde_json::from_slice(&output(tar.arg("package/pyodide-lock.json"))?)?;
+    let lock: Value = serde_json::from_str(&output(tar.arg("package/pyodide-lock.json"))?)?;
     let packages = lock.get("packages").and_then(Value::as_object);
     let packages = packages.context("the lock file lists no packages")?;
     let hashes = packages
@@ -134,15 +135,4 @@ fn download(requirements: &str, folder: &Path, scratch: &Path) -> Result<()> {
     pip.args(["--no-deps", "--only-binary=:all:", "--dest"])
         .arg(folder);
     output(pip.args(PLATFORM.split(' ')).args(requirements.split(' '))).map(drop)
-}
-
-fn output(command: &mut Command) -> Result<Vec<u8>> {
-    let program = command.get_program().display().to_string();
-    let ran = command
-        .stdin(Stdio::null())
-        .stderr(Stdio::inherit())
-        .output();
-    let ran = ran.with_context(|| format!("cannot start {program}"))?;
-    ensure!(ran.status.success(), "{program} ended with {}", ran.status);
-    Ok(ran.stdout)
 }

@@ -1,7 +1,8 @@
 //! The debug information of a linked module. DWARF is removed, but the names of functions stay,
 //! because crashes are reported with them. zig keeps both or neither, even with `--strip-debug`.
 
-use wasmparser::{BinaryReader, Parser, Payload};
+use shared::guest::crash::FunctionNames;
+use wasmparser::{Parser, Payload};
 
 /// Magic number and version of a module.
 pub(super) const MODULE_START: &[u8] = b"\0asm\x01\0\0\0";
@@ -37,17 +38,12 @@ pub(super) fn take_sections<'a>(
 
 /// Functions that the module calls with the wrong types. wasm-ld replaces such a call with one of a
 /// function that traps and has a special name. Its warning is easily missed in a long build.
-pub fn mismatched_functions(module: &[u8]) -> Vec<String> {
-    const MARK: &[u8] = b"signature_mismatch:";
-    // A name follows its length, which is one byte for all but very long names.
-    let name_at = |start: usize| {
-        module.get(start + 1..)?.starts_with(MARK).then_some(())?;
-        let name = BinaryReader::new(module.get(start..)?, 0)
-            .read_string()
-            .ok()?;
-        Some(name.get(MARK.len()..)?.to_owned())
-    };
-    (0..module.len()).filter_map(name_at).collect()
+pub fn mismatched_functions(module: &[u8]) -> Vec<&str> {
+    let names = FunctionNames::read(module);
+    let marked = names
+        .all()
+        .map(|name| name.strip_prefix("signature_mismatch:"));
+    marked.flatten().collect()
 }
 
 #[cfg(test)]
@@ -59,6 +55,9 @@ mod tests {
         let module = |custom: &str| wat::parse_str(format!("(module {custom} (func $solve))"));
         let dwarf = format!(r#"(@custom ".debug_info" "{}")"#, "x".repeat(300));
         assert_eq!(remove(&module(&dwarf).unwrap()), module("").ok());
+        // One type section without types, whose length is padded.
+        let padded = [MODULE_START, b"\x01\x81\x80\x80\x80\0\0"].concat();
+        assert_eq!(remove(&padded), Some(padded));
         assert_eq!(remove(b"\x7fELF"), None);
     }
 }

@@ -5,8 +5,7 @@ use super::reuse::reuse_words;
 use crate::console::Console;
 use indicatif::ProgressBar;
 use shared::api::jobs::{JobView, WaitingReason};
-use std::sync::Mutex;
-use std::sync::PoisonError;
+use std::sync::OnceLock;
 use submitter::submission::Progress;
 use terminal::progress::{byte_bar, task_bar};
 
@@ -15,7 +14,7 @@ use terminal::progress::{byte_bar, task_bar};
 pub(crate) struct UploadBars {
     console: Console,
     hashing: ProgressBar,
-    uploading: Mutex<Option<ProgressBar>>,
+    uploading: OnceLock<ProgressBar>,
 }
 
 impl UploadBars {
@@ -23,17 +22,13 @@ impl UploadBars {
         Self {
             console: console.clone(),
             hashing: byte_bar(console, "hashing", total_bytes),
-            uploading: Mutex::new(None),
+            uploading: OnceLock::new(),
         }
     }
 
     pub(crate) fn finish(&self) {
         self.hashing.finish_and_clear();
-        if let Some(bar) = &*self
-            .uploading
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-        {
+        if let Some(bar) = self.uploading.get() {
             bar.finish_and_clear();
         }
     }
@@ -46,21 +41,14 @@ impl Progress for UploadBars {
 
     fn to_upload(&self, bytes: u64) {
         self.hashing.finish_and_clear();
-        let mut uploading = self
-            .uploading
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        let bar = uploading.get_or_insert_with(|| byte_bar(&self.console, "uploading", bytes));
+        let new = || byte_bar(&self.console, "uploading", bytes);
+        let bar = self.uploading.get_or_init(new);
         bar.set_length(bytes);
         bar.set_position(0);
     }
 
     fn uploaded(&self, bytes: u64) {
-        if let Some(bar) = &*self
-            .uploading
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-        {
+        if let Some(bar) = self.uploading.get() {
             bar.inc(bytes);
         }
     }
