@@ -24,11 +24,12 @@ const AS_IT_IS: &str = "MANYHANDS_EMBED_AS_IT_IS";
 const HAS_PAGES: bool = cfg!(feature = "pages");
 
 /// What pages and programs are made of, as paths in the workspace.
-const SOURCES: [&str; 10] = [
+const SOURCES: [&str; 11] = [
     "Cargo.lock",
     "Cargo.toml",
     "browser-worker",
     "crates/guest-abi",
+    "crates/page-protocol",
     "programs",
     "shared",
     "crates/submitter",

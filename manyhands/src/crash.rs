@@ -2,10 +2,10 @@
 
 use crate::console::Console;
 use crate::print::{plain, size};
-use guest_runner::crash::{Cause, Crash, Function};
+use guest_runner::crash::Crash;
 use guest_runner::local_run::{GuestFailed, LocalJob};
+use shared::guest::crash::{Cause, Function};
 use shared::vote::outcome::Status;
-use submitter::crash::{MAX_NAME_CHARS, only_aborts};
 
 const NO_NAMES: &str = "The module has no function names. To get them, build it with \
     `manyhands program build`, or link it without -s and do not strip it.";
@@ -38,7 +38,8 @@ impl Debuggee<'_> {
                 String::new()
             }
             Ok(crash) => {
-                let place = culprit(&crash).map(|function| format!(" in {}", name(function)));
+                let culprit = crash.calls.get(crash.cause.culprit(&crash.calls));
+                let place = culprit.map(|function| format!(" in {}", name(function)));
                 let (place, cause) = (place.unwrap_or_default(), cause_words(crash.cause));
                 failed.how = format!("{}{place}: {cause}", failed.how);
                 details(&crash)
@@ -85,15 +86,6 @@ const fn advice(cause: Cause) -> Option<&'static str> {
     })
 }
 
-/// The function to look at first.
-fn culprit(crash: &Crash) -> Option<&Function> {
-    let is_library = |function: &Function| function.name.as_deref().is_some_and(only_aborts);
-    let is_abort = matches!(crash.cause, Cause::Abort | Cause::UncaughtException);
-    let mut calls = crash.calls.iter();
-    let own = calls.find(|function| !(is_abort && is_library(function)));
-    own.or(crash.calls.first())
-}
-
 /// The call stack, and advice.
 fn details(crash: &Crash) -> String {
     let mut lines = vec![String::new()];
@@ -119,12 +111,6 @@ fn details(crash: &Crash) -> String {
 }
 
 fn name(function: &Function) -> String {
-    let Some(name) = &function.name else {
-        return format!("function {}", function.index);
-    };
-    let mut shown: String = name.chars().take(MAX_NAME_CHARS).collect();
-    if shown.len() < name.len() {
-        shown.push('…');
-    }
-    plain(&shown)
+    let name = function.short_name().map(|name| plain(&name));
+    name.unwrap_or_else(|| format!("function {}", function.index))
 }

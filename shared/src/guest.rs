@@ -4,4 +4,4 @@ pub mod argv;
 pub mod exit_codes;
 pub mod halt;
 
-pub use guest_abi::{custom_sections, files, module_check, rewrite, wasi};
+pub use guest_abi::{crash, custom_sections, files, module_check, rewrite, wasi};

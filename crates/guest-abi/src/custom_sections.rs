@@ -1,6 +1,7 @@
 //! Custom sections: names and debug information. Volunteers need none of them.
 
 use crate::module_check::{MANIFEST_SECTION, MAX_MODULE_BYTES};
+use std::ops::Range;
 use wasm_encoder::{CustomSection, Module, RawSection, Section as _};
 use wasmparser::{Encoding, Parser, Payload};
 
@@ -28,6 +29,13 @@ pub fn with_custom_section(mut module: Vec<u8>, name: &str, data: &[u8]) -> Vec<
     module
 }
 
+/// The bytes of a module in a range that wasmparser reports.
+pub fn bytes_at(module: &[u8], range: Range<u64>) -> &[u8] {
+    let place = |place: u64| usize::try_from(place).unwrap_or(usize::MAX);
+    let bytes = module.get(place(range.start)..place(range.end));
+    bytes.unwrap_or_default()
+}
+
 fn other_sections(module: &[u8]) -> Option<Vec<u8>> {
     let mut rest = Module::new();
     for payload in Parser::new(0).parse_all(module) {
@@ -38,8 +46,7 @@ fn other_sections(module: &[u8]) -> Option<Vec<u8>> {
             _ => false,
         };
         if let Some((id, range)) = payload.as_section().filter(|_| !is_dropped) {
-            let start = usize::try_from(range.start).ok()?;
-            let data = module.get(start..usize::try_from(range.end).ok()?)?;
+            let data = bytes_at(module, range);
             rest.section(&RawSection { id, data });
         }
     }

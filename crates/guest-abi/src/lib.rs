@@ -6,6 +6,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod crash;
 pub mod custom_sections;
 pub mod files;
 pub mod module_check;

@@ -3,7 +3,6 @@
 //! An outcome names neither, and wasmi has no backtraces. A run depends only on its spec, so the
 //! copy traps at the same instruction, in either engine.
 
-mod names;
 mod tracer;
 
 #[cfg(test)]
@@ -11,9 +10,8 @@ mod tests;
 
 pub(crate) use tracer::read_trace;
 
-use crate::run::TrapKind;
 use crate::{Engine, GuestError, RunEnd, RunSpec};
-use names::FunctionNames;
+use shared::guest::crash::{Cause, Function, FunctionNames};
 use shared::vote::outcome::Status;
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,39 +26,6 @@ pub struct Crash {
     pub calls: Vec<Function>,
     /// Whether outer functions may be missing from `calls`.
     pub has_more_calls: bool,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Function {
-    /// Index in the original module.
-    pub index: u32,
-    /// Untrusted text: escape it before printing.
-    pub name: Option<String>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Cause {
-    /// The stack budget of GUEST.md section 3 is used up.
-    CallDepth,
-    /// The stack in linear memory, which has this size, is used up.
-    StackMemory {
-        bytes: u32,
-    },
-    OutOfBounds,
-    DivisionByZero,
-    /// A quotient or a converted float does not fit its integer type.
-    IntegerOverflow,
-    /// A function pointer is null or points to no function.
-    InvalidCall,
-    /// A function was called with another type than it has.
-    WrongSignature,
-    /// A function was called that the linker has not found.
-    MissingFunction,
-    UncaughtException,
-    /// The program's own `unreachable`, to which `abort` compiles.
-    Abort,
-    /// A data or element segment does not fit, so no instruction has run.
-    BadSegment,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -101,47 +66,21 @@ impl Crash {
             return Ok(Self::new(Cause::BadSegment, &[], &names));
         };
         let state = traced.state(&trace);
-        let is_own = |index: &u32| names.is_own(*index);
-        let innermost = state.calls.first().and_then(|index| names.name(*index));
-        let cause = match (trace.trap, state.exhausted_stack_bytes) {
+        let cause = match state.exhausted_stack_bytes {
             _ if state.is_budget_used_up => Cause::CallDepth,
-            (_, Some(bytes)) => Cause::StackMemory { bytes },
-            (TrapKind::OutOfBounds, _) => Cause::OutOfBounds,
-            (TrapKind::DivisionByZero, _) => Cause::DivisionByZero,
-            (TrapKind::IntegerOverflow, _) => Cause::IntegerOverflow,
-            (TrapKind::InvalidCall, _) => Cause::InvalidCall,
-            (TrapKind::WrongSignature, _) => Cause::WrongSignature,
-            // Only the `_start` that lowering adds is left (GUEST.md section 3, item 8).
-            (TrapKind::Unreachable, _) if !state.calls.iter().any(is_own) => {
-                return Ok(Self::new(Cause::UncaughtException, &state.throw, &names));
-            }
-            (TrapKind::Unreachable, _) => cause_in(&innermost.unwrap_or_default()),
+            Some(bytes) => Cause::StackMemory { bytes },
+            None => Cause::of(trace.trap, &state.calls, &names),
         };
-        Ok(Self::new(cause, &state.calls, &names))
+        let is_thrown = cause == Cause::UncaughtException;
+        let calls = if is_thrown { state.throw } else { state.calls };
+        Ok(Self::new(cause, &calls, &names))
     }
 
     fn new(cause: Cause, calls: &[u32], names: &FunctionNames<'_>) -> Self {
-        let own = calls.iter().copied().filter(|index| names.is_own(*index));
-        let functions = own.map(|index| Function {
-            index,
-            name: names.name(index),
-        });
         Self {
             cause,
-            calls: functions.collect(),
+            calls: names.own(calls),
             has_more_calls: calls.len() == MAX_CALLS,
         }
-    }
-}
-
-/// The cause of an `unreachable` in the function with this name. wasm-ld and LLVM replace calls
-/// that cannot work with functions that only trap, and name them after the reason.
-fn cause_in(name: &str) -> Cause {
-    if name.starts_with("undefined_weak:") {
-        Cause::MissingFunction
-    } else if name.starts_with("signature_mismatch:") || name.contains("_bitcast_invalid") {
-        Cause::WrongSignature
-    } else {
-        Cause::Abort
     }
 }

@@ -3,8 +3,9 @@
 
 use super::crash::read_trace;
 use super::host::RunState;
-use super::run::{RunWatchdog, Trace, TrapKind};
+use super::run::{RunWatchdog, Trace};
 use super::{RunEnd, RunSpec};
+use shared::guest::crash::TrapKind;
 use shared::guest::files::LostFiles;
 use shared::guest::halt::{Counters, Halt, outcome_of};
 use shared::guest::rewrite::{InjectedNames, RunnableModule};

@@ -1,6 +1,7 @@
 //! What a run gets, and how it ends.
 
 use serde::{Deserialize, Serialize};
+use shared::guest::crash::TrapKind;
 use shared::guest::files::{JobFiles, LostFiles};
 use shared::guest::wasi::{REDUCE_RANDOM_TASK, Stdin};
 use shared::ids::JobSeed;
@@ -118,17 +119,6 @@ pub struct Trace {
     pub(crate) trap: TrapKind,
     /// Bits of the globals that tracing exports.
     pub(crate) globals: Vec<u128>,
-}
-
-/// The trap that an engine reports.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum TrapKind {
-    Unreachable,
-    OutOfBounds,
-    DivisionByZero,
-    IntegerOverflow,
-    InvalidCall,
-    WrongSignature,
 }
 
 /// Ends a run at its wall-clock limit, or when the stop flag is set.

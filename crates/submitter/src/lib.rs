@@ -12,7 +12,6 @@
 pub mod call;
 pub mod client;
 pub mod collection;
-pub mod crash;
 pub mod doubts;
 pub mod error;
 pub mod events;

@@ -57,7 +57,7 @@ fn the_messages_of_all_engines_have_their_cause() {
         ("", "something new"),
     ] {
         for message in messages.split('|') {
-            assert_eq!(cause(&trap(message, &[])), expected, "{message}");
+            assert_eq!(describe(&trap(message, &[]), None), expected, "{message}");
         }
     }
 }

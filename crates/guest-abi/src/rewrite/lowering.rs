@@ -13,6 +13,7 @@ mod survey;
 
 use super::injected::mutable;
 use super::{RewriteError, add_function};
+use crate::custom_sections::bytes_at;
 use std::convert::Infallible;
 use survey::Survey;
 use wasm_encoder::reencode::{self, Reencode};
@@ -57,9 +58,7 @@ pub(super) fn lower(module: &[u8]) -> Result<Vec<u8>, RewriteError> {
             }
             other => {
                 if let Some((id, range)) = other.as_section() {
-                    let place = |place: u64| usize::try_from(place).unwrap_or(usize::MAX);
-                    let data = module.get(place(range.start)..place(range.end));
-                    let data = data.unwrap_or_default();
+                    let data = bytes_at(module, range);
                     lowered.section(&RawSection { id, data });
                 }
             }

@@ -8,7 +8,7 @@ mod unrolling;
 
 use super::RewriteError;
 use super::code::Locals;
-use std::ops::Range;
+use crate::custom_sections::bytes_at;
 use stores::FloatStore;
 use unrolling::ShortLoop;
 use wasm_encoder::{CodeSection, Function, Module, RawSection, ValType};
@@ -56,7 +56,7 @@ pub fn optimise(module: &[u8]) -> Result<Vec<u8>, RewriteError> {
             _ => {}
         }
         if let Some((id, range)) = payload.as_section() {
-            let data = bytes_at(module, &range);
+            let data = bytes_at(module, range);
             optimised.section(&RawSection { id, data });
         }
     }
@@ -76,7 +76,7 @@ fn function(
         let operator = reader.read()?;
         operators.push((
             operator,
-            bytes_at(module, &(start..reader.original_position())),
+            bytes_at(module, start..reader.original_position()),
         ));
     }
     let mut locals = Locals::of(body, params)?;
@@ -132,11 +132,4 @@ fn first_operators<'a, 'b, const N: usize>(
 ) -> Option<([&'b Operator<'a>; N], &'b [Encoded<'a>])> {
     let (first, rest) = code.split_first_chunk::<N>()?;
     Some((first.each_ref().map(|(operator, _)| operator), rest))
-}
-
-fn bytes_at<'a>(module: &'a [u8], range: &Range<u64>) -> &'a [u8] {
-    let index = |position: u64| usize::try_from(position).unwrap_or(usize::MAX);
-    module
-        .get(index(range.start)..index(range.end))
-        .unwrap_or_default()
 }

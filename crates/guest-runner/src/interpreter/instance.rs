@@ -4,7 +4,7 @@ use super::thread_time::thread_time;
 use super::{Program, TimeCounter};
 use crate::host::{GuestAccess, RunEnded, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
-use crate::run::TrapKind;
+use shared::guest::crash::TrapKind;
 use shared::guest::halt::{Counters, Halt};
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;

@@ -3,7 +3,7 @@
 use super::Program;
 use crate::host::{GuestAccess, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
-use crate::run::TrapKind;
+use shared::guest::crash::TrapKind;
 use shared::guest::halt::{Counters, Halt};
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
