@@ -12,8 +12,8 @@ use std::time::Duration;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    AbortController, AbortSignal, ReadableStreamDefaultReader, Request, RequestCache,
-    RequestCredentials, RequestInit, RequestRedirect, Response, WorkerGlobalScope,
+    AbortController, ReadableStreamDefaultReader, Request, RequestCache, RequestCredentials,
+    RequestInit, RequestRedirect, Response, WorkerGlobalScope,
 };
 
 /// Attempts for each download.
@@ -113,26 +113,13 @@ async fn read(
     token: Option<&str>,
     limit: u64,
 ) -> Result<Result<Vec<u8>, FetchError>, JsValue> {
-    let watch = RequestTimeout::new()?;
     let init = RequestInit::new();
-    init.set_redirect(RequestRedirect::Error);
-    init.set_credentials(RequestCredentials::Omit);
-    init.set_signal(Some(&watch.controller.signal()));
     if token.is_some() {
         // The node caches the data of jobs itself, within its own bounds.
         init.set_cache(RequestCache::NoStore);
     }
-    let request = Request::new_with_str_and_init(url, &init)?;
-    if let Some(token) = token {
-        request
-            .headers()
-            .set("authorization", &format!("Bearer {token}"))?;
-    }
-    let scope: WorkerGlobalScope = js_sys::global().dyn_into()?;
-    watch.restart();
-    let response: Response = JsFuture::from(scope.fetch_with_request(&request))
-        .await?
-        .dyn_into()?;
+    let header = token.map(|token| ("authorization", format!("Bearer {token}")));
+    let (response, watch) = send(url, &init, header.as_slice(), Duration::ZERO).await?;
     if !response.ok() {
         watch.controller.abort();
         return Ok(Err(FetchError::Refused {
@@ -149,20 +136,11 @@ async fn read(
 
 /// Posts JSON to this site. The inner error is the refusal of the coordinator, in its words.
 pub async fn post_json(url: &str, json: &str) -> Result<Result<(), String>, JsValue> {
-    let watch = RequestTimeout::new()?;
     let init = RequestInit::new();
     init.set_method("POST");
-    init.set_redirect(RequestRedirect::Error);
-    init.set_credentials(RequestCredentials::Omit);
     init.set_body(&json.into());
-    init.set_signal(Some(&watch.signal()));
-    let request = Request::new_with_str_and_init(url, &init)?;
-    request.headers().set("content-type", "application/json")?;
-    let scope: WorkerGlobalScope = js_sys::global().dyn_into()?;
-    watch.restart();
-    let response: Response = JsFuture::from(scope.fetch_with_request(&request))
-        .await?
-        .dyn_into()?;
+    let header = ("content-type", "application/json".to_owned());
+    let (response, watch) = send(url, &init, &[header], Duration::ZERO).await?;
     if response.ok() {
         return Ok(Ok(()));
     }
@@ -172,6 +150,31 @@ pub async fn post_json(url: &str, json: &str) -> Result<Result<(), String>, JsVa
     Ok(Err(refusal.unwrap_or_else(status)))
 }
 
+/// Sends a request without cookies, and refuses redirects. The server has `extra_time` more than
+/// usual to begin its answer.
+pub async fn send(
+    url: &str,
+    init: &RequestInit,
+    headers: &[(&str, String)],
+    extra_time: Duration,
+) -> Result<(Response, RequestTimeout), JsValue> {
+    let watch = RequestTimeout {
+        controller: AbortController::new()?,
+        timer: Rc::default(),
+    };
+    init.set_redirect(RequestRedirect::Error);
+    init.set_credentials(RequestCredentials::Omit);
+    init.set_signal(Some(&watch.controller.signal()));
+    let request = Request::new_with_str_and_init(url, init)?;
+    for (name, value) in headers {
+        request.headers().set(name, value)?;
+    }
+    let scope: WorkerGlobalScope = js_sys::global().dyn_into()?;
+    watch.restart(extra_time);
+    let response = JsFuture::from(scope.fetch_with_request(&request)).await?;
+    Ok((response.dyn_into()?, watch))
+}
+
 /// The text of a refusal (`application/problem+json`). `None` if it is something else.
 fn refusal_words(body: &[u8]) -> Option<String> {
     let Problem { title, detail, .. } = serde_json::from_slice(body).ok()?;
@@ -179,7 +182,7 @@ fn refusal_words(body: &[u8]) -> Option<String> {
 }
 
 /// Reads the whole body of a response. `None` if it is longer than `limit` bytes.
-pub async fn body(
+async fn body(
     response: &Response,
     watch: &RequestTimeout,
     limit: u64,
@@ -215,7 +218,7 @@ impl Body {
         let Some(reader) = &self.0 else {
             return Ok(None);
         };
-        watch.restart();
+        watch.restart(Duration::ZERO);
         let piece = JsFuture::from(reader.read()).await?;
         if Reflect::get(&piece, &"done".into())?.is_truthy() {
             return Ok(None);
@@ -233,30 +236,12 @@ pub struct RequestTimeout {
 }
 
 impl RequestTimeout {
-    /// Fails if the browser has no `AbortController`.
-    pub fn new() -> Result<Self, JsValue> {
-        Ok(Self {
-            controller: AbortController::new()?,
-            timer: Rc::default(),
-        })
-    }
-
-    /// Signal to pass to the request.
-    pub fn signal(&self) -> AbortSignal {
-        self.controller.signal()
-    }
-
     pub fn abort(&self) {
         self.controller.abort();
     }
 
-    /// Starts the timeout, or starts it again when data arrived.
-    pub fn restart(&self) {
-        self.start_with_extra_time(Duration::ZERO);
-    }
-
     /// Starts a timeout that is `extra` longer than usual, until the next restart.
-    pub fn start_with_extra_time(&self, extra: Duration) {
+    fn restart(&self, extra: Duration) {
         // `setTimeout` takes a signed number.
         let ms = i32::try_from(extra.as_millis().saturating_add(SILENCE_MS.into()));
         let ms = ms.unwrap_or(i32::MAX).unsigned_abs();

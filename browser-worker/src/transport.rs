@@ -2,7 +2,7 @@
 
 use crate::clock;
 use crate::entropy::random_bytes;
-use crate::fetch::{Body, RequestTimeout, words};
+use crate::fetch::{Body, RequestTimeout, send, words};
 use crate::keys::ProfileKey;
 use bytes::Bytes;
 use gloo_timers::future::sleep;
@@ -18,12 +18,8 @@ use std::time::Duration;
 use submitter::call::{Call, Caller};
 use submitter::error::ClientError;
 use submitter::transport::{Answer, Broken, Header, RetryLimit, Transport, signed_headers};
-use wasm_bindgen::{JsCast as _, JsValue};
-use wasm_bindgen_futures::JsFuture;
-use web_sys::{
-    Request, RequestCache, RequestCredentials, RequestInit, RequestRedirect, Response,
-    WorkerGlobalScope,
-};
+use wasm_bindgen::JsValue;
+use web_sys::{RequestCache, RequestInit};
 
 /// Attempts for each request, within about 3 seconds. Afterwards the page tells the user.
 const TRIES: u32 = 6;
@@ -82,33 +78,20 @@ impl FetchTransport {
         }
     }
 
-    async fn fetch(&self, call: &Call, headers: Vec<Header>) -> Result<FetchAnswer, JsValue> {
-        let watch = RequestTimeout::new()?;
+    async fn fetch(&self, call: &Call, mut headers: Vec<Header>) -> Result<FetchAnswer, JsValue> {
         let init = RequestInit::new();
         init.set_method(call.method.as_str());
-        init.set_redirect(RequestRedirect::Error);
-        init.set_credentials(RequestCredentials::Omit);
         init.set_cache(match call.caller {
             // The cache may have files of another ledger.
             Caller::Anyone if call.target.starts_with(LEDGER) => RequestCache::NoCache,
             Caller::Anyone => RequestCache::Default,
             _ => RequestCache::NoStore,
         });
-        init.set_signal(Some(&watch.signal()));
-        if let Some((_, body)) = &call.body {
+        if let Some((media_type, body)) = &call.body {
             init.set_body(&Uint8Array::from(body.as_ref()).into());
+            headers.insert(0, ("content-type", (*media_type).to_owned()));
         }
-        let request = Request::new_with_str_and_init(&call.target, &init)?;
-        if let Some((media_type, _)) = &call.body {
-            request.headers().set("content-type", media_type)?;
-        }
-        for (name, value) in headers {
-            request.headers().set(name, &value)?;
-        }
-        let scope: WorkerGlobalScope = js_sys::global().dyn_into()?;
-        watch.start_with_extra_time(call.extra_time());
-        let response = JsFuture::from(scope.fetch_with_request(&request)).await?;
-        let response: Response = response.dyn_into()?;
+        let (response, watch) = send(&call.target, &init, &headers, call.extra_time()).await?;
         let status = StatusCode::from_u16(response.status());
         Ok(FetchAnswer {
             status: status.map_err(|error| JsValue::from(error.to_string()))?,
