@@ -7,6 +7,7 @@
 
 use crate::api::Remote;
 use crate::browser;
+use gloo_timers::callback::Interval;
 use gloo_timers::future::TimeoutFuture;
 use std::cell::Cell;
 use std::future::poll_fn;
@@ -32,6 +33,15 @@ pub(crate) fn spawn_effect(mut task: Pin<Box<dyn Future<Output = ()>>>) -> impl 
         task.as_mut().poll(context)
     }));
     move || cancel.set(true)
+}
+
+/// Calls `tick` every `every_ms` unless the page is hidden, until the interval is dropped.
+pub(crate) fn while_visible(every_ms: u32, tick: impl Fn() + 'static) -> Interval {
+    Interval::new(every_ms, move || {
+        if !browser::document().hidden() {
+            tick();
+        }
+    })
 }
 
 /// Repeats `read` until it has an answer.

@@ -187,6 +187,18 @@ where
     });
 }
 
+/// Like [`use_messages`], for the errors of one kind of request.
+#[hook]
+pub(crate) fn use_failure<F>(kind: RequestKind, listener: F)
+where
+    F: Fn(PageError) + 'static,
+{
+    use_messages(move |message, _| match message {
+        FromSubmitter::Failed { what, error } if *what == kind => listener(error.clone()),
+        _ => {}
+    });
+}
+
 /// Provides the submitter worker. Does not start it.
 #[component]
 pub(crate) fn SubmitterProvider(ChildrenProps { children }: &ChildrenProps) -> Html {

@@ -2,17 +2,12 @@
 
 use super::pinned;
 use crate::submitter::Submitter;
-use js_sys::{Function, Promise};
 use page_protocol::ledger::{
     Answer, Block, BlockPage, CheckError, EarlierHead, EntryStep, Found, Head, Loss, NotFetched,
     PinnedLedger, Question, VerifiedRange,
 };
-use page_protocol::submit::{FromSubmitter, RequestKind, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, ToSubmitter};
 use shared::api::ledger::EntryView;
-use std::cell::RefCell;
-use std::rc::Rc;
-use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::JsFuture;
 
 /// Reads the latest head and pins it.
 pub(super) async fn read_head(submitter: &Submitter) -> Result<Head, CheckError> {
@@ -149,33 +144,14 @@ async fn ask_once(
     kept: Option<PinnedLedger>,
 ) -> Option<Answer> {
     let number = submitter.next_number();
-    let answered: Rc<RefCell<Option<Answer>>> = Rc::default();
-    let mut wake = None;
-    let woken = Promise::new(&mut |resolve: Function, _| wake = Some(resolve));
-    let subscription = {
-        let answered = Rc::clone(&answered);
-        submitter.subscribe(move |message, _| {
-            match message {
-                FromSubmitter::Ledger { number: of, answer } if *of == number => {
-                    answered.replace(Some((**answer).clone()));
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Worker,
-                    ..
-                } => {}
-                _ => return,
-            }
-            // Cannot fail: resolving a promise does not throw.
-            let _ = wake.as_ref().map(|wake| wake.call0(&JsValue::UNDEFINED));
-        })
-    };
-    submitter.send(&ToSubmitter::Ledger {
+    let request = ToSubmitter::Ledger {
         number,
         question,
         kept: kept.map(Box::new),
+    };
+    let answer = submitter.ask(&request, &[], move |message, _| match message {
+        FromSubmitter::Ledger { number: of, answer } if *of == number => Some((**answer).clone()),
+        _ => None,
     });
-    // Cannot fail: the promise is never rejected.
-    let _ = JsFuture::from(woken).await;
-    drop(subscription);
-    answered.take()
+    answer.await.ok()
 }

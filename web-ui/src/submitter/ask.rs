@@ -1,5 +1,5 @@
-//! Requests to the submitter worker that have exactly one answer. Both are encoded again inside
-//! their messages, so that only the pages that use them have their code.
+//! Requests to the submitter worker that have exactly one answer. Those about sums and policies are
+//! encoded again inside their messages, so that only the pages that use them have their code.
 
 use super::Submitter;
 use js_sys::{Function, Promise};
@@ -9,7 +9,7 @@ use page_protocol::submit::{
 use page_protocol::sum::{SumAnswer, SumRequest};
 use page_protocol::wire;
 use serde::de::DeserializeOwned;
-use std::cell::RefCell;
+use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
@@ -42,33 +42,47 @@ impl Submitter {
         request: &ToSubmitter,
         files: &[JsValue],
     ) -> Result<Vec<u8>, PageError> {
-        let received = Rc::new(RefCell::new(Ok(Vec::new())));
-        let mut subscription = None;
-        let answered = Promise::new(&mut |resolve: Function, _| {
-            let received = Rc::clone(&received);
-            subscription = Some(self.subscribe(move |message, _| {
-                *received.borrow_mut() = match message {
-                    FromSubmitter::Sum { number, answer }
-                    | FromSubmitter::Policy { number, answer }
-                        if *number == own =>
-                    {
-                        Ok(answer.clone())
-                    }
-                    FromSubmitter::Failed {
-                        what: RequestKind::Worker,
-                        error,
-                    } => Err(error.clone()),
-                    _ => return,
-                };
+        let pick = move |message: &FromSubmitter, _: &JsValue| match message {
+            FromSubmitter::Sum { number, answer } | FromSubmitter::Policy { number, answer }
+                if *number == own =>
+            {
+                Some(answer.clone())
+            }
+            _ => None,
+        };
+        self.ask(request, files, pick).await
+    }
+
+    /// Sends a request, and waits for the message in which `pick` finds its answer. Fails if the
+    /// worker does.
+    pub(crate) async fn ask<T: 'static>(
+        &self,
+        request: &ToSubmitter,
+        files: &[JsValue],
+        pick: impl Fn(&FromSubmitter, &JsValue) -> Option<T> + 'static,
+    ) -> Result<T, PageError> {
+        let received = Rc::new(Cell::new(None));
+        let (slot, mut wake) = (Rc::clone(&received), None);
+        let woken = Promise::new(&mut |resolve: Function, _| wake = Some(resolve));
+        let subscription = self.subscribe(move |message, attached| {
+            let answer = match message {
+                FromSubmitter::Failed {
+                    what: RequestKind::Worker,
+                    error,
+                } => Some(Err(error.clone())),
+                _ => pick(message, attached).map(Ok),
+            };
+            if answer.is_some() {
+                slot.set(answer);
                 // Resolving a promise does not fail.
-                let _ = resolve.call0(&JsValue::UNDEFINED);
-            }));
+                let _ = wake.as_ref().map(|wake| wake.call0(&JsValue::UNDEFINED));
+            }
         });
         self.send_with_files(request, files);
         // This promise is never rejected.
-        let _ = JsFuture::from(answered).await;
+        let _ = JsFuture::from(woken).await;
         drop(subscription);
-        received.replace(Ok(Vec::new()))
+        received.take().expect("only an answer resolves it")
     }
 }
 

@@ -2,16 +2,15 @@
 //! nested lists, so that screen readers say the same.
 
 use super::behind::behind_mark;
-use crate::browser;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::standing_job::words::{
     newest_run, standing_problem, standing_runs, standing_state,
 };
+use crate::polling::while_visible;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use gloo_timers::callback::Interval;
 use page_protocol::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView};
 use shared::api::standing_jobs::StandingJobView;
@@ -152,15 +151,8 @@ fn use_chain(name: &str) -> Option<Rc<ChainView>> {
         });
         let request = ToSubmitter::Source(request);
         submitter.send(&request);
-        let polling = Interval::new(REFRESH_MS, move || {
-            if !browser::document().hidden() {
-                submitter.send(&request);
-            }
-        });
-        move || {
-            drop(polling);
-            drop(subscription);
-        }
+        let polling = while_visible(REFRESH_MS, move || submitter.send(&request));
+        move || drop((polling, subscription))
     });
     (*chain).clone()
 }

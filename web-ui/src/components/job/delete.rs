@@ -5,7 +5,7 @@ use crate::components::error::ErrorBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{use_failure, use_messages, use_submitter};
 use crate::texts::use_texts;
 use page_protocol::submit::{FromSubmitter, JobDeletion, PageError, RequestKind, ToSubmitter};
 use shared::ids::JobId;
@@ -20,14 +20,8 @@ pub(crate) fn DeleteJob() -> Html {
     let [open, no] = [use_node_ref(), use_node_ref()];
     use_focus(*is_asking, &open, &no);
     let setter = error.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Failed {
-            what: RequestKind::DeleteJob,
-            error,
-        } = message
-        {
-            setter.set(Some(error.clone()));
-        }
+    use_failure(RequestKind::DeleteJob, move |error| {
+        setter.set(Some(error));
     });
     let ask = |yes: bool| {
         let is_asking = is_asking.setter();

@@ -3,9 +3,9 @@
 use super::known::JobUpdateProps;
 use crate::components::error::ErrorBox;
 use crate::components::ledger::joined;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{Doubt, FromSubmitter, JobReader, PageError, RequestKind, ToSubmitter};
+use page_protocol::submit::{Doubt, JobReader, PageError, RequestKind, ToSubmitter};
 use shared::api::doubts::Obstacle;
 use yew::prelude::*;
 
@@ -85,14 +85,8 @@ fn RerunButton() -> Html {
     let state = use_state(|| (false, None::<PageError>));
     let (is_posting, error) = (*state).clone();
     let setter = state.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Failed {
-            what: RequestKind::Rerun,
-            error,
-        } = message
-        {
-            setter.set((false, Some(error.clone())));
-        }
+    use_failure(RequestKind::Rerun, move |error| {
+        setter.set((false, Some(error)));
     });
     let onclick = Callback::from(move |_: MouseEvent| {
         state.set((true, None));

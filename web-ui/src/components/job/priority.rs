@@ -2,9 +2,9 @@
 
 use crate::components::error::ErrorBox;
 use crate::components::submit::select::Select;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
+use page_protocol::submit::{PageError, RequestKind, ToSubmitter};
 use shared::api::jobs::Priority;
 use yew::prelude::*;
 
@@ -23,14 +23,8 @@ pub(crate) fn PriorityForm(props: &PriorityFormProps) -> Html {
     let chosen = use_state(|| None::<Priority>);
     let error = use_state(|| None::<PageError>);
     let set_error = error.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Failed {
-            what: RequestKind::Priority,
-            error,
-        } = message
-        {
-            set_error.set(Some(error.clone()));
-        }
+    use_failure(RequestKind::Priority, move |error| {
+        set_error.set(Some(error));
     });
     let priority = (*chosen).unwrap_or(props.current);
     let set_chosen = chosen.setter();

@@ -12,9 +12,9 @@ use crate::components::tiles::{OwnParts, Tiles};
 use crate::components::time_range::time_range;
 use crate::components::waiting::waiting_sentence;
 use crate::site::SiteAddress;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
+use page_protocol::submit::{PageError, RequestKind, ResultState, ToSubmitter};
 use shared::api::jobs::TaskCounts;
 use shared::ids::JobId;
 use shared::program::picture::PictureShape;
@@ -168,14 +168,8 @@ fn ComputeHere(KnownJobProps { job }: &KnownJobProps) -> Html {
     let submitter = use_submitter();
     let error = use_state(|| None::<PageError>);
     let setter = error.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Failed {
-            what: RequestKind::Try,
-            error,
-        } = message
-        {
-            setter.set(Some(error.clone()));
-        }
+    use_failure(RequestKind::Try, move |error| {
+        setter.set(Some(error));
     });
     let is_open = job.update.as_ref().is_some_and(|update| {
         matches!(

@@ -9,10 +9,10 @@ use crate::components::short::short_id;
 use crate::components::submit::input_value;
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::use_submitter;
+use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{
-    FromSubmitter, JobReader, LimitsDraft, PageError, RequestKind, SubsetUpdate, ToSubmitter,
+    JobReader, LimitsDraft, PageError, RequestKind, SubsetUpdate, ToSubmitter,
 };
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
@@ -191,19 +191,10 @@ fn use_rerun() -> (Callback<LimitsDraft>, bool, Option<PageError>) {
     let is_posting = use_state(|| false);
     let error = use_state(|| None::<PageError>);
     {
-        let (submitter, posting, error) = (submitter.clone(), is_posting.setter(), error.setter());
-        use_effect_with((), move |()| {
-            let subscription = submitter.subscribe(move |message, _| {
-                if let FromSubmitter::Failed {
-                    what: RequestKind::Rerun,
-                    error: why,
-                } = message
-                {
-                    posting.set(false);
-                    error.set(Some(why.clone()));
-                }
-            });
-            move || drop(subscription)
+        let (posting, error) = (is_posting.setter(), error.setter());
+        use_failure(RequestKind::Rerun, move |why| {
+            posting.set(false);
+            error.set(Some(why));
         });
     }
     let post = {

@@ -9,7 +9,7 @@ use crate::components::icon::{IconName, state_mark};
 use crate::components::submit::store_input;
 use crate::route::use_query_value;
 use crate::submitter::output_preview::preview_output;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{use_failure, use_messages, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
 use page_protocol::submit::{
     ErrorCode, FromSubmitter, JobReader, PageError, RequestKind, ReuseAnswer, ReuseRequest,
@@ -212,14 +212,8 @@ pub(super) fn use_copying() -> Copying {
     let shown = use_state(|| (false, None::<PageError>));
     let (is_running, error) = (*shown).clone();
     let setter = shown.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Failed {
-            what: RequestKind::Duplicate,
-            error,
-        } = message
-        {
-            setter.set((false, Some(error.clone())));
-        }
+    use_failure(RequestKind::Duplicate, move |error| {
+        setter.set((false, Some(error)));
     });
     let begin = Callback::from(move |_: MouseEvent| {
         if !is_running {

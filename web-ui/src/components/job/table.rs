@@ -4,7 +4,7 @@ use super::chart::{ChartChange, ResultChart};
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::input_value;
-use crate::submitter::use_submitter;
+use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
 use page_protocol::submit::{
@@ -126,20 +126,17 @@ fn use_rows(sha256: Digest, query: RowsQuery) -> (Option<Rc<RowsPage>>, Option<P
     let page = use_state(|| None::<Rc<RowsPage>>);
     let failed = use_state(|| None::<PageError>);
     {
-        let (submitter, page, failed) = (submitter.clone(), page.setter(), failed.setter());
-        use_effect_with((), move |()| {
-            let subscription = submitter.subscribe(move |message, _| match message {
-                FromSubmitter::Rows(found) => {
-                    page.set(Some(Rc::new((**found).clone())));
-                    failed.set(None);
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Rows,
-                    error,
-                } => failed.set(Some(error.clone())),
-                _ => {}
-            });
-            move || drop(subscription)
+        let (page, failed) = (page.setter(), failed.setter());
+        use_messages(move |message, _| match message {
+            FromSubmitter::Rows(found) => {
+                page.set(Some(Rc::new((**found).clone())));
+                failed.set(None);
+            }
+            FromSubmitter::Failed {
+                what: RequestKind::Rows,
+                error,
+            } => failed.set(Some(error.clone())),
+            _ => {}
         });
     }
     use_effect_with((sha256, query), move |(_, query)| {

@@ -6,7 +6,7 @@ use crate::components::shared_outputs::shared_outputs;
 use crate::components::submit::input_value;
 use crate::components::submit::listing::ListingFields;
 use crate::submitter::output_preview::preview_output;
-use crate::submitter::use_submitter;
+use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{
     FromSubmitter, JobUpdate, ListingDraft, PageError, RequestKind, ToSubmitter,
@@ -116,20 +116,15 @@ struct Posting {
 fn use_posting() -> Posting {
     let submitter = use_submitter();
     let shown = use_state(|| (false, None::<PageError>));
-    {
-        let (submitter, setter) = (submitter.clone(), shown.setter());
-        use_effect_with((), move |()| {
-            let subscription = submitter.subscribe(move |message, _| match message {
-                FromSubmitter::ListingRecorded => setter.set((false, None)),
-                FromSubmitter::Failed {
-                    what: RequestKind::Listing,
-                    error,
-                } => setter.set((false, Some(error.clone()))),
-                _ => {}
-            });
-            move || drop(subscription)
-        });
-    }
+    let setter = shown.setter();
+    use_messages(move |message, _| match message {
+        FromSubmitter::ListingRecorded => setter.set((false, None)),
+        FromSubmitter::Failed {
+            what: RequestKind::Listing,
+            error,
+        } => setter.set((false, Some(error.clone()))),
+        _ => {}
+    });
     let begin = {
         let setter = shown.setter();
         Callback::from(move |(title, listing): Typed| {

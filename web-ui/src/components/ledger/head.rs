@@ -3,8 +3,8 @@
 use super::joined;
 use crate::browser;
 use crate::components::icon::{IconName, state_mark};
+use crate::polling::while_visible;
 use crate::texts::{Texts, use_texts};
-use gloo_timers::callback::Interval;
 use page_protocol::ledger::Head;
 use shared::ids::UnixMs;
 use yew::prelude::*;
@@ -86,11 +86,7 @@ fn use_age(since_s: u64) -> u64 {
     {
         let setter = now.setter();
         use_effect_with((), move |()| {
-            let ticking = Interval::new(TICK_MS, move || {
-                if !browser::document().hidden() {
-                    setter.set(browser::now());
-                }
-            });
+            let ticking = while_visible(TICK_MS, move || setter.set(browser::now()));
             move || drop(ticking)
         });
     }

@@ -1,6 +1,6 @@
 //! State of the user's action on a standing job, and its result.
 
-use crate::submitter::use_submitter;
+use crate::submitter::{use_messages, use_submitter};
 use page_protocol::submit::{
     FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
 };
@@ -24,7 +24,7 @@ pub(super) fn use_action() -> (ActionState, Callback<StandingJobRequest>) {
     // An answer may be for a page that the user has left.
     let is_running = use_mut_ref(|| false);
     let act = {
-        let (submitter, setter) = (submitter.clone(), action.setter());
+        let setter = action.setter();
         let is_running = is_running.clone();
         Callback::from(move |request: StandingJobRequest| {
             is_running.replace(true);
@@ -33,21 +33,18 @@ pub(super) fn use_action() -> (ActionState, Callback<StandingJobRequest>) {
         })
     };
     let setter = action.setter();
-    use_effect_with((), move |()| {
-        let subscription = submitter.subscribe(move |message, _| {
-            let update = match message {
-                FromSubmitter::StandingJob(StandingJobEvent::Recorded) => ActionState::Recorded,
-                FromSubmitter::Failed {
-                    what: RequestKind::StandingJob | RequestKind::Worker,
-                    error,
-                } => ActionState::Failed(error.clone()),
-                _ => return,
-            };
-            if is_running.replace(false) {
-                setter.set(update);
-            }
-        });
-        move || drop(subscription)
+    use_messages(move |message, _| {
+        let update = match message {
+            FromSubmitter::StandingJob(StandingJobEvent::Recorded) => ActionState::Recorded,
+            FromSubmitter::Failed {
+                what: RequestKind::StandingJob | RequestKind::Worker,
+                error,
+            } => ActionState::Failed(error.clone()),
+            _ => return,
+        };
+        if is_running.replace(false) {
+            setter.set(update);
+        }
     });
     ((*action).clone(), act)
 }

@@ -3,14 +3,13 @@
 use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use super::words::{newest_run, standing_problem, standing_runs, standing_state};
-use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
+use crate::polling::while_visible;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use gloo_timers::callback::Interval;
 use page_protocol::submit::{
     FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
 };
@@ -203,16 +202,11 @@ fn use_standing_jobs(key: Option<SubmitterKey>, is_changed: bool) -> Known {
                 setter.set(latest.clone());
             });
             let polling = key.is_some().then(|| {
-                Interval::new(REFRESH_MS, move || {
-                    if !browser::document().hidden() {
-                        submitter.send(&ToSubmitter::StandingJob(StandingJobRequest::List));
-                    }
+                while_visible(REFRESH_MS, move || {
+                    submitter.send(&ToSubmitter::StandingJob(StandingJobRequest::List));
                 })
             });
-            move || {
-                drop(polling);
-                drop(subscription);
-            }
+            move || drop((polling, subscription))
         });
     }
     use_effect_with((key, is_changed), move |(key, _)| {

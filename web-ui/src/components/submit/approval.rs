@@ -5,12 +5,12 @@ use super::{PartProps, store_input};
 use crate::browser;
 use crate::components::command::Command;
 use crate::components::error::ErrorBox;
+use crate::polling::while_visible;
 use crate::route::Route;
 use crate::site::url_on_its_machine;
-use crate::submitter::use_submitter;
+use crate::submitter::{use_failure, use_submitter};
 use crate::texts::use_texts;
-use gloo_timers::callback::Interval;
-use page_protocol::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
+use page_protocol::submit::{ErrorCode, PageError, RequestKind, ToSubmitter};
 use shared::api::sources::MAX_NOTE_CHARS;
 use shared::ids::SubmitterKey;
 use std::cell::Cell;
@@ -125,21 +125,12 @@ fn use_operators_link(has_waited: &Rc<Cell<bool>>) {
 /// Why the operator's link or a request was refused.
 #[hook]
 fn use_link_error() -> Option<PageError> {
-    let submitter = use_submitter();
     let error = use_state(|| None::<PageError>);
     let setter = error.setter();
-    use_effect_with((), move |()| {
-        let subscription = submitter.subscribe(move |message, _| {
-            if let FromSubmitter::Failed {
-                what: RequestKind::Posting,
-                error,
-            } = message
-                && error.code != ErrorCode::Unreachable
-            {
-                setter.set(Some(error.clone()));
-            }
-        });
-        move || drop(subscription)
+    use_failure(RequestKind::Posting, move |error| {
+        if error.code != ErrorCode::Unreachable {
+            setter.set(Some(error));
+        }
     });
     (*error).clone()
 }
@@ -155,13 +146,7 @@ fn use_checks(can_ask: bool, key: Option<SubmitterKey>, is_refused: bool) {
             if *can_ask {
                 check();
             }
-            let checking = is_refused.then(|| {
-                Interval::new(CHECK_MS, move || {
-                    if !browser::document().hidden() {
-                        check();
-                    }
-                })
-            });
+            let checking = is_refused.then(|| while_visible(CHECK_MS, check));
             move || drop(checking)
         },
     );

@@ -3,13 +3,12 @@
 use super::filter::Filter;
 use super::programs::program_notice;
 use super::table::{JobTable, Row};
-use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::submit::key::Key;
+use crate::polling::while_visible;
 use crate::submitter::form::KeyCard;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
-use gloo_timers::callback::Interval;
 use page_protocol::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
 use shared::api::jobs::JobView;
 use std::cell::RefCell;
@@ -144,16 +143,9 @@ fn use_jobs(key: Option<String>) -> JobListState {
             });
             let polling = key.is_some().then(|| {
                 submitter.send(&ToSubmitter::Jobs);
-                Interval::new(REFRESH_MS, move || {
-                    if !browser::document().hidden() {
-                        submitter.send(&ToSubmitter::Jobs);
-                    }
-                })
+                while_visible(REFRESH_MS, move || submitter.send(&ToSubmitter::Jobs))
             });
-            move || {
-                drop(polling);
-                drop(subscription);
-            }
+            move || drop((polling, subscription))
         });
     }
     (*state).clone()

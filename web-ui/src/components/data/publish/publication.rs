@@ -4,7 +4,7 @@
 //! `Uploading`, and to `Done` or `Failed`. Messages about another source, or after the end, are
 //! ignored. After a failure the user can publish again.
 
-use crate::submitter::use_submitter;
+use crate::submitter::use_messages;
 use page_protocol::submit::{FromSubmitter, PageError, RequestKind, SourceUpdate};
 use shared::ids::SourceId;
 use std::rc::Rc;
@@ -128,16 +128,12 @@ impl Publication {
 
 #[hook]
 pub(super) fn use_publication() -> UseReducerHandle<Publication> {
-    let submitter = use_submitter();
     let publication = use_reducer(Publication::default);
     let dispatcher = publication.dispatcher();
-    use_effect_with((), move |()| {
-        let subscription = submitter.subscribe(move |message, _| {
-            if let Some(change) = Change::of(message) {
-                dispatcher.dispatch(change);
-            }
-        });
-        move || drop(subscription)
+    use_messages(move |message, _| {
+        if let Some(change) = Change::of(message) {
+            dispatcher.dispatch(change);
+        }
     });
     publication
 }

@@ -2,16 +2,11 @@
 
 use super::Tables;
 use crate::submitter::Submitter;
-use js_sys::{Array, Function, Promise};
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, PageError, RequestKind, SheetAnswer, ToSubmitter,
-};
+use js_sys::Array;
+use page_protocol::submit::{ErrorCode, FromSubmitter, PageError, SheetAnswer, ToSubmitter};
 use page_protocol::wire;
 use shared::job::input::{SheetReport, has_workbook_name};
-use std::cell::RefCell;
-use std::rc::Rc;
 use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 #[derive(Default)]
@@ -81,29 +76,17 @@ impl Reading {
 
 /// Returns the answer, and the blob that came with it.
 async fn ask(submitter: &Submitter, file: &File, sheet: Option<String>) -> (SheetAnswer, JsValue) {
-    let (own, received) = (submitter.next_number(), Rc::new(RefCell::new(None)));
-    let mut subscription = None;
-    let answered = Promise::new(&mut |resolve: Function, _| {
-        let received = Rc::clone(&received);
-        subscription = Some(submitter.subscribe(move |message, attached| {
-            received.replace(match message {
-                FromSubmitter::Sheet { number, answer } if *number == own => {
-                    wire::from_bytes::<SheetAnswer>(answer)
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Worker,
-                    error,
-                } => Some(SheetAnswer::Failed(error.clone())),
-                _ => return,
-            });
-            // Resolving a promise does not fail.
-            let _ = resolve.call1(&JsValue::UNDEFINED, attached);
-        }));
-    });
+    let (own, files) = (submitter.next_number(), [file.clone().into()]);
     let request = ToSubmitter::ReadSheet { number: own, sheet };
-    submitter.send_with_files(&request, &[file.clone().into()]);
-    let csv = JsFuture::from(answered).await.unwrap_or(JsValue::NULL);
-    drop(subscription);
+    let answer = submitter.ask(&request, &files, move |message, csv| match message {
+        FromSubmitter::Sheet { number, answer } if *number == own => {
+            Some((wire::from_bytes(answer), csv.clone()))
+        }
+        _ => None,
+    });
     let unknown = || SheetAnswer::Failed(PageError::new(ErrorCode::NotUnderstood, ""));
-    (received.take().unwrap_or_else(unknown), csv)
+    match answer.await {
+        Ok((answer, csv)) => (answer.unwrap_or_else(unknown), csv),
+        Err(error) => (SheetAnswer::Failed(error), JsValue::UNDEFINED),
+    }
 }
