@@ -174,7 +174,7 @@ def a_shared_argument_is_sent_once(pool):
     taken = [pool.submit(take, n, rows, alias=[rows]) for n in range(3)]
     others = [pool.submit(Table(rows).pick, 7)]
     batch_of_joblib = [(functools.partial(max, rows), (), {})]
-    others += [pool.submit(manyhands._task.call_all, batch_of_joblib)]
+    others += [pool.submit(manyhands._guest.loading.call_all, batch_of_joblib)]
     rows[0] = -1.0
     changed = pool.submit(take, 0, rows, alias=[rows])
     with tempfile.TemporaryDirectory() as folder:

@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 import manyhands
-from manyhands import _answers, _finished
-from manyhands._pickling import Pickles
+from manyhands._capture.pickling import Pickles
+from manyhands._results import answers, finished
 
 # `python -m manyhands`, with jobs that are computed on this machine.
 WITHOUT_SERVER = f"""
@@ -110,10 +110,10 @@ def test_advice_for_an_unedited_script_names_flags():
     answer = b"""{"error": {"class": "builtins.ModuleNotFoundError", "args": ["tuple", "no"],
         "attributes": {"name": "numpy"}, "traceback": ""}}"""
     with pytest.raises(ImportError, match="pass --with numpy"):
-        _answers.value_of(answer, None, Pickles(), has_flags=True)
+        answers.value_of(answer, None, Pickles(), has_flags=True)
     printed = dict.fromkeys(["task", "input", "log", "stdout"])
     printed.update(state="failed", error="too much output")
-    assert "--limit output=64MiB" in _finished.task_of(printed, has_flags=True).failure
+    assert "--limit output=64MiB" in finished.task_of(printed, has_flags=True).failure
 
 
 @pytest.mark.server
@@ -149,7 +149,7 @@ def test_a_function_that_measures_time_gets_one_warning(monkeypatch):
         random.seed(time.time_ns() + os.getpid())
         return logging.makeLogRecord({}).created < logging.makeLogRecord({}).created
 
-    monkeypatch.setattr(_answers, "timing_functions", set())
+    monkeypatch.setattr(answers, "timing_functions", set())
     with pytest.warns(RuntimeWarning) as caught, manyhands.Executor() as pool:
         futures = [pool.submit(one) for one in (measure, measure, benchmark, innocent)]
     assert not any(future.exception() for future in futures)

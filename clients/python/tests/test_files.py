@@ -16,11 +16,11 @@ import pytest
 
 import file_uses
 import manyhands
-from manyhands import _check
-from manyhands._delivery import Delivery
-from manyhands._finished import Task
-from manyhands._outputs import Outputs
-from manyhands._pickling import Pickles
+from manyhands._capture.pickling import Pickles
+from manyhands._check import comparison
+from manyhands._paths import Outputs
+from manyhands._results.delivery import Delivery
+from manyhands._results.finished import Task
 
 SCRIPT = """
 import multiprocessing, os
@@ -380,11 +380,11 @@ def test_the_check_writes_into_its_own_output_folders(
         return sorted(os.listdir(folder / "empty"))
 
     Path("results/empty").mkdir(parents=True)
-    monkeypatch.setattr(_check, "claims", {})
+    monkeypatch.setattr(comparison, "claims", {})
     if not is_confined:
-        monkeypatch.setattr(_check, "can_confine", lambda: False)
+        monkeypatch.setattr(comparison, "can_confine", lambda: False)
     pool = manyhands.Pool(outputs=["results"], check=True)
-    check = _check.Check()
+    check = comparison.Check()
     check.start(pool._executor._batch_of(work, [[home / "results"]], None))
     check.thread.join()
     assert list(map(json.loads, check.ours)) == [{"value": ["list", "a", "b"]}] * 2

@@ -1,17 +1,23 @@
-"""Every public name of the released package is there, and takes the same arguments."""
+"""The names, arguments, jobs and pickles of the released package still work."""
 
 import ast
 import inspect
+import pickle
 import pkgutil
+import random
 import re
+import types
+from fractions import Fraction
 from pathlib import Path
 
 import pytest
 
 import manyhands
 from manyhands.__main__ import make_parser
-from manyhands._finished import FinishedCall
+from manyhands._capture.pickling import Pickles
+from manyhands._guest import science_inputs, wire
 from manyhands._pool_results import AsyncResult, IMapIterator
+from manyhands._results.finished import FinishedCall
 
 RELEASED = Path(__file__).parents[3] / "tests/released"
 LINES = [
@@ -88,3 +94,32 @@ def test_objects_have_their_attributes():
             if line.startswith("manyhands."):
                 _, kind, name = line.split(":")[0].split(".")
                 assert hasattr(objects[kind], name), line
+
+
+def test_a_job_of_version_0_4_can_be_fetched(monkeypatch, tmp_path, capsys):
+    printed = (RELEASED / "python-job-4.jsonl").read_text().splitlines(True)
+    command = types.SimpleNamespace(
+        lines=lambda: (one for one in printed), check=lambda: None
+    )
+    monkeypatch.setattr(manyhands._job.Server, "command", lambda *_, **__: command)
+    monkeypatch.chdir(tmp_path)
+    half, failed = manyhands.Executor(outputs=["results"]).job("0" * 64).finished()
+    assert (half.input, half.value) == (2, Fraction(1, 2))
+    assert (failed.input, type(failed.error)) == (0, ZeroDivisionError)
+    assert Path("results/2").read_text() == "done"
+    assert capsys.readouterr().out == "call 2\ncall 0\n"
+
+
+def test_a_call_keeps_the_pickle_that_seeds_it_in_version_0_4():
+    call = lambda: 0, random, random.Random(1), science_inputs.record
+    pickled = Pickles().dumps(call, "it")
+    assert wire.key_of(pickled.hex()) == "e73066c1a44fe03134af20bdd3e9e8af"
+
+
+def test_a_result_that_was_pickled_with_version_0_4_loads():
+    call = pickle.loads(
+        b"ccopy_reg\n_reconstructor\n(cmanyhands._finished\nFinishedCall\nc__bui"
+        b"ltin__\nobject\nNtR(dVindex\nI0\nsVinput\nI1\nsVvalue\ncmanyhands._task_s"
+        b"cience\nrecord\n(VPoint\n(Vx\nt(I2\ntNtRsVerror\nNsb."
+    )
+    assert (type(call), call.value.x) == (FinishedCall, 2)

@@ -24,17 +24,13 @@ from sklearn.preprocessing import StandardScaler
 
 import manyhands
 import without_server
-from manyhands import (
-    _answers,
-    _batch,
-    _differences,
-    _job_files,
-    _packages,
-    _task,
-    _versions,
-)
-from manyhands._pickling import Pickles
-from manyhands._values import encode
+from manyhands import _batch, _job_files
+from manyhands._capture import package_plan
+from manyhands._capture.pickling import Pickles
+from manyhands._check import differences
+from manyhands._guest import loading
+from manyhands._guest.values import encode
+from manyhands._results import answers, versions
 
 DAYS = pd.date_range("2026-03-28", periods=3, freq="D", tz="Europe/Berlin", name="day")
 FRAME = pd.DataFrame(
@@ -87,7 +83,7 @@ Y = X @ [1, 2, 0] + DRAW.normal(size=40)
 
 def received(value, **more):
     answer = json.dumps({"value": value, **more}).encode()
-    return _answers.value_of(answer, None, Pickles())
+    return answers.value_of(answer, None, Pickles())
 
 
 def sent(value):
@@ -186,7 +182,7 @@ def test_a_fitted_estimator_needs_the_same_version(monkeypatch):
     pickled = Pickles().dumps(model, "it")
     monkeypatch.setattr(sklearn, "__version__", "0.1")
     with pytest.raises(
-        _task.OtherVersion, match="fitted Ridge .* fit it in the function"
+        loading.OtherVersion, match="fitted Ridge .* fit it in the function"
     ):
         pickle.loads(pickled)
 
@@ -269,7 +265,7 @@ def test_a_result_imports_no_package_that_the_script_has_not(monkeypatch):
 
 
 def test_another_major_version_is_warned_of_once(monkeypatch):
-    monkeypatch.setattr(_versions, "warned", set())
+    monkeypatch.setattr(versions, "warned", set())
     with pytest.warns(RuntimeWarning, match="volunteers have pandas 0.9") as said:
         for version in [pd.__version__, "\x1b", "0.9", "0.9"]:
             received(1, pandas=version)
@@ -278,7 +274,7 @@ def test_another_major_version_is_warned_of_once(monkeypatch):
 
 def test_the_check_compares_frames_and_matrices_within_its_tolerance():
     def place(ours, theirs):
-        found = _differences.first_difference(encode(ours), encode(theirs))
+        found = differences.first_difference(encode(ours), encode(theirs))
         return found and found.place
 
     table = FRAME.assign(x=[1.0, 2, 3], y=pd.array([1.0, None, 3], "Float64"))
@@ -389,7 +385,7 @@ def test_options_and_pins_of_the_user_reach_the_command(study, tmp_path):
         "--python=3.12",
         f"--wheels={Path.cwd() / 'wheels'}",
     ]
-    assert _packages.advice("scipy") == 'To send it, pass packages=["scipy"].'
+    assert package_plan.advice("scipy") == 'To send it, pass packages=["scipy"].'
 
 
 def test_a_refused_package_is_named_with_its_import(study, monkeypatch):
@@ -410,17 +406,17 @@ def test_a_pure_package_on_scipy_is_installed_if_it_is_used(tmp_path, monkeypatc
     info.mkdir()
     (info / "METADATA").write_text("Name: on-scipy\nVersion: 1\nRequires-Dist: scipy\n")
     monkeypatch.syspath_prepend(tmp_path)
-    assert _packages.Plan(["on-scipy==1"], [], ["on-scipy"]).requirements == [
+    assert package_plan.Plan(["on-scipy==1"], [], ["on-scipy"]).requirements == [
         "on-scipy==1"
     ]
-    assert _packages.Plan(["on-scipy==1"], [], []).requirements == []
+    assert package_plan.Plan(["on-scipy==1"], [], []).requirements == []
 
 
 def test_a_compiled_function_travels_as_source_with_its_decorator(study, monkeypatch):
     pickles = Pickles()
     pickled = pickles.dumps(study.numba.njit(lambda x: x + 1), "it")
-    monkeypatch.setattr(_task, "definitions", pickles.definitions)
-    monkeypatch.setattr(_task, "built", {})
+    monkeypatch.setattr(loading, "definitions", pickles.definitions)
+    monkeypatch.setattr(loading, "built", {})
     back = pickle.loads(pickled)
     assert (back(1), back.targetoptions) == (2, {"nopython": True})
     assert b"CPUDispatcher" not in pickled

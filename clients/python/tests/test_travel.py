@@ -21,16 +21,11 @@ import pytest
 
 import manyhands
 import without_server
-from manyhands import (
-    _answers,
-    _batch,
-    _imports,
-    _packages,
-    _seeds,
-    _task_errors,
-    _values,
-)
-from manyhands._pickling import Pickles
+from manyhands import _batch
+from manyhands._capture import imports, package_plan, seeds
+from manyhands._capture.pickling import Pickles
+from manyhands._guest import errors, values
+from manyhands._results import answers
 
 Point = collections.namedtuple("Point", "x y")
 VALUES = [
@@ -63,12 +58,12 @@ VALUES = [
 
 
 def received(data):
-    return _answers.value_of(json.dumps(data).encode(), None, Pickles())
+    return answers.value_of(json.dumps(data).encode(), None, Pickles())
 
 
 @pytest.mark.parametrize("value", VALUES, ids=lambda value: type(value).__name__)
 def test_a_value_keeps_its_type(value):
-    back = received({"value": _values.encode(value)})
+    back = received({"value": values.encode(value)})
     if type(value) is int:
         assert (type(back), back) == (int, value)
     else:
@@ -78,7 +73,7 @@ def test_a_value_keeps_its_type(value):
 @pytest.mark.parametrize("value", [object(), np.array([{}]), np.longdouble(1), [len]])
 def test_other_values_are_named(value):
     with pytest.raises(TypeError, match="cannot travel back"):
-        _values.encode(value)
+        values.encode(value)
 
 
 def test_nothing_that_strangers_send_is_unpickled_or_called(tmp_path):
@@ -88,8 +83,8 @@ def test_nothing_that_strangers_send_is_unpickled_or_called(tmp_path):
 
     np.save(tmp_path / "array.npy", np.array([Attack()]), allow_pickle=True)
     for value in [
-        ["ndarray", _values.text((tmp_path / "array.npy").read_bytes())],
-        ["ndarray", _values.text(pickle.dumps(Attack()))],
+        ["ndarray", values.text((tmp_path / "array.npy").read_bytes())],
+        ["ndarray", values.text(pickle.dumps(Attack()))],
         ["open", str(tmp_path / "attacked"), "w"],
         ["namedtuple", "a, open('attacked', 'w')", []],
         ["deque", ["range", 0, 10**15, 1], None],
@@ -118,10 +113,10 @@ class Refused(OSError):
 def raised(error):
     pickles = Pickles()
     pickles.classes["Refused"] = Refused
-    data = _task_errors.describe(error)
+    data = errors.describe(error)
     data["class"] = data["class"].replace(__name__, "__main__")
     with pytest.raises(type(error)) as caught:
-        _answers.value_of(json.dumps({"error": data}).encode(), None, pickles)
+        answers.value_of(json.dumps({"error": data}).encode(), None, pickles)
     return caught.value
 
 
@@ -174,11 +169,11 @@ def test_the_exception_of_a_liar_takes_no_time_and_controls_no_terminal():
 def test_the_state_of_a_generator_shows_whether_it_had_a_seed(draws):
     for seed in [0, 7, -(2**200), 0.5, "a name", None]:
         generator = random.Random(seed)
-        first = _seeds.seed_of(generator.getstate())
+        first = seeds.seed_of(generator.getstate())
         assert (first is None) == (seed is None)
         generator.randbytes(4 * draws)
-        _seeds.known_seeds.clear()
-        assert _seeds.seed_of(generator.getstate()) == first
+        seeds.known_seeds.clear()
+        assert seeds.seed_of(generator.getstate()) == first
 
 
 @pytest.mark.parametrize(
@@ -270,7 +265,7 @@ def test_a_native_package_is_copied_only_if_it_works_without_native_code(
             (tmp_path / path).parent.mkdir(exist_ok=True)
             (tmp_path / path).write_text(text)
     monkeypatch.syspath_prepend(tmp_path)
-    copied = [one for one in sources if _packages.Plan([f"{one}==1"], [], []).copied]
+    copied = [one for one in sources if package_plan.Plan([f"{one}==1"], [], []).copied]
     assert copied == ["optional", "on_optional"]
 
 
@@ -282,7 +277,7 @@ def test_packages_get_the_installed_versions_and_own_modules_are_followed(
     )
     (tmp_path / "second.py").write_text("import numpy, json")
     monkeypatch.syspath_prepend(tmp_path)
-    packages, own = _imports.sort(
+    packages, own = imports.sort(
         ["first", "mpmath.libmp", "os.path", "__mp_main__", *sys.builtin_module_names],
         ["MPMath>=1", "unknown"],
     )
@@ -378,7 +373,7 @@ def test_the_output_of_a_liar_is_bounded_and_names_no_file(capsys, caplog):
 
 def test_an_array_of_a_liar_is_safe_to_print():
     def error_with(value):
-        args = ["tuple", _values.encode(value)]
+        args = ["tuple", values.encode(value)]
         return {"error": {"class": "builtins.OSError", "args": args, "traceback": ""}}
 
     for text in [np.str_("\x1b[2J"), np.array("\x1b[2J")]:
@@ -392,7 +387,7 @@ def test_an_array_of_a_liar_is_safe_to_print():
 
 
 def test_the_inputs_of_other_jobs_are_not_unpickled(monkeypatch):
-    line = "0 " + _values.text(pickle.dumps((None, (1,), {})))
+    line = "0 " + values.text(pickle.dumps((None, (1,), {})))
     printed = dict(task=0, task_count=1, state="failed", name=None, stdout=None)
     printed.update(error="trapped", log=None, input={"text": line})
     command = types.SimpleNamespace(
@@ -409,8 +404,8 @@ def test_a_downloaded_input_can_only_be_plain_data(tmp_path):
             return os.mkdir, (str(tmp_path / "made"),)
 
     def downloaded(value):
-        line = "0 " + _values.text(pickle.dumps((None, (value,), {})))
-        return manyhands._finished.call_of(line).input
+        line = "0 " + values.text(pickle.dumps((None, (value,), {})))
+        return manyhands._results.finished.call_of(line).input
 
     for value in [np.float64(0.5), np.arange(3), Fraction(1, 3), Path("a"), range(4)]:
         assert repr(downloaded(value)) == repr(value)
@@ -420,8 +415,8 @@ def test_a_downloaded_input_can_only_be_plain_data(tmp_path):
 
 def test_the_test_package_of_python_is_not_a_module_of_the_user():
     stdlib = Path(os.__file__).parent
-    assert not _imports.is_own(stdlib / "json") and _imports.is_own(Path(__file__))
-    assert _imports.sort(["test.support"], []) == ([], {})
+    assert not imports.is_own(stdlib / "json") and imports.is_own(Path(__file__))
+    assert imports.sort(["test.support"], []) == ([], {})
 
 
 def test_the_answers_of_the_released_client_are_read():
@@ -465,4 +460,4 @@ def test_a_result_is_refused_by_name_if_its_class_names_no_module():
 
     Compiled.__qualname__ = "Compiled"
     with pytest.raises(TypeError, match="Compiled"):
-        _values.encode(Compiled())
+        values.encode(Compiled())

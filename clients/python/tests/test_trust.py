@@ -13,16 +13,19 @@ import joblib
 import pytest
 
 import manyhands
-from manyhands import _batch, _check, _job, _processes, _sample, _suspects, _task
+from manyhands import _batch, _job, _processes
 from manyhands.__main__ import make_parser
+from manyhands._check import comparison
 from manyhands._command import Command
+from manyhands._guest import wire
+from manyhands._results import sample, suspects
 from test_executor import until
 
 
 @pytest.fixture(autouse=True)
 def no_sample(monkeypatch):
     """Replaces the fixture of conftest.py, so that the real default applies."""
-    monkeypatch.setattr(_check, "claims", {})
+    monkeypatch.setattr(comparison, "claims", {})
 
 
 @pytest.mark.server
@@ -128,7 +131,7 @@ class Script:
         files = sorted((folder / _job.CALLS).iterdir())
         lines = [line for file in files for line in file.read_text().splitlines()]
         answers = [
-            f'{_task.key_of(line)} {{"value":{n}}}' for n, line in enumerate(lines)
+            f'{wire.key_of(line)} {{"value":{n}}}' for n, line in enumerate(lines)
         ]
         self.outputs = [answers[n : n + 2] for n in range(0, len(answers), 2)]
         self.lie(self.outputs)
@@ -172,7 +175,7 @@ def script(monkeypatch):
                     return
                 yield json.dumps(one) + "\n"
 
-    for module in (_job, _suspects):
+    for module in (_job, suspects):
         monkeypatch.setattr(module, "Command", Scripted)
     return script
 
@@ -249,8 +252,8 @@ def test_a_check_that_ends_after_its_task_stops_the_job(script, monkeypatch, rec
         delivered.set()
         script.interrupted.wait(60)
 
-    monkeypatch.setattr(_check, "index_of_call", lambda _: 0)
-    monkeypatch.setattr(_check.Check, "call", call)
+    monkeypatch.setattr(comparison, "index_of_call", lambda _: 0)
+    monkeypatch.setattr(comparison.Check, "call", call)
     script.wrong, script.before_last = {0}, wait_for_the_interrupt
     with pytest.raises(manyhands.VerificationFailed) as caught:
         six_calls(check=True)
@@ -268,14 +271,14 @@ def test_the_maps_of_a_pool_share_one_budget_until_a_result_is_wrong(script):
 
 
 def test_running_jobs_share_one_core_and_at_most_300_tasks():
-    budget = _sample.Budget()
+    budget = sample.Budget()
     with budget.share(4000, dict) as first, budget.share(4000, dict) as second:
         assert first[0].endswith("=200,2000,1") and second[0].endswith("=100,2000,0")
         assert first[1] == second[1]
 
 
 def test_one_in_twenty_small_jobs_is_sampled():
-    small = _sample.Budget()
+    small = sample.Budget()
     with small.share(1, dict):
         drawn = 0
         for _ in range(2000):

@@ -11,10 +11,10 @@ import pytest
 import manyhands
 import without_server
 from manyhands import _batch, _command, _windows
-from manyhands._delivery import Delivery, is_safe
 from manyhands._executor import task_path
-from manyhands._finished import Task
-from manyhands._outputs import Outputs
+from manyhands._paths import Outputs
+from manyhands._results.delivery import Delivery, is_safe
+from manyhands._results.finished import Task
 
 
 @pytest.fixture(autouse=True)

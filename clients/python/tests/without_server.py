@@ -7,7 +7,8 @@ import tempfile
 import warnings
 from pathlib import Path
 
-from manyhands import _answers, _finished, _job, _job_files
+from manyhands import _job, _job_files
+from manyhands._results import answers, finished
 
 # Like the program python, it seeds `random` with each line.
 TASK = """
@@ -37,10 +38,10 @@ class Job(_job.Job):
         self.output = ran.stdout
 
     def _tasks(self, *_):
-        answers = iter(_answers.by_key(self.output).items())
+        pairs = iter(answers.by_key(self.output).items())
         for number, calls in enumerate(self.calls_per_file):
-            own, records = _finished.split(dict(itertools.islice(answers, calls)))
-            yield _finished.Task(number, own, [], records=records)
+            own, records = finished.split(dict(itertools.islice(pairs, calls)))
+            yield finished.Task(number, own, [], records=records)
 
     def _why_unfinished(self):
         return "the process of the job has failed"

@@ -14,19 +14,21 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from . import _finished, _imports, _job_files, _packages, _progress, _seeds, _task
-from ._answers import Call
-from ._changes import Changes
-from ._check import Check
+from . import _job_files, _progress
+from ._capture import imports, package_plan, seeds
+from ._capture.changes import Changes
+from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store
+from ._capture.snapshot import Snapshot
+from ._check.comparison import Check
 from ._command import Command
 from ._errors import Error, VerificationFailed
-from ._finished import FinishedCall, Task
+from ._guest import wire
+from ._guest.values import text
 from ._job import JOB_ID, Job, Server
-from ._outputs import Outputs
-from ._pickling import PROTOCOL, Outdated, SentGenerator, Store
-from ._sample import Budget, Sample
-from ._snapshot import Snapshot
-from ._values import text
+from ._paths import Outputs
+from ._results.answers import Call
+from ._results.finished import FinishedCall, Task, finish
+from ._results.sample import Budget, Sample
 
 T = TypeVar("T")
 
@@ -124,7 +126,7 @@ class Batch:
         self.first_snapshot_bytes = 0
         # The index of each call's snapshot by the call's key, unless it is 0.
         self.snapshot_of: dict[str, int] = {}
-        # See `_task_random.shared`.
+        # See `_guest.randomness.shared`.
         self.shared_generators: dict[str, tuple[str, bool]] = {}
         self.warned: set[str] = set()
         self.calls: list[tuple[str, Call, Future[Any]]] = []
@@ -174,10 +176,10 @@ class Batch:
             self.snapshots.append(snapshot)
         self.warn(snapshot)
         repeats = self.history.repeats.setdefault(
-            _task.key_of(pickled), itertools.count()
+            wire.key_of(pickled), itertools.count()
         )
         line = f"{next(repeats)} {pickled}"
-        key, generators = _task.key_of(line), snapshot.pickles.generators
+        key, generators = wire.key_of(line), snapshot.pickles.generators
         if len(self.snapshots) > 1:
             self.snapshot_of[key] = len(self.snapshots) - 1
         # The variables of a `map` are pickled once, and `close` counts their generators.
@@ -212,7 +214,7 @@ class Batch:
             generator, first = earlier.setdefault(sent.key, (sent.generator, call))
             is_shared = generator is sent.generator and first != call
             if is_shared and sent.key not in self.shared_generators:
-                self.shared_generators[sent.key] = first, _seeds.is_seeded(generator)
+                self.shared_generators[sent.key] = first, seeds.is_seeded(generator)
 
     def complete(self) -> Snapshot:
         """Pickles the function of `map` with its variables, unless that has been done."""
@@ -226,7 +228,7 @@ class Batch:
             snapshot = self.complete()
             self.warn(snapshot)
             for line, _, _ in self.calls[:2]:
-                self.count_uses(snapshot.pickles.generators, _task.key_of(line))
+                self.count_uses(snapshot.pickles.generators, wire.key_of(line))
         snapshots = [snapshot.parts() for snapshot in self.snapshots]
         setup = snapshots, self.snapshot_of, self.shared_generators
         self.setup = pickle.dumps(setup, PROTOCOL)
@@ -235,7 +237,7 @@ class Batch:
     def may_draw_numbers(self) -> bool:
         """Packages and the user's own modules may do so without showing it."""
         modules = {one.partition(".")[0] for one in self.snapshots[0].pickles.modules}
-        return not modules <= _imports.PRESENT - RANDOM_MODULES
+        return not modules <= imports.PRESENT - RANDOM_MODULES
 
     def digest(self) -> bytes:
         """Closed batches with the same digest make the same calls."""
@@ -317,7 +319,7 @@ class Batch:
 
         The last task waits for the job's final check and its summary.
         """
-        keys = (_task.key_of(line).encode() for line, _, _ in self.calls)
+        keys = (wire.key_of(line).encode() for line, _, _ in self.calls)
         self.pending, last = dict(zip(keys, itertools.count())), None
         job._delivery.written = self.written
         positions, is_complete = dict(self.pending), True
@@ -382,7 +384,7 @@ class Batch:
                 continue
             pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
             value = functools.partial(job._value, task, key, call, pickles)
-            arrived.append((future, _finished.finish(index, call, value)))
+            arrived.append((future, finish(index, call, value)))
         self.finished += [finished for _, finished in arrived]
         for future, finished in arrived:
             if future.resolve(finished.value, finished.error):
@@ -416,7 +418,7 @@ class Batch:
                     cancel_quietly(Job(server, found[1]))
                 elif type(error) is Error and posting.process.returncode == REFUSED:
                     places = _job_files.used_packages(self)
-                    error.args = (_packages.explain_refusal(str(error), places),)
+                    error.args = (package_plan.explain_refusal(str(error), places),)
                 raise
         with self.lock:
             self.job, job._finished = job, self.finished

@@ -18,13 +18,13 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from . import _progress, _windows
-from ._answers import Call
 from ._batch import Batch, History, Settings
+from ._capture.pickling import Outdated
 from ._errors import Error
 from ._job import Job, Priority, Server
-from ._outputs import Outputs
-from ._pickling import Outdated
-from ._sample import Budget, Recompute, Sample, check_recompute
+from ._paths import Outputs
+from ._results.answers import Call
+from ._results.sample import Budget, Recompute, Sample, check_recompute
 
 if TYPE_CHECKING:
     from ._joblib import Backend

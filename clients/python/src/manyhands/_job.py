@@ -12,17 +12,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _finished, _hints, _progress
-from ._answers import Call
+from . import _hints, _progress
+from ._capture.pickling import Pickles
 from ._command import Command
-from ._delivery import Delivery
 from ._errors import Error, VerificationFailed
-from ._finished import FinishedCall, Task
-from ._output import printable
-from ._outputs import Outputs
-from ._pickling import Pickles
-from ._sample import Recompute, Sample
-from ._suspects import Suspects
+from ._paths import Outputs
+from ._results import finished
+from ._results.answers import Call
+from ._results.console import printable
+from ._results.delivery import Delivery
+from ._results.finished import FinishedCall, Task
+from ._results.sample import Recompute, Sample
+from ._results.suspects import Suspects
 
 if TYPE_CHECKING:
     from tqdm import tqdm
@@ -137,7 +138,7 @@ class Job:
         # The files of all calls arrive, even if an early one has failed.
         for task in tasks:
             self._delivery.receive(task)
-        for call in _finished.calls_of(tasks, self._value, with_input=False):
+        for call in finished.calls_of(tasks, self._value, with_input=False):
             if call.error is not None and errors == "raise":
                 raise call.error
             values.append(call.value if call.error is None else call.error)
@@ -151,7 +152,7 @@ class Job:
         if (received := self._finished) is not None:
             return sorted(received, key=lambda call: call.index)
         tasks = self._all_tasks(["--with-input"])
-        return list(_finished.calls_of(tasks, self._value, with_input=True))
+        return list(finished.calls_of(tasks, self._value, with_input=True))
 
     def _bar(self) -> "tqdm[Any]":
         return _progress.bar(is_shown=self._server.shows_progress)
@@ -201,7 +202,7 @@ class Job:
                 raise Error(NO_MAP)
             if is_ok:
                 raise Error(NO_MAP + self._suspects.recompute([number], NO_MAP))
-        task = _finished.task_of(printed, has_flags=self._delivery.outputs.has_flags)
+        task = finished.task_of(printed, has_flags=self._delivery.outputs.has_flags)
         # Native code may print other lines between the answers.
         keys = [key for key, answer in task.answers.items() if answer.startswith(b"{")]
         if is_ok and not keys:

@@ -4,53 +4,35 @@ import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from . import _arguments, _imports, _output, _packages, _task, _windows
+from . import _guest, _windows
+from ._capture import imports, large_arguments, package_plan
+from ._capture.usage import Usage
 from ._errors import CannotTravel
+from ._guest import wire
 from ._job import CALLS
-from ._outputs import in_task
-from ._usage import Usage
+from ._paths import in_task
+from ._results import console
 
 if TYPE_CHECKING:
     from ._batch import Batch
 
 # Calls are spread over at least half as many tasks, and over more if they are heavy.
 TASKS = 64
-# Modules of this package that tasks get.
-TRAVELLING = (
-    "_frames.py",
-    "_objects.py",
-    "_science.py",
-    "_sparse.py",
-    "_stand_ins.py",
-    "_task.py",
-    "_task_arguments.py",
-    "_task_changes.py",
-    "_task_clock.py",
-    "_task_errors.py",
-    "_task_files.py",
-    "_task_logging.py",
-    "_task_lookups.py",
-    "_task_modules.py",
-    "_task_output.py",
-    "_task_random.py",
-    "_task_science.py",
-    "_values.py",
-)
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
 Executor = Job = Pool = local = object
 """
 SCRIPT = """import os, sys
-from manyhands import _task, _task_clock, _task_output
+from manyhands._guest import clock, recording, state, task
 
 sys.path += map(os.path.abspath, {folders!a})
-_task.absent_modules += {absent!a}
-_task.public_names.update({public!a})
-_task_output.logging_settings = {logging!a}
-_task.own_modules += {own!a}
-_task_clock.uses_now = {uses_now!a}
-_task.start({layout!a}, {places!a})
-map = _task.run
+state.absent_modules += {absent!a}
+state.public_names.update({public!a})
+recording.logging_settings = {logging!a}
+state.own_modules += {own!a}
+clock.uses_now = {uses_now!a}
+task.start({layout!a}, {places!a})
+map = task.run
 """
 # Folder of the packages that are copied from this machine.
 COPIED = "manyhands-packages"
@@ -62,7 +44,7 @@ def modules_of(batch: "Batch") -> set[str]:
 
 def used_packages(batch: "Batch") -> dict[str, str | None]:
     """See `Usage.packages`."""
-    own = _imports.sort(modules_of(batch), [])[1]
+    own = imports.sort(modules_of(batch), [])[1]
     usages = (Usage(one.pickles, own) for one in batch.snapshots)
     return {name: place for one in usages for name, place in one.packages().items()}
 
@@ -78,16 +60,20 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     """Writes the job's files, and returns the flags that name them."""
     settings, package = batch.settings, folder / "manyhands"
     modules = modules_of(batch)
-    packages, own = _imports.sort(modules, settings.packages)
+    packages, own = imports.sort(modules, settings.packages)
     settings.outputs.check(own.values())
     usages = [Usage(one.pickles, own) for one in batch.snapshots]
     used = {name for one in usages for name in one.packages()}
-    plan = _packages.Plan(packages, settings.packages, used)
+    plan = package_plan.Plan(packages, settings.packages, used)
     (folder / CALLS).mkdir(parents=True)
     (package / "__init__.py").write_text(PACKAGE, newline="\n")
-    for name in TRAVELLING:
-        (package / name).write_bytes(Path(__file__).with_name(name).read_bytes())
-    (folder / _task.SETUP).write_bytes(batch.setup)
+    (package / "_guest").mkdir()
+    for file in Path(_guest.__file__).parent.glob("*.py"):
+        shutil.copyfile(file, package / "_guest" / file.name)
+    # A pickle may be the first to need one of these modules.
+    for module, name in _guest.PICKLED_NAMES.items():
+        (package / f"{name}.py").write_text(f"from ._guest import {module}")
+    (folder / wire.SETUP).write_bytes(batch.setup)
     for name, file in plan.copied.items():
         (folder / COPIED / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(file, folder / COPIED / name)
@@ -96,7 +82,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     for snapshot in batch.snapshots:
         stored.update(snapshot.pickles.arguments)
     lines = [line for line, _, _ in batch.calls]
-    arguments = _arguments.Layout(lines, stored)
+    arguments = large_arguments.Layout(lines, stored)
     shared = arguments.write_shared(folder)
     links = {**{place.name: place for place in own.values()}, **settings.files}
     copies: dict[Path, Path] = {}
@@ -122,17 +108,15 @@ def write(batch: "Batch", folder: Path) -> list[str]:
             link.symlink_to(place)
     # The command sends the user's modules that the script imports. It takes its snapshot of
     # the memory after importing those of packages.
-    installed = set(map(_imports.normalized, plan.requirements))
+    installed = set(map(imports.normalized, plan.requirements))
     imported = {
         name
         for one in usages
         for name in one.importable()
-        if installed.intersection(_imports.packages_of(name.partition(".")[0]))
+        if installed.intersection(imports.packages_of(name.partition(".")[0]))
     }
-    imports = "".join(
-        f"if False: import {name}\n" for name in sorted({*own, *imported})
-    )
-    files = (file for place in own.values() for file in _imports.sources_in(place))
+    header = "".join(f"if False: import {name}\n" for name in sorted({*own, *imported}))
+    files = (file for place in own.values() for file in imports.sources_in(place))
     sources = [file.read_text("utf-8", "replace") for file in files]
     # Other jobs need not tell volunteers where the modules are.
     moved = own if any("__file__" in source for source in sources) else {}
@@ -146,12 +130,12 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         },
         uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
         folders=copied,
-        absent=_imports.absent(modules),
-        public=_imports.public_names(own.values()),
+        absent=imports.absent(modules),
+        public=imports.public_names(own.values()),
         layout=settings.outputs.layout(own.values()),
-        logging=_output.logging_settings(),
+        logging=console.logging_settings(),
     )
-    (folder / "manyhands_job.py").write_text(imports + script, "utf-8", newline="\n")
+    (folder / "manyhands_job.py").write_text(header + script, "utf-8", newline="\n")
     # No task has lines of two files.
     size = calls_per_task(batch)
     per_file = len(batch.calls) if batch.chunksize else size
@@ -164,7 +148,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         *([f"--split=lines:count={size}"] if batch.chunksize else []),
         *(
             f"--files={name}"
-            for name in [_task.SETUP, *copied, *shared, *settings.files]
+            for name in [wire.SETUP, *copied, *shared, *settings.files]
         ),
         *(f"--with={requirement}" for requirement in plan.requirements),
         *([f"--requirements={settings.requirements}"] if settings.requirements else []),

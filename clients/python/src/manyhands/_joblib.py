@@ -10,8 +10,8 @@ import joblib  # type: ignore[import-untyped]
 from joblib.parallel import ParallelBackendBase  # type: ignore[import-untyped]
 
 from . import _executor
+from ._guest.loading import call_all
 from ._processes import ProcessExecutor
-from ._task import call_all
 
 # joblib hands out twice as many calls as there are workers. A job should get all.
 WORKERS = 500_000

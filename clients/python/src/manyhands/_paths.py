@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from . import _hints
-from ._output import printable
+from ._results.console import printable
 from ._windows import as_in_tasks
 
 PathLike = str | os.PathLike[str]
@@ -92,14 +92,14 @@ class Outputs:
         }
 
     def layout(self, modules: Iterable[Path]) -> tuple[Any, ...] | None:
-        """The arguments of `_task_files.arrange`, if any file or folder is named."""
+        """The arguments of `_guest.files.arrange`, if any file or folder is named."""
         targets = self.aliases()
         for name, given in self.files.items():
             targets |= dict.fromkeys(self.spellings(given), name)
         if not targets:
             return None
         links = {in_task(path): target for path, target in targets.items()}
-        # Tasks have the user's modules at the top, unless `_task_modules` moves them.
+        # Tasks have the user's modules at the top, unless `_guest.module_paths` moves them.
         for parent in {module.parent for module in modules}:
             for path, target in targets.items():
                 if Path(path).is_relative_to(parent):

@@ -8,12 +8,12 @@ import weakref
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NoReturn, TypeVar
 
-from ._answers import Call
 from ._batch import Batch
 from ._executor import Executor, check_count
 from ._job import Job
 from ._pool_results import AsyncResult, IMapIterator, State
 from ._processes import ProcessExecutor
+from ._results.answers import Call
 
 T = TypeVar("T")
 ErrorCallback = Callable[[BaseException], object]

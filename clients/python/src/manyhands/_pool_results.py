@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterable, Iterator, Sized
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
-from ._answers import Call
 from ._batch import Batch
 from ._errors import Error, VerificationFailed
 from ._job_files import TASKS
+from ._results.answers import Call
 
 if TYPE_CHECKING:
     from ._pool import Pool

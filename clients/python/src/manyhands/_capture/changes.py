@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from . import _imports, _names, _source
+from . import identifiers, imports, source_code
 
 # With these, code can reach any attribute.
 REFLECTION = frozenset({"getattr", "globals", "vars", "__dict__"})
@@ -70,7 +70,7 @@ class Scope:
         if isinstance(self.owner, enum.EnumMeta):
             return
         yield self
-        for name, statements in _names.bindings_of(self.node).items():
+        for name, statements in identifiers.bindings_of(self.node).items():
             kind = vars(self.owner).get(name)
             if isinstance(kind, type) and self.is_original(name, kind):
                 nodes = ast.walk(statements[-1])
@@ -100,7 +100,7 @@ def is_plain(value: Any) -> bool:
 
 
 def tree_of(file: str) -> ast.Module:
-    return _source.parse(_source.text_of(file))
+    return source_code.parse(source_code.text_of(file))
 
 
 def loaded_sources(own: set[str]) -> Iterator[tuple[types.ModuleType, ast.Module]]:
@@ -112,7 +112,7 @@ def loaded_sources(own: set[str]) -> Iterator[tuple[types.ModuleType, ast.Module
     for name, module in sorted(sys.modules.copy().items()):
         package = name.partition(".")[0]
         # Reading an attribute of a lazy module would load it.
-        if package not in _imports.PRESENT and type(module) is types.ModuleType:
+        if package not in imports.PRESENT and type(module) is types.ModuleType:
             file = vars(module).get("__file__") or ""
             is_beside = file.startswith(beside) and "-packages" not in file
             if file.endswith(".py") and (package in own or is_beside):
@@ -140,16 +140,16 @@ class Changes:
         roots = (Scope(root, node, root, ()) for root, node in [*modules, *classes])
         self.scopes = [scope for root in roots for scope in root.with_classes()]
 
-        scripts = [tree_of(file) for file in _source.main_files()]
-        self.writes, self.assigned_by_scripts = _names.Writes(), set[str]()
+        scripts = [tree_of(file) for file in source_code.main_files()]
+        self.writes, self.assigned_by_scripts = identifiers.Writes(), set[str]()
         for tree in [*scripts, *(tree for _, tree in sources)]:
             self.add_writes(tree, is_script=tree in scripts)
         # The script can change a list or an object under any name, once it has it.
-        self.used_here = _names.used_outside(scripts, set(code))
-        self.settings = list(_source.settings())
-        self.read_variables, set_in_tasks = _names.environment_keys(code)
+        self.used_here = identifiers.used_outside(scripts, set(code))
+        self.settings = list(source_code.settings())
+        self.read_variables, set_in_tasks = identifiers.environment_keys(code)
         self.read_variables -= set_in_tasks
-        self.set_variables = _names.environment_keys(scripts)[1] - set_in_tasks
+        self.set_variables = identifiers.environment_keys(scripts)[1] - set_in_tasks
 
     def is_own(self, module: str) -> bool:
         return module == "__main__" or module.partition(".")[0] in self.own
@@ -158,23 +158,23 @@ class Changes:
         """Returns the statements that the known names lead to, and adds their names."""
         statements: dict[str, list[ast.stmt]] = {}
         for module in modules:
-            for name, binding in _names.bindings_of(module).items():
+            for name, binding in identifiers.bindings_of(module).items():
                 statements.setdefault(name, []).extend(binding)
         reached: dict[ast.AST, None] = {}
         waiting = list(self.names)
         for name in waiting:
             for statement in statements.get(name, []):
                 reached[statement] = None
-                waiting += _names.mentioned(statement) - self.names
-                self.names |= _names.mentioned(statement)
+                waiting += identifiers.mentioned(statement) - self.names
+                self.names |= identifiers.mentioned(statement)
         return list(reached)
 
     def add_writes(self, tree: ast.AST, *, is_script: bool) -> None:
-        outside, inside = _names.writes_of(tree)
+        outside, inside = identifiers.writes_of(tree)
         if is_script:
             self.assigned_by_scripts |= outside.assigned | inside.assigned
         # What a module does to its own variables when it is imported, it does in tasks too.
-        bindings = {} if is_script else _names.bindings_of(tree)
+        bindings = {} if is_script else identifiers.bindings_of(tree)
         imports = (ast.Import, ast.ImportFrom)
         own = {name for name in bindings if not isinstance(bindings[name][0], imports)}
         for kind, written in vars(self.writes).items():
@@ -185,7 +185,7 @@ class Changes:
         changed, others = [], []
         for scope in self.scopes:
             for name, written, value in self.reachable(scope):
-                statements = _names.bindings_of(scope.node).get(written, [])
+                statements = identifiers.bindings_of(scope.node).get(written, [])
                 is_bound_again = written in self.writes.assigned or self.is_opened(
                     scope
                 )
@@ -193,8 +193,8 @@ class Changes:
                 change = Change(scope.root, path, value, not is_bound_again)
                 if self.has_changed(scope, written, value, statements, is_bound_again):
                     changed.append(change)
-                elif statements and written not in _names.paths_in(scope.node):
-                    others.append((change, _names.mentioned(statements[-1])))
+                elif statements and written not in identifiers.paths_in(scope.node):
+                    others.append((change, identifiers.mentioned(statements[-1])))
         for cause in changed:
             follows = [one.follows(cause, used) for one, used in others]
             changed += (one for (one, _), found in zip(others, follows) if found)
@@ -227,16 +227,16 @@ class Changes:
         if scope.is_original(name, value) if is_code else hasattr(kind, "__get__"):
             return False
         only = statements[0] if len(statements) == 1 else None
-        if isinstance(only, _source.DEFS) and not only.decorator_list:
+        if isinstance(only, source_code.DEFS) and not only.decorator_list:
             return True
-        literal = _names.literal_of(only) if only else _names.COMPUTED
-        is_filled = name in _names.writes_of(scope.node)[0].mutated
-        if literal is not _names.COMPUTED and not is_filled:
+        literal = identifiers.literal_of(only) if only else identifiers.COMPUTED
+        is_filled = name in identifiers.writes_of(scope.node)[0].mutated
+        if literal is not identifiers.COMPUTED and not is_filled:
             return not is_same(value, literal)
         if is_bound_again:
             return True
         if not statements:
-            is_imported = "*" in _names.bindings_of(scope.node)
+            is_imported = "*" in identifiers.bindings_of(scope.node)
             return not is_imported and not name.startswith("_") and is_plain(value)
         if isinstance(value, SCALARS):
             # A class of the script runs again with the present values of its variables.
@@ -247,7 +247,7 @@ class Changes:
         if name in writes.mutated or (is_object and name in writes.called):
             return True
         is_mutable = is_object or kind.__hash__ is None
-        is_path = name in _names.paths_in(scope.node)
+        is_path = name in identifiers.paths_in(scope.node)
         return is_mutable and name in self.used_here and not is_path
 
     def is_opened(self, scope: Scope) -> bool:
@@ -266,7 +266,7 @@ class Changes:
         sent = {
             name: os.environ[name] for name in present if name in self.set_variables
         }
-        if _names.ANY_VARIABLE in read:
+        if identifiers.ANY_VARIABLE in read:
             for name, value in os.environ.items():
                 if name in self.set_variables or FIRST_ENVIRONMENT.get(name) != value:
                     present.append(name)

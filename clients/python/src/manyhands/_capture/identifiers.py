@@ -5,7 +5,7 @@ import functools
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
-from ._source import DEFS, FUNCTIONS
+from .source_code import DEFS, FUNCTIONS
 
 # Methods that change the containers, arrays and generators that they are called on.
 MUTATORS = frozenset(

@@ -10,7 +10,7 @@ import sysconfig
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from . import _source
+from . import source_code
 
 # Tasks have these without being told. `__mp_main__` is multiprocessing's name for `__main__`.
 # Their `numba` has only decorators, which compile nothing.
@@ -121,8 +121,10 @@ def is_own(place: Path) -> bool:
 @functools.lru_cache(maxsize=4096)
 def imports_in(source: bytes) -> tuple[list[str], list[str]]:
     """Those at the top level, and all. Each job asks several times."""
-    tree = _source.parse(source.decode("utf-8-sig", "replace"))
-    return list(_source.imported(tree.body)), list(_source.imported(ast.walk(tree)))
+    tree = source_code.parse(source.decode("utf-8-sig", "replace"))
+    return list(source_code.imported(tree.body)), list(
+        source_code.imported(ast.walk(tree))
+    )
 
 
 def module_of(file: Path, package: Path) -> str:
@@ -143,7 +145,7 @@ def sources_in(place: Path) -> list[Path]:
 
 
 def tree_of(file: Path) -> ast.Module:
-    return _source.parse(file.read_bytes().decode("utf-8-sig", "replace"))
+    return source_code.parse(file.read_bytes().decode("utf-8-sig", "replace"))
 
 
 def absent(modules: Iterable[str]) -> list[str]:

@@ -1,6 +1,6 @@
 """Keeps large arguments apart from their calls, so that equal ones are sent only once.
 
-`_task_arguments` describes the format. Arguments are compared by their pickles. So a change
+`_guest.arguments` describes the format. Arguments are compared by their pickles. So a change
 between two calls counts, and a call's key does not depend on the other calls of its job.
 """
 
@@ -13,10 +13,10 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
-from . import _reducers
-from ._task import HAS_PARTS
-from ._task_arguments import FOLDER, HASH_BYTES, SHARED, split
-from ._values import text
+from .._guest.arguments import FOLDER, HASH_BYTES, SHARED, split
+from .._guest.values import text
+from .._guest.wire import HAS_PARTS
+from . import reducers
 
 # Smaller calls stay whole, and smaller objects stay in their calls.
 LARGE_CALL_BYTES, LARGE_PART_BYTES = 4 << 10, 1 << 10
@@ -39,7 +39,7 @@ def contents(thing: object) -> Iterable[object]:
         return [thing.func, thing.args, thing.keywords]
     if isinstance(thing, (type, types.FunctionType, types.ModuleType)):
         return []
-    if _reducers.packages_of(kind):
+    if reducers.packages_of(kind):
         return []
     for name in PICKLING_METHODS:
         if getattr(kind, name, None) is not getattr(object, name, None):

@@ -1,7 +1,7 @@
 """Decides how each installed package gets to volunteers.
 
-The command installs pure packages, and links the native ones that calls use (`_usage`). A native
-package that they do not use becomes a stand-in (`_stand_ins`). The Python files and data of a
+The command installs pure packages, and links the native ones that calls use (`usage`). A native
+package that they do not use becomes a stand-in (`_guest.stand_ins`). The Python files and data of a
 package are copied from this machine if it works without its native code, or if it is pure but
 requires a native package that the job does not get.
 """
@@ -13,7 +13,8 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from . import _hints, _imports
+from .. import _hints
+from . import imports
 
 # Native code, its sources, and what only tools read.
 LEFT_OUT = re.compile(
@@ -34,20 +35,20 @@ class Plan:
         self, requirements: Iterable[str], given: Iterable[str], used: Iterable[str]
     ) -> None:
         """The user has named the requirements in `given`. Calls reach the packages in `used`."""
-        named = {_imports.normalized(one): one for one in given}
+        named = {imports.normalized(one): one for one in given}
         needed = {*named, *used}
         # For `--with`, by name.
-        installed = {_imports.normalized(one) or one: one for one in requirements}
+        installed = {imports.normalized(one) or one: one for one in requirements}
         installed.pop("numba", None)
         # These are imported inside functions of the user's modules.
         for name in sorted(needed - installed.keys() - {"", "numba"}):
             if name == "numpy" or (is_native(name) and not has_fallback(name)):
-                installed[name] = _imports.pinned(name)
+                installed[name] = imports.pinned(name)
         # The files of this machine, by their paths below the folder of packages.
         self.copied: dict[str, Path] = {}
         waiting = list(installed)
         for name in waiting:
-            is_as_here = installed[name] == _imports.pinned(
+            is_as_here = installed[name] == imports.pinned(
                 installed[name].partition("==")[0]
             )
             if not is_as_here or "==" not in installed[name]:
@@ -58,17 +59,17 @@ class Plan:
                     installed[name] = named.get(name, name)
                 else:
                     del installed[name]
-            elif needs_native_code(name, _imports.STACK if name in needed else set()):
+            elif needs_native_code(name, imports.STACK if name in needed else set()):
                 self.copied |= files_of(name)
                 del installed[name]
                 for other in dependencies(name):
                     # Other native dependencies may be optional, so they stay stand-ins.
-                    is_sent = other in _imports.STACK or not is_native(other)
+                    is_sent = other in imports.STACK or not is_native(other)
                     is_new = name in needed and is_sent and other not in needed
                     if is_new:
                         needed.add(other)
                     if other != "numba" and (other not in waiting or is_new):
-                        installed.setdefault(other, _imports.pinned(other))
+                        installed.setdefault(other, imports.pinned(other))
                         waiting.append(other)
         self.requirements = sorted(installed.values())
 
@@ -88,7 +89,7 @@ def is_native(name: str) -> bool:
     tags = re.findall(r"(?m)^Tag: *(\S+)", (found and found.read_text("WHEEL")) or "")
     is_pure = not tags or any(tag.endswith("-none-any") for tag in tags)
     # A system's package manager may leave out the file WHEEL.
-    is_pure = is_pure and name not in _imports.STACK
+    is_pure = is_pure and name not in imports.STACK
     return not is_pure and name != "numpy"
 
 
@@ -98,7 +99,7 @@ def dependencies(name: str) -> list[str]:
     found = distribution(name)
     required = (found and found.requires) or []
     names = (
-        _imports.normalized(one)
+        imports.normalized(one)
         for one in required
         if not re.search(r";.*\bextra\b", one)
     )
@@ -145,7 +146,7 @@ def modules_of(name: str) -> dict[str, Path | None]:
 @functools.cache
 def has_fallback(name: str) -> bool:
     """Whether its main package, and most modules in it, can be imported without native code."""
-    if name in _imports.STACK or name in LOADED_BY_CTYPES:
+    if name in imports.STACK or name in LOADED_BY_CTYPES:
         return False
     modules = modules_of(name)
     roots = [one for one in modules if one.rpartition(".")[0] not in modules]
@@ -190,7 +191,7 @@ def imports_native_code(root: str, modules: dict[str, Path | None]) -> bool:
 
 @functools.cache
 def certain_imports_in(file: Path, package: str) -> list[str]:
-    return list(certain_imports(_imports.tree_of(file).body, package))
+    return list(certain_imports(imports.tree_of(file).body, package))
 
 
 def certain_imports(statements: list[ast.stmt], package: str) -> Iterator[str]:
@@ -214,16 +215,16 @@ def advice(module: str, *, has_flags: bool = False) -> str:
     package = module.partition(".")[0]
     if package == "numba":
         return "Volunteers have at most the decorators of numba."
-    if package in _imports.PRESENT:
+    if package in imports.PRESENT:
         return "Volunteers have only a part of the standard library."
     names = (
         ["numpy"]
         if package == "numpy"
-        else _imports.installed_modules().get(package, [])
+        else imports.installed_modules().get(package, [])
     )
     if not names:
         return ""
-    name = _imports.normalized(names[0])
+    name = imports.normalized(names[0])
     if module == package:
         return (
             f"To send it, pass {_hints.option('packages', name, has_flags=has_flags)}."
@@ -235,9 +236,9 @@ def advice(module: str, *, has_flags: bool = False) -> str:
 
 def explain_refusal(message: str, places: dict[str, str | None]) -> str:
     """Adds to the command's message the imports that need the packages which it names."""
-    words = {_imports.normalized(one) for one in re.findall(r"\w[\w.-]*\w", message)}
+    words = {imports.normalized(one) for one in re.findall(r"\w[\w.-]*\w", message)}
     refused = [name for name in places if is_native(name) and name in words]
     # The message may also list packages that do work.
-    for name in [one for one in refused if one not in _imports.STACK] or refused:
+    for name in [one for one in refused if one not in imports.STACK] or refused:
         message += f"\nThe calls use {name} ({places[name] or 'in an argument'})."
     return message

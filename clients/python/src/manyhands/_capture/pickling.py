@@ -1,6 +1,6 @@
 """Pickles calls for volunteers, with the source of the user's functions and classes.
 
-Only what the user sends is pickled. Results come back as `_values` describes.
+Only what the user sends is pickled. Results come back as `_guest.values` describes.
 """
 
 import __future__
@@ -20,18 +20,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from . import (
-    _arguments,
-    _names,
-    _reducers,
-    _seeds,
-    _source,
-    _task,
-    _task_random,
-    _windows,
-)
-from ._errors import CannotTravel
-from ._values import text
+from .. import _windows
+from .._errors import CannotTravel
+from .._guest import loading, randomness, wire
+from .._guest.values import text
+from . import identifiers, large_arguments, reducers, seeds, source_code
 
 # The newest that volunteers know.
 PROTOCOL = 5
@@ -53,7 +46,7 @@ Target = int | tuple[str, str]
 
 @functools.lru_cache(maxsize=1024)
 def global_names(code: types.CodeType) -> set[str]:
-    codes = _source.codes_in(code)
+    codes = source_code.codes_in(code)
     steps = (step for one in codes for step in dis.get_instructions(one))
     return {
         step.argval for step in steps if step.opname in ("LOAD_GLOBAL", "LOAD_NAME")
@@ -61,10 +54,10 @@ def global_names(code: types.CodeType) -> set[str]:
 
 
 @functools.lru_cache(maxsize=1024)
-def variables_of_class(source: _source.Source) -> tuple[set[str], set[str]]:
+def variables_of_class(source: source_code.Source) -> tuple[set[str], set[str]]:
     """Those that its statement reads while it runs, and all that it uses."""
     code = compile(source.text, source.file, "exec", dont_inherit=True)
-    return _source.names_outside_functions(source.node), global_names(code)
+    return source_code.names_outside_functions(source.node), global_names(code)
 
 
 def is_importable(thing: Any) -> bool:
@@ -122,7 +115,7 @@ class Pickler(pickle.Pickler):
         self.pickles, self.is_call = pickles, is_call
 
     def reducer_override(self, thing: Any) -> Any:
-        if _seeds.is_generator(thing):
+        if seeds.is_generator(thing):
             return self.pickles.reduce_generator(thing, self.is_call)
         if type(thing) is pathlib.WindowsPath:
             # Only Windows can make one.
@@ -136,7 +129,7 @@ class Pickles:
     def __init__(self, store: Store | None = None) -> None:
         self.kept = (store or Store()).keep
         self.definitions: list[dict[str, Any]] = []
-        self.sources: list[_source.Source] = []
+        self.sources: list[source_code.Source] = []
         # Each function and class with its index, by its id.
         self.known: dict[int, tuple[Any, int]] = {}
         self.variables: dict[tuple[str, str], bytes] = {}
@@ -149,7 +142,7 @@ class Pickles:
         self.generators: list[SentGenerator] = []
         # In the order in which they were met.
         self.modules: dict[str, None] = {}
-        # What the pickles of each owner refer to, for `_usage`, and the present owner.
+        # What the pickles of each owner refer to, for `usage`, and the present owner.
         self.uses: dict[tuple[Owner, Target], None] = {}
         self.owner: Owner = None
         # All attributes that the definitions read.
@@ -182,15 +175,15 @@ class Pickles:
         try:
             generator_count = len(self.generators)
             (pickled,) = self.dump_each([thing], is_call)
-            if is_call and len(pickled) >= _arguments.LARGE_CALL_BYTES:
-                parts = _arguments.large_parts(thing, self.size_of)
+            if is_call and len(pickled) >= large_arguments.LARGE_CALL_BYTES:
+                parts = large_arguments.large_parts(thing, self.size_of)
                 # Only the generators of the last pass count. Those of variables are met once.
                 met = self.generators[generator_count:]
                 self.generators[generator_count:] = [
                     one for one in met if not one.is_argument
                 ]
                 pickles = self.dump_each([*parts, thing], is_call)
-                pickled = _arguments.store_parts(pickles, self.arguments)
+                pickled = large_arguments.store_parts(pickles, self.arguments)
         except Exception as error:
             for table, length in zip(tables, lengths):
                 while len(table) > length:
@@ -230,11 +223,11 @@ class Pickles:
 
     def reduce_generator(self, generator: Any, is_argument: bool) -> Any:
         """The task learns of each generator of random numbers that it unpickles."""
-        if place := _seeds.place_of_hidden(generator):
+        if place := seeds.place_of_hidden(generator):
             self.use(place[0])
-            return _task.attribute_of, place
+            return loading.attribute_of, place
         make, args, state = generator.__reduce__()
-        key = _task.key_of(text(pickle.dumps(state, PROTOCOL)))
+        key = wire.key_of(text(pickle.dumps(state, PROTOCOL)))
         self.generators.append(SentGenerator(generator, key, is_argument))
         return (
             make,
@@ -242,7 +235,7 @@ class Pickles:
             (key, is_argument, state),
             None,
             None,
-            _task_random.add_generator,
+            randomness.add_generator,
         )
 
     def reduce(self, thing: Any) -> Any:
@@ -250,9 +243,9 @@ class Pickles:
         if isinstance(thing, types.ModuleType):
             return self.reduce_module(thing.__name__)
         if isinstance(thing, CACHE_WRAPPER) and not is_importable(thing):
-            return _task.cached, (thing.__wrapped__, thing.cache_parameters())
+            return loading.cached, (thing.__wrapped__, thing.cache_parameters())
         if isinstance(thing, types.FunctionType) and not is_importable(thing):
-            return _task.build, (self.add_function(thing),)
+            return loading.build, (self.add_function(thing),)
         if isinstance(thing, type) and thing.__module__ == "__main__":
             self.classes[thing.__name__] = thing
             if "_fields" in vars(thing) and not hasattr(thing, "__orig_bases__"):
@@ -262,9 +255,9 @@ class Pickles:
                     collections.namedtuple, defaults=defaults, module="__main__"
                 )
                 return make, (thing.__name__, made._fields)
-            return _task.build, (self.add_class(thing),)
+            return loading.build, (self.add_class(thing),)
         refuse_if_shared(thing)
-        modules, reduced = _reducers.reduce(thing)
+        modules, reduced = reducers.reduce(thing)
         for needed in modules:
             self.use(needed)
         named = thing if callable(thing) else type(thing)
@@ -283,16 +276,16 @@ class Pickles:
         below = [one for one in sorted(sys.modules) if one.startswith(name + ".")]
         is_read = self.attributes.issuperset
         used = [one for one in below if is_read(one[len(name) + 1 :].split("."))]
-        return _task.import_module, (name, used)
+        return loading.import_module, (name, used)
 
-    def add(self, thing: Any, name: str, source: _source.Source) -> None:
-        """Adds a definition. The arguments of `_task.build_*` say what it needs."""
+    def add(self, thing: Any, name: str, source: source_code.Source) -> None:
+        """Adds a definition. The arguments of `_guest.loading.build_*` say what it needs."""
         self.known[id(thing)] = thing, len(self.definitions)
         self.sources.append(source)
         self.code[thing if isinstance(thing, type) else None, source.node] = None
-        self.names |= _names.mentioned(source.node)
+        self.names |= identifiers.mentioned(source.node)
         nodes = list(ast.walk(source.node))
-        self.modules.update(dict.fromkeys(_source.imported(iter(nodes))))
+        self.modules.update(dict.fromkeys(source_code.imported(iter(nodes))))
         self.attributes.update(
             one.attr for one in nodes if isinstance(one, ast.Attribute)
         )
@@ -333,7 +326,7 @@ class Pickles:
         code, scope = function.__code__, function.__globals__
         name, is_new = code.co_name, id(function) not in self.known
         if is_new:
-            self.add(function, name, _source.of_function(code, code.co_filename))
+            self.add(function, name, source_code.of_function(code, code.co_filename))
         index = self.known[id(function)][1]
         self.uses[self.owner, index] = None
         if is_new or id(function) not in self.compared:
@@ -359,7 +352,7 @@ class Pickles:
     def add_class(self, kind: type) -> int:
         name, scope = kind.__name__, vars(sys.modules["__main__"])
         if is_new := id(kind) not in self.known:
-            self.add(kind, name, _source.of_class(kind))
+            self.add(kind, name, source_code.of_class(kind))
         index = self.known[id(kind)][1]
         self.uses[self.owner, index] = None
         if is_new or id(kind) not in self.compared:

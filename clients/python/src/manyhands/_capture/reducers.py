@@ -8,7 +8,7 @@ import inspect
 import sys
 from typing import Any
 
-from . import _science, _task, _task_science
+from .._guest import loading, science_inputs, science_results
 
 PACKAGES = ("numba", "pandas", "scipy", "sklearn")
 # `sklearn.experimental` adds these to public modules, but only once it is imported.
@@ -21,7 +21,9 @@ LITERALS = (bool, int, float, str, tuple)
 @functools.lru_cache(maxsize=1024)
 def packages_of(kind: Any) -> set[str]:
     """Those of `PACKAGES` that define the class or one of its bases."""
-    return {package for package, _ in _science.bases_of(kind) if package in PACKAGES}
+    return {
+        package for package, _ in science_results.bases_of(kind) if package in PACKAGES
+    }
 
 
 def public_place(thing: Any) -> tuple[str, str] | None:
@@ -48,17 +50,17 @@ def reduce(thing: Any) -> tuple[list[str], Any]:
     kind: Any = type(thing)
     packages = packages_of(kind)
     if callable(thing) and (place := public_place(thing)):
-        return [place[0]], (_task.attribute_of, place)
+        return [place[0]], (loading.attribute_of, place)
     if not packages or isinstance(thing, (type, BaseException)):
         return [], reduce_numpy(thing)
     if "pandas" in packages:
-        from . import _frames
+        from .._guest import frames
 
-        return ["pandas"], (_frames.build, _frames.describe(thing, is_result=False))
-    if _science.is_sparse(kind):
-        from . import _sparse
+        return ["pandas"], (frames.build, frames.describe(thing, is_result=False))
+    if science_results.is_sparse(kind):
+        from .._guest import sparse
 
-        return ["scipy.sparse"], (_sparse.build, _sparse.describe(thing))
+        return ["scipy.sparse"], (sparse.build, sparse.describe(thing))
     if "numba" in packages:
         return reduce_compiled(thing)
     if "sklearn" in packages:
@@ -79,7 +81,7 @@ def reduce_numpy(thing: Any) -> Any:
 
 
 def reduce_scipy(thing: Any) -> Any:
-    bases = _science.bases_of(type(thing))
+    bases = science_results.bases_of(type(thing))
     if ("scipy", "cKDTree") in bases:
         raise TypeError(
             "the pickle of a KDTree does not work with 32 bits: build it in the function"
@@ -88,7 +90,7 @@ def reduce_scipy(thing: Any) -> Any:
         public = vars(sys.modules["scipy.stats"]).get(thing.dist.name)
         is_public = type(public) is type(thing.dist)
         if public and is_public and thing.random_state is public.random_state:
-            return _task_science.freeze, (public, thing.args, thing.kwds)
+            return science_inputs.freeze, (public, thing.args, thing.kwds)
     return None
 
 
@@ -98,7 +100,7 @@ def reduce_sklearn(thing: Any) -> Any:
         # Its warning filters stay here, where the client applies them to what calls warn of.
         config = getattr(thing, "config", {})
         return functools.partial, (
-            _task_science.call_configured,
+            science_inputs.call_configured,
             config,
             thing.function,
         )
@@ -108,13 +110,13 @@ def reduce_sklearn(thing: Any) -> Any:
         state = state.get("cvargs", {}) | state
         names = inspect.signature(kind).parameters.keys() & state.keys()
         given = without_defaults(kind, {name: state[name] for name in sorted(names)})
-        return _task_science.construct, (kind, given, version)
+        return science_inputs.construct, (kind, given, version)
     # The state of an estimator that the user has written from scratch is the user's own.
     has_inherited_state = any(
         one.__module__.startswith("sklearn.") and "__init__" in vars(one)
         for one in kind.__mro__
     )
-    if ("sklearn", "BaseEstimator") not in _science.bases_of(
+    if ("sklearn", "BaseEstimator") not in science_results.bases_of(
         kind
     ) or not has_inherited_state:
         return None
@@ -128,8 +130,8 @@ def reduce_sklearn(thing: Any) -> Any:
         given = without_defaults(kind, thing.get_params(deep=False))
         # `set_output` stores this, and `sklearn.base.clone` keeps it too.
         output = {one: state[one] for one in state.keys() & {"_sklearn_output_config"}}
-        return _task_science.construct, (kind, given, version), output or None
-    return _task_science.new_fitted, (name, version, kind), thing.__getstate__()
+        return science_inputs.construct, (kind, given, version), output or None
+    return science_inputs.new_fitted, (name, version, kind), thing.__getstate__()
 
 
 def without_defaults(kind: type, parameters: dict[str, Any]) -> dict[str, Any]:
@@ -158,15 +160,15 @@ def reduce_compiled(thing: Any) -> tuple[list[str], Any]:
     place = function.__module__, function.__name__
     module = sys.modules.get(place[0])
     if place[0] != "__main__" and getattr(module, place[1], None) is thing:
-        return [], (_task.attribute_of, place)
+        return [], (loading.attribute_of, place)
     if name == "CPUDispatcher":
         options = thing.targetoptions.items()
         plain = {key: one for key, one in options if isinstance(one, (bool, str))}
-        return [], (_task_science.decorate, ("jit", (), plain, function))
+        return [], (science_inputs.decorate, ("jit", (), plain, function))
     # Only explicit signatures freeze it. They decide the type of the result.
     signatures = list(map(signature_of, thing.types)) if thing._frozen else []
     args = (signatures,) if signatures else ()
-    return ["numpy"], (_task_science.decorate, ("vectorize", args, {}, function))
+    return ["numpy"], (science_inputs.decorate, ("vectorize", args, {}, function))
 
 
 def signature_of(types: str) -> str:

@@ -1,7 +1,7 @@
 """Tells generators of random numbers that got a seed from those that did not.
 
 Both travel with their state. But calls that share an unseeded one must draw different
-numbers, so tasks seed it again (`_task_random`).
+numbers, so tasks seed it again (`_guest.randomness`).
 """
 
 import ast
@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
-from . import _source
+from . import source_code
 
 # The Mersenne Twister, as in CPython's Modules/_randommodule.c: the words of its state,
 # the distance of the words that a twist combines, and the twist's matrix.
@@ -71,7 +71,10 @@ def is_seeded(generator: Any) -> bool:
     if increment and increment != type(bits)(bits._seed_seq).state["state"]["inc"]:
         return True
     # numpy's guide advises to write 128 random bits into the script.
-    trees = (_source.parse(_source.text_of(file)) for file in _source.main_files())
+    trees = (
+        source_code.parse(source_code.text_of(file))
+        for file in source_code.main_files()
+    )
     nodes = (node for tree in trees for node in ast.walk(tree))
     return any(isinstance(one, ast.Constant) and one.value == entropy for one in nodes)
 

@@ -5,11 +5,12 @@ import sys
 import types
 from typing import Any
 
-from . import _imports, _seeds
-from ._changes import Change, Changes
-from ._errors import CannotTravel
-from ._pickling import Outdated, Pickles, SentGenerator, Store
-from ._usage import Usage
+from .._errors import CannotTravel
+from . import imports
+from .changes import Change, Changes
+from .pickling import Outdated, Pickles, SentGenerator, Store
+from .seeds import module_seeds
+from .usage import Usage
 
 ADVICE = "pass it as an argument, or set it in initializer="
 
@@ -64,7 +65,7 @@ class Snapshot:
             self.changes = changes
 
     def parts(self) -> tuple[Any, ...]:
-        """The arguments of `_task.enter`."""
+        """The arguments of `_guest.state.enter`."""
         return self.pickles.definitions, self.pickles.variables, *self.state, self.start
 
     def analysis(self) -> Changes:
@@ -74,9 +75,9 @@ class Snapshot:
             self.module_count = len(sys.modules)
         key = *map(frozenset, needs), self.module_count
         if key not in self.analyses:
-            packages, own = _imports.sort(pickles.modules, [])
+            packages, own = imports.sort(pickles.modules, [])
             # scipy, pandas and the like draw numpy's random numbers.
-            if not _imports.STACK.isdisjoint(Usage(pickles, own).packages()):
+            if not imports.STACK.isdisjoint(Usage(pickles, own).packages()):
                 packages.append("numpy")
             self.analyses[key] = Changes(
                 pickles.names, list(pickles.code), own, packages
@@ -104,8 +105,7 @@ class Snapshot:
         for name in missing:
             warning = f"volunteers do not see the environment variable {name}: {ADVICE}"
             self.warnings[warning] = None
-        seeds = _seeds.module_seeds(with_numpy=changes.has_numpy)
-        return attributes, environment, seeds
+        return attributes, environment, module_seeds(with_numpy=changes.has_numpy)
 
     def settings(self, changes: Changes) -> list[Change]:
         """What the user's top level has set in modules that travel, as it is now."""

@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 
-from ._errors import CannotTravel
-from ._task import inner_code
+from .._errors import CannotTravel
+from .._guest.loading import inner_code
 
 DEFS = (ast.FunctionDef, ast.AsyncFunctionDef)
 FUNCTIONS = (*DEFS, ast.Lambda)

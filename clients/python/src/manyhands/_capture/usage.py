@@ -11,8 +11,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import _imports, _names, _source
-from ._pickling import Owner, Pickles, Target
+from . import identifiers, imports, source_code
+from .pickling import Owner, Pickles, Target
 
 # Packages call these methods of the user's objects, so the user's code need not mention them.
 CALLED_BY_PACKAGES = (
@@ -38,7 +38,7 @@ class Usage:
             self.targets.setdefault(owner, []).append(target)
         self.seen: set[object] = set()
         self.attributes: set[str] = set()
-        # The methods and the variables of modules that count once an attribute has their name.
+        # Methods and module variables, deferred until the code uses an attribute with their name.
         self.waiting: dict[str, list[functools.partial[None]]] = {}
         self.steps = [functools.partial(self.follow, None)]
         for name in CALLED_BY_PACKAGES:
@@ -92,11 +92,13 @@ class Usage:
 
     def file_of(self, module: str) -> Path | None:
         package, *inner = module.split(".")
-        return _imports.file_below(self.own[package], inner)
+        return imports.file_below(self.own[package], inner)
 
     def tree_of(self, module: str) -> ast.Module:
         file = self.file_of(module)
-        return _imports.tree_of(file) if file and file.is_file() else _source.parse("")
+        return (
+            imports.tree_of(file) if file and file.is_file() else source_code.parse("")
+        )
 
     def read_variable(self, scope: Scope, name: str) -> None:
         if isinstance(scope, int):
@@ -123,7 +125,7 @@ class Usage:
                 self.steps.append(functools.partial(self.read_variable, scope, node.id))
             elif isinstance(node, ast.Attribute):
                 self.read_attribute(node.attr)
-            elif isinstance(node, ast.Call) and _names.path_of(node.func) == [
+            elif isinstance(node, ast.Call) and identifiers.path_of(node.func) == [
                 "getattr"
             ]:
                 for one in node.args[1:2]:
@@ -131,11 +133,13 @@ class Usage:
             elif isinstance(node, Import):
                 self.take_import(scope, node, None)
             for child in children_of(node):
-                if isinstance(node, ast.ClassDef) and isinstance(child, _source.DEFS):
+                if isinstance(node, ast.ClassDef) and isinstance(
+                    child, source_code.DEFS
+                ):
                     self.once_read(
                         child.name, functools.partial(self.walk, scope, child)
                     )
-                elif isinstance(node, _source.DEFS) and isinstance(child, ast.stmt):
+                elif isinstance(node, source_code.DEFS) and isinstance(child, ast.stmt):
                     nodes.append((child, local | variables_of(node)))
                 else:
                     nodes.append((child, local))
@@ -173,8 +177,10 @@ class Usage:
         found: dict[str, str | None] = {}
         for module, place in self.modules.items():
             root = module.partition(".")[0]
-            for name in _imports.packages_of(root):
-                found[name] = found.get(name) or place or _source.place_of_import(root)
+            for name in imports.packages_of(root):
+                found[name] = (
+                    found.get(name) or place or source_code.place_of_import(root)
+                )
         return found
 
     def importable(self) -> list[str]:
@@ -183,10 +189,10 @@ class Usage:
         waiting = sorted(self.modules)
         for module in waiting:
             package, *inner = module.partition("._")[0].split(".")
-            if not _imports.packages_of(package):
+            if not imports.packages_of(package):
                 continue
-            name, place = ".".join([package, *inner]), _imports.place_of(package)
-            if name not in found and place and _imports.file_below(place, inner):
+            name, place = ".".join([package, *inner]), imports.place_of(package)
+            if name not in found and place and imports.file_below(place, inner):
                 found[name] = None
                 # The `stats` in `scipy.stats.norm` does not mean `scipy.stats.stats`.
                 read = sorted(self.attributes.difference(inner))
@@ -204,7 +210,7 @@ def variables_of(function: ast.FunctionDef | ast.AsyncFunctionDef) -> frozenset[
     """Its arguments and local variables."""
     arguments = (one.arg for one in ast.walk(function.args) if isinstance(one, ast.arg))
     shared = (one for one in ast.walk(function) if isinstance(one, ast.Global))
-    local = frozenset([*arguments, *_names.bindings_of(function)])
+    local = frozenset([*arguments, *identifiers.bindings_of(function)])
     return local.difference(*(one.names for one in shared))
 
 
@@ -214,7 +220,7 @@ def children_of(node: ast.AST) -> Iterator[ast.AST]:
     handlers = node.handlers if isinstance(node, ast.Try) else []
     managers = node.items if isinstance(node, ast.With) else []
     has_fallback = any(map(is_fallback, handlers)) or any(
-        "suppress" in _names.mentioned(one) for one in managers
+        "suppress" in identifiers.mentioned(one) for one in managers
     )
     for field, value in ast.iter_fields(node):
         if field not in ANNOTATIONS and not (is_skipped and field == "body"):
@@ -227,7 +233,7 @@ def children_of(node: ast.AST) -> Iterator[ast.AST]:
 
 
 def is_fallback(handler: ast.ExceptHandler) -> bool:
-    caught = _names.mentioned(handler.type) if handler.type else {"Exception"}
+    caught = identifiers.mentioned(handler.type) if handler.type else {"Exception"}
     is_caught = caught & {"Exception", "ImportError", "ModuleNotFoundError"}
     return bool(is_caught) and not isinstance(handler.body[-1], ast.Raise)
 
@@ -241,7 +247,7 @@ def bindings_in(module: ast.Module) -> dict[str, list[ast.AST]]:
         if isinstance(node, (ast.If, ast.Try, ast.ExceptHandler)):
             nodes += children_of(node)
         elif isinstance(node, ast.stmt):
-            bound = _names.bindings_of(ast.Module([node], [])).keys()
-            for name in bound | _names.writes_of(node)[0].mutated:
+            bound = identifiers.bindings_of(ast.Module([node], [])).keys()
+            for name in bound | identifiers.writes_of(node)[0].mutated:
                 found.setdefault(name, []).append(node)
     return found

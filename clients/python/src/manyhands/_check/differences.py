@@ -1,4 +1,4 @@
-"""Finds the first difference between two values, in the form that `_values.encode` gives.
+"""Finds the first difference between two values, in the form that `_guest.values.encode` gives.
 
 One of them comes from strangers. No object of the user's classes is built, so none of
 their methods runs.
@@ -11,9 +11,9 @@ import reprlib
 from dataclasses import dataclass
 from typing import Any
 
-from ._decoding import Decoder
-from ._errors import UnknownClass
-from ._values import MAPPINGS, encode
+from .._errors import UnknownClass
+from .._guest.values import MAPPINGS, encode
+from .._results.decoding import Decoder
 
 # The relative and the absolute tolerance. The second pair is for floats below 64 bits.
 TOLERANCE, SHORT_TOLERANCE = (1e-6, 1e-9), (1e-3, 1e-5)
@@ -225,7 +225,7 @@ def in_sparse(ours: Any, theirs: Any, place: str) -> Difference | None:
     """Compares the elements that either has stored."""
     import numpy
 
-    from ._sparse import coordinates_of
+    from .._guest.sparse import coordinates_of
 
     if ours.shape != theirs.shape:
         return Difference(place, f"the shape {ours.shape}", f"the shape {theirs.shape}")

@@ -1,4 +1,4 @@
-"""Keeps the call of `_check_process` out of the user's real output folders."""
+"""Keeps the call of `call_process` out of the user's real output folders."""
 
 import builtins
 import errno
@@ -19,7 +19,7 @@ FUNCTIONS = {
 def redirect(
     outputs: dict[str, str], job: str, writing: dict[str, tuple[int, ...]]
 ) -> None:
-    """`outputs` maps absolute paths to those in `job`, and `writing` is `_task.WRITING`."""
+    """`outputs` maps absolute paths to those in `job`, and `writing` is `_guest.state.WRITING`."""
 
     def moved(given: Any) -> Any:
         if isinstance(given, (str, bytes, os.PathLike)):

@@ -39,7 +39,7 @@ class Numbers:
         random.seed = seed_module
         random.Random.seed = seed_own  # type: ignore[method-assign, assignment]
         sys.meta_path.insert(0, self)
-        # `_task_arguments` calls `begin` through this name.
+        # `_guest.arguments` calls `begin` through this name.
         sys.modules["harness_random"] = self  # type: ignore[assignment]
 
     def begin(self, line: str) -> None:

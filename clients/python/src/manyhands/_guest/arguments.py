@@ -1,6 +1,6 @@
-"""What runs on volunteers: loads a call whose large arguments are pickled apart from it.
+"""Loads a call whose large arguments are pickled apart from it.
 
-Such a call is `_task.HAS_PARTS`, the number of its parts, their hashes, and the last pickle.
+Such a call is `wire.HAS_PARTS`, the number of its parts, their hashes, and the last pickle.
 Its line continues with a word for each part: the part in base64, or `SHARED`.
 """
 
@@ -8,11 +8,14 @@ from __future__ import annotations
 
 import binascii
 import io
+import os
 import sys
 from _pickle import Unpickler
 
+from .state import ROOT
+
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on this import.
+if TYPE_CHECKING:
     from typing import Any
 
 # Folder of the parts that several calls share. Their names are their hashes.
@@ -30,8 +33,7 @@ def split(call: bytes) -> tuple[list[bytes], bytes]:
 def read_part(digest: bytes, word: str) -> bytes:
     if word != SHARED:
         return binascii.a2b_base64(word)
-    # The folder is beside this file. An earlier call may have changed the working directory.
-    with open(f"{__file__.rpartition('/')[0]}/arguments/{digest.hex()}", "rb") as file:
+    with open(os.path.join(ROOT, FOLDER, digest.hex()), "rb") as file:
         return file.read()
 
 
@@ -46,6 +48,6 @@ def load(call: bytes, words: list[str], key: str) -> Any:
         unpickler = Unpickler(io.BytesIO(pickles))
         return [unpickler.load() for _ in range(len(hashes) + 1)][-1]
     except ImportError:
-        from . import _stand_ins
+        from . import stand_ins
 
-    return _stand_ins.load(pickles, len(hashes) + 1)
+    return stand_ins.load(pickles, len(hashes) + 1)

@@ -1,4 +1,4 @@
-"""What runs on volunteers: gives each call its own time and process id, and notices timing.
+"""Gives each call its own time and process id, and notices timing.
 
 Both follow from the job's seed and the call, so all volunteers agree on them. Programs before
 python 2.1.0 start every call at the same time, and later ones derive it from the whole input line,
@@ -11,10 +11,10 @@ import os
 import sys
 import time
 
-from . import _task
+from . import loading, state, wire
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from types import FrameType
     from typing import Any
 
@@ -42,7 +42,7 @@ def user_frame() -> FrameType | None:
     while frame and frame.f_globals.get("__name__") in helpers:
         frame = frame.f_back
     module = str(frame and frame.f_globals.get("__name__"))
-    is_own = module in _task.scopes or module.partition(".")[0] in _task.own_modules
+    is_own = module in state.scopes or module.partition(".")[0] in state.own_modules
     return frame if is_own else None
 
 
@@ -59,7 +59,7 @@ def getpid() -> int:
     """
     global has_setup_read_id
     if frame := user_frame():
-        if _task.entered is None:
+        if state.entered is None:
             has_setup_read_id = True
         elif not has_setup_read_id or may_seed(frame):
             return process_id or int(real_getpid())
@@ -98,7 +98,7 @@ def begin_call(key: str) -> None:
     readings = 0
     if swap_clock:
         seed = sys.modules["harness"].args.get("seed", "")
-        rest, start_ns = divmod(int(_task.key_of(f"{seed} {key}"), 16), SPAN_NS)
+        rest, start_ns = divmod(int(wire.key_of(f"{seed} {key}"), 16), SPAN_NS)
         process_id, outer_ns = 2 + rest % (PROCESS_IDS - 2), swap_clock(start_ns)
 
 
@@ -111,6 +111,8 @@ def end_call(function: object) -> str:
     if not has_measured:
         return ""
     name = (
-        getattr(function, "__name__", None) if function is not _task.call_all else None
+        getattr(function, "__name__", None)
+        if function is not loading.call_all
+        else None
     )
-    return f',"clock":{_task.to_json(str(name or "a function"))}'
+    return f',"clock":{wire.to_json(str(name or "a function"))}'

@@ -1,4 +1,4 @@
-"""What runs on volunteers: describes the exception of a call."""
+"""Describes the exception of a call."""
 
 from __future__ import annotations
 
@@ -7,13 +7,16 @@ import linecache
 import traceback
 import types
 
-from . import _task
-from ._values import encode
+from . import loading, state
+from .values import encode
 
 # Characters of one attribute of an exception. The output of a task is limited.
 LARGEST_ATTRIBUTE = 1 << 16
-# Frames of the machinery between the user's imports.
-HIDDEN_FRAMES = ('  File "<frozen importlib.', f'  File "{_task.__file__[:-3]}')
+# Frames of the import machinery and of this package.
+HIDDEN_FRAMES = (
+    '  File "<frozen importlib.',
+    f'  File "{__file__.rpartition("_guest")[0]}',
+)
 # The attributes of built-in exceptions. Those of others follow from their arguments.
 BUILT_IN_SLOTS: dict[type, dict[str, type]] = {
     OSError: {"errno": int, "strerror": str, "filename": object, "filename2": object},
@@ -68,7 +71,7 @@ def message_of(error: BaseException) -> str:
 def drop_outer_context(error: BaseException) -> None:
     chain, seen = [error], {id(error)}
     for one in chain:
-        if one.__context__ is _task.outer_error:
+        if one.__context__ is state.outer_error:
             object.__setattr__(one, "__context__", None)
         for earlier in (one.__cause__, one.__context__):
             if earlier is not None and id(earlier) not in seen:
@@ -77,8 +80,11 @@ def drop_outer_context(error: BaseException) -> None:
 
 
 def describe(error: BaseException) -> dict[str, object]:
-    for index, definition in enumerate(_task.definitions):
-        file, source = _task.file_name(index, definition["name"]), definition["source"]
+    for index, definition in enumerate(state.definitions):
+        file, source = (
+            loading.file_name(index, definition["name"]),
+            definition["source"],
+        )
         linecache.cache[file] = (len(source), None, source.splitlines(True), file)
     trace = error.__traceback__ and error.__traceback__.tb_next
     try:
@@ -97,5 +103,5 @@ def describe(error: BaseException) -> dict[str, object]:
         "args": args,
         "attributes": attributes,
         "traceback": "".join(lines),
-        **({"setup": True} if error is _task.setup_error else {}),
+        **({"setup": True} if error is state.setup_error else {}),
     }

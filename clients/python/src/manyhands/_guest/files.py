@@ -1,13 +1,13 @@
-"""What runs on volunteers: gives files their paths from home, and records what calls write.
+"""Gives files their paths from home, and records what calls write.
 
-The record of a call is a list of entries, for `_delivery`. Each is one of:
+The record of a call is a list of entries, for `_results.delivery`. Each is one of:
 
     ["write" or "append", output folder, path in it, Base64]
     ["folder", "remove" or "link", output folder, path in it, ""]
     ["absent", output folder, path in it, ""]       what is written assumes there is no such file
     ["lost", "write" or "append", path, ""]         it was written outside the output folders
     ["missing", "read", "write", "append" or "output", path, ""]     for a FileNotFoundError
-    ["missing", "search", path, pattern below it or ""]              see `_task_lookups`
+    ["missing", "search", path, pattern below it or ""]              see `lookups`
 """
 
 from __future__ import annotations
@@ -16,16 +16,23 @@ import binascii
 import os
 import stat
 
-from . import _task
+from . import state, wire
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    # See `lookups.absent_endings`.
+    Endings = Callable[[str], tuple[str, ...]]
 
 # The names of the output folders, by their real paths in the task.
 folders: dict[str, str] = {}
 # The real paths of the files and folders that the user has sent, each with a final slash.
 inputs: list[str] = []
-# The folders that `_task_modules` has made.
+# The folders that `module_paths` has made.
 code_folders: set[str] = set()
 # The working directory at the start of each task.
-start = _task.ROOT
+start = state.ROOT
 # The real paths that may have changed since the last call, each as the call has spelled it.
 touched: dict[str, str] = {}
 # Paths that were created by appending. The user's machine may have their beginning.
@@ -47,10 +54,10 @@ def arrange(
     outputs: dict[str, str],
     working: str,
 ) -> None:
-    """The arguments come from `_outputs.Outputs.layout`."""
+    """The arguments come from `_paths.Outputs.layout`."""
     global start
     for link, target in links.items():
-        link, target = (os.path.join(_task.ROOT, one) for one in (link, target))
+        link, target = (os.path.join(state.ROOT, one) for one in (link, target))
         try:
             if link == "/out":  # The sandbox has made it, with empty folders in it.
                 os.rename(link, "/tmp/.out")  # noqa: S108
@@ -62,13 +69,13 @@ def arrange(
             pass  # The path is taken, usually by the file itself.
     for folder in made:
         try:
-            os.makedirs(os.path.join(_task.ROOT, folder), exist_ok=True)
+            os.makedirs(os.path.join(state.ROOT, folder), exist_ok=True)
         except (OSError, UnicodeError):
             pass  # The sandbox does not allow this name.
     for name, path in outputs.items():
-        folders[os.path.realpath(os.path.join(_task.ROOT, path))] = name
+        folders[os.path.realpath(os.path.join(state.ROOT, path))] = name
     inputs.extend(f"{os.path.realpath(name)}/" for name in files)
-    os.chdir(os.path.join(_task.ROOT, working))
+    os.chdir(os.path.join(state.ROOT, working))
     start = os.getcwd()
 
 
@@ -120,17 +127,17 @@ def kind_of(path: str) -> str:
     return "append" if path in appended else "write"
 
 
-def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
+def entries_of(path: str, name: str, inner: str, endings: Endings) -> list[list[str]]:
     """Of a file that has only grown, just the end is sent."""
-    from ._task_lookups import absent_endings
-
     if os.path.islink(path):
         return [["link", name, inner, ""]]
     if os.path.isdir(path):
         below = []
         for one in sorted(os.listdir(path)):
             sent.pop(f"{path}/{one}", None)
-            below += entries_of(f"{path}/{one}", name, os.path.join(inner, one))
+            below += entries_of(
+                f"{path}/{one}", name, os.path.join(inner, one), endings
+            )
         return below or [["folder", name, inner, ""]]
     if not os.path.exists(path):
         sent.pop(path, None)
@@ -138,14 +145,14 @@ def entries_of(path: str, name: str, inner: str) -> list[list[str]]:
     with open(path, "rb") as file:
         content = file.read()
     size, digest = sent.get(path, (0, b""))
-    if digest and digest == _task.sha256(content[:size]).digest():
+    if digest and digest == wire.sha256(content[:size]).digest():
         kind = "append"
     else:
         kind, size = kind_of(path), 0
     appended.discard(path)
-    sent[path] = len(content), _task.sha256(content).digest()
+    sent[path] = len(content), wire.sha256(content).digest()
     encoded = binascii.b2a_base64(content[size:], newline=False).decode()
-    absent = [["absent", name, inner + end, ""] for end in absent_endings(path)]
+    absent = [["absent", name, inner + end, ""] for end in endings(path)]
     return [*absent, [kind, name, inner, encoded]]
 
 
@@ -176,11 +183,9 @@ def missing(error: FileNotFoundError) -> list[list[str]]:
     return [["missing", use, spelled(text), ""]]
 
 
-def end_call(error: FileNotFoundError | None) -> str:
-    """The record as JSON after a tab, unless it is empty."""
-    from . import _task_lookups
-
-    entries, lost = _task_lookups.end_call() + (missing(error) if error else []), {}
+def end_call(entries: list[list[str]], endings: Endings) -> str:
+    """Completes the record. Returns it as JSON after a tab, unless it is empty."""
+    lost = {}
     # Files go with their folder, without an event of their own.
     if gone := tuple(f"{one}/" for one in removed if not os.path.lexists(one)):
         touched.update({path: path for path in sent if path.startswith(gone)})
@@ -188,7 +193,7 @@ def end_call(error: FileNotFoundError | None) -> str:
         if place := place_of(path):
             # `makedirs` touches a folder whose files have been sent already.
             if path in moved or not os.path.isdir(path) or not os.listdir(path):
-                entries += entries_of(path, *place)
+                entries += entries_of(path, *place, endings)
         elif is_lost(path):
             kind = kind_of(path)
             lost[os.path.dirname(path), kind] = ["lost", kind, given, ""]
@@ -199,6 +204,6 @@ def end_call(error: FileNotFoundError | None) -> str:
     for table in (moved, removed, touched):
         table.clear()
     touched.update(kept)
-    _task.has_used_files = bool(kept or _task_lookups.setup_searches)
-    rows = (",".join(map(_task.to_json, one)) for one in [*entries, *lost.values()])
+    state.has_used_files = bool(kept)
+    rows = (",".join(map(wire.to_json, one)) for one in [*entries, *lost.values()])
     return f"\t[[{'],['.join(rows)}]]" if entries or lost else ""

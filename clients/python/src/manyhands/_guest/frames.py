@@ -15,13 +15,16 @@ import datetime
 import importlib
 import warnings
 
+from . import register_pickled_name
+
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
 numpy: Any = importlib.import_module("numpy")
 pandas: Any = importlib.import_module("pandas")
+__name__ = register_pickled_name(__name__)
 
 # By the kind of their numbers.
 MASKED = {

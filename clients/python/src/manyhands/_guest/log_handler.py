@@ -1,11 +1,14 @@
-"""What runs on volunteers: records what calls log, for the handlers of the user's script."""
+"""Records what calls log, for the handlers of the user's script."""
 
 import logging
-
-from . import _task_output
+from collections.abc import Callable
 
 
 class Recorder(logging.Handler):
+    def __init__(self, add: Callable[..., None]) -> None:
+        super().__init__()
+        self.add = add
+
     def emit(self, record: logging.LogRecord) -> None:
         try:
             text = self.format(record).encode(errors="replace")
@@ -20,14 +23,16 @@ class Recorder(logging.Handler):
             )
             logger = logger.parent
         place = record.pathname, record.lineno, record.funcName
-        _task_output.add("log", text, record.name, record.levelno, *place, is_handled)
+        self.add("log", text, record.name, record.levelno, *place, is_handled)
 
 
-def connect(levels: dict[str, int], has_root_handler: bool) -> None:
-    """The arguments come from `_output.logging_settings`."""
+def connect(
+    add: Callable[..., None], levels: dict[str, int], has_root_handler: bool
+) -> None:
+    """The last two arguments come from `_results.console.logging_settings`."""
     for name, level in levels.items():
         logging.getLogger(name).setLevel(level)
-    logging.lastResort = Recorder()
+    logging.lastResort = Recorder(add)
     # Otherwise `basicConfig` must still take effect, as it would at home.
     if has_root_handler:
-        logging.root.addHandler(Recorder())
+        logging.root.addHandler(Recorder(add))

@@ -1,7 +1,7 @@
-"""What runs on volunteers: notes the files that calls look for and cannot see.
+"""Notes the files that calls look for and cannot see.
 
 A task does not know which files the user has. It only reports where it has looked, and the client
-compares that with the disk (`_delivery`, `_searches`).
+compares that with the disk (`_results.delivery`, `_results.searches`).
 """
 
 from __future__ import annotations
@@ -9,10 +9,10 @@ from __future__ import annotations
 import os
 import sys
 
-from . import _task, _task_files
+from . import files, state
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from types import FrameType
     from typing import Any
 
@@ -81,8 +81,8 @@ def observe(event: str, args: tuple[Any, ...], frame: FrameType) -> None:
         observe_open(text, args[2], callers)
     elif event == "sqlite3.connect":
         look(text := database_of(text), callers)
-        _task_files.touch(text, 0, event)
-    elif event in _task.WRITING:
+        files.touch(text, 0, event)
+    elif event in state.WRITING:
         observe_change(event, text, args, callers)
     elif event == "shutil.rmtree":
         discard(text)
@@ -107,11 +107,11 @@ def observe_open(text: str, flags: int, callers: set[str]) -> None:
     if flags & os.O_TRUNC:
         discard(text)
     elif text and flags & os.O_APPEND and not os.path.exists(text):
-        if _task_files.place_of(path := os.path.realpath(text)):
+        if files.place_of(path := os.path.realpath(text)):
             match_listings(path)
-            _task.partial_files.add(path)
-    if flags & _task.WRITE_FLAGS:
-        _task_files.touch(text, flags, "open")
+            state.partial_files.add(path)
+    if flags & state.WRITE_FLAGS:
+        files.touch(text, flags, "open")
 
 
 def observe_change(
@@ -128,8 +128,8 @@ def observe_change(
         look(text, callers)
         if os.path.exists(text):
             discard(text_of(args[1]))
-    for position in _task.WRITING[event]:
-        _task_files.touch(args[position], 0, event)
+    for position in state.WRITING[event]:
+        files.touch(args[position], 0, event)
 
 
 def database_of(name: str) -> str:
@@ -145,9 +145,9 @@ def database_of(name: str) -> str:
 def look(text: str, callers: set[str]) -> None:
     if not text or is_discarded(path := os.path.realpath(text)):
         return
-    if os.path.exists(path) and path not in _task.partial_files:
+    if os.path.exists(path) and path not in state.partial_files:
         return
-    if _task_files.place_of(path):
+    if files.place_of(path):
         if callers & TYPE_TESTS:
             return
         sought[path] = DBM_ENDINGS if "dbm" in callers else sought.get(path, ())
@@ -163,17 +163,17 @@ def search(folder: str, pattern: str, callers: set[str]) -> None:
     folder = os.path.join(folder, pattern[:cut]) or "."
     if is_discarded(path := os.path.realpath(folder)):
         return
-    if _task_files.folders:
+    if files.folders:
         patterns = listed.setdefault(os.path.join(path, pattern[cut:first]), set())
         patterns.add(pattern[first:] if len(patterns) < MOST_PATTERNS else "**")
     report(folder, path, pattern[cut:], callers)
 
 
 def discard(text: str) -> None:
-    if text and _task_files.place_of(path := os.path.realpath(text)):
+    if text and files.place_of(path := os.path.realpath(text)):
         match_listings(path)
         discarded.add(path)
-        _task.partial_files.discard(path)
+        state.partial_files.discard(path)
 
 
 def is_discarded(path: str) -> bool:
@@ -197,7 +197,7 @@ def match_listings(path: str) -> None:
 
 def absent_endings(path: str) -> tuple[str, ...]:
     """The user must not have this written file with any of these endings."""
-    if path not in _task.partial_files:
+    if path not in state.partial_files:
         match_listings(path)
     return ("", *sought[path]) if path in sought else ()
 
@@ -208,17 +208,17 @@ def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
     if is_importing or callers & SYSTEM_MODULES:
         return
     # The user may work in a folder such as /dev/shm or /usr/local/src.
-    system = (one for one in SYSTEM_FOLDERS if not _task_files.start.startswith(one))
-    if not f"{path}/".startswith((*system, *_task_files.inputs)):
-        is_start = path == _task_files.start and os.path.isabs(text)
-        spelled = "." if is_start else _task_files.spelled(text)
-        table = setup_searches if _task.entered is None else searches
+    system = (one for one in SYSTEM_FOLDERS if not files.start.startswith(one))
+    if not f"{path}/".startswith((*system, *files.inputs)):
+        is_start = path == files.start and os.path.isabs(text)
+        spelled = "." if is_start else files.spelled(text)
+        table = setup_searches if state.entered is None else searches
         if len(table) < MOST_SEARCHES:
             table[spelled, pattern] = None
 
 
-def end_call() -> list[list[str]]:
-    """Each call repeats the searches of the setup, as in `_task_output.end_call`."""
+def end_call(error: FileNotFoundError | None) -> str:
+    """The call's record. It repeats the searches of the setup, as in `recording.end_call`."""
     global reported_bytes
     entries = []
     for path, pattern in {**setup_searches, **searches}:
@@ -227,4 +227,7 @@ def end_call() -> list[list[str]]:
             entries.append(["missing", "search", path, pattern])
             reported_bytes += len(ascii(entries[-1]))
     searches.clear()
-    return entries
+    entries += files.missing(error) if error else []
+    record = files.end_call(entries, absent_endings)
+    state.has_used_files |= bool(setup_searches)
+    return record

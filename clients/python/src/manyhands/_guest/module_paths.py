@@ -1,4 +1,4 @@
-"""What runs on volunteers: puts the user's modules at the paths that they have at home.
+"""Puts the user's modules at the paths that they have at home.
 
 A job has them at the top, where `Path(__file__).parents[2]` does not exist. They are copied,
 because `resolve` would follow a link back to the top.
@@ -10,7 +10,7 @@ import os
 import sys
 from importlib.machinery import ModuleSpec, PathFinder
 
-from . import _task, _task_files
+from . import files, state
 
 # The folder that has each moved module or package.
 parents: dict[str, str] = {}
@@ -30,8 +30,8 @@ class Finder:
 def move(places: dict[str, str]) -> None:
     """`places` has the path from the top of each module's file or folder."""
     for name, place in places.items():
-        source = os.path.join(_task.ROOT, os.path.basename(place))
-        target, spec = os.path.join(_task.ROOT, place), PathFinder.find_spec(name)
+        source = os.path.join(state.ROOT, os.path.basename(place))
+        target, spec = os.path.join(state.ROOT, place), PathFinder.find_spec(name)
         # The check on the user's machine imports the originals.
         if spec and source in [spec.origin, *(spec.submodule_search_locations or ())]:
             try:
@@ -51,8 +51,8 @@ def copy_code(source: str, target: str) -> None:
         if not os.path.exists(copy) or read(copy) != read(file):
             with open(copy, "xb") as new:
                 new.write(read(file))
-        while folder != _task.ROOT:
-            _task_files.code_folders.add(folder)
+        while folder != state.ROOT:
+            files.code_folders.add(folder)
             folder = os.path.dirname(folder)
 
 

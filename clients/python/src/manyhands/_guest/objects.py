@@ -5,10 +5,8 @@ from __future__ import annotations
 import sys
 import types
 
-from ._values import encode
-
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
@@ -50,10 +48,10 @@ def slots_in(kind: type) -> dict[str, Any]:
     }
 
 
-def encode_object(value: Any) -> list[Any]:
+def encode_object(value: Any, encode: Callable[[Any], Any]) -> list[Any]:
     kind, enum = type(value), sys.modules.get("enum")
     place = str(kind.__module__), kind.__qualname__
-    if place == ("manyhands._stand_ins", "StandIn"):
+    if place == ("manyhands._guest.stand_ins", "StandIn"):
         repr(value)  # It raises the error of its import.
     # The client does not have a class that a call has defined.
     if "<locals>" not in kind.__qualname__ and is_own_module(place[0]):
@@ -68,9 +66,9 @@ def encode_object(value: Any) -> list[Any]:
                 except AttributeError:
                     continue  # It is not set.
             return ["object", *place, encode(state)]
-    from . import _science
+    from . import science_results
 
-    if encoded := _science.encode_known(value):
+    if encoded := science_results.encode_known(value, encode):
         return encoded
     raise TypeError(
         f"a value of the type {kind.__name__} cannot travel back: return numbers, text, "

@@ -1,14 +1,15 @@
-"""What runs on volunteers: repeats the changes that `_changes` has found."""
+"""Repeats the changes that `_capture.changes` has found."""
 
 from __future__ import annotations
 
 import importlib
 import types
 
-from ._task import load_variable, undoing
+from .loading import load_variable
+from .state import undoing
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from typing import Any
 
 

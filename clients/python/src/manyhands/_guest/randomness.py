@@ -1,4 +1,4 @@
-"""What runs on volunteers: prepares generators of random numbers for each call."""
+"""Prepares generators of random numbers for each call."""
 
 from __future__ import annotations
 
@@ -7,13 +7,16 @@ import sys
 from _pickle import dumps
 from hashlib import sha256
 
-from ._task import generators, module_seeds
-from ._task import shared_generators as shared
+from . import register_pickled_name
+from .state import generators, module_seeds
+from .state import shared_generators as shared
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
+
+__name__ = register_pickled_name(__name__)
 
 WARNING = (
     "Warning: several calls get the same generator with a seed, so they draw the same "

@@ -1,4 +1,4 @@
-"""What runs on volunteers: records what each call prints and warns of, for `_output`.
+"""Records what each call prints and warns of, for `_results.console`.
 
 The record of a call is a list of events. Each begins with its kind: "out", "err", "warning",
 "log", or "cut" if the rest was dropped.
@@ -11,7 +11,7 @@ import sys
 import warnings
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on this import.
+if TYPE_CHECKING:
     from typing import Any
 
 # Bytes that one call may record, and all calls of a task. They count as the task's output.
@@ -25,7 +25,7 @@ call_bytes = task_bytes = 0
 is_recording: bool | None = None
 # The initializer's record as a field of JSON, and the bytes that its copies have taken.
 of_initializer, initializer_bytes = "", 0
-# The argument of `_task_logging.connect`, until that has been called.
+# The argument of `log_handler.connect`, until that has been called.
 logging_settings: Any = None
 
 
@@ -68,9 +68,9 @@ def connect_logging() -> None:
     global logging_settings
     if logging_settings and hasattr(sys.modules.get("logging"), "NullHandler"):
         settings, logging_settings = logging_settings, None
-        from . import _task_logging
+        from . import log_handler
 
-        _task_logging.connect(*settings)
+        log_handler.connect(add, *settings)
 
 
 def add(kind: str, text: bytes, *details: object) -> None:
@@ -134,7 +134,7 @@ def take(field: str) -> str:
     pause()
     if not events:
         return ""
-    from ._values import to_json
+    from .values import to_json
 
     if any(event[0] in ("warning", "cut") for event in events):
         # Python shows a warning once for each place, until its filters change.

@@ -1,4 +1,4 @@
-"""What runs on volunteers: rebuilds what `_reducers` has taken apart, and earlier results."""
+"""Rebuilds what `_capture.reducers` has taken apart, and earlier results."""
 
 from __future__ import annotations
 
@@ -6,11 +6,13 @@ import collections
 import functools
 import sys
 
-from . import _task
+from . import loading, register_pickled_name
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on this import.
+if TYPE_CHECKING:
     from typing import Any
+
+__name__ = register_pickled_name(__name__)
 
 
 def sklearn() -> Any:
@@ -24,7 +26,7 @@ def construct(kind: Any, parameters: dict[str, Any], version: str) -> Any:
     except TypeError as error:
         if version == sklearn().__version__:
             raise
-        raise _task.OtherVersion(
+        raise loading.OtherVersion(
             f"volunteers have scikit-learn {sklearn().__version__}, "
             f"and you have {version}: {error}"
         ) from None
@@ -33,7 +35,7 @@ def construct(kind: Any, parameters: dict[str, Any], version: str) -> Any:
 def new_fitted(name: str, version: str, kind: Any) -> Any:
     """An empty instance. The pickle fills it with the private state of that version."""
     if version != (present := sklearn().__version__):
-        raise _task.OtherVersion(
+        raise loading.OtherVersion(
             f"{name} cannot travel from scikit-learn {version} to the volunteers' "
             f"{present}: fit it in the function, or install scikit-learn=={present}"
         )

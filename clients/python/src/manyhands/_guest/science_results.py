@@ -1,13 +1,12 @@
-"""What runs on volunteers: encodes results whose classes come from scientific packages."""
+"""Encodes results whose classes come from scientific packages."""
 
 from __future__ import annotations
 
 import types
 
-from ._values import encode
-
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on this import.
+if TYPE_CHECKING:
+    from collections.abc import Callable
     from typing import Any
 
 # What to do instead of returning an instance, by the package and the name of a base class.
@@ -33,7 +32,11 @@ def is_sparse(kind: type) -> bool:
     return not bases_of(kind).isdisjoint([("scipy", "_spbase"), ("scipy", "spmatrix")])
 
 
-def encode_known(value: Any) -> list[Any] | None:
+def encode_known(value: Any, encode: Callable[[Any], Any]) -> list[Any] | None:
+    def encode_fields(form: str | int, fields: dict[str, Any]) -> list[Any]:
+        """A number as the form says how many of the fields are the items of a tuple."""
+        return ["fields", kind.__module__, kind.__name__, form, encode(fields)]
+
     kind = type(value)
     bases, module = bases_of(kind), str(kind.__module__)
     for base in bases & ADVICE.keys():
@@ -41,19 +44,19 @@ def encode_known(value: Any) -> list[Any] | None:
             f"a value of the type {kind.__name__} cannot travel back: {ADVICE[base]}"
         )
     if any(package == "pandas" for package, _ in bases):
-        from . import _frames
+        from . import frames
 
-        return ["pandas", *map(encode, _frames.describe(value, is_result=True))]
+        return ["pandas", *map(encode, frames.describe(value, is_result=True))]
     if is_sparse(kind):
-        from . import _sparse
+        from . import sparse
 
-        return ["sparse", *map(encode, _sparse.describe(value))]
+        return ["sparse", *map(encode, sparse.describe(value))]
     if module.partition(".")[0] not in ("scipy", "sklearn"):
         return None
     if ("scipy", "OptimizeResult") in bases or ("sklearn", "Bunch") in bases:
-        return encode_fields(kind, "dict", dict(value))
+        return encode_fields("dict", dict(value))
     if kind.__name__ == "LbfgsInvHessProduct":
-        return encode_fields(kind, "object", {"sk": value.sk, "yk": value.yk})
+        return encode_fields("object", {"sk": value.sk, "yk": value.yk})
     if module.startswith("scipy.stats") and hasattr(value, "__dict__"):
         public = {
             name: item
@@ -63,12 +66,7 @@ def encode_known(value: Any) -> list[Any] | None:
         # A "bunch" is a named tuple with further attributes (scipy/_lib/_bunch.py).
         if isinstance(value, tuple) and hasattr(kind, "_fields"):
             items = dict(zip(kind._fields, value))
-            return encode_fields(kind, len(items), items | public)
+            return encode_fields(len(items), items | public)
         if kind.__name__.endswith("Result"):
-            return encode_fields(kind, "object", public)
+            return encode_fields("object", public)
     return None
-
-
-def encode_fields(kind: type, form: str | int, fields: dict[str, Any]) -> list[Any]:
-    """A number as the form says how many of the fields are the items of a tuple."""
-    return ["fields", kind.__module__, kind.__name__, form, encode(fields)]

@@ -8,12 +8,15 @@ from __future__ import annotations
 
 import importlib
 
+from . import register_pickled_name
+
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on this import.
+if TYPE_CHECKING:
     from typing import Any
 
 numpy: Any = importlib.import_module("numpy")
 sparse: Any = importlib.import_module("scipy.sparse")
+__name__ = register_pickled_name(__name__)
 
 # The format in which each travels. A `lil` has a list for each row, so the rows must cost bytes.
 FORMATS = {

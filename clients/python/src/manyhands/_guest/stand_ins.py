@@ -1,4 +1,4 @@
-"""What runs on volunteers: stand-ins for what cannot be imported there.
+"""Stand-ins for what cannot be imported there.
 
 A stand-in raises the import's error when a call uses it. Stand-ins never enter `sys.modules`,
 and code that handles `ImportError` gets none, so fallbacks work as without the module.
@@ -12,15 +12,17 @@ import sys
 import types
 from _pickle import Unpickler
 
-from . import _task
+from . import state
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from typing import Any, NoReturn
 
 # The place of an import that ran on the user's machine. The client fills in its line.
 IN_SCRIPT = "in your script"
+# The modules that start calls and imports: `task`, and `loading` by its pickled name.
+LOADERS = ("manyhands._guest.task", "manyhands._task")
 # Operations that a module's top level may apply to a stand-in. The result is one again.
 DEFERRED = "call getitem setitem neg pos abs invert".split() + [
     side + name
@@ -141,8 +143,9 @@ def user_frames() -> Iterator[types.FrameType]:
     """The frames of the running call or import, innermost first."""
     frame: types.FrameType | None = sys._getframe()
     while frame:
-        is_hook = frame.f_code is _task.import_or_stand_in.__code__
-        if frame.f_globals is vars(_task) and not is_hook:
+        is_loader = frame.f_globals.get("__name__") in LOADERS
+        is_hook = is_loader and frame.f_code.co_name == "import_or_stand_in"
+        if is_loader and not is_hook:
             return
         # The handlers in importlib raise the error again.
         is_importlib = frame.f_code.co_filename.startswith("<frozen importlib.")
@@ -203,11 +206,11 @@ def as_import_error(
     Errors in the user's own modules stay as they are, and so do those that a package may handle.
     """
     frame, is_relative = sys._getframe(2), len(args) > 3 and args[3]
-    if is_relative or name.partition(".")[0] in _task.own_modules:
+    if is_relative or name.partition(".")[0] in state.own_modules:
         return None
     importer = frame.f_globals.get("__name__", "").partition(".")[0]
-    is_at_own_top = importer in _task.own_modules and frame.f_code.co_name == "<module>"
-    if not is_at_own_top and importer != __package__:
+    is_at_own_top = importer in state.own_modules and frame.f_code.co_name == "<module>"
+    if not is_at_own_top and importer != "manyhands":
         return None
     failure = ImportError(f"{type(error).__name__}: {error}", name=name)
     failure.__cause__ = error
@@ -217,7 +220,7 @@ def as_import_error(
 def for_statement(error: ImportError, name: str, args: tuple[Any, ...]) -> Any:
     """What a failed `__import__(name, *args)` returns instead, or None if it must raise."""
     frame = sys._getframe(2)
-    if not is_importing(frame) or name.partition(".")[0] in _task.absent_modules:
+    if not is_importing(frame) or name.partition(".")[0] in state.absent_modules:
         return None
     if any(map(may_handle_import_error, user_frames())):
         return None
@@ -230,17 +233,17 @@ def for_statement(error: ImportError, name: str, args: tuple[Any, ...]) -> Any:
         return for_module(name.partition(".")[0], {name: error}, place)
     if names == ("*",):
         # Without the names, a call could take a built-in function for one of the module.
-        if name not in _task.public_names:
+        if name not in state.public_names:
             return None
         whole = StandIn(name, FailedImport(name, place, error))
-        public = _task.public_names[name]
+        public = state.public_names[name]
         return types.SimpleNamespace(
             __all__=public, **{one: getattr(whole, one) for one in public}
         )
     failed = {}
     for one in names if name in sys.modules else []:
         try:
-            _task.real_import(name, None, None, [one])
+            state.real_import(name, None, None, [one])
         except ImportError as problem:
             failed[f"{name}.{one}"] = problem
     return for_module(name, failed or {name: error}, place)
@@ -281,6 +284,6 @@ def load(pickles: bytes, count: int = 1) -> Any:
     try:
         return [unpickler.load() for _ in range(count)][-1]
     except Exception as problem:
-        if unpickler.error is None or isinstance(problem, _task.Unfinished):
+        if unpickler.error is None or isinstance(problem, state.Unfinished):
             raise
         raise unpickler.error from unpickler.error.__cause__

@@ -1,4 +1,4 @@
-"""Values as JSON that keeps their types. Tasks encode results, and `_decoding` reads them.
+"""Values as JSON that keeps their types. Tasks encode results, and `_results.decoding` reads them.
 
 None, booleans, small integers, finite floats and text are themselves. Any other value
 is a list of its kind and its parts.
@@ -13,7 +13,7 @@ import math
 import sys
 
 TYPE_CHECKING = False
-if TYPE_CHECKING:  # Each task would spend time on these imports.
+if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
@@ -69,9 +69,9 @@ def encode(value: Any) -> Any:
         return [name, *map(encode, parts(value))]
     if name in PATHS and module.partition(".")[0] == "pathlib":
         return [name, str(value)]
-    from . import _objects
+    from . import objects
 
-    return _objects.encode_object(value)
+    return objects.encode_object(value, encode)
 
 
 def encode_numpy(numpy: Any, value: Any) -> list[str]:

@@ -1,4 +1,4 @@
-"""Reads what `_task.run` has written. It comes from strangers."""
+"""Reads what `_guest.task.run` has written. It comes from strangers."""
 
 import abc
 import builtins
@@ -11,13 +11,15 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from . import _classes, _hints, _output, _packages, _source, _versions
-from ._decoding import Decoder
-from ._errors import Error, RemoteError, RemoteTraceback, UnknownClass
-from ._output import printable
-from ._pickling import Pickles
-from ._stand_ins import IN_SCRIPT
-from ._task_errors import slots_of
+from .. import _hints
+from .._capture import package_plan, source_code
+from .._capture.pickling import Pickles
+from .._errors import Error, RemoteError, RemoteTraceback, UnknownClass
+from .._guest.errors import slots_of
+from .._guest.stand_ins import IN_SCRIPT
+from . import classes, console, versions
+from .console import printable
+from .decoding import Decoder
 
 SCALARS = (type(None), bool, int, float, str, bytes)
 MALFORMED = "a result is not in the format that this client's tasks write"
@@ -78,11 +80,11 @@ def read(
         data = json.loads(answer)
         if "initializer" in data and not pickles.has_shown_initializer:
             output.append(lambda: setattr(pickles, "has_shown_initializer", True))
-            output += _output.prepare(data["initializer"], pickles)
+            output += console.prepare(data["initializer"], pickles)
         if "output" in data:
-            output += _output.prepare(data["output"], pickles)
-        for module in _versions.PACKAGES.keys() & data.keys():
-            warn = _versions.warn_if_different
+            output += console.prepare(data["output"], pickles)
+        for module in versions.PACKAGES.keys() & data.keys():
+            warn = versions.warn_if_different
             output.append(functools.partial(warn, module, str(data[module])))
         if "clock" in data:
             output.append(functools.partial(warn_of_clock, str(data["clock"])))
@@ -124,8 +126,8 @@ def exception_of(
     listed = message if decoder.instances else printable(", ".join(map(str, args)))
     error: Exception = RemoteError(f"{printable(name)}: {listed}")
     module, _, last = name.rpartition(".")
-    kind = _classes.find(module, data.get("qualname", last), pickles.classes)
-    kind = kind or _classes.find(module, last, pickles.classes)
+    kind = classes.find(module, data.get("qualname", last), pickles.classes)
+    kind = kind or classes.find(module, last, pickles.classes)
     if kind and issubclass(kind, Exception):
         with contextlib.suppress(TypeError, ValueError, OverflowError):
             shown = message if "message" in data else listed
@@ -161,9 +163,9 @@ def rebuild(
     if any(one is kind for one in vars(builtins).values()):
         error: Exception = kind(*scalars)
     elif kind in sent.values():
-        error = _classes.new_exception(kind, scalars)
+        error = classes.new_exception(kind, scalars)
     else:
-        error = _classes.new_exception(remote_class(kind), scalars)
+        error = classes.new_exception(remote_class(kind), scalars)
         vars(error)["__message__"] = message
     vars(BaseException)["args"].__set__(error, args)
     return error
@@ -183,7 +185,7 @@ def as_remote(error: Exception, message: str) -> Exception:
 @functools.cache
 def remote_class(kind: type[Exception]) -> type[Exception]:
     """A subclass of both an imported exception and `RemoteError`."""
-    has_no_hook = _classes.is_inherited(
+    has_no_hook = classes.is_inherited(
         kind, "__init_subclass__", ("builtins", "typing")
     )
     # A result must not pose as one of our own errors, such as `VerificationFailed`.
@@ -209,10 +211,10 @@ def explain_import(error: Any, pickles: Pickles, *, has_flags: bool) -> None:
     """Adds to the message where the user imports the module, and what to do."""
     if type(error.name) is str and type(error.msg) is str:
         message = printable(pickles.translate(error.msg))
-        if place := _source.place_of_import(error.name.partition(".")[0]):
+        if place := source_code.place_of_import(error.name.partition(".")[0]):
             message = message.replace(IN_SCRIPT, place, 1)
         if isinstance(error, ModuleNotFoundError) and (
-            advice := _packages.advice(error.name, has_flags=has_flags)
+            advice := package_plan.advice(error.name, has_flags=has_flags)
         ):
             message += f". {advice}"
         error.msg, error.args = message, (message,)

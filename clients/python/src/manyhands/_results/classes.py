@@ -8,7 +8,8 @@ import types
 from collections.abc import Mapping
 from typing import Any
 
-from . import _imports, _objects
+from .._capture import imports
+from .._guest import objects
 
 
 def find(module: str, qualname: str, sent: Mapping[str, type]) -> type | None:
@@ -27,11 +28,11 @@ def find(module: str, qualname: str, sent: Mapping[str, type]) -> type | None:
 def is_own(module: str) -> bool:
     """A package that was installed from a folder travels like the user's own modules."""
     package = module.partition(".")[0]
-    if _objects.is_own_module(module):
+    if objects.is_own_module(module):
         return True
-    if package in _imports.PRESENT or package not in _imports.installed_modules():
+    if package in imports.PRESENT or package not in imports.installed_modules():
         return False
-    return not _imports.distributions_of(package)
+    return not imports.distributions_of(package)
 
 
 def is_inherited(kind: type, method: str, modules: tuple[str, ...]) -> bool:
@@ -41,7 +42,7 @@ def is_inherited(kind: type, method: str, modules: tuple[str, ...]) -> bool:
 
 def new_exception(kind: type[Exception], args: tuple[object, ...]) -> Exception:
     """Calls only the `__new__` of a built-in base. Raises `TypeError` if that is not enough."""
-    if _objects.defines(kind, "__del__"):
+    if objects.defines(kind, "__del__"):
         raise TypeError(f"{kind.__name__} has a finalizer")
     base: Any = next(
         one

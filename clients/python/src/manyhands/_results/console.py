@@ -1,4 +1,4 @@
-"""Shows what a call has printed, logged and warned of (`_task_output`).
+"""Shows what a call has printed, logged and warned of (`_guest.recording`).
 
 It comes from strangers. So its text cannot control a terminal, and it can name only loggers,
 classes and files that this program has already.
@@ -13,9 +13,10 @@ import warnings
 from collections.abc import Callable
 from typing import Any
 
-from . import _classes, _objects
-from ._pickling import Pickles
-from ._task_output import CALL_BYTES, EVENT_BYTES, TASK_BYTES
+from .._capture.pickling import Pickles
+from .._guest import objects
+from .._guest.recording import CALL_BYTES, EVENT_BYTES, TASK_BYTES
+from . import classes
 
 # Control characters but tab and line feed, those that turn text around, and surrogates.
 UNPRINTABLE = re.compile(
@@ -100,15 +101,15 @@ def place_at_home(file: str, line: int, pickles: Pickles) -> tuple[str, int, str
 
 
 def warning(
-    text: str, pickles: Pickles, classes: list[Any], file: str, line: int
+    text: str, pickles: Pickles, bases: list[Any], file: str, line: int
 ) -> Callable[[], object]:
-    """`classes` are its category and the bases of that."""
+    """`bases` begins with the warning's own category."""
     message: Any = Warning(text)
-    for module, name in classes:
-        kind = _classes.find(module, name, pickles.classes)
-        if kind and issubclass(kind, Warning) and not _objects.defines(kind, "__del__"):
-            if _classes.is_inherited(kind, "__str__", ("builtins",)):
-                message = _classes.new_exception(kind, (text,))
+    for module, name in bases:
+        kind = classes.find(module, name, pickles.classes)
+        if kind and issubclass(kind, Warning) and not objects.defines(kind, "__del__"):
+            if classes.is_inherited(kind, "__str__", ("builtins",)):
+                message = classes.new_exception(kind, (text,))
                 break
     place = place_at_home(file, line, pickles)
     registry = pickles.warning_registries.setdefault(place[0], {})

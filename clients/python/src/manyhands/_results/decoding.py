@@ -1,6 +1,6 @@
-"""Reads the values that `_values` has encoded. They come from strangers.
+"""Reads the values that `_guest.values` has encoded. They come from strangers.
 
-Decoding calls only the constructors in this file and in `_science_decoding`. A result can name a
+Decoding calls only the constructors in this file and in `science_decoding`. A result can name a
 class of the user's own that is loaded already. Its instances are filled without calling any of
 its methods.
 """
@@ -20,9 +20,10 @@ import types
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from . import _classes, _objects, _science_decoding, _task_science
-from ._errors import UnknownClass
-from ._values import MAPPINGS, SEQUENCES, TIMES
+from .._errors import UnknownClass
+from .._guest import objects, science_inputs
+from .._guest.values import MAPPINGS, SEQUENCES, TIMES
+from . import classes, science_decoding
 
 CONSTRUCTORS: dict[str, Callable[..., object]] = {
     "int": lambda digits: int(digits, 16),
@@ -51,7 +52,7 @@ class Decoder:
     def __init__(
         self, sent: Mapping[str, type], clean: Callable[[str], str] = str
     ) -> None:
-        """`sent` is as for `_classes.find`. All texts pass through `clean`."""
+        """`sent` is as for `classes.find`. All texts pass through `clean`."""
         self.sent, self.clean = sent, clean
         # Instances of the user's classes and of those of packages so far.
         self.instances = 0
@@ -81,7 +82,7 @@ class Decoder:
         if kind in ("ndarray", "scalar"):
             values = self.decode_array(*parts)
             return values if kind == "ndarray" else values[()]
-        if kind in _science_decoding.BUILDERS:
+        if kind in science_decoding.BUILDERS:
             return self.decode_science(kind, parts, is_key)
         return self.construct(kind, parts, is_key)
 
@@ -94,7 +95,7 @@ class Decoder:
             for index, part in enumerate(parts)
         ]
         self.instances += 1
-        return _science_decoding.BUILDERS[kind](*args)
+        return science_decoding.BUILDERS[kind](*args)
 
     def decode_array(self, encoded: str) -> Any:
         import numpy
@@ -121,10 +122,10 @@ class Decoder:
         return CONSTRUCTORS[kind](*args)
 
     def own_class(self, module: str, name: str, is_key: bool) -> Any:
-        kind = _classes.find(module, name, self.sent)
-        if kind is None or not _classes.is_own(kind.__module__):
+        kind = classes.find(module, name, self.sent)
+        if kind is None or not classes.is_own(kind.__module__):
             return None
-        if _objects.defines(kind, "__del__"):
+        if objects.defines(kind, "__del__"):
             return None
         if is_key and not has_standard_hash(kind):
             raise UnknownClass(
@@ -143,7 +144,7 @@ class Decoder:
         if any(vars(base).get("_fields") == tuple(fields) for base in bases):
             self.instances += 1
         else:
-            kind = _task_science.record_class(name.rpartition(".")[2], tuple(fields))
+            kind = science_inputs.record_class(name.rpartition(".")[2], tuple(fields))
         return tuple.__new__(kind, items)
 
     def decode_instance(self, is_enum: bool, parts: list[Any], is_key: bool) -> Any:
@@ -153,12 +154,12 @@ class Decoder:
         is_plain, self.instances = self.instances == before, self.instances + 1
         if kind and is_enum and issubclass(kind, enum.Enum) and is_plain:
             return member_of(kind, state)
-        if not kind or is_enum or not _objects.is_simple(kind, _classes.is_own):
+        if not kind or is_enum or not objects.is_simple(kind, classes.is_own):
             raise UnknownClass(
                 f"a value of the type {name:.200} cannot travel back, because this program "
                 f"has not defined or imported it as a simple class of {module:.200}"
             )
-        instance, slots = object.__new__(kind), _objects.slots_in(kind)
+        instance, slots = object.__new__(kind), objects.slots_in(kind)
         for attribute, value in dict.items(state):
             if type(attribute) is not str:
                 raise TypeError("the name of an attribute must be a text")
@@ -183,7 +184,7 @@ def member_of(kind: Any, key: object) -> object:
         raise TypeError("flags must be a number")
     if key in kind._value2member_map_:
         return kind._value2member_map_[key]
-    if type(kind) is not enum.EnumMeta or not _classes.is_inherited(
+    if type(kind) is not enum.EnumMeta or not classes.is_inherited(
         kind, "_missing_", ("enum",)
     ):
         raise UnknownClass(

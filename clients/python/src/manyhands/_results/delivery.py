@@ -1,6 +1,6 @@
 """Writes the files of a job's calls on the user's machine.
 
-Their records (`_task_files`) come from strangers. So nothing is written outside the output
+Their records (`_guest.files`) come from strangers. So nothing is written outside the output
 folders, no link is followed, and no file is deleted or made executable.
 """
 
@@ -21,14 +21,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from . import _windows
-from ._answers import MALFORMED, Call, value_of
-from ._errors import Error
-from ._finished import Task
-from ._output import printable
-from ._outputs import Outputs
-from ._pickling import Pickles
-from ._searches import Searches
+from .. import _windows
+from .._capture.pickling import Pickles
+from .._errors import Error
+from .._paths import Outputs
+from .answers import MALFORMED, Call, value_of
+from .console import printable
+from .finished import Task
+from .searches import Searches
 
 # Limits of a path. Each level costs a folder on the disk, but only two bytes of a result.
 LONGEST_PATH, MOST_LEVELS = 1024, 32

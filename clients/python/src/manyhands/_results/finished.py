@@ -4,16 +4,20 @@ import binascii
 import functools
 import io
 import pickle
+import sys
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import _answers, _hints
-from ._answers import Call
-from ._errors import Error, VerificationFailed
-from ._output import printable
-from ._pickling import Pickles
-from ._task import key_of
+from .. import _hints
+from .._capture.pickling import Pickles
+from .._errors import Error, VerificationFailed
+from .._guest.wire import key_of
+from .answers import Call, by_key
+from .console import printable
+
+# Users may keep pickles of `FinishedCall` from version 0.4.0, which name this module.
+sys.modules["manyhands._finished"] = sys.modules[__name__]
 
 TOO_MUCH_OUTPUT = (
     "A task's output includes the values and files of all its calls. Pass chunksize=1 to map, "
@@ -57,7 +61,7 @@ class Task:
     # Why the task has failed.
     failure: str | None = None
     is_decided: bool = True
-    # The records of `_task_files`, by the keys of their calls.
+    # The records of `_guest.files`, by the keys of their calls.
     records: dict[bytes, bytes] = field(default_factory=dict)
 
     @functools.cached_property
@@ -99,7 +103,7 @@ def task_of(printed: dict[str, Any], *, has_flags: bool) -> Task:
         if "output" in printed["error"]:
             more = _hints.limit("output", "64MiB", has_flags=has_flags)
             failure = f"{failure.rstrip()}\n{TOO_MUCH_OUTPUT.format(more)}"
-    answers, records = split(_answers.by_key(bytes_of(printed["stdout"])))
+    answers, records = split(by_key(bytes_of(printed["stdout"])))
     return Task(
         printed["task"],
         answers,

@@ -1,4 +1,4 @@
-"""Reads the values that `_science` has encoded. They come from strangers."""
+"""Reads the values that `_guest.science_results` has encoded. They come from strangers."""
 
 import functools
 import sys
@@ -7,8 +7,9 @@ import zoneinfo
 from collections.abc import Callable
 from typing import Any
 
-from . import _classes, _task_science
-from ._errors import UnknownClass
+from .._errors import UnknownClass
+from .._guest import science_inputs
+from . import classes
 
 # The classes of packages that are dicts whose items are attributes too, by module.
 DICTS = {
@@ -44,20 +45,20 @@ def known_zones() -> set[str]:
 
 def build_pandas(kind: str, *parts: Any) -> Any:
     require_imported("pandas")
-    from . import _frames
+    from .._guest import frames
 
     # pandas would take other texts for paths, and zoneinfo for modules of tzdata.
-    if kind in _frames.ZONED and type(zone := parts[-1]) is str:
+    if kind in frames.ZONED and type(zone := parts[-1]) is str:
         if zone != "UTC" and zone not in known_zones():
             raise UnknownClass(f"this machine does not know the time zone {zone:.200}")
-    return _frames.build(kind, *parts)
+    return frames.build(kind, *parts)
 
 
 def build_sparse(*parts: Any) -> Any:
     require_imported("scipy")
-    from . import _sparse
+    from .._guest import sparse
 
-    return _sparse.build(*parts)
+    return sparse.build(*parts)
 
 
 def build_fields(module: str, name: str, form: object, fields: dict[str, Any]) -> Any:
@@ -68,16 +69,16 @@ def build_fields(module: str, name: str, form: object, fields: dict[str, Any]) -
     if any(one.startswith("_") for one in fields):
         raise ValueError("fields must be public")
     if form == "dict":
-        found = DICTS.get(module) == name and _classes.find(module, name, {})
+        found = DICTS.get(module) == name and classes.find(module, name, {})
         result = dict.__new__(found if found and issubclass(found, dict) else Fields)
         dict.update(result, fields)
         return result
     if type(form) is int:
         names = tuple(fields)[:form]
         items = tuple(map(fields.pop, names))
-        return _task_science.record(name, names, items, fields)
+        return science_inputs.record(name, names, items, fields)
     if name == "LbfgsInvHessProduct":
-        if product := _classes.find("scipy.optimize", name, {}):
+        if product := classes.find("scipy.optimize", name, {}):
             return product(*map(checked_corrections, (fields["sk"], fields["yk"])))
     return types.SimpleNamespace(**fields)
 

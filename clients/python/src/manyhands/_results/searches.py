@@ -1,6 +1,6 @@
 """Warns if a call has looked for files that exist only on the user's machine.
 
-The paths and patterns (`_task_lookups`) come from strangers. So the work is bounded, no file is
+The paths and patterns (`_guest.lookups`) come from strangers. So the work is bounded, no file is
 opened, and only the user learns what was found.
 """
 
@@ -10,8 +10,8 @@ import warnings
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from ._output import printable
-from ._outputs import Outputs
+from .._paths import Outputs
+from .console import printable
 
 # For each job: its warnings, and the names that are compared with patterns.
 MOST_WARNINGS, MOST_NAMES = 10, 200_000

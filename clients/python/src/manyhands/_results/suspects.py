@@ -7,10 +7,10 @@ import threading
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from ._answers import MALFORMED
-from ._command import Command
-from ._errors import Error, RemoteTraceback, VerificationFailed
-from ._finished import bytes_of
+from .._command import Command
+from .._errors import Error, RemoteTraceback, VerificationFailed
+from .answers import MALFORMED
+from .finished import bytes_of
 
 
 class Suspects:
@@ -101,7 +101,7 @@ def digest_of(printed: dict[str, Any]) -> bytes:
 
 
 def is_unreadable(error: Exception) -> bool:
-    """Whether `_answers.read` has refused an answer, or `Delivery` a record of files."""
+    """Whether `answers.read` has refused an answer, or `Delivery` a record of files."""
     if isinstance(error.__cause__, RemoteTraceback):
         return False
     lacks_type = type(error) is TypeError or isinstance(error.__cause__, ImportError)

@@ -1,0 +1,1 @@
+"""Collects what calls need from the user's process: source, variables and imports."""

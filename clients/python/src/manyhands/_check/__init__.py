@@ -1,0 +1,1 @@
+"""Runs one call of each job in a separate process on the user's machine."""

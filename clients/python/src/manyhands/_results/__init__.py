@@ -1,0 +1,1 @@
+"""Reads and delivers what volunteers return, none of which is trusted."""
