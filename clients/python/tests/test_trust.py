@@ -3,6 +3,7 @@
 Each test with the mark `server` has its own cluster in tests/end_to_end/python/client.rs.
 """
 
+import io
 import json
 import os
 import threading
@@ -11,6 +12,7 @@ from pathlib import Path
 
 import joblib
 import pytest
+from tqdm import tqdm
 
 import manyhands
 from manyhands import _batch, _job, _processes
@@ -114,6 +116,23 @@ def test_sample_and_doubt(capsys):
     assert reader(recompute="all").values(partial=True) == [1, 2]
 
 
+@pytest.mark.parametrize(
+    ("verified", "in_doubt", "verdict"),
+    [
+        (True, 0, "verified"),
+        (True, None, "verified (this server does not report caught liars)"),
+        (False, 0, "not verified"),
+        (False, 2, "2 in doubt"),
+    ],
+)
+def test_the_bar_gives_the_verdict_of_the_command(verified, in_doubt, verdict):
+    job = manyhands.Job(_job.Server((), True), "ab")
+    job.summary = dict(verified=verified, in_doubt=in_doubt, recomputed={"tasks": 1})
+    with tqdm(file=io.StringIO()) as bar:
+        job._show_verdict(bar)
+        assert bar.postfix == f"{verdict}, 1 recomputed here"
+
+
 class Script:
     """Plays the command, for lies that `--misbehave` cannot tell. Calls return their index."""
 
@@ -155,7 +174,7 @@ class Script:
             yield {"kind": "verification_failed", "message": "wrong", "tasks": tasks}
         matched = [] if self.problem else named
         sample = dict(tasks=1, waited_ms=1500, named=matched, problem=self.problem)
-        yield {"summary": {"in_doubt": 0, "recomputed": sample}}
+        yield {"summary": {"verified": True, "in_doubt": 0, "recomputed": sample}}
 
 
 @pytest.fixture

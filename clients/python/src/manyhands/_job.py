@@ -273,7 +273,11 @@ class Job:
     def _show_verdict(self, bar: "tqdm[Any]") -> None:
         if self.summary:
             doubts, sample = self.summary["in_doubt"], self.summary["recomputed"]
-            state = f"{doubts} in doubt" if doubts else "verified"
+            state = "verified" if self.summary["verified"] else "not verified"
+            if doubts:
+                state = f"{doubts} in doubt"
+            elif doubts is None:
+                state += " (this server does not report caught liars)"
             bar.set_postfix_str(f"{state}, {sample['tasks']} recomputed here")
 
 
