@@ -3,6 +3,7 @@
 import base64
 import concurrent.futures
 import errno
+import glob
 import json
 import os
 import queue
@@ -206,6 +207,45 @@ def test_a_search_above_the_working_directory_is_reported(
     with pytest.warns(UserWarning, match=r"add files=.*config\.json"):
         with manyhands.Executor(check=False) as pool:
             assert not pool.submit(lambda: os.path.exists("../config.json")).result()
+
+
+@pytest.mark.server
+def test_searches_from_the_home_folder_or_a_parent_are_reported(
+    home: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    user = home.parent / "user"
+    searches = {
+        "../a/f": lambda: (Path.cwd().parent / "a/f").exists(),
+        "../b": lambda: glob.glob(os.path.abspath("../b") + "/*"),
+        "../c.csv": lambda: list(Path.cwd().parent.glob("*.csv")),
+        "../sent/f": lambda: os.path.exists("../sent/f"),
+        "var/f": lambda: (Path.cwd() / "var/f").exists(),
+        f"{user}/d/f": lambda: os.path.exists(os.path.expanduser("~/d/f")),
+        f"{user}/e.csv": lambda: glob.glob(os.path.expandvars("$HOME/*.csv")),
+        f"{user}/sent/f": lambda: os.path.exists(os.path.expanduser("~/sent/f")),
+    }
+    for name in searches:
+        file = Path("../b/f" if name == "../b" else name)
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.touch()
+    calls = [
+        *searches.values(),
+        lambda: Path.home(),
+        lambda: open(Path.cwd().parent / "a/f"),
+    ]
+    monkeypatch.setenv("HOME", str(user))
+    sent = [home.parent / "sent", user / "sent"]
+    with pytest.warns(UserWarning) as caught:
+        with manyhands.Executor(files=sent, check=False) as pool:
+            job = pool.start(lambda call: call(), calls, chunksize=len(calls))
+            *found, no_home, not_opened = job.values(errors="return")
+    assert not any(found)
+    advice = [str(one.message).partition("add files=")[2] for one in caught]
+    assert list(filter(None, advice)) == [f'["{name}"]' for name in searches]
+    assert "build the path in your script, and add files=" in str(no_home)
+    assert 'add files=["../a/f"]' in str(not_opened)
+    with manyhands.Executor(files=list(searches)[:5], check=False) as pool:
+        assert all(pool.map(lambda call: call(), calls[:5], chunksize=5))
 
 
 def test_numpy_saves_and_loads_without_the_dup_that_wasi_lacks(here: None) -> None:

@@ -1,5 +1,6 @@
 """The files of a job of calls: its script, modules, data and input lines."""
 
+import re
 import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -31,6 +32,7 @@ state.public_names.update({public!a})
 recording.logging_settings = {logging!a}
 state.own_modules += {own!a}
 clock.uses_now = {uses_now!a}
+state.may_climb = {may_climb!a}
 task.start({layout!a}, {places!a})
 map = task.run
 """
@@ -54,6 +56,14 @@ def calls_per_task(batch: "Batch") -> int:
     tasks = max(TASKS, 2 * batch.settings.workers)
     size = 1 << ((len(batch.calls) - 1) // tasks).bit_length()
     return batch.chunksize or min(size, batch.settings.most_calls or size)
+
+
+def may_climb(sources: list[str]) -> bool:
+    """Whether they both ask for the working directory and take the parent of a path."""
+    lines = (line for source in sources for line in source.splitlines())
+    text = "\n".join(line for line in lines if "__file__" not in line)
+    asks = re.search(r"(cwd|abspath|absolute|realpath|resolve)\(", text)
+    return bool(asks and re.search(r"\.parent|dirname|pardir|\.\.[/'\"]", text))
 
 
 def write(batch: "Batch", folder: Path) -> list[str]:
@@ -129,6 +139,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
             for name, place in sorted(moved.items())
         },
         uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
+        may_climb=may_climb(sources),
         folders=copied,
         absent=imports.absent(modules),
         public=imports.public_names(own.values()),

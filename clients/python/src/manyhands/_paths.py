@@ -7,6 +7,7 @@ Output folders are under their absolute paths.
 import copy
 import os
 import posixpath
+import re
 import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -17,10 +18,19 @@ from ._results.console import printable
 from ._windows import as_in_tasks
 
 PathLike = str | os.PathLike[str]
+NO_HOME = "calls have no home folder, so build the path in your script"
 
 
 def in_task(path: PathLike) -> str:
     return as_in_tasks(path).lstrip("/")
+
+
+def in_home_folder(spelled: str) -> Path | None:
+    """Tasks have no home folder, so `expanduser` and `expandvars` leave its symbol in a path."""
+    found = re.search(r"(?:^|/)(?:~([\w.-]*)|\$HOME|\$\{HOME})(/.*|$)", spelled)
+    if found and os.path.isabs(home := os.path.expanduser(f"~{found[1] or ''}")):
+        return Path(os.path.normpath(home + found[2]))
+    return None
 
 
 def script() -> list[Path]:
@@ -104,13 +114,7 @@ class Outputs:
             for path, target in targets.items():
                 if Path(path).is_relative_to(parent):
                     links.setdefault(in_task(os.path.relpath(path, parent)), target)
-        # Otherwise tasks stay at the top, where the job's files have their names.
-        is_elsewhere = any(
-            not os.path.isabs(given) and name != as_in_tasks(os.path.normpath(given))
-            for name, given in self.files.items()
-        )
-        needs_path = self.folders or is_elsewhere or self.working != self.base
-        working = in_task(self.working) if needs_path else ""
+        working = "" if self.starts_at_top() else in_task(self.working)
         for name, given in self.files.items():
             if self.keeps_name(name, given):
                 links.setdefault(posixpath.join(working, name), name)
@@ -123,6 +127,14 @@ class Outputs:
         links = {link: one for link, one in sorted(links.items()) if link != one}
         outputs = {name: in_task(folder) for name, folder in self.folders.items()}
         return links, made, sorted(self.files), outputs, working
+
+    def starts_at_top(self) -> bool:
+        """Whether calls work in "/", where the job's files have their names."""
+        is_elsewhere = any(
+            not os.path.isabs(given) and name != as_in_tasks(os.path.normpath(given))
+            for name, given in self.files.items()
+        )
+        return not self.folders and not is_elsewhere and self.working == self.base
 
     def keeps_name(self, name: str, given: str) -> bool:
         """Whether the working directory of calls gets a link to a file that lies elsewhere."""
@@ -137,15 +149,34 @@ class Outputs:
         is_inside = any(map(self.working.is_relative_to, named))
         return not (os.path.isabs(given) or is_taken or is_inside)
 
-    def at_home(self, spelled: str) -> Path:
-        """The file that a call has meant by this path."""
+    def meanings(self, spelled: str) -> list[Path]:
+        """What a call may have meant by a path (`_guest.files.spelled`), likeliest first."""
+        if path := in_home_folder(spelled):
+            return [path]
         path = Path(os.path.normpath(self.working / spelled))
-        if len(path.parts) < 2 or os.path.exists(os.path.join(*path.parts[:2])):
-            return path
-        # It comes from the `__file__` of a module, or from `os.getcwd()`.
+        if not spelled.startswith("/"):
+            return [path]
+        # It may come from the `__file__` of a module, or from `os.getcwd()`.
         bases = [*(file.parent for file in script()), self.working]
-        places = [base / in_task(path) for base in bases]
-        return next((one for one in places if os.path.exists(one)), places[0])
+        if spelled.startswith("/../"):
+            if path == path.parent:
+                # Every folder has files, so a listing further up would be a poor guess.
+                return [self.working.parent, self.working, self.working.parent.parent]
+            bases += self.working.parents
+        places = [base / path.relative_to(path.anchor) for base in bases]
+        is_real = os.path.exists(os.path.join(*path.parts[:2]))
+        return list(dict.fromkeys([path, *places] if is_real else places))
+
+    def at_home(self, spelled: str) -> Path:
+        places = self.meanings(spelled)
+        return next(filter(os.path.exists, places), places[0])
+
+    def is_above_top(self, spelled: str, path: Path) -> bool:
+        """Whether the call has tried to leave "/". Naming a relative path makes that work."""
+        is_outside = not path.is_relative_to(self.working)
+        is_derived = path != Path(os.path.normpath(spelled))
+        climbs = spelled.startswith(("..", "/../")) and path.drive == self.base.drive
+        return climbs and is_outside and is_derived and self.starts_at_top()
 
     def shown(self, path: Path) -> str:
         is_inside = path.is_relative_to(self.base)
@@ -153,6 +184,14 @@ class Outputs:
 
     def option(self, name: str, path: str) -> str:
         return _hints.option(name, path, has_flags=self.has_flags)
+
+    def advice_to_read(self, spelled: str, start: Path, path: Path) -> str:
+        """`start` is the meaning of `spelled`, and `path` is what to send from there."""
+        name = self.shown(path)
+        if self.is_above_top(spelled, start):
+            name = printable(os.path.relpath(path, self.base))
+        advice = f"add {self.option('files', name)}"
+        return f"{NO_HOME}, and {advice}" if in_home_folder(spelled) else advice
 
     def advice_to_write(self, path: Path) -> str:
         """Names the highest folder that is allowed, so that one option covers similar files."""

@@ -93,8 +93,10 @@ def link_each_file(folder: str, target: str) -> None:
 
 
 def spelled(path: str) -> str:
+    """The path for `_paths.Outputs.meanings`."""
     if os.path.isabs(path):
-        return path
+        # The parent of "/" is "/", so the call may have meant a folder above.
+        return f"/..{path}" if start == "/" and state.may_climb else path
     if start == "/":  # Here `relpath` would drop a leading "..".
         return os.path.normpath(os.path.join(os.getcwd()[1:], path))
     return os.path.relpath(path, start)

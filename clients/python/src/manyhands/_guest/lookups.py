@@ -211,7 +211,7 @@ def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
     system = (one for one in SYSTEM_FOLDERS if not files.start.startswith(one))
     if not f"{path}/".startswith((*system, *files.inputs)):
         is_start = path == files.start and os.path.isabs(text)
-        spelled = "." if is_start else files.spelled(text)
+        spelled = "." if is_start and not state.may_climb else files.spelled(text)
         table = setup_searches if state.entered is None else searches
         if len(table) < MOST_SEARCHES:
             table[spelled, pattern] = None

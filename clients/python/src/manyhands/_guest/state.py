@@ -51,6 +51,8 @@ setup_error: Exception | None = None
 absent_modules: list[str] = []
 # What `from module import *` gives on the user's machine, by module.
 public_names: dict[str, list[str]] = {}
+# Whether the user's code may derive a folder above the working directory from its path.
+may_climb = False
 # Whether `files` has anything to look at after the present call.
 has_used_files = False
 # The real paths of output files that were created by appending, and so may be longer at home.

@@ -17,6 +17,7 @@ from .._capture.pickling import Pickles
 from .._errors import Error, RemoteError, RemoteTraceback, UnknownClass
 from .._guest.errors import slots_of
 from .._guest.stand_ins import IN_SCRIPT
+from .._paths import NO_HOME
 from . import classes, console, versions
 from .console import printable
 from .decoding import Decoder
@@ -143,6 +144,9 @@ def exception_of(
             text += f"Its attribute {printable(attribute)} cannot travel back.\n"
     if kind in (ImportError, ModuleNotFoundError) and isinstance(error, ImportError):
         explain_import(error, pickles, has_flags=has_flags)
+    if kind is RuntimeError and message == "Could not determine home directory.":
+        option = _hints.option("files", "PATH", has_flags=has_flags)
+        error.args = (f"{message} On volunteers, {NO_HOME}, and add {option}",)
     if kind is MemoryError:
         more = _hints.limit("memory", "1GiB", has_flags=has_flags)
         text += f"Tasks get more memory with {more}.\n"

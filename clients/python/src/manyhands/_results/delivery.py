@@ -268,7 +268,7 @@ class Delivery:
             elif use == "append" and os.path.isdir(path.parent):
                 advice = f"{APPENDING} and {outputs.advice_to_write(path)}"
             elif use == "read" and os.path.exists(path):
-                advice = f"add {outputs.option('files', outputs.shown(path))}"
+                advice = outputs.advice_to_read(spelled, path, path)
             elif use == "output" and os.path.exists(path):
                 advice = (
                     "files in output folders are not sent; copy it elsewhere and add "

@@ -10,7 +10,7 @@ import warnings
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from .._paths import Outputs
+from .._paths import Outputs, in_home_folder
 from .console import printable
 
 # For each job: its warnings, and the names that are compared with patterns.
@@ -30,17 +30,22 @@ class Searches:
         if not self.warnings_left or (spelled, pattern) in self.seen:
             return
         self.seen.add((spelled, pattern))
-        outputs, start = self.outputs, self.outputs.at_home(spelled)
-        matches = self.matches(start, [part for part in pattern.split("/") if part])
-        if not (path := next(filter(self.is_unsent, matches), None)):
-            return
+        outputs, parts = self.outputs, [part for part in pattern.split("/") if part]
+        for start in outputs.meanings(spelled):
+            for path in self.matches(start, parts):
+                if self.is_unsent(path) or self.is_out_of_reach(spelled, start, path):
+                    return self.warn(spelled, pattern, start, path)
+
+    def warn(self, spelled: str, pattern: str, start: Path, path: Path) -> None:
+        outputs = self.outputs
         # One warning covers the files of a folder.
         if (topic := f"search in {path.parent}") not in outputs.warned:
             outputs.warned.add(topic)
             self.warnings_left -= 1
+            advice = self.advice(spelled, pattern, start, path)
             text = (
                 f"a call looked for {outputs.shown(start / pattern)}, but volunteers do "
-                f"not have {outputs.shown(path)}: {self.advice(start, path, pattern)}"
+                f"not have {outputs.shown(path)}: {advice}"
             )
             warnings.warn_explicit(text, UserWarning, "manyhands", 0)
 
@@ -65,16 +70,27 @@ class Searches:
 
     def is_unsent(self, path: Path) -> bool:
         real = path.resolve()
+        if path == in_home_folder("~"):
+            return False  # Nobody should be advised to send all of it.
         if self.is_output(real):
             return not real.is_dir() and not self.is_delivered(real)
-        is_input = any(map(real.is_relative_to, self.outputs.inputs))
         named = [*self.outputs.inputs, *self.outputs.folders.values()]
-        return not is_input and not any(one.is_relative_to(real) for one in named)
+        has_named = any(one.is_relative_to(real) for one in named)
+        return not self.is_input(real) and not has_named
+
+    def is_out_of_reach(self, spelled: str, start: Path, path: Path) -> bool:
+        """Whether the file was sent, but the call's path does not lead to it in a task."""
+        is_above = all(self.outputs.is_above_top(spelled, one) for one in (start, path))
+        is_astray = is_above or in_home_folder(spelled) is not None
+        return is_astray and self.is_input(path.resolve())
+
+    def is_input(self, real: Path) -> bool:
+        return any(map(real.is_relative_to, self.outputs.inputs))
 
     def is_output(self, real: Path) -> bool:
         return any(map(real.is_relative_to, self.outputs.folders.values()))
 
-    def advice(self, start: Path, path: Path, pattern: str) -> str:
+    def advice(self, spelled: str, pattern: str, start: Path, path: Path) -> str:
         outputs = self.outputs
         if self.is_output(path.resolve()):
             return (
@@ -83,8 +99,9 @@ class Searches:
             )
         kept = [outputs.base, *outputs.folders.values()]
         is_too_wide = any(one.is_relative_to(start) for one in kept)
-        shown = outputs.shown(path if is_too_wide else start)
-        advice = f"add {outputs.option('files', shown)}"
+        is_too_wide |= start == in_home_folder("~")
+        advice = outputs.advice_to_read(spelled, start, path if is_too_wide else start)
         if not pattern and path.is_dir():
+            shown = outputs.shown(path)
             advice += f", or {outputs.option('outputs', shown)} if calls write there"
         return advice
