@@ -5,4 +5,5 @@ mod client_only;
 mod emulated;
 mod installed;
 mod service;
+mod tutorial;
 mod wheel;

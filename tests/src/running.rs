@@ -19,7 +19,7 @@ pub struct Running {
 
 impl Running {
     /// `log` is the file with the command's messages.
-    pub(crate) const fn new(process: Child, log: PathBuf) -> Self {
+    pub const fn new(process: Child, log: PathBuf) -> Self {
         Self { process, log }
     }
 
@@ -73,7 +73,8 @@ impl Running {
         }
     }
 
-    fn messages(&self) -> String {
+    /// What it has written to standard error.
+    pub fn messages(&self) -> String {
         std::fs::read_to_string(&self.log).unwrap_or_default()
     }
 }

@@ -1,7 +1,7 @@
 //! The Python client as pip installs it: from the wheel that a server offers, and from a git URL.
 
 use super::installed::package;
-use crate::python::client::{succeeds, with_python};
+use crate::python::client::succeeds;
 use shared::api::downloads::DownloadList;
 use std::process::Command;
 use tests::cluster::Cluster;
@@ -11,16 +11,6 @@ use tests::python_program::{client_folder, copy_python_program, with_pip};
 
 /// The first example of the guide.
 const GUIDE: &str = include_str!("../../../docs/python-client.md");
-
-const POOL_SCRIPT: &str = "from manyhands import Pool
-
-def square(number):
-    return number * number
-
-if __name__ == '__main__':
-    with Pool() as pool:
-        print(pool.map(square, range(5)))
-";
 
 /// A program of the user's environment. With `path`, it finds other programs only there.
 fn in_environment(user: &CommandLine, program: &str, path: Option<&str>) -> Command {
@@ -52,8 +42,8 @@ fn assert_installs(user: &CommandLine, requirement: &str, path: Option<&str>) {
     assert_eq!(Some(&*succeeds(&mut python)), shown);
 }
 
-/// A coordinator with two volunteers whose configuration file offers the wheel, and the wheel's
-/// address as the page of downloads gives it.
+/// A coordinator whose configuration file offers the wheel, and the wheel's address as the page of
+/// downloads gives it.
 fn serve_wheel() -> (Cluster, String) {
     let wheel = package(".whl");
     let name = wheel.file_name().expect("a file").to_string_lossy();
@@ -69,22 +59,14 @@ fn serve_wheel() -> (Cluster, String) {
     let list: DownloadList = serde_json::from_slice(&list).expect("a list");
     let sha256 = list.files.first().expect("the wheel is listed").sha256;
     let address = format!("{}/downloads/{name}#sha256={sha256}", cluster.url());
-    (with_python(cluster, &["ann", "bob"]), address)
+    (cluster, address)
 }
 
 #[test]
-fn the_wheel_of_a_running_server_has_all_that_the_first_example_and_a_pool_need() {
-    let (cluster, address) = serve_wheel();
+fn the_wheel_of_a_running_server_has_all_that_the_first_example_needs() {
+    let (_cluster, address) = serve_wheel();
     // Neither Rust nor another `manyhands` is on this path.
-    let (user, path) = (CommandLine::default(), Some("/nowhere"));
-    assert_installs(&user, &address, path);
-    let mut python = in_environment(&user, "python", path);
-    python.arg(user.file("squares.py", POOL_SCRIPT));
-    python.env("MANYHANDS_URL", cluster.url());
-    assert_eq!(succeeds(&mut python), "[0, 1, 4, 9, 16]\n");
-    cluster.until("a volunteer of that server has voted", |cluster| {
-        (cluster.node("ann")?.record.accepted > 0).then_some(())
-    });
+    assert_installs(&CommandLine::default(), &address, Some("/nowhere"));
 }
 
 #[test]
