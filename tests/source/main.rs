@@ -1,6 +1,8 @@
 //! Rules for the files of the project, checked without starting anything.
 
 #[cfg(test)]
+mod changelog;
+#[cfg(test)]
 mod documents;
 #[cfg(test)]
 mod layering;
