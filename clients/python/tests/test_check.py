@@ -21,10 +21,11 @@ import numpy as np
 import pytest
 
 import manyhands
-from manyhands import _batch, _check, _job_files
+from manyhands import _batch, _command, _job_files
 from manyhands.__main__ import make_parser
-from manyhands._differences import first_difference
-from manyhands._values import encode
+from manyhands._check import comparison
+from manyhands._check.differences import first_difference
+from manyhands._guest.values import encode
 from test_executor import until
 
 # Asks the kernel for its version of Landlock (landlock_create_ruleset(2)).
@@ -41,7 +42,7 @@ def scratch(tmp_path, monkeypatch):
     folder.mkdir()
     monkeypatch.setenv("TMPDIR", str(folder))
     monkeypatch.delenv("PYTHONHASHSEED", raising=False)
-    monkeypatch.setattr(_check, "claims", {})
+    monkeypatch.setattr(comparison, "claims", {})
     monkeypatch.chdir(tmp_path)
     return folder
 
@@ -52,7 +53,7 @@ def started(function, item=0, **options):
     The function must be a local one. Otherwise each run would import this file.
     """
     batch = manyhands.Pool(**options)._executor._batch_of(function, [[item]], None)
-    check = _check.Check()
+    check = comparison.Check()
     check.start(batch)
     return check
 
@@ -82,7 +83,7 @@ def warnings_for(check, theirs):
 
 @pytest.mark.server
 def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_shown(monkeypatch):
-    post, begin, checks, ours = _batch.Batch.post, _check.Check.start, [], []
+    post, begin, checks, ours = _batch.Batch.post, comparison.Check.start, [], []
 
     def start(check, batch):
         checks.append(check)
@@ -99,7 +100,7 @@ def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_shown(monkeyp
     def largest(_):
         return {"sizes": [1, sys.maxsize]}
 
-    monkeypatch.setattr(_check.Check, "start", start)
+    monkeypatch.setattr(comparison.Check, "start", start)
     monkeypatch.setattr(_batch.Batch, "post", post_after_the_check)
     with pytest.warns(RuntimeWarning) as caught:
         with manyhands.Executor(check=True, seed=7) as executor:
@@ -139,7 +140,7 @@ def test_the_first_difference_is_found_with_a_tolerance(ours, theirs, expected):
 
 
 def test_an_exception_on_one_side_is_a_difference_unless_the_check_may_cause_it():
-    differ = _check.difference_of
+    differ = comparison.difference_of
     assert differ(answer(1), failure("ValueError")).theirs == "raises ValueError(1)"
     assert differ(failure("ValueError"), answer(1)).ours == "raises ValueError(1)"
     assert not differ(failure("ValueError", "here"), failure("ValueError", "there"))
@@ -178,7 +179,7 @@ def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatc
         base = manyhands.Executor(check=make_parser().parse_args([flag, "a.py"]).check)
         assert setting(manyhands.Pool(executor=base)) is expected
     assert started(abs, check=False).thread.ident is None
-    monkeypatch.setattr(_check, "can_confine", lambda: False)
+    monkeypatch.setattr(comparison, "can_confine", lambda: False)
     assert not finished(abs).ours
 
 
@@ -189,7 +190,7 @@ def test_the_checked_call_is_the_first_of_any_task(tmp_path, count, chunksize, m
     executor = manyhands.Pool(maxtasksperchild=most)._executor
     batch = executor._batch_of(abs, zip(range(count)), chunksize)
     _job_files.write(batch, tmp_path / "job")
-    lines = {batch.calls[_check.index_of_call(batch)][0] for _ in range(10_000)}
+    lines = {batch.calls[comparison.index_of_call(batch)][0] for _ in range(10_000)}
     files = (tmp_path / "job" / _job_files.CALLS).iterdir()
     tasks = [file.read_text().splitlines()[:: chunksize or count] for file in files]
     assert lines == {line for firsts in tasks for line in firsts}
@@ -211,7 +212,13 @@ def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):
             lambda: os.chmod(outside, 0),
             lambda: os.utime(outside, (0, 0)),
             lambda: os.kill(os.getppid(), 0),
+            lambda: os.chown(outside, -1, -1),
+            lambda: os.setxattr(outside, "user.a", b""),
+            lambda: fcntl.ioctl(0, 0),
+            lambda: signal.raise_signal(0),
             os.setsid,
+            os.setpgrp,
+            socket.socketpair,
             *(lambda one=one: send(*one) for one in addresses),
         ]:
             try:
@@ -219,6 +226,11 @@ def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):
             except PermissionError as error:
                 refused.append(error.errno)
         with open("own", "x"), open(os.devnull, "w"), tempfile.TemporaryFile():
+            os.rename("own", Path(tempfile.mkdtemp(), "moved"))
+            os.memfd_create("allowed")
+            subprocess.check_call(
+                ["sh", "-c", f"cat {outside} > copy && ! rm {outside}"]
+            )
             return [Path("data").read_text(), refused]
 
     outside = str(tmp_path / "data")
@@ -235,7 +247,7 @@ def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):
             (one.family, one.type, one.getsockname()) for one in (tcp, udp, unix)
         ]
         check = finished(attempt, addresses, files=["data"])
-    expected = {"value": encode(["kept", [errno.EACCES] * 11])}
+    expected = {"value": encode(["kept", [errno.EACCES] * 17])}
     assert list(map(json.loads, check.ours)) == [expected] * 2 * CAN_CONFINE
     assert Path(outside).read_text() == "kept"
 
@@ -247,16 +259,26 @@ def test_without_confinement_a_demanded_check_works_on_copies_of_files(monkeypat
         return Path("data").read_text()
 
     Path("data").write_text("kept")
-    monkeypatch.setattr(_check, "can_confine", lambda: False)
+    use_binary(monkeypatch, 'test "$2" = --help')
     check = finished(append, check=True, files=["data"])
     assert list(map(json.loads, check.ours)) == [{"value": "kept!"}] * 2
     assert Path("data").read_text() == "kept"
 
 
-def test_the_call_does_not_run_if_its_confinement_fails(tmp_path, monkeypatch):
-    monkeypatch.setattr(_check, "can_confine", lambda: True)
-    unknown = "import os; os.uname = lambda: os.uname_result('?????')\n"
-    monkeypatch.setattr(_check, "BOOTSTRAP", unknown + _check.BOOTSTRAP)
+def use_binary(monkeypatch, script):
+    binary = Path("binary").absolute()
+    binary.write_text(f"#!/bin/sh\n{script}")
+    binary.chmod(0o755)
+    monkeypatch.setattr(_command, "binary", lambda: str(binary))
+    monkeypatch.setattr(comparison, "can_confine", comparison.can_confine.__wrapped__)
+
+
+# A release without the command, and a binary that fails only once it gets the call.
+@pytest.mark.parametrize("script", ["exit 2", "test $# -le 2"])
+def test_the_call_does_not_run_if_its_confinement_fails(tmp_path, monkeypatch, script):
+    use_binary(monkeypatch, script)
+    assert not finished(os.mkdir, str(tmp_path / "made")).ours
+    comparison.claims.clear()
     with pytest.warns(RuntimeWarning, match="mkdir was not checked"):
         finished(os.mkdir, str(tmp_path / "made"), check=True)
     assert not (tmp_path / "made").exists()
@@ -265,7 +287,7 @@ def test_the_call_does_not_run_if_its_confinement_fails(tmp_path, monkeypatch):
 # The call and its child hold a lock on a file for as long as they live.
 ENDLESS = """
 import fcntl, os, signal, sys, manyhands
-from manyhands._check import Check
+from manyhands._check.comparison import Check
 
 def endless(path):
     fcntl.flock(file := open(path), fcntl.LOCK_EX)

@@ -33,6 +33,8 @@ mod system_calls {
     pub(super) fn forbid() -> std::io::Result<bool> {
         Ok(false)
     }
+    #[cfg(target_os = "linux")]
+    pub(super) use forbid as forbid_side_effects;
 }
 
 #[cfg(unix)]
@@ -104,6 +106,32 @@ pub(crate) fn enter<T>(start_threads: impl FnOnce() -> io::Result<T>) -> io::Res
 #[cfg(windows)]
 pub(crate) fn enter<T>(start_threads: impl FnOnce() -> io::Result<T>) -> io::Result<(T, Sandbox)> {
     Ok((start_threads()?, Sandbox::default()))
+}
+
+/// A looser confinement, for the call that the Python client checks: no sockets, no signals, and no
+/// writing outside `folder`. It guards against accidents in the user's own code, not against an
+/// attacker. Fails unless all of it is enforced.
+#[cfg(target_os = "linux")]
+pub fn forbid_side_effects(folder: Option<&std::path::Path>) -> io::Result<()> {
+    use landlock::{ABI, AccessFs, CompatLevel, Compatible as _, Ruleset, RulesetAttr as _};
+    use landlock::{RulesetCreatedAttr as _, path_beneath_rules};
+    // Before version 3 (Linux 6.2), Landlock cannot keep a process from emptying files.
+    let writing = AccessFs::from_write(ABI::V3);
+    let overwriting = AccessFs::WriteFile | AccessFs::Truncate;
+    let apply = || {
+        Ruleset::default()
+            .set_compatibility(CompatLevel::HardRequirement)
+            .handle_access(writing)?
+            .create()?
+            .add_rules(path_beneath_rules(["/dev/null"], overwriting))?
+            .add_rules(path_beneath_rules(folder, writing))?
+            .restrict_self()
+    };
+    apply().map_err(io::Error::other)?;
+    if !system_calls::forbid_side_effects()? {
+        return Err(io::Error::other("this system allows no seccomp filter"));
+    }
+    Ok(())
 }
 
 /// Ends this process, and each that it starts, once it has used so much processor time.

@@ -20,33 +20,32 @@ const FIRST_NEWER_CALL: u32 = 451;
 /// `F_SETOWN` and `F_SETOWN_EX` of `asm-generic/fcntl.h`: a socket then signals the named process.
 const SET_OWNER: [u32; 2] = [8, 15];
 
-/// What the default profile of Docker forbids too, or allows only to administrators, and whatever
-/// reaches files, other processes or the network.
-const FORBIDDEN: &[libc::c_long] = &[
-    // Files, by their names.
-    libc::SYS_fchmodat,
-    libc::SYS_fchownat,
-    libc::SYS_linkat,
-    libc::SYS_lremovexattr,
-    libc::SYS_lsetxattr,
-    libc::SYS_mkdirat,
-    libc::SYS_mknodat,
-    libc::SYS_openat,
-    libc::SYS_openat2,
-    libc::SYS_removexattr,
-    #[cfg(not(target_arch = "riscv64"))]
-    libc::SYS_renameat,
-    libc::SYS_renameat2,
-    libc::SYS_setxattr,
-    libc::SYS_symlinkat,
-    libc::SYS_truncate,
-    libc::SYS_unlinkat,
-    libc::SYS_utimensat,
-    // The file with machine code. These calls need no descriptor that is open for writing.
+/// Forbidden to guests and to the Python client's checked call.
+const SIDE_EFFECTS: &[libc::c_long] = &[
+    // Changes to files that Landlock does not cover.
     libc::SYS_fchmod,
+    libc::SYS_fchmodat,
     libc::SYS_fchown,
+    libc::SYS_fchownat,
     libc::SYS_fremovexattr,
     libc::SYS_fsetxattr,
+    libc::SYS_lremovexattr,
+    libc::SYS_lsetxattr,
+    libc::SYS_removexattr,
+    libc::SYS_setxattr,
+    libc::SYS_utimensat,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_chmod,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_chown,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_futimesat,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_lchown,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_utime,
+    #[cfg(target_arch = "x86_64")]
+    libc::SYS_utimes,
     // Signals. `ioctl` can name the process that a socket signals (`FIOSETOWN` in socket(7)).
     libc::SYS_ioctl,
     libc::SYS_kill,
@@ -54,13 +53,37 @@ const FORBIDDEN: &[libc::c_long] = &[
     libc::SYS_rt_sigqueueinfo,
     libc::SYS_rt_tgsigqueueinfo,
     libc::SYS_tkill,
+    // Memory and queues that processes share.
+    libc::SYS_mq_unlink,
+    libc::SYS_msgget,
+    libc::SYS_semget,
+    libc::SYS_shmget,
+    // Sockets of every kind. io_uring has its own way to open one.
+    libc::SYS_io_uring_setup,
+    libc::SYS_socket,
+    libc::SYS_socketpair,
+];
+
+/// Also forbidden to guests: what the default profile of Docker forbids too, or allows only to
+/// administrators, and whatever else reaches files, other processes or the network.
+const FORBIDDEN: &[libc::c_long] = &[
+    // Files, by their names.
+    libc::SYS_linkat,
+    libc::SYS_mkdirat,
+    libc::SYS_mknodat,
+    libc::SYS_openat,
+    libc::SYS_openat2,
+    #[cfg(not(target_arch = "riscv64"))]
+    libc::SYS_renameat,
+    libc::SYS_renameat2,
+    libc::SYS_symlinkat,
+    libc::SYS_truncate,
+    libc::SYS_unlinkat,
     // Priorities, memory and queues of other processes.
     libc::SYS_ioprio_set,
     libc::SYS_migrate_pages,
     libc::SYS_move_pages,
-    libc::SYS_mq_unlink,
     libc::SYS_msgctl,
-    libc::SYS_msgget,
     libc::SYS_msgrcv,
     libc::SYS_msgsnd,
     libc::SYS_sched_setaffinity,
@@ -68,13 +91,11 @@ const FORBIDDEN: &[libc::c_long] = &[
     libc::SYS_sched_setparam,
     libc::SYS_sched_setscheduler,
     libc::SYS_semctl,
-    libc::SYS_semget,
     libc::SYS_semop,
     libc::SYS_semtimedop,
     libc::SYS_setpriority,
     libc::SYS_shmat,
     libc::SYS_shmctl,
-    libc::SYS_shmget,
     // Other programs and processes.
     libc::SYS_execve,
     libc::SYS_execveat,
@@ -90,15 +111,12 @@ const FORBIDDEN: &[libc::c_long] = &[
     libc::SYS_bind,
     libc::SYS_connect,
     libc::SYS_listen,
-    libc::SYS_socket,
-    libc::SYS_socketpair,
     // Large interfaces of the kernel.
     libc::SYS_add_key,
     libc::SYS_bpf,
     libc::SYS_fanotify_init,
     libc::SYS_io_uring_enter,
     libc::SYS_io_uring_register,
-    libc::SYS_io_uring_setup,
     libc::SYS_keyctl,
     libc::SYS_perf_event_open,
     libc::SYS_request_key,
@@ -132,11 +150,7 @@ const FORBIDDEN: &[libc::c_long] = &[
 /// Older forms of the calls for files, which only this processor has.
 #[cfg(target_arch = "x86_64")]
 const OLDER_FORMS: &[libc::c_long] = &[
-    libc::SYS_chmod,
-    libc::SYS_chown,
     libc::SYS_creat,
-    libc::SYS_futimesat,
-    libc::SYS_lchown,
     libc::SYS_link,
     libc::SYS_mkdir,
     libc::SYS_mknod,
@@ -145,17 +159,36 @@ const OLDER_FORMS: &[libc::c_long] = &[
     libc::SYS_rmdir,
     libc::SYS_symlink,
     libc::SYS_unlink,
-    libc::SYS_utime,
-    libc::SYS_utimes,
 ];
 #[cfg(not(target_arch = "x86_64"))]
 const OLDER_FORMS: &[libc::c_long] = &[];
 
-/// Makes these calls fail in this thread and those that it starts. Returns false if the kernel has
-/// no filters, or if an outer filter forbids them.
+/// Applies the filter for guests.
 pub(super) fn forbid() -> io::Result<bool> {
-    let listed = rules().and_then(refusing).map_err(io::Error::other)?;
-    match apply_filter(&[hiding_calls(), listed].concat()) {
+    // Without `memfd_create`, wasmtime copies a program's data, where it would fail at the limit of
+    // open files (`MemoryImageSource::from_data` in its source).
+    Ok(refuse(always(&[libc::SYS_memfd_create]), libc::ENOSYS)?
+        && refuse(rules().map_err(io::Error::other)?, libc::EPERM)?)
+}
+
+/// Applies the filter for the checked call. The client recognises a refusal by `EACCES`.
+pub(super) fn forbid_side_effects() -> io::Result<bool> {
+    let mut rules = always(SIDE_EFFECTS);
+    rules.extend(always(&[libc::SYS_mq_open, libc::SYS_tgkill]));
+    // Children stay in the process group, and so end with it.
+    rules.extend(always(&[libc::SYS_setpgid, libc::SYS_setsid]));
+    refuse(rules, libc::EACCES)
+}
+
+/// Makes calls fail with `errno` in this thread and whatever it starts. Returns false if the kernel
+/// has no filters, or if an outer filter forbids them.
+fn refuse(rules: Rules, errno: i32) -> io::Result<bool> {
+    let refusal = SeccompAction::Errno(errno.unsigned_abs());
+    let listed = TargetArch::try_from(std::env::consts::ARCH)
+        .and_then(|processor| SeccompFilter::new(rules, SeccompAction::Allow, refusal, processor))
+        .and_then(BpfProgram::try_from)
+        .map_err(io::Error::other)?;
+    match apply_filter(&[hiding_newer_calls(), listed].concat()) {
         Ok(()) => Ok(true),
         Err(Error::Seccomp(_)) => Ok(false),
         Err(error) => Err(io::Error::other(error)),
@@ -165,14 +198,17 @@ pub(super) fn forbid() -> io::Result<bool> {
 /// Forbidden calls. One with rules is forbidden only if any of them matches.
 type Rules = BTreeMap<libc::c_long, Vec<SeccompRule>>;
 
+fn always(calls: &[libc::c_long]) -> Rules {
+    calls.iter().map(|call| (*call, Vec::new())).collect()
+}
+
 fn rules() -> Result<Rules, BackendError> {
     let argument = |index, comparison, value: u32| {
         let length = SeccompCmpArgLen::Dword;
         let condition = SeccompCondition::new(index, length, comparison, value.into())?;
         SeccompRule::new(vec![condition])
     };
-    let always = FORBIDDEN.iter().chain(OLDER_FORMS);
-    let mut rules: Rules = always.map(|call| (*call, Vec::new())).collect();
+    let mut rules = always(&[SIDE_EFFECTS, FORBIDDEN, OLDER_FORMS].concat());
     // `abort` signals the own process, and `setrlimit` names it as 0.
     for (call, own) in [
         (libc::SYS_tgkill, std::process::id()),
@@ -187,19 +223,10 @@ fn rules() -> Result<Rules, BackendError> {
     Ok(rules)
 }
 
-fn refusing(rules: Rules) -> Result<BpfProgram, BackendError> {
-    let processor = TargetArch::try_from(std::env::consts::ARCH)?;
-    let refuse = SeccompAction::Errno(libc::EPERM.unsigned_abs());
-    SeccompFilter::new(rules, SeccompAction::Allow, refuse, processor)?.try_into()
-}
-
 /// Makes newer calls look missing, so that libc uses older ones. New kernels add forms of forbidden
 /// calls, such as `fchmodat2`, and x32 has a second, high number for each call (seccomp(2)).
 /// seccompiler cannot compare the number of a call with a bound.
-///
-/// `memfd_create` looks missing too. wasmtime then copies a program's data, where it would fail at
-/// the limit of open files (`MemoryImageSource::from_data` in its source).
-fn hiding_calls() -> BpfProgram {
+fn hiding_newer_calls() -> BpfProgram {
     let instruction = |code: u32, k, jf| sock_filter {
         code: code.try_into().expect("codes of BPF have 16 bits"),
         jt: 0,
@@ -207,15 +234,10 @@ fn hiding_calls() -> BpfProgram {
         k,
     };
     let missing = SeccompAction::Errno(libc::ENOSYS.unsigned_abs()).into();
-    let memfd_create = libc::SYS_memfd_create
-        .try_into()
-        .expect("numbers of calls are small");
     vec![
         // The number is the first field of `seccomp_data`.
         instruction(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, 0, 0),
         instruction(libc::BPF_JMP | libc::BPF_JGE, FIRST_NEWER_CALL, 1),
-        instruction(libc::BPF_RET, missing, 0),
-        instruction(libc::BPF_JMP | libc::BPF_JEQ, memfd_create, 1),
         instruction(libc::BPF_RET, missing, 0),
     ]
 }

@@ -1,4 +1,4 @@
-"""The process that runs one call on the user's machine for `_check`.
+"""The process that runs one call on the user's machine for `comparison`.
 
 It prints the path of an empty folder, in which the client writes the job's files and
 `REQUEST`. The first byte on its input starts a child, which prints the call's answer. The
@@ -14,16 +14,19 @@ import signal
 import sys
 import tempfile
 from pathlib import Path
+from typing import NoReturn
 
-from . import _check_outputs
-from ._check_random import Numbers
+from . import redirection
+from .seeding import Numbers
 
-# The request has the arguments of `run` as JSON.
+# The request is JSON: the arguments of `run`, and the binary that confines it, if any.
 JOB, REQUEST = "job", "request"
 START = b"\1"
 
 
 def main() -> None:
+    if len(sys.argv) > 2:
+        run_child(Path(sys.argv[2]), is_confined=True)
     # Ctrl-C must reach only the client. A new session would do that too, but Linux gives
     # each session its own share of the processor, whatever its priority (sched(7)).
     os.setpgid(0, 0)
@@ -32,11 +35,7 @@ def main() -> None:
         if os.read(0, 1) != START:
             return
         if not (child := os.fork()):
-            try:
-                os.setpgid(0, 0)
-                run(Path(folder), **json.loads(Path(folder, REQUEST).read_text()))
-            finally:
-                os._exit(0)
+            run_child(Path(folder), is_confined=False)
         # Either process may be the first to run.
         with contextlib.suppress(OSError):
             os.setpgid(child, child)
@@ -45,6 +44,25 @@ def main() -> None:
         with contextlib.suppress(OSError):
             os.killpg(child, signal.SIGKILL)
         os.waitpid(child, 0)
+
+
+def run_child(folder: Path, *, is_confined: bool) -> NoReturn:
+    """To be confined, the child has the binary restart it, with the folder as an argument."""
+    try:
+        request = json.loads((folder / REQUEST).read_text())
+        binary = request.pop("confiner")
+        if not is_confined:
+            os.setpgid(0, 0)
+            os.nice(19)
+            # Linux ends this process first when memory is short (proc_pid_oom_score_adj(5)).
+            with contextlib.suppress(OSError):
+                Path("/proc/self/oom_score_adj").write_text("1000")
+            if binary:
+                command = [binary, "confine", folder, "--", *sys.orig_argv, folder]
+                os.execv(binary, command)  # noqa: S606
+        run(folder, is_confined=is_confined, **request)
+    finally:
+        os._exit(0)
 
 
 def run(
@@ -59,16 +77,8 @@ def run(
     answer = os.dup(1)
     for stream in (0, 1):
         os.dup2(os.open(os.devnull, os.O_RDWR), stream)
-    os.nice(19)
-    # Linux ends this process first when memory is short (proc_pid_oom_score_adj(5)).
-    with contextlib.suppress(OSError):
-        Path("/proc/self/oom_score_adj").write_text("1000")
     job, sys.argv = folder / JOB, argv
-    if is_confined:
-        from . import _confinement
-
-        _confinement.enter(str(folder))
-    else:
+    if not is_confined:
         # The job's folder has links to the user's files, and the call may write to them.
         job = Path(shutil.copytree(job, folder / "copy"))
     os.chdir(job)
@@ -81,8 +91,8 @@ def run(
     importlib.import_module("manyhands")
     sys.path[:0] = path
     if outputs:
-        task = importlib.import_module("manyhands._task")
-        _check_outputs.redirect(outputs, str(job), task.WRITING)
+        state = importlib.import_module("manyhands._guest.state")
+        redirection.redirect(outputs, str(job), state.WRITING)
     script = importlib.import_module("manyhands_job")
     if numbers:
         numbers.begin(line)

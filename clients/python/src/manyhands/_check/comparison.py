@@ -14,25 +14,28 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from . import _check_process, _job_files, _task, _windows
-from ._answers import Call
-from ._differences import Difference, brief, cut, first_difference, order, shown
-from ._output import printable
+from .. import _command, _job_files, _windows
+from .._guest import loading
+from .._results.answers import Call
+from .._results.console import printable
+from . import call_process
+from .differences import Difference, brief, cut, first_difference, order, shown
 
 if TYPE_CHECKING:
-    from ._batch import Batch
+    from .._batch import Batch
 
-# Imports `_check_process` without the rest of the client. The name `manyhands` stays free
+# Imports `call_process` without the rest of the client. The name `manyhands` stays free
 # for the package among the job's files.
 BOOTSTRAP = """import sys
 package = sys.modules["manyhands_check"] = type(sys)("manyhands_check")
 package.__path__ = [sys.argv[1]]
-from manyhands_check import _check_process
-_check_process.main()
+from manyhands_check import call_process
+call_process.main()
 """
 # The confinement, the scratch folder or a package that only volunteers have may cause these.
 # `shutil.copytree` keeps only the text of a `PermissionError`.
 EXCUSED = ("PermissionError", "[Errno 13]", "FileNotFoundError", "ModuleNotFoundError")
+PROCESSORS = ("x86_64", "aarch64")
 CAUSES = (
     "Likely causes: on volunteers, numpy's default integers have 32 bits (use "
     "dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
@@ -46,14 +49,19 @@ claims: dict[tuple[str, object], "Check"] = {}
 
 @functools.cache
 def can_confine() -> bool:
-    """Tries it in another process, because a system may end one that even asks."""
-    if _windows.IS_WINDOWS:
+    """Raises an error if the obstacle is the binary, not the system."""
+
+    def succeeds(*args: str) -> bool:
+        null = subprocess.DEVNULL
+        return not _command.start(args, stdin=null, stdout=null, stderr=null).wait()
+
+    is_supported = sys.platform == "linux" and os.uname().machine in PROCESSORS
+    if not is_supported or sys.maxsize < 1 << 32:
         return False
-    script = Path(__file__).with_name("_confinement.py")
-    command = [sys.executable, "-I", "-S", str(script)]
-    # Ctrl-C must not look like a refusal.
-    ran = subprocess.run(command, capture_output=True, start_new_session=True)  # noqa: S603
-    return not ran.returncode
+    # A system may end a process that even asks, so exit codes cannot tell the two apart.
+    if not succeeds("confine", "--help"):
+        raise ChildProcessError(f"{_command.binary()} is too old to confine the call")
+    return succeeds("confine")
 
 
 class Check:
@@ -151,8 +159,8 @@ class Check:
             "argv": sys.argv,
             "seed": seed,
             "outputs": self.batch.settings.outputs.aliases(),
+            "confiner": _command.binary() if can_confine() else None,
         }
-        request["is_confined"] = can_confine()
         package = str(Path(__file__).absolute().parent)
         with subprocess.Popen(  # noqa: S603
             [sys.executable, "-B", "-c", BOOTSTRAP, package],
@@ -173,16 +181,16 @@ class Check:
                     self.process = None
 
     def talk_to(self, process: "subprocess.Popen[Any]", request: str) -> bytes:
-        """See `_check_process`."""
+        """See `call_process`."""
         with open(process.stdout.fileno(), "rb", closefd=False) as output:  # type: ignore[union-attr]
             if not (place := output.readline()[:-1]):
                 raise ChildProcessError("its process has not started")
             folder = Path(os.fsdecode(place))
-            _job_files.write(self.batch, folder / _check_process.JOB)
-            (folder / _check_process.REQUEST).write_text(request)
+            _job_files.write(self.batch, folder / call_process.JOB)
+            (folder / call_process.REQUEST).write_text(request)
             with self.lock:
                 self.process = process
-                self.send(b"\0" if self.is_stopped else _check_process.START)
+                self.send(b"\0" if self.is_stopped else call_process.START)
             answer = output.readline()
         if not answer.endswith(b"\n"):
             raise ChildProcessError("its process has ended without a result")
@@ -235,7 +243,7 @@ def index_of_call(batch: "Batch") -> int:
 def function_of(call: Call, mapped: object) -> object:
     """The user's function, without the wrappers of joblib and `functools.partial`."""
     function = mapped if call.function is None else call.function
-    if function is _task.call_all:
+    if function is loading.call_all:
         function = call.args[0][0][0]
     while isinstance(function, functools.partial):
         function = function.func

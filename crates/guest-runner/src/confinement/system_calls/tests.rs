@@ -93,8 +93,8 @@ fn the_filter_alone_keeps_signals_and_limits_from_another_process() {
 #[test]
 fn a_filter_that_an_outer_one_forbids_is_reported_as_missing() {
     on_another_thread(|| {
-        let outer = refusing([(libc::SYS_seccomp, Vec::new())].into());
-        apply_filter(&outer.unwrap()).unwrap();
+        assert!(refuse(always(&[libc::SYS_seccomp]), libc::EPERM).unwrap());
+        assert!(crate::confinement::forbid_side_effects(None).is_err());
         assert!(!forbid().unwrap());
     });
 }
