@@ -25,8 +25,8 @@ impl AuditArgs {
         let tokens = session.client.tokens().await?.into_iter();
         let names = tokens.map(|token| (token.id, token.name)).collect();
         session.print.show(&changes, || {
-            let rows: Vec<_> = changes.iter().map(|change| row(change, &names)).collect();
-            table(&["WHEN", "WHO", "WHAT", "DETAIL"], &rows)
+            let rows = changes.iter().map(|change| row(change, &names));
+            table(&["WHEN", "WHO", "WHAT", "DETAIL"], rows)
         })
     }
 }

@@ -18,6 +18,7 @@ use submitter::ledger::known::KnownLedgers;
 
 /// File with the admin token in a coordinator's data directory.
 pub(super) const ADMIN_TOKEN: &str = "admin.token";
+pub(super) const DEFAULT_URL: &str = "http://127.0.0.1:8080";
 /// File with the submitter key in the data directory.
 const SUBMITTER_KEY: &str = "submitter.key";
 /// Retry an unreachable coordinator this long when a user waits for a quick answer.
@@ -28,12 +29,7 @@ pub(super) const SHORT_RETRY_TIME: Duration = Duration::from_secs(2);
 #[command(next_help_heading = "Coordinator")]
 pub(super) struct CoordinatorArgs {
     /// Address of the coordinator
-    #[arg(
-        long,
-        value_name = "URL",
-        default_value = "http://127.0.0.1:8080",
-        env = "MANYHANDS_URL"
-    )]
+    #[arg(long, value_name = "URL", default_value = DEFAULT_URL, env = "MANYHANDS_URL")]
     url: Address,
     /// PEM file with additional certificates to trust for https [default: tls.pem in the data
     /// directory, on the coordinator's machine]

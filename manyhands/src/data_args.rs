@@ -11,12 +11,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Clone, Args)]
 pub(super) struct DataArgs {
     /// Directory for keys and state [default: $XDG_DATA_HOME/manyhands or ~/.local/share/manyhands]
-    #[arg(
-        long,
-        value_name = "DIR",
-        env = "MANYHANDS_DATA",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "DIR", env = "MANYHANDS_DATA")]
     data: Option<PathBuf>,
     // Not a path, because clap refuses an empty one.
     #[arg(long, env = "XDG_DATA_HOME", hide = true, hide_env = true)]

@@ -61,8 +61,7 @@ fn report(deletion: &Deletion) -> String {
         let detail = plain(place.detail.as_deref().unwrap_or_default());
         vec![name(place), state.to_owned(), detail]
     };
-    let rows: Vec<_> = deletion.places.iter().map(row).collect();
-    let mut text = table(&["WHERE", "DATA", "NOTE"], &rows);
+    let mut text = table(&["WHERE", "DATA", "NOTE"], deletion.places.iter().map(row));
     let mut by_use: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for holder in &deletion.still_used_by {
         let named = plain(&format!("{} {}", holder.kind, holder.name));

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use clap::Args;
 
 pub(super) const EXAMPLES: &str =
-    "Examples:\n  manyhands guest    (a volunteer runs this automatically)";
+    "Examples:\n  manyhands guest    # a volunteer runs this automatically";
 
 /// Requests come over stdin.
 #[derive(Debug, Args)]

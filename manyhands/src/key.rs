@@ -27,7 +27,7 @@ pub(super) enum KeyCommand {
     #[command(
         before_help = "Examples:\n  manyhands key show\n  manyhands key show --key work.key --json"
     )]
-    Show(ShowArgs),
+    Show(CoordinatorArgs),
     /// Import a key file, for example one saved by the web page
     #[command(before_help = "Examples:\n  manyhands key import saved-by-the-page.json")]
     Import(ImportArgs),
@@ -41,7 +41,7 @@ pub(super) enum KeyCommand {
     Ask(requests::AskArgs),
     /// List pending requests to post jobs
     #[command(before_help = "Examples:\n  manyhands key requests")]
-    Requests(requests::RequestsArgs),
+    Requests(CoordinatorArgs),
     /// Decline a request to post jobs
     #[command(before_help = "Examples:\n  manyhands key decline 1f2e…64 hex digits")]
     Decline(requests::DeclineArgs),
@@ -60,7 +60,7 @@ pub(super) enum KeyCommand {
     List(usage::ListArgs),
     /// Show your key's usage and quota
     #[command(before_help = "Examples:\n  manyhands key usage")]
-    Usage(usage::UsageArgs),
+    Usage(CoordinatorArgs),
     /// Set a key's quota, overriding the coordinator's default
     #[command(
         before_help = "Examples:\n  manyhands key quota 1f2e3d4c --bytes 50GiB --fuel 5e14\n  manyhands key quota 1f2e3d4c --tasks none"
@@ -69,12 +69,6 @@ pub(super) enum KeyCommand {
     /// Stop and delete the jobs, sources, uploads and private sums of a key, on all servers
     #[command(before_help = "Examples:\n  manyhands key delete 1f2e3d4c --yes")]
     Delete(delete::DeleteArgs),
-}
-
-#[derive(Debug, Args)]
-pub(super) struct ShowArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
 }
 
 #[derive(Debug, Args)]
@@ -126,23 +120,23 @@ impl KeyCommand {
             Self::Import(args) => import(args),
             Self::Export(args) => export(args),
             Self::Ask(args) => args.run(console).await,
-            Self::Requests(args) => args.run(console).await,
+            Self::Requests(args) => requests::list(args, console).await,
             Self::Decline(args) => args.run(console).await,
             Self::Approve(args) => approve(args, console).await,
             Self::Revoke(args) => revoke(args, console).await,
             Self::List(args) => args.run(console).await,
-            Self::Usage(args) => args.run(console).await,
+            Self::Usage(args) => usage::show(args, console).await,
             Self::Quota(args) => args.run(console).await,
             Self::Delete(args) => args.run(console).await,
         }
     }
 }
 
-fn show(args: &ShowArgs) -> Result<()> {
-    let key = args.coordinator.own_key()?.submitter_key();
-    let path = args.coordinator.key_path()?;
+fn show(coordinator: &CoordinatorArgs) -> Result<()> {
+    let key = coordinator.own_key()?.submitter_key();
+    let path = coordinator.key_path()?;
     let value = json!({ "public_key": key, "file": path });
-    args.coordinator.print().show(&value, || key.to_string())
+    coordinator.print().show(&value, || key.to_string())
 }
 
 fn import(args: &ImportArgs) -> Result<()> {

@@ -21,13 +21,13 @@ use std::fmt::Write as _;
 pub(super) enum NodeCommand {
     /// List volunteers and their voting records
     #[command(before_help = "Examples:\n  manyhands node list\n  manyhands node list --json")]
-    List(ListArgs),
+    List(CoordinatorArgs),
     /// Show a volunteer
     #[command(before_help = "Examples:\n  manyhands node show 1f2e3d4c")]
     Show(NodeArgs),
     /// List pairs of volunteers that gave the same wrong answer, most frequent first
     #[command(before_help = "Examples:\n  manyhands node pairs\n  manyhands node pairs --json")]
-    Pairs(ListArgs),
+    Pairs(CoordinatorArgs),
     /// Mark a volunteer as proven
     #[command(before_help = "Examples:\n  manyhands node trust 1f2e3d4c")]
     Trust(NodeArgs),
@@ -75,7 +75,7 @@ pub(super) enum PoolCommand {
     Invite(invitation::InviteArgs),
     /// List invitations, and how many volunteers each has admitted
     #[command(before_help = "Examples:\n  manyhands node pool invitations")]
-    Invitations(ListArgs),
+    Invitations(CoordinatorArgs),
     /// Revoke an invitation; the volunteers that it admitted remain members
     #[command(before_help = "Examples:\n  manyhands node pool revoke 5a6b7c8d")]
     Revoke(invitation::RevokeArgs),
@@ -136,12 +136,6 @@ pub(super) struct PoolListArgs {
 }
 
 #[derive(Debug, Args)]
-pub(super) struct ListArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-#[derive(Debug, Args)]
 pub(super) struct NodeArgs {
     /// Key of the volunteer, or its first digits, as listed by `node list`
     node: IdArg<NodeKey>,
@@ -164,25 +158,22 @@ impl NodeCommand {
             Self::Pool(PoolCommand::List(args)) => pool_list(args, console).await,
             Self::Pool(PoolCommand::Remove(args)) => pool(args, false, console).await,
             Self::Pool(PoolCommand::Invite(args)) => invitation::invite(args, console).await,
-            Self::Pool(PoolCommand::Invitations(args)) => {
-                invitation::list(&args.coordinator, console).await
-            }
+            Self::Pool(PoolCommand::Invitations(args)) => invitation::list(args, console).await,
             Self::Pool(PoolCommand::Revoke(args)) => invitation::revoke(args, console).await,
         }
     }
 }
 
-async fn list(args: &ListArgs, console: &Console) -> Result<()> {
-    let session = args.coordinator.connect(console).await?;
+async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let session = coordinator.connect(console).await?;
     let nodes = session.client.nodes().await?;
     session.print.show(&nodes, || {
         let ids = IdColumn::of(nodes.iter().map(|node| node.node_key));
-        let rows: Vec<_> = nodes.iter().map(|node| row(node, ids)).collect();
         let head = [
             "NODE", "STATE", "PROVEN", "SLOTS", "ACCEPTED", "OUTVOTED", "INVALID", "DOUBLE",
             "REPLAYS", "LATE", "UNABLE", "EXPIRED", "NAME",
         ];
-        table(&head, &rows)
+        table(&head, nodes.iter().map(|node| row(node, ids)))
     })
 }
 
@@ -285,8 +276,8 @@ fn describe(node: &NodeView) -> String {
     text
 }
 
-async fn pairs(args: &ListArgs, console: &Console) -> Result<()> {
-    let session = args.coordinator.connect(console).await?;
+async fn pairs(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let session = coordinator.connect(console).await?;
     let found = session.client.node_pairs().await?;
     if found.more > 0 {
         console.say(&format!("There are {} more pairs.", found.more));
@@ -301,8 +292,8 @@ async fn pairs(args: &ListArgs, console: &Console) -> Result<()> {
                 ids.text(&pair.other),
             ]
         };
-        let rows: Vec<_> = found.pairs.iter().map(row).collect();
-        table(&["TASKS", "NODE", "SAME WRONG ANSWER AS"], &rows)
+        let rows = found.pairs.iter().map(row);
+        table(&["TASKS", "NODE", "SAME WRONG ANSWER AS"], rows)
     })
 }
 
@@ -375,8 +366,7 @@ async fn pool_list(args: &PoolListArgs, console: &Console) -> Result<()> {
     session.print.show(&members, || {
         let ids = IdColumn::of(members.iter().map(|member| member.node_key));
         let row = |member: &PoolMember| vec![plain(&member.pool), ids.text(&member.node_key)];
-        let rows: Vec<_> = members.iter().map(row).collect();
-        table(&["GROUP", "NODE"], &rows)
+        table(&["GROUP", "NODE"], members.iter().map(row))
     })
 }
 

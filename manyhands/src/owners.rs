@@ -39,7 +39,7 @@ impl Owners {
         rows: impl Iterator<Item = (SubmitterKey, Vec<String>)>,
     ) -> String {
         let Some(notes) = &self.0 else {
-            return table(head, &rows.map(|(_, row)| row).collect::<Vec<_>>());
+            return table(head, rows.map(|(_, row)| row));
         };
         let at = head.iter().take_while(|name| **name != before).count();
         let mut head = head.to_vec();
@@ -50,6 +50,6 @@ impl Owners {
             row.insert(at, format!("{digits} {note}").trim_end().to_owned());
             row
         });
-        table(&head, &rows.collect::<Vec<_>>())
+        table(&head, rows)
     }
 }

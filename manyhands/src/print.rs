@@ -59,7 +59,7 @@ pub(super) fn write_line(text: &str) -> io::Result<()> {
 
 /// Formats a table. Each column is as wide as its widest cell.
 pub(super) fn table(head: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
-    let rows = rows.into_iter();
+    let rows: Vec<_> = rows.into_iter().collect();
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));
         let widest = cells.map(|cell| cell.chars().count()).max();

@@ -13,7 +13,7 @@ mod total;
 mod words;
 
 use super::console::Console;
-use super::coordinator_args::Session;
+use super::coordinator_args::{CoordinatorArgs, Session};
 use super::failure::{Exit, usage, with_exit};
 use super::short_id::{IdArg, ListedId};
 use anyhow::Result;
@@ -32,9 +32,9 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum ask wards --mean stay --by ward\n  \
     manyhands sum contribute wards --input patients.csv\n  \
     manyhands sum total wards --wait\n\n\
-    Nobody votes on a private sum. The coordinator and one storage node each get a share of every\n\
-    contributor's numbers. One share alone reveals nothing, but both together reveal the numbers, so\n\
-    the two servers must have different operators.";
+    Nobody votes on a private sum. The coordinator and one storage node each get a\n\
+    share of every contributor's numbers. One share alone reveals nothing, but both\n\
+    together reveal the numbers, so the two servers must have different operators.";
 
 /// Most studies or questions that a command reads.
 const MAX_LISTED: usize = 10_000;
@@ -48,7 +48,7 @@ pub(super) enum SumCommand {
     Create(create::CreateArgs),
     /// List the storage nodes that serve as the second aggregator
     #[command(before_help = "Examples:\n  manyhands sum helpers")]
-    Helpers(create::HelpersArgs),
+    Helpers(CoordinatorArgs),
     /// Admit contributors to your study, or remove them
     #[command(before_help = admit::ADMIT_EXAMPLES)]
     Admit(admit::AdmitArgs),
@@ -60,7 +60,7 @@ pub(super) enum SumCommand {
     Contributors(admit::ContributorsArgs),
     /// List the studies
     #[command(before_help = "Examples:\n  manyhands sum list")]
-    List(show::ListArgs),
+    List(CoordinatorArgs),
     /// Show the rules and the questions of a study
     #[command(before_help = "Examples:\n  manyhands sum show wards")]
     Show(show::ShowArgs),
@@ -83,11 +83,11 @@ impl SumCommand {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         match self {
             Self::Create(args) => args.run(console).await,
-            Self::Helpers(args) => args.run(console).await,
+            Self::Helpers(args) => create::list_helpers(args, console).await,
             Self::Admit(args) => args.run(console).await,
             Self::Invite(args) => args.run(console).await,
             Self::Contributors(args) => args.run(console).await,
-            Self::List(args) => args.run(console).await,
+            Self::List(args) => show::list(args, console).await,
             Self::Show(args) => args.run(console).await,
             Self::Ask(args) => args.run(console).await,
             Self::Contribute(args) => args.run(console).await,

@@ -23,7 +23,7 @@ pub(super) enum TokenCommand {
     Create(CreateArgs),
     /// List tokens, without their secrets
     #[command(before_help = "Examples:\n  manyhands token list\n  manyhands token list --json")]
-    List(ListArgs),
+    List(CoordinatorArgs),
     /// Revoke a token
     #[command(
         before_help = "Examples:\n  manyhands token revoke mh_1a2b3c4d\n  manyhands token revoke 1a2b"
@@ -46,12 +46,6 @@ pub(super) struct CreateArgs {
     /// File to create for the secret; only you can read it
     #[arg(long, value_name = "FILE")]
     output: PathBuf,
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-#[derive(Debug, Args)]
-pub(super) struct ListArgs {
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -115,11 +109,11 @@ async fn create(args: &CreateArgs, console: &Console) -> Result<()> {
     })
 }
 
-async fn list(args: &ListArgs, console: &Console) -> Result<()> {
-    let session = args.coordinator.connect(console).await?;
+async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let session = coordinator.connect(console).await?;
     let tokens = session.client.tokens().await?;
     session.print.show(&tokens, || {
-        let rows: Vec<_> = tokens.iter().map(row).collect();
+        let rows = tokens.iter().map(row);
         table(
             &[
                 "ID",
@@ -130,7 +124,7 @@ async fn list(args: &ListArgs, console: &Console) -> Result<()> {
                 "LAST USED",
                 "REVOKED",
             ],
-            &rows,
+            rows,
         )
     })
 }

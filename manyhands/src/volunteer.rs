@@ -6,6 +6,7 @@ mod install;
 mod join;
 
 use super::config_file::ConfigArgs;
+use super::coordinator_args::DEFAULT_URL;
 use super::data_args::DataArgs;
 use super::engine_args::{EngineArgs, Priority};
 use super::signals::stop_on_signal;
@@ -40,13 +41,7 @@ pub(super) struct VolunteerArgs {
     #[command(subcommand)]
     action: Option<VolunteerAction>,
     /// Address of the coordinator
-    #[arg(
-        long,
-        value_name = "URL",
-        default_value = "http://127.0.0.1:8080",
-        env = "MANYHANDS_URL",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "URL", default_value = DEFAULT_URL, env = "MANYHANDS_URL")]
     url: Address,
     #[command(flatten)]
     data: DataArgs,
@@ -113,8 +108,7 @@ struct YieldingArgs {
         long,
         value_name = "PRIORITY",
         default_value = "lowest",
-        env = "MANYHANDS_PRIORITY",
-        hide_env_values = true
+        env = "MANYHANDS_PRIORITY"
     )]
     priority: Priority,
     /// Compute only at these hours, in local time, such as 19:00-07:00 [default: all day]

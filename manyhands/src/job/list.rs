@@ -97,11 +97,10 @@ impl ListArgs {
         jobs.retain(|job| self.states.is_empty() || self.states.contains(&job.state));
         session.print.show(&jobs, || {
             let ids = IdColumn::of(jobs.iter().map(|job| job.job_id));
-            let rows: Vec<_> = jobs.iter().map(|job| public_row(job, ids)).collect();
             let head = [
                 "JOB", "STATE", "DONE", "HELPERS", "PROGRAM", "CREATED", "BY", "TITLE",
             ];
-            table(&head, &rows)
+            table(&head, jobs.iter().map(|job| public_row(job, ids)))
         })
     }
 }

@@ -18,12 +18,6 @@ pub(crate) struct AskArgs {
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct RequestsArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-#[derive(Debug, Args)]
 pub(crate) struct DeclineArgs {
     /// Key that made the request, as listed by `key requests`
     public_key: SubmitterKey,
@@ -46,20 +40,18 @@ impl AskArgs {
     }
 }
 
-impl RequestsArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let session = self.coordinator.connect(console).await?;
-        let requests = session.client.posting_requests().await?;
-        self.coordinator.print().show(&requests, || {
-            if requests.is_empty() {
-                return "no key asks to post".to_owned();
-            }
-            let rows = requests
-                .iter()
-                .map(|one| vec![one.key.to_string(), time(one.asked_at_ms), plain(&one.note)]);
-            table(&["KEY", "ASKED", "NOTE"], &rows.collect::<Vec<_>>())
-        })
-    }
+pub(super) async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let session = coordinator.connect(console).await?;
+    let requests = session.client.posting_requests().await?;
+    coordinator.print().show(&requests, || {
+        if requests.is_empty() {
+            return "no key asks to post".to_owned();
+        }
+        let rows = requests
+            .iter()
+            .map(|one| vec![one.key.to_string(), time(one.asked_at_ms), plain(&one.note)]);
+        table(&["KEY", "ASKED", "NOTE"], rows)
+    })
 }
 
 impl DeclineArgs {

@@ -16,12 +16,6 @@ use shared::text::fuel_words::instructions;
 const HEAD: [&str; 3] = ["STORED", "WAITING TASKS", "FUEL TODAY"];
 
 #[derive(Debug, Args)]
-pub(crate) struct UsageArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-#[derive(Debug, Args)]
 #[command(group = ArgGroup::new("limit").required(true).multiple(true))]
 pub(crate) struct QuotaArgs {
     /// Public key, or its first digits, as listed by `key list --all`
@@ -49,15 +43,13 @@ pub(crate) struct ListArgs {
     coordinator: CoordinatorArgs,
 }
 
-impl UsageArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let key = self.coordinator.own_key()?.submitter_key();
-        let session = self.coordinator.connect_to_post(console).await?;
-        let usage = session.client.key_usage(key).await?;
-        session
-            .print
-            .show(&usage, || table(&HEAD, &[cells(&usage).into()]))
-    }
+pub(super) async fn show(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let key = coordinator.own_key()?.submitter_key();
+    let session = coordinator.connect_to_post(console).await?;
+    let usage = session.client.key_usage(key).await?;
+    session
+        .print
+        .show(&usage, || table(&HEAD, [cells(&usage).into()]))
 }
 
 impl QuotaArgs {
@@ -72,7 +64,7 @@ impl QuotaArgs {
         let usage = session.client.set_quota(key, &change).await?;
         session
             .print
-            .show(&usage, || table(&HEAD, &[cells(&usage).into()]))
+            .show(&usage, || table(&HEAD, [cells(&usage).into()]))
     }
 }
 
@@ -86,10 +78,10 @@ impl ListArgs {
         }
         session.print.show(&keys, || {
             let ids = IdColumn::of(keys.iter().map(|key| key.key));
-            let rows: Vec<_> = keys.iter().map(|key| row(key, ids)).collect();
+            let rows = keys.iter().map(|key| row(key, ids));
             table(
                 &[&["KEY", "APPROVED", "EXPIRES"], &HEAD[..], &["NOTE"]].concat(),
-                &rows,
+                rows,
             )
         })
     }

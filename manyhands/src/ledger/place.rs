@@ -1,6 +1,7 @@
 //! Source of a ledger command: a server or a directory of files.
 
 use crate::console::Console;
+use crate::coordinator_args::DEFAULT_URL;
 use crate::data_args::DataArgs;
 use crate::failure::usage;
 use crate::print::Printer;
@@ -20,13 +21,7 @@ use submitter::ledger::source::{LogSource, read_file};
 #[command(next_help_heading = "Ledger")]
 pub(super) struct LedgerSourceArgs {
     /// Address of a coordinator or storage node
-    #[arg(
-        long,
-        value_name = "URL",
-        default_value = "http://127.0.0.1:8080",
-        env = "MANYHANDS_URL",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "URL", default_value = DEFAULT_URL, env = "MANYHANDS_URL")]
     url: Address,
     /// Read the ledger from this directory, written by `ledger export`
     #[arg(long, value_name = "DIR")]

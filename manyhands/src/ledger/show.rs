@@ -147,17 +147,14 @@ fn entry_text(chain: ChainId, index: u64, entry: &[u8]) -> String {
 }
 
 fn list_text(chain: ChainId, entries: &[(u64, Vec<u8>)]) -> String {
-    let rows: Vec<_> = entries
-        .iter()
-        .map(|(index, entry)| {
-            vec![
-                index.to_string(),
-                kind(chain, entry).to_owned(),
-                entry.len().to_string(),
-            ]
-        })
-        .collect();
-    table(&["INDEX", "KIND", "BYTES"], &rows)
+    let rows = entries.iter().map(|(index, entry)| {
+        vec![
+            index.to_string(),
+            kind(chain, entry).to_owned(),
+            entry.len().to_string(),
+        ]
+    });
+    table(&["INDEX", "KIND", "BYTES"], rows)
 }
 
 fn block_json(chain: ChainId, block: &Block) -> Value {

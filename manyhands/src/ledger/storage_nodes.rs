@@ -18,7 +18,7 @@ use std::fmt::Write as _;
 pub(super) enum StorageNodesCommand {
     /// Show the storage nodes, and who has approved a proposed change
     #[command(before_help = "Examples:\n  manyhands ledger policy status")]
-    Status(StatusArgs),
+    Status(CoordinatorArgs),
     /// Propose adding a storage node; storage node operators must approve the change
     #[command(before_help = "Examples:\n  manyhands ledger policy add https://s4.example.org:8081")]
     Add(AddArgs),
@@ -27,13 +27,7 @@ pub(super) enum StorageNodesCommand {
     Remove(RemoveArgs),
     /// Withdraw the proposed change
     #[command(before_help = "Examples:\n  manyhands ledger policy withdraw")]
-    Withdraw(StatusArgs),
-}
-
-#[derive(Debug, Args)]
-pub(super) struct StatusArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
+    Withdraw(CoordinatorArgs),
 }
 
 #[derive(Debug, Args)]
@@ -56,8 +50,8 @@ pub(super) struct RemoveArgs {
 impl StorageNodesCommand {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         match self {
-            Self::Status(args) => {
-                let session = args.coordinator.connect(console).await?;
+            Self::Status(coordinator) => {
+                let session = coordinator.connect(console).await?;
                 let view = session.client.storage_nodes().await?;
                 session.print.show(&view, || words(&view))
             }
@@ -74,8 +68,8 @@ impl StorageNodesCommand {
                 let view = session.client.remove_storage_node(&args.name).await?;
                 session.print.show(&view, || words(&view))
             }
-            Self::Withdraw(args) => {
-                let session = args.coordinator.connect(console).await?;
+            Self::Withdraw(coordinator) => {
+                let session = coordinator.connect(console).await?;
                 session.client.withdraw_policy().await?;
                 let withdrawn = json!({ "withdrawn": true });
                 session.print.show(&withdrawn, || {
@@ -87,11 +81,7 @@ impl StorageNodesCommand {
 }
 
 fn words(view: &StorageView) -> String {
-    let rows: Vec<_> = view
-        .nodes
-        .iter()
-        .map(|node| row(node, view.blocks))
-        .collect();
+    let rows = view.nodes.iter().map(|node| row(node, view.blocks));
     let mut text = format!(
         "Policy {} ({}): {} of {} a quorum. {}.\n\n",
         view.policy.version,
@@ -100,7 +90,7 @@ fn words(view: &StorageView) -> String {
         counted_as(view.nodes.len(), "storage node is", "storage nodes are"),
         counted(view.blocks, "block")
     );
-    text += &table(&["NAME", "BLOCKS", "WHERE", "STATE"], &rows);
+    text += &table(&["NAME", "BLOCKS", "WHERE", "STATE"], rows);
     // Storage nodes inside the coordinator approve automatically.
     if view.blocks == 0 && view.nodes.iter().any(|node| node.url.is_some()) {
         let _ = write!(
@@ -154,7 +144,7 @@ fn proposal_words(proposal: &ProposalView, view: &StorageView) -> String {
         let approved = if one.approved { "yes" } else { "not yet" };
         vec![plain(&one.name), change.to_owned(), approved.to_owned()]
     });
-    text += &table(&["NAME", "CHANGE", "APPROVED"], &rows.collect::<Vec<_>>());
+    text += &table(&["NAME", "CHANGE", "APPROVED"], rows);
     if proposal.is_approved {
         text += "\n\nEnough operators have approved it. It takes effect ";
         match &proposal.waits {

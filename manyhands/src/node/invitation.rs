@@ -97,9 +97,8 @@ pub(super) async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Re
                 one.revoked_at_ms.map_or_else(|| "-".to_owned(), time),
             ]
         };
-        let rows: Vec<_> = invitations.iter().map(row).collect();
         let head = ["ID", "GROUP", "ADMITTED", "CREATED", "EXPIRES", "REVOKED"];
-        table(&head, &rows)
+        table(&head, invitations.iter().map(row))
     })
 }
 

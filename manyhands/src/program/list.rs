@@ -25,14 +25,14 @@ impl ListArgs {
         if self.policies {
             let policies = session.client.policies().await?;
             return session.print.show(&policies, || {
-                let rows: Vec<_> = policies.iter().map(policy_row).collect();
-                table(&["POLICY", "PUBLISHED", "SUMMARY"], &rows)
+                let rows = policies.iter().map(policy_row);
+                table(&["POLICY", "PUBLISHED", "SUMMARY"], rows)
             });
         }
         let programs = session.client.programs().await?;
         session.print.show(&programs, || {
-            let rows: Vec<_> = programs.iter().map(row).collect();
-            table(&["PROGRAM", "SIZE", "PUBLISHED", "SUMMARY"], &rows)
+            let rows = programs.iter().map(row);
+            table(&["PROGRAM", "SIZE", "PUBLISHED", "SUMMARY"], rows)
         })
     }
 }

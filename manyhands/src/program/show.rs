@@ -125,9 +125,8 @@ fn text(Shown { program, jobs }: &Shown) -> String {
         return text + "\nNo public job uses it\n";
     }
     let ids = IdColumn::of(jobs.iter().map(|job| job.job_id));
-    let rows: Vec<_> = jobs.iter().map(|job| row(job, ids)).collect();
     let head = ["JOB", "STATE", "PROGRAM", "CREATED", "BY", "TITLE"];
-    text + "\nPublic jobs\n" + &table(&head, &rows)
+    text + "\nPublic jobs\n" + &table(&head, jobs.iter().map(|job| row(job, ids)))
 }
 
 fn row(job: &PublicJob, ids: IdColumn) -> Vec<String> {

@@ -15,7 +15,7 @@ use std::thread;
 use std::time::Duration;
 
 pub(super) const EXAMPLES: &str =
-    "Examples:\n  manyhands referee < order > report    (a coordinator runs this automatically)";
+    "Examples:\n  manyhands referee < order > report    # a coordinator runs this automatically";
 
 /// Chunks of a job's files that are kept in memory: at most 256 MiB.
 const KEPT_CHUNKS: usize = 64;

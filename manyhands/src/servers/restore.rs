@@ -79,7 +79,7 @@ fn warning(restored: &Restored) -> String {
             let rows = permissions.iter().map(|one| {
                 vec![one.kind.words().to_owned(), plain(&one.id), plain(&one.name)]
             });
-            table(&["VALID", "ID", "NAME"], &rows.collect::<Vec<_>>())
+            table(&["VALID", "ID", "NAME"], rows)
         }
         None => "At the start with --recover-from, the log lists the valid tokens, approved keys, members of groups, \
                  trusted volunteers, links and public jobs."

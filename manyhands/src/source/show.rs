@@ -175,12 +175,12 @@ fn section<T>(title: &str, head: &[&str], items: &[T], row: fn(&T) -> Vec<String
     if items.is_empty() {
         return String::new();
     }
-    let rows: Vec<_> = items.iter().take(MAX_ROWS).map(row).collect();
+    let rows = items.iter().take(MAX_ROWS).map(row);
     let more = match items.len().saturating_sub(MAX_ROWS) {
         0 => String::new(),
         more => format!("{more} more: --json prints all\n"),
     };
-    format!("\n{title}\n{}{more}", table(head, &rows))
+    format!("\n{title}\n{}{more}", table(head, rows))
 }
 
 fn version_row(version: &VersionView) -> Vec<String> {

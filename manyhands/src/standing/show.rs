@@ -59,7 +59,6 @@ fn text(standing: &StandingJobView, policies: &[ShownPolicy]) -> String {
     if standing.newest_runs.is_empty() {
         return text;
     }
-    let rows: Vec<_> = standing.newest_runs.iter().map(row).collect();
     let head = [
         "JOB",
         "VERSION",
@@ -70,7 +69,7 @@ fn text(standing: &StandingJobView, policies: &[ShownPolicy]) -> String {
         "BEGAN",
         "PUBLISHED AS",
     ];
-    text + "\n" + &table(&head, &rows)
+    text + "\n" + &table(&head, standing.newest_runs.iter().map(row))
 }
 
 fn row(run: &RunView) -> Vec<String> {

@@ -169,7 +169,7 @@ impl ContributorsArgs {
         head.extend(answered.as_deref());
         head.push("LABEL");
         session.print.show(&value.collect::<Vec<_>>(), || {
-            table(&head, &contributors.iter().map(row).collect::<Vec<_>>())
+            table(&head, contributors.iter().map(row))
         })
     }
 }

@@ -24,8 +24,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum ask wards --mean stay --by ward --purpose 'Planning beds for 2027'\n  \
     manyhands sum ask wards --histogram stay:20 --dry-run\n  \
     manyhands sum ask prices --function regression --wait\n\n\
-    The question goes on the public ledger. It closes when all admitted keys have answered, or at\n\
-    its deadline.";
+    The question goes on the public ledger. It closes when all admitted keys have\n\
+    answered, or at its deadline.";
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("what").required(true).multiple(true))]

@@ -36,8 +36,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum contribute wards --input patients.csv\n  \
     manyhands sum contribute wards --input patients.csv --invitation link.txt --dry-run\n  \
     manyhands sum contribute wards --input patients.csv --standing --program statistics --every 7d\n\n\
-    The command shows who is asking and exactly which numbers would be sent, and sends them only if\n\
-    you agree.";
+    The command shows who is asking and exactly which numbers would be sent, and\n\
+    sends them only if you agree.";
 
 const ANSWERED: &str = "this key or link has answered already, and counts once. If that was not you, ask the study's owner for a new link";
 

@@ -21,8 +21,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     { name = \"ward\", choices = [\"surgery\", \"children\"] },\n    \
     { name = \"stay\", min = 0, max = 365, decimals = 1 },\n  \
     ]\n\n\
-    More settings: helper, collectors, every, epsilon, budget, anybody, max_bins, group_by,\n\
-    exactly_one_row, share_total, statistics and function.\n\
+    More settings: helper, collectors, every, epsilon, budget, anybody, max_bins,\n\
+    group_by, exactly_one_row, share_total, statistics and function.\n\
     The rules go on the public ledger and never change.";
 
 #[derive(Debug, Args)]
@@ -69,28 +69,20 @@ impl CreateArgs {
     }
 }
 
-#[derive(Debug, Args)]
-pub(crate) struct HelpersArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl HelpersArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let session = self.coordinator.connect(console).await?;
-        let helpers = session.client.helpers().await?;
-        if helpers.is_empty() {
-            console.say("No storage node serves as the second aggregator now. Its operator starts one with: manyhands storage --aggregator");
-        }
-        let rows = helpers.iter().map(|helper| {
-            vec![
-                plain(&helper.name),
-                plain(&helper.url),
-                helper.key.to_string(),
-            ]
-        });
-        session.print.show(&helpers, || {
-            table(&["NAME", "ADDRESS", "ACK KEY"], &rows.collect::<Vec<_>>())
-        })
+pub(super) async fn list_helpers(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let session = coordinator.connect(console).await?;
+    let helpers = session.client.helpers().await?;
+    if helpers.is_empty() {
+        console.say("No storage node serves as the second aggregator now. Its operator starts one with: manyhands storage --aggregator");
     }
+    let rows = helpers.iter().map(|helper| {
+        vec![
+            plain(&helper.name),
+            plain(&helper.url),
+            helper.key.to_string(),
+        ]
+    });
+    session
+        .print
+        .show(&helpers, || table(&["NAME", "ADDRESS", "ACK KEY"], rows))
 }

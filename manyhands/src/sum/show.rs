@@ -15,37 +15,26 @@ use shared::ids::Digest;
 use shared::sum::form::{Form, Statistics};
 use submitter::sums::VerifiedStudy;
 
-#[derive(Debug, Args)]
-pub(crate) struct ListArgs {
-    #[command(flatten)]
-    coordinator: CoordinatorArgs,
-}
-
-impl ListArgs {
-    pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let session = self.coordinator.connect(console).await?;
-        let studies = session.client.studies(MAX_LISTED).await?;
-        let rows = studies.iter().map(|VerifiedStudy { rules, view }| {
-            let admitted = if rules.is_open {
-                "anybody".to_owned()
-            } else {
-                view.admitted.to_string()
-            };
-            vec![
-                rules.name.clone(),
-                admitted,
-                view.questions.to_string(),
-                plain(&rules.title),
-            ]
-        });
-        let value: Vec<Value> = studies.iter().map(study_json).collect();
-        session.print.show(&value, || {
-            table(
-                &["NAME", "CONTRIBUTORS", "QUESTIONS", "TITLE"],
-                &rows.collect::<Vec<_>>(),
-            )
-        })
-    }
+pub(super) async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
+    let session = coordinator.connect(console).await?;
+    let studies = session.client.studies(MAX_LISTED).await?;
+    let rows = studies.iter().map(|VerifiedStudy { rules, view }| {
+        let admitted = if rules.is_open {
+            "anybody".to_owned()
+        } else {
+            view.admitted.to_string()
+        };
+        vec![
+            rules.name.clone(),
+            admitted,
+            view.questions.to_string(),
+            plain(&rules.title),
+        ]
+    });
+    let value: Vec<Value> = studies.iter().map(study_json).collect();
+    session.print.show(&value, || {
+        table(&["NAME", "CONTRIBUTORS", "QUESTIONS", "TITLE"], rows)
+    })
 }
 
 #[derive(Debug, Args)]
@@ -159,7 +148,7 @@ pub(super) fn print(
             "{rules}\n\n{}",
             table(
                 &["QUESTION", "STATE", "REPORTS", "CLOSES (UTC)", "ASKS FOR"],
-                &rows
+                rows
             )
         )
     })

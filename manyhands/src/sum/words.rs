@@ -226,10 +226,7 @@ pub(super) fn figures(figures: &[Figure], shown: Shown) -> String {
     let rows = figures
         .iter()
         .map(|figure| columns().map(|(.., cell)| plain(&cell(figure))).collect());
-    table(
-        &columns().map(|(name, ..)| *name).collect::<Vec<_>>(),
-        &rows.collect::<Vec<_>>(),
-    )
+    table(&columns().map(|(name, ..)| *name).collect::<Vec<_>>(), rows)
 }
 
 /// Bars of negative values are lighter.

@@ -34,12 +34,7 @@ pub(super) struct JoinArgs {
 #[derive(Debug, Args)]
 pub(super) struct TargetArgs {
     /// Address of the coordinator
-    #[arg(
-        long,
-        value_name = "URL",
-        env = "MANYHANDS_URL",
-        hide_env_values = true
-    )]
+    #[arg(long, value_name = "URL", env = "MANYHANDS_URL")]
     pub(super) url: Address,
     /// PEM file with additional certificates to trust for https [default: tls.pem in the data
     /// directory, on the coordinator's machine]

@@ -1,41 +1,45 @@
 //! Texts of `--help`, compared with snapshots for review.
 
+use clap::Command;
 use tests::command_line::CommandLine;
 
-/// Every command with its subcommands, as words.
-fn commands(command: &clap::Command, words: &[String], all: &mut Vec<Vec<String>>) {
-    all.push(words.to_vec());
-    for sub in command
-        .get_subcommands()
-        .filter(|sub| sub.get_name() != "help")
-    {
-        let words = [words, &[sub.get_name().to_owned()]].concat();
-        commands(sub, &words, all);
+/// Calls `check` for a command and all below it, with the words that name each.
+fn for_each(command: &Command, words: &[&str], check: &impl Fn(&Command, &[&str])) {
+    check(command, words);
+    for sub in command.get_subcommands() {
+        for_each(sub, &[words, &[sub.get_name()]].concat(), check);
     }
 }
 
 #[test]
 fn every_command_has_help_with_examples_first() {
     let user = CommandLine::default();
-    let mut all = Vec::new();
-    commands(&manyhands::command(), &[], &mut all);
-    for words in all {
-        let mut args: Vec<&str> = words.iter().map(String::as_str).collect();
-        args.push("--help");
-        let help = user.run(&args).ended(0);
+    for_each(&manyhands::command(), &[], &|command, words| {
+        let help = user.run(&[words, &["--help"]].concat()).ended(0);
         let text = help.text();
-        let examples = text.find("Examples:").expect("help has examples");
-        assert!(
-            examples < text.find("Usage:").expect("help has a usage"),
-            "{text}"
-        );
+        let examples = command.get_before_help().unwrap().to_string();
+        assert!(examples.starts_with("Examples:"), "{text}");
+        // A line break that is added to an example would cut it short when it is pasted.
+        assert!(text.contains(&format!("{examples}\n\nUsage:")), "{text}");
         let name = if words.is_empty() {
             "manyhands".to_owned()
         } else {
             words.join("_")
         };
         insta::assert_snapshot!(format!("help_{name}"), text);
-    }
+    });
+}
+
+#[test]
+fn the_brief_help_of_every_command_fits_on_a_screen() {
+    let user = CommandLine::default();
+    for_each(&manyhands::command(), &[], &|_, words| {
+        let ran = user.command(words).arg("-h").env("COLUMNS", "80").output();
+        let text = String::from_utf8(ran.unwrap().stdout).unwrap();
+        let rows = |line: &str| line.chars().count().div_ceil(80).max(1);
+        assert!(text.lines().map(rows).sum::<usize>() <= 40, "{text}");
+        assert!(text.contains("Use --help"), "{text}");
+    });
 }
 
 #[test]

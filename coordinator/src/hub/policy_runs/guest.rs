@@ -11,7 +11,7 @@ use shared::vote::outcome::Status;
 
 /// Follows a script, and calls its function `weight` for each line of the input.
 const WEIGH: &str = include_str!("weigh.js");
-/// How the program `javascript` begins a place in its script. Line and column follow.
+/// Prefix of a source location in errors of the program `javascript`. Line and column follow.
 const PLACE: &str = "function.js:";
 /// Last lines of a module's stderr that an error quotes. A panic in Rust has three.
 const QUOTED_LINES: usize = 3;
