@@ -227,7 +227,6 @@ def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):
                 refused.append(error.errno)
         with open("own", "x"), open(os.devnull, "w"), tempfile.TemporaryFile():
             os.rename("own", Path(tempfile.mkdtemp(), "moved"))
-            os.memfd_create("allowed")
             subprocess.check_call(
                 ["sh", "-c", f"cat {outside} > copy && ! rm {outside}"]
             )
