@@ -25,7 +25,7 @@ pub(super) fn take_sections<'a>(
             let end = usize::try_from(range.end).ok()?;
             match payload {
                 Payload::CustomSection(it) if it.name().starts_with(prefix) => {
-                    taken.push(it.data())
+                    taken.push(it.data());
                 }
                 // Copied with its header, because a length has several encodings.
                 _ => kept.extend(module.get(start..end)?),

@@ -7,6 +7,7 @@ use flate2::read::DeflateEncoder;
 use linker::Linked;
 use shared::guest::files::MAX_FILES;
 use shared::guest::module_check::{MAX_FUNCTIONS, MAX_MODULE_BYTES};
+use shared::text::plain::plain;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::io;
@@ -77,7 +78,7 @@ fn largest(shares: &Shares, in_words: fn(u64) -> String) -> String {
     shares.sort_by_key(|(_, amount)| Reverse(**amount));
     let named = shares.into_iter().take(PACKAGES_NAMED);
     let named = named.map(|(name, amount)| format!("{name} ({})", in_words(*amount)));
-    print::plain(&named.collect::<Vec<_>>().join(", "))
+    plain(&named.collect::<Vec<_>>().join(", "))
 }
 
 #[cfg(test)]
