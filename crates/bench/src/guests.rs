@@ -170,7 +170,8 @@ pub(crate) fn run(options: &Options) -> Figures {
         let mut runner = InBrowser::start(*engine, kernels.to_vec());
         engines.insert(engine.name().to_owned(), measure(&mut runner, &kernels));
     }
-    let mut sizes = sizes::of_programs(&::tests::workspace().join("crates/bundle/embedded/programs"));
+    let mut sizes =
+        sizes::of_programs(&::tests::workspace().join("crates/bundle/embedded/programs"));
     for kernel in &kernels {
         sizes.insert(format!("kernel-{}", kernel.name), sizes::of(&kernel.forms));
     }

@@ -124,8 +124,8 @@ mod tests {
     use super::*;
     use shared::ids::{Digest, SeatNonce, Signature};
     use shared::ledger::entry::void::{Void, VoidReason};
+    use shared::vote::cert::SeatVote;
     use shared::vote::cert::{Cert, Relaxed};
-    use shared::vote::counted::SeatVote;
     use shared::vote::outcome::Outcome;
 
     fn cert(job: u8, fuel: u64, voters: [u8; 2]) -> Statement {
