@@ -12,4 +12,4 @@ mod mandelbrot;
 mod montecarlo;
 mod nqueens;
 mod primes;
-mod wordcount;
+pub(crate) mod wordcount;

@@ -83,7 +83,7 @@ impl Party {
     }
 
     fn invited_key(&self) -> SubmitterKey {
-        let link = std::fs::read_to_string(self.user.home().join("link.txt")).unwrap();
+        let link = self.user.read_text("link.txt");
         let invitation = Invitation::parse(link.split_once('#').unwrap().1);
         invitation.unwrap().key.submitter_key()
     }
@@ -108,8 +108,10 @@ impl Party {
     /// Waits until a command that writes to `standing.log` has said this.
     fn until_told(&self, cluster: &Cluster, words: &str) {
         cluster.until(words, |_| {
-            let log = std::fs::read_to_string(self.user.home().join("standing.log"));
-            log.unwrap().contains(words).then_some(())
+            self.user
+                .read_text("standing.log")
+                .contains(words)
+                .then_some(())
         });
     }
 

@@ -105,6 +105,13 @@ impl Browser {
         Self::with(Settings::default())
     }
 
+    /// Starts a browser and opens this address.
+    pub fn start_at(url: &str) -> Self {
+        let browser = Self::start();
+        browser.open(url);
+        browser
+    }
+
     /// Starts a browser with these settings.
     pub fn with(settings: Settings) -> Self {
         let driver = Driver::start(settings.engine);

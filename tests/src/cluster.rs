@@ -283,6 +283,12 @@ impl Cluster {
         self.coordinator.kill();
     }
 
+    /// Kills the coordinator, starts it again and waits until it is ready.
+    pub fn restart_server(&mut self) {
+        self.kill_server();
+        self.start_server();
+    }
+
     /// The coordinator's record of a volunteer.
     pub fn node(&self, name: &str) -> Option<NodeView> {
         let text = std::fs::read_to_string(self.user.home().join(name).join("node.key")).ok()?;

@@ -125,6 +125,17 @@ impl CommandLine {
         path
     }
 
+    /// The content of a file in the home. Fails the test if it cannot be read.
+    pub fn read(&self, name: impl AsRef<Path>) -> Vec<u8> {
+        let path = self.home().join(name);
+        std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+    }
+
+    /// Like [`read`](Self::read), for a text file.
+    pub fn read_text(&self, name: impl AsRef<Path>) -> String {
+        String::from_utf8(self.read(name)).expect("the file is text")
+    }
+
     /// Compiles this source to `NAME.wasm` in the home folder.
     pub fn compile_c(&self, name: &str, source: &str) {
         crate::require("Clang");

@@ -87,6 +87,17 @@ impl Drop for Running {
     }
 }
 
+/// Any process, without a log. Dropping it kills the process, also when the test fails.
+#[derive(Debug)]
+pub struct Started(pub Child);
+
+impl Drop for Started {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
 /// The most memory that a process has had so far, bytes. `None` once it has ended.
 pub(crate) fn peak_memory(process: &Child) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{}/status", process.id())).ok()?;

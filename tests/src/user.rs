@@ -12,6 +12,7 @@ use reqwest::Method;
 use serde::Serialize;
 use shared::api::blobs::BlobStored;
 use shared::api::jobs::{JobSubmitted, SubmitJob};
+use shared::api::keys::ApproveKey;
 use shared::api::problem::Problem;
 use shared::api::programs::{ProgramView, PublishProgram, SignedNotes};
 use shared::api::public::{JobLink, JobProgress, SetListing, ShareJob};
@@ -258,9 +259,28 @@ impl TestUser {
         self.post(&path, &signed).await.ok()
     }
 
+    /// Approves a submitter's key. This user must be an admin.
+    pub async fn approve(&self, key: SubmitterKey) {
+        let request = ApproveKey {
+            key,
+            note: String::new(),
+            expires_in_days: None,
+        };
+        assert_eq!(self.post("admin/keys", &request).await.status, 200);
+    }
+
     /// Posts a job.
     pub async fn submit(&self, job: &JobBuilder) -> JobSubmitted {
         self.post("jobs", &job.body(self)).await.ok()
+    }
+}
+
+/// The leaf of a chunk with this content.
+pub fn leaf_of(chunk: impl AsRef<[u8]>) -> Leaf {
+    let chunk = chunk.as_ref();
+    Leaf::Chunk {
+        sha256: Digest::of(chunk),
+        len: chunk.len() as u64,
     }
 }
 
@@ -278,11 +298,7 @@ pub struct JobBuilder {
 impl JobBuilder {
     /// A job with one task for each chunk.
     pub fn chunks(program: &Program, chunks: &[&[u8]]) -> Self {
-        let leaf = |chunk: &&[u8]| Leaf::Chunk {
-            sha256: Digest::of(chunk),
-            len: chunk.len() as u64,
-        };
-        Self::of_leaves(program, &chunks.iter().map(leaf).collect::<Vec<_>>())
+        Self::of_leaves(program, &chunks.iter().map(leaf_of).collect::<Vec<_>>())
     }
 
     /// A job with one task for each leaf.

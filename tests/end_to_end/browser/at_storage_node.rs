@@ -19,8 +19,7 @@ fn a_storage_node_gives_its_submitter_the_verified_result_when_the_coordinator_i
     });
     cluster.kill_server();
 
-    let browser = Browser::start();
-    browser.open(&format!("http://{node}"));
+    let browser = Browser::start_at(&format!("http://{node}"));
     browser.until_text("h1", "This is a storage node");
     browser.assert_is_in_order_in_both_languages("storage-node");
     browser.assert_keyboard_reaches_every_control();

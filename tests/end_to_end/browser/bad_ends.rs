@@ -11,8 +11,7 @@ fn a_browser_and_a_native_volunteer_agree_on_every_bad_end_and_on_its_fuel() {
     // Each task needs two equal votes and there is only one other volunteer, so one vote is the
     // browser's.
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     cluster.user.file("lines.txt", "one\ntwo\n");
     let input = ["--input", "lines.txt", "--split", "lines:4"];
     for end in BAD_ENDS {

@@ -147,8 +147,7 @@ fn every_version_and_job_is_listed_page_by_page() {
         publish(&cluster, "city-air", "Air in the city", &text);
         let _ = cluster.submit(&["--program", "wordcount", "--source", "city-air"]);
     }
-    let browser = Browser::start();
-    browser.open(&format!("{}/data/city-air", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/data/city-air", cluster.url()));
     let until_listed = |rows: &str, count: u64| {
         browser.until(&format!("{rows} are {count}"), |browser| {
             (browser.count(rows) == count).then_some(())
@@ -273,8 +272,7 @@ fn a_new_request_to_read_takes_neither_the_place_nor_the_focus_of_an_earlier_one
         let _ = CommandLine::default().run(&ask).ended(0);
     };
     asks("I am Bob");
-    let owner = Browser::start();
-    owner.open(&format!("{url}/data/diary"));
+    let owner = Browser::start_at(&format!("{url}/data/diary"));
     let key = cluster.user.data().join("submitter.key");
     owner.upload("#load-submitter-key", &key);
     owner.until_text("#wishes", "I am Bob");

@@ -9,8 +9,7 @@ fn a_volunteer_takes_no_tasks_while_its_owner_waits_for_a_job_in_the_same_browse
     let mut cluster = Cluster::start(&[]);
     cluster.text_file(60_000);
     let input = cluster.user.home().join("input.txt");
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let node = browser.node_key();
     let record = |cluster: &Cluster| {
         let node = cluster.node_of_key(node).expect("the node is known");

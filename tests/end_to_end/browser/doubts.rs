@@ -109,8 +109,7 @@ fn a_ban_for_cheating_puts_a_finished_job_in_doubt_and_its_page_follows_the_repa
     cluster.until("the job is complete", |cluster| {
         (cluster.job(&job).state == JobState::Complete).then_some(())
     });
-    let browser = Browser::start();
-    browser.open(&format!("{}/admin", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/admin", cluster.url()));
     browser.upload(
         "#token-file",
         &cluster.coordinator.directory().join("admin.token"),

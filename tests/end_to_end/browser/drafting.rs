@@ -77,8 +77,7 @@ fn a_module_that_may_be_no_program_is_refused_at_once_with_the_reason() {
     let bare = cluster.user.file("bare.wasm", Guest::bare_module());
     let manifest = cluster.user.file("copying.json", Guest::Text.manifest());
     let torn = cluster.user.file("torn.json", "{\"name\":");
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.opens_all_details();
     browser.upload("#module", &broken);
     browser.until_text("main [role=alert]", "not a WebAssembly module");
@@ -98,8 +97,7 @@ fn a_module_that_may_be_no_program_is_refused_at_once_with_the_reason() {
 fn an_uploaded_tool_is_shown_with_what_was_changed_and_what_may_fail() {
     let cluster = Cluster::start(&[]);
     let module = cluster.user.file("everything.wasm", everything());
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.upload("#module", &module);
     browser.until_text(".facts-card", "everything.wasm");
     assert!(!browser.has(".facts-card[open]"), "the report is folded");
@@ -134,8 +132,7 @@ fn an_uploaded_tool_is_shown_with_what_was_changed_and_what_may_fail() {
 fn an_uploaded_program_is_tried_here_kept_over_a_reload_and_its_line_posts_the_same_job() {
     let mut cluster = Cluster::start(&[]);
     let module = cluster.user.file("copying.wasm", Guest::Text.module());
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.opens_all_details();
     assert_crashes_are_explained(&cluster, &browser);
     browser.upload("#module", &module);

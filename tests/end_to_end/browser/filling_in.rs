@@ -38,8 +38,7 @@ fn choosing_programs_brings_no_alarm_and_no_example_of_another_stays() {
 #[test]
 fn the_range_follows_the_arguments_and_one_that_cannot_be_computed_is_refused_before_posting() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.opens_all_details();
     browser.choose("#program", "mandelbrot");
     browser.until_text("#task-count", "16 tasks");
@@ -64,8 +63,7 @@ fn the_range_follows_the_arguments_and_one_that_cannot_be_computed_is_refused_be
 #[test]
 fn a_wrong_argument_is_marked_where_it_was_typed_and_beside_the_button() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "align");
     browser.until_text(".facts-card strong", "align");
     browser.click("#use-example");
@@ -86,8 +84,7 @@ fn a_wrong_argument_is_marked_where_it_was_typed_and_beside_the_button() {
 #[test]
 fn a_fasta_record_that_is_pasted_as_an_argument_keeps_its_lines() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "align");
     browser.until_text(".facts-card strong", "align");
     browser.click("#use-example");
@@ -109,8 +106,7 @@ fn a_fasta_record_that_is_pasted_as_an_argument_keeps_its_lines() {
 #[test]
 fn a_program_and_its_arguments_are_described_in_the_language_of_the_page() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "align");
     browser.until_text(".facts-card", "Finds where a DNA or protein");
     browser.until_text("label[for=arg-mismatch]", "Cost of a mismatch");
@@ -136,8 +132,7 @@ fn what_users_can_mend_is_said_in_the_language_of_the_page() {
     let cluster = Cluster::start(&[]);
     let file = |name: &str, text: &str| cluster.user.file(name, text);
     let (no_module, no_text) = (file("f.wasm", "def f(): 1"), file("a.pdf", "%PDF-1.7"));
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("中文");
     browser.opens_all_details();
     browser.upload("#module", &no_module);
@@ -156,8 +151,7 @@ fn what_users_can_mend_is_said_in_the_language_of_the_page() {
 #[test]
 fn a_wrong_limit_is_marked_where_it_was_typed() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "wordcount");
     browser.until_text(".facts-card strong", "wordcount");
     browser.click("#use-example");
@@ -181,8 +175,7 @@ fn a_module_that_is_too_large_is_called_that() {
     let file = File::options().write(true).open(&large);
     let grown = file.and_then(|file| file.set_len(MAX_FILE_BYTES as u64 + 1));
     grown.expect("a large file without content");
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.upload("#module", &large);
     browser.until_text("main [role=alert]", "This file is too large");
 }
@@ -190,8 +183,7 @@ fn a_module_that_is_too_large_is_called_that() {
 #[test]
 fn a_job_that_everybody_may_see_needs_a_title_and_is_listed_with_its_purpose() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "mandelbrot");
     browser.until_text("#task-count", "16 tasks");
     browser.click("#understood");

@@ -23,8 +23,7 @@ fn publish(cluster: &Cluster, values: &[u32]) {
 fn the_newest_rows_of_a_table_are_drawn_and_those_of_the_next_version_too() {
     let cluster = Cluster::start(&[]);
     publish(&cluster, &[12, 31]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/data", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/data", cluster.url()));
     browser.click("#sources .follow");
     browser.until_text("#followed figcaption", "dust, the newest 2 rows");
     assert_eq!(browser.string(SAID), "dust: from 12 to 31");

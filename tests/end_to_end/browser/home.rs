@@ -62,8 +62,7 @@ fn public_jobs(cluster: &Cluster) -> Vec<PublicJob> {
 #[test]
 fn a_public_picture_grows_before_start_without_a_worker() {
     let mut cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.until_text("#no-public-job", "No public job is running right now");
     let job = public_picture(&cluster);
     browser.until("the picture is empty", |browser| {
@@ -145,8 +144,7 @@ fn a_link_with_its_number_chooses_the_job_that_is_shown() {
         let primes = jobs.iter().find(|job| job.title == "Count primes")?;
         primes.number.filter(|_| jobs.len() == 2)
     });
-    let browser = Browser::start();
-    browser.open(&format!("{}/?job={number}", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/?job={number}", cluster.url()));
     browser.until_text("#public-job", "Count primes");
     assert!(browser.has("#public-job canvas.task-grid"), "as squares");
     browser.open(&cluster.url());
@@ -161,8 +159,7 @@ fn a_link_with_its_number_chooses_the_job_that_is_shown() {
 #[test]
 fn every_page_can_pause_and_stop_computing() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     for page in ["Post a job", "Jobs", "Data", "Ledger", "Server status"] {
         browser.press(page);
         browser.until("the page is another", |browser| {
@@ -188,8 +185,7 @@ fn every_page_can_pause_and_stop_computing() {
 #[test]
 fn a_volunteer_has_a_name_only_if_it_wants_one() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let key = browser.node_key();
     let name = || cluster.node_of_key(key).expect("the node is known").name;
     browser.until_text("#own-name", "anonymously");
@@ -217,8 +213,7 @@ fn a_volunteer_sees_for_whom_it_computes_and_which_parts_are_its_own() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
     let _ = public_picture(&cluster);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.until_text("#public-job", "Our class draws a fractal");
     browser.click("#start");
     browser.until("own parts are framed", |browser| {

@@ -86,8 +86,7 @@ fn all_files_of_a_chosen_folder_are_the_input_as_on_the_command_line() {
     ] {
         cluster.user.file(&format!("letters/{name}"), text);
     }
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.opens_all_details();
     browser.choose("#program", "wordcount");
     browser.upload("#folder", &letters);
@@ -111,8 +110,7 @@ fn all_files_of_a_chosen_folder_are_the_input_as_on_the_command_line() {
 #[test]
 fn a_dropped_folder_is_read_with_all_folders_below_it() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "wordcount");
     browser.until_text(".facts-card strong", "wordcount");
     let _ = browser.script(DROPS_FOLDER, &json!([]));

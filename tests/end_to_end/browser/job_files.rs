@@ -56,8 +56,7 @@ fn a_c_program_has_the_same_files_in_a_browser_which_fetches_them_once() {
     let mut cluster = Cluster::start(&[]);
     // Each task needs two equal votes, so one is the browser's.
     cluster.add_interpreting_volunteers(&["ann"]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let home = cluster.user.home();
     let model: Vec<u8> = (0..251).cycle().take(1_500_000).collect();
     fs::create_dir(home.join("data")).expect("a new folder");

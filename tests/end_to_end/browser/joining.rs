@@ -8,8 +8,7 @@ use tests::cluster::Cluster;
 fn browsers_compute_for_a_server_that_made_its_certificate_itself() {
     let cluster = Cluster::start(&["--tls", "self-signed"]);
     let browsers: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start();
-        browser.volunteers(&cluster.url());
+        let browser = Browser::start_volunteering(&cluster.url());
         browser
     });
     cluster.text_file(40_000);
@@ -53,8 +52,7 @@ fn a_browser_that_may_not_post_says_so_first_and_the_operator_lets_it_in() {
     let code = ["--approval-code", "mha_7"];
     let cluster = Cluster::start(&[&["--submitters", "approved"][..], &code].concat());
     let page = format!("{}/jobs/new", cluster.url());
-    let browser = Browser::start();
-    browser.open(&page);
+    let browser = Browser::start_at(&page);
     browser.until_text("#approval", "You can’t post jobs here yet");
     browser.fill("#approval-note", "Ann");
     browser.click("#ask-approval");

@@ -25,14 +25,6 @@ fn is_worker(path: &str) -> bool {
     is_script && (path.contains("/supervisor-") || path.contains("/submitter-"))
 }
 
-/// Waits until an element, which may be in a closed section, contains this text.
-fn until_said(browser: &Browser, css: &str, part: &str) {
-    browser.until(&format!("{css} says {part:?}"), |browser| {
-        browser.opens_all_details();
-        browser.text(css).filter(|text| text.contains(part))
-    });
-}
-
 /// The submitter's key, as the page shows it.
 fn submitter_key(browser: &Browser) -> String {
     browser.until("the key is shown", |browser| {
@@ -53,8 +45,7 @@ fn keys_are_neither_replaced_nor_lost_while_the_storage_does_not_answer() {
         _ => Deed::Honest,
     });
     let jobs = format!("{url}/jobs?whose=mine");
-    let browser = Browser::start();
-    browser.open(&jobs);
+    let browser = Browser::start_at(&jobs);
     browser.makes_key();
     let submitter = submitter_key(&browser);
     let public = ["--title", "Count primes", "--show", "progress"];
@@ -65,12 +56,12 @@ fn keys_are_neither_replaced_nor_lost_while_the_storage_does_not_answer() {
 
     works.store(false, Ordering::SeqCst);
     browser.open(&jobs);
-    until_said(&browser, "main [role=alert]", "cannot read the storage");
+    browser.opens_until_text("main [role=alert]", "cannot read the storage");
     assert!(!browser.has("#make-key"), "nobody knows that there is none");
     browser.assert_is_in_order_in_both_languages("key-unreadable");
     browser.open(&format!("{url}/data"));
     browser.click("#open-publish");
-    until_said(&browser, "#publish [role=alert]", "cannot read the storage");
+    browser.opens_until_text("#publish [role=alert]", "cannot read the storage");
     browser.open(&format!("{url}/jobs/{job}"));
     browser.until_text("h1", "Count primes");
     browser.open(&url);
@@ -108,12 +99,12 @@ fn a_key_that_makes_room_for_that_of_a_file_can_be_used_again() {
     let [of_first, of_second] = [&first, &second].map(submitter_key);
     assert_ne!(of_first, of_second);
     second.upload("#load-submitter-key", &first.key_file());
-    until_said(&second, "#submitter-key", &of_first);
+    second.opens_until_text("#submitter-key", &of_first);
     second.reload();
-    until_said(&second, "#submitter-key", &of_first);
-    until_said(&second, "#earlier-keys", &of_second);
+    second.opens_until_text("#submitter-key", &of_first);
+    second.opens_until_text("#earlier-keys", &of_second);
     second.press("Use it again");
-    until_said(&second, "#submitter-key", &of_second);
+    second.opens_until_text("#submitter-key", &of_second);
     second.reload();
-    until_said(&second, "#submitter-key", &of_second);
+    second.opens_until_text("#submitter-key", &of_second);
 }

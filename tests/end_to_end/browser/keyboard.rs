@@ -16,8 +16,7 @@ fn at(browser: &Browser, css: &str, key: Key) {
 fn a_job_is_posted_cancelled_in_thought_and_downloaded_by_keyboard_alone() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.tabs_to("header a[href='/jobs/new']");
     browser.key(Key::Enter);
     at(&browser, "#program-wordcount", Key::Space);

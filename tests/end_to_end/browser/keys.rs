@@ -9,8 +9,7 @@ use tests::cluster::Cluster;
 #[test]
 fn a_key_that_is_saved_is_that_of_the_page_and_opens_the_same_node_elsewhere() {
     let cluster = Cluster::start(&[]);
-    let first = Browser::start();
-    first.volunteers(&cluster.url());
+    let first = Browser::start_volunteering(&cluster.url());
     let key = first.node_key();
     first.click("#save-key");
     let file = first.downloads().join("manyhands-node.key");
@@ -27,8 +26,7 @@ fn a_key_that_is_saved_is_that_of_the_page_and_opens_the_same_node_elsewhere() {
     first.click("#stop");
     first.until_reason("off.user");
 
-    let second = Browser::start();
-    second.open(&cluster.url());
+    let second = Browser::start_at(&cluster.url());
     second.upload(
         "#load-key",
         &cluster.user.file("no-key.txt", "this is no key"),
@@ -41,8 +39,7 @@ fn a_key_that_is_saved_is_that_of_the_page_and_opens_the_same_node_elsewhere() {
     assert_eq!(second.node_key(), key);
 
     // A node that runs changes its key without a new start.
-    let third = Browser::start();
-    third.volunteers(&cluster.url());
+    let third = Browser::start_volunteering(&cluster.url());
     assert_ne!(third.node_key(), key);
     second.click("#stop");
     second.until_reason("off.user");
@@ -75,8 +72,7 @@ fn where_the_browser_lacks_a_way_to_keep_keys_the_next_best_is_taken_and_told() 
                 Deed::Honest
             }
         });
-        let browser = Browser::start();
-        browser.volunteers(&url); // it signs: the coordinator lets it join
+        let browser = Browser::start_volunteering(&url); // it signs: the coordinator lets it join
         let key = browser.node_key();
         browser.opens_all_details();
         browser.until_text("section[aria-labelledby=identity]", told);

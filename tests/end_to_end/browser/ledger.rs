@@ -59,8 +59,7 @@ fn opens_a_certificate(browser: &Browser) {
 fn from_the_list_over_a_block_to_an_entry_everything_is_checked_here() {
     let mut cluster = Cluster::start(&[]);
     let job = finished_job(&mut cluster);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.press("Ledger");
     until_listed(&browser);
     browser.until_text("#head-checked", "First visit");
@@ -103,8 +102,7 @@ fn from_the_list_over_a_block_to_an_entry_everything_is_checked_here() {
 fn whatever_is_searched_for_leads_to_its_entries() {
     let mut cluster = Cluster::start(&[]);
     let job = finished_job(&mut cluster);
-    let browser = Browser::start();
-    browser.open(&format!("{}/ledger", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/ledger", cluster.url()));
     until_listed(&browser);
     let looks_for = |wanted: &str| {
         browser.fill("#find", wanted);
@@ -254,8 +252,7 @@ fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     let job = cluster.count_words_later("lines:4KiB");
     nodes.kill("s2");
     nodes.kill("s3");
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let key = browser.node_key().to_string();
     // Of two volunteers, both votes are needed: the browser's is never one that came late and is in
     // no certificate.

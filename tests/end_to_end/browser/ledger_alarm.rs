@@ -111,8 +111,7 @@ fn a_rewritten_ledger_covers_every_page_with_an_alarm_until_it_goes_on_again() {
     let honest = ShownLedger::new(book(&[1, 2]));
     let forked = ShownLedger::new(book(&[1, 3, 4]));
     shown.is(honest.clone());
-    let browser = Browser::start();
-    browser.open(&format!("{}/ledger", shown.url));
+    let browser = Browser::start_at(&format!("{}/ledger", shown.url));
     until_size(&browser, honest.book.size());
 
     shown.is(forked.clone());
@@ -157,8 +156,7 @@ fn a_ledger_that_lost_entries_raises_the_alarm() {
     let whole = ShownLedger::new(book(&[1, 2, 3]));
     let short = ShownLedger::new(book(&[1, 2]));
     shown.is(whole.clone());
-    let browser = Browser::start();
-    browser.open(&format!("{}/ledger", shown.url));
+    let browser = Browser::start_at(&format!("{}/ledger", shown.url));
     until_size(&browser, whole.book.size());
     shown.is(short.clone());
     browser.open(&format!("{}/ledger/entries/3", shown.url));
@@ -183,8 +181,7 @@ fn what_a_restored_ledger_has_lost_is_accepted_once_and_the_next_loss_is_an_alar
     let shown = Shown::start(&cluster);
     let whole = ShownLedger::new(book(&[1, 2, 3]));
     shown.is(whole.clone());
-    let browser = Browser::start();
-    browser.open(&format!("{}/ledger", shown.url));
+    let browser = Browser::start_at(&format!("{}/ledger", shown.url));
     until_size(&browser, whole.book.size());
 
     let mut restored = ShownLedger::new(book(&[1, 4, 5, 6]));
@@ -227,8 +224,7 @@ fn a_proof_from_a_storage_node_that_is_behind_raises_no_alarm() {
         let is_proof = asked.contains("/ledger/proof/");
         deed(if is_proof { &behind } else { &whole }, asked)
     });
-    let browser = Browser::start();
-    browser.open(&format!("{url}/ledger"));
+    let browser = Browser::start_at(&format!("{url}/ledger"));
     until_size(&browser, size);
     browser.open(&format!("{url}/ledger/entries/3"));
     browser.until_text("#entry-steps .check-good", "All checks passed");
@@ -240,8 +236,7 @@ fn a_proof_from_a_storage_node_that_is_behind_raises_no_alarm() {
 fn another_ledger_at_the_same_address_is_a_notice_and_shown_only_when_it_is_followed() {
     let cluster = Cluster::start(&[]);
     let shown = Shown::start(&cluster);
-    let browser = Browser::start();
-    browser.open(&format!("{}/ledger", shown.url));
+    let browser = Browser::start_at(&format!("{}/ledger", shown.url));
     browser.until_text("#head-checked", "✓");
     let other = ShownLedger::new(book(&[1]));
     shown.is(other.clone());

@@ -47,8 +47,7 @@ fn a_visitor_verifies_the_whole_ledger_and_goes_on_where_it_was_stopped() {
         deed(&shown, path)
     });
 
-    let browser = Browser::start();
-    browser.open(&format!("{url}/ledger"));
+    let browser = Browser::start_at(&format!("{url}/ledger"));
     browser.until_text("#head-checked", "✓");
     browser.press("Verify the whole ledger");
     browser.until_text("#whole-running", "10 of 315 entries");

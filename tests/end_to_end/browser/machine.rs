@@ -78,8 +78,7 @@ fn a_node_that_the_browser_froze_says_so_and_computes_on() {
 #[test]
 fn a_page_that_goes_away_returns_its_seats_at_once() {
     let mut cluster = Cluster::start(&["--lease", "300"]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     cluster.volunteer("ann", &[]);
     let _ = endless_job(&cluster, LONGEST_WALL);
     until_guest_runs(&browser);
@@ -103,8 +102,7 @@ fn a_page_that_goes_away_returns_its_seats_at_once() {
 #[test]
 fn a_page_that_the_browser_kept_and_shows_again_goes_on_as_the_user_left_it() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let key = browser.node_key();
     // Browsers keep a page in memory only if there is room. So the test sends the events of such a
     // page itself.
@@ -127,8 +125,7 @@ fn a_page_that_the_browser_kept_and_shows_again_goes_on_as_the_user_left_it() {
 #[test]
 fn outside_the_chosen_hours_and_over_the_data_of_the_day_the_node_pauses() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     // Hours that begin later, by the browser's clock.
     let choose = "const field = document.querySelector(arguments[0]), hour = (new Date().getHours() + arguments[1]) % 24;
         field.value = `${String(hour).padStart(2, '0')}:00`;

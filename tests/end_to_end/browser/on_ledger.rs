@@ -93,7 +93,7 @@ fn what_the_ledger_does_not_show_turns_the_page_red_with_the_rule_and_is_never_v
     let args = ["job", "results", &job, "--wait", "--output", "result"];
     let args = [&args[..], &["--proof", "job.bundle"]].concat();
     let _ = cluster.run(&args).ended(0);
-    let read = |name: &str| std::fs::read(cluster.user.home().join(name)).expect("it was written");
+    let read = |name: &str| cluster.user.read(name);
     let good = String::from_utf8(read("job.bundle")).expect("a bundle is text");
     let (deed, url) = tamper_with(&cluster, "/proof?");
     let is = |now| *deed.lock().expect("nobody panics with it") = now;

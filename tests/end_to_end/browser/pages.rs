@@ -48,8 +48,7 @@ fn open(browser: &Browser, cluster: &Cluster, path: &str) {
 /// The browser of a test runs on Linux, which is not the first system in the list of checksums.
 fn assert_downloads_fit_the_system(browser: &Browser, cluster: &Cluster) {
     let url = cluster.url();
-    let list = std::fs::read_to_string(cluster.user.home().join("dist/SHA256SUMS"));
-    let list = list.expect("the list is there");
+    let list = cluster.user.read_text("dist/SHA256SUMS");
     let sum = list.lines().find_map(|line| line.strip_suffix(WHEEL));
     let sum = sum.expect("the wheel is listed").trim();
     let pip = format!("pip install \"{url}/downloads/{WHEEL}#sha256={sum}\"");
@@ -127,8 +126,7 @@ fn a_guide_has_the_menu_and_the_chosen_theme_of_the_site() {
 #[test]
 fn what_opens_over_a_page_is_in_order_too() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     // The system of a test's browser asks for reduced motion.
     let moving = "return getComputedStyle(document.querySelector('.on .beat')).animationName";
     assert_eq!(browser.string(moving), "none");

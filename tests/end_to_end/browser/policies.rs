@@ -122,8 +122,7 @@ fn a_reader_sees_the_policy_of_a_public_result_and_that_an_admin_has_withdrawn_i
     let job = cluster.count_words(SPLIT, &public);
     let result = cluster.result(&job);
 
-    let admin = Browser::start();
-    admin.open(&format!("{}/admin", cluster.url()));
+    let admin = Browser::start_at(&format!("{}/admin", cluster.url()));
     let token = cluster.coordinator.directory().join("admin.token");
     admin.upload("#token-file", &token);
     admin.click("#admin-programs");
@@ -164,8 +163,7 @@ fn a_reader_of_published_outputs_sees_the_policy_of_their_job() {
             .first()?
             .published
     });
-    let reader = Browser::start();
-    reader.open(&format!("{}/data/counts", cluster.url()));
+    let reader = Browser::start_at(&format!("{}/data/counts", cluster.url()));
     reader.until_text("#combined .selection-policy", "careful@");
 }
 

@@ -19,12 +19,6 @@ fn lines() -> String {
     (0..12).map(line).collect()
 }
 
-fn value(browser: &Browser, css: &str) -> String {
-    let script = "return document.querySelector(arguments[0]).value";
-    let value = browser.script(script, &serde_json::json!([css]));
-    value.as_str().expect("a field has a value").to_owned()
-}
-
 #[test]
 fn the_page_of_a_job_runs_its_failed_tasks_again_and_shows_one_whole_result() {
     let mut cluster = Cluster::start(&[]);
@@ -36,8 +30,8 @@ fn the_page_of_a_job_runs_its_failed_tasks_again_and_shows_one_whole_result() {
     browser.until_text("#failures", "4 of 12 tasks failed");
     browser.until_text("#again-output-why", "4 tasks wrote more");
     assert!(!browser.has("#again-memory-why") && !browser.has("#result-ready"));
-    assert_eq!(value(&browser, "#again-output"), "16MiB", "it is enough");
-    assert_eq!(value(&browser, "#again-memory"), "256MiB");
+    assert_eq!(browser.value("#again-output"), "16MiB", "it is enough");
+    assert_eq!(browser.value("#again-memory"), "256MiB");
     browser.assert_axe_is_content();
     browser.set_width(375);
     browser.assert_no_horizontal_scroll();
@@ -97,7 +91,7 @@ fn the_page_says_which_fuel_was_too_little_and_runs_the_tasks_again_with_more() 
     browser.open_job(&format!("{}/jobs/{job}", cluster.url()), &cluster.user);
     browser.until_text("#again-fuel-why", "limit of 100,000 calculation steps");
     let raised = HARD_WORK * 10;
-    assert_eq!(value(&browser, "#again-fuel"), raised.to_string());
+    assert_eq!(browser.value("#again-fuel"), raised.to_string());
     // The limit is in the reason.
     browser.until_text("#failures", "100,000 calculation steps");
     browser.opens_until_text("#task-table", "100,000 calculation steps");
@@ -117,8 +111,7 @@ fn the_page_says_which_fuel_was_too_little_and_runs_the_tasks_again_with_more() 
 fn browsers_run_tasks_again_as_their_parent_ran_them() {
     let cluster = Cluster::start(&[]);
     let browsers: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start();
-        browser.volunteers(&cluster.url());
+        let browser = Browser::start_volunteering(&cluster.url());
         browser
     });
     cluster.user.file("echo.wasm", programs::echo());

@@ -10,8 +10,7 @@ fn over_tls_a_job_is_posted_computed_and_verified_as_over_plain_http() {
     let cluster = Cluster::start_tls();
     cluster.text_file_of_few_words(40_000);
     let volunteers: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start();
-        browser.volunteers(&cluster.url());
+        let browser = Browser::start_volunteering(&cluster.url());
         browser
     });
     let submitter = Browser::start();
@@ -29,8 +28,8 @@ fn over_tls_a_job_is_posted_computed_and_verified_as_over_plain_http() {
 #[test]
 fn localhost_is_as_good_as_its_number() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&format!("http://localhost:{}", cluster.address().port()));
+    let browser =
+        Browser::start_volunteering(&format!("http://localhost:{}", cluster.address().port()));
 }
 
 #[test]

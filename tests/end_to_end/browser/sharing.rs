@@ -10,8 +10,7 @@ const COUNT: &str = "function map(line) { return line } function reduce(all) { r
 fn the_form_and_share_show_the_rows_that_the_readers_of_a_count_get() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("Your own function");
     browser.until_text("#task-count", "1 task");
     browser.fill("#input-text", ROWS);

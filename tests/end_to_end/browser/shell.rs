@@ -30,8 +30,7 @@ fn is_open(browser: &Browser, css: &str) -> bool {
 #[test]
 fn going_from_page_to_page_changes_address_title_and_focus_without_loading_again() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     until_title(&browser, "Volunteer");
     assert_eq!(focused(&browser), "body");
     let _ = browser.script("window.isTheSame = true", &json!([]));
@@ -66,8 +65,7 @@ fn going_from_page_to_page_changes_address_title_and_focus_without_loading_again
 #[test]
 fn the_first_tab_leads_past_the_header() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.key(Key::Tab);
     browser.key(Key::Enter);
     browser.until("the main part has the focus", |browser| {
@@ -94,8 +92,7 @@ fn on_a_phone_the_pages_are_in_a_menu_that_closes_when_one_is_chosen() {
 #[test]
 fn a_chosen_language_is_shown_at_once_and_kept() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     assert_eq!(browser.language(), "en");
     browser.press("中文");
     browser.until_text("h1", "有些计算");
@@ -111,8 +108,7 @@ fn a_chosen_language_is_shown_at_once_and_kept() {
 #[test]
 fn a_chosen_theme_wins_over_the_system_and_is_kept() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     let light = back(&browser);
     browser.set_dark(true);
     let dark = back(&browser);

@@ -179,8 +179,7 @@ fn published_outputs_are_combined_by_a_reduce_stage_whose_exit_code_is_an_answer
     let _ = cluster.submit_standing(&[&job[..], &outputs].concat());
     until_published(&cluster, "answers@1");
 
-    let browser = Browser::start();
-    browser.open(&format!("{}/data/answers", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/data/answers", cluster.url()));
     browser.click("#combine");
     browser.until_text("#combined-ready", "answers@1");
     browser.click("#download-combined");

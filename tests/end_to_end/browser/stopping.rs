@@ -46,8 +46,7 @@ fn stops(browser: &Browser) {
 fn stop_ends_every_worker_while_there_is_work_left() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     assert!(!browser.workers().is_empty());
     let job = long_job(&cluster);
     browser.until_a_task_is_verified();
@@ -59,8 +58,7 @@ fn stop_ends_every_worker_while_there_is_work_left() {
 #[test]
 fn a_start_right_after_stop_is_not_ended_by_that_stop() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     // The script's timer fires after the one that ends a worker that is slow to stop.
     let stops_and_starts = "const done = arguments[0];
         new MutationObserver((_, observer) => {
@@ -80,8 +78,7 @@ fn a_start_right_after_stop_is_not_ended_by_that_stop() {
 fn the_page_answers_while_a_guest_never_ends_and_stop_ends_that_guest() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     // A job needs a second volunteer. A paused one takes its seat and computes nothing.
     cluster.while_paused(&["ann"], |cluster| {
         let _ = endless_job(cluster, LONGEST_WALL);
@@ -100,8 +97,7 @@ fn the_page_answers_while_a_guest_never_ends_and_stop_ends_that_guest() {
 fn a_guest_that_never_ends_is_killed_at_its_limit_and_the_page_says_so() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     cluster.while_paused(&["ann"], |cluster| {
         let _ = endless_job(cluster, "1");
         let told = "return document.querySelector('#last-unable')?.textContent ?? ''";
@@ -116,8 +112,7 @@ fn a_guest_that_never_ends_is_killed_at_its_limit_and_the_page_says_so() {
 fn pause_takes_nothing_start_goes_on_and_finish_ends_with_the_last_task() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     browser.click("#pause");
     browser.until_reason("paused.user");
     browser.assert_state_is_in_order("home-paused");
@@ -140,8 +135,7 @@ fn who_pauses_finishes_and_reloads_again_and_again_goes_on_with_the_same_job() {
     let mut cluster = Cluster::start(&[]);
     // Two others would compute at full speed for as long as the test lasts.
     cluster.volunteer("ann", &[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let job = long_job(&cluster);
     let computes = |more: &str| {
         let before = browser.verified();

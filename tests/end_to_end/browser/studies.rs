@@ -6,8 +6,7 @@ use tests::browser::Browser;
 
 /// Opens the form for a study, and fills in its name and its first column.
 fn drafts(url: &str, name: &str, [column, min, max, decimals]: [&str; 4]) -> Browser {
-    let browser = Browser::start();
-    browser.open(&format!("{url}/studies"));
+    let browser = Browser::start_at(&format!("{url}/studies"));
     browser.click("#open-create");
     browser.fill("#study-name", name);
     for (part, text) in [
@@ -46,8 +45,7 @@ fn a_study_goes_the_whole_way_and_no_request_carries_the_file() {
     owner.until_text(".question .state", "Open");
 
     let (url, requests) = recording(&cluster);
-    let browser = Browser::start();
-    browser.open(&links[0].replace(&cluster.url(), &url));
+    let browser = Browser::start_at(&links[0].replace(&cluster.url(), &url));
     for part in ["Nobody votes", "together can see", "use the command line"] {
         browser.until_text("#limits", part);
     }
@@ -184,8 +182,7 @@ fn a_contributor_allows_many_bins_and_reads_a_shared_total() {
         "ask birds --histogram mass:100 --histogram mass:2 --by species",
     )
     .ended(0);
-    let browser = Browser::start();
-    browser.open(links[0]["link"].as_str().unwrap());
+    let browser = Browser::start_at(links[0]["link"].as_str().unwrap());
     browser.until_text(".many-bins", "102 bins");
     assert!(!browser.has(".contribute"));
     browser.click(".many-bins input");

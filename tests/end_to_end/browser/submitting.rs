@@ -17,8 +17,7 @@ fn post(cluster: &Cluster, browser: &Browser) -> String {
 fn a_new_user_has_a_first_result_after_four_clicks() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.click("#program-wordcount");
     browser.click("#use-example");
     browser.until_text("main", "volunteers and this server can read my data");
@@ -39,8 +38,7 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
 fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
     let cluster = Cluster::start_with_volunteers(&[], 5_000);
     let volunteers: [Browser; 3] = std::array::from_fn(|_| {
-        let browser = Browser::start();
-        browser.volunteers(&cluster.url());
+        let browser = Browser::start_volunteering(&cluster.url());
         browser
     });
     let submitter = Browser::start();
@@ -66,15 +64,13 @@ fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disa
     let mut cluster = Cluster::start(&NO_REFEREE);
     cluster.text_file(50_000);
     cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
-    let stays = Browser::start();
-    stays.volunteers(&cluster.url());
+    let stays = Browser::start_volunteering(&cluster.url());
     let submitter = Browser::start();
     let job = post(&cluster, &submitter);
     // The others come later, so these two have voted however slow they are.
     until_tied(&cluster, 2);
     kill_browser_with_seat(&cluster);
-    let later = Browser::start();
-    later.volunteers(&cluster.url());
+    let later = Browser::start_volunteering(&cluster.url());
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         submitter.result_of(&job) == expected,
@@ -221,8 +217,7 @@ fn a_page_follows_its_job_over_a_crash_of_the_coordinator() {
 #[test]
 fn the_focus_stays_on_its_tab_when_another_tab_goes_away() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("Text");
     let focus = "return document.activeElement.id";
     assert_eq!(browser.string(focus), "input-kind-text");
@@ -235,8 +230,7 @@ fn the_focus_stays_on_its_tab_when_another_tab_goes_away() {
 #[test]
 fn the_draft_is_there_again_after_a_reload() {
     let cluster = Cluster::start_with_volunteers(&[], 1000);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.choose("#program", "wordcount");
     browser.press("Text");
     browser.fill(

@@ -22,8 +22,7 @@ fn cluster() -> Cluster {
 
 fn writes_function(cluster: &Cluster, function: &str) -> Browser {
     cluster.user.file("function.js", function);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("Your own function");
     browser.until_text("#task-count", "task");
     browser.fill("#function", function);

@@ -6,8 +6,7 @@ use tests::cluster::Cluster;
 #[test]
 fn two_tabs_of_a_profile_are_one_node_and_the_second_can_take_over() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let key = browser.node_key();
     let first = browser.new_tab();
     browser.open(&cluster.url());
@@ -42,8 +41,7 @@ fn counted_once(cluster: &Cluster) {
 #[test]
 fn a_profile_keeps_its_key_when_the_browser_is_started_again_and_nothing_runs_by_itself() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     let key = browser.node_key();
     let profile = browser.profile();
     browser.close();

@@ -50,8 +50,7 @@ fn words_that_the_submitter_has_not_signed_turn_the_page_red() {
     let listing = ["--title", "Words of a novel", "--show", "result"];
     let job = cluster.count_words("lines:16KiB", &listing);
     let (deed, url) = tamper_with(&cluster, "/progress");
-    let visitor = Browser::start();
-    visitor.open(&format!("{url}/jobs/{job}"));
+    let visitor = Browser::start_at(&format!("{url}/jobs/{job}"));
     let result = visitor.result_of(&job);
     *deed.lock().expect("nobody panics with it") = Deed::Changed("face");
     visitor.watches_for(BELIEVED);
@@ -146,8 +145,7 @@ fn an_answer_with_a_renamed_field_is_an_error_and_not_an_empty_list() {
     let cluster = Cluster::start(&[]);
     let (deed, url) = tamper_with(&cluster, "/jobs/public");
     *deed.lock().expect("nobody panics with it") = Deed::Instead(br#"{"jobs": []}"#);
-    let browser = Browser::start();
-    browser.open(&url);
+    let browser = Browser::start_at(&url);
     browser.until_text("#malformed", "could not read a response");
     browser.assert_is_in_order("home-malformed");
     *deed.lock().expect("nobody panics with it") = Deed::Honest;

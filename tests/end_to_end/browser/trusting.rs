@@ -22,8 +22,7 @@ fn until_estimated(browser: &Browser, is_known: bool) {
 #[test]
 fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keyboard() {
     let cluster = Cluster::start(&[]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     let chosen = ".trust-level.chosen";
     for part in ["Standard", "about 2 times", "Waits"] {
         browser.until_text(chosen, part);
@@ -213,8 +212,7 @@ fn own_results(browser: &Browser) -> Option<[u32; 2]> {
 #[test]
 fn a_volunteer_reads_its_own_record_and_what_is_missing_to_be_proven() {
     let cluster = Cluster::start_with_volunteers(&["ann"], 100_000);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     // With lots, a random number of the votes would count as canaries.
     let _ = cluster.count_words("lines:8KiB", &[tests::cluster::SEATS_TOGETHER]);
     // The server's record is some seconds old. It never says less than the session above it.
@@ -282,8 +280,7 @@ fn a_volunteer_with_few_tasks_reads_what_took_the_others() {
 #[test]
 fn a_link_invites_to_a_private_group_and_has_the_line_that_lets_the_volunteer_in() {
     let mut cluster = Cluster::start_with_volunteers(&[], 3_000);
-    let browser = Browser::start();
-    browser.volunteers(&format!("{}/?pool=my%20lab", cluster.url()));
+    let browser = Browser::start_volunteering(&format!("{}/?pool=my%20lab", cluster.url()));
     browser.until_text(
         "section[aria-labelledby=identity]",
         "join the private group my lab",

@@ -40,8 +40,7 @@ pub(super) fn kill_browser_with_seat(cluster: &Cluster) {
             Deed::Honest
         }
     });
-    let browser = Browser::start();
-    browser.volunteers(&url);
+    let browser = Browser::start_volunteering(&url);
     let key = browser.node_key();
     cluster.until("the browser has a seat", |cluster| {
         (cluster.node_of_key(key)?.running > 0).then_some(())
@@ -55,8 +54,7 @@ pub(super) fn kill_browser_with_seat(cluster: &Cluster) {
 /// As many browsers, each with a profile of its own, that have pressed Start.
 fn browsers<const N: usize>(cluster: &Cluster) -> [Browser; N] {
     std::array::from_fn(|_| {
-        let browser = Browser::start();
-        browser.volunteers(&cluster.url());
+        let browser = Browser::start_volunteering(&cluster.url());
         browser
     })
 }
@@ -172,8 +170,7 @@ fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
 fn one_volunteer_too_many_of_a_network_reads_why_it_waits_and_joins_when_another_leaves() {
     let mut cluster = Cluster::start(&["--max-per-network", "1"]);
     cluster.volunteer_at("ann", "127.0.0.2", &[]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.click("#start");
     browser.until_reason("offline.crowded_network");
     browser.assert_is_in_order_in_both_languages("volunteer-crowded-network");

@@ -51,8 +51,7 @@ fn answer(mut socket: TcpStream, nested: &str) {
 
 /// The error that the test's browser reports, if any, when it is closed after visiting the site.
 fn complaint(nested: &'static str) -> Option<String> {
-    let browser = Browser::start();
-    browser.open(&site_with(nested));
+    let browser = Browser::start_at(&site_with(nested));
     browser.until("the workers are done", |browser| {
         (browser.title() == "done").then_some(())
     });

@@ -18,8 +18,7 @@ fn a_server_with_volunteers_of_its_own_finishes_a_job_and_they_keep_their_keys()
         "{}",
         cluster.log()
     );
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     let nodes = cluster.until("they are back", |cluster| {
         let nodes: Vec<NodeView> =
             serde_json::from_value(cluster.run(&["node", "list"]).ended(0).json()).unwrap();

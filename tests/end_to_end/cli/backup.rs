@@ -47,7 +47,7 @@ fn a_damaged_backup_and_a_directory_in_use_are_refused_and_nothing_is_left() {
         .ended(5);
     assert!(taken.stderr.contains("is not empty"), "{taken:?}");
 
-    let whole = fs::read(user.home().join("copy.tar")).expect("the backup");
+    let whole = user.read("copy.tar");
     let mut flipped = whole.clone();
     let middle = whole.len() / 2;
     flipped[middle] ^= 1;
@@ -94,8 +94,7 @@ fn an_admin_token_that_was_revoked_locks_nobody_out() {
     let revoked = cluster.run_as_admin(&["token", "revoke", &own]).ended(0);
     assert!(revoked.stderr.contains("next start"), "{revoked:?}");
     let _ = cluster.run_as_admin(&["token", "list"]).ended(4);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     let listed = cluster.run_as_admin(&["token", "list"]).ended(0).json();
     assert_eq!(listed.as_array().map(Vec::len), Some(2), "{listed}");
 }

@@ -73,8 +73,7 @@ fn a_coordinator_without_a_certificate_makes_one_and_keeps_it() {
     let url = cluster.url();
     let list = ["key", "list", "--data", "coordinator", "--url", &url];
     let _ = cluster.user.run(&list).ended(0);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     assert_eq!(fingerprint(&cluster), first);
 }
 

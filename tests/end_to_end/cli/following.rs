@@ -14,10 +14,6 @@ fn publish(cluster: &Cluster, text: &str) {
     let _ = run(cluster, "source publish nums --input text").ended(0);
 }
 
-fn read(cluster: &Cluster, path: &str) -> String {
-    fs::read_to_string(cluster.user.home().join(path)).expect("a text file")
-}
-
 const FOLLOW: [&str; 6] = ["source", "follow", "nums", "--into", "copy", "--once"];
 
 #[test]
@@ -32,8 +28,12 @@ fn a_deleted_version_is_fetched_again_and_a_failed_command_runs_again() {
         fs::remove_dir_all(&copy).unwrap();
         let said = follow(note).ended(0).stderr;
         assert!(said.contains("nums@1 is fetched again"), "{said}");
-        assert_eq!(read(&cluster, "copy/1/data"), "1\n");
-        assert_eq!(read(&cluster, "told"), "1\n", "it succeeds only once");
+        assert_eq!(cluster.user.read_text("copy/1/data"), "1\n");
+        assert_eq!(
+            cluster.user.read_text("told"),
+            "1\n",
+            "it succeeds only once"
+        );
     }
     fs::rename(copy.join("data"), copy.join("mine")).unwrap();
     let said = follow(note).ended(0).stderr;
@@ -44,7 +44,11 @@ fn a_deleted_version_is_fetched_again_and_a_failed_command_runs_again() {
     }
     let _ = follow("test $MANYHANDS_VERSION = 3").ended(1);
     let _ = follow(note).ended(0);
-    assert_eq!(read(&cluster, "told"), "1\n4\n", "2 is older than 3");
+    assert_eq!(
+        cluster.user.read_text("told"),
+        "1\n4\n",
+        "2 is older than 3"
+    );
 }
 
 #[test]
@@ -82,7 +86,7 @@ fn tables_with_different_headers_are_not_joined() {
         let said = cluster.run(&FOLLOW).ended(0).stderr;
         assert!(said.contains("cannot be joined"), "{said}");
         assert_eq!(
-            [0, 1].map(|n| read(&cluster, &format!("{copy}/00000{n}"))),
+            [0, 1].map(|n| cluster.user.read_text(format!("{copy}/00000{n}"))),
             tables
         );
         let _ = run(&cluster, &format!("source check nums --input {copy}")).ended(0);
@@ -93,5 +97,5 @@ fn tables_with_different_headers_are_not_joined() {
         .ended(1)
         .stderr;
     assert!(said.contains("cannot be joined"), "{said}");
-    assert_eq!(read(&cluster, "a"), tables[0]);
+    assert_eq!(cluster.user.read_text("a"), tables[0]);
 }

@@ -22,7 +22,7 @@ fn a_spreadsheet_has_numbers_as_numbers_and_all_else_as_text() {
     let _ = user
         .run(&[&run[..], &["--format", "xlsx", "--output", "out.xlsx"]].concat())
         .ended(0);
-    let file = std::fs::read(user.home().join("out.xlsx")).unwrap();
+    let file = user.read("out.xlsx");
     assert_eq!(
         spreadsheet::rows(&file),
         [
@@ -40,7 +40,7 @@ fn written(user: &CommandLine, script: &str, flags: &str, name: &str) -> (Vec<u8
     user.file("own.js", script);
     let line = format!("program run --function own.js {flags} --output {name}");
     let ran = user.run(&line.split(' ').collect::<Vec<_>>()).ended(0);
-    let file = std::fs::read(user.home().join(name)).expect("the result");
+    let file = user.read(name);
     (file, ran.stderr)
 }
 
@@ -120,7 +120,7 @@ fn a_parameter_that_the_function_gets_as_text_is_text_in_a_workbook() {
     user.file("echo.wasm", tests::programs::echo());
     let run = "program run echo.wasm --sweep p.csv --output tool.xlsx -- {id}";
     let _ = user.run(&run.split(' ').collect::<Vec<_>>()).ended(0);
-    let file = std::fs::read(user.home().join("tool.xlsx")).unwrap();
+    let file = user.read("tool.xlsx");
     let rows = spreadsheet::rows(&file);
     assert!(rows[1].starts_with("'1234.50'|1.5"), "{rows:?}");
 }

@@ -5,13 +5,13 @@ use shared::guest::rewrite::rewrite;
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, Limits, MAX_FUEL};
 use std::fs::{read_dir, read_to_string};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use tests::bad_ends::command;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, manyhands};
 use tests::guests::Guest;
-use tests::running::open_file_limits;
+use tests::running::{Started, open_file_limits};
 
 const ENDLESS: &str = "(loop $again (br $again))";
 
@@ -23,16 +23,6 @@ const ENDLESS_REDUCE: &str = r#"(module
         (drop (call $args (i32.const 0) (i32.const 1024)))
         (loop $again ;; 114 is the "r" of "reduce".
             (br_if $again (i32.eq (i32.load8_u (i32.load (i32.const 4))) (i32.const 114))))))"#;
-
-/// Dropping it kills the process.
-struct Started(Child);
-
-impl Drop for Started {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
 
 /// Whether a confined process, this one or one that it has started, has executable memory that is
 /// of the cache or of no file. The file is the sixth field in `proc_pid_maps(5)`.

@@ -59,10 +59,7 @@ fn an_exported_job_is_verified_and_reduced_offline() {
     assert_eq!(summary["job_id"], id);
     assert_eq!(summary["verified"], false);
     assert_eq!(summary["partial"], false);
-    assert_eq!(
-        fs::read(user.home().join("result")).unwrap(),
-        b"ALPHA\nBETA\n"
-    );
+    assert_eq!(user.read("result"), b"ALPHA\nBETA\n");
 }
 
 #[test]

@@ -101,10 +101,7 @@ fn a_result_goes_through_a_link_and_says_when_it_replaces_a_file() {
     assert!(ran.stderr.contains("to link (replaced)"), "{}", ran.stderr);
     let link = fs::symlink_metadata(user.home().join("link")).unwrap();
     assert!(link.is_symlink());
-    assert_eq!(
-        fs::read_to_string(user.home().join("kept")).unwrap(),
-        "any text\n"
-    );
+    assert_eq!(user.read_text("kept"), "any text\n");
 }
 
 #[test]

@@ -162,7 +162,7 @@ fn volunteers_give_what_this_machine_gives() {
     let _ = cluster.run(&submit).ended(0);
     let run = [&["program", "run"][..], &own, &["mine"]].concat();
     let _ = cluster.user.run(&run).ended(0);
-    let read = |name| std::fs::read_to_string(cluster.user.home().join(name)).unwrap();
+    let read = |name| cluster.user.read_text(name);
     let words = read("input.txt").split_whitespace().count();
     assert_eq!(read("ours"), format!("{words}\n"));
     assert_eq!(read("mine"), read("ours"));

@@ -1,31 +1,16 @@
 //! `program run`: a whole job on one machine, compared with a plain count.
 
-use std::collections::BTreeMap;
+use crate::programs::wordcount::plain;
 use tests::command_line::CommandLine;
 
 const TEXT: &str = "One fish two fish\nred FISH blue fish\nÉté été 众手 naïve\n";
-
-fn plain(text: &str) -> String {
-    let mut counts = BTreeMap::<String, u64>::new();
-    for word in text
-        .split(|char: char| !char.is_alphanumeric())
-        .filter(|word| !word.is_empty())
-    {
-        *counts.entry(word.to_lowercase()).or_default() += 1;
-    }
-    let lines: Vec<_> = counts
-        .iter()
-        .map(|(word, count)| format!("{word}\t{count}\n"))
-        .collect();
-    lines.concat()
-}
 
 #[test]
 fn words_are_counted_alike_however_the_input_is_split() {
     let user = CommandLine::default();
     let text = TEXT.repeat(100);
     user.file("text", &text);
-    let expected = plain(&text);
+    let expected = plain(text.as_bytes());
     for split in [
         &["--whole"][..],
         &["--split", "lines:1"],
@@ -44,7 +29,7 @@ fn every_engine_gives_the_same_result() {
     for engine in ["auto", "wasmi", "jit"] {
         let args = ["program", "run", "wordcount", "--input", "text"];
         let ran = user.run(&[&args[..], &["--engine", engine]].concat());
-        assert_eq!(ran.ended(0).text(), plain(TEXT), "{engine}");
+        assert_eq!(ran.ended(0).text(), plain(TEXT.as_bytes()), "{engine}");
     }
 }
 
@@ -65,8 +50,8 @@ fn a_result_in_a_file_is_described_in_json() {
         "--json",
     ];
     let summary = user.run(&args).ended(0).json();
-    let written = std::fs::read(user.home().join("out")).unwrap();
-    assert_eq!(written, plain(TEXT).into_bytes());
+    let written = user.read("out");
+    assert_eq!(written, plain(TEXT.as_bytes()).into_bytes());
     assert_eq!(summary["task_count"], 3);
     assert_eq!(summary["output_bytes"], written.len());
     assert_eq!(
@@ -193,7 +178,10 @@ fn a_task_without_enough_fuel_says_so_with_its_limit() {
     let whole = [&limit("fuel=2e3")[..], &["--whole"]].concat();
     let ran = user.run(&whole).ended(1);
     assert!(ran.stderr.contains(words), "{}", ran.stderr);
-    assert_eq!(user.run(&limit("fuel=2e9")).ended(0).text(), plain(TEXT));
+    assert_eq!(
+        user.run(&limit("fuel=2e9")).ended(0).text(),
+        plain(TEXT.as_bytes())
+    );
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn a_token_works_until_it_is_revoked() {
         "my.token",
     ];
     let created = as_admin(&cluster, &create).ended(0);
-    let secret = std::fs::read_to_string(cluster.user.home().join("my.token")).expect("the secret");
+    let secret = cluster.user.read_text("my.token");
     assert!(
         !created.text().contains(secret.trim()),
         "the secret is only in the file"
@@ -346,8 +346,11 @@ fn who_watches_a_job_hears_what_becomes_of_its_program() {
     let _watching = cluster.user.start(&watch, "watch.log");
     let until_told = |words: &str| {
         cluster.until(words, |cluster| {
-            let said = std::fs::read_to_string(cluster.user.home().join("watch.log"));
-            said.expect("a text file").contains(words).then_some(())
+            cluster
+                .user
+                .read_text("watch.log")
+                .contains(words)
+                .then_some(())
         });
     };
     let next = manifest("Says nothing").replace("1.0.0", "1.1.0");

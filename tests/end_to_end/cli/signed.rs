@@ -11,6 +11,7 @@ use shared::job::{Input, Job, ReuseMode, SignedJob};
 use shared::ledger::fixture;
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::Outcome;
+use tests::user::leaf_of;
 
 /// Name of the ledger.
 pub(crate) const ORIGIN: &str = "test";
@@ -37,11 +38,7 @@ pub(crate) struct SignedWork {
 }
 
 fn leaves() -> Vec<Leaf> {
-    let leaf = |chunk: &&str| Leaf::Chunk {
-        sha256: Digest::of(chunk.as_bytes()),
-        len: chunk.len() as u64,
-    };
-    CHUNKS.iter().map(leaf).collect()
+    CHUNKS.iter().map(leaf_of).collect()
 }
 
 impl SignedWork {

@@ -17,6 +17,7 @@ use shared::ledger::fixture::{
 };
 use shared::source::Source;
 use tests::command_line::{CommandLine, Ran};
+use tests::user::leaf_of;
 
 const STATUS: &str = "/api/v1/status";
 const COUNTS: &str = "/api/v1/sources/counts";
@@ -46,10 +47,7 @@ fn serve_chunks(fake: &Fake, view: &SourceView, chunks: &[Leaf]) {
 
 /// The outputs of a job, published by its submitter.
 fn published(work: &SignedWork) -> (SourceView, Vec<Leaf>) {
-    let chunks = [0, 1].map(|task| Leaf::Chunk {
-        sha256: Digest::of(output(task).as_bytes()),
-        len: output(task).len() as u64,
-    });
+    let chunks = [0, 1].map(|task| leaf_of(output(task)));
     let key = SecretKey::from_seed(&[1; 32]);
     let chain = ChainId::of_origin(ORIGIN);
     let source = Source {

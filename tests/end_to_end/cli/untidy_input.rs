@@ -29,7 +29,7 @@ fn neither_an_earlier_result_nor_a_file_beside_its_folder_is_counted() {
     };
     let _ = count("--input in --output in/counts");
     let ran = count("--input in --input ./in/t --output in/../in/counts");
-    let counts = fs::read_to_string(user.home().join("in/counts")).unwrap();
+    let counts = user.read_text("in/counts");
     assert_eq!(counts, "blue\t1\nred\t2\n");
     assert_says(&ran, "given twice and read once: in/t");
     assert_says(&ran, "the result is written to it: in/counts");
@@ -56,7 +56,7 @@ fn no_result_replaces_a_file_that_its_command_reads() {
     let assert_refused = |line: &str| {
         assert_says(&user.run(&words(line)).ended(2), "which this command reads");
         for (name, bytes) in files {
-            assert_eq!(fs::read(user.home().join(name)).unwrap(), bytes, "{line}");
+            assert_eq!(user.read(name), bytes, "{line}");
         }
     };
     let cluster = Cluster::start(&[]);
@@ -129,7 +129,7 @@ fn a_result_is_written_even_if_it_cannot_be_recorded() {
     user.file("result-hashes", "not a folder");
     let line = words("program run wordcount --data . --input in --output in/b");
     let _ = user.run(&line).ended(0);
-    assert_eq!(fs::read(user.home().join("in/b")).unwrap(), b"red\t1\n");
+    assert_eq!(user.read("in/b"), b"red\t1\n");
     assert_says(&user.run(&line).ended(2), "delete the file");
 }
 

@@ -2,10 +2,11 @@
 
 use serde_json::{Value, json};
 use shared::volunteer::protocol::Pause;
-use std::process::{Child, Command};
+use std::process::Command;
 use std::time::{Duration, Instant};
 use tests::cluster::{Cluster, SEATS_TOGETHER};
 use tests::command_line::words;
+use tests::running::Started;
 
 #[test]
 fn a_volunteer_prints_a_json_object_for_each_event_and_ends_with_its_numbers() {
@@ -22,7 +23,7 @@ fn a_volunteer_prints_a_json_object_for_each_event_and_ends_with_its_numbers() {
     bob.terminate();
     bob.until_done();
 
-    let printed = std::fs::read_to_string(cluster.user.home().join("bob.json")).unwrap();
+    let printed = cluster.user.read_text("bob.json");
     let events = printed.lines().map(|line| line.parse().unwrap());
     let events: Vec<Value> = events.collect();
     assert_eq!(events[0]["event"], "starts");
@@ -104,7 +105,7 @@ fn a_volunteer_without_a_control_folder_warns_and_ctrl_c_reaches_its_low_session
     user.file("ann/control", "");
     let line = format!("volunteer --data ann --priority lowest --url {url}");
     let ann = user.start(&words(&line), "ann.log");
-    let log = || std::fs::read_to_string(user.home().join("ann.log")).unwrap();
+    let log = || user.read_text("ann.log");
     cluster.until("ann has joined", |_| {
         log().contains("joined the ledger").then_some(())
     });
@@ -113,16 +114,6 @@ fn a_volunteer_without_a_control_folder_warns_and_ctrl_c_reaches_its_low_session
     let _ = user.run(&words(&line)).ended(1);
     ann.interrupt(0);
     assert!(log().contains("Stopping."), "{}", log());
-}
-
-/// A program of the machine's owner that uses one core until it is dropped.
-struct BusyProgram(Child);
-
-impl Drop for BusyProgram {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
 }
 
 #[test]
@@ -151,9 +142,10 @@ fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
             .spawn()
     };
     let began = Instant::now();
+    // Each program of the machine's owner uses one core until it is dropped.
     let programs: Vec<_> = cores
         .map(start)
-        .map(|child| BusyProgram(child.unwrap()))
+        .map(|child| Started(child.unwrap()))
         .collect();
     let node = cluster.until("ann has handed the task back", |cluster| {
         let node = cluster.node("ann")?;
@@ -171,7 +163,7 @@ fn a_task_that_the_owners_programs_starve_is_handed_back_promptly() {
         (status["paused"] == json!(["starved"])).then_some(())
     });
     drop(programs);
-    let log = std::fs::read_to_string(cluster.user.home().join("ann.log")).unwrap();
+    let log = cluster.user.read_text("ann.log");
     let (_, after) = log.split_once("paused: other programs").unwrap();
     assert!(!after.contains("waiting:"), "{log}");
 }

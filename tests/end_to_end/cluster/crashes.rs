@@ -37,8 +37,7 @@ fn survives_ten_kills(serve_args: &[&str]) {
         cluster.until("further tasks are accepted", |cluster| {
             (cluster.decided(&job) >= wanted).then_some(())
         });
-        cluster.kill_server();
-        cluster.start_server();
+        cluster.restart_server();
         let after = cluster.decided(&job);
         assert!(after >= before, "nothing that was told is lost");
         if after < tasks {

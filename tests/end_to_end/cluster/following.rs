@@ -71,7 +71,7 @@ fn a_version_that_is_larger_than_the_room_is_not_fetched() {
     let _ = bob
         .run(&follow("logs", &url, &["--room", "100KiB"]))
         .ended(0);
-    let original = std::fs::read(cluster.user.home().join("input.txt")).unwrap();
+    let original = cluster.user.read("input.txt");
     assert!(first_version(&bob) == original, "the copy has other lines");
 }
 

@@ -7,13 +7,6 @@ use tests::relay::Relay;
 
 const NAMES: [&str; 3] = ["ann", "bob", "cleo"];
 
-/// Waits until this many volunteers are connected.
-fn until_connected(cluster: &Cluster, count: u32) {
-    cluster.until(&format!("{count} are connected"), |cluster| {
-        (cluster.status()?.nodes.connected == count).then_some(())
-    });
-}
-
 /// Three volunteers behind one router, and a job whose first tasks they have when the router
 /// restarts. Their processes are stopped meanwhile, so that none can answer too early.
 #[test]
@@ -33,11 +26,11 @@ fn a_job_goes_on_after_the_router_of_its_only_volunteers_was_restarted_in_the_mi
                 (cluster.job(&job).tasks.running > 0).then_some(())
             });
             relay.turn_off();
-            until_connected(cluster, 0);
+            cluster.until_connected(0);
             relay.turn_on();
         });
         assert_eq!(cluster.result(&job), expected);
-        until_connected(&cluster, 3);
+        cluster.until_connected(3);
     }
 }
 

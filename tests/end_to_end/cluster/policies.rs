@@ -127,8 +127,7 @@ fn a_policy_that_fails_posts_and_publishes_nothing() {
 fn a_policy_still_excludes_after_a_restart_of_the_coordinator() {
     let mut cluster = cluster_with(&["ann"]);
     let (job, _) = post(&cluster, &format!("{JOB} --policy roomy.js"));
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     cluster.until_connected(2);
     cluster.until("the policy has run again", |cluster| {
         let wait = cluster.job(&job).waiting?.policy()?;
@@ -261,7 +260,7 @@ fn a_c_program_and_a_script_are_policies_as_the_guide_says() {
     assert!(done.text().contains("function weight("), "{}", done.text());
     let expected = cluster.local("wordcount", "book.txt");
     for name in ["counts.tsv", "native.tsv", "roomy.tsv"] {
-        let result = std::fs::read(user.home().join(name)).unwrap();
+        let result = user.read(name);
         assert_eq!(result, expected, "{name}");
     }
 }

@@ -2,9 +2,10 @@
 
 use std::fs::File;
 use std::net::Ipv4Addr;
-use std::process::{Child, Stdio};
+use std::process::Stdio;
 use tests::cluster::Cluster;
 use tests::peer::Peer;
+use tests::running::Started;
 use tests::web_proxy::WebProxy;
 
 /// An address of this machine that is not the proxy's.
@@ -51,16 +52,6 @@ async fn the_log_says_once_that_a_trusted_proxy_names_no_address() {
         matches!(warnings[..], [one] if one.contains("unknown")),
         "{log}"
     );
-}
-
-/// A process that is ended when the test ends, also when it fails.
-struct Started(Child);
-
-impl Drop for Started {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
 }
 
 fn start_volunteer(cluster: &Cluster, bind: &str, url: &str, proxy: &WebProxy) -> Started {

@@ -106,7 +106,7 @@ fn nothing_is_a_result_and_a_blocked_step_is_named_through_the_chain() {
     assert_eq!(told["behind"][0]["newest"]["version"], 2);
     assert_eq!(told["behind"][0]["order"]["state"], "blocked");
     let _ = run(&cluster, "source result total --output total.xlsx");
-    let workbook = std::fs::read(cluster.user.home().join("total.xlsx")).unwrap();
+    let workbook = cluster.user.read("total.xlsx");
     let printed = run(&cluster, "source result total");
     assert_eq!(tests::spreadsheet::rows(&workbook), [printed.text().trim()]);
 

@@ -30,8 +30,7 @@ fn a_long_task_runs_once_although_the_coordinator_is_stopped_and_killed() {
     LongTask::add_volunteers(&mut cluster, &[]);
     let task = LongTask::begin(&cluster);
     restart(&mut cluster);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     task.finish(&cluster);
 }
 

@@ -301,8 +301,7 @@ fn the_first_version_waits_until_every_storage_node_says_that_it_knows_shared_da
     let publish = [&publish[..], &["--input", "lines.txt"]].concat();
     let publisher = cluster.user.start(&publish, "publish.log");
     cluster.until("the silent storage node is named", |cluster| {
-        let said = std::fs::read_to_string(cluster.user.home().join("publish.log"));
-        let said = said.expect("the command has a log");
+        let said = cluster.user.read_text("publish.log");
         let words = "storage nodes that do not answer: s3";
         said.contains(words).then_some(())
     });

@@ -61,8 +61,7 @@ fn survives_ten_kills(serve_args: &[&str]) {
             publish(&cluster, version);
         }
         until_run(&cluster, &id, version, step);
-        cluster.kill_server();
-        cluster.start_server();
+        cluster.restart_server();
         until_run(&cluster, &id, version, PUBLISHED);
     }
 

@@ -5,35 +5,28 @@ use shared::api::jobs::{JobState, WaitingReason};
 use shared::vote::cert::Relaxed;
 use tests::cluster::Cluster;
 
-const JOB: [&str; 6] = [
-    "--program",
-    "wordcount",
-    "--input",
-    "input.txt",
-    "--split",
-    "lines:16KiB",
-];
+const SPLIT: &str = "lines:16KiB";
+const ONE_OF_TWO: WaitingReason = WaitingReason::TooFewVolunteers {
+    eligible: 1,
+    needed: 2,
+    lacking: None,
+    timed_out: false,
+    policy: None,
+};
 
 #[test]
 fn a_job_with_fewer_volunteers_than_a_majority_says_so_and_goes_on_when_another_comes() {
     let mut cluster = Cluster::start(&[]);
     cluster.volunteer("ann", &[]);
     cluster.text_file(60_000);
-    let job = cluster.submit(&JOB);
-    let wanted = WaitingReason::TooFewVolunteers {
-        eligible: 1,
-        needed: 2,
-        lacking: None,
-        timed_out: false,
-        policy: None,
-    };
+    let job = cluster.count_words(SPLIT, &[]);
     cluster.until("it says what it waits for", |cluster| {
-        (cluster.job(&job).waiting == Some(wanted)).then_some(())
+        (cluster.job(&job).waiting == Some(ONE_OF_TWO)).then_some(())
     });
     let url = cluster.url();
     let list = cluster.user.run(&["job", "list", "--url", &url]).ended(0);
     let list = list.text();
-    assert!(list.contains(&wanted.to_string()), "{list}");
+    assert!(list.contains(&ONE_OF_TWO.to_string()), "{list}");
     cluster.until("everybody can see that a job waits", |cluster| {
         (cluster.status()?.waiting.len() == 1).then_some(())
     });
@@ -67,7 +60,7 @@ fn job_for_neighbours(diversity: &str) -> (Cluster, String) {
     cluster.volunteer_at("ann", "127.0.9.1", &[]);
     cluster.volunteer_at("bob", "127.0.9.2", &[]);
     cluster.text_file(60_000);
-    let job = cluster.submit(&JOB);
+    let job = cluster.count_words(SPLIT, &[]);
     (cluster, job)
 }
 
@@ -103,7 +96,7 @@ fn a_job_that_too_few_can_take_names_the_flag_with_which_a_volunteer_takes_it() 
     cluster.volunteer("ann", &[]);
     cluster.volunteer("brief", &["--max-wall", "599"]);
     cluster.text_file(2_000);
-    let job = cluster.submit(&[&JOB[..], &["--limit", "wall=600"]].concat());
+    let job = cluster.count_words(SPLIT, &["--limit", "wall=600"]);
     cluster.until("it says what is lacking", |cluster| {
         cluster.job(&job).waiting?.lacking()
     });
@@ -129,7 +122,7 @@ fn a_volunteer_gets_no_job_whose_files_exceed_its_download_limit_or_its_disk() {
     cluster.until_results_are_shared();
     cluster.text_file(200);
     cluster.user.file("model.bin", vec![7_u8; (4 << 20) + 1]);
-    let job = cluster.submit(&[&JOB[..], &["--files", "model.bin"]].concat());
+    let job = cluster.count_words(SPLIT, &["--files", "model.bin"]);
     let files_mib = cluster.until("it says that room for files is lacking", |cluster| {
         cluster.job(&job).waiting?.lacking()?.files_mib
     });
@@ -149,16 +142,9 @@ fn a_volunteer_never_computes_for_its_owner() {
     let own = cluster.user.data().join("submitter.key");
     cluster.volunteer("ann", &[]);
     cluster.volunteer("mine", &["--owner-key", own.to_str().unwrap()]);
-    let job = cluster.submit(&JOB);
-    let wanted = WaitingReason::TooFewVolunteers {
-        eligible: 1,
-        needed: 2,
-        lacking: None,
-        timed_out: false,
-        policy: None,
-    };
+    let job = cluster.count_words(SPLIT, &[]);
     cluster.until("its own volunteer does not count", |cluster| {
-        (cluster.job(&job).waiting == Some(wanted)).then_some(())
+        (cluster.job(&job).waiting == Some(ONE_OF_TWO)).then_some(())
     });
     cluster.volunteer("bob", &[]);
     cluster.assert_wordcount(&job);

@@ -122,12 +122,7 @@ async fn approved_keys_are_listed_page_by_page() {
     let admin = server.token(&[Scope::Admin]).await;
     let mut keys: Vec<SubmitterKey> = (0..5).map(|_| server.submitter().key()).collect();
     for key in keys.iter().copied() {
-        let request = ApproveKey {
-            key,
-            note: String::new(),
-            expires_in_days: None,
-        };
-        assert_eq!(admin.post("admin/keys", &request).await.status, 200);
+        admin.approve(key).await;
     }
     keys.sort_unstable();
     let mut found = Vec::new();

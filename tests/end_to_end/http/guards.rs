@@ -123,13 +123,8 @@ async fn large_bodies_in_the_name_of_an_approved_key_take_nothing_from_it() {
     let server = TestServer::builder().submitters(Submitters::Approved);
     let server = server.start().await;
     let user = server.submitter();
-    let request = ApproveKey {
-        key: user.key(),
-        note: String::new(),
-        expires_in_days: None,
-    };
     let admin = server.token(&[Scope::Admin]).await;
-    assert_eq!(admin.post("admin/keys", &request).await.status, 200);
+    admin.approve(user.key()).await;
 
     // Signed by another key, 40 MiB long and never at an end. It comes slowly enough that the
     // client is there to read the answer.

@@ -137,12 +137,7 @@ async fn everybody_can_ask_whether_they_may_post_before_they_do() {
     let server = server.start().await;
     let (user, admin) = (server.submitter(), server.token(&[Scope::Admin]).await);
     assert!(!may_post(&server.anyone()).await && !may_post(&user).await);
-    let request = ApproveKey {
-        key: user.key(),
-        note: String::new(),
-        expires_in_days: None,
-    };
-    assert_eq!(admin.post("admin/keys", &request).await.status, 200);
+    admin.approve(user.key()).await;
     assert!(may_post(&user).await && may_post(&admin).await);
 }
 

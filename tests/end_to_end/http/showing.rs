@@ -13,12 +13,12 @@ use shared::api::public::{
 };
 use shared::api::tokens::Scope;
 use shared::ids::{Digest, JobId, RequestNonce};
-use shared::job::leaf::{Leaf, encode_list};
+use shared::job::leaf::encode_list;
 use shared::job::{Listing, Shown};
 use tests::decided::Voters;
 use tests::programs::Program;
 use tests::server::TestServer;
-use tests::user::{JobBuilder, TestUser};
+use tests::user::{JobBuilder, TestUser, leaf_of};
 
 const INPUTS: [&[u8]; 2] = [b"the first secret of ann", b"the second secret of ann"];
 const FUNCTION: &[u8] = b"a function of ann";
@@ -62,11 +62,7 @@ async fn reads(client: &TestUser, path: &str) -> bool {
 /// Whether a client sees the progress of a job, its result with everything that verifies it, and
 /// its common file.
 async fn sees(client: &TestUser, id: JobId) -> [bool; 3] {
-    let leaf = |chunk: &[u8]| Leaf::Chunk {
-        sha256: Digest::of(chunk),
-        len: chunk.len() as u64,
-    };
-    let leaves = Digest::of(&encode_list(&INPUTS.map(leaf)));
+    let leaves = Digest::of(&encode_list(&INPUTS.map(leaf_of)));
     let mut of_result = Vec::new();
     for path in [
         format!("jobs/{id}"),

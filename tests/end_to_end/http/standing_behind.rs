@@ -1,12 +1,11 @@
 //! What everybody is told about a published result that is not up to date.
 
-use super::standing_jobs::{post, published_as, signed_cancel, standing_job, until};
+use super::standing_jobs::{post, publishing, signed_cancel, until};
 use super::standing_outputs::{correct, nth_run};
 use super::standing_runs::{complete, has_settled, run_once, users};
 use shared::api::behind::BehindCause;
 use shared::api::chain::ChainView;
 use shared::api::sources::SourceView;
-use shared::standing_job::StandingJob;
 use tests::server::TestServer;
 
 async fn causes(server: &TestServer, source: &str) -> Vec<BehindCause> {
@@ -19,10 +18,7 @@ async fn causes(server: &TestServer, source: &str) -> Vec<BehindCause> {
 async fn a_result_is_behind_a_new_function_and_behind_a_correction_that_nobody_publishes() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
-    let mut standing = StandingJob {
-        publishes: Some(published_as("letters")),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
+    let mut standing = publishing(&server, &bob, &program, first.id(&ann), "letters");
     let old = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
     standing.job.common_sha256 = bob.upload(b"another function").await;
     let new = post(&bob, &standing).await.standing_id;
@@ -41,10 +37,7 @@ async fn a_result_is_behind_a_new_function_and_behind_a_correction_that_nobody_p
 on_both_databases! {
     async fn a_result_is_behind_new_data_until_a_run_has_the_same_outputs(server) {
         let (ann, first, bob, program) = users(&server).await;
-        let standing = StandingJob {
-            publishes: Some(published_as("letters")),
-            ..standing_job(&server, &bob, &program, first.id(&ann))
-        };
+        let standing = publishing(&server, &bob, &program, first.id(&ann), "letters");
         let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
         assert_eq!(causes(&server, "letters").await, []);
         let second = first.next(&ann, &[b"oven", b"tea"]);

@@ -64,6 +64,20 @@ pub(super) fn published_as(name: &str) -> PublishedAs {
     }
 }
 
+/// A standing job that publishes its outputs as the source `name`.
+pub(super) fn publishing(
+    server: &TestServer,
+    user: &TestUser,
+    program: &Program,
+    version: SourceId,
+    name: &str,
+) -> StandingJob {
+    StandingJob {
+        publishes: Some(published_as(name)),
+        ..standing_job(server, user, program, version)
+    }
+}
+
 /// The body that posts a standing job, which may break the rules.
 pub(super) fn body(user: &TestUser, standing: &StandingJob) -> PostStandingJob {
     let mut signed = standing.encode(user.chain());
@@ -303,10 +317,7 @@ async fn a_standing_job_that_closes_a_circle_is_refused() {
         let version = bob.publish_version(&open_source(name, &[b"one"])).await;
         versions.push(version.version.source_id);
     }
-    let step = |from: usize, to: &str| StandingJob {
-        publishes: Some(published_as(to)),
-        ..standing_job(&server, &bob, &program, versions[from])
-    };
+    let step = |from: usize, to: &str| publishing(&server, &bob, &program, versions[from], to);
     let circle = async |standing: &StandingJob, way: &str| {
         let problem = refused(&bob, standing).await;
         assert_eq!(problem.code, ProblemCode::JobInvalid);
@@ -330,10 +341,7 @@ async fn a_standing_job_that_closes_a_circle_is_refused() {
 async fn no_client_posts_a_run_or_what_is_published_for_a_standing_job() {
     let server = TestServer::start().await;
     let (_, first, bob, program) = users(&server).await;
-    let standing = StandingJob {
-        publishes: Some(published_as("counts")),
-        ..standing_job(&server, &bob, &program, first)
-    };
+    let standing = publishing(&server, &bob, &program, first, "counts");
     let signed = standing.sign(server.chain, bob.secret()).unwrap();
     let chunks = [b"one", b"two"].map(|chunk| Leaf::Chunk {
         sha256: Digest::of(chunk),

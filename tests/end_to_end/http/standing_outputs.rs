@@ -1,6 +1,6 @@
 //! Which outputs standing jobs publish: after corrections, after failures, and along a chain.
 
-use super::standing_jobs::{open_source, post, published_as, standing_job, until};
+use super::standing_jobs::{open_source, post, published_as, publishing, standing_job, until};
 use super::standing_runs::{begun, complete, end, has_settled, run_once, users, voters};
 use coordinator::store::{Contradicted, JobEnd, Voided};
 use platform::clock::Clock;
@@ -81,10 +81,7 @@ async fn a_correction_does_not_replace_what_the_next_standing_job_has_published(
 async fn a_correction_is_published_after_runs_that_published_nothing() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
-    let standing = StandingJob {
-        publishes: Some(published_as("letters")),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
+    let standing = publishing(&server, &bob, &program, first.id(&ann), "letters");
     let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
     let published = nth_run(&bob, id, 1).await;
 
@@ -156,10 +153,7 @@ async fn a_chain_of_two_standing_jobs_computes_only_what_has_changed() {
     let words: [&[u8]; 5] = [b"ant", b"bee", b"cat", b"dog", b"eel"];
     let first = open_source("words", &words);
     ann.publish_version(&first).await;
-    let stage = |version, name: &str| StandingJob {
-        publishes: Some(published_as(name)),
-        ..standing_job(&server, &bob, &program, version)
-    };
+    let stage = |version, name: &str| publishing(&server, &bob, &program, version, name);
     let letters = run_once(&server, &bob, &stage(first.id(&ann), "letters"), &words).await;
     let read: SourceView = bob.get("sources/letters").await.ok();
     let copies = stage(read.version.source_id, "copies");

@@ -1,12 +1,13 @@
 //! Runs of standing jobs, and what is published of them. Tests decide the tasks in the volunteers'
 //! place.
 
-use super::standing_jobs::{body, open_source, post, published_as, standing_job, until};
+use super::standing_jobs::{
+    body, open_source, post, published_as, publishing, standing_job, until,
+};
 use coordinator::store::{Contradicted, JobEnd, Voided};
 use reqwest::Method;
 use shared::api::chain::ChainView;
 use shared::api::jobs::{JobState, JobView, ResultsPage};
-use shared::api::keys::ApproveKey;
 use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{
     StandingJobEnd, StandingJobPosted, StandingJobProblem, StandingJobState, StandingJobView,
@@ -169,10 +170,7 @@ async fn the_newest_version_is_run_once_the_last_run_has_ended() {
 async fn outputs_are_published_when_they_are_new_and_again_when_one_was_wrong() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
-    let standing = StandingJob {
-        publishes: Some(published_as("letters")),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
+    let standing = publishing(&server, &bob, &program, first.id(&ann), "letters");
     let id = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
     let anyone = server.anyone();
     let view: StandingJobView = anyone.get(&format!("orders/{id}")).await.ok();
@@ -228,10 +226,7 @@ async fn a_standing_job_reads_what_another_one_publishes() {
     let letters = run_once(&server, &bob, &letters, &[b"one", b"two"]).await;
     let anyone = server.anyone();
     let read: SourceView = anyone.get("sources/letters").await.ok();
-    let copies = StandingJob {
-        publishes: Some(published_as("copies")),
-        ..standing_job(&server, &bob, &program, read.version.source_id)
-    };
+    let copies = publishing(&server, &bob, &program, read.version.source_id, "copies");
     let copies = run_once(&server, &bob, &copies, &[b"o", b"t"]).await;
 
     for name in ["air", "letters", "copies"] {
@@ -261,10 +256,7 @@ async fn a_standing_job_reads_what_another_one_publishes() {
 async fn a_run_with_a_failed_task_publishes_nothing() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
-    let standing = StandingJob {
-        publishes: Some(published_as("letters")),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
+    let standing = publishing(&server, &bob, &program, first.id(&ann), "letters");
     let id = post(&bob, &standing).await.standing_id;
     let view = until(&bob, id, "a run", |view| view.runs == 1).await;
     let run = view.newest_runs[0].job_id;
@@ -285,12 +277,7 @@ async fn a_standing_job_that_is_blocked_goes_on_when_the_reason_is_gone() {
     let admin = server.token(&[Scope::Admin]).await;
     let (ann, bob) = (server.submitter(), server.submitter());
     let approve = async |user: &TestUser| {
-        let request = ApproveKey {
-            key: user.key(),
-            note: String::new(),
-            expires_in_days: None,
-        };
-        assert_eq!(admin.post("admin/keys", &request).await.status, 200);
+        admin.approve(user.key()).await;
     };
     approve(&ann).await;
     approve(&bob).await;

@@ -1,24 +1,18 @@
 //! Who publishes a source: only its newest standing job, and none against the owner's later choice.
 
-use super::standing_jobs::{
-    body, open_source, post, published_as, signed_cancel, standing_job, until,
-};
+use super::standing_jobs::{body, open_source, post, publishing, signed_cancel, until};
 use super::standing_outputs::nth_run;
 use super::standing_runs::{complete, run_once, users};
 use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{StandingJobState, StandingJobView};
 use shared::source::{KEEP_ALL, Reach};
-use shared::standing_job::StandingJob;
 use tests::server::TestServer;
 
 #[tokio::test]
 async fn an_older_standing_job_runs_no_more_until_the_newer_one_is_cancelled() {
     let server = TestServer::start().await;
     let (ann, first, bob, program) = users(&server).await;
-    let mut standing = StandingJob {
-        publishes: Some(published_as("letters")),
-        ..standing_job(&server, &bob, &program, first.id(&ann))
-    };
+    let mut standing = publishing(&server, &bob, &program, first.id(&ann), "letters");
     let old = run_once(&server, &bob, &standing, &[b"one", b"two"]).await;
     standing.runs += 1;
     let posted = post(&bob, &standing).await;
@@ -44,10 +38,7 @@ on_both_databases! {
             ("closed", Reach::Readers, 5, "only for its readers"),
             ("kept", Reach::Everybody, KEEP_ALL, "keeps more versions"),
         ] {
-            let mut standing = StandingJob {
-                publishes: Some(published_as(name)),
-                ..standing_job(&server, &bob, &program, first.id(&ann))
-            };
+            let mut standing = publishing(&server, &bob, &program, first.id(&ann), name);
             // It takes no earlier results, so its run waits for the test.
             standing.job.common_sha256 = bob.upload(name.as_bytes()).await;
             let id = post(&bob, &standing).await.standing_id;

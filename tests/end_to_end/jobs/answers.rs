@@ -39,7 +39,7 @@ fn a_tool_whose_exit_code_is_an_answer_gives_its_output() {
     assert!(!refused.contains("other limits"), "{refused}");
     let codes = ["--success-exit-codes", "10,20"];
     let _ = cluster.run(&[&submit[..], &codes].concat()).ended(0);
-    let answers = fs::read_to_string(user.home().join("answers")).unwrap();
+    let answers = user.read_text("answers");
     assert_eq!(answers, "sat\nunsat\nsat\n");
     // The program's notes explain the codes now, so that readers of the result need not know them.
     let later = cluster.submit(&job);

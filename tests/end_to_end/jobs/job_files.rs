@@ -60,10 +60,6 @@ fn cluster() -> Cluster {
     cluster
 }
 
-fn text(cluster: &Cluster, path: &str) -> String {
-    fs::read_to_string(cluster.user.home().join(path)).expect(path)
-}
-
 #[test]
 fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
     let cluster = cluster();
@@ -75,26 +71,26 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
         let run = |rest: &str| run(&format!("join.wasm --files data {rest}"));
         let sweep = format!("--input in --sweep d=x,y --output-dir {to} -o {to}.csv");
         let _ = run(&format!("{sweep} -- out/all {{}} data/{{d}}")).ended(0);
-        assert_eq!(text(&cluster, &format!("{to}/in/b/d=x/all")), "BX");
+        assert_eq!(cluster.user.read_text(format!("{to}/in/b/d=x/all")), "BX");
         let table = "input,d,result\nin/a,x,AX\nin/a,y,AY\nin/b,x,BX\nin/b,y,BY\n";
-        assert_eq!(text(&cluster, &format!("{to}.csv")), table);
+        assert_eq!(cluster.user.read_text(format!("{to}.csv")), table);
         cluster.user.file("p.csv", "n,id\n1.50,\"1234.50\"\n");
         let _ = run("--sweep d=x --sweep p.csv -o r.xlsx -- tmp/{id} data/{d}").ended(0);
-        let workbook = std::fs::read(cluster.user.home().join("r.xlsx")).unwrap();
+        let workbook = cluster.user.read("r.xlsx");
         assert_eq!(
             tests::spreadsheet::rows(&workbook),
             ["'d'|'n'|'id'|'result'", "'x'|1.5|'1234.50'|'X'"]
         );
 
         let said = run("-o one -- out/all data/y data/x").ended(0).stderr;
-        assert_eq!(text(&cluster, "one"), "YX");
+        assert_eq!(cluster.user.read_text("one"), "YX");
         assert!(said.contains("--output-dir DIR"), "{said}");
 
         cluster.user.file("a", "an earlier result");
         let home = cluster.user.home();
         let input = format!("--input {}/in/a", home.display());
         let _ = run(&format!("{input} --output-dir . -- tmp/all {{}}")).ended(0);
-        assert_eq!(text(&cluster, "a"), "A");
+        assert_eq!(cluster.user.read_text("a"), "A");
 
         for (rest, code, expected) in [
             (
@@ -127,7 +123,7 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
 
     let whole = || {
         let _ = here("join.wasm --input in --whole --output-dir in/to -- tmp/all {}").ended(0);
-        text(&cluster, "in/to/stdout")
+        cluster.user.read_text("in/to/stdout")
     };
     let first = whole();
     assert_eq!(whole(), first, "the first result is no input");
@@ -150,7 +146,7 @@ fn lost_files_and_equal_runs_are_warned_of_on_volunteers_as_on_this_machine() {
         };
         let said = warnings("--input in --output-dir to -- {}.up {}");
         assert!(said.contains("out/ are lost: in/a.up"), "{said}");
-        assert_eq!(text(&cluster, "to/in/a"), "A", "names stay");
+        assert_eq!(cluster.user.read_text("to/in/a"), "A", "names stay");
         let said = warnings("--sweep d=sum --sweep run=1..4 -- tmp/{.} data/{d}");
         assert!(said.contains("run gave the same result"), "{said}");
         assert!(said.contains("gets {.} unchanged"), "{said}");
@@ -175,7 +171,7 @@ fn a_job_that_writes_into_its_folder_can_be_repeated_after_tasks_have_failed() {
     let _ = run("--").ended(1);
     cluster.user.file("data/z", "Z");
     let _ = run("--").ended(0);
-    assert_eq!(text(&cluster, "data/r.csv"), "d,result\nx,X\nz,Z\n");
+    assert_eq!(cluster.user.read_text("data/r.csv"), "d,result\nx,X\nz,Z\n");
     // The second task fails, because the earlier proof is not among its files.
     let job = job.replace("d=x,z", "d=x,proof");
     let line = format!("{job} {outputs} -- out/all data/{{d}}");
@@ -210,7 +206,7 @@ fn files_of_a_rerun_are_named_by_the_task_of_its_parent() {
         "job submit --rerun {job} --tasks 1 --limit output=1K --wait --partial --output-dir to"
     );
     let summary = cluster.run(&words(&rerun)).ended(0).json();
-    assert_eq!(text(&cluster, "to/1/all"), "X");
+    assert_eq!(cluster.user.read_text("to/1/all"), "X");
     assert_eq!(summary["output_files"], 2, "also its stdout");
 }
 
@@ -232,13 +228,13 @@ fn the_reduce_stage_gets_the_files_from_the_server_and_from_an_export() {
     assert!(visit(&job).ended(1).stderr.contains("job share"));
     assert_eq!(cluster.result(&short), b"AX\n");
     let _ = visit(&short).ended(0);
-    assert_eq!(text(&cluster, "seen"), "AX\n");
+    assert_eq!(cluster.user.read_text("seen"), "AX\n");
     let _ = cluster
         .run(&["job", "export", &job, "-o", "saved"])
         .ended(0);
     let offline = words("job results --from saved -o - --output-dir each");
     assert_eq!(cluster.user.run(&offline).ended(0).text(), "AXYBX\n");
-    assert_eq!(text(&cluster, "each/in/b"), "BX\n");
+    assert_eq!(cluster.user.read_text("each/in/b"), "BX\n");
     let chunk = format!("saved/files/{}", Digest::of(b"XY"));
     cluster.user.file(&chunk, "XZ");
     let _ = cluster.user.run(&offline).ended(7);

@@ -178,8 +178,7 @@ fn two_liars_that_agree_win_tasks_at_trust_3_and_lose_at_trust_5_of_7() {
             "--output",
             "lies",
         ]);
-        let lied =
-            ended.code != 0 || std::fs::read(cluster.user.home().join("lies")).unwrap() != expected;
+        let lied = ended.code != 0 || cluster.user.read("lies") != expected;
         assert!(
             lied,
             "the vote alone cannot defend against a colluding majority"

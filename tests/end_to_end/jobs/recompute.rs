@@ -55,7 +55,7 @@ pub(super) fn assert_refused(ran: Ran, cause: &str, tasks: &[u32]) -> String {
 }
 
 pub(super) fn read(cluster: &Cluster, name: &str) -> String {
-    std::fs::read_to_string(cluster.user.home().join(name)).expect("the file was written")
+    cluster.user.read_text(name)
 }
 
 /// The task whose input a request asks for.
@@ -238,7 +238,7 @@ fn a_difference_asks_the_referee_and_the_next_reader_gets_the_repaired_result() 
         &format!("job results {job} --wait --output result"),
     )
     .ended(0);
-    assert_eq!(read(&cluster, "result"), LINES, "{repaired:?}");
+    assert_eq!(cluster.user.read_text("result"), LINES, "{repaired:?}");
 }
 
 #[test]
@@ -268,5 +268,5 @@ fn without_a_referee_a_contradicted_result_stays_in_doubt_until_a_rerun() {
         (&summary["verified"], &summary["recomputed"]["tasks"]),
         (&json!(true), &json!(1))
     );
-    assert_eq!(read(&cluster, "result"), LINES);
+    assert_eq!(cluster.user.read_text("result"), LINES);
 }

@@ -17,15 +17,11 @@ fn cluster() -> Cluster {
     cluster
 }
 
-fn file(cluster: &Cluster, name: &str) -> Vec<u8> {
-    std::fs::read(cluster.user.home().join(name)).expect("the result was written")
-}
-
 /// The result of `program run` on this machine.
 fn local(cluster: &Cluster, args: &[&str]) -> Vec<u8> {
     let run = ["program", "run", "echo.wasm", "--output", "local"];
     let _ = cluster.user.run(&[&run[..], args].concat()).ended(0);
-    file(cluster, "local")
+    cluster.user.read("local")
 }
 
 fn rerun(cluster: &Cluster, job: &str, limits: &[&str]) -> String {
@@ -59,8 +55,7 @@ fn failed_tasks_run_again_with_other_limits_and_count_as_if_they_had_never_faile
     assert!(failed.contains("(task 1 wrote more output"), "{failed}");
 
     let large = rerun(&cluster, &job, &["--limit", "memory=16MiB"]);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     let summary = results(&cluster, &job).ended(0).json();
     assert_eq!(summary["subsets"], serde_json::json!([small, large]));
     assert_eq!(
@@ -71,7 +66,7 @@ fn failed_tasks_run_again_with_other_limits_and_count_as_if_they_had_never_faile
         &cluster,
         &[&input[..], &["--limit", "memory=16MiB"]].concat(),
     );
-    assert_eq!(file(&cluster, "result"), expected);
+    assert_eq!(cluster.user.read("result"), expected);
 
     let view = cluster.job(&job);
     let ids: Vec<String> = view.subsets.iter().map(ToString::to_string).collect();
@@ -120,7 +115,7 @@ fn an_export_holds_what_the_subset_jobs_made_and_every_change_in_them_is_noticed
         .run(&[&args[..], &["--wait", "--output", "merged"]].concat())
         .ended(0);
     let expected = local(&cluster, &range);
-    assert_eq!(file(&cluster, "merged"), expected);
+    assert_eq!(cluster.user.read("merged"), expected);
     let beyond = cluster.run(&["job", "submit", "--rerun", &job, "--tasks", "6"]);
     assert!(beyond.ended(2).stderr.contains("its tasks are 0 to 5"));
 
@@ -131,7 +126,7 @@ fn an_export_holds_what_the_subset_jobs_made_and_every_change_in_them_is_noticed
         "job", "results", "--from", "exported", "--output", "offline",
     ];
     let _ = cluster.user.run(&offline).ended(0);
-    assert_eq!(file(&cluster, "offline"), expected);
+    assert_eq!(cluster.user.read("offline"), expected);
 
     let subset = merged.json()["subsets"][0]
         .as_str()
@@ -173,7 +168,7 @@ fn tasks_that_ran_out_of_fuel_say_what_their_limit_was_and_run_again_with_more()
     let mut watch = watch.stdout(events).spawn().expect("manyhands starts");
     cluster.add_volunteers(&["ann", "bob"]);
     assert!(watch.wait().expect("it ends with the job").success());
-    let events = String::from_utf8(file(&cluster, "events")).expect("lines");
+    let events = String::from_utf8(cluster.user.read("events")).expect("lines");
     let ended = "ran out of fuel: its limit is 100000 instructions";
     assert_eq!(events.matches(ended).count(), 3, "{events}");
     assert!(events.contains(&format!("task 4: accepted, it {ended}\n")));
@@ -198,7 +193,7 @@ fn tasks_that_ran_out_of_fuel_say_what_their_limit_was_and_run_again_with_more()
 
     let subset = rerun(&cluster, &job, &["--limit", "fuel=1e7"]);
     let _ = results(&cluster, &job).ended(0);
-    assert_eq!(file(&cluster, "result"), lines.into_bytes());
+    assert_eq!(cluster.user.read("result"), lines.into_bytes());
     let view = cluster.job(&subset);
     assert_eq!((view.tasks.stored, view.limits.fuel), (3, 10_000_000));
 }

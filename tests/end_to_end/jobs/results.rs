@@ -59,8 +59,5 @@ fn a_submitter_that_went_away_gets_the_result_with_the_same_key_elsewhere() {
     let _ = cluster
         .run(&[&args[..], &["--output", "again"]].concat())
         .ended(0);
-    assert_eq!(
-        std::fs::read(cluster.user.home().join("again")).unwrap(),
-        expected
-    );
+    assert_eq!(cluster.user.read("again"), expected);
 }

@@ -34,7 +34,7 @@ fn results(cluster: &Cluster, job: &str, more: &[&str]) -> serde_json::Value {
 }
 
 fn bundle(cluster: &Cluster) -> String {
-    std::fs::read_to_string(cluster.user.home().join(FILE)).expect("the proof was written")
+    cluster.user.read_text(FILE)
 }
 
 /// Verifies a text offline, and checks that the verifier in Python agrees.

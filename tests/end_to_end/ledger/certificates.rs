@@ -41,8 +41,7 @@ fn every_storage_node_serves_the_certificate_of_policy_0_also_when_it_was_away_o
     let job = cluster.count_words("lines:24KiB", &[]);
     let _ = cluster.result(&job);
     nodes.start_again(&cluster.user, "s3");
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     assert_eq!(certified(&cluster, &nodes, "s3"), root);
     assert_eq!(text(&nodes, "s1", "certificates/1"), None);
     assert_eq!(text(&nodes, "s1", "certificates/9999"), None);

@@ -13,6 +13,7 @@ use submitter::ledger::known::KnownLedgers;
 use submitter::sources::SourceUpload;
 use submitter::upload::{Chunk, SubmitError};
 use tests::cluster::Cluster;
+use tests::user::leaf_of;
 use tokio::runtime::Runtime;
 use tokio::time::timeout;
 
@@ -88,11 +89,7 @@ impl DataUser {
 
     /// Publishes a version with these chunks, and waits until it is on the ledger.
     pub(super) fn publish(&self, cluster: &Cluster, source: Source, texts: &[String]) -> Source {
-        let chunk = |text: &String| Leaf::Chunk {
-            sha256: Digest::of(text.as_bytes()),
-            len: text.len() as u64,
-        };
-        let chunks: Vec<Leaf> = texts.iter().map(chunk).collect();
+        let chunks: Vec<Leaf> = texts.iter().map(leaf_of).collect();
         let source = Source {
             owner_key: self.key(),
             chunk_count: u32::try_from(chunks.len()).expect("a test has few chunks"),

@@ -85,8 +85,7 @@ fn storage_nodes_are_added_and_removed_by_policies_that_their_operators_approve(
     nodes.kill("s1");
     is_right(&cluster);
     nodes.start_again(&cluster.user, "s1");
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     is_right(&cluster);
 
     let hash = hash_of_proposal(&policy(&cluster, &["remove", "s2"]));
@@ -192,8 +191,7 @@ fn the_ledger_moves_from_embedded_storage_nodes_to_others_step_by_step() {
     verifies(&cluster);
     std::fs::remove_dir_all(cluster.user.home().join("coordinator/storage"))
         .expect("the embedded storage nodes are needed no more");
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     is_right(&cluster);
     verifies(&cluster);
 }

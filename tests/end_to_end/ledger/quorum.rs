@@ -47,8 +47,7 @@ fn without_a_quorum_results_wait_and_nothing_is_lost_when_it_is_back() {
         (job.waiting == Some(late)).then_some(job.tasks.stored)
     });
     assert_eq!(cluster.job(&second).state, JobState::Running);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     assert_eq!(cluster.job(&second).tasks.stored, stored);
     nodes.start_again(&cluster.user, "s3");
     is_right(&cluster, &second);

@@ -38,8 +38,7 @@ fn what_most_storage_nodes_refuse_and_one_has_accepted_does_not_stop_the_next_le
         let job = cluster.job(&refused);
         (job.state == JobState::Stopped).then_some(())
     });
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     let primes = [
         "--program",
         "primes",

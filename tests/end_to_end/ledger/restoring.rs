@@ -127,8 +127,7 @@ fn a_backup_made_while_a_job_runs_goes_on_elsewhere_with_all_results() {
     let _ = cluster.run_as_admin(&["token", "list"]).ended(0);
     assert_signed_once(&before, &signed(&cluster));
     // From the second start on, it is an ordinary data directory.
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     assert!(
         !cluster.log().contains("come from a copy"),
         "{}",
@@ -180,8 +179,7 @@ fn what_an_older_copy_has_lost_is_refused_until_it_is_declared_and_accepted_once
     let evidence: EvidenceList = json_of(&cluster, "/api/v1/ledger/evidence");
     assert!(evidence.evidence.is_empty(), "{evidence:?}");
     // The flag may stay: the loss is not declared twice.
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     let notices: RestoredList = json_of(&cluster, "/api/v1/ledger/restored");
     assert_eq!(notices.notices.len(), 1);
     let _ = cluster.run(&verify).ended(0);

@@ -66,8 +66,7 @@ fn share(cluster: &mut Cluster) -> Shared {
 }
 
 fn input(cluster: &Cluster) -> String {
-    let input = std::fs::read_to_string(cluster.user.home().join("input.txt"));
-    input.expect("it was written")
+    cluster.user.read_text("input.txt")
 }
 
 /// Cuts a text into chunks of ten lines.

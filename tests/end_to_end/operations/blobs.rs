@@ -37,7 +37,7 @@ fn each_of_the_two_copies_is_repaired_from_the_other() {
     let mut cluster = Cluster::start(&[]);
     cluster.text_file(100_000);
     cluster.count_words_later("lines:2MiB");
-    let other = fs::read(cluster.user.home().join("input.txt")).unwrap();
+    let other = cluster.user.read("input.txt");
     let (job, blob) = post_one_blob(&cluster, 700_000);
     let [own, of_nodes] =
         ["manyhands.blobs", "storage.blobs"].map(|name| cluster.coordinator.directory().join(name));

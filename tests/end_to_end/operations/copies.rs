@@ -105,7 +105,7 @@ fn a_restored_coordinator_deletes_nothing_until_the_store_is_handed_over() {
     cluster.until_ready();
     assert!(!copy.log().contains(IS_COPY), "{}", copy.log());
     deleted(&cluster, || cluster.run(&["job", "delete", &job]));
-    let input = fs::read_to_string(cluster.user.home().join("input.txt")).unwrap();
+    let input = cluster.user.read_text("input.txt");
     assert_eq!(
         files_with(&store, &input[..200]),
         [""; 0].map(PathBuf::from)

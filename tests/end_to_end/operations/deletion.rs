@@ -75,8 +75,7 @@ fn a_job_is_deleted_on_all_nodes_also_on_one_that_is_away() {
     assert!(told.contains("deleted on request"), "{told}");
 
     // Nobody has to ask again, and the leader may have changed.
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     nodes.start_again(&cluster.user, "s3");
     cluster.until("no file has it", |cluster| {
         traces(cluster, "secretphrase").is_empty().then_some(())

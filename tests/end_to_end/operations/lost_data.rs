@@ -212,7 +212,7 @@ fn a_run_of_a_standing_job_stops_at_a_lost_chunk_and_the_next_version_runs() {
     };
     let run = until_run(&cluster, 1, |_| true);
     until_recorded(&cluster, &run);
-    let input = fs::read(cluster.user.home().join("input.txt")).unwrap();
+    let input = cluster.user.read("input.txt");
     lose(&cluster, &input);
     cluster.add_volunteers(&["ann", "bob"]);
     until_run(&cluster, 1, |state| state == JobState::Stopped);
@@ -231,7 +231,7 @@ fn a_storage_node_and_source_publish_report_a_loss_with_its_exit_code() {
     cluster.text_file(1_000);
     let _ = cluster.run(&words(PUBLISH)).ended(0);
     cluster.text_file(100_000);
-    let input = fs::read(cluster.user.home().join("input.txt")).unwrap();
+    let input = cluster.user.read("input.txt");
     nodes.names().for_each(|name| nodes.pause(name));
     let line = format!("{PUBLISH} --url {}", cluster.url());
     let mut publishing = cluster.user.command(&words(&line)).spawn().unwrap();

@@ -95,8 +95,7 @@ fn a_paused_job_begins_nothing_also_after_a_restart_while_others_go_on() {
     let _ = cluster.run_as_admin(&["job", "pause", &job]).ended(0);
     let refused = cluster.run(&["job", "resume", &job]).ended(4).stderr;
     assert!(refused.contains("only an admin"), "{refused}");
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     cluster.add_volunteers(&["ann", "bob"]);
     let other = cluster.count_words("lines:5KiB", &[]);
     cluster.assert_wordcount(&other);
@@ -115,8 +114,7 @@ fn a_priority_is_chosen_with_the_job_and_a_later_one_holds_after_a_restart() {
     assert_eq!(cluster.job(&job).priority, Priority::Low);
     let _ = cluster.run(&["job", "priority", &job, "urgent"]).ended(2);
     let _ = cluster.run(&["job", "priority", &job, "high"]).ended(0);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     assert_eq!(cluster.job(&job).priority, Priority::High);
 }
 

@@ -58,7 +58,7 @@ fn a_store_that_is_away_slow_or_wrong_gives_503_and_loses_nothing() {
     });
     minio.start_again();
     submitting.until_done();
-    let second = std::fs::read(cluster.user.home().join("second")).unwrap();
+    let second = cluster.user.read("second");
     assert_eq!(second, cluster.local("wordcount", "input.txt"));
     cluster.assert_wordcount(&first);
 }

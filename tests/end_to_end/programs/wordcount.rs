@@ -26,7 +26,7 @@ fn text() -> Vec<u8> {
 }
 
 /// The definition of the words, without any of the program's code.
-fn plain(text: &[u8]) -> String {
+pub(crate) fn plain(text: &[u8]) -> String {
     let mut counts = BTreeMap::<String, u64>::new();
     for chunk in text.utf8_chunks() {
         for word in chunk.valid().split(|char: char| !char.is_alphanumeric()) {

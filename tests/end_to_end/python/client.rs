@@ -126,8 +126,7 @@ fn a_notebook_sweeps_and_plots() {
 #[test]
 fn packages_give_the_results_of_python3_in_a_browser_and_on_a_native_volunteer() {
     let cluster = cluster(&["ann"]);
-    let browser = Browser::start();
-    browser.volunteers(&cluster.url());
+    let browser = Browser::start_volunteering(&cluster.url());
     pytest("test_packages.py", &cluster);
     let node = cluster.node_of_key(browser.node_key()).expect("a node");
     assert!(node.record.accepted > 0 && node.record.outvoted == 0);

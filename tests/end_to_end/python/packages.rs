@@ -417,8 +417,7 @@ fn a_function_imports_the_wheels_that_are_added_in_a_browser_to_its_files() {
     let cluster = cluster();
     let wheels = add_greet(&cluster.user);
     let native = wheel(&cluster.user, ("fast", NATIVE), "", "");
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("Your own function");
     browser.press("Python");
     browser.until_text("#task-count", "task");

@@ -14,6 +14,7 @@ use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::source::{Grant, KEEP_ALL, Reach, Source, bytes_of};
 use std::collections::BTreeSet;
 use tests::playing_sealer;
+use tests::user::leaf_of;
 
 const CHAIN: ChainId = ChainId([1; 32]);
 /// Bytes that the sources of one key may have.
@@ -65,11 +66,7 @@ impl Version {
     }
 
     fn chunks(&self) -> Vec<Leaf> {
-        let chunk = |text: &&str| Leaf::Chunk {
-            sha256: Digest::of(text.as_bytes()),
-            len: text.len() as u64,
-        };
-        self.texts.iter().map(chunk).collect()
+        self.texts.iter().map(leaf_of).collect()
     }
 
     fn id(&self) -> SourceId {

@@ -78,8 +78,7 @@ fn survives(kill: fn(&mut Cluster, &mut StorageNodes)) {
 #[test]
 fn the_leader_may_be_killed_at_every_step() {
     survives(|cluster, _| {
-        cluster.kill_server();
-        cluster.start_server();
+        cluster.restart_server();
     });
 }
 

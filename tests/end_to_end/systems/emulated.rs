@@ -94,10 +94,6 @@ fn add_volunteers(cluster: &mut Cluster, binary: &Path) {
     using(cluster, binary, |cluster| cluster.volunteer("other", &[]));
 }
 
-fn read(cluster: &Cluster, path: &str) -> String {
-    fs::read_to_string(cluster.user.home().join(path)).expect(path)
-}
-
 fn assert_counts_words(cluster: &mut Cluster, binary: &Path) {
     cluster.text_file(10_000);
     let expected = cluster.local("wordcount", "input.txt");
@@ -142,7 +138,7 @@ fn assert_makes_the_same_job(cluster: &mut Cluster, binary: &Path, paths: &str) 
              --sweep d=x,y -o {name}.csv -- out/all {{}} data/{{d}}"
         );
         let _ = cluster.run(&words(&line)).ended(0);
-        assert_eq!(read(cluster, &format!("{name}/in/B/d=x/all")), "BX");
+        assert_eq!(cluster.user.read_text(format!("{name}/in/B/d=x/all")), "BX");
     };
     run(
         cluster,
@@ -150,7 +146,10 @@ fn assert_makes_the_same_job(cluster: &mut Cluster, binary: &Path, paths: &str) 
         "--files data/x --files data/y --output-dir here",
     );
     using(cluster, binary, |cluster| run(cluster, "emulated", paths));
-    assert_eq!(read(cluster, "emulated.csv"), read(cluster, "here.csv"));
+    assert_eq!(
+        cluster.user.read_text("emulated.csv"),
+        cluster.user.read_text("here.csv")
+    );
 
     let chain = cluster.status().unwrap().chain_id;
     let listed = cluster.run(&["job", "list"]).ended(0).json();
@@ -175,7 +174,7 @@ fn assert_shares_data(cluster: &mut Cluster, binary: &Path) {
             ] {
                 let _ = cluster.run(&words(line)).ended(0);
             }
-            assert_eq!(read(cluster, &format!("copy/{version}/data")), text);
+            assert_eq!(cluster.user.read_text(format!("copy/{version}/data")), text);
         }
     });
 }
@@ -209,7 +208,10 @@ fn assert_cmd_gets_a_title_as_text(cluster: &Cluster) {
     let job = cluster.submit(&[&count[..], &["a&mkdir injected"]].concat());
     let note = "echo %MANYHANDS_EVENT% %MANYHANDS_TITLE%>notice.txt";
     let _ = cluster.run(&["job", "watch", &job, "--run", note]).ended(0);
-    assert_eq!(read(cluster, "notice.txt").trim(), "done a_mkdir injected");
+    assert_eq!(
+        cluster.user.read_text("notice.txt").trim(),
+        "done a_mkdir injected"
+    );
     assert!(!cluster.user.home().join("injected").exists());
 }
 
@@ -264,13 +266,13 @@ fn assert_ctrl_c_ends_the_wait_for_a_job(cluster: &Cluster) {
     let submit = cluster.user.start(&words(&line), "submit.log");
     until_logged(cluster, "submit.log", "waiting for volunteers");
     submit.interrupt(130);
-    let log = read(cluster, "submit.log");
+    let log = cluster.user.read_text("submit.log");
     assert!(log.contains("Interrupted. Job "), "{log}");
 }
 
 fn until_logged(cluster: &Cluster, log: &str, text: &str) {
     cluster.until(text, |cluster| {
-        read(cluster, log).contains(text).then_some(())
+        cluster.user.read_text(log).contains(text).then_some(())
     });
 }
 

@@ -49,7 +49,7 @@ fn a_makefile_that_names_gcc_runs_its_generator_and_keeps_the_names_of_functions
         build_and_run(&user, "make -f plain.mk", "tool"),
         TRUE_ANSWERS
     );
-    let module = fs::read(user.home().join("tool.wasm")).unwrap();
+    let module = user.read("tool.wasm");
     let module = String::from_utf8_lossy(&module);
     assert!(module.contains("\x05twice") && !module.contains(".debug_info"));
 }
@@ -86,7 +86,7 @@ fn code_that_needs_a_long_of_64_bits_is_reported_however_the_build_hides_warning
         let expected = ["wide.c:7, 8", "wide.c:5, 6", "fold.h:1", "wide.c:9"];
         assert!(places.eq(expected), "{command}: {said}");
     }
-    let module = fs::read(user.home().join("tool.wasm")).unwrap();
+    let module = user.read("tool.wasm");
     assert!(!String::from_utf8_lossy(&module).contains("fold.h"));
     let said = build(&user, "cc other.c wide.a", Some("a.out")).unwrap();
     assert!(!said.contains("warning"), "{said}");

@@ -4,6 +4,13 @@ use super::Browser;
 use shared::ids::NodeKey;
 
 impl Browser {
+    /// Starts a browser that [volunteers](Self::volunteers) at this server.
+    pub fn start_volunteering(url: &str) -> Self {
+        let browser = Self::start();
+        browser.volunteers(url);
+        browser
+    }
+
     /// Opens the home page, presses Start and waits until the node has joined.
     pub fn volunteers(&self, url: &str) {
         self.open(url);

@@ -1,10 +1,10 @@
 //! Versions of sources that tests publish.
 
-use super::TestUser;
+use super::{TestUser, leaf_of};
 use shared::api::sources::PublishSource;
 use shared::crypto::codec::Canonical as _;
 use shared::crypto::merkle::empty_root;
-use shared::ids::{Digest, SourceId, SubmitterKey};
+use shared::ids::{SourceId, SubmitterKey};
 use shared::job::leaf::{Leaf, encode_list, input_root};
 use shared::source::{KEEP_ALL, Reach, Source, bytes_of};
 
@@ -71,11 +71,7 @@ impl VersionBuilder {
     }
 
     fn leaves(&self) -> Vec<Leaf> {
-        let leaf = |chunk: &Vec<u8>| Leaf::Chunk {
-            sha256: Digest::of(chunk),
-            len: chunk.len() as u64,
-        };
-        self.chunks.iter().map(leaf).collect()
+        self.chunks.iter().map(leaf_of).collect()
     }
 
     /// The list of its chunks.

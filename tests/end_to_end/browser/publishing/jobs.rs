@@ -17,8 +17,7 @@ fn until_listed(browser: &Browser, list: &str, count: u64) {
 #[test]
 fn public_jobs_are_found_by_title_person_number_and_state_and_ones_own_with_the_key() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs", cluster.url()));
     browser.until_text("#none-public", "There are no public jobs right now");
     browser.press("Try the example");
     browser.until_text("#task-count", "task");
@@ -110,8 +109,7 @@ fn a_job_whose_tasks_failed_is_not_called_done() {
         jobs.all(|job| cluster.job(job).state.has_ended())
             .then_some(())
     });
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs", cluster.url()));
     until_listed(&browser, "#public-jobs", 3);
     let states = "return Object.fromEntries([...document.querySelectorAll('#public-jobs tbody tr')]
         .map(row => [row.querySelector('a').innerText, row.cells[1].innerText.trim()]))";

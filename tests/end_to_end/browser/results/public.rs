@@ -39,8 +39,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     let picture = [&program[..], &size, &tiles, &PUBLIC].concat();
     let job = cluster.submit(&[&picture[..], &["--arg", "place=whole"]].concat());
     let page = format!("{}/jobs/{job}", cluster.url());
-    let pupil = Browser::start();
-    pupil.open(&page);
+    let pupil = Browser::start_at(&page);
     pupil.until_text("h1", "Our class draws a fractal");
     pupil.until_text("#job-by", "Class 8b");
     pupil.until_text("#job-purpose", "Maths lesson");
@@ -150,8 +149,7 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     assert!(link.starts_with(&page), "{link}");
     owner.assert_is_in_order_in_both_languages("job-shared");
 
-    let colleague = Browser::start();
-    colleague.open(&link);
+    let colleague = Browser::start_at(&link);
     assert!(colleague.result_of(&job) == result, "the same result");
     for css in [
         "#cancel",
@@ -201,8 +199,7 @@ fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
     });
     let earlier = progress.replace(complete, r#""state":"uploading""#);
     is(Deed::Instead(earlier.into_bytes().leak()));
-    let visitor = Browser::start();
-    visitor.open(&format!("{url}/jobs/{job}"));
+    let visitor = Browser::start_at(&format!("{url}/jobs/{job}"));
     visitor.until_text("#job-state", "Uploading");
     visitor.assert_state_is_in_order("job-uploading");
 

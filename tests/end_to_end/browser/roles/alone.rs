@@ -38,8 +38,7 @@ fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
 #[test]
 fn the_volunteers_of_the_server_compute_an_example_from_the_list_of_programs() {
     let cluster = Cluster::start(&["--volunteers", "3"]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.until_text("#one-machine", "all come from that one machine");
     browser.press("Programs");
     browser.fill("#find-program", "words");

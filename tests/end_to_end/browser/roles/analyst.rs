@@ -34,8 +34,7 @@ const BARS_BY_YEAR: &str = "for (const [id, value] of [['chart-kind', '0'], ['ch
 fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("Your own function");
     browser.until_text("#task-count", "task");
     browser.fill("#function", ROWS);

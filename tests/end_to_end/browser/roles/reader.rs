@@ -15,8 +15,7 @@ fn a_reader_who_is_let_in_sees_the_first_rows_and_downloads_all() {
         "source", "publish", "air", "--input", "air.csv", "--split", "csv:1KiB",
     ];
     let _ = cluster.run(&publish).ended(0);
-    let reader = Browser::start();
-    reader.open(&cluster.url());
+    let reader = Browser::start_at(&cluster.url());
     reader.press("Data");
     reader.click("main a[href='/data/air']");
     reader.until_text("#access h3", "Your key");

@@ -21,8 +21,7 @@ fn a_sweep_in_python_is_typed_corrected_charted_and_continued_with_numpy() {
     let python = python_program().to_str().expect("UTF-8");
     let _ = cluster.run(&["program", "add", python]).ended(0);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
-    let browser = Browser::start();
-    browser.open(&format!("{}/jobs/new", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     browser.press("Your own function");
     browser.until_has("#language-python:checked");
     browser.until_text("#task-count", "1 task");

@@ -35,8 +35,7 @@ fn a_returning_submitter_checks_a_job_and_goes_on_with_it() {
     owner.click("#apply-readers");
     let link = super::value(&owner, "#inputs-address");
     owner.assert_state_is_in_order("job-inputs-shared-en");
-    let colleague = Browser::start();
-    colleague.open(&link);
+    let colleague = Browser::start_at(&link);
     runs_task(&colleague, 0, "10 km");
     colleague.click("#make-copy");
     colleague.until_text("#task-count", "4 tasks");

@@ -20,8 +20,7 @@ fn a_sceptic_reads_what_happened_and_counts_the_votes_of_a_certificate_again() {
         );
     };
     primes("0..500", &["--title", "Small primes", "--show", "progress"]);
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.press("Ledger");
     browser.until_text(
         "#story",

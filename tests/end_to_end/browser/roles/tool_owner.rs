@@ -37,8 +37,7 @@ fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
     }
     cluster.user.compile_c("stamp", STAMP);
 
-    let browser = Browser::start();
-    browser.open(&cluster.url());
+    let browser = Browser::start_at(&cluster.url());
     browser.press("Post a job");
     browser.upload("#module", &home.join("stamp.wasm"));
     browser.until_text(".facts-card", "stamp.wasm");

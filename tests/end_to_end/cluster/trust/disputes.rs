@@ -32,8 +32,7 @@ fn a_dispute_is_settled_after_restarts_although_the_honest_voter_has_left() {
 
     cluster.kill_volunteer("ann");
     restart(&mut cluster);
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     let _ = cluster.run(&["job", "cancel", &endless]).ended(0);
     cluster.until_banned(&LIARS);
     cluster.add_volunteers(&HONEST);
@@ -135,8 +134,7 @@ async fn without_a_referee_a_contradicted_result_stays_in_doubt_until_a_rerun_re
         let doubts = cluster.job(job).doubts?;
         ((doubts.contradicted, doubts.obstacle) == (1, Some(Obstacle::RefereeOff))).then_some(())
     });
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
     cluster.add_volunteers(&HONEST);
 
     let read = results(&cluster, job, &["--wait"]).ended(0);

@@ -75,8 +75,7 @@ fn a_finished_job_is_in_doubt_and_not_reused_once_its_liars_are_caught_and_is_th
         let found = (doubts.results, doubts.only_liars, doubts.obstacle);
         (found == (3, 3, Some(Obstacle::NoVolunteers))).then_some(())
     });
-    cluster.kill_server();
-    cluster.start_server();
+    cluster.restart_server();
 
     let refused = results(&cluster, &first, &[]).ended(7).stderr;
     assert_eq!(error(&refused)["cause"], "caught_liars");

@@ -49,7 +49,7 @@ pub(super) fn assert_verified(cluster: &Cluster, job: &str, right: &[u8]) {
 }
 
 pub(super) fn read(cluster: &Cluster, file: &str) -> String {
-    std::fs::read_to_string(cluster.user.home().join(file)).unwrap()
+    cluster.user.read_text(file)
 }
 
 /// The error in the messages of a command with `--json`.
