@@ -244,9 +244,8 @@ impl Scheduler {
     }
 
     /// Returns the effects to carry out now, in order.
-    #[must_use]
-    pub fn take_effects(&mut self) -> Vec<Effect> {
-        std::mem::take(&mut self.effects)
+    pub fn drain_effects(&mut self) -> std::vec::Drain<'_, Effect> {
+        self.effects.drain(..)
     }
 
     fn tick(&mut self) {

@@ -306,9 +306,9 @@ impl Engine {
             file.event(now, &event);
         }
         self.scheduler.on_event(now, event);
-        let effects = self.scheduler.take_effects();
+        let effects = self.scheduler.drain_effects();
         if let Some(file) = &mut self.event_file {
-            file.wanted(&effects);
+            file.wanted(effects.as_slice());
         }
         self.effects.extend(effects);
     }

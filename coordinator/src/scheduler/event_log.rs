@@ -158,7 +158,7 @@ impl Replay {
             }
             (Frame::Event { now, event }, Some(scheduler)) => {
                 scheduler.on_event(now, event);
-                let effects = scheduler.take_effects();
+                let effects = scheduler.drain_effects().collect::<Vec<_>>();
                 self.wanted = chain(self.wanted, &effects);
                 self.events += 1;
                 self.effects += effects.len() as u64;

@@ -301,11 +301,8 @@ impl Scheduler {
                     }
                 }
             }
-            let (first, last) = (job.stuck().first(), job.stuck().last());
-            let (first, last) = (
-                first.map_or(0, |first| *first),
-                last.map_or(0, |last| *last),
-            );
+            let first = job.stuck().first().copied().unwrap_or(0);
+            let last = job.stuck().last().copied().unwrap_or(0);
             let from = first + self.draw.below_u32(last - first + 1);
             let again = job.stuck().range(from..).take(TRIED_PER_TICK).copied();
             for number in again.collect::<Vec<u32>>() {

@@ -24,6 +24,10 @@ const LEAST_WAITING: usize = 8;
 /// Seats of a job that may wait for each slot of its nodes. With more, honest nodes would miss
 /// their seats and quick liars would get them. With fewer, slow nodes would set the job's pace.
 const WAITING_PER_SLOT: usize = 2;
+/// While many nodes are late, a new job's limit begins here and grows with each tick. Quick liars
+/// win lots until the limit is reached, and each of those lies costs a run of the referee.
+const FIRST_WAITING: usize = 64;
+const GROWTH_PER_TICK: usize = 4;
 /// Shortest wait, because very short runs say nothing about the network's delay.
 const LEAST_PATIENCE_MS: u64 = 100;
 /// A full node is stuck if it has returned no seat for this long. The job's runs alone cannot tell:
@@ -52,13 +56,16 @@ pub(crate) struct JobLots {
     /// Whether the last tick found few nodes late. Otherwise lots wait up to the wall-clock limit,
     /// and no early seat opens meanwhile, or quick liars would finish the job alone.
     pub(crate) are_few_late: bool,
+    /// Seats that may wait beyond [`FIRST_WAITING`].
+    growth: usize,
     sum_ms: u128,
     sum_of_squares: u128,
 }
 
 impl JobLots {
     pub(crate) const fn is_full(&self) -> bool {
-        self.waiting >= self.slots * WAITING_PER_SLOT && self.waiting >= LEAST_WAITING
+        (self.waiting >= self.slots * WAITING_PER_SLOT && self.waiting >= LEAST_WAITING)
+            || (!self.are_few_late && self.waiting >= FIRST_WAITING + self.growth)
     }
 
     pub(crate) fn add_run(&mut self, ms: u64) {
@@ -70,13 +77,10 @@ impl JobLots {
     /// Mean length of the runs, each weighted by its length, so that many instant answers hardly
     /// lower it. `None` before the first vote.
     pub(crate) fn usual_run_ms(&self) -> Option<u64> {
-        self.sum_of_squares
-            .checked_div(self.sum_ms)?
-            .try_into()
-            .ok()
+        u64::try_from(self.sum_of_squares.checked_div(self.sum_ms)?).ok()
     }
 
-    fn patience_ms(&self) -> u64 {
+    pub(crate) fn patience_ms(&self) -> u64 {
         let usual_ms = self.usual_run_ms().unwrap_or(0);
         usual_ms
             .saturating_mul(LATE_AFTER_RUNS)
@@ -88,12 +92,9 @@ impl Scheduler {
     /// Draws a node for the next wanted seat of a task. Nodes that lost a seat of it come last.
     /// Returns false if no node was found.
     pub(super) fn draw_seat(&mut self, job_at: usize, number: u32) -> bool {
-        let has_former = self
-            .jobs
-            .task(job_at, number)
-            .is_some_and(|task| !task.former.is_empty());
+        let has_former = |task: &Task| !task.former.is_empty();
         let mut drawn = self.draw_node(job_at, number, false);
-        if drawn.is_none() && has_former {
+        if drawn.is_none() && self.jobs.task(job_at, number).is_some_and(has_former) {
             drawn = self.draw_node(job_at, number, true);
         }
         drawn.is_some_and(|at| self.reserve_seat(at, job_at, number))
@@ -125,9 +126,8 @@ impl Scheduler {
             let able = sample_all(roster, &mut self.draw, job, COMPARED, fits);
             return choose(roster, &mut self.draw, job, Some(task), &able);
         }
-        sample_all(roster, &mut self.draw, job, 1, fits)
-            .first()
-            .copied()
+        let found = sample_all(roster, &mut self.draw, job, 1, fits);
+        found.first().copied()
     }
 
     /// Assigns the next wanted seat to a node, or lets it wait for that node.
@@ -171,10 +171,8 @@ impl Scheduler {
         };
         let (id, mut lots, mut overdue) = (node.id, std::mem::take(&mut node.lots), Vec::new());
         lots.retain(|lot| {
-            let waits = self
-                .jobs
-                .get(lot.job)
-                .is_some_and(|job| !lot.is_overdue(self.now, node, job));
+            let job = self.jobs.get(lot.job);
+            let waits = job.is_some_and(|job| !lot.is_overdue(self.now, node, job));
             overdue.extend((!waits).then_some(*lot));
             waits
         });
@@ -215,20 +213,20 @@ impl Scheduler {
     }
 
     pub(super) fn expire_lots(&mut self) {
-        let has_lots = self
-            .jobs
-            .iter()
-            .any(|job| !job.is_together || job.lots.waiting > 0);
-        let places = if has_lots { self.roster.places() } else { 0 };
+        let has_lots = |job: &Job| !job.is_together || job.lots.waiting > 0;
+        let is_needed = self.jobs.iter().any(has_lots);
+        let places = if is_needed { self.roster.places() } else { 0 };
         let mut quiet_ms: Vec<u64> = (0..places)
             .filter_map(|at| self.roster.get(at))
             .filter(|node| !node.in_flight.is_empty() && !node.is_booked())
             .map(|node| self.now.since(node.moved_at))
             .collect();
         quiet_ms.sort_unstable();
-        for (_, job) in self.jobs.iter_mut() {
+        for (at, job) in self.jobs.iter_mut() {
             let in_time = quiet_ms.partition_point(|ms| *ms <= job.lots.patience_ms());
             job.lots.are_few_late = (quiet_ms.len() - in_time) * MANY_LATE < job.census.eligible;
+            job.lots.growth += GROWTH_PER_TICK * usize::from(job.lots.waiting > 0);
+            self.throttled.extend(job.is_throttled().then_some(at));
         }
         for at in 0..places {
             self.serve_lots(at);
@@ -237,10 +235,11 @@ impl Scheduler {
 }
 
 impl Lot {
-    /// Until the node has finished a task, the usual run may not include runs as long as its own.
+    /// While the node is in its first task, or many are late, only liars may have set the usual run.
     fn is_overdue(self, now: UnixMs, node: &Node, job: &Job) -> bool {
+        let is_usual_known = node.moved_at > self.drawn_at && job.lots.are_few_late;
         !is_worth_waiting_for(now, node, job)
-            || (node.moved_at > self.drawn_at && now.since(self.drawn_at) > job.lots.patience_ms())
+            || (is_usual_known && now.since(self.drawn_at) > job.lots.patience_ms())
     }
 }
 

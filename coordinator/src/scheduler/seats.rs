@@ -30,6 +30,7 @@ use eligible::search_order;
 use preference::{best_suit, find_preferred, sample_among, suits};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, NodeKey, SeatNonce, UnixMs};
+use shared::job::MAX_TRUST;
 use shared::volunteer::protocol::UnableReason;
 
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
@@ -83,7 +84,9 @@ impl Scheduler {
             if !job.has_work() {
                 return Turn::NoWork;
             }
-            if !rules.admit(node, job) {
+            // Most seats of newcomers are drawn, so their search must end quickly.
+            let is_closed = !node.proven && job.pool().wants_only_proven() && job.checks.is_empty();
+            if (is_closed && rules.begins_with_proven(job, MAX_TRUST)) || !rules.admit(node, job) {
                 return Turn::NotForThisNode;
             }
             if job.may_begin_check() {
@@ -122,9 +125,7 @@ impl Scheduler {
     /// Assigns a job's seats to free nodes, one seat each in every round. Idle nodes come first,
     /// and among equally busy nodes those that the job's policy prefers.
     pub(super) fn assign_job(&mut self, job_at: usize) {
-        let diversity = self.config.diversity;
-        let begins_with_proven =
-            |job: &Job| !job.is_together && limits_newcomers(diversity, job, job.trust);
+        let begins_with_proven = |job: &Job| self.rules().begins_with_proven(job, job.trust);
         // A random sample of all nodes would hardly find a few proven ones.
         if self.jobs.get(job_at).is_some_and(begins_with_proven) {
             self.assign_job_among(job_at, true);

@@ -2,13 +2,13 @@
 
 use super::effect::Effect;
 use super::jobs::{Phase, SeatState, Seating};
-use super::seats::LATE_AFTER_RUNS;
 use super::{Scheduler, bug};
 use shared::api::jobs::AttemptReason;
 use shared::vote::cert::{RefereeVote, chosen_seats};
 use shared::vote::fail::FailReason;
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::{Verdict, majority, tally};
+use smallvec::SmallVec;
 
 impl Scheduler {
     /// Tallies the votes on a task. Call it after every change that may let the task go on.
@@ -32,7 +32,7 @@ impl Scheduler {
         if task.check.is_some() {
             return self.tally_check(job_at, number, awaits_ruling);
         }
-        let outcomes: Vec<Outcome> = task.counted_votes().map(|vote| vote.outcome).collect();
+        let outcomes: SmallVec<[_; 3]> = task.counted_votes().map(|vote| vote.outcome).collect();
         task.seating = if is_together && !task.is_contested() {
             Seating::Together
         } else if outcomes.is_empty() {
@@ -40,10 +40,8 @@ impl Scheduler {
         } else {
             Seating::ByLot
         };
-        let (verdict, is_first) = (
-            tally(&outcomes, task.chosen),
-            task.seating == Seating::First,
-        );
+        let is_first = task.seating == Seating::First;
+        let verdict = tally(&outcomes, task.chosen);
         // Neither of two first seats was drawn, so they must not confirm each other.
         if !outcomes.is_empty() && std::mem::take(&mut task.has_two_firsts) {
             self.call_back(job_at, number, None);
@@ -149,11 +147,7 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("an outcome is accepted without a job");
         };
-        let late_ms = job
-            .lots
-            .usual_run_ms()
-            .unwrap_or(0)
-            .saturating_mul(LATE_AFTER_RUNS);
+        let late_ms = job.lots.patience_ms();
         let (id, until) = (job.id, self.now.plus(late_ms.max(job.wall_ms.into())));
         let Some(task) = job.task_mut(number).filter(|task| task.underway() > 0) else {
             return false;

@@ -20,6 +20,9 @@ use shared::vote::cert::RefereeVote;
 use shared::vote::fail::FailReason;
 use shared::vote::outcome::Outcome;
 
+/// How long a cancelled seat can still dissent. A tab may freeze just before it sends its vote.
+const DISSENT_MS: u64 = 3_600_000;
+
 impl Scheduler {
     /// Voids the votes of banned nodes and opens their seats again. Storage nodes refuse a decision
     /// that lists such a vote.
@@ -137,6 +140,7 @@ impl Scheduler {
             job.seat_returned(&self.roster, node);
             let cancelled = Cancelled {
                 until,
+                kept_until: until.plus(DISSENT_MS * u64::from(!self.config.is_released())),
                 verdict,
                 submitter,
                 is_committed: false,

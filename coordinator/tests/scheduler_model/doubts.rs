@@ -225,7 +225,8 @@ impl World {
         for (job, plan) in &self.reference.jobs {
             let rounds = self.doubts.rounds.entry(*job).or_default();
             if is_quiet && plan.undecided.is_empty() && rounds.is_due() {
-                (rounds.begun, rounds.has_voided) = (rounds.begun + 1, false);
+                rounds.begun += 1;
+                rounds.has_voided &= rounds.begun > 1 && rounds.begun % 2 == 1;
                 due.insert(*job);
                 self.seen.insert("round");
             }

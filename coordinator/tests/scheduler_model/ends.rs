@@ -19,7 +19,7 @@ impl World {
         for plan in self.reference.jobs.values() {
             self.scheduler
                 .on_event(self.now, self.capacities.job_added(plan.clone()));
-            let effects = self.scheduler.take_effects();
+            let effects = self.scheduler.drain_effects().collect::<Vec<_>>();
             assert!(
                 !effects
                     .iter()

@@ -128,7 +128,7 @@ impl World {
     pub(crate) fn tell(&mut self, event: Event) {
         let must_not_judge = self.must_not_judge(&event);
         self.scheduler.on_event(self.now, event);
-        let effects = self.scheduler.take_effects();
+        let effects = self.scheduler.drain_effects().collect::<Vec<_>>();
         if must_not_judge {
             self.check_not_judged(&effects);
         }

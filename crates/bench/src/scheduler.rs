@@ -74,6 +74,7 @@ struct Costs {
 struct World {
     size: Size,
     scheduler: Scheduler,
+    effects: VecDeque<Effect>,
     now_us: u64,
     running: VecDeque<(NodeId, SeatRef)>,
     /// Number of the oldest connected node. `next` is the number of the next one to join.
@@ -128,6 +129,7 @@ impl World {
             size,
             scheduler: Scheduler::new(config, [1; 32]),
             now_us: 1_000_000_000_000,
+            effects: VecDeque::new(),
             running: VecDeque::new(),
             first: 0,
             next: 0,
@@ -143,6 +145,7 @@ impl World {
         self.scheduler.on_event(now, event);
         cost.time += started.elapsed();
         cost.events += 1;
+        self.effects.extend(self.scheduler.drain_effects());
     }
 
     fn submit(&mut self, number: u64) {
@@ -209,44 +212,38 @@ impl World {
 
     /// Carries out the scheduler's effects.
     fn apply_effects(&mut self, costs: &mut Costs) {
-        loop {
-            let effects = self.scheduler.take_effects();
-            if effects.is_empty() {
-                return;
-            }
-            for effect in effects {
-                match effect {
-                    Effect::Assign { node, seat } => {
-                        self.assigned += 1;
-                        self.running.push_back((node, seat));
-                    }
-                    Effect::Decided(Decision::Accepted(accepted)) => {
-                        self.decided += 1;
-                        let (job, task) = (accepted.job, accepted.task);
-                        self.tell(&mut costs.commits, Event::Committed { job, task });
-                    }
-                    Effect::Referee {
-                        job, task, case, ..
-                    } => {
-                        let result = Some(Refereed {
-                            nonce: SeatNonce([0; SeatNonce::LEN]),
-                            outcome: self.outcomes[0],
-                            signature: Signature([0; 64]),
-                        });
-                        let answer = Event::Refereed {
-                            job,
-                            task,
-                            case,
-                            result,
-                        };
-                        self.tell(&mut costs.commits, answer);
-                    }
-                    Effect::Void(void) => {
-                        let (job, task) = (void.job, void.task);
-                        self.tell(&mut costs.commits, Event::Voided { job, task });
-                    }
-                    _ => {}
+        while let Some(effect) = self.effects.pop_front() {
+            match effect {
+                Effect::Assign { node, seat } => {
+                    self.assigned += 1;
+                    self.running.push_back((node, seat));
                 }
+                Effect::Decided(Decision::Accepted(accepted)) => {
+                    self.decided += 1;
+                    let (job, task) = (accepted.job, accepted.task);
+                    self.tell(&mut costs.commits, Event::Committed { job, task });
+                }
+                Effect::Referee {
+                    job, task, case, ..
+                } => {
+                    let result = Some(Refereed {
+                        nonce: SeatNonce([0; SeatNonce::LEN]),
+                        outcome: self.outcomes[0],
+                        signature: Signature([0; 64]),
+                    });
+                    let answer = Event::Refereed {
+                        job,
+                        task,
+                        case,
+                        result,
+                    };
+                    self.tell(&mut costs.commits, answer);
+                }
+                Effect::Void(void) => {
+                    let (job, task) = (void.job, void.task);
+                    self.tell(&mut costs.commits, Event::Voided { job, task });
+                }
+                _ => {}
             }
         }
     }
@@ -283,16 +280,16 @@ fn measure_memory(size: Size) {
     let before = memory();
     for _ in 0..size.nodes {
         world.join(&mut costs);
-        drop(world.scheduler.take_effects());
+        world.effects = VecDeque::new();
     }
     let with_nodes = memory();
     // While this is set, no task of the job starts.
     world.tell(&mut Cost::default(), Event::Held(true));
     world.submit(0);
-    drop(world.scheduler.take_effects());
+    world.effects = VecDeque::new();
     let with_job = memory();
     world.tell(&mut Cost::default(), Event::Held(false));
-    let effects = world.scheduler.take_effects().into_iter();
+    let effects = std::mem::take(&mut world.effects).into_iter();
     let running = effects.filter(|effect| matches!(effect, Effect::Assign { .. }));
     let running = running.count() as u64;
     println!(

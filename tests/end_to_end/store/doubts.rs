@@ -223,6 +223,14 @@ on_both_databases! {
         void(&db, job, 1).await;
         let after = repair().await;
         assert_eq!((after.rounds, after.is_in_round, after.has_voided), (1, false, true));
+        for (round, has_voided) in [(2, false), (3, true), (4, false)] {
+            db.store.round_advance(&lease, &repair().await).await.unwrap();
+            let begun = repair().await;
+            assert_eq!((begun.rounds, begun.has_voided), (round, has_voided));
+            if round == 2 {
+                void(&db, job, 0).await;
+            }
+        }
     }
 
     async fn a_deleted_job_keeps_its_doubts_and_is_not_repaired(db) {

@@ -10,14 +10,14 @@ pub struct Rounds {
     pub caught: u32,
     /// Number of rounds that have begun.
     pub begun: u32,
-    /// Whether a certificate was declared void since the last round began.
+    /// Whether a certificate was declared void in the first round, or later in the current pair.
     pub has_voided: bool,
 }
 
 impl Rounds {
     /// Whether another round must begin. Ask once all tasks are decided, and no check or dispute is
-    /// open.
+    /// open. After the first, rounds come in pairs, because among many liars one can miss a lie.
     pub const fn is_due(self) -> bool {
-        self.caught >= SUSPICIOUS_KEYS && (self.begun == 0 || self.has_voided)
+        self.caught >= SUSPICIOUS_KEYS && (self.begun.is_multiple_of(2) || self.has_voided)
     }
 }

@@ -48,10 +48,8 @@ impl Scheduler {
         // A certificate alone is no backing: the referee or caught liars may have signed it.
         let is_backed = dispute.votes.iter().any(|vote| vote.outcome == truth);
         let is_confirmed = dispute.outcomes().any(|outcome| outcome == truth);
-        let (was_void, is_void) = (
-            dispute.is_void,
-            dispute.sealed.is_some_and(|(_, outcome)| outcome != truth),
-        );
+        let was_void = dispute.is_void;
+        let is_void = dispute.sealed.is_some_and(|(_, outcome)| outcome != truth);
         let (right, wrong): (Vec<Dissent>, Vec<Dissent>) =
             dispute.votes.iter().partition(|vote| vote.outcome == truth);
         self.change_dispute(job_at, number, |dispute| {

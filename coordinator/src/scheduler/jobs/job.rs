@@ -18,6 +18,7 @@ use shared::api::jobs::{Hold, Priority, TaskCounts, WaitingReason};
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
 use shared::job::Policy;
 use shared::vote::outcome::Status;
+use shared::vote::trust_odds::SMALL_JOB;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Tasks examined in a row if no random one fits the node.
@@ -26,9 +27,6 @@ const IN_A_ROW: usize = 64;
 const LAST_TASKS: u32 = 20;
 /// Share of decided tasks, in percent, from which a job is at its end too.
 const MOSTLY_DECIDED: u64 = 85;
-
-/// A job with fewer tasks has too few other chances to catch a liar, so its tasks fill all seats.
-const SMALL_JOB: u32 = 20;
 
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -54,7 +52,7 @@ pub(crate) struct Job {
     /// Its entry among the takers of the roster, which sets it.
     pub(crate) takers: usize,
     unopened: TaskSet,
-    open: FxHashMap<u32, Task>,
+    open: FxHashMap<u32, Box<Task>>,
     /// Open tasks with seats to assign.
     pool: Pool,
     /// Open tasks with seats to assign that no connected node may take.
@@ -174,11 +172,11 @@ impl Job {
     }
 
     pub(crate) fn task(&self, task: u32) -> Option<&Task> {
-        self.open.get(&task)
+        self.open.get(&task).map(Box::as_ref)
     }
 
     pub(crate) fn task_mut(&mut self, task: u32) -> Option<&mut Task> {
-        self.open.get_mut(&task)
+        self.open.get_mut(&task).map(Box::as_mut)
     }
 
     /// Numbers of the open tasks, ascending.
@@ -221,11 +219,11 @@ impl Job {
 
     /// The task must be at rest.
     pub(crate) fn insert_check(&mut self, number: u32, task: Task) {
-        self.open.insert(number, task);
+        self.open.insert(number, Box::new(task));
         self.begun_checks += 1;
     }
 
-    pub(crate) fn remove_check(&mut self, number: u32) -> Option<Task> {
+    pub(crate) fn remove_check(&mut self, number: u32) -> Option<Box<Task>> {
         self.task_mut(number)?.phase = Phase::Decided(None);
         self.refile(number);
         self.begun_checks -= 1;
@@ -234,14 +232,8 @@ impl Job {
 
     /// A task on which nothing has happened yet.
     pub(crate) fn new_task(&self) -> Task {
-        Task::new(
-            self.trust,
-            if self.is_together {
-                Seating::Together
-            } else {
-                Seating::First
-            },
-        )
+        let together = self.is_together.then_some(Seating::Together);
+        Task::new(self.trust, together.unwrap_or(Seating::First))
     }
 
     /// Why it begins no tasks.
@@ -371,7 +363,7 @@ impl Job {
         let task = self.unopened.pop_first()?;
         let mut opened = self.new_task();
         opened.answer = self.answers.remove(&task);
-        self.open.insert(task, opened);
+        self.open.insert(task, Box::new(opened));
         self.refile(task);
         Some(task)
     }
@@ -382,7 +374,7 @@ impl Job {
             return false;
         }
         self.unopened.remove(number);
-        self.open.insert(number, task);
+        self.open.insert(number, Box::new(task));
         self.refile(number);
         true
     }
@@ -396,11 +388,7 @@ impl Job {
             self.unsaved.insert(number);
         }
         let is_running = task.is_running() && task.check.is_none();
-        match (task.counted_running, is_running) {
-            (false, true) => self.running += 1,
-            (true, false) => self.running -= 1,
-            _ => {}
-        }
+        self.running = self.running + u32::from(is_running) - u32::from(task.counted_running);
         task.counted_running = is_running;
         let assigned = task.assigned();
         self.assigned =
@@ -458,7 +446,7 @@ impl Job {
     }
 
     /// Removes a decided task after its commit. Returns `None` if the task was not decided.
-    pub(crate) fn committed(&mut self, number: u32) -> Option<Task> {
+    pub(crate) fn committed(&mut self, number: u32) -> Option<Box<Task>> {
         let task = self.open.get(&number)?;
         let Phase::Decided(outcome) = &task.phase else {
             return None;

@@ -59,6 +59,10 @@ impl Pool {
         self.anyone.is_empty() && self.proven.is_empty()
     }
 
+    pub(crate) const fn wants_only_proven(&self) -> bool {
+        self.anyone.is_empty() && !self.proven.is_empty()
+    }
+
     pub(crate) fn file(&mut self, task: u32, wants: Wants) -> PoolPlace {
         let list = self.list(wants);
         let at = list.len();

@@ -11,6 +11,7 @@ use crate::scheduler::votes::{CountedVote, Holder, SeatedVote};
 use shared::ids::{Digest, NodeKey, SeatNonce, UnixMs};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
+use smallvec::SmallVec;
 
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -20,7 +21,7 @@ pub(crate) struct Task {
     /// Number of seats in this attempt. `seats` has at most this many, and a seat's number is its
     /// index there.
     pub(crate) chosen: u8,
-    pub(crate) seats: Vec<Seat>,
+    pub(crate) seats: SmallVec<[Seat; 2]>,
     pub(crate) phase: Phase,
     pub(crate) seating: Seating,
     /// `Some` if the task is committed, and its seats only check that result.
@@ -36,7 +37,7 @@ pub(crate) struct Task {
     /// otherwise.
     pub(crate) is_relaxed: bool,
     /// Hashes of the outputs whose bytes are in hand.
-    outputs: Vec<Digest>,
+    outputs: SmallVec<[Digest; 1]>,
     /// Number of different nodes that could not run it.
     unable: u8,
     /// Those of them on which it passed its wall-clock limit.
@@ -140,7 +141,7 @@ impl Task {
         let mut task = Self {
             attempt: 1,
             chosen,
-            seats: Vec::new(),
+            seats: SmallVec::new(),
             phase: Phase::Voting,
             seating,
             check: None,
@@ -151,7 +152,7 @@ impl Task {
             counted_drawn: 0,
             former: Former::default(),
             is_relaxed: false,
-            outputs: Vec::new(),
+            outputs: SmallVec::new(),
             unable: 0,
             timed_out: Vec::new(),
             unfetched_since: None,
@@ -243,6 +244,7 @@ impl Task {
     pub(crate) fn wants(&self) -> Wants {
         match self.seating {
             Seating::ByLot => Wants::Anyone,
+            Seating::First if self.is_relaxed => Wants::Anyone,
             Seating::Together if self.has_room_for_newcomer() => Wants::Anyone,
             Seating::Together | Seating::First => Wants::Proven,
         }

@@ -50,6 +50,9 @@ pub(super) fn has_candidate(
     let is_relaxed = may_relax && is_for_some(rules.relaxed());
     if let Some(task) = job.task_mut(number) {
         task.is_relaxed = is_relaxed;
+        if is_relaxed && task.seating == super::Seating::First {
+            job.refile(number);
+        }
     }
     is_relaxed
 }

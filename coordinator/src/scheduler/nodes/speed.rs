@@ -6,6 +6,7 @@ use crate::scheduler::event::NodeId;
 use crate::scheduler::key_prefix;
 use shared::ids::Digest;
 use shared::selection::Speed as SpeedClass;
+use smallvec::SmallVec;
 use std::collections::BTreeMap;
 
 /// Programs remembered for each node. The oldest entry is dropped first.
@@ -28,7 +29,7 @@ pub(crate) type Speed = u64;
 #[derive(Debug, Default)]
 pub(crate) struct Speeds {
     /// The first eight bytes of the program's hash, and the speed.
-    known: Vec<(u64, Speed)>,
+    known: SmallVec<[(u64, Speed); PROGRAMS]>,
 }
 
 impl Speeds {

@@ -6,6 +6,7 @@
 use crate::scheduler::key_prefix;
 use serde::{Deserialize, Serialize};
 use shared::ids::{DAY_MS, SubmitterKey, UnixMs};
+use smallvec::SmallVec;
 
 /// Streak from which a node is proven.
 const PROVEN: u32 = 10;
@@ -67,9 +68,9 @@ pub struct Reputation {
     /// Days since 1970.
     day: u32,
     /// Sources of the votes in the streak, no more than a proven node needs.
-    pub(in crate::scheduler) sources: Vec<u64>,
+    pub(in crate::scheduler) sources: SmallVec<[u64; PROVEN_SOURCES]>,
     /// Number of votes that each source added on `day`.
-    today: Vec<(u64, u8)>,
+    today: SmallVec<[(u64, u8); 4]>,
     /// When its first vote was accepted; 0 before that.
     known_since: UnixMs,
     valid_votes: u32,
@@ -98,7 +99,7 @@ pub(crate) struct Loss {
     /// Days since 1970.
     day: u32,
     pub(in crate::scheduler) streak: u64,
-    pub(in crate::scheduler) sources: Vec<u64>,
+    pub(in crate::scheduler) sources: SmallVec<[u64; PROVEN_SOURCES]>,
     pub(in crate::scheduler) quota: u16,
     /// End of the rest that it already had.
     pub(in crate::scheduler) rests_until: UnixMs,
@@ -109,8 +110,8 @@ impl Default for Reputation {
         Self {
             streak: 0,
             day: 0,
-            sources: Vec::new(),
-            today: Vec::new(),
+            sources: SmallVec::new(),
+            today: SmallVec::new(),
             known_since: UnixMs(0),
             valid_votes: 0,
             wrong_votes: 0,

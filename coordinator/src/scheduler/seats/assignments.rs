@@ -8,6 +8,8 @@ use shared::volunteer::protocol::Settlement;
 use shared::vote::outcome::Outcome;
 use std::collections::VecDeque;
 
+const MAX_CANCELLED: usize = 100_000;
+
 /// An assignment, from its start until its vote is forgotten.
 #[derive(Debug)]
 pub(crate) struct Assignment {
@@ -51,6 +53,8 @@ pub(crate) struct Lease {
 pub(crate) struct Cancelled {
     /// Until then an agreeing vote earns credit.
     pub(crate) until: UnixMs,
+    /// Until then a vote that differs begins a dispute.
+    pub(crate) kept_until: UnixMs,
     pub(crate) verdict: Option<Outcome>,
     /// The submitter for whom an agreeing vote counts in the node's reputation, if it counts. Kept
     /// because the job may have ended when the vote comes.
@@ -84,7 +88,7 @@ pub(crate) struct LateVote {
 #[derive(Debug, Default)]
 pub(crate) struct Assignments {
     by_nonce: FxHashMap<SeatNonce, Assignment>,
-    /// Cancelled assignments, by the time until which a vote on them earns credit.
+    /// Cancelled assignments, by the time until which they are kept.
     cancelled: VecDeque<(UnixMs, SeatNonce)>,
 }
 
@@ -144,7 +148,7 @@ impl Assignments {
 
     /// Cancels an assignment that waits for its vote. Returns the index of its node.
     pub(crate) fn cancel(&mut self, nonce: SeatNonce, cancelled: Cancelled) -> Option<usize> {
-        self.cancelled.push_back((cancelled.until, nonce));
+        self.cancelled.push_back((cancelled.kept_until, nonce));
         let assignment = self.by_nonce.get_mut(&nonce)?;
         let cancelled = AssignmentState::Cancelled(Box::new(cancelled));
         match std::mem::replace(&mut assignment.state, cancelled) {
@@ -178,17 +182,16 @@ impl Assignments {
             credit: cancelled.verdict.map_or(0, |outcome| outcome.fuel),
             submitter: cancelled.submitter,
         });
-        if late.is_some() || cancelled.until < now {
+        if late.is_some() || cancelled.kept_until < now {
             self.by_nonce.remove(&nonce);
         }
         late
     }
 
-    /// Forgets cancelled assignments whose time for credit is over. One with a vote that waits for
-    /// the commit is kept.
+    /// Forgets cancelled assignments whose time is over, unless a vote on them awaits the commit.
     pub(crate) fn forget_cancelled(&mut self, now: UnixMs) {
         while let Some((until, nonce)) = self.cancelled.front().copied()
-            && until < now
+            && (until < now || self.cancelled.len() > MAX_CANCELLED)
         {
             self.cancelled.pop_front();
             let is_over = self.get(nonce).is_some_and(|assignment| {

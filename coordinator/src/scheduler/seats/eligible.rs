@@ -39,6 +39,10 @@ impl Rules {
         job_rule(node, job) == JobRule::May && job.leavers.pause(&node.key, self.now).is_none()
     }
 
+    pub(super) fn begins_with_proven(self, job: &Job, chosen: u8) -> bool {
+        !job.is_together && limits_newcomers(self.diversity, job, chosen)
+    }
+
     /// Whether the node may take a seat only where newcomers with it are not a majority.
     fn limits(self, node: &Node, job: &Job, chosen: u8) -> bool {
         !node.proven

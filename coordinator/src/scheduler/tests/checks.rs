@@ -217,7 +217,10 @@ fn rounds_begin_with_the_second_caught_key_and_end_when_one_finds_nothing() {
         (1, 0, true, false),
         (2, 0, false, true),
         (2, 1, true, true),
-        (5, 2, false, false),
+        (5, 1, false, false),
+        (5, 2, false, true),
+        (5, 3, false, false),
+        (5, 3, true, true),
     ] {
         let rounds = Rounds {
             caught,

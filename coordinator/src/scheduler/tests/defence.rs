@@ -40,7 +40,7 @@ fn newcomer(number: u64) -> NodeInfo {
 impl Network {
     fn tell(&mut self, event: Event) {
         self.scheduler.on_event(self.now, event);
-        self.effects.extend(self.scheduler.take_effects());
+        self.effects.extend(self.scheduler.drain_effects());
     }
 
     fn apply_effects(&mut self) {

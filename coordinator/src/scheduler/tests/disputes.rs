@@ -215,6 +215,7 @@ fn a_late_dissent_is_reported_before_and_after_the_commit_and_the_end_of_the_job
         world.later(1);
         let slow = world.running[2];
         world.work(|_, _| lie(0));
+        world.later(600_000);
         for event in &events[..passed] {
             world.tell(event.clone());
         }

@@ -456,3 +456,17 @@ fn quick_liars_do_not_decide_a_small_job_while_the_others_are_deep_in_another() 
     }
     assert_eq!(world.scheduler.job_counts(JOB).unwrap().running, 3);
 }
+
+#[test]
+fn quick_liars_win_few_lots_on_a_large_server_before_the_others_have_answered() {
+    let mut world = World::new();
+    world.join((1..=500).map(proven), 1);
+    world.submit(job(5000));
+    for _ in 0..5 {
+        lie_at_once(&mut world, 100);
+        world.later(1000);
+    }
+    // They would win one lot for every four of the 1,000 seats that can wait later.
+    let decided = world.decisions().len();
+    assert!(decided < 50, "{decided}");
+}

@@ -283,7 +283,7 @@ fn a_log_with_the_weights_of_a_policy_replays() {
     for event in events {
         replay.frame(&EventLog::event(now, event.clone())).unwrap();
         scheduler.on_event(now, event);
-        let effects = scheduler.take_effects();
+        let effects = scheduler.drain_effects().collect::<Vec<_>>();
         assert_eq!(log.wanted(&effects), None);
         let is_seat = |effect: &&Effect| matches!(effect, Effect::Assign { .. });
         seats += effects.iter().filter(is_seat).count();

@@ -41,7 +41,7 @@ fn recorded() -> (Vec<Vec<u8>>, u64) {
     let mut hear = |now, event: Event, running: &mut Vec<_>| {
         frames.push(EventLog::event(now, event.clone()));
         scheduler.on_event(now, event);
-        let effects = scheduler.take_effects();
+        let effects = scheduler.drain_effects().collect::<Vec<_>>();
         frames.extend(log.wanted(&effects));
         events += 1;
         for effect in effects {

@@ -464,7 +464,7 @@ fn a_log_with_a_restore_in_several_events_gives_the_same_schedule_again() {
         scheduler.on_event(now, event);
         // A replay never saves.
         drop(scheduler.take_unsaved());
-        let effects = scheduler.take_effects();
+        let effects = scheduler.drain_effects().collect::<Vec<_>>();
         assert_eq!(log.wanted(&effects), None);
         let is_decision = |effect: &&Effect| matches!(effect, Effect::Decided(_));
         decided += effects.iter().filter(is_decision).count();

@@ -173,7 +173,7 @@ impl World {
 
     pub(super) fn tell(&mut self, event: Event) {
         self.scheduler.on_event(self.now, event);
-        let effects = self.scheduler.take_effects();
+        let effects = self.scheduler.drain_effects().collect::<Vec<_>>();
         for effect in &effects {
             match effect {
                 Effect::Assign { node, seat } => self.running.push((*node, *seat)),

@@ -70,7 +70,9 @@ const DUE: &str = concat!(
 const OPEN: &str = "SELECT task FROM reviews WHERE job = (SELECT num FROM jobs WHERE id = $1) \
      AND state BETWEEN 4 AND $2 ORDER BY state, task LIMIT $3";
 const DONE: &str = "UPDATE repairs SET changes = 0 WHERE job = $1 AND changes = $2";
-const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, has_voided = 0, round_task = 0, changes = changes + 1 \
+/// The second round of a pair keeps what the first has found.
+const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, round_task = 0, changes = changes + 1, \
+     has_voided = CASE WHEN rounds > 0 AND rounds % 2 = 0 THEN has_voided ELSE 0 END \
      WHERE job = $1 AND rounds = $2";
 const ADVANCE_ROUND: &str = "UPDATE repairs SET round_task = CASE WHEN $3 < (SELECT task_count FROM jobs WHERE num = $1) THEN $3 END \
      WHERE job = $1 AND round_task = $2";

@@ -227,7 +227,7 @@ impl Doubts {
             return false;
         }
         results.rounds.begun += 1;
-        results.rounds.has_voided = false;
+        results.rounds.has_voided &= results.rounds.begun > 1 && results.rounds.begun % 2 == 1;
         for (task, stored) in &mut results.stored {
             stored.is_in_round = true;
             results.queued.insert(*task);

@@ -291,7 +291,7 @@ impl Simulation {
     fn tell(&mut self, event: Event) -> Result<()> {
         self.scheduler.on_event(UnixMs(self.clock.now_ms()), event);
         self.course.events += 1;
-        for effect in self.scheduler.take_effects() {
+        for effect in self.scheduler.drain_effects().collect::<Vec<_>>() {
             self.doubts.apply(&effect);
             self.fulfil(effect)?;
         }
