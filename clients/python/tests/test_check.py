@@ -276,7 +276,10 @@ def use_binary(monkeypatch, script):
 @pytest.mark.parametrize("script", ["exit 2", "test $# -le 2"])
 def test_the_call_does_not_run_if_its_confinement_fails(tmp_path, monkeypatch, script):
     use_binary(monkeypatch, script)
-    assert not finished(os.mkdir, str(tmp_path / "made")).ours
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        assert not finished(os.mkdir, str(tmp_path / "made")).ours
+    assert any("too old" in str(one.message) for one in caught) == (script == "exit 2")
     comparison.claims.clear()
     with pytest.warns(RuntimeWarning, match="mkdir was not checked"):
         finished(os.mkdir, str(tmp_path / "made"), check=True)

@@ -130,10 +130,11 @@ class Check:
 
     def run(self) -> None:
         """The second run cannot wait for a difference: the job may end with that answer."""
-        is_demanded = self.batch.settings.check
+        is_demanded = True  # a binary that is too old is always reported
         try:
-            if not is_demanded and not can_confine():
+            if not can_confine() and not self.batch.settings.check:
                 return
+            is_demanded = bool(self.batch.settings.check)
             if _windows.IS_WINDOWS:
                 raise ChildProcessError("the check needs fork, which Windows lacks")
             # The first run has the volunteers' random numbers and key for hashing strings.
