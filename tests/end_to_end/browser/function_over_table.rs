@@ -16,7 +16,7 @@ fn sales() -> String {
 fn a_column_is_summed_over_several_tasks_by_a_browser_and_a_native_volunteer() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann"]);
-    let browser = Browser::start_volunteering(&cluster.url());
+    let _browser = Browser::start_volunteering(&cluster.url());
     cluster.user.file("sales.csv", sales());
     cluster.user.file("sold.js", SUM);
     let what = ["--function", "sold.js", "--input", "sales.csv"];

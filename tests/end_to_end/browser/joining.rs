@@ -7,10 +7,8 @@ use tests::cluster::Cluster;
 #[test]
 fn browsers_compute_for_a_server_that_made_its_certificate_itself() {
     let cluster = Cluster::start(&["--tls", "self-signed"]);
-    let browsers: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start_volunteering(&cluster.url());
-        browser
-    });
+    let browsers: [Browser; 2] =
+        std::array::from_fn(|_| Browser::start_volunteering(&cluster.url()));
     cluster.text_file(40_000);
     let job = cluster.count_words("lines:16KiB", &[]);
     cluster.assert_wordcount(&job);

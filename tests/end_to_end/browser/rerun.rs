@@ -110,10 +110,8 @@ fn the_page_says_which_fuel_was_too_little_and_runs_the_tasks_again_with_more() 
 #[test]
 fn browsers_run_tasks_again_as_their_parent_ran_them() {
     let cluster = Cluster::start(&[]);
-    let browsers: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start_volunteering(&cluster.url());
-        browser
-    });
+    let browsers: [Browser; 2] =
+        std::array::from_fn(|_| Browser::start_volunteering(&cluster.url()));
     cluster.user.file("echo.wasm", programs::echo());
     let line = |task| format!("{} line {task}\n", if task % 3 == 1 { 'x' } else { 'a' });
     let lines: String = (0..6).map(line).collect();

@@ -9,10 +9,8 @@ use tests::cluster::Cluster;
 fn over_tls_a_job_is_posted_computed_and_verified_as_over_plain_http() {
     let cluster = Cluster::start_tls();
     cluster.text_file_of_few_words(40_000);
-    let volunteers: [Browser; 2] = std::array::from_fn(|_| {
-        let browser = Browser::start_volunteering(&cluster.url());
-        browser
-    });
+    let volunteers: [Browser; 2] =
+        std::array::from_fn(|_| Browser::start_volunteering(&cluster.url()));
     let submitter = Browser::start();
     let input = cluster.user.home().join("input.txt");
     let job = submitter.posts_word_count(&cluster.url(), &input, "lines:16KiB");
@@ -28,7 +26,7 @@ fn over_tls_a_job_is_posted_computed_and_verified_as_over_plain_http() {
 #[test]
 fn localhost_is_as_good_as_its_number() {
     let cluster = Cluster::start(&[]);
-    let browser =
+    let _browser =
         Browser::start_volunteering(&format!("http://localhost:{}", cluster.address().port()));
 }
 

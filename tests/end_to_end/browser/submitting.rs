@@ -37,10 +37,8 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
 #[test]
 fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
     let cluster = Cluster::start_with_volunteers(&[], 5_000);
-    let volunteers: [Browser; 3] = std::array::from_fn(|_| {
-        let browser = Browser::start_volunteering(&cluster.url());
-        browser
-    });
+    let volunteers: [Browser; 3] =
+        std::array::from_fn(|_| Browser::start_volunteering(&cluster.url()));
     let submitter = Browser::start();
     let input = cluster.user.home().join("input.txt");
     submitter.drafts_word_count(&cluster.url(), &input, SPLIT);
@@ -70,7 +68,7 @@ fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disa
     // The others come later, so these two have voted however slow they are.
     until_tied(&cluster, 2);
     kill_browser_with_seat(&cluster);
-    let later = Browser::start_volunteering(&cluster.url());
+    let _later = Browser::start_volunteering(&cluster.url());
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
         submitter.result_of(&job) == expected,

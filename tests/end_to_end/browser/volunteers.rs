@@ -53,10 +53,7 @@ pub(super) fn kill_browser_with_seat(cluster: &Cluster) {
 
 /// As many browsers, each with a profile of its own, that have pressed Start.
 fn browsers<const N: usize>(cluster: &Cluster) -> [Browser; N] {
-    std::array::from_fn(|_| {
-        let browser = Browser::start_volunteering(&cluster.url());
-        browser
-    })
+    std::array::from_fn(|_| Browser::start_volunteering(&cluster.url()))
 }
 
 #[test]

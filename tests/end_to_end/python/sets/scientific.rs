@@ -37,7 +37,7 @@ fn analyses_with_the_whole_stack_agree_in_a_browser_and_natively_and_at_home() {
     let said = added.ended(0).stderr;
     assert!(said.contains("Warning: using Python 3.12"), "{said}");
     cluster.add_volunteers(&["ann"]);
-    let browser = Browser::start_volunteering(&cluster.url());
+    let _browser = Browser::start_volunteering(&cluster.url());
     let mut analyses = with_client();
     prepare(&mut analyses, &cluster);
     analyses.arg(client_folder().join("tests/analyses.py"));
