@@ -11,7 +11,6 @@ use shared::api::problem::{Problem, ProblemCode};
 use shared::api::quotas::{KeyUsage, Quota, SetQuota, Used};
 use shared::ids::{DAY_MS, Digest, SubmitterKey};
 use shared::job::leaf::Leaf;
-use shared::submitter::hint::Hint;
 use shared::text::fuel_words::instructions;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -98,8 +97,7 @@ pub(super) async fn admit_job(
         && waiting.saturating_add(tasks.into()) > limit
     {
         let detail = format!(
-            "this key has {waiting} waiting tasks of its quota of {limit}, and this job has {tasks}; wait for its jobs, cancel some, {}, or ask an admin for more",
-            Hint::FewerTasks.words()
+            "this key has {waiting} waiting tasks of its quota of {limit}, and this job has {tasks}; wait for its jobs, cancel some, split the input into fewer tasks, or ask an admin for more"
         );
         return Err(ApiError::new(ProblemCode::QuotaExceeded, detail));
     }

@@ -169,7 +169,10 @@ impl From<ClientError> for PageError {
             ClientError::WrongBytes { .. }
             | ClientError::BadOutput { .. }
             | ClientError::ForgedSum(_) => ErrorCode::Tampered,
-            ClientError::OtherLedger(_) => ErrorCode::OtherLedger,
+            ClientError::OtherLedger(other) => {
+                let detail = format!("chain_id {} instead of {}", other.found, other.known);
+                return Self::new(ErrorCode::OtherLedger, detail);
+            }
             ClientError::Rules(_) => ErrorCode::Rules,
             _ => ErrorCode::Refused,
         };

@@ -1,6 +1,6 @@
 //! Codes of the advice that names a flag. Pages have their own text for each code.
 //!
-//! Published programs and stored errors can only send text, so a hint travels as its exact words.
+//! Published programs can only send text, so a hint travels as its exact words.
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hint {
@@ -10,17 +10,15 @@ pub enum Hint {
     UseSweep,
     MoveReduce,
     BundlePackages,
-    FewerTasks,
 }
 
 impl Hint {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 5] = [
         Self::AddPackage,
         Self::AddFiles,
         Self::UseSweep,
         Self::MoveReduce,
         Self::BundlePackages,
-        Self::FewerTasks,
     ];
 
     /// The advice for the command line. These words must not change.
@@ -33,7 +31,6 @@ impl Hint {
             Self::UseSweep => "use --sweep n=START..END",
             Self::MoveReduce => "move reduce to a function that gets this table as its --input",
             Self::BundlePackages => "the command line bundles packages with --function",
-            Self::FewerTasks => "cut fewer tasks with --split",
         }
     }
 

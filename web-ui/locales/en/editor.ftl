@@ -27,5 +27,4 @@ editor-hint-package = add the package’s wheel under “More files”, or ask t
 editor-hint-files = tasks can read the files that you add under “More files”, and write to out/ if you choose to get the results as files
 editor-hint-sweep = choose “Parameters” and enter n=START..END
 editor-hint-reduce = remove reduce, or move it to a second job that gets this table as its data
-editor-hint-fewer-tasks = split into fewer tasks
 editor-hint-bundle = only the command line can bundle packages

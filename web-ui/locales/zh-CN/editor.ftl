@@ -27,5 +27,4 @@ editor-hint-package = 请在“更多文件”中添加该软件包的 wheel，�
 editor-hint-files = 任务可以读取您在“更多文件”中添加的文件；选择以文件形式获取结果后，还可以写入 out/
 editor-hint-sweep = 选择“参数扫描”并输入 n=START..END
 editor-hint-reduce = 请删除 reduce，或把它移到以此表格为数据的另一个作业中
-editor-hint-fewer-tasks = 减少任务数量
 editor-hint-bundle = 只有命令行才能打包软件包

@@ -1,4 +1,4 @@
-//! The pages' texts for the hints of programs and of the server. They name the form's controls.
+//! The pages' texts for the hints of programs. They name the form's controls.
 
 use crate::texts::Texts;
 use shared::submitter::hint::Hint;
@@ -14,7 +14,6 @@ pub(crate) fn with_hints(texts: &Texts, mut message: &str) -> String {
             Hint::UseSweep => texts.say("editor-hint-sweep"),
             Hint::MoveReduce => texts.say("editor-hint-reduce"),
             Hint::BundlePackages => texts.say("editor-hint-bundle"),
-            Hint::FewerTasks => texts.say("editor-hint-fewer-tasks"),
         };
         message = after;
     }
@@ -34,10 +33,10 @@ mod tests {
 
     #[test]
     fn hints_are_translated_in_order_and_other_text_stays() {
-        let (first, second) = (Hint::FewerTasks.words(), Hint::BundlePackages.words());
+        let (first, second) = (Hint::UseSweep.words(), Hint::BundlePackages.words());
         let message = format!("é --x; {first}\n{second}!");
         let shown = with_hints(&Texts::whole(Language::Chinese), &message);
-        assert_eq!(shown, "é --x; 减少任务数量\n只有命令行才能打包软件包!");
+        assert_eq!(shown, "é --x; 选择“参数扫描”并输入 n=START..END\n只有命令行才能打包软件包!");
     }
 
     #[test]
