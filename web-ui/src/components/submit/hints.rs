@@ -36,7 +36,10 @@ mod tests {
         let (first, second) = (Hint::UseSweep.words(), Hint::BundlePackages.words());
         let message = format!("é --x; {first}\n{second}!");
         let shown = with_hints(&Texts::whole(Language::Chinese), &message);
-        assert_eq!(shown, "é --x; 选择“参数扫描”并输入 n=START..END\n只有命令行才能打包软件包!");
+        assert_eq!(
+            shown,
+            "é --x; 选择“参数扫描”并输入 n=START..END\n只有命令行才能打包软件包!"
+        );
     }
 
     #[test]
