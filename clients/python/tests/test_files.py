@@ -248,6 +248,24 @@ def test_searches_from_the_home_folder_or_a_parent_are_reported(
         assert all(pool.map(lambda call: call(), calls[:5], chunksize=5))
 
 
+def test_searches_in_folders_that_are_named_like_the_systems_are_reported(
+    home: Path,
+) -> None:
+    def search() -> list[bool]:
+        folders = [Path("dev"), Path.cwd() / "etc", Path.cwd().parent / "lib"]
+        paths = ["/etc/passwd", "/bin/sh", *(folder / "f" for folder in folders)]
+        return [os.path.exists(path) for path in paths]
+
+    names = ["dev/f", "etc/f", "../lib/f"]
+    for file in map(Path, names):
+        file.parent.mkdir()
+        file.touch()
+    with pytest.warns(UserWarning) as caught, manyhands.Executor(check=False) as pool:
+        assert not any(pool.submit(search).result())
+    advice = [str(one.message).partition("add files=")[2] for one in caught]
+    assert list(filter(None, advice)) == [f'["{name}"]' for name in names]
+
+
 def test_numpy_saves_and_loads_without_the_dup_that_wasi_lacks(here: None) -> None:
     def work() -> None:
         del os.dup

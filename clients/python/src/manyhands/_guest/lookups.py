@@ -33,7 +33,7 @@ COMPOUND = {"glob", "pathlib.glob", "pathlib.rglob", "shutil.rmtree"}
 # Searches by these modules, and in these folders, are not for the user's data.
 SYSTEM_MODULES = {*"importlib inspect linecache pkgutil tempfile tokenize".split()}
 SYSTEM_FOLDERS = (
-    *"/bin/ /dev/ /etc/ /lib/ /proc/ /sys/ /site-packages/ /manyhands-packages/".split(),
+    *"/proc/ /sys/ /site-packages/ /manyhands-packages/".split(),
     *"/usr/bin/ /usr/lib/ /usr/local/ /usr/share/".split(),
 )
 # The user's `dbm` may keep a database under these endings (`dbm.whichdb`).
@@ -208,7 +208,8 @@ def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
     if is_importing or callers & SYSTEM_MODULES:
         return
     # The user may work in a folder such as /dev/shm or /usr/local/src.
-    system = (one for one in SYSTEM_FOLDERS if not files.start.startswith(one))
+    folders = SYSTEM_FOLDERS + (() if files.start == "/" else state.AMBIGUOUS_FOLDERS)
+    system = (one for one in folders if not files.start.startswith(one))
     if not f"{path}/".startswith((*system, *files.inputs)):
         is_start = path == files.start and os.path.isabs(text)
         spelled = "." if is_start and not state.may_climb else files.spelled(text)

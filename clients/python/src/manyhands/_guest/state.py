@@ -51,6 +51,8 @@ setup_error: Exception | None = None
 absent_modules: list[str] = []
 # What `from module import *` gives on the user's machine, by module.
 public_names: dict[str, list[str]] = {}
+# Projects use these names too. If a call works in "/", only the client can tell them apart.
+AMBIGUOUS_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/")
 # Whether the user's code may derive a folder above the working directory from its path.
 may_climb = False
 # Whether `files` has anything to look at after the present call.

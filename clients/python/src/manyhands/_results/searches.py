@@ -10,6 +10,7 @@ import warnings
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from .._guest.state import AMBIGUOUS_FOLDERS
 from .._paths import Outputs, in_home_folder
 from .console import printable
 
@@ -31,7 +32,11 @@ class Searches:
             return
         self.seen.add((spelled, pattern))
         outputs, parts = self.outputs, [part for part in pattern.split("/") if part]
+        literal = os.path.normpath(spelled)
+        is_system = f"{literal}/".startswith(AMBIGUOUS_FOLDERS)
         for start in outputs.meanings(spelled):
+            if is_system and start == Path(literal) and outputs.starts_at_top():
+                continue
             for path in self.matches(start, parts):
                 if self.is_unsent(path) or self.is_out_of_reach(spelled, start, path):
                     return self.warn(spelled, pattern, start, path)
