@@ -248,6 +248,7 @@ def test_searches_from_the_home_folder_or_a_parent_are_reported(
         assert all(pool.map(lambda call: call(), calls[:5], chunksize=5))
 
 
+@pytest.mark.server
 def test_searches_in_folders_that_are_named_like_the_systems_are_reported(
     home: Path,
 ) -> None:
