@@ -267,6 +267,13 @@ def test_searches_in_folders_that_are_named_like_the_systems_are_reported(
     assert list(filter(None, advice)) == [f'["{name}"]' for name in names]
 
 
+def test_splitting_the_working_directory_counts_as_asking_for_its_parent() -> None:
+    from manyhands._job_files import may_climb
+
+    assert may_climb(["os.path.split(os.getcwd())[0]"])
+    assert not may_climb(["os.getcwd(), line.split()"])
+
+
 def test_numpy_saves_and_loads_without_the_dup_that_wasi_lacks(here: None) -> None:
     def work() -> None:
         del os.dup

@@ -63,7 +63,8 @@ def may_climb(sources: list[str]) -> bool:
     lines = (line for source in sources for line in source.splitlines())
     text = "\n".join(line for line in lines if "__file__" not in line)
     asks = re.search(r"(cwd|abspath|absolute|realpath|resolve)\(", text)
-    return bool(asks and re.search(r"\.parent|dirname|pardir|\.\.[/'\"]", text))
+    climbs = re.search(r"\.parent|dirname|path\.split\(|pardir|\.\.[/'\"]", text)
+    return bool(asks and climbs)
 
 
 def write(batch: "Batch", folder: Path) -> list[str]:
