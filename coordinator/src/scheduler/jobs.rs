@@ -325,7 +325,7 @@ impl Scheduler {
             return; // a free place
         };
         let reason = if job.hold().is_some() && job.counts().waiting > 0 {
-            Some(WaitingReason::AllBusy { held: job.hold() })
+            Some(WaitingReason::all_busy(job.hold()))
         } else if self.held && !job.is_all_open() {
             Some(WaitingReason::storage_quorum(true))
         } else {

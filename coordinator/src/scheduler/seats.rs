@@ -235,7 +235,7 @@ impl Scheduler {
             return bug("a seat is assigned without a node or job");
         };
         let job_id = job.id;
-        let waited = job.waiting == Some(WaitingReason::AllBusy { held: None });
+        let waited = job.waiting == Some(WaitingReason::BUSY);
         let Some(task) = job.task_mut(number) else {
             return bug("a seat is assigned without a task");
         };

@@ -124,7 +124,7 @@ impl World {
                 let wants_others = !matches!(
                     waiting,
                     None | Some(
-                        WaitingReason::AllBusy { held: None }
+                        WaitingReason::AllBusy { held: None, .. }
                             | WaitingReason::OneMoreIfDisagree { .. }
                     )
                 );

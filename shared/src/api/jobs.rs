@@ -161,6 +161,10 @@ pub enum WaitingReason {
         /// Why the job is held back. Releases up to 0.2.0 could not read a reason of its own.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         held: Option<Hold>,
+        /// Set if the job runs slowly because each task needs one of a few proven volunteers, while
+        /// other volunteers are idle. Released clients could not read a reason of its own.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        few_proven: bool,
     },
     /// Volunteers disagree on some tasks, and the coordinator runs these itself.
     Referee {
@@ -192,6 +196,29 @@ impl WaitingReason {
         late: true,
         blob_store: true,
     };
+
+    /// The job waits for a free volunteer.
+    pub const BUSY: Self = Self::all_busy(None);
+
+    /// The job runs, but is slowed by too few proven volunteers.
+    pub const FEW_PROVEN: Self = Self::AllBusy {
+        held: None,
+        few_proven: true,
+    };
+
+    /// The job is held back, or else waits for a free volunteer.
+    pub const fn all_busy(held: Option<Hold>) -> Self {
+        let few_proven = false;
+        Self::AllBusy { held, few_proven }
+    }
+
+    /// Whether the job would run, or run faster, if an admin trusted the connected volunteers.
+    pub const fn lacks_proven(&self) -> bool {
+        matches!(
+            *self,
+            Self::FEW_PROVEN | Self::TooFewProven { .. } | Self::ProvenOnly { .. }
+        )
+    }
 
     /// The job waits for the storage nodes.
     pub const fn storage_quorum(late: bool) -> Self {
@@ -273,10 +300,10 @@ impl WaitingReason {
             | Self::ProvenOnly { .. }
             | Self::PoolOnly { .. }
             | Self::StorageQuorum { late: true, .. }
-            | Self::AllBusy { held: Some(_) }
+            | Self::AllBusy { held: Some(_), .. }
             | Self::Draining => true,
             Self::OneMoreIfDisagree { .. }
-            | Self::AllBusy { held: None }
+            | Self::AllBusy { held: None, .. }
             | Self::Referee { .. }
             | Self::StorageQuorum { late: false, .. } => false,
         }
@@ -331,8 +358,9 @@ impl std::fmt::Display for WaitingReason {
                 "volunteers disagree on {}, which the coordinator runs itself to find out who is right",
                 counted(*tasks, "task")
             ),
-            Self::AllBusy { held: Some(hold) } => hold.fmt(f),
-            Self::AllBusy { held: None } => f.write_str("waiting for a free volunteer"),
+            Self::AllBusy { held: Some(hold), .. } => hold.fmt(f),
+            &Self::FEW_PROVEN => f.write_str("slowed by too few proven volunteers, while others are idle"),
+            &Self::BUSY => f.write_str("waiting for a free volunteer"),
             Self::StorageQuorum {
                 blob_store: true, ..
             } => f.write_str("waiting for the blob store"),
@@ -344,6 +372,9 @@ impl std::fmt::Display for WaitingReason {
         }?;
         if let Some(wait) = self.policy() {
             write!(f, "; {wait}")?;
+        }
+        if self.lacks_proven() {
+            f.write_str("; an operator who knows the volunteers can run `manyhands node trust-room --hours 3`")?;
         }
         match self.lacking() {
             Some(lacking) => write!(f, "; {lacking}"),

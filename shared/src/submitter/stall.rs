@@ -15,7 +15,7 @@ pub const fn is_stalled(
 ) -> bool {
     match (headline, waiting) {
         (Headline::Waiting, _) => true,
-        (Headline::Running, Some(WaitingReason::AllBusy { held: None })) => tasks.running == 0,
+        (Headline::Running, Some(WaitingReason::AllBusy { held: None, .. })) => tasks.running == 0,
         _ => false,
     }
 }
@@ -27,7 +27,7 @@ mod tests {
 
     #[test]
     fn a_job_is_stalled_if_nobody_works_on_it_and_nobody_has_paused_it() {
-        let busy = |held| WaitingReason::AllBusy { held };
+        let busy = WaitingReason::all_busy;
         let too_few = WaitingReason::TooFewNetworks {
             networks: 1,
             needed: 2,

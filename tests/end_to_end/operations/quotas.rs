@@ -32,7 +32,7 @@ fn refusal(cluster: &Cluster, split: &str) -> String {
 
 fn until_held(cluster: &Cluster, job: &str, hold: Hold) {
     cluster.until(&format!("the job is held: {hold:?}"), |cluster| {
-        let reason = WaitingReason::AllBusy { held: Some(hold) };
+        let reason = WaitingReason::all_busy(Some(hold));
         (cluster.job(job).waiting == Some(reason)).then_some(())
     });
 }

@@ -86,7 +86,7 @@ pub(super) fn finishes_private_sums(cluster: &Cluster) {
 pub(super) fn resumes_paused_job(cluster: &Cluster) {
     let job = job_titled(cluster, "a paused job");
     let held = Some(Hold::Paused);
-    assert_eq!(job.waiting, Some(WaitingReason::AllBusy { held }));
+    assert_eq!(job.waiting, Some(WaitingReason::all_busy(held)));
     let _ = run(cluster, &format!("job resume {}", job.job_id)).ended(0);
     assert_writes(
         cluster,

@@ -8,6 +8,9 @@ pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String 
     if let Some(PolicyWait::Excludes { volunteers }) = reason.policy() {
         sentences.push(texts.say_with("waiting-policy-excludes", [("count", volunteers.into())]));
     }
+    if reason.lacks_proven() {
+        sentences.push(texts.say("waiting-trust-room"));
+    }
     if let Some(lacking) = reason.lacking() {
         sentences.push(lacking_sentence(texts, &lacking));
     }
@@ -106,8 +109,11 @@ fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
         WaitingReason::Referee { tasks } => {
             texts.say_with("waiting-referee", [("tasks", tasks.into())])
         }
-        WaitingReason::AllBusy { held: None } => texts.say("waiting-busy"),
-        WaitingReason::AllBusy { held: Some(hold) } => match hold {
+        WaitingReason::FEW_PROVEN => texts.say("waiting-few-proven"),
+        WaitingReason::BUSY => texts.say("waiting-busy"),
+        WaitingReason::AllBusy {
+            held: Some(hold), ..
+        } => match hold {
             Hold::Paused => texts.say("waiting-held-paused"),
             Hold::PausedByAdmin => texts.say("waiting-held-admin"),
             Hold::FuelQuota => texts.say("waiting-held-fuel"),
@@ -125,6 +131,19 @@ fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
 mod tests {
     use super::*;
     use crate::texts::Language;
+
+    #[test]
+    fn a_job_that_is_slowed_by_few_proven_volunteers_names_the_remedy() {
+        let reason = WaitingReason::FEW_PROVEN;
+        let page = waiting_sentence(&Texts::whole(Language::English), &reason);
+        for (words, remedy) in [
+            (page, "Trust this room"),
+            (reason.to_string(), "node trust-room"),
+        ] {
+            assert!(words.contains("too few proven volunteers"), "{words}");
+            assert!(words.contains(remedy), "{words}");
+        }
+    }
 
     #[test]
     fn a_job_says_how_its_policy_keeps_it_waiting() {

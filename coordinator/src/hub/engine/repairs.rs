@@ -78,7 +78,7 @@ impl Engine {
             return None;
         }
         match self.scheduler.waiting_reason(job)? {
-            WaitingReason::AllBusy { held: Some(_) } => Some(Obstacle::Held),
+            WaitingReason::AllBusy { held: Some(_), .. } => Some(Obstacle::Held),
             WaitingReason::StorageQuorum { .. } => None,
             reason => reason.is_standstill().then_some(Obstacle::NoVolunteers),
         }

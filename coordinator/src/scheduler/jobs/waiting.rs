@@ -140,7 +140,7 @@ pub(super) fn waiting_reason(
         });
     }
     let is_waiting = job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
-    is_waiting.then_some(WaitingReason::AllBusy { held: None })
+    is_waiting.then_some(WaitingReason::BUSY)
 }
 
 /// What a task needs that no connected node may take.

@@ -169,7 +169,7 @@ fn a_job_says_that_all_volunteers_are_busy_with_others() {
     });
     assert_eq!(
         world.scheduler.waiting_reason(other),
-        Some(WaitingReason::AllBusy { held: None })
+        Some(WaitingReason::BUSY)
     );
     for _ in 0..2 {
         let at = world.running[0];
@@ -395,7 +395,7 @@ fn a_held_job_finishes_what_has_begun_and_begins_the_rest_when_it_is_let_go() {
     });
     world.work(|_, _| truth());
     assert_eq!(world.decisions().len(), begun.len());
-    let reason = Some(WaitingReason::AllBusy { held });
+    let reason = Some(WaitingReason::all_busy(held));
     assert_eq!(said(&mut world).last(), Some(&reason));
     world.tell(Event::JobHeld {
         job: JOB,

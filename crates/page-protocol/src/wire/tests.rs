@@ -190,7 +190,7 @@ fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
     let mut progress = JobProgress {
         job,
         reason: None,
-        waiting: Some(WaitingReason::AllBusy { held: None }),
+        waiting: Some(WaitingReason::BUSY),
         reruns: 0,
         squares: "x0".into(),
         tasks_per_square: 1,
@@ -492,7 +492,7 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
         let progress = JobProgress {
             job: job.clone(),
             reason: None,
-            waiting: Some(WaitingReason::AllBusy { held: None }),
+            waiting: Some(WaitingReason::BUSY),
             reruns: 1,
             squares: "+5x".into(),
             tasks_per_square: 1,

@@ -68,7 +68,7 @@ fn the_last_results_of_a_job_that_stands_still_are_fetched() {
         });
         jobs.worth_fetching(&collection, |tasks| tasks)
     };
-    assert!(fetched(WaitingReason::AllBusy { held: None }).is_empty());
+    assert!(fetched(WaitingReason::BUSY).is_empty());
     let (eligible, needed) = (0, 2);
     let alone = WaitingReason::TooFewVolunteers {
         eligible,

@@ -56,6 +56,7 @@ impl Headline {
                 Self::Running,
                 Some(WaitingReason::AllBusy {
                     held: Some(Hold::Paused | Hold::PausedByAdmin),
+                    ..
                 }),
             ) => Self::Paused,
             (Self::Running, Some(reason)) if reason.is_standstill() => Self::Waiting,
@@ -104,7 +105,7 @@ mod tests {
     #[test]
     fn a_job_that_stands_still_is_not_called_running() {
         let words = |reason| Headline::Running.with_reason(Some(reason)).words();
-        let busy = |held| WaitingReason::AllBusy { held };
+        let busy = WaitingReason::all_busy;
         assert_eq!(words(busy(None)), "running");
         assert_eq!(words(busy(Some(Hold::Paused))), "paused");
         assert_eq!(words(busy(Some(Hold::FuelQuota))), "waiting");

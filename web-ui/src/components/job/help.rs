@@ -20,7 +20,7 @@ pub(crate) fn Help(KnownJobProps { job }: &KnownJobProps) -> Html {
         Some(
             WaitingReason::ProvenOnly { .. }
                 | WaitingReason::PoolOnly { .. }
-                | WaitingReason::AllBusy { held: Some(_) }
+                | WaitingReason::AllBusy { held: Some(_), .. }
         )
     );
     // A storage node knows no progress, and has no volunteers.

@@ -225,7 +225,7 @@ mod tests {
         let progress = JobProgress {
             job,
             reason: None,
-            waiting: Some(WaitingReason::AllBusy { held: None }),
+            waiting: Some(WaitingReason::BUSY),
             reruns: 0,
             squares: String::new(),
             tasks_per_square: 1,
@@ -254,10 +254,7 @@ mod tests {
     #[test]
     fn a_job_that_has_ended_waits_for_nothing() {
         let running = job(JobState::Running, 1, 0);
-        assert_eq!(
-            running.waiting(),
-            Some(WaitingReason::AllBusy { held: None })
-        );
+        assert_eq!(running.waiting(), Some(WaitingReason::BUSY));
         assert_eq!(running.seconds_left(), Some([3, 6]));
         let ended = job(JobState::Complete, 36, 0);
         assert_eq!((ended.waiting(), ended.seconds_left()), (None, None));

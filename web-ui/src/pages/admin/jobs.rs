@@ -157,7 +157,8 @@ fn actions(texts: &Texts, job: &JobView, owner: &str) -> [Option<Action>; 4] {
     let is_paused = matches!(
         job.waiting,
         Some(WaitingReason::AllBusy {
-            held: Some(Hold::Paused | Hold::PausedByAdmin)
+            held: Some(Hold::Paused | Hold::PausedByAdmin),
+            ..
         })
     );
     let (name, verb) = if is_paused {

@@ -29,7 +29,7 @@ fn job(state: JobState) -> JobView {
 
 fn stalled(stored: u32) -> JobView {
     let mut view = job(JobState::Running);
-    view.waiting = Some(WaitingReason::AllBusy { held: None });
+    view.waiting = Some(WaitingReason::BUSY);
     view.tasks.stored = stored;
     view
 }
