@@ -461,6 +461,8 @@ fn admin_routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::nodes::ban))
         .routes(routes!(admin::nodes::pools))
         .routes(routes!(admin::nodes::pairs))
+        .routes(routes!(admin::room::connected_nodes))
+        .routes(routes!(admin::room::trust_room))
         .routes(routes!(admin::hiding::hide_job))
         .routes(routes!(admin::hiding::hide_name))
         .routes(routes!(admin::nodes::pool_members))

@@ -222,6 +222,8 @@ pub struct NodeLive {
 pub enum AdminDecision {
     /// `true`: the node counts as proven. `false`: it must earn that with its votes.
     Trust(bool),
+    /// The node counts as proven until this time. Permanent trust stays permanent.
+    TrustUntil(UnixMs),
     /// The node may not vote.
     Ban {
         /// End of the ban. The highest time means that it never ends.

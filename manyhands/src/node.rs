@@ -1,6 +1,7 @@
 //! `node` commands: volunteers, the results of their votes, and an admin's decisions about them.
 
 mod invitation;
+mod room;
 
 use super::console::Console;
 use super::coordinator_args::CoordinatorArgs;
@@ -31,7 +32,12 @@ pub(super) enum NodeCommand {
     /// Mark a volunteer as proven
     #[command(before_help = "Examples:\n  manyhands node trust 1f2e3d4c")]
     Trust(NodeArgs),
-    /// Undo `node trust`; the volunteer's own record still counts
+    /// List the connected volunteers, and trust them for some hours
+    #[command(
+        before_help = "Examples:\n  manyhands node trust-room --hours 3\n  manyhands node trust-room --hours 3 --except 1f2e3d4c"
+    )]
+    TrustRoom(room::TrustRoomArgs),
+    /// Stop trusting a volunteer; its own record still counts
     #[command(before_help = "Examples:\n  manyhands node untrust 1f2e3d4c")]
     Untrust(NodeArgs),
     /// Ban a volunteer; the ban is recorded on the ledger
@@ -150,6 +156,7 @@ impl NodeCommand {
             Self::Show(args) => show(args, console).await,
             Self::Pairs(args) => pairs(args, console).await,
             Self::Trust(args) => trust(args, true, console).await,
+            Self::TrustRoom(args) => room::trust(args, console).await,
             Self::Untrust(args) => trust(args, false, console).await,
             Self::Ban(args) => ban(&args.why, Some(args), console).await,
             Self::Unban(args) => ban(args, None, console).await,
@@ -247,6 +254,9 @@ fn describe(node: &NodeView) -> String {
         (false, _) => format!("no: it needs {missing} more accepted answers"),
     };
     add("proven", &proven);
+    if let Some(until) = node.reputation.trusted_until_ms {
+        add("trust ends", &time(until));
+    }
     add("streak", &streak);
     if let Some(quota) = quota {
         add("may hold", &format!("{} at once", counted(*quota, "task")));

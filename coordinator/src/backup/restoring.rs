@@ -401,8 +401,7 @@ fn permissions_of(database: &Path, now: UnixMs) -> Result<Option<Vec<Permission>
                 PermissionKind::Token => row.get("id")?,
                 _ => to_hex(&row.get::<_, Vec<u8>>("id")?),
             };
-            let name = row.get("name")?;
-            all.push(Permission { kind, id, name });
+            all.extend(kind.permission(id, row.get("name")?, now));
         }
     }
     Ok(Some(all))

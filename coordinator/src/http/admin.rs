@@ -5,5 +5,6 @@ pub(super) mod health;
 pub(super) mod hiding;
 pub(super) mod keys;
 pub(super) mod nodes;
+pub(super) mod room;
 pub(super) mod storage;
 pub(super) mod tokens;

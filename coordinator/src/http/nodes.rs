@@ -92,18 +92,17 @@ pub(super) async fn without_banned<T>(
     items: Vec<(NodeKey, T)>,
 ) -> Result<Vec<T>, ApiError> {
     let keys: Vec<NodeKey> = items.iter().map(|(key, _)| *key).collect();
-    let mut banned = api.store.nodes_once_banned(&keys).await?;
+    let mut banned = api.store.nodes_get(&keys).await?;
     let now = api.clock.now();
-    banned.retain(|row| {
-        hub::node_reputation(row, now)
-            .1
-            .banned_until_ms
-            .is_some_and(|until| until > now)
-    });
+    banned.retain(|row| is_banned(row, now));
     let kept = items
         .into_iter()
         .filter(|(key, _)| banned.iter().all(|row| row.node_key != *key));
     Ok(kept.map(|(_, item)| item).collect())
+}
+
+pub(super) fn is_banned(row: &NodeRow, now: UnixMs) -> bool {
+    row.ban_reason.is_some() && hub::node_reputation(row, now).1.banned_until_ms.is_some()
 }
 
 /// The node's record and current state. Fails with `NotFound` if it has never joined.
@@ -114,7 +113,7 @@ pub(super) async fn find(api: &Api, key: NodeKey) -> Result<NodeView, ApiError> 
     Ok(view(row, live.get(&key), api.clock.now()))
 }
 
-fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeView {
+pub(super) fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeView {
     let (proven, mut reputation) = hub::node_reputation(&row, now);
     reputation.quota = live.and_then(|live| live.quota);
     NodeView {

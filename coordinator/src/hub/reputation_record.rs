@@ -41,7 +41,8 @@ pub fn node_reputation(node: &NodeRow, now: UnixMs) -> (bool, NodeReputation) {
     let (missing, needs_another_submitter) = reputation.missing(now);
     let view = NodeReputation {
         streak: reputation.streak(now),
-        trusted: reputation.is_trusted(),
+        trusted: reputation.is_trusted(now),
+        trusted_until_ms: reputation.trusted_until(now),
         rests_until_ms: ahead(reputation.rests_until()),
         banned_until_ms: ahead(reputation.banned_until()),
         ban_reason: node
@@ -50,7 +51,7 @@ pub fn node_reputation(node: &NodeRow, now: UnixMs) -> (bool, NodeReputation) {
             .filter(|_| reputation.is_banned(now)),
         missing,
         needs_another_submitter,
-        proven_from_ms: reputation.proven_from().and_then(ahead),
+        proven_from_ms: reputation.proven_from(now).and_then(ahead),
         quota: None,
     };
     (reputation.is_proven(now), view)

@@ -7,6 +7,7 @@ mod needs;
 mod plan;
 mod pool;
 mod selection;
+mod shortage;
 mod table;
 mod task;
 mod turns;
@@ -32,7 +33,7 @@ use census::{Effort, FEW_JOBS};
 use shared::api::jobs::{Hold, PolicyWait, WaitingReason};
 use shared::ids::JobId;
 use shared::job::Policy;
-use shared::selection::Weights;
+use shared::selection::{Class, Weights};
 use shared::volunteer::protocol::IdleReason;
 use waiting::{has_candidate, idle_reason, waiting_reason};
 
@@ -105,6 +106,7 @@ impl Scheduler {
             return;
         };
         if let Some(weights) = weights {
+            selection.top_weight = Class::all().fold(0, |top, class| top.max(weights.of(class)));
             (selection.weights, selection.wait) = (weights, None);
             self.takers_changed(at);
         } else {
@@ -269,6 +271,7 @@ impl Scheduler {
         }
         for at in jobs {
             self.check_timeouts(at);
+            self.sample_shortage(at);
             self.say_waiting(at);
         }
     }

@@ -4,6 +4,7 @@ mod bans;
 pub(super) mod pairs;
 pub(super) mod record;
 mod table;
+mod trust;
 
 pub use record::{Reputation, Source};
 pub(super) use table::{ChangedReputation, Conduct, Rank, Reputations};
@@ -22,6 +23,11 @@ impl Scheduler {
     /// Reputation of a node that is connected or left a short while ago.
     pub fn reputation(&self, key: &NodeKey) -> Option<&Reputation> {
         self.reputations.reputation(key)
+    }
+
+    /// End of a ban since the scheduler started, even if the node left long ago.
+    pub fn banned_until(&self, key: &NodeKey) -> Option<UnixMs> {
+        self.reputations.bans.until(key, self.now)
     }
 
     /// Changes a node's reputation by what it did. Does nothing if the node left long ago.
@@ -91,8 +97,14 @@ impl Scheduler {
         }
     }
 
-    /// Gives work to nodes whose rest is over, and forgets nodes that left long ago.
+    /// Ends temporary trust, gives work to nodes whose rest is over, and forgets nodes that left
+    /// long ago.
     pub(super) fn expire_rests(&mut self) {
+        while let Some(key) = self.reputations.next_trust_end(self.now) {
+            if let Some(reputation) = self.reputation(&key).cloned() {
+                self.replace_reputation(&key, reputation);
+            }
+        }
         while let Some(key) = self.reputations.next_rested(self.now) {
             if let Some(at) = self.roster.find_key(&key) {
                 self.update_rank(at);

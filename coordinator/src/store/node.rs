@@ -108,14 +108,11 @@ const FOUND: &str = select_nodes!(
      (SELECT n.node_key FROM node_names n WHERE n.hidden = 0 \
      AND (lower(n.name) LIKE $4 ESCAPE '!' OR replace(n.name, $3, '') <> n.name))) ORDER BY node_key LIMIT $2"
 );
-static BANNED_AMONG: LazyLock<Batch> = LazyLock::new(|| {
+static AMONG: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (wanted_key) AS (",
         1,
-        concat!(
-            ") ",
-            select_nodes!("JOIN wanted ON wanted_key = node_key WHERE ban_reason IS NOT NULL")
-        ),
+        concat!(") ", select_nodes!("JOIN wanted ON wanted_key = node_key")),
     )
 });
 const ONCE_BANNED: &str = select_nodes!("WHERE ban_reason IS NOT NULL");
@@ -185,10 +182,10 @@ impl Store {
         Ok(Page::cut(nodes, limit, |last: &NodeRow| last.node_key))
     }
 
-    /// Those of these nodes that were ever banned.
-    pub async fn nodes_once_banned(&self, keys: &[NodeKey]) -> Result<Vec<NodeRow>> {
+    /// The records of those of these nodes that have one, in any order.
+    pub async fn nodes_get(&self, keys: &[NodeKey]) -> Result<Vec<NodeRow>> {
         let mut nodes = Vec::new();
-        for (sql, keys) in BANNED_AMONG.cut(self.dialect, keys) {
+        for (sql, keys) in AMONG.cut(self.dialect, keys) {
             let query = keys
                 .iter()
                 .fold(sqlx::query(sql), |query, key| bind!(query, key));

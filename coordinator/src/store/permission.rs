@@ -3,6 +3,7 @@
 
 use super::{Result, Store};
 use serde::Serialize;
+use serde_json::Value;
 use server::query::{Columns as _, bind};
 use shared::ids::{UnixMs, to_hex};
 
@@ -65,6 +66,24 @@ impl PermissionKind {
         )
     }
 
+    /// The permission in a row of [`Self::query`]; `None` for trust that has ended.
+    pub(crate) fn permission(
+        self,
+        id: String,
+        mut name: String,
+        now: UnixMs,
+    ) -> Option<Permission> {
+        if self == Self::TrustedVolunteer {
+            let standing: Value = serde_json::from_str(&std::mem::take(&mut name)).ok()?;
+            let trusted = standing.get("trusted")?;
+            if trusted.as_bool() != Some(true) && trusted.as_u64()? <= now.0 {
+                return None;
+            }
+        }
+        let kind = self;
+        Some(Permission { kind, id, name })
+    }
+
     /// The table of this kind, and a query for `id` and `name`. That for tokens gives ids as text.
     /// The others give them as bytes.
     pub(crate) const fn query(self) -> (&'static str, &'static str) {
@@ -82,8 +101,8 @@ impl PermissionKind {
             // `standing` is a reputation in compact JSON, and has no text from the volunteer.
             Self::TrustedVolunteer => (
                 "nodes",
-                "SELECT node_key AS id, CAST('' AS TEXT) AS name FROM nodes \
-                 WHERE standing LIKE '%\"trusted\":true%' ORDER BY node_key",
+                "SELECT node_key AS id, standing AS name FROM nodes \
+                 WHERE standing NOT LIKE '%\"trusted\":false%' ORDER BY node_key",
             ),
             Self::GroupMember => (
                 "pool_members",
@@ -131,8 +150,7 @@ impl Store {
                     PermissionKind::Token => row.string("id")?,
                     _ => to_hex(&row.bytes("id")?),
                 };
-                let name = row.string("name")?;
-                all.push(Permission { kind, id, name });
+                all.extend(kind.permission(id, row.string("name")?, now));
             }
         }
         Ok(all)

@@ -195,7 +195,7 @@ impl World {
     /// Checks that a stranger gets a further seat only after a vote, or beside late seats.
     fn check_order(&mut self, node: NodeId, seat: SeatRef) {
         if self.config.release.is_some()
-            || self.nodes[&node].reputation.is_trusted()
+            || self.nodes[&node].reputation.is_trusted(self.now)
             || self.reference.assignments[&seat.nonce].is_check
             || matches!(
                 self.reference.jobs[&seat.job].policy,

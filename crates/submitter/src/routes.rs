@@ -20,7 +20,8 @@ use shared::api::keys::{
     ApproveKey, ApproveOwnKey, ApprovedKey, AskToPost, PostingRequest, PostingRight,
 };
 use shared::api::nodes::{
-    BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode,
+    BanNode, ChangePool, ConnectedNodes, NodePairs, NodePools, NodeView, PoolMember, RoomTrusted,
+    TrustNode, TrustRoom,
 };
 use shared::api::programs::{ProgramView, PublishProgram, SignedNotes, WithdrawProgram};
 use shared::api::routes::{self, Request};
@@ -370,6 +371,15 @@ impl<T: Transport> Client<T> {
     pub async fn trust_node(&self, node: NodeKey, proven: bool) -> Result<NodeView, ClientError> {
         let request = routes::trust_node(node, &TrustNode { proven });
         self.request(Caller::Admin, request).await
+    }
+
+    pub async fn connected_nodes(&self) -> Result<ConnectedNodes, ClientError> {
+        self.request(Caller::Admin, routes::connected_nodes()).await
+    }
+
+    /// Trusts several volunteers for some hours.
+    pub async fn trust_room(&self, body: &TrustRoom) -> Result<RoomTrusted, ClientError> {
+        self.request(Caller::Admin, routes::trust_room(body)).await
     }
 
     /// Bans a volunteer, or ends its ban.

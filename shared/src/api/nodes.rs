@@ -6,6 +6,11 @@ use crate::ids::{NodeKey, UnixMs};
 use crate::volunteer::protocol::Pause;
 use serde::{Deserialize, Serialize};
 
+/// Maximum number of nodes that are listed and trusted as one room.
+pub const MAX_ROOM_NODES: usize = 1000;
+/// Longest temporary trust: 30 days.
+pub const MAX_TRUST_HOURS: u32 = 720;
+
 /// State of a node (DESIGN.md section 2).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
@@ -62,6 +67,9 @@ pub struct NodeReputation {
     pub streak: u32,
     /// Whether an admin marked it as trusted.
     pub trusted: bool,
+    /// When that trust ends, if it is temporary.
+    #[serde(default)]
+    pub trusted_until_ms: Option<UnixMs>,
     /// It gets no tasks before this time because of a wrong vote.
     pub rests_until_ms: Option<UnixMs>,
     /// It may not join before this time. The highest time means never.
@@ -193,6 +201,42 @@ pub struct NodePair {
 pub struct TrustNode {
     /// Whether the node is proven from now on.
     pub proven: bool,
+}
+
+/// The volunteers that are connected now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ConnectedNodes {
+    /// At most 1,000, by name.
+    pub nodes: Vec<NodeView>,
+    /// Number of connected nodes that are not listed.
+    pub more: u32,
+}
+
+/// Request to trust several nodes for some hours. Permanent trust stays permanent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct TrustRoom {
+    /// Their keys. Each must have joined before, but need not be connected.
+    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 1000))]
+    pub nodes: Vec<NodeKey>,
+    /// Hours from now. This replaces earlier temporary trust, so 0 ends it.
+    #[serde(deserialize_with = "whole_number::required")]
+    #[cfg_attr(feature = "openapi", schema(maximum = 720))]
+    pub hours: u32,
+}
+
+/// Answer to [`TrustRoom`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct RoomTrusted {
+    /// The nodes that are trusted at least until `until_ms`.
+    pub trusted: Vec<NodeKey>,
+    /// The nodes that were skipped because they are banned.
+    pub banned: Vec<NodeKey>,
+    /// End of the temporary trust.
+    pub until_ms: UnixMs,
 }
 
 /// What each task of a planned job needs: the query of `GET supply`.

@@ -10,7 +10,10 @@ use super::health::{Health, History};
 use super::invitations::{AcceptInvitation, CreateInvitation, InvitationCreated, InvitationView};
 use super::jobs::{CancelJob, JobView, PauseJob, SetPriority};
 use super::keys::{ApproveKey, ApprovedKey, PostingRequest};
-use super::nodes::{BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode};
+use super::nodes::{
+    BanNode, ChangePool, ConnectedNodes, NodePairs, NodePools, NodeView, PoolMember, RoomTrusted,
+    TrustNode, TrustRoom,
+};
 use super::programs::{ProgramView, WithdrawProgram};
 use super::public::{Hide, JobProgress};
 use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
@@ -99,6 +102,8 @@ routes! {
 
     nodes(name: &str, banned: bool) = GET "nodes?name={name}&once_banned={banned}" => Page<NodeView>;
     node_pairs() = GET "admin/nodes/pairs" => NodePairs;
+    connected_nodes() = GET "admin/nodes/connected" => ConnectedNodes;
+    trust_room() = POST "admin/nodes/trust" with TrustRoom => RoomTrusted;
     trust_node(key: NodeKey) = PUT "admin/nodes/{key}/trust" with TrustNode => NodeView;
     ban_node(key: NodeKey) = PUT "admin/nodes/{key}/ban" with BanNode => NodeView;
     hide_name(key: NodeKey) = PUT "admin/nodes/{key}/name" with Hide => NodeView;

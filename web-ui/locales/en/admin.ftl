@@ -134,6 +134,23 @@ admin-ban-effect = This volunteer is disconnected and can’t reconnect. Its { $
 admin-ban-doubt = It has cheated: discard its earlier votes too, and have those results checked again. Lifting the ban does not undo this.
 admin-trust = Trust
 admin-distrust = Stop trusting
+admin-trusted-until = trusted until { $time }
+admin-room-connected = Connected now: { $count }
+admin-room-trust = Trust this room
+admin-room-count =
+    { $count ->
+        [one] { $count } volunteer
+       *[other] { $count } volunteers
+    }
+admin-room-effect = The ticked volunteers count as proven for these hours, so jobs finish sooner. If they lie together, wrong results can be accepted. Untick any that you do not know.
+admin-room-hours = Hours (0 ends temporary trust)
+admin-room-invalid = Enter a whole number of hours up to { $most }, and tick at least one volunteer.
+admin-room-trusted =
+    { $count ->
+        [one] { $count } volunteer is trusted until { $time }.
+       *[other] { $count } volunteers are trusted until { $time }.
+    }
+admin-room-banned = Banned volunteers were skipped.
 admin-trust-effect = A trusted volunteer counts as proven without having earned that status. If all volunteers of a job are trusted, they are not drawn at random. Trust only machines that you know.
 admin-storage-node = Storage node
 admin-quorum = { $threshold } of these { $count } must sign each block.

@@ -10,6 +10,7 @@ mod keys;
 mod list;
 mod overview;
 mod programs;
+mod room;
 mod storage;
 mod tokens;
 mod volunteers;

@@ -270,8 +270,12 @@ impl Engine {
     ) {
         let known = self.scheduler.reputation(&key).cloned();
         let mut reputation = known.unwrap_or(stored);
+        if let Some(until) = self.scheduler.banned_until(&key) {
+            reputation.ban_until(until); // the ban may be newer than `stored`
+        }
         match word {
             AdminDecision::Trust(trusted) => reputation.set_trusted(trusted),
+            AdminDecision::TrustUntil(end) => reputation.trust_until(end),
             AdminDecision::Ban {
                 until,
                 doubt,

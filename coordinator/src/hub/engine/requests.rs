@@ -191,6 +191,12 @@ impl Hub {
             .await
     }
 
+    /// Keys of all connected nodes.
+    pub async fn connected(&self) -> Result<Vec<NodeKey>, HubStopped> {
+        self.ask(|engine| engine.by_key.keys().copied().collect())
+            .await
+    }
+
     /// Pairs of nodes that gave the same wrong answer, in the order of their keys.
     pub async fn pairs(&self) -> Result<Vec<NodePair>, HubStopped> {
         self.ask(|engine| {

@@ -5,6 +5,7 @@ use super::needs::Needs;
 use super::plan::{JobPlan, TaskSet};
 use super::pool::{Pool, PoolPlace, Wants};
 use super::selection::Selection;
+use super::shortage::Shortage;
 use super::task::{Phase, Seating, Task, TaskQueue};
 use crate::scheduler::bug;
 use crate::scheduler::disputes::{Answer, Disputes};
@@ -81,6 +82,7 @@ pub(crate) struct Job {
     pub(crate) answers: BTreeMap<u32, Answer>,
     pub(crate) leavers: Leavers,
     pub(crate) census: Census,
+    pub(super) shortage: Shortage,
     pub(crate) waiting: Option<WaitingReason>,
     /// Whether it is in the round of [`super::turns::Turns`].
     pub(crate) enlisted: bool,
@@ -160,6 +162,7 @@ impl Job {
             answers: BTreeMap::new(),
             leavers: Leavers::default(),
             census: Census::default(),
+            shortage: Shortage::default(),
             waiting: None,
             enlisted: false,
             hold: None,

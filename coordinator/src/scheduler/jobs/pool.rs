@@ -59,6 +59,10 @@ impl Pool {
         self.anyone.is_empty() && self.proven.is_empty()
     }
 
+    pub(super) const fn wants_proven(&self) -> bool {
+        !self.proven.is_empty()
+    }
+
     pub(crate) const fn wants_only_proven(&self) -> bool {
         self.anyone.is_empty() && !self.proven.is_empty()
     }

@@ -133,6 +133,9 @@ pub(super) fn waiting_reason(
     if is_only_stuck && let Some(task) = job.stuck().first().and_then(|task| job.task(*task)) {
         return Some(stuck_reason(job, task, diversity));
     }
+    if job.shortage.is_reported {
+        return Some(WaitingReason::FEW_PROVEN);
+    }
     if eligible < usize::from(job.trust) {
         return Some(WaitingReason::OneMoreIfDisagree {
             eligible: count(eligible),

@@ -3,6 +3,7 @@
 //! A plain value without clock or I/O, stored beside the node's record. It uses whole numbers only,
 //! so that a replay on another machine gives the same result.
 
+use super::trust::{self, Trust};
 use crate::scheduler::key_prefix;
 use serde::{Deserialize, Serialize};
 use shared::ids::{DAY_MS, SubmitterKey, UnixMs};
@@ -87,7 +88,8 @@ pub struct Reputation {
     pub(in crate::scheduler) rests: u8,
     /// What each wrong vote since yesterday cost, the newest last. Only a replay refunds it.
     pub(in crate::scheduler) losses: Vec<Loss>,
-    trusted: bool,
+    #[serde(with = "trust")]
+    trusted: Trust,
     /// 0 if it was never banned or an admin lifted the ban.
     banned_until: UnixMs,
     /// How many bans it got for lies.
@@ -122,7 +124,7 @@ impl Default for Reputation {
             rests_until: UnixMs(0),
             rests: 0,
             losses: Vec::new(),
-            trusted: false,
+            trusted: Trust::None,
             banned_until: UnixMs(0),
             bans: 0,
         }
@@ -143,7 +145,7 @@ impl Reputation {
         let has_earned_it = self.sources.len() >= PROVEN_SOURCES
             && now.since(self.known_since) >= KNOWN_MS
             && self.streak_at(now) >= u64::from(PROVEN) * ONE;
-        !self.is_banned(now) && (self.trusted || has_earned_it)
+        !self.is_banned(now) && (self.is_trusted(now) || has_earned_it)
     }
 
     /// The streak in whole votes.
@@ -164,8 +166,8 @@ impl Reputation {
 
     /// When the node's votes can make it proven at the earliest; `None` before its first accepted
     /// vote, or if an admin trusts it.
-    pub fn proven_from(&self) -> Option<UnixMs> {
-        let is_known = self.known_since != UnixMs(0) && !self.trusted;
+    pub fn proven_from(&self, now: UnixMs) -> Option<UnixMs> {
+        let is_known = self.known_since != UnixMs(0) && !self.is_trusted(now);
         is_known.then(|| self.known_since.plus(KNOWN_MS))
     }
 
@@ -174,7 +176,7 @@ impl Reputation {
         if self.rests_until > now || self.is_banned(now) {
             return 0;
         }
-        if self.trusted {
+        if self.is_trusted(now) {
             return window;
         }
         let unable = self.unable.count_ones();
@@ -203,8 +205,16 @@ impl Reputation {
     }
 
     /// Whether an admin trusts the node.
-    pub const fn is_trusted(&self) -> bool {
-        self.trusted
+    pub fn is_trusted(&self, now: UnixMs) -> bool {
+        self.trusted == Trust::Permanent || self.trusted_until(now).is_some()
+    }
+
+    /// End of the temporary trust that the node has now.
+    pub fn trusted_until(&self, now: UnixMs) -> Option<UnixMs> {
+        match self.trusted {
+            Trust::Until(end) if end > now => Some(end),
+            _ => None,
+        }
     }
 
     /// Number of valid and of wrong votes so far.
@@ -290,7 +300,18 @@ impl Reputation {
     }
 
     pub const fn set_trusted(&mut self, trusted: bool) {
-        self.trusted = trusted;
+        self.trusted = if trusted {
+            Trust::Permanent
+        } else {
+            Trust::None
+        };
+    }
+
+    /// Trusts the node until this time, unless it is trusted permanently.
+    pub fn trust_until(&mut self, end: UnixMs) {
+        if self.trusted != Trust::Permanent {
+            self.trusted = Trust::Until(end);
+        }
     }
 
     /// Sets the end of a ban. 0 lifts the ban, and the highest [`UnixMs`] makes it permanent.

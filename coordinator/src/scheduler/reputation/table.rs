@@ -9,7 +9,7 @@ use super::record::{Reputation, Source};
 use crate::scheduler::released::RecentSeats;
 use shared::ids::{NodeKey, UnixMs};
 use std::cmp::Reverse;
-use std::collections::{BinaryHeap, HashMap, VecDeque};
+use std::collections::{BTreeSet, BinaryHeap, HashMap, VecDeque};
 
 /// How long a reputation is kept after its node left. By then the store has it.
 const KEPT_MS: u64 = 60_000;
@@ -25,7 +25,9 @@ pub(crate) struct Reputations {
     leaving: VecDeque<(UnixMs, NodeKey)>,
     /// Resting nodes, by the end of the rest.
     resting: BinaryHeap<Reverse<(UnixMs, NodeKey)>>,
-    bans: Bans,
+    /// Nodes with temporary trust, by its end. It may have been changed since.
+    trust_ends: BTreeSet<(UnixMs, NodeKey)>,
+    pub(super) bans: Bans,
     pub(crate) pairs: Pairs,
 }
 
@@ -86,6 +88,7 @@ impl Reputations {
             nodes: HashMap::new(),
             leaving: VecDeque::new(),
             resting: BinaryHeap::new(),
+            trust_ends: BTreeSet::new(),
             bans: Bans::default(),
             pairs: Pairs::default(),
         }
@@ -134,6 +137,8 @@ impl Reputations {
         if let Some(until) = self.bans.until(&key, now) {
             node.reputation.ban_until(until); // the ban may not be stored yet
         }
+        let end = node.reputation.trusted_until(now);
+        self.trust_ends.extend(end.map(|end| (end, key)));
         let lately = node.lately;
         (self.rank(now, &key).unwrap_or(Rank::NONE), lately)
     }
@@ -175,7 +180,7 @@ impl Reputations {
         };
         Some(Rank {
             proven: reputation.is_proven(now),
-            trusted: reputation.is_trusted(),
+            trusted: reputation.is_trusted(now),
             streak: reputation.streak(now),
             quota,
         })
@@ -239,6 +244,8 @@ impl Reputations {
         let banned_until = reputation.is_banned(now).then(|| reputation.banned_until());
         self.bans.replace(*key, banned_until);
         if let Some(node) = self.nodes.get_mut(key) {
+            let end = reputation.trusted_until(now);
+            self.trust_ends.extend(end.map(|end| (end, *key)));
             node.reputation = reputation;
         }
     }
@@ -270,6 +277,12 @@ impl Reputations {
         }
         self.resting.pop();
         Some(key)
+    }
+
+    /// The next node whose temporary trust may have ended.
+    pub(crate) fn next_trust_end(&mut self, now: UnixMs) -> Option<NodeKey> {
+        self.trust_ends.first().filter(|(end, _)| *end <= now)?;
+        self.trust_ends.pop_first().map(|(_, key)| key)
     }
 
     /// Forgets nodes that left long ago and whose votes are settled.

@@ -243,8 +243,9 @@ mod tests {
         ] {
             let volunteers = named(name).volunteers(10, 0.3, 1);
             let records = volunteers.iter().map(|one| &one.reputation);
-            let proven =
-                records.filter(|one| one.is_proven(begin_of_day(DAY)) && !one.is_trusted());
+            let proven = records.filter(|one| {
+                one.is_proven(begin_of_day(DAY)) && !one.is_trusted(begin_of_day(DAY))
+            });
             assert_eq!(proven.count(), expected, "{name}");
         }
     }

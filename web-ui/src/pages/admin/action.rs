@@ -53,16 +53,25 @@ impl Action {
         fields: [Field; N],
         build: impl Fn(&[String; N]) -> Result<Request<A>, String> + 'static,
     ) -> Self {
-        let request = move |values: &[String]| {
-            let values = values.try_into().expect("each field has one value");
-            build(values).map(Request::untyped)
-        };
+        Self::with_field_list(name, verb, fields.into(), move |values| {
+            build(values.try_into().expect("each field has one value"))
+        })
+    }
+
+    /// Like [`Self::with_fields`], for any number of fields.
+    pub(super) fn with_field_list<A>(
+        name: &'static str,
+        verb: String,
+        fields: Vec<Field>,
+        build: impl Fn(&[String]) -> Result<Request<A>, String> + 'static,
+    ) -> Self {
+        let request = move |values: &[String]| build(values).map(Request::untyped);
         Self {
             name,
             verb,
             request: Rc::new(request),
             question: None,
-            fields: fields.into(),
+            fields,
             destroys: false,
             report: None,
         }
@@ -76,13 +85,21 @@ impl Action {
         build: impl Fn(&[String; N]) -> Result<Request<A>, String> + 'static,
         view: fn(&Texts, A) -> Html,
     ) -> Self {
+        Self::with_fields(name, verb, fields, build).reports(view)
+    }
+
+    /// Shows the answer with `view`.
+    pub(super) fn reports<A: DeserializeOwned + 'static>(
+        self,
+        view: fn(&Texts, A) -> Html,
+    ) -> Self {
         let report = move |texts: &Texts, answer: &str| match parse(answer) {
             Ok(answer) => view(texts, answer),
             Err(failure) => failure.show(texts),
         };
         Self {
             report: Some(Rc::new(report)),
-            ..Self::with_fields(name, verb, fields, build)
+            ..self
         }
     }
 

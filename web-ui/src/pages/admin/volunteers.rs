@@ -3,6 +3,7 @@
 use super::action::{Action, Field, use_admin};
 use super::jobs::hide;
 use super::list::{section, two_lines, use_list};
+use super::room::Room;
 use crate::components::compute::counts::as_number;
 use crate::components::compute::record::LAST_DAY_MS;
 use crate::components::short::short;
@@ -49,6 +50,7 @@ pub(super) fn Volunteers() -> Html {
     ];
     let content = html! {
         <>
+            <Room />
             <div class="row">
                 <Tabs name="which" label={texts.say("admin-state")} {tabs} chosen={(*chosen).clone()} on_choose={move |which| choose.set(which)} />
                 <SearchField id="find-volunteer" label={texts.say("me-name")} value={(*name).clone()} {on_search} />
@@ -59,7 +61,7 @@ pub(super) fn Volunteers() -> Html {
     section("volunteers-heading", texts.say("admin-volunteers"), content)
 }
 
-fn subject(node: &NodeView) -> String {
+pub(super) fn subject(node: &NodeView) -> String {
     let key = short(&node.node_key.to_string());
     node.name
         .as_ref()
@@ -90,7 +92,9 @@ fn state(texts: &Texts, node: &NodeView) -> Html {
     };
     two_lines(
         words,
-        if node.proven {
+        if let Some(until) = node.reputation.trusted_until_ms {
+            texts.say_with("admin-trusted-until", [("time", texts.time(until).into())])
+        } else if node.proven {
             texts.say("admin-proven")
         } else {
             String::new()
