@@ -55,6 +55,7 @@ mod reader_limits;
 mod results;
 mod revoked;
 mod rewriting;
+mod room;
 mod showing;
 mod source_events;
 mod source_jobs;

@@ -128,7 +128,7 @@ pub(super) async fn banned_among(
     keys: BTreeSet<NodeKey>,
 ) -> Result<HashSet<NodeKey>> {
     let keys: Vec<NodeKey> = keys.into_iter().collect();
-    let mut nodes = hub.store.nodes_once_banned(&keys).await?;
+    let mut nodes = hub.store.nodes_get(&keys).await?;
     let now = hub.clock.now();
     nodes.retain(|node| reputation_record::read(node).is_ok_and(|one| one.is_banned(now)));
     Ok(nodes.iter().map(|node| node.node_key).collect())

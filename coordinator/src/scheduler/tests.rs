@@ -20,6 +20,7 @@ mod reputation;
 mod restarts;
 mod returning;
 mod revocation;
+mod room;
 mod seat_rules;
 mod settling;
 mod timeouts;

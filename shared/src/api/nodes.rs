@@ -6,8 +6,9 @@ use crate::ids::{NodeKey, UnixMs};
 use crate::volunteer::protocol::Pause;
 use serde::{Deserialize, Serialize};
 
-/// Maximum number of nodes that are listed and trusted as one room.
-pub const MAX_ROOM_NODES: usize = 1000;
+/// Maximum number of nodes that are listed and trusted as one room. Their keys must fit into a
+/// request body of 64 KiB.
+pub const MAX_ROOM_NODES: usize = 900;
 /// Longest temporary trust: 30 days.
 pub const MAX_TRUST_HOURS: u32 = 720;
 
@@ -207,7 +208,7 @@ pub struct TrustNode {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct ConnectedNodes {
-    /// At most 1,000, by name.
+    /// At most 900, by name.
     pub nodes: Vec<NodeView>,
     /// Number of connected nodes that are not listed.
     pub more: u32,
@@ -219,7 +220,7 @@ pub struct ConnectedNodes {
 #[serde(deny_unknown_fields)]
 pub struct TrustRoom {
     /// Their keys. Each must have joined before, but need not be connected.
-    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 1000))]
+    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 900))]
     pub nodes: Vec<NodeKey>,
     /// Hours from now. This replaces earlier temporary trust, so 0 ends it.
     #[serde(deserialize_with = "whole_number::required")]

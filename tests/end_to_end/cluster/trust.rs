@@ -72,6 +72,43 @@ fn a_liar_is_banned_with_the_evidence_on_the_ledger_and_may_not_come_back() {
     cluster.volunteer_at("eve", "127.0.9.1", &[]);
 }
 
+#[test]
+fn one_command_trusts_a_room_for_a_waiting_job_and_across_a_restart() {
+    let mut cluster = Cluster::start_with_volunteers(&["ann", "bob", "eve"], 1000);
+    let job = cluster.count_words(SPLIT, &["--policy", "proven"]);
+    cluster.until("the job names the remedy", |cluster| {
+        let reason = cluster.job(&job).waiting?.to_string();
+        reason.contains("node trust-room").then_some(())
+    });
+    let ends = |cluster: &Cluster| {
+        ["ann", "bob", "eve"].map(|name| {
+            cluster
+                .node(name)
+                .unwrap()
+                .reputation
+                .trusted_until_ms
+                .map(|end| end.0)
+        })
+    };
+    let eve = key(&cluster, "eve");
+    let command = ["node", "trust-room", "--hours", "2", "--except", &eve[..8]];
+    let shown = cluster.run_as_admin(&command).ended(2).stderr;
+    assert!(
+        shown.contains(&key(&cluster, "ann")) && !shown.contains(&eve),
+        "{shown}"
+    );
+    assert_eq!(ends(&cluster), [None; 3]);
+
+    let room = cluster
+        .run_as_admin(&[&command[..], &["--yes"]].concat())
+        .ended(0)
+        .json();
+    let end = Some(room["until_ms"].as_u64().unwrap());
+    cluster.assert_wordcount(&job);
+    cluster.restart_server();
+    assert_eq!(ends(&cluster), [end, end, None]);
+}
+
 /// Four short tasks.
 const FEW: [&str; 6] = [
     "--program",

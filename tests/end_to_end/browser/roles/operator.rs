@@ -123,6 +123,38 @@ fn an_operator_lets_a_stranger_post_and_then_bounds_bans_and_deletes() {
     assert_eq!(value(&admin, "#admin-token"), "");
 }
 
+#[test]
+fn an_operator_trusts_only_the_volunteers_that_the_page_has_shown() {
+    let mut cluster = Cluster::start(&[]);
+    for (folder, name) in [("ann", "Ann <b>"), ("eve", "Eve")] {
+        cluster.volunteer(folder, &["--name", name]);
+        cluster.until("it has its name", |cluster| cluster.node(folder)?.name);
+    }
+    let admin = Browser::start();
+    admin.open(&cluster.url());
+    admin.press("Admin");
+    admin.upload(
+        "#token-file",
+        &cluster.coordinator.directory().join("admin.token"),
+    );
+    admin.click("#admin-volunteers");
+    asks(&admin, ".trust-room", "Ann <b>");
+    cluster.volunteer("late", &[]);
+    admin.click("#admin-field-2");
+    admin.assert_state_is_in_order("admin-room-question-en");
+    admin.until_text("#room", "Connected now: 3");
+    admin.fill("#admin-field-0", "many");
+    admin.click("#admin-yes");
+    admin.until_text("#admin-dialog [role=alert]", "whole number of hours");
+    admin.fill("#admin-field-0", "2");
+    confirms(&admin);
+    admin.until_text("#admin-outcome", "1 volunteer is trusted until");
+    admin.until_text("#volunteers", "trusted until");
+    admin.assert_is_in_order_in_both_languages("admin-room");
+    let proven = ["ann", "eve", "late"].map(|name| cluster.node(name).unwrap().proven);
+    assert_eq!(proven, [true, false, false]);
+}
+
 fn sets_a_quota(admin: &Browser) {
     admin.click("#admin-keys");
     asks(admin, "#keys .quota", "Ann, <b>poems</b>");

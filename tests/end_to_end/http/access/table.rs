@@ -464,6 +464,9 @@ impl Table<'_> {
         let world = self.world;
         self.row("GET /metrics", &[MetricsRead, Admin]);
         self.row("GET admin/nodes/pairs", NODE_ADMINS);
+        self.row("GET admin/nodes/connected", NODE_ADMINS);
+        self.row("POST admin/nodes/trust", NODE_ADMINS)
+            .body(json!({"nodes": [world.volunteer.key.node_key()], "hours": 1}));
         self.row("GET admin/pools", NODE_ADMINS);
         for (part, body) in [
             ("trust", json!({"proven": true})),
