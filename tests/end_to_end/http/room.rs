@@ -84,14 +84,6 @@ async fn temporary_trust_ends_and_keeps_permanent_trust_and_bans_on_sqlite() {
 }
 
 #[tokio::test]
-async fn temporary_trust_ends_and_keeps_permanent_trust_and_bans_on_postgres() {
-    Box::pin(trust_ends_and_keeps_other_decisions(
-        TestServer::builder().on_postgres(),
-    ))
-    .await;
-}
-
-#[tokio::test]
 async fn a_bad_request_to_trust_a_room_changes_nothing() {
     let server = TestServer::start().await;
     let admin = server.token(&[Scope::NodesWrite]).await;
@@ -115,4 +107,16 @@ async fn a_bad_request_to_trust_a_room_changes_nothing() {
     let (nodes, hours) = (vec![key; MAX_ROOM_NODES], MAX_TRUST_HOURS);
     let largest: RoomTrusted = admin.post(ROUTE, &TrustRoom { nodes, hours }).await.ok();
     assert_eq!(largest.trusted, [key]);
+}
+
+mod postgres {
+    use super::*;
+
+    #[tokio::test]
+    async fn temporary_trust_ends_and_keeps_permanent_trust_and_bans_on_postgres() {
+        Box::pin(trust_ends_and_keeps_other_decisions(
+            TestServer::builder().on_postgres(),
+        ))
+        .await;
+    }
 }

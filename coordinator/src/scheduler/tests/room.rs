@@ -1,7 +1,7 @@
 //! A room: jobs report a shortage of proven nodes, and temporary trust ends it.
 
 use super::world::{JOB, World, job, key, newcomer, node, truth};
-use crate::scheduler::{Diversity, Event, JobPlan, NodeInfo, Reputation, SchedulerConfig};
+use crate::scheduler::{Diversity, Event, JobPlan, NodeId, NodeInfo, Reputation, SchedulerConfig};
 use shared::api::jobs::WaitingReason;
 use shared::job::Policy;
 
@@ -20,7 +20,11 @@ fn room(proven: u64, policy: Policy) -> World {
 fn round(world: &mut World) -> Option<WaitingReason> {
     for at in world.running.clone() {
         world.vote(at, truth());
-        world.slots(at.0, 1);
+    }
+    for node in (0..30).map(NodeId) {
+        if world.running.iter().all(|(busy, _)| *busy != node) {
+            world.slots(node, 1);
+        }
     }
     world.later(2000);
     world.scheduler.waiting_reason(JOB)

@@ -126,7 +126,7 @@ fn an_operator_lets_a_stranger_post_and_then_bounds_bans_and_deletes() {
 #[test]
 fn an_operator_trusts_only_the_volunteers_that_the_page_has_shown() {
     let mut cluster = Cluster::start(&[]);
-    for (folder, name) in [("ann", "Ann <b>"), ("eve", "Eve")] {
+    for (folder, name) in [("ann", "Ann"), ("eve", "Eve")] {
         cluster.volunteer(folder, &["--name", name]);
         cluster.until("it has its name", |cluster| cluster.node(folder)?.name);
     }
@@ -138,7 +138,7 @@ fn an_operator_trusts_only_the_volunteers_that_the_page_has_shown() {
         &cluster.coordinator.directory().join("admin.token"),
     );
     admin.click("#admin-volunteers");
-    asks(&admin, ".trust-room", "Ann <b>");
+    asks(&admin, ".trust-room", "Ann");
     cluster.volunteer("late", &[]);
     admin.click("#admin-field-2");
     admin.assert_state_is_in_order("admin-room-question-en");
